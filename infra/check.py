@@ -44,7 +44,7 @@ RETRIED = {
     ("notify", "Publish to the topic"): {"States.ALL"},
 }
 SYNC = "states:startExecution.sync:2"
-CONTEXT = {"$$.Execution.Id", "$$.Execution.Name", "$$.State.RetryCount", "$$.Map.Item.Value"}
+CONTEXT = {"$$.Execution", "$$.Execution.Id", "$$.Execution.Name", "$$.State.RetryCount", "$$.Map.Item.Value"}
 # The members that a state's data can have: those that the machine keeps, and the errors and answers that states add.
 MEMBERS = {
     "teardown": {"run", "drive", "plan", "next", "error", "cause", "output", "lock", "drove", "crash", "report", "closing"},

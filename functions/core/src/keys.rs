@@ -74,7 +74,12 @@ impl StackKey {
     }
     /// The region's exports.
     pub fn exports_index(&self) -> String {
-        format!("{}/_index/{}/exports.json", self.prefix, self.region)
+        format!("{}{}/exports.json", self.exports_folder(), self.region)
+    }
+
+    /// The folder with the exports of all regions.
+    pub fn exports_folder(&self) -> String {
+        format!("{}/_index/", self.prefix)
     }
     /// The moves of `cdkd refactor` that have not ended, for all stacks under the prefix.
     pub fn pending_moves(&self) -> String {
@@ -133,6 +138,11 @@ pub fn history_cleaned(prefix: &str) -> String {
 /// The folder with an object for each stack that a person keeps.
 pub fn kept_folder(prefix: &str) -> String {
     format!("ebb/kept/{prefix}/")
+}
+
+/// Says why a KMS key is still needed. The ID of a key is unique, so all prefixes share the folder.
+pub fn needed_key(key_id: &str) -> String {
+    format!("ebb/needed-keys/{key_id}.txt")
 }
 
 /// Where a custom resource's handler writes its answer. All stacks share the folder, which is not under the prefix.

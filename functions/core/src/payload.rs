@@ -174,6 +174,9 @@ pub enum KeeperRequest {
     Acquire {
         /// The run.
         run: Run,
+        /// The execution that asks.
+        #[serde(default)]
+        execution: ExecutionContext,
     },
     /// Renew the locks of a run that has not ended.
     Renew {
@@ -184,6 +187,14 @@ pub enum KeeperRequest {
     },
     /// Remove a stack's lock, even if another holder has it. Only an operator requests this.
     ForceUnlock(ForceUnlockRequest),
+}
+
+/// `$$.Execution` of a state machine. Unlike the answer of DescribeExecution, it is never out of date.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub struct ExecutionContext {
+    /// How often the execution was redriven.
+    pub redrive_count: u32,
 }
 
 /// Answer of `acquire`.

@@ -289,6 +289,11 @@ impl ResourceRecord {
 }
 
 impl RunRecord {
+    /// Whether a resource is deleted, or is being deleted.
+    pub fn has_begun(&self) -> bool {
+        self.resources.values().any(|row| row.status == Status::Deleted || row.is_being_deleted())
+    }
+
     /// Marks a resource as deleted whose delete had not ended when the run was stopped.
     pub fn was_deleted(&mut self, result: &TaskResult) {
         if let Some(resource) = self.resources.get_mut(&result.id).filter(|resource| resource.is_being_deleted()) {

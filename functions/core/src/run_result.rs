@@ -111,6 +111,13 @@ pub struct RunError {
 }
 
 impl RunError {
+    /// The error of a teardown that was redriven.
+    pub fn redriven() -> Self {
+        let message = "a teardown cannot be redriven, because nothing would renew its lock: start a new execution, which \
+                       continues where this one stopped";
+        RunError::new(RunResult::InvalidRequest, message)
+    }
+
     /// An error with a display-safe message.
     pub fn new(run_result: RunResult, message: impl AsRef<str>) -> Self {
         RunError { run_result, message: text::display(message.as_ref()) }

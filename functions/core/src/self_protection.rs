@@ -67,9 +67,7 @@ impl SelfProtection<'_> {
                 (any("QueueName", &is_own), "it holds what could not be delivered to this app")
             }
             "AWS::S3::BucketPolicy" => (any("Bucket", &|n| n == self.bucket), "it is the policy of the state bucket of this run"),
-            "AWS::KMS::Key" | "AWS::KMS::ReplicaKey" => {
-                (any("KeyId", &|n| self.is_state_key(n)), "it encrypts the state of this run")
-            }
+            name if ebb_types::is_kms_key(name) => (any("KeyId", &|n| self.is_state_key(n)), "it encrypts the state of this run"),
             "AWS::KMS::Alias" => (
                 property("TargetKeyId").is_some_and(|n| self.is_state_key(n)),
                 "it is the alias of the key that encrypts the state of this run",

@@ -142,4 +142,14 @@ mod tests {
         assert!(acquire(&dry, &fixture.deps).await.is_err());
         assert_eq!(fixture.lock("S"), None);
     }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_redriven_teardown_takes_no_lock() {
+        for (redrives, next) in [(0, "drive"), (1, "refuse")] {
+            let fixture = Fixture::new();
+            let request = json!({"action": "acquire", "run": run(), "execution": {"Name": "a", "RedriveCount": redrives}});
+            let answer = crate::handle(crate::read(request).unwrap(), &fixture.deps).await.unwrap();
+            assert_eq!((&answer["next"], fixture.lock("S").is_some()), (&json!(next), redrives == 0));
+        }
+    }
 }

@@ -8,8 +8,9 @@ mod renew;
 #[cfg(test)]
 mod testing;
 
+use ebb_core::RunError;
 use ebb_core::guardrails::Guardrails;
-use ebb_core::payload::KeeperRequest;
+use ebb_core::payload::{AcquireAnswer, KeeperRequest};
 use ebb_core::ports::Services;
 use ebb_core::request::ForceUnlockRequest;
 use ebb_runtime::lambda::{self, Failure, write};
@@ -39,7 +40,11 @@ pub fn read(payload: Value) -> Result<KeeperRequest, Failure> {
 /// Answers one request.
 pub async fn handle(request: KeeperRequest, deps: &Deps) -> Result<Value, Failure> {
     match request {
-        KeeperRequest::Acquire { run } => write(&acquire::acquire(&run, deps).await?),
+        // A redrive continues after the check, and the keeper of the execution has ended.
+        KeeperRequest::Acquire { run, execution } if execution.redrive_count > 0 => {
+            write(&AcquireAnswer::refuse(&RunError::redriven(), &run))
+        }
+        KeeperRequest::Acquire { run, .. } => write(&acquire::acquire(&run, deps).await?),
         KeeperRequest::Renew { execution, run } => write(&renew::renew(&execution, run, deps).await?),
         KeeperRequest::ForceUnlock(request) => write(&force_unlock::force_unlock(&request, deps).await?),
     }

@@ -44,9 +44,7 @@ fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer
 
 async fn judge(requested: &RequestedRun, deps: &Deps) -> Result<(), RunError> {
     if requested.redriven {
-        let message = "a teardown cannot be redriven, because its lock has expired: start a new execution, which continues where this \
-                       one stopped";
-        return Err(RunError::new(RunResult::InvalidRequest, message));
+        return Err(RunError::redriven());
     }
     let run = &requested.run;
     // The first check used the account in the role's ARN. This is the account that STS returned.

@@ -20,8 +20,8 @@ use ebb_store::lock;
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
 
-use crate::Deps;
 use crate::survey::{Survey, survey};
+use crate::{Deps, needed_keys};
 
 /// What a warm container keeps of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -138,7 +138,7 @@ impl Planner<'_> {
         }
         let graph = self.graph(files)?;
         let critical_path = CriticalPath::of(&graph);
-        let planned_step = record.step;
+        let (planned_step, had_begun) = (record.step, record.has_begun());
         let context = PlanContext { now: clock.now(), drive: request.drive, paused: self.deps.guardrails.paused };
         let mut next = plan::advance(record.clone(), &graph, &critical_path, &request.results, context);
         if self.needs_neighbours(&record, &next) {
@@ -147,6 +147,9 @@ impl Planner<'_> {
             }
             self.judge_neighbours(&mut record, &graph, &critical_path).await?;
             next = plan::advance(record, &graph, &critical_path, &request.results, context);
+        }
+        if !had_begun {
+            needed_keys::write(self.bucket, &next, &graph).await?;
         }
         set_digests(&mut next, files);
         self.carry_out(next, Some(&etag), planned_step, request, files).await
@@ -211,9 +214,7 @@ impl Planner<'_> {
         match check_kept(self.bucket, &*self.deps.services.clock, &self.run.key()).await {
             Ok(()) => {}
             Err(kept) if kept.run_result == RunResult::Refused => {
-                let is_begun = |row: &ResourceRecord| row.status == Status::Deleted || row.is_being_deleted();
-                let has_begun = record.resources.values().any(is_begun);
-                let run_result = if has_begun { RunResult::Interrupted } else { kept.run_result };
+                let run_result = if record.has_begun() { RunResult::Interrupted } else { kept.run_result };
                 record.run_error = Some(RunError { run_result, ..kept });
             }
             Err(run_error) => return Err(run_error),
@@ -270,7 +271,9 @@ impl Planner<'_> {
         let critical_path = CriticalPath::of(&graph);
         let now = self.deps.services.clock.now();
         let context = PlanContext { now, drive: request.drive, paused: self.deps.guardrails.paused };
+        needed_keys::keep(self.bucket, &mut record, &graph).await?;
         record = plan::advance(record, &graph, &critical_path, &[], context);
+        needed_keys::write(self.bucket, &record, &graph).await?;
         set_digests(&mut record, files);
         self.carry_out(record, None, 0, request, files).await
     }

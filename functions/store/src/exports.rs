@@ -4,11 +4,15 @@
 use std::time::Duration;
 
 use ebb_core::{Clock, Millis, StackKey, text};
+use futures::future::join;
 use indexmap::IndexMap;
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 
 use ebb_core::ports::{Bucket, BucketErrorKind, Put, When};
+
+use crate::at_once;
+use crate::stacks::keys_under;
 
 /// How often the update is tried if others change the index at the same time.
 const TRIES: u32 = 5;
@@ -20,13 +24,27 @@ const INDEX_VERSION: f64 = 1.0;
 /// Members with the JSON text of their values, so that numbers keep all digits.
 type Members = IndexMap<String, Box<RawValue>>;
 
-/// Removes the stack's exports from the index of its region. Returns warnings.
+/// Removes the stack's exports from every index. cdkd writes them into the index of the region in which its command runs, which
+/// can differ from the stack's region. Returns warnings.
 pub async fn remove_exports(bucket: &dyn Bucket, key: &StackKey, clock: &dyn Clock) -> Vec<String> {
-    let index = key.exports_index();
+    let own = key.exports_index();
+    let (mut warnings, listed) = join(remove_from(bucket, &own, key, clock), keys_under(bucket, &key.exports_folder())).await;
+    match listed {
+        Ok(indexes) => {
+            let others = indexes.iter().filter(|index| **index != own && index.ends_with("/exports.json"));
+            let removals: Vec<_> = others.map(|index| remove_from(bucket, index, key, clock)).collect();
+            warnings.extend(at_once(removals).await.concat());
+        }
+        Err(error) => warnings.push(text::display(&format!("the exports indexes of other regions were not read: {error}"))),
+    }
+    warnings
+}
+
+async fn remove_from(bucket: &dyn Bucket, index: &str, key: &StackKey, clock: &dyn Clock) -> Vec<String> {
     let warn = |what: &str| vec![text::display(&format!("the stack's entries stay in the exports index {index}: {what}"))];
     let mut wait = WAITS.0;
     for attempt in 1..=TRIES {
-        let object = match bucket.get(&index).await {
+        let object = match bucket.get(index).await {
             Ok(Some(object)) => object,
             // cdkd rebuilds it from the states when it needs it.
             Ok(None) => return Vec::new(),
@@ -37,7 +55,7 @@ pub async fn remove_exports(bucket: &dyn Bucket, key: &StackKey, clock: &dyn Clo
             Ok(None) => return Vec::new(),
             Err(why) => return warn(&why),
         };
-        match bucket.put(&index, Put::json(body), When::Unchanged(object.etag)).await {
+        match bucket.put(index, Put::json(body), When::Unchanged(object.etag)).await {
             Ok(_) => return Vec::new(),
             // Another writer changed or deleted the index: read it again.
             Err(error) if is_race(error.kind) => {

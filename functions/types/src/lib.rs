@@ -346,6 +346,11 @@ pub fn is_custom_resource(name: &str) -> bool {
     name.starts_with("Custom::") || name == "AWS::CloudFormation::CustomResource"
 }
 
+/// Whether the type is a KMS key.
+pub fn is_kms_key(name: &str) -> bool {
+    matches!(name, "AWS::KMS::Key" | "AWS::KMS::ReplicaKey")
+}
+
 /// Whether AWS did not accept a call because too many are made.
 pub fn is_throttle(code: &str) -> bool {
     THROTTLES.contains(&code)

@@ -82,7 +82,16 @@ fn a_type_with_a_guard_is_checked_first() {
 
 #[test]
 fn a_type_can_hold_data_even_if_nothing_is_checked_before_its_delete() {
-    for name in ["AWS::S3::Bucket", "AWS::EC2::Volume", "AWS::Redshift::Cluster", "AWS::OpenSearchService::Domain"] {
+    for name in [
+        "AWS::S3::Bucket",
+        "AWS::EC2::Volume",
+        "AWS::Redshift::Cluster",
+        "AWS::OpenSearchService::Domain",
+        "AWS::MSK::Cluster",
+        "AWS::WorkSpaces::Workspace",
+        "AWS::Kinesis::Stream",
+        "AWS::KMS::Key",
+    ] {
         assert!(can_hold_data(name), "{name}");
     }
     for name in ["AWS::SQS::Queue", "AWS::Lambda::Function", "AWS::IAM::Role", "AWS::CDK::Metadata"] {

@@ -70,7 +70,7 @@ async fn tear_down(lock: &mut Lock, cold: bool) -> Result<(), Failure> {
     let setup = Setup::of(SAMPLE)?;
     let (bucket, run, services, keeper) = (&setup.bucket, &setup.run, &setup.services, setup.keeper());
 
-    ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone() }, &keeper).await?;
+    ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }, &keeper).await?;
     lock.acquire = bucket.rules.taken().len();
     ebb_lock_keeper::handle(KeeperRequest::Renew { execution: ARN.into(), run: Some(Box::new(run.clone())) }, &keeper).await?;
     lock.renew = bucket.rules.taken().len();

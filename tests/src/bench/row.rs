@@ -21,7 +21,8 @@ pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Millis), Fail
     let state = json!({"version": 11, "stackName": "OrdersApi", "region": "us-west-2", "resources": rows}).to_string();
     let size = state.len() as u64;
     let setup = Setup::of(state)?;
-    ebb_lock_keeper::handle(KeeperRequest::Acquire { run: setup.run.clone() }, &setup.keeper()).await?;
+    ebb_lock_keeper::handle(KeeperRequest::Acquire { run: setup.run.clone(), execution: Default::default() }, &setup.keeper())
+        .await?;
     let request = PlanRequest { run: setup.run.clone(), drive: 1, step: 0, errors_since: None, results: Vec::new() };
     let answer: PlanAnswer = read(ebb_planner::handle(PlannerRequest::Plan(Box::new(request)), &setup.planner()).await?)?;
     let worker = ebb_worker::Deps {

@@ -110,7 +110,7 @@ impl App {
         let run = self.check(request).await?;
         let keeper =
             ebb_lock_keeper::Deps { services: self.services.clone(), guardrails: self.guardrails.clone(), home_region: None };
-        ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone() }, &keeper).await?;
+        ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }, &keeper).await?;
         let (planner, mut step, mut results) = (self.planner(), 0, Vec::new());
         loop {
             let request = PlanRequest { run: run.clone(), drive: 1, step, errors_since: None, results };

@@ -92,7 +92,7 @@ impl Executions {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn with<T>(&self, arn: &str, what: impl FnOnce(&mut Execution) -> T) -> Option<T> {
+    pub(super) fn with<T>(&self, arn: &str, what: impl FnOnce(&mut Execution) -> T) -> Option<T> {
         self.all().iter_mut().find(|execution| execution.arn == arn).map(what)
     }
 

@@ -415,7 +415,7 @@ impl<F: Future> Future for Killable<F> {
 
 /// The lock-keeper's `force-unlock`, invoked by an operator.
 pub async fn force_unlock(sim: &Arc<Sim>, payload: Value) -> Result<Value, Fault> {
-    debug_assert!(actor().name != "lock-keeper");
+    assert!(actor().name != "lock-keeper");
     let container = sim.functions().container(sim, 2);
     let work = container.handle(payload);
     let actor = Actor { name: "operator", invocation: 0, run: None };

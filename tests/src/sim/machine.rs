@@ -163,7 +163,9 @@ impl Runner {
     }
 
     fn context(&self, scope: &Scope<'_>, retries: u32) -> Value {
-        let mut context = json!({"Execution": {"Id": self.arn, "Name": self.name}, "State": {"RetryCount": retries}});
+        let redrives = self.sim.executions.with(&self.arn, |execution| execution.redrives);
+        let execution = json!({"Id": self.arn, "Name": self.name, "RedriveCount": redrives.unwrap_or_default()});
+        let mut context = json!({"Execution": execution, "State": {"RetryCount": retries}});
         if let Some(item) = &scope.item {
             context["Map"] = json!({"Item": {"Value": item}});
         }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::shared::names;
-use crate::graph::{Graph, Node};
+use super::kms_keys::keep_keys;
+use crate::graph::Graph;
 use crate::ports::provider::{holds_mask, is_custom_resource};
 use crate::progress::Preflight;
 use crate::record::{Answer, Exports, PlanNext, RECORD_VERSION, ResourceRecord, RunRecord, StateDigests};
@@ -112,50 +112,5 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
         absent: false,
         run_error: None,
         ended: None,
-    }
-}
-
-/// Retains each key that encrypts a final snapshot of this run, or automated backups that stay: without the key, no one can
-/// restore them. Also retains the key of a retained resource in another stack of the run: when the state of a nested stack is
-/// deleted, no state shows any more that the resource needs the key.
-fn keep_keys(run: &Run, graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>, now: Millis) {
-    let nodes = graph.nodes();
-    let takes_snapshot = |by: &Node| {
-        let is_supported = ebb_types::find(&by.row.resource_type).snapshot.is_some();
-        let is_taken = is_supported && by.row.policy() == Policy::Snapshot || final_snapshot::is_taken_anyway(&by.row);
-        !run.options.skip_final_snapshot && is_taken
-    };
-    let leaves_data =
-        |by: &Node| takes_snapshot(by) || by.row.policy() != Policy::Retain && final_snapshot::keeps_backups(&by.row.properties);
-    let stays = |by: &&Node| leaves_data(by) || by.row.policy() == Policy::Retain;
-    for (node, of) in nodes.iter().enumerate() {
-        if !matches!(of.row.resource_type.as_str(), "AWS::KMS::Key" | "AWS::KMS::ReplicaKey") {
-            continue;
-        }
-        let user_of = |key: usize| {
-            let uses = |by: &usize| leaves_data(&nodes[*by]) && !graph.is_only_depends_on(*by, key);
-            graph.needed_by(key).iter().copied().find(uses)
-        };
-        // A resource that names an alias of the key uses the key, too.
-        let aliases = graph.needed_by(node).iter().copied().filter(|&by| nodes[by].row.resource_type == "AWS::KMS::Alias");
-        let key: Vec<usize> = std::iter::once(node).chain(aliases).collect();
-        let user = key.iter().copied().find_map(user_of).map(|by| &nodes[by]);
-        // No edge leads from a resource of a nested stack to a key of the parent, but its properties name the key or an alias.
-        let ids: Vec<&str> = key.iter().filter_map(|&n| nodes[n].row.physical_id.as_deref()).collect();
-        let names_key =
-            |by: &&Node| by.stack != of.stack && by.row.properties.values().any(|value| ids.iter().any(|id| names(value, id)));
-        if let Some(by) = user.or_else(|| nodes.iter().filter(stays).find(names_key))
-            && let Some(resource) = resources.get_mut(&of.id).filter(|resource| resource.status == Status::Waiting)
-        {
-            let name = text::display(&by.id);
-            resource.status = Status::Retained;
-            resource.reason = Some(Code::HoldsRetained.into());
-            resource.message = Some(match by.row.policy() {
-                Policy::Retain => format!("is used by {name}, which is retained"),
-                _ if takes_snapshot(by) => format!("encrypts the final snapshot of {name}"),
-                _ => format!("encrypts the automated backups of {name}"),
-            });
-            resource.ended_at = now;
-        }
     }
 }

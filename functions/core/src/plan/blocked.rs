@@ -157,30 +157,48 @@ impl Settling<'_, '_> {
         graph.needed_by(node).iter().find(uses).copied().filter(|_| entry.needed_while_used)
     }
 
-    /// The first resource that stays although AWS would delete it together with `node`. It can also be in the parent stack or
-    /// in a nested stack.
     fn contained_resource(&self, node: usize) -> Option<usize> {
+        self.contained_resources(node).first().copied()
+    }
+
+    /// The resources that stay although AWS would delete them together with `node`. They can also be in the parent stack or in a
+    /// nested stack.
+    fn contained_resources(&self, node: usize) -> Vec<usize> {
         let nodes = self.state.graph.nodes();
         let contains = self.state.critical_path.known(node).entry.contains;
         if contains.is_empty() {
-            return None;
+            return Vec::new();
         }
         let is_parent = |&&n: &&usize| nodes[n].row.is_nested_stack() && nodes[n].stack != nodes[node].stack;
         let above = self.state.graph.needs(node).iter().filter(is_parent);
         let of_parent =
             above.flat_map(|&n| self.state.graph.needed_by(n).iter().filter(move |&&by| nodes[by].stack == nodes[n].stack));
-        self.state.graph.needed_by(node).iter().chain(of_parent).find_map(|&by| self.stays(by, contains))
+        self.state.graph.needed_by(node).iter().chain(of_parent).flat_map(|&by| self.staying(by, contains)).collect()
     }
 
-    /// `by`, or a resource of the nested stack `by`, if it has one of these types and stays.
-    fn stays(&self, by: usize, types: &[&str]) -> Option<usize> {
+    /// `by`, or the resources of the nested stack `by`, if they have one of these types and stay.
+    fn staying(&self, by: usize, types: &[&str]) -> Vec<usize> {
         let nodes = self.state.graph.nodes();
-        if nodes[by].row.is_nested_stack() {
-            let members = self.state.graph.needed_by(by).iter().filter(|&&member| nodes[member].stack != nodes[by].stack);
-            return members.into_iter().find_map(|&member| self.stays(member, types));
+        match (nodes[by].row.is_nested_stack(), self.state.status(by)) {
+            // Ebb does not read the state of a retained stack, so it may contain any type.
+            (true, Some(Status::Retained)) => vec![by],
+            (true, _) => {
+                let members = self.state.graph.needed_by(by).iter().filter(|&&member| nodes[member].stack != nodes[by].stack);
+                members.flat_map(|&member| self.staying(member, types)).collect()
+            }
+            (false, Some(Status::Retained | Status::Skipped)) if types.contains(&nodes[by].row.resource_type.as_str()) => {
+                vec![by]
+            }
+            (false, _) => Vec::new(),
         }
-        let stays = matches!(self.state.status(by)?, Status::Retained | Status::Skipped);
-        (stays && types.contains(&nodes[by].row.resource_type.as_str())).then_some(by)
+    }
+
+    /// A retained resource of `stack`, and its container in another stack, which a later run could delete.
+    fn retained_in_container(&self, stack: &str) -> Option<(usize, usize)> {
+        let nodes = self.state.graph.nodes();
+        let is_left = |row: &ResourceRecord| !matches!(row.status, Status::Deleted | Status::Retained);
+        let mut others = self.state.rows().filter(|&(n, row)| is_left(row) && nodes[n].stack != stack);
+        others.find_map(|(n, _)| Some((self.contained_resources(n).into_iter().find(|&kept| nodes[kept].stack == stack)?, n)))
     }
 
     fn block(&mut self, node: usize, by: usize) {
@@ -247,6 +265,15 @@ impl Settling<'_, '_> {
             self.state.set(node, Status::Skipped);
         } else if let Some(by) = self.blocker(node) {
             self.block(node, by);
+        } else if let Some((kept, container)) = self.retained_in_container(&child) {
+            // Without this state, the next run would delete the container and the retained resource in it.
+            let [kept, container] = [kept, container].map(|n| self.state.id(n));
+            self.state.explain(
+                node,
+                Code::HoldsRetained,
+                format!("its state stays, because {kept} is retained and needs {container}"),
+            );
+            self.state.set(node, Status::Skipped);
         } else {
             if let Some(digests) = self.state.record.stacks.get_mut(&child) {
                 digests.removed = true;

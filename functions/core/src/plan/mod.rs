@@ -9,6 +9,7 @@ mod blocked;
 mod contents;
 mod critical_path;
 mod frontier;
+mod kms_keys;
 mod known;
 mod looks;
 mod parents;
@@ -24,6 +25,7 @@ mod tests;
 pub use begin::begin;
 pub use critical_path::CriticalPath;
 pub use frontier::MAX_TASKS;
+pub use kms_keys::{keep_key, needed_keys, own_keys};
 pub use looks::looks;
 pub use shared::{Neighbour, share};
 

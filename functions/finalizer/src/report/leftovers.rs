@@ -53,7 +53,7 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
                 add("retained", format!("it {}; {state}", message()), None);
             }
             (Status::Retained, _) => add("retained", format!("its DeletionPolicy keeps it; {state}"), None),
-            (Status::Deleted, "AWS::KMS::Key" | "AWS::KMS::ReplicaKey") => {
+            (Status::Deleted, name) if ebb_types::is_kms_key(name) => {
                 let what = "AWS deletes the key after a waiting period of 7 to 30 days. Until then you can keep it";
                 add("pendingDeletion", what.into(), keep_key(&row.physical_id, &record.run.region));
             }

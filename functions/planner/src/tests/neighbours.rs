@@ -1,8 +1,10 @@
 //! Tests runs whose neighbours record the same resources, or use values of the run's stacks.
 
 use ebb_core::kept::Kept;
+use ebb_core::keys::needed_key;
 use ebb_core::payload::{CheckNext, PlanNext, PlanRequest};
-use ebb_core::{Preflight, Run, RunRecord, RunResult, Status, TaskOutcome};
+use ebb_core::ports::BucketErrorKind;
+use ebb_core::{Code, Preflight, Run, RunRecord, RunResult, Status, TaskOutcome};
 use serde_json::{Value, json};
 
 use crate::testing::*;
@@ -346,4 +348,80 @@ async fn a_stack_that_a_person_keeps_during_a_pause_loses_nothing_more() {
     fixture.put_lock(&run.key(), &run, None);
     let answer = fixture.plan(&request).await;
     assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, Some("Interrupted")));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_second_run_keeps_the_container_of_a_retained_resource_in_a_nested_stack() {
+    let fixture = Fixture::new();
+    let parent = json!({
+        "Db": row("AWS::Glue::Database", "orders", json!({}), &[]),
+        "Topic": row("AWS::SNS::Topic", "news", json!({}), &[]),
+        "N": row("AWS::CloudFormation::Stack", "n", json!({}), &["Db", "Topic"]),
+    });
+    let mut table = row("AWS::Glue::Table", "orders|items", json!({"DatabaseName": "orders"}), &[]);
+    table["deletionPolicy"] = json!("Retain");
+    let first = stack(&fixture, "S", parent);
+    stack(&fixture, "S~N", json!({"Table": table}));
+    assert_eq!(to_the_end(&mut Drive::of(&fixture, first.clone())).await, ["S/Topic"]);
+
+    let second = Run { run_id: "second".into(), ..first };
+    for stack in ["S", "S~N"] {
+        fixture.put_lock(&second.key().sibling(stack), &second, None);
+    }
+    assert_eq!(to_the_end(&mut Drive::of(&fixture, second.clone())).await, [""; 0]);
+    let why = "its state stays, because S~N/Table is retained and needs S/Db";
+    assert_eq!(row_of(&fixture.record(&second), "S/N"), (Status::Skipped, why));
+}
+
+const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+
+/// A stack with a database whose key is in another stack.
+fn encrypted_database(fixture: &Fixture, key: &str, policy: &str) -> Run {
+    let mut database = row("AWS::RDS::DBCluster", "db", json!({"KmsKeyId": key}), &[]);
+    database["deletionPolicy"] = json!(policy);
+    stack(fixture, "Data", json!({"Db": database}))
+}
+
+fn key_stack(fixture: &Fixture) -> Run {
+    Run { run_id: "keys".into(), ..stack(fixture, "Keys", json!({"Key": row("AWS::KMS::Key", KEY, json!({}), &[])})) }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_stays_if_an_earlier_teardown_left_data_that_needs_it() {
+    let arn = format!("arn:aws:kms:us-east-1:123456789012:key/{KEY}");
+    for (key, policy, status, why) in [
+        (arn.as_str(), "Snapshot", Status::Retained, "encrypts the final snapshot of Data/Db"),
+        (KEY, "Retain", Status::Retained, "is used by Data/Db, which is retained"),
+        (KEY, "Delete", Status::Deleted, ""),
+    ] {
+        let fixture = Fixture::new();
+        to_the_end(&mut Drive::of(&fixture, encrypted_database(&fixture, key, policy))).await;
+        let keys = key_stack(&fixture);
+        to_the_end(&mut Drive::of(&fixture, keys.clone())).await;
+        let record = fixture.record(&keys);
+        let found = row_of(&record, "Keys/Key");
+        assert!(found.0 == status && found.1.starts_with(why), "{policy}: {found:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_dry_run_and_a_refused_run_keep_no_key() {
+    for dry_run in [true, false] {
+        let fixture = Fixture::new();
+        let run = Run { dry_run, options: Default::default(), ..encrypted_database(&fixture, KEY, "Snapshot") };
+        let mut drive = Drive::of(&fixture, run);
+        drive.plan().await;
+        drive.all(TaskOutcome::Checked(Preflight::Refuses { reason: Code::Protected, message: "on".into() }), &[]);
+        assert_eq!(drive.plan().await.next, PlanNext::Finish);
+        assert_eq!(fixture.object(&needed_key(KEY)), None);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_delete_begins_while_a_needed_key_cannot_be_written_or_read() {
+    let fixture = Fixture::new();
+    for (call, run) in [("PUT", encrypted_database(&fixture, KEY, "Snapshot")), ("GET", key_stack(&fixture))] {
+        fixture.fail(format!("{call} {}", needed_key(KEY)), 1, BucketErrorKind::Unavailable);
+        assert_eq!(Drive::of(&fixture, run).plan().await.next, PlanNext::Wait, "{call}");
+    }
 }

@@ -125,13 +125,26 @@ async fn an_index_in_an_unknown_format_stays_and_gives_a_warning() {
     }
 }
 
+#[tokio::test(start_paused = true)]
+async fn the_entries_are_also_removed_from_the_index_of_another_region() {
+    let (bucket, other) = (memory(AFTER), "cdkd/_index/eu-west-1/exports.json");
+    bucket.raw_put(other, INDEX);
+    assert_eq!(remove(&bucket).await, Vec::<String>::new());
+    assert_eq!(bucket.snapshot()[other], AFTER);
+}
+
+async fn remove_from_one(replay: &Replay) -> Vec<String> {
+    let bucket = S3Bucket::new(&replay.config(), "b", "123456789012");
+    remove_from(&bucket, &key().exports_index(), &key(), &VirtualClock::starting_at(NOW)).await
+}
+
 /// Answers each write with the next of `writes`. Each read before a write returns a new ETag.
 async fn contended(writes: Vec<Answer>) -> (Vec<String>, Vec<Sent>, Duration) {
     const ETAGS: [&str; 6] = ["\"e0\"", "\"e1\"", "\"e2\"", "\"e3\"", "\"e4\"", "\"e5\""];
     let reads = ETAGS.map(|etag| answer(200, INDEX).with("etag", etag));
     let replay = Replay::new(reads.into_iter().zip(writes).flat_map(|(read, write)| [read, write]));
     let before = tokio::time::Instant::now();
-    let warnings = remove(&S3Bucket::new(&replay.config(), "b", "123456789012")).await;
+    let warnings = remove_from_one(&replay).await;
     let writes: Vec<Sent> = replay.sent().into_iter().filter(|sent| sent.method == "PUT").collect();
     for (write, etag) in writes.iter().zip(ETAGS) {
         assert_eq!(write.header("if-match"), Some(etag), "a write has the ETag of the last read");
@@ -163,5 +176,5 @@ async fn any_other_error_gives_one_warning() {
     let (warnings, writes, _) = contended(vec![refused(403, "AccessDenied")]).await;
     assert_eq!((warnings.len(), writes.len()), (1, 1));
     let denied = Replay::new([refused(403, "AccessDenied")]);
-    assert_eq!(remove(&S3Bucket::new(&denied.config(), "b", "123456789012")).await.len(), 1);
+    assert_eq!(remove_from_one(&denied).await.len(), 1);
 }

@@ -6,24 +6,35 @@ use ebb_core::ports::{Bucket, BucketError};
 use ebb_core::{Clock, Millis, text};
 use serde::Deserialize;
 
+use crate::at_once;
 use crate::stacks::keys_under;
 
 /// The longest time that cdkd waits for one resource.
 const LONGEST_WAIT: Millis = 60 * 60_000;
 
-/// A state or a rollback journal that was written at most this long ago has a living writer.
+/// A state, a rollback journal or an event that was written at most this long ago has a living writer.
 const JUST_WRITTEN: Millis = 5 * 60_000;
 
-/// Whether the owner of the lock in this folder still works.
+/// Whether the owner of the lock in the folder `{prefix}/{stack}/{region}/` still works.
 pub(super) async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &str) -> Result<bool, BucketError> {
-    for file in ["state.json", "rollback-journal.json"] {
-        let object = bucket.get(&format!("{folder}{file}")).await?;
-        let written = object.and_then(|object| Some((object.last_modified?, object.date.unwrap_or(clock.now()))));
-        if written.is_some_and(|(at, now)| now.saturating_sub(at) < JUST_WRITTEN) {
-            return Ok(true);
-        }
-    }
-    is_waiting(bucket, clock, &format!("{folder}deployments/")).await
+    let (stack, region) = folder.trim_end_matches('/').rsplit_once('/').unwrap_or_default();
+    // While cdkd deploys a nested stack, it writes only the files of that stack.
+    let mut keys = keys_under(bucket, &format!("{stack}~")).await?;
+    keys.retain(|key| key.strip_prefix(stack).and_then(|rest| rest.split('/').nth(1)) == Some(region));
+    keys.extend(keys_under(bucket, folder).await?);
+    // Every stream counts: the newest one can be that of a command which did not get the lock.
+    keys.retain(|key| ["/state.json", "/rollback-journal.json", ".jsonl"].iter().any(|end| key.ends_with(end)));
+    let reads: Vec<_> = keys.iter().map(|key| shows_work(bucket, clock, key)).collect();
+    Ok(at_once(reads).await.into_iter().collect::<Result<Vec<_>, _>>()?.contains(&true))
+}
+
+async fn shows_work(bucket: &dyn Bucket, clock: &dyn Clock, key: &str) -> Result<bool, BucketError> {
+    let Some(object) = bucket.get(key).await? else { return Ok(false) };
+    let now = object.date.unwrap_or(clock.now());
+    Ok(match key.ends_with(".jsonl") {
+        true => is_running(&String::from_utf8_lossy(&object.body), now),
+        false => object.last_modified.is_some_and(|at| now.saturating_sub(at) < JUST_WRITTEN),
+    })
 }
 
 /// The parts of an event that matter here.
@@ -32,28 +43,24 @@ pub(super) async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &s
 struct Event {
     timestamp: String,
     event_type: String,
+    stack_name: Option<String>,
     logical_id: Option<String>,
 }
 
-/// Whether the newest run in this folder of events has not ended and still waits for a resource.
-async fn is_waiting(bucket: &dyn Bucket, clock: &dyn Clock, folder: &str) -> Result<bool, BucketError> {
-    // The names of the streams sort by time.
-    let streams = keys_under(bucket, folder).await?.into_iter().filter(|key| key.ends_with(".jsonl"));
-    let Some(newest) = streams.max() else { return Ok(false) };
-    let Some(object) = bucket.get(&newest).await? else { return Ok(false) };
-    let body = String::from_utf8_lossy(&object.body);
-    let mut started = HashMap::new();
-    for event in body.lines().filter_map(|line| serde_json::from_str::<Event>(line).ok()) {
-        match (event.event_type.as_str(), event.logical_id) {
-            ("RUN_FINISHED", _) => return Ok(false),
-            ("RESOURCE_STARTED", Some(id)) => drop(started.insert(id, event.timestamp)),
-            (_, Some(id)) => drop(started.remove(&id)),
-            _ => {}
-        }
-    }
+/// Whether the run of this stream has not ended, and waits for a resource or has just finished one.
+fn is_running(stream: &str, now: Millis) -> bool {
     // Both times are in the same ISO format.
-    let oldest = text::iso(clock.now().saturating_sub(LONGEST_WAIT));
-    Ok(started.into_values().any(|timestamp| timestamp >= oldest))
+    let is_younger = |event: &Event, age| event.timestamp >= text::iso(now.saturating_sub(age));
+    let mut works_on = HashMap::new();
+    for event in stream.lines().filter_map(|line| serde_json::from_str::<Event>(line).ok()) {
+        let works = match event.event_type.as_str() {
+            "RUN_FINISHED" => return false,
+            "RESOURCE_STARTED" => is_younger(&event, LONGEST_WAIT),
+            _ => is_younger(&event, JUST_WRITTEN),
+        };
+        works_on.insert((event.stack_name, event.logical_id), works);
+    }
+    works_on.into_values().any(|works| works)
 }
 
 #[cfg(test)]
@@ -71,34 +78,44 @@ mod tests {
     async fn a_run_works_while_it_waits_for_a_resource() {
         let event = |kind: &str, id: &str, minutes_ago: u64| json!({"timestamp": text::iso(T - minutes_ago * 60_000), "eventType": kind, "stackName": "S", "logicalId": id});
         let finished = json!({"timestamp": text::iso(T), "eventType": "RUN_FINISHED", "stackName": "S"});
+        let mut of_nested_stack = event("RESOURCE_SUCCEEDED", "Db", 6);
+        of_nested_stack["stackName"] = json!("S~N");
         for (events, active) in [
             (vec![], false),
             (vec![event("RESOURCE_STARTED", "Db", 59)], true),
             (vec![event("RESOURCE_STARTED", "Db", 61)], false),
-            (vec![event("RESOURCE_STARTED", "Db", 9), event("RESOURCE_SUCCEEDED", "Db", 1)], false),
-            (vec![event("RESOURCE_STARTED", "Db", 9), event("RESOURCE_FAILED", "Queue", 1)], true),
-            (vec![event("RESOURCE_STARTED", "Db", 9), finished], false),
+            (vec![event("RESOURCE_STARTED", "Db", 9), event("RESOURCE_SUCCEEDED", "Db", 6)], false),
+            (vec![event("RESOURCE_STARTED", "Db", 9), event("RESOURCE_SUCCEEDED", "Db", 1)], true),
+            (vec![event("RESOURCE_STARTED", "Db", 9), of_nested_stack], true),
+            (vec![event("RESOURCE_STARTED", "Db", 9), event("RESOURCE_FAILED", "Queue", 6)], true),
+            (vec![event("RESOURCE_STARTED", "Db", 9), finished.clone()], false),
         ] {
             let clock = VirtualClock::starting_at(T);
             let bucket = MemoryBucket::plain("b", Arc::new(clock));
-            let old = format!("{}\n", event("RESOURCE_STARTED", "Db", 1));
-            bucket.raw_put("f/deployments/20251201T000000000Z-1a2b3c4d.jsonl", old);
+            // A later command did not get the lock.
+            bucket.raw_put("p/S/r/deployments/20251207T000000000Z-1a2b3c4d.jsonl", finished.to_string());
             let stream: String = events.iter().map(|event| format!("{event}\n")).collect();
-            bucket.raw_put("f/deployments/20251206T000000000Z-1a2b3c4d.jsonl", stream);
-            bucket.raw_put("f/deployments/index.json", "{}");
-            assert_eq!(is_active(&bucket, &clock, "f/").await, Ok(active), "{events:?}");
+            bucket.raw_put("p/S/r/deployments/20251206T000000000Z-1a2b3c4d.jsonl", stream);
+            bucket.raw_put("p/S/r/deployments/index.json", "{}");
+            assert_eq!(is_active(&bucket, &clock, "p/S/r/").await, Ok(active), "{events:?}");
         }
     }
 
     #[tokio::test]
     async fn a_run_works_while_it_writes_the_state() {
-        for (file, minutes_ago, active) in [("state.json", 4, true), ("rollback-journal.json", 4, true), ("state.json", 6, false)]
-        {
+        for (file, minutes_ago, active) in [
+            ("S/r/state.json", 4, true),
+            ("S/r/rollback-journal.json", 4, true),
+            ("S/r/state.json", 6, false),
+            ("S~N/r/state.json", 4, true),
+            ("S~N/other/state.json", 4, false),
+            ("S2/r/state.json", 4, false),
+        ] {
             let clock = VirtualClock::starting_at(T);
             let bucket = MemoryBucket::plain("b", Arc::new(clock));
-            bucket.raw_put(&format!("f/{file}"), "{}");
+            bucket.raw_put(&format!("p/{file}"), "{}");
             bucket.written_at(T - minutes_ago * 60_000);
-            assert_eq!(is_active(&bucket, &clock, "f/").await, Ok(active), "{file} {minutes_ago}");
+            assert_eq!(is_active(&bucket, &clock, "p/S/r/").await, Ok(active), "{file} {minutes_ago}");
         }
     }
 }

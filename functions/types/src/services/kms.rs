@@ -2,7 +2,7 @@ use crate::{MINUTE, Type};
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::KMS::Alias").provider(&["kms:DeleteAlias"]).gone(&["NotFoundException"]).needed_while_used(),
-    Type::new("AWS::KMS::Key")
+    Type::new("AWS::KMS::Key").holds_data()
         .provider(&["kms:ListGrants", "kms:ScheduleKeyDeletion"])
         .gone(&[
             "NotFoundException",
@@ -14,5 +14,5 @@ pub(super) const TYPES: &[Type] = &[
         .retry(&[("KMSInvalidStateException~creating", 5, 2 * MINUTE)])
         .needed_while_used()
         .note("scheduled for deletion after its recorded waiting period, or after 7 days"),
-    Type::new("AWS::KMS::ReplicaKey").needed_while_used(),
+    Type::new("AWS::KMS::ReplicaKey").holds_data().needed_while_used(),
 ];

@@ -172,3 +172,14 @@ fn a_nested_stack_is_settled_after_its_resources_left_the_state() {
     assert!(bench.record.counts().is_clean(), "{:?}", bench.record.counts());
     assert!(bench.record.stacks["Storefront~SearchNested1B"].removed);
 }
+
+// Ebb does not know which tables the stack has.
+#[test]
+fn a_retained_nested_stack_keeps_the_container_that_it_uses() {
+    let mut nodes =
+        rows_in("S", json!([["N", NESTED, null, {}, ["Db", "Base"]], ["Db", "AWS::Glue::Database"], ["Base", QUEUE]]));
+    nodes[0].row.deletion_policy = Some("Retain".into());
+    let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
+    assert_eq!(bench.delete_all(), PlanNext::Finish);
+    assert_eq!((bench.code("Db"), bench.status("Base")), (Some("HoldsRetained"), Status::Deleted));
+}

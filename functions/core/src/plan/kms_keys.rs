@@ -1,0 +1,112 @@
+//! Which KMS keys stay: without its key, no one can read a final snapshot, a backup or retained data.
+
+use std::collections::BTreeMap;
+
+use ebb_types::is_kms_key;
+use serde_json::Value;
+
+use super::shared::names;
+use crate::graph::{Graph, Node};
+use crate::record::ResourceRecord;
+use crate::state::Policy;
+use crate::{Code, Millis, Run, Status, final_snapshot, text};
+
+/// Retains each key that encrypts a final snapshot of this run, or automated backups that stay. Also retains the key of a retained
+/// resource in another stack of the run: when the state of a nested stack is deleted, no state shows any more that the resource
+/// needs the key.
+pub(super) fn keep_keys(run: &Run, graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>, now: Millis) {
+    let nodes = graph.nodes();
+    let staying: Vec<(&Node, String)> = nodes.iter().filter_map(|by| Some((by, why_needed(run, by)?))).collect();
+    for (node, of) in nodes.iter().enumerate().filter(|(_, of)| is_kms_key(&of.row.resource_type)) {
+        // A resource that names an alias of the key uses the key, too.
+        let aliases = graph.needed_by(node).iter().copied().filter(|&by| nodes[by].row.resource_type == "AWS::KMS::Alias");
+        let key: Vec<usize> = std::iter::once(node).chain(aliases).collect();
+        let users =
+            key.iter().flat_map(|&key| graph.needed_by(key).iter().filter(move |&&by| !graph.is_only_depends_on(by, key)));
+        // A retained user blocks the key instead, so that both stay in the state.
+        let by_edge =
+            users.map(|&by| &nodes[by]).filter(|by| by.row.policy() != Policy::Retain).find_map(|by| why_needed(run, by));
+        // No edge leads from a resource of a nested stack to a key of the parent, but its properties name the key or an alias.
+        let ids: Vec<&str> = key.iter().filter_map(|&n| nodes[n].row.physical_id.as_deref()).collect();
+        let names_key = |by: &Node| by.row.properties.values().any(|value| ids.iter().any(|id| names(value, id)));
+        let by_name = || staying.iter().find(|(by, _)| by.stack != of.stack && names_key(by)).map(|(_, why)| why.clone());
+        if let Some(why) = by_edge.or_else(by_name) {
+            keep_key(resources, &of.id, &why, now);
+        }
+    }
+}
+
+/// Retains the key `stack/LogicalId`, unless it is settled already.
+pub fn keep_key(resources: &mut BTreeMap<String, ResourceRecord>, id: &str, why: &str, now: Millis) {
+    if let Some(key) = resources.get_mut(id).filter(|key| key.status == Status::Waiting) {
+        (key.status, key.ended_at) = (Status::Retained, now);
+        (key.reason, key.message) = (Some(Code::HoldsRetained.into()), Some(text::display(why)));
+    }
+}
+
+/// The keys of the run's stacks, with their IDs.
+pub fn own_keys(graph: &Graph) -> impl Iterator<Item = (&Node, &str)> {
+    let keys = graph.nodes().iter().filter(|node| is_kms_key(&node.row.resource_type));
+    keys.filter_map(|node| Some((node, key_id(node.row.physical_id.as_deref()?)?)))
+}
+
+/// The IDs of all other keys that data needs after this run, each with the reason.
+pub fn needed_keys(run: &Run, graph: &Graph) -> BTreeMap<String, String> {
+    let mut needed = BTreeMap::new();
+    for node in graph.nodes().iter().filter(|node| ebb_types::can_hold_data(&node.row.resource_type)) {
+        let Some(why) = why_needed(run, node) else { continue };
+        let ids = node.row.properties.iter().flat_map(|(name, value)| key_ids(name, value));
+        needed.extend(ids.map(|id| (id.to_owned(), why.clone())));
+    }
+    for (_, id) in own_keys(graph) {
+        needed.remove(id);
+    }
+    needed
+}
+
+/// Why the key of this resource is still needed after the run, if it is.
+fn why_needed(run: &Run, Node { id, row, .. }: &Node) -> Option<String> {
+    let is_asked = row.policy() == Policy::Snapshot && ebb_types::find(&row.resource_type).snapshot.is_some();
+    if row.policy() == Policy::Retain {
+        Some(format!("is used by {id}, which is retained"))
+    } else if !run.options.skip_final_snapshot && (is_asked || final_snapshot::is_taken_anyway(row)) {
+        Some(format!("encrypts the final snapshot of {id}"))
+    } else {
+        final_snapshot::keeps_backups(&row.properties).then(|| format!("encrypts the automated backups of {id}"))
+    }
+}
+
+/// The IDs of the keys in a property, at any depth.
+fn key_ids<'a>(name: &str, value: &'a Value) -> Vec<&'a str> {
+    match value {
+        // Another property can have a secret that looks like an ID.
+        Value::String(text) if text.contains(":kms:") || name.to_lowercase().contains("kms") => Vec::from_iter(key_id(text)),
+        Value::Array(items) => items.iter().flat_map(|item| key_ids(name, item)).collect(),
+        Value::Object(members) => members.iter().flat_map(|(name, value)| key_ids(name, value)).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// The ID in a key's ID or ARN: a UUID, or `mrk-` and 32 hexadecimal digits.
+fn key_id(text: &str) -> Option<&str> {
+    let id = text.rsplit(":key/").next()?;
+    let digits = id.strip_prefix("mrk-").unwrap_or(id);
+    (id.len() == 36 && digits.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-')).then_some(id)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_ids_and_arns_of_keys_are_found() {
+        let (single, multi) = ("0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f", "mrk-0a1b2c3d0a1b0a1b0a1b0a1b2c3d4e5f");
+        let properties = json!({
+            "Rules": [{"KMSMasterKeyID": single}], "EncryptionKey": format!("arn:aws:kms:eu-west-1:1:key/{multi}"),
+            "Password": single, "KmsKeyId": "alias/aws/rds", "KmsKeyArn": "***",
+        });
+        assert_eq!(key_ids("", &properties), [single, multi]);
+    }
+}
