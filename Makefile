@@ -19,9 +19,8 @@ PYTEST := $(PYTHON) -m pytest -p no:cacheprovider --timeout 900
 # Most tests of a file share an emulator, so a file runs in one process.
 SIDE_BY_SIDE := -n 4 --dist loadfile --no-loadscope-reorder
 FUNCTIONS := planner worker lock-keeper finalizer console
-# $(call optimised,LEVEL,MORE CRATES): options that set the optimisation level of Ebb's own crates. Level 0 compiles in half the time;
-# level 2 simulates three times as fast.
-optimised = $(foreach crate,core finalizer planner store testing worker $(2),--config=profile.dev.package.ebb-$(crate).opt-level=$(1))
+# Options with which Ebb's own crates compile faster and run slower.
+NOT_OPTIMISED := $(foreach crate,core finalizer planner store testing types worker,--config=profile.dev.package.ebb-$(crate).opt-level=0)
 # The packages are installed while Rust compiles: .ci/setup FILE… -- COMMAND…
 EMULATOR := infra/requirements.txt tests/emulator/requirements.txt
 REQUIREMENTS := $(EMULATOR) tests/requirements.txt
@@ -58,7 +57,7 @@ setup: ## check the toolchains and make the Python environment; the other comman
 demo: ## watch a teardown on an emulated AWS; SCENARIO=stuck|held|expired|stop|shared
 	@# Without default features, the worker has only the services of the demo's stack. That halves the time of a first build.
 	@# With ebb-testing, the tests use the other crates that this compiles.
-	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) testing) --bins --no-default-features $(call optimised,0)
+	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) testing) --bins --no-default-features $(NOT_OPTIMISED)
 	@$(PYTHON) tests/demo $(SCENARIO)
 
 .PHONY: console
@@ -75,7 +74,7 @@ TEST ?=
 .PHONY: unit
 unit: setup ## the unit tests of one crate, or some of them: CRATE=core TEST=plan::
 	@$(PYTHON) .ci/aws_client.py
-	cargo test --package ebb-$(CRATE) --lib -- $(TEST)
+	cargo test $(NOT_OPTIMISED) --package ebb-$(CRATE) --lib -- $(TEST)
 
 .PHONY: e2e
 e2e: binaries ## end-to-end tests only; SUITE=stop runs tests/e2e/test_stop.py
@@ -93,7 +92,7 @@ screenshots: binaries ## make the pictures for the README, docs/images/*.png; ne
 SEEDS ?= 20000
 .PHONY: soak
 soak: ## simulate many teardowns with random faults of AWS, S3 and Lambda: SEEDS=20000
-	@cargo run $(call optimised,2,tests) --package ebb-tests --bin soak -- --seeds $(SEEDS)
+	@cargo run --package ebb-tests --bin soak -- --seeds $(SEEDS)
 
 .PHONY: model
 model: ## model-check the lock: every order of what two runs, a keeper, cdkd and an operator do

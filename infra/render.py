@@ -19,7 +19,7 @@ PARTS = ("parts.yaml", "console.yaml")
 ROLES = {"template.yaml": "WorkerRole", "target-role.yaml": "TargetRole"}
 
 
-class Loader(yaml.SafeLoader):
+class Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
     """Reads CloudFormation's short forms: `!Ref X` becomes {"Ref": "X"}."""
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from emulator import Emulator, seed, until
 
 from app import ARTIFACTS, App, outcome
-from emulator.deploy import FUNCTIONS, zipped
+from emulator.deploy import FUNCTIONS, function_zip
 
 
 def test_a_run_continues_after_an_update_of_the_functions() -> None:
@@ -15,8 +15,7 @@ def test_a_run_continues_after_an_update_of_the_functions() -> None:
         for number in range(10):
             seed.parameter(stack, f"P{number}", needs=[f"P{number - 1}"] if number else [])
         stack.write()
-        # Another file in the zip, so that the code changes.
-        code = {name: zipped({"bootstrap": (ARTIFACTS / name).read_bytes(), "RELEASE": b"next"}) for name in FUNCTIONS}
+        code = {name: function_zip(emulator, ARTIFACTS / name) for name in FUNCTIONS}
         emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "match": "/Upgraded/", "forever": True, "delay_ms": 5000, "agent": "rust"})
         execution = app.start({"stack": "Upgraded", "region": "us-east-1", "confirm": "Upgraded"})
         until(lambda: len(emulator.journal(action="DeleteParameter", agent="rust")) >= 1)
@@ -26,5 +25,6 @@ def test_a_run_continues_after_an_update_of_the_functions() -> None:
             assert answer["CodeSha256"] != before[name]
         emulator.client("lambda").update_function_configuration(FunctionName="ebb-planner", Description="the next release")
         assert emulator.describe(execution)["status"] == "RUNNING", "the update happened during the run"
+        emulator.remove_faults()
         assert outcome(emulator.wait(execution)) == ("SUCCEEDED", "Deleted")
         assert stack.survivors() == [] and app.lock("Upgraded") is None

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 import hashlib
 import json
+import os
 import platform
+import shlex
+import shutil
 import sys
+import tempfile
 import zipfile
 from io import BytesIO
 from pathlib import Path
@@ -31,7 +35,7 @@ def deploy(emulator: Emulator, source: Path, parameters: dict[str, str], artifac
     s3, cloudformation = emulator.client("s3"), emulator.client("cloudformation")
     s3.create_bucket(Bucket=ARTIFACTS)
     if artifacts:
-        prefix = upload(s3, artifacts, source.parent)
+        prefix = upload(emulator, artifacts, source.parent)
         parameters = {"ArtifactBucket": ARTIFACTS, "ArtifactPrefix": prefix, "Architecture": _ARCHITECTURE, **parameters}
     s3.put_object(Bucket=ARTIFACTS, Key=source.name, Body=json.dumps(render(source.name)).encode())
     request: dict[str, Any] = {
@@ -57,18 +61,30 @@ def _update(cloudformation: Any, request: dict[str, Any]) -> None:
             raise
 
 
-def upload(s3: Any, artifacts: Path, definitions: Path) -> str:
-    """Put one zip per function, its executable named `bootstrap`, and the state machines' definitions into the bucket, under a
+def upload(emulator: Emulator, artifacts: Path, definitions: Path) -> str:
+    """Put one zip per function and the state machines' definitions into the bucket, under a
     prefix that is named after the content; returns the prefix."""
-    bodies = {f"{name}-{_ARCHITECTURE}.zip": zipped({"bootstrap": (artifacts / name).read_bytes()}) for name in FUNCTIONS}
+    bodies = {f"{name}-{_ARCHITECTURE}.zip": function_zip(emulator, artifacts / name) for name in FUNCTIONS}
     bodies |= {path.name: path.read_bytes() for path in sorted(definitions.glob("*.asl.json"))}
     content = hashlib.sha256()
     for body in bodies.values():
         content.update(body)
     prefix = f"{content.hexdigest()[:12]}/"
     for name, body in bodies.items():
-        s3.put_object(Bucket=ARTIFACTS, Key=prefix + name, Body=body)
+        emulator.client("s3").put_object(Bucket=ARTIFACTS, Key=prefix + name, Body=body)
     return prefix
+
+
+def function_zip(emulator: Emulator, program: Path) -> bytes:
+    """A new zip whose `bootstrap` starts a copy of the program. The program is not in the zip: MiniStack would hash its 100 MB for each
+    container. The tests of `infra/deploy` use whole zips."""
+    copy = Path(tempfile.mkdtemp(dir=emulator.directory)) / "bootstrap"
+    try:
+        os.link(program, copy)
+    except OSError:  # another file system
+        shutil.copy(program, copy)
+    copy.chmod(0o755)
+    return zipped({"bootstrap": f"#!/bin/sh\nexec {shlex.quote(str(copy))}\n".encode()})
 
 
 def zipped(files: dict[str, bytes]) -> bytes:

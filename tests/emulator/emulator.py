@@ -183,7 +183,7 @@ class Emulator:
 
     def mark(self) -> int:
         """The current length of the journal, for `journal(since=…)`."""
-        return len(self.journal())
+        return _http("GET", f"{self.endpoint}/_emulator/mark")["length"]
 
     def add_faults(self, *rules: dict[str, Any]) -> list[int]:
         """Inject faults (see `faults`); returns the ids of the rules."""

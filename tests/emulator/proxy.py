@@ -5,7 +5,7 @@ forwards other calls to MiniStack or, for Step Functions and the services that M
 calls that change something (journal) and the times of calls of traced functions (timings). To control the proxy:
 
     GET /_emulator/journal[?since=N]     POST /_emulator/faults [rules]    DELETE /_emulator/faults    GET /_emulator/fired
-    GET /_emulator/timings
+    GET /_emulator/timings               GET /_emulator/mark
     POST /_emulator/reset                POST /_emulator/config {"cloudcontrol_seconds": 0.4}    GET /_emulator/health
 """
 
@@ -153,6 +153,8 @@ class Proxy:
         page = (call.method, call.path.removeprefix("/_emulator/"))
         if page == ("GET", "journal"):
             return json_reply(self.journal.read(int(call.query.get("since", 0))))
+        if page == ("GET", "mark"):
+            return json_reply({"length": len(self.journal.read())})
         if page == ("GET", "timings"):
             return json_reply(self.timings.read())
         if page == ("GET", "fired"):

@@ -56,6 +56,7 @@ def main() -> None:
     _abort_what_is_stopped()
     _scale_waits(wait_scale)
     _parse_definitions_once()
+    _remember_paths_and_services()
     strict_events.publish_ends(tasks_url, url)
     _list_repositories()
     _serve(listener, port, url)
@@ -213,6 +214,7 @@ def _scale_waits(scale: float) -> None:
 
 def _parse_definitions_once() -> None:
     """Parse each state machine once. Moto parses it for each execution, which takes longer than most of its steps."""
+    from antlr4.RuleContext import RuleContext
     from moto.stepfunctions.parser.asl.parse.asl_parser import AmazonStateLanguageParser
     from moto.stepfunctions.parser.asl.parse.preprocessor import Preprocessor
 
@@ -226,6 +228,19 @@ def _parse_definitions_once() -> None:
         return Preprocessor().visit(tree(definition)), tree(definition)
 
     AmazonStateLanguageParser.parse = staticmethod(program)
+    RuleContext.getText = functools.cache(RuleContext.getText)
+
+
+def _remember_paths_and_services() -> None:
+    """Moto builds a parser for each use of a JSONPath, and lists its own folders for each request."""
+    from moto import backends
+    from moto.stepfunctions.parser.asl.component.common.path import result_path
+    from moto.stepfunctions.parser.asl.utils import json_path
+
+    for module in (json_path, result_path):
+        module.parse = functools.cache(module.parse)
+    services = list(backends.list_of_moto_modules())
+    backends.list_of_moto_modules = lambda: services
 
 
 def _scale_max_wait(scale: float, params: dict[str, Any], **_: Any) -> None:

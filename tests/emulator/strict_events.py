@@ -6,6 +6,7 @@ state machines of each rule whose pattern matches the event.
 
 from __future__ import annotations
 
+import functools
 import json
 import re
 import sys
@@ -14,6 +15,8 @@ import uuid
 from typing import Any
 
 from .clients import make_client
+
+_client = functools.cache(make_client)  # making a client takes longer than most calls
 
 
 def publish_ends(bus_url: str, own_url: str) -> None:
@@ -60,7 +63,7 @@ def _milliseconds(date: Any) -> int | None:
 
 def _deliver(event: dict[str, Any], bus_url: str, own_url: str) -> None:
     try:
-        bus = make_client("events", bus_url, region=event["region"], agent="ebb-strict")
+        bus = _client("events", bus_url, region=event["region"], agent="ebb-strict")
         for rule in bus.list_rules()["Rules"]:
             pattern = rule.get("EventPattern", "")
             if rule["State"] != "ENABLED" or "aws.states" not in pattern:
@@ -69,7 +72,7 @@ def _deliver(event: dict[str, Any], bus_url: str, own_url: str) -> None:
                 continue
             for target in bus.list_targets_by_rule(Rule=rule["Name"])["Targets"]:
                 if ":stateMachine:" in target["Arn"]:
-                    engine = make_client("stepfunctions", own_url, region=event["region"])
+                    engine = _client("stepfunctions", own_url, region=event["region"])
                     engine.start_execution(stateMachineArn=target["Arn"], name=event["id"], input=target_input(target, event))
     except Exception as error:  # an error here must not end the engine
         print(f"an event was not delivered: {error}", file=sys.stderr, flush=True)

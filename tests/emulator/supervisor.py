@@ -22,6 +22,8 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
+from botocore.httpsession import DEFAULT_CA_BUNDLE
+
 from .proxy import Proxy
 
 _SECONDS_TO_START = 60
@@ -61,7 +63,7 @@ class Supervisor:
         """MiniStack needs a port number. So choose a free port, start MiniStack, and check that this process has the port."""
         for _ in range(_ATTEMPTS):
             port = _free_port()
-            child = self._spawn("ministack", [sys.executable, "-P", "-m", "ministack"], self._ministack_environment(port))
+            child = self._spawn("ministack", [sys.executable, "-P", "-m", "emulator.run_ministack"], self._ministack_environment(port))
             if _answers(child, port):
                 return f"http://127.0.0.1:{port}"
             child.kill()
@@ -74,6 +76,7 @@ class Supervisor:
         return {
             **_clean_environment(),
             "AWS_ENDPOINT_URL": self.proxy.url,
+            "SSL_CERT_FILE": str(self._one_certificate()),
             "GATEWAY_PORT": str(port),
             "BIND_HOST": "127.0.0.1",
             "MINISTACK_HOST": "localhost",
@@ -84,6 +87,13 @@ class Supervisor:
             "SFN_WAIT_SCALE": str(self.wait_scale),
             "DOCKER_HOST": "unix:///nowhere",
         }
+
+    def _one_certificate(self) -> Path:
+        """A file with one root certificate. No call uses TLS, but each container would read all certificates of the machine."""
+        first, end, _ = Path(DEFAULT_CA_BUNDLE).read_text().partition("-----END CERTIFICATE-----\n")
+        path = self.directory / "root.pem"
+        path.write_text(first + end)
+        return path
 
     def _start_strict(self) -> subprocess.Popen[bytes]:
         command = [sys.executable, "-P", "-m", "emulator.strict", self.proxy.url, str(self.wait_scale)]
@@ -112,8 +122,8 @@ class Supervisor:
 
 
 def _clean_environment() -> dict[str, str]:
-    """The current environment without variables for accounts, profiles and proxies."""
-    drop = ("AWS_", "MINISTACK_", "MOTO_", "LAMBDA_", "LOCALSTACK_", "SFN_")
+    """The current environment without variables for accounts, profiles, certificates and proxies."""
+    drop = ("AWS_", "MINISTACK_", "MOTO_", "LAMBDA_", "LOCALSTACK_", "SFN_", "SSL_CERT_")
     proxies = {"http_proxy", "https_proxy", "all_proxy"}
     kept = {k: v for k, v in os.environ.items() if not k.startswith(drop) and k.lower() not in proxies}
     return {**kept, "AWS_EC2_METADATA_DISABLED": "true", "AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull}

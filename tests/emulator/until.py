@@ -8,10 +8,11 @@ from typing import Any
 
 
 def until(holds: Callable[[], Any], seconds: float = 300, every: float = 0.1) -> Any:
-    """Wait until `holds` returns a true value; returns this value. `seconds` is long, because a busy machine can need ten times as long."""
-    end = time.monotonic() + seconds
+    """Wait until `holds` returns a true value; returns this value. `seconds` is long, because a busy machine can need ten times as long.
+    In a long wait the checks become rarer, up to one in half a second, because they take processor time from the emulator."""
+    began = time.monotonic()
     while not (met := holds()):
-        if time.monotonic() > end:
+        if (waited := time.monotonic() - began) > seconds:
             raise TimeoutError(f"not within {seconds:.0f} s")
-        time.sleep(every)
+        time.sleep(max(every, min(waited / 10, 0.5)))
     return met
