@@ -17,7 +17,7 @@ PYTHON := $(EBB_VENV)/bin/python -B
 # The limit ends a test that hangs. It is long, because a busy machine can need ten times as long.
 PYTEST := $(PYTHON) -m pytest -p no:cacheprovider --timeout 900
 # Most tests of a file share an emulator, so a file runs in one process.
-SIDE_BY_SIDE := -n 4 --dist loadfile --no-loadscope-reorder
+SIDE_BY_SIDE := -n 5 --dist loadfile --no-loadscope-reorder
 FUNCTIONS := planner worker lock-keeper finalizer console
 # Options with which Ebb's own crates compile faster and run slower.
 NOT_OPTIMISED := $(foreach crate,core finalizer planner store testing types worker,--config=profile.dev.package.ebb-$(crate).opt-level=0)

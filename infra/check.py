@@ -47,9 +47,9 @@ SYNC = "states:startExecution.sync:2"
 CONTEXT = {"$$.Execution", "$$.Execution.Id", "$$.Execution.Name", "$$.State.RetryCount", "$$.Map.Item.Value"}
 # The members that a state's data can have: those that the machine keeps, and the errors and answers that states add.
 MEMBERS = {
-    "teardown": {"run", "drive", "plan", "next", "error", "cause", "output", "lock", "drove", "crash", "report", "closing"},
+    "teardown": {"workers", "run", "drive", "plan", "next", "error", "cause", "output", "lock", "drove", "crash", "report", "closing"},
     "drive": {"run", "drive", "plan", "results", "task", "crash"},
-    "keeper": {"execution", "run", "answer", "closed", "task", "end"},
+    "keeper": {"workers", "execution", "run", "answer", "closed", "task", "end"},
     "sweep": {"sweep", "location", "locations", "next", "error", "cause", "selected", "authorized", "at", "wave", "results", "item", "ended", "end", "crash", "wording", "report"},
     "notify": {"execution", "topic", "notification", "crash"},
 }

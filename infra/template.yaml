@@ -605,7 +605,7 @@ Resources:
           InputTransformer:
             InputPathsMap:
               execution: $.detail.executionArn
-            InputTemplate: '{"execution": "<execution>", "run": null}'
+            InputTemplate: '{"execution": "<execution>", "run": null, "workers": []}'
 
   EndedRule:
     Type: AWS::Events::Rule

@@ -10,8 +10,8 @@ from pathlib import Path
 # A timeout counts as a failed test.
 TEST_SECONDS = 240
 BUILD_SECONDS = 3600
-# Without optimisation and symbols, because each mutant is compiled once and its tests run once. A soak uses the profile of the checkout.
-QUICK = ["--config=profile.dev.debug=false", *(f"--config=profile.dev.package.{name}.opt-level=0" for name in ("ebb-core", "ebb-store", "ebb-testing"))]
+# Without optimisation, because each mutant is compiled once and its tests run once. A soak uses the profile of the checkout.
+QUICK = [f"--config=profile.dev.package.ebb-{name}.opt-level=0" for name in ("core", "finalizer", "planner", "store", "testing", "types", "worker")]
 
 
 class Broken(Exception):

@@ -140,7 +140,7 @@ pub fn kept_folder(prefix: &str) -> String {
     format!("ebb/kept/{prefix}/")
 }
 
-/// Says why a KMS key is still needed. The ID of a key is unique, so all prefixes share the folder.
+/// Says why a KMS key is still needed. `key_id` can be an alias. All prefixes and regions share the folder.
 pub fn needed_key(key_id: &str) -> String {
     format!("ebb/needed-keys/{key_id}.txt")
 }

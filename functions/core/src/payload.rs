@@ -79,6 +79,8 @@ pub struct CheckAnswer {
     pub drive: u32,
     /// The step before the first plan.
     pub plan: PlanCursor,
+    /// An item for each worker to warm up.
+    pub workers: Vec<usize>,
     /// The output of a dry run that was refused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub output: Option<Value>,
@@ -102,10 +104,18 @@ pub enum CheckNext {
 }
 
 impl CheckAnswer {
-    /// Continue with `run`.
-    pub fn go(run: Run) -> Self {
+    /// Continue with `run`, and warm up so many workers.
+    pub fn go(run: Run, workers: usize) -> Self {
         let next = if run.dry_run { CheckNext::DryRun } else { CheckNext::Lock };
-        CheckAnswer { next, run: Some(run), drive: 1, plan: PlanCursor::default(), output: None, fail: FailState::default() }
+        CheckAnswer {
+            next,
+            run: Some(run),
+            workers: (0..workers).collect(),
+            drive: 1,
+            plan: PlanCursor::default(),
+            output: None,
+            fail: FailState::default(),
+        }
     }
 
     /// End the execution: a teardown fails with `run_error`, and a dry run has it as its answer.
@@ -114,7 +124,7 @@ impl CheckAnswer {
         let answers = run_error.run_result.succeeds_in(dry_run);
         let output = fail.cause.as_deref().filter(|_| answers).and_then(|cause| serde_json::from_str(cause).ok());
         let next = if output.is_some() { CheckNext::Answer } else { CheckNext::Refuse };
-        CheckAnswer { next, run: None, drive: 1, plan: PlanCursor::default(), output, fail }
+        CheckAnswer { next, run: None, workers: Vec::new(), drive: 1, plan: PlanCursor::default(), output, fail }
     }
 }
 
@@ -151,7 +161,9 @@ pub struct PlanAnswer {
 #[serde(tag = "action", rename_all = "camelCase")]
 pub enum WorkerRequest {
     /// Make the next call that the deletion of one resource needs.
-    Delete(DeleteRequest),
+    Delete(Box<DeleteRequest>),
+    /// Do nothing. Lambda starts a container for this request, and a task can then use it.
+    WarmUp,
 }
 
 /// A request for one task.

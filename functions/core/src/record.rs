@@ -107,7 +107,7 @@ impl Exports {
 pub struct Answer {
     /// What the drive does.
     pub next: PlanNext,
-    /// How long the drive waits. For a wave: how long the worker of the first task may wait for the delete.
+    /// How long the drive waits.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub seconds: u64,
 }
@@ -193,6 +193,9 @@ pub struct ResourceRecord {
     /// The last resource (`stack/LogicalId`) that had to be deleted before this one. For a blocked resource: the cause.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub waited_for: Option<String>,
+    /// How long its worker in the current wave may wait for the delete.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub max_wait_ms: Millis,
     /// When to poll it again.
     #[serde(skip_serializing_if = "is_zero")]
     pub next_poll_at: Millis,

@@ -11,7 +11,7 @@ use ebb_core::record::{Ended, ResourceRecord, RunRecord};
 use ebb_core::{Clock, Run, RunError, RunResult, StackKey, text};
 use ebb_runtime::lambda::Failure;
 use ebb_store::if_unchanged::ChangeError;
-use ebb_store::lock::{locks, purge_locks, read_fence, release_all};
+use ebb_store::lock::{locks, purge_locks, read_fence, release_all, release_listed};
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
 use ebb_store::results;
@@ -40,7 +40,7 @@ pub(crate) async fn finish_with(
     services: &Services,
 ) -> Result<FinishAnswer, Failure> {
     let bucket = services.accounts.bucket(run).await?;
-    let finisher = Finisher { bucket: bucket.as_ref(), clock: services.clock.as_ref(), run };
+    let finisher = Finisher { bucket: bucket.as_ref(), clock: services.clock.as_ref(), run, locks: None };
     let recorded = match record_file::read(finisher.bucket, run).await {
         Ok(Some(recorded)) => recorded,
         Ok(None) => return finisher.without_record(reported).await,
@@ -59,9 +59,11 @@ pub(crate) async fn finish_with(
 pub async fn finish_planned(planned: Recorded, files: &mut Files, services: &Services) -> Result<FinishAnswer, Failure> {
     let run = planned.record.run.clone();
     let bucket = services.accounts.bucket(&run).await?;
-    let finisher = Finisher { bucket: bucket.as_ref(), clock: services.clock.as_ref(), run: &run };
-    match finisher.settle_and_end(planned, None, None, files).await? {
-        Some(ended) => Ok(finisher.publish(ended, false).await),
+    let finisher = Finisher { bucket: bucket.as_ref(), clock: services.clock.as_ref(), run: &run, locks: None };
+    // Both at the same time: the run has had all its locks since before its first plan.
+    let (ended, locks) = tokio::join!(finisher.settle_and_end(planned, None, None, files), locks(finisher.bucket, &run));
+    match ended? {
+        Some(ended) => Ok(Finisher { locks: locks.ok(), ..finisher }.publish(ended, false).await),
         // Another call ends the run, too.
         None => finish(&run, services).await,
     }
@@ -106,6 +108,8 @@ struct Finisher<'a> {
     bucket: &'a dyn Bucket,
     clock: &'a dyn Clock,
     run: &'a Run,
+    /// The run's locks, if they are listed already.
+    locks: Option<Vec<StackKey>>,
 }
 
 impl Finisher<'_> {
@@ -305,7 +309,10 @@ impl Finisher<'_> {
         let (mut released, mut warnings) = (Vec::new(), Vec::new());
         for pause in RELEASE_PAUSES.into_iter().filter(|_| !self.run.dry_run) {
             self.clock.sleep(Duration::from_secs(pause)).await;
-            (released, warnings) = release_all(self.bucket, self.clock, self.run).await;
+            (released, warnings) = match self.locks.clone() {
+                Some(locks) => release_listed(self.bucket, self.clock, self.run, locks).await,
+                None => release_all(self.bucket, self.clock, self.run).await,
+            };
             if warnings.is_empty() {
                 break;
             }

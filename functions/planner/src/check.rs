@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use ebb_core::payload::CheckAnswer;
-use ebb_core::{Request, Run, RunError, RunResult};
+use ebb_core::{Graph, Request, Run, RunError, RunResult, plan};
 use ebb_runtime::lambda::Failure;
 use ebb_runtime::runs::{EXECUTION_NOT_FOUND, NoRun, RequestedRun, read_run};
 use ebb_store::not_found;
@@ -28,10 +28,10 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
         Err(NoRun::Refused(run_error)) => return Ok(refuse(&run_error, None, dry_run.into_inner())),
     };
     match judge(&requested, deps).await {
-        Ok(()) => {
+        Ok(graph) => {
             let run = &requested.run;
             tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, dry_run = run.dry_run, "check passed");
-            Ok(CheckAnswer::go(requested.run))
+            Ok(CheckAnswer::go(requested.run, plan::workers_to_warm_up(&graph)))
         }
         Err(run_error) => Ok(refuse(&run_error, Some(&requested.run), requested.run.dry_run)),
     }
@@ -42,7 +42,7 @@ fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer
     CheckAnswer::refuse(run_error, run, dry_run)
 }
 
-async fn judge(requested: &RequestedRun, deps: &Deps) -> Result<(), RunError> {
+async fn judge(requested: &RequestedRun, deps: &Deps) -> Result<Graph, RunError> {
     if requested.redriven {
         return Err(RunError::redriven());
     }
@@ -52,7 +52,7 @@ async fn judge(requested: &RequestedRun, deps: &Deps) -> Result<(), RunError> {
     let bucket = deps.services.accounts.bucket(run).await?;
     let survey = || survey(deps.neighbourhood(&*bucket, run), &deps.guardrails, requested.request.region.is_some());
     match retry_transient(&*deps.services.clock, survey).await? {
-        Some(_) => Ok(()),
+        Some(survey) => Ok(survey.graph),
         None => Err(not_found(&*bucket, run).await),
     }
 }

@@ -13,7 +13,7 @@ pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) 
     if next.run.dry_run || !(next.has_begun() || is_complete) {
         return Ok(());
     }
-    let writes = plan::needed_keys(&next.run, graph).into_iter().map(|(id, why)| async move {
+    let writes = plan::needed_keys(next, graph).into_iter().map(|(id, why)| async move {
         bucket.put(&needed_key(&id), Put { content_type: "text/plain", ..Put::json(why) }, When::Always).await
     });
     at_once(writes).await.into_iter().try_for_each(|written| written.map(drop).map_err(|error| error.run_error()))
@@ -21,7 +21,7 @@ pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) 
 
 /// Retains the run's keys that the data of earlier teardowns needs.
 pub(crate) async fn keep(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Graph) -> Result<(), RunError> {
-    let keys: Vec<_> = plan::own_keys(graph).map(|(node, id)| (node, needed_key(id))).collect();
+    let keys: Vec<_> = plan::own_keys(graph).into_iter().map(|(node, id)| (node, needed_key(id))).collect();
     let reads: Vec<_> = keys.iter().map(|(_, path)| bucket.get(path)).collect();
     let objects = at_once(reads).await;
     for ((node, path), object) in keys.iter().zip(objects) {

@@ -4,7 +4,6 @@
 use std::time::Duration;
 
 use ebb_core::{Clock, Millis, StackKey, text};
-use futures::future::join;
 use indexmap::IndexMap;
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
@@ -24,20 +23,34 @@ const INDEX_VERSION: f64 = 1.0;
 /// Members with the JSON text of their values, so that numbers keep all digits.
 type Members = IndexMap<String, Box<RawValue>>;
 
-/// Removes the stack's exports from every index. cdkd writes them into the index of the region in which its command runs, which
-/// can differ from the stack's region. Returns warnings.
-pub async fn remove_exports(bucket: &dyn Bucket, key: &StackKey, clock: &dyn Clock) -> Vec<String> {
-    let own = key.exports_index();
-    let (mut warnings, listed) = join(remove_from(bucket, &own, key, clock), keys_under(bucket, &key.exports_folder())).await;
-    match listed {
-        Ok(indexes) => {
-            let others = indexes.iter().filter(|index| **index != own && index.ends_with("/exports.json"));
-            let removals: Vec<_> = others.map(|index| remove_from(bucket, index, key, clock)).collect();
-            warnings.extend(at_once(removals).await.concat());
-        }
-        Err(error) => warnings.push(text::display(&format!("the exports indexes of other regions were not read: {error}"))),
+/// The indexes that may list exports of a stack. cdkd writes them into the index of the region in which its command runs, which can
+/// differ from the stack's region.
+pub(crate) struct Indexes {
+    keys: Vec<String>,
+    warning: Option<String>,
+}
+
+impl Indexes {
+    /// Reads all indexes. Changes nothing.
+    pub(crate) async fn of(bucket: &dyn Bucket, key: &StackKey) -> Self {
+        let (mut keys, warning) = match keys_under(bucket, &key.exports_folder()).await {
+            Ok(keys) => (keys, None),
+            Err(error) => {
+                (vec![key.exports_index()], Some(text::display(&format!("the exports indexes were not listed: {error}"))))
+            }
+        };
+        keys.retain(|index| index.ends_with("/exports.json"));
+        let reads: Vec<_> = keys.iter().map(|index| bucket.get(index)).collect();
+        let mut read = at_once(reads).await.into_iter();
+        keys.retain(|_| !matches!(read.next(), Some(Ok(Some(index))) if without_stack(&index.body, key, 0) == Ok(None)));
+        Indexes { keys, warning }
     }
-    warnings
+
+    /// Removes the stack's exports from them. Returns warnings.
+    pub(crate) async fn remove_exports(self, bucket: &dyn Bucket, key: &StackKey, clock: &dyn Clock) -> Vec<String> {
+        let removals: Vec<_> = self.keys.iter().map(|index| remove_from(bucket, index, key, clock)).collect();
+        at_once(removals).await.into_iter().flatten().chain(self.warning).collect()
+    }
 }
 
 async fn remove_from(bucket: &dyn Bucket, index: &str, key: &StackKey, clock: &dyn Clock) -> Vec<String> {

@@ -4,7 +4,7 @@
 pub mod at_once;
 pub mod conformance;
 pub mod event_log;
-pub mod exports;
+mod exports;
 pub mod history;
 pub mod if_unchanged;
 pub mod index;
@@ -21,7 +21,6 @@ pub mod versions;
 
 pub use at_once::at_once;
 pub use event_log::{Counts, Event, EventError, EventResult, EventType, RunEvents};
-pub use exports::remove_exports;
 pub use index::{Content, IndexedState, StateIndex};
 pub use s3::S3Bucket;
 pub use stacks::{ListedStack, not_found, regions_of};

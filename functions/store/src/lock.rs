@@ -169,8 +169,18 @@ pub async fn release(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run
 /// Returns the stacks whose locks are gone, and warnings.
 pub async fn release_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> (Vec<StackKey>, Vec<String>) {
     let (keys, problem) = known_locks(bucket, run).await;
-    let mut warnings: Vec<String> = problem.into_iter().map(|run_error| run_error.message).collect();
-    let mut released = Vec::new();
+    let (released, warnings) = release_listed(bucket, clock, run, keys).await;
+    (released, problem.into_iter().map(|run_error| run_error.message).chain(warnings).collect())
+}
+
+/// The same for the keys that [`locks`] has returned.
+pub async fn release_listed(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    run: &Run,
+    keys: Vec<StackKey>,
+) -> (Vec<StackKey>, Vec<String>) {
+    let (mut released, mut warnings) = (Vec::new(), Vec::new());
     for key in keys.into_iter().rev() {
         match release(bucket, clock, &key, run).await {
             None => released.push(key),

@@ -8,10 +8,10 @@ use ebb_core::ports::Bucket;
 use ebb_core::record::StateDigests;
 use ebb_core::state::{Layout, Policy};
 use ebb_core::{Clock, RunError, RunRecord, RunResult, StackKey, StateDoc};
-use futures::future::join;
+use futures::future::{join, join3};
 
 use crate::at_once::at_once;
-use crate::exports::remove_exports;
+use crate::exports::Indexes;
 use crate::state_file::{self, Body, StateFile, digest};
 
 /// The state files that this container has read or written, by stack, with the digests of their bodies. A warm container reads
@@ -148,6 +148,19 @@ impl OneState<'_> {
 
     async fn try_remove(&self, files: &mut Files) -> Result<Vec<String>, RunError> {
         let (bucket, clock, key) = (self.bucket, self.clock, &self.key);
+        // Most stacks have neither a journal nor exports. Reading that now saves time after the delete.
+        let (warnings, has_journal, indexes) =
+            join3(self.delete_state(files), state_file::may_have_journal(bucket, key), Indexes::of(bucket, key)).await;
+        let warnings = warnings?;
+        let journal = async { if has_journal { state_file::delete_journal(bucket, clock, key).await } else { Vec::new() } };
+        // Both at the same time: they do not depend on each other, and a repeated call deletes what is left.
+        let (journal, exports) = join(journal, indexes.remove_exports(bucket, key, clock)).await;
+        Ok([warnings, journal, exports].concat())
+    }
+
+    /// Deletes the ledgers, then the state.
+    async fn delete_state(&self, files: &mut Files) -> Result<Vec<String>, RunError> {
+        let (bucket, clock, key) = (self.bucket, self.clock, &self.key);
         // The state is read again, because another container may have written or deleted it.
         let ledgers = state_file::ledgers(key);
         let etags = at_once(ledgers.iter().map(|ledger| state_file::read_ledger(bucket, ledger)));
@@ -180,9 +193,6 @@ impl OneState<'_> {
             warnings.extend(state_file::delete_state(bucket, clock, &file).await?);
         }
         files.known.remove(&key.stack);
-        // Both at the same time: they do not depend on each other, and a repeated call deletes what is left.
-        let (journal, exports) = join(state_file::delete_journal(bucket, clock, key), remove_exports(bucket, key, clock)).await;
-        warnings.extend(journal.into_iter().chain(exports));
         Ok(warnings)
     }
 

@@ -11,7 +11,7 @@ use ebb_core::{Clock, Millis, RunError, RunResult, Span, StackKey, StateDoc, tex
 use sha2::{Digest, Sha256};
 
 use crate::if_unchanged::{self, ChangeError};
-pub use end::{delete_journal, delete_ledger, delete_state, ledgers, read_ledger};
+pub use end::{delete_journal, delete_ledger, delete_state, ledgers, may_have_journal, read_ledger};
 
 /// A state below this size, in bytes, is always read whole: reading a part of it is not faster.
 const LARGE: usize = 256 << 10;

@@ -19,10 +19,8 @@ const SOFT_BUDGET: Millis = 10_000;
 /// The longest wait that the planner can allow. With the last call and its retries, it fits into the function's minute.
 const LONGEST_WAIT: Millis = 30_000;
 /// The limits of the time between two polls, which is a sixtieth of the time that the delete has taken so far.
-const SHORTEST_INTERVAL: Duration = Duration::from_millis(250);
+const SHORTEST_INTERVAL: Duration = Duration::from_millis(200);
 const LONGEST_INTERVAL: Duration = Duration::from_secs(5);
-/// The worker does not wait for another poll if less time than this is left.
-const SHORTEST_WAIT: Duration = Duration::from_millis(200);
 
 /// The result of a task.
 pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps: &Deps, started: Millis) -> TaskResult {
@@ -103,7 +101,7 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
         let wait = match is_error {
             true => callback_delay,
             // The last poll comes at the very end of the wait.
-            false if left >= SHORTEST_WAIT => callback_delay.min(interval).min(left),
+            false if left >= SHORTEST_INTERVAL => callback_delay.min(interval).min(left),
             false => callback_delay.min(interval),
         };
         let fits = callback_delay.is_zero() || (!wait.is_zero() && clock.now() + millis(wait) <= until);

@@ -14,11 +14,12 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use ebb_core::guardrails::Guardrails;
-use ebb_core::payload::DeleteRequest;
+use ebb_core::payload::{DeleteRequest, WorkerRequest};
 use ebb_core::ports::{Bucket, Services};
 use ebb_core::{Provider, Run, RunError, RunResult, StackKey, TaskOutcome, TaskResult};
 use ebb_runtime::Failure;
 use ebb_store::results;
+use serde_json::{Value, json};
 
 pub use aws::AwsProviders;
 pub use fence::LockFence;
@@ -40,7 +41,15 @@ pub struct Deps {
     pub guardrails: Guardrails,
 }
 
-/// Answers one request. A failed delete is a result, too; only an invalid request is an error.
+/// Answers one request.
+pub async fn answer(request: WorkerRequest, deps: &Deps) -> Result<Value, Failure> {
+    match request {
+        WorkerRequest::Delete(request) => ebb_runtime::lambda::write(&handle(*request, deps).await?),
+        WorkerRequest::WarmUp => Ok(json!({})),
+    }
+}
+
+/// Runs one task. A failed delete is a result, too; only an invalid request is an error.
 pub async fn handle(request: DeleteRequest, deps: &Deps) -> Result<TaskResult, Failure> {
     let started = deps.services.clock.now();
     let (key, logical_id) = address(&request)?;

@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use ebb_core::guardrails::Guardrails;
-use ebb_core::payload::WorkerRequest;
 use ebb_runtime::{aws, lambda, serve};
-use ebb_worker::{AwsProviders, Deps, handle};
+use ebb_worker::{AwsProviders, Deps, answer};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
@@ -17,10 +16,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let deps = Arc::new(Deps { services, providers: Arc::new(providers), guardrails });
     serve(|payload| {
         let deps = deps.clone();
-        async move {
-            let WorkerRequest::Delete(request) = lambda::read(payload)?;
-            lambda::write(&handle(request, &deps).await?)
-        }
+        async move { answer(lambda::read(payload)?, &deps).await }
     })
     .await
 }

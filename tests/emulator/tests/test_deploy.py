@@ -16,7 +16,8 @@ from stand_in import set_answers, write_functions
 TEMPLATE = Path(__file__).resolve().parents[3] / "infra" / "template.yaml"
 RUN = {"runId": "r1", "stack": "Shop", "region": "us-east-1", "account": "000000000000", "dryRun": False}
 SCRIPT: dict[str, Any] = {
-    "check": {"next": "lock", "run": RUN, "drive": 1, "plan": {"step": 0}},
+    "check": {"next": "lock", "run": RUN, "drive": 1, "plan": {"step": 0}, "workers": [0]},
+    "warmUp": {},
     "acquire": {"next": "drive"},
     "plan": [
         {"next": "wave", "step": 1, "errorsSince": None, "tasks": [{"id": "A", "step": 1}, {"id": "B", "step": 1}]},
@@ -64,5 +65,5 @@ def test_the_rule_starts_a_keeper_for_a_stopped_teardown(app: tuple[Emulator, di
     emulator.stop(execution)
     set_answers(emulator, SCRIPT)
     found = until(lambda: len(found := emulator.executions(outputs["KeeperStateMachineArn"])) > before and found)
-    assert emulator.describe(found[0]["executionArn"])["input"] == {"execution": execution, "run": None}
+    assert emulator.describe(found[0]["executionArn"])["input"] == {"execution": execution, "run": None, "workers": []}
     assert {emulator.wait(e["executionArn"])["status"] for e in found} == {"SUCCEEDED"}

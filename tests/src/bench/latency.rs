@@ -34,6 +34,8 @@ pub struct Latencies {
     pub wait: Millis,
     /// The requests of a worker before its first call.
     pub task: Millis,
+    /// The request with which a worker writes that its resource is deleted.
+    pub result: Millis,
     /// The start of a new worker.
     pub cold_start: Millis,
     /// From the last plan to the end of the run.
@@ -42,7 +44,8 @@ pub struct Latencies {
 
 impl Latencies {
     /// 150 ms for each wave and no other latency, to measure the planner's decisions only.
-    pub const WAVES: Latencies = Latencies { first_plan: 150, plan: 150, wave: 0, wait: 0, task: 0, cold_start: 0, end: 0 };
+    pub const WAVES: Latencies =
+        Latencies { first_plan: 150, plan: 150, wave: 0, wait: 0, task: 0, result: 0, cold_start: 0, end: 0 };
 
     /// The latencies of AWS, with the measured requests of the functions.
     pub fn on_aws(requests: &Lock) -> Self {
@@ -51,7 +54,8 @@ impl Latencies {
             plan: requests.wave_ms + PLAN_STATES * TRANSITION,
             wave: WAVE_STATES * TRANSITION,
             wait: WAIT_STATES * TRANSITION,
-            task: requests.task_ms,
+            task: requests.task_ms - S3_REQUEST,
+            result: S3_REQUEST,
             cold_start: COLD_START,
             // The last plan ends the run, which takes longer than a wave.
             end: END_STATES * TRANSITION + requests.finish_ms.saturating_sub(requests.wave_ms),

@@ -36,7 +36,7 @@ pub struct Lock {
     /// The most requests for a wave, by a planner that planned the wave before, and by a new one.
     pub wave_warm: usize,
     pub wave_cold: usize,
-    /// How long the S3 requests take for the first plan, the slowest other plan, a worker before its first call, and the last plan.
+    /// How long the S3 requests take for the first plan, the slowest other plan, a worker that deletes, and the last plan.
     /// Parallel requests count once.
     pub first_plan_ms: Millis,
     pub wave_ms: Millis,

@@ -22,7 +22,7 @@ const SHORT: Millis = 3_000;
 pub const CONCURRENCY: usize = 40;
 /// The callback delay of most deletes.
 const CALLBACK_DELAY: Millis = 10_000;
-/// The worker ends instead of waiting for a shorter time than this.
+/// The shortest time between two polls of a worker.
 const SHORTEST: Millis = 200;
 
 /// Random durations of one stack's deletes, in milliseconds, by node.
@@ -66,7 +66,7 @@ pub struct Teardown {
     /// From the first plan to the finish, in milliseconds.
     pub makespan: Millis,
     pub waves: u64,
-    /// State transitions of the drive.
+    /// State transitions of the drive and of the warm-up.
     pub transitions: u64,
     /// Estimated history events of the drive.
     pub events: u64,
@@ -111,7 +111,9 @@ pub fn ebb(graph: &Graph, takes: &[Millis], latencies: &Latencies) -> Result<Tea
         graph.nodes().iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect();
     let (mut now, mut done, mut drive) = (0, Teardown::default(), 1);
     let mut results = Vec::new();
-    let mut workers = 0;
+    // The keeper starts these while the teardown takes its lock and makes its first plan, which takes longer.
+    let mut workers = plan::workers_to_warm_up(graph);
+    done.transitions += 1 + workers as u64;
     loop {
         let plan_ms = if done.plans == 0 { latencies.first_plan } else { latencies.plan };
         now += plan_ms;
@@ -135,7 +137,7 @@ pub fn ebb(graph: &Graph, takes: &[Millis], latencies: &Latencies) -> Result<Tea
                     let Some(slot) = slots.iter_mut().min() else { continue };
                     let node = index[task.id.as_str()];
                     let (took, result) = delete(&mut began[node], takes[node], *slot + latencies.task, task);
-                    let took = latencies.task + took;
+                    let took = latencies.task + took + if result.outcome == TaskOutcome::Deleted { latencies.result } else { 0 };
                     shortest = shortest.min(took);
                     *slot += took;
                     done.worker_ms += took;
@@ -183,7 +185,7 @@ fn delete(began: &mut Option<Millis>, takes: Millis, now: Millis, task: &Task) -
     }
     let mut spent = CALL;
     while spent < left {
-        let often = ((takes.saturating_sub(left) + spent) / 60).clamp(250, 5_000);
+        let often = ((takes.saturating_sub(left) + spent) / 60).clamp(SHORTEST, 5_000);
         let max_wait = task.max_wait_ms.saturating_sub(spent);
         let wait = if max_wait < SHORTEST { often } else { often.min(max_wait) };
         if spent + wait > task.max_wait_ms {

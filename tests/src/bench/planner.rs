@@ -39,8 +39,6 @@ pub struct Planner {
     pub plan_ms_10000: f64,
     /// How the time grows from 1,000 to 10,000 resources: the largest exponent of all shapes.
     pub plan_growth_exponent: f64,
-    /// Whether this is an optimised build. Without optimisation, the milliseconds have no meaning.
-    pub optimised: bool,
     /// Peak memory of this process in bytes, while it plans stacks with 100 and with 10,000 resources. 0 if it is unknown.
     pub peak_bytes_100: u64,
     pub peak_bytes_10000: u64,
@@ -61,11 +59,9 @@ pub fn measure() -> Result<Planner, RunError> {
     let of = |resources: usize| rows.iter().filter(move |row| row.resources == resources);
     let growth = of(1_000).zip(of(10_000)).map(|(small, large)| (whole(large) / whole(small)).log10()).fold(0.0, f64::max);
     let slowest = of(10_000).map(whole).fold(0.0, f64::max);
-    let optimised = !cfg!(debug_assertions);
     Ok(Planner {
         plan_ms_10000: slowest,
         plan_growth_exponent: growth,
-        optimised,
         peak_bytes_100: peaks[&100],
         peak_bytes_10000: peaks[&10_000],
         rows,

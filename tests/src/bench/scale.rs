@@ -199,7 +199,7 @@ mod tests {
     /// With an index, Ebb reads only the states that changed.
     #[test]
     fn the_index_saves_reads_of_a_thousand_stacks() {
-        let expected = Scale { reads_one_of_1000: 14, reads_sweep_of_1000_cold: 1_151, reads_sweep_of_1000_warm: 172 };
+        let expected = Scale { reads_one_of_1000: 15, reads_sweep_of_1000_cold: 1_161, reads_sweep_of_1000_warm: 182 };
         assert_eq!(measure().unwrap(), expected);
     }
 }

@@ -208,8 +208,14 @@ impl Executions {
             sim.truth.pending(1);
             tokio::spawn(async move {
                 sim.sleep(std::time::Duration::from_secs(seconds)).await;
-                let started =
-                    sim.executions.start(&sim, &region, Kind::Keeper, &name, json!({"execution": arn, "run": null}), None);
+                let started = sim.executions.start(
+                    &sim,
+                    &region,
+                    Kind::Keeper,
+                    &name,
+                    json!({"execution": arn, "run": null, "workers": []}),
+                    None,
+                );
                 sim.event(|| format!("event of the ended teardown {arn}: {started:?}"));
                 sim.truth.pending(-1);
             });

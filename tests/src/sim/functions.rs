@@ -9,11 +9,10 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_core::guardrails::Guardrails;
-use ebb_core::payload::WorkerRequest;
 use ebb_core::ports::{Accounts, Bucket, Execution, Executions, ExecutionsError, Services, StateBucket};
 use ebb_core::{Clock, Millis, Provider, Run, RunError, RunResult, Target};
 use ebb_runtime::Failure;
-use ebb_runtime::lambda::{read, write};
+use ebb_runtime::lambda::read;
 use ebb_testing::VirtualClock;
 use ebb_worker::ProviderFactory;
 use serde_json::Value;
@@ -146,10 +145,7 @@ impl Container {
     async fn handle(&self, payload: Value) -> Result<Value, Failure> {
         match self {
             Container::Planner(deps) => ebb_planner::handle(read(payload)?, deps).await,
-            Container::Worker(deps) => {
-                let WorkerRequest::Delete(request) = read(payload)?;
-                write(&ebb_worker::handle(request, deps).await?)
-            }
+            Container::Worker(deps) => ebb_worker::answer(read(payload)?, deps).await,
             Container::LockKeeper(deps) => ebb_lock_keeper::handle(read(payload)?, deps).await,
             Container::Finalizer(deps) => ebb_finalizer::handle(read(payload)?, deps).await,
         }

@@ -169,10 +169,15 @@ impl Settling<'_, '_> {
         if contains.is_empty() {
             return Vec::new();
         }
-        let is_parent = |&&n: &&usize| nodes[n].row.is_nested_stack() && nodes[n].stack != nodes[node].stack;
-        let above = self.state.graph.needs(node).iter().filter(is_parent);
+        let parent_of = |&of: &usize| {
+            let is_parent = |&n: &usize| {
+                nodes[n].row.is_nested_stack() && nodes[of].stack == format!("{}~{}", nodes[n].stack, nodes[n].row.logical_id)
+            };
+            self.state.graph.needs(of).iter().copied().find(is_parent)
+        };
+        let above = std::iter::successors(parent_of(&node), parent_of);
         let of_parent =
-            above.flat_map(|&n| self.state.graph.needed_by(n).iter().filter(move |&&by| nodes[by].stack == nodes[n].stack));
+            above.flat_map(|n| self.state.graph.needed_by(n).iter().filter(move |&&by| nodes[by].stack == nodes[n].stack));
         self.state.graph.needed_by(node).iter().chain(of_parent).flat_map(|&by| self.staying(by, contains)).collect()
     }
 

@@ -5,6 +5,9 @@ use std::collections::HashMap;
 use super::known::Known;
 use crate::graph::Graph;
 
+/// A run is short if it typically takes fewer seconds than this.
+pub(super) const SHORT_RUN: f64 = 30.0;
+
 /// For each node, the typical seconds from its start until the last resource that waits for it is deleted.
 #[derive(Debug)]
 pub struct CriticalPath {

@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::plan_state::PlanState;
-use super::polling::max_wait;
 use super::rate_limit::RateLimiter;
-use super::{BlockingState, EVENT_BUDGET, PlanContext, blocked, shared};
+use super::{BlockingState, EVENT_BUDGET, PlanContext, blocked, shared, waiting};
 use crate::progress::{DeleteError, Preflight};
 use crate::record::{Answer, PlanNext, ResourceRecord, RunRecord};
 use crate::run_result::{RunError, RunResult};
@@ -37,7 +36,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
     // After the first delete, each task makes its own check.
     let mut tasks = if has_begun { Vec::new() } else { without_preflight(state) };
     let is_preflight = !tasks.is_empty();
-    let (mut next_start, mut wait) = (None, 0);
+    let (mut next_start, mut waits) = (None, Vec::new());
     if !is_preflight {
         if !has_begun && unchecked(state).next().is_some() {
             return idle(state, None);
@@ -54,15 +53,8 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
         let mut ready = ready(state, &blocking_states);
         state.critical_path.sort(&mut ready);
         next_start = RateLimiter::of(state).hold_back(&mut ready);
-        tasks = due(state);
-        if ready.is_empty()
-            && let Some((node, seconds)) = awaited(state, next_start)
-        {
-            wait = seconds;
-            tasks.retain(|&n| n != node);
-            tasks.push(node);
-        }
-        tasks.extend(ready);
+        waits = waiting::waits(state, &ready, &blocking_states, next_start);
+        tasks = Vec::from_iter(BTreeSet::from_iter(due(state).into_iter().chain(ready).chain(waits.iter().map(|&(n, _)| n))));
         let is_last = tasks.is_empty() && next_start.is_none() && state.with_status(Status::InProgress).next().is_none();
         if is_last && shared::give_up(state, &blocking_states) {
             return wait_until(state.record, state.record.at + 1);
@@ -71,7 +63,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
     if tasks.is_empty() {
         return idle(state, next_start);
     }
-    start(state, context, tasks, is_preflight, wait)
+    start(state, context, tasks, is_preflight, &waits)
 }
 
 /// Ends a run that has an error. Before that, workers switch the deletion protections on again that this run has switched off,
@@ -90,12 +82,18 @@ pub(super) fn end(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
     match next_poll {
         None => Answer { next: PlanNext::Finish, seconds: 0 },
         Some(until) if until > at + TOGETHER => wait_until(state.record, until),
-        Some(_) => start(state, context, off, false, 0),
+        Some(_) => start(state, context, off, false, &[]),
     }
 }
 
-/// Starts a wave, unless the app is paused or the history is full. The worker of the first task may wait for `wait` seconds.
-fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>, is_preflight: bool, wait: u64) -> Answer {
+/// Starts a wave, unless the app is paused or the history is full. `waits` says how long workers may wait for their deletes.
+fn start(
+    state: &mut PlanState<'_>,
+    context: PlanContext,
+    mut tasks: Vec<usize>,
+    is_preflight: bool,
+    waits: &[(usize, Millis)],
+) -> Answer {
     let answer = |next, seconds| Answer { next, seconds };
     if context.paused && !state.record.run.dry_run {
         return budget(state.record, 0).unwrap_or(answer(PlanNext::Wait, PAUSED_WAIT));
@@ -114,6 +112,7 @@ fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>,
         }
         if let Some(resource) = state.row_mut(node) {
             resource.preflight = is_preflight;
+            resource.max_wait_ms = waits.iter().find(|(n, _)| *n == node).map_or(0, |&(_, wait)| wait);
             if resource.started_at == 0 {
                 resource.started_at = at;
                 resource.wave = wave;
@@ -121,7 +120,7 @@ fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>,
         }
         state.set(node, Status::InFlight);
     }
-    answer(PlanNext::Wave, wait)
+    answer(PlanNext::Wave, 0)
 }
 
 /// Continues in a new drive before the history is full.
@@ -270,17 +269,6 @@ fn ready(state: &PlanState<'_>, blocking_states: &[BlockingState]) -> Vec<usize>
 fn due(state: &PlanState<'_>) -> Vec<usize> {
     let is_due = |r: &ResourceRecord| r.next_poll_at <= state.record.at + TOGETHER;
     state.with_status(Status::InProgress).filter(|(_, r)| is_due(r)).map(|(n, _)| n).collect()
-}
-
-/// The delete that a worker waits for, and how many seconds it may wait: not longer than until a rate limit lets the next
-/// delete begin. After an error it does not wait, because only another call helps.
-fn awaited(state: &PlanState<'_>, next_start: Option<Millis>) -> Option<(usize, u64)> {
-    let node = state.critical_path.first(state.with_status(Status::InProgress).map(|(n, _)| n))?;
-    let resource = state.row(node).filter(|r| r.reason.is_none())?;
-    let at = state.record.at;
-    let until_start = next_start.map_or(u64::MAX, |next_start| next_start.saturating_sub(at) / 1000);
-    let seconds = max_wait(&resource.resource_type, at.saturating_sub(resource.started_at)).min(until_start);
-    (seconds > 0).then_some((node, seconds))
 }
 
 /// What to do without a task: wait for the next poll or for `next_start`, when a rate limit lets a delete begin, or finish.

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::shared::names;
 use crate::graph::{Graph, Node};
-use crate::record::ResourceRecord;
+use crate::record::{ResourceRecord, RunRecord};
 use crate::state::Policy;
 use crate::{Code, Millis, Run, Status, final_snapshot, text};
 
@@ -18,9 +18,7 @@ pub(super) fn keep_keys(run: &Run, graph: &Graph, resources: &mut BTreeMap<Strin
     let nodes = graph.nodes();
     let staying: Vec<(&Node, String)> = nodes.iter().filter_map(|by| Some((by, why_needed(run, by)?))).collect();
     for (node, of) in nodes.iter().enumerate().filter(|(_, of)| is_kms_key(&of.row.resource_type)) {
-        // A resource that names an alias of the key uses the key, too.
-        let aliases = graph.needed_by(node).iter().copied().filter(|&by| nodes[by].row.resource_type == "AWS::KMS::Alias");
-        let key: Vec<usize> = std::iter::once(node).chain(aliases).collect();
+        let key = with_aliases(graph, node);
         let users =
             key.iter().flat_map(|&key| graph.needed_by(key).iter().filter(move |&&by| !graph.is_only_depends_on(by, key)));
         // A retained user blocks the key instead, so that both stay in the state.
@@ -44,21 +42,33 @@ pub fn keep_key(resources: &mut BTreeMap<String, ResourceRecord>, id: &str, why:
     }
 }
 
-/// The keys of the run's stacks, with their IDs.
-pub fn own_keys(graph: &Graph) -> impl Iterator<Item = (&Node, &str)> {
-    let keys = graph.nodes().iter().filter(|node| is_kms_key(&node.row.resource_type));
-    keys.filter_map(|node| Some((node, key_id(node.row.physical_id.as_deref()?)?)))
+/// A key and its aliases. A resource that names an alias uses the key, too.
+fn with_aliases(graph: &Graph, key: usize) -> Vec<usize> {
+    let aliases = graph.needed_by(key).iter().copied().filter(|&by| graph.nodes()[by].row.resource_type == "AWS::KMS::Alias");
+    std::iter::once(key).chain(aliases).collect()
 }
 
-/// The IDs of all other keys that data needs after this run, each with the reason.
-pub fn needed_keys(run: &Run, graph: &Graph) -> BTreeMap<String, String> {
+/// The keys of the run's stacks, once with the ID and once with each alias.
+pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
+    let nodes = graph.nodes();
+    let keys = (0..nodes.len()).filter(|&key| is_kms_key(&nodes[key].row.resource_type));
+    let named = |key: usize, by: usize| Some((&nodes[key], key_id(nodes[by].row.physical_id.as_deref()?)?));
+    keys.flat_map(|key| with_aliases(graph, key).into_iter().filter_map(move |by| named(key, by))).collect()
+}
+
+/// The IDs and aliases of the keys that data needs after this run, when no state shows that any more. Each has its reason.
+pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String> {
+    let status = |node: &Node| record.resources.get(&node.id).map(|row| row.status);
+    let stays_in_state = |node: &Node| matches!(status(node), Some(Status::Skipped | Status::Blocked | Status::Failed));
     let mut needed = BTreeMap::new();
-    for node in graph.nodes().iter().filter(|node| ebb_types::can_hold_data(&node.row.resource_type)) {
-        let Some(why) = why_needed(run, node) else { continue };
+    // A policy names keys, but has no data.
+    for node in graph.nodes().iter().filter(|node| !node.row.resource_type.starts_with("AWS::IAM::")) {
+        let Some(why) = why_needed(&record.run, node).filter(|_| !stays_in_state(node)) else { continue };
         let ids = node.row.properties.iter().flat_map(|(name, value)| key_ids(name, value));
         needed.extend(ids.map(|id| (id.to_owned(), why.clone())));
     }
-    for (_, id) in own_keys(graph) {
+    // A key that this run retains counts, because another stack may record it, too.
+    for (_, id) in own_keys(graph).into_iter().filter(|(key, _)| stays_in_state(key)) {
         needed.remove(id);
     }
     needed
@@ -76,7 +86,7 @@ fn why_needed(run: &Run, Node { id, row, .. }: &Node) -> Option<String> {
     }
 }
 
-/// The IDs of the keys in a property, at any depth.
+/// The IDs and aliases of the keys in a property, at any depth.
 fn key_ids<'a>(name: &str, value: &'a Value) -> Vec<&'a str> {
     match value {
         // Another property can have a secret that looks like an ID.
@@ -87,11 +97,16 @@ fn key_ids<'a>(name: &str, value: &'a Value) -> Vec<&'a str> {
     }
 }
 
-/// The ID in a key's ID or ARN: a UUID, or `mrk-` and 32 hexadecimal digits.
+/// The ID or the alias of a customer's key, also from an ARN. An ID is a UUID, or `mrk-` and 32 hexadecimal digits.
 fn key_id(text: &str) -> Option<&str> {
-    let id = text.rsplit(":key/").next()?;
-    let digits = id.strip_prefix("mrk-").unwrap_or(id);
-    (id.len() == 36 && digits.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-')).then_some(id)
+    let id = text.rsplit(':').next()?.trim_start_matches("key/");
+    let is_valid = match id.strip_prefix("alias/") {
+        Some(name) => {
+            !name.starts_with("aws/") && id.len() <= 256 && name.chars().all(|c| c.is_ascii_alphanumeric() || "/_-".contains(c))
+        }
+        None => id.len() == 36 && id.trim_start_matches("mrk-").chars().all(|c| c.is_ascii_hexdigit() || c == '-'),
+    };
+    is_valid.then_some(id)
 }
 
 #[cfg(test)]

@@ -18,6 +18,8 @@ mod polling;
 mod rate_limit;
 mod results;
 mod shared;
+mod waiting;
+mod warm_up;
 
 #[cfg(test)]
 mod tests;
@@ -28,6 +30,7 @@ pub use frontier::MAX_TASKS;
 pub use kms_keys::{keep_key, needed_keys, own_keys};
 pub use looks::looks;
 pub use shared::{Neighbour, share};
+pub use warm_up::workers_to_warm_up;
 
 use std::time::Duration;
 
@@ -100,7 +103,7 @@ pub fn tasks(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) ->
     let in_flight = |&n: &usize| rows[n].is_some_and(|row| row.status == Status::InFlight);
     let mut wave: Vec<usize> = (0..rows.len()).filter(in_flight).collect();
     critical_path.sort(&mut wave);
-    let tasks = wave.into_iter().enumerate().filter_map(|(place, n)| {
+    let tasks = wave.into_iter().filter_map(|n| {
         let row = rows[n]?;
         Some(Task {
             id: graph.nodes()[n].id.clone(),
@@ -117,8 +120,7 @@ pub fn tasks(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) ->
             // Later, the graph lacks what is deleted, and the delete itself finds what others have put into the container.
             own_contents: if row.preflight { contents::own_contents(graph, n) } else { None },
             callback_context: row.callback_context.clone(),
-            // Only the first task waits, because a wave ends with its slowest task.
-            max_wait_ms: if place == 0 { record.answer.seconds * 1000 } else { 0 },
+            max_wait_ms: row.max_wait_ms,
             span: None,
         })
     });

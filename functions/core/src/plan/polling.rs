@@ -8,10 +8,10 @@ use crate::ports::provider::is_custom_resource;
 /// Polls of a delete are at least this far apart, and at most [`LONGEST`].
 const SHORTEST: Millis = 1_000;
 const LONGEST: Millis = 120_000;
-/// The longest wait of a worker, in seconds. The last call and its retries must also fit into the function's minute.
-const MAX_WAIT: u64 = 30;
+/// The longest wait of a worker. The last call and its retries must also fit into the function's minute.
+const MAX_WAIT: Millis = 30_000;
 /// The longest wait for a custom resource. After it, the worker may need another 45 s for the handler.
-const MAX_WAIT_CUSTOM: u64 = 8;
+const MAX_WAIT_CUSTOM: Millis = 8_000;
 
 /// Time until the next poll of a delete that has taken `elapsed` so far: a fifteenth of that.
 pub(super) fn poll_delay(elapsed: Millis) -> Millis {
@@ -25,9 +25,9 @@ pub(super) fn spread(id: &str, at: Millis, delay: Millis) -> Millis {
     delay + hasher.finish() % delay.max(1)
 }
 
-/// How many seconds a worker waits for a delete that has taken `elapsed` so far. It does not wait for very long deletes: a
+/// How long a worker waits for a delete that has taken `elapsed` so far. It does not wait for very long deletes: a
 /// poll every two minutes costs less.
-pub(super) fn max_wait(resource_type: &str, elapsed: Millis) -> u64 {
+pub(super) fn max_wait(resource_type: &str, elapsed: Millis) -> Millis {
     match poll_delay(elapsed) {
         LONGEST => 0,
         _ if is_custom_resource(resource_type) => MAX_WAIT_CUSTOM,
@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn a_worker_does_not_wait_for_very_long_deletes() {
-        assert_eq!([0, 600_000, 1_800_000].map(|elapsed| max_wait("AWS::EC2::NatGateway", elapsed)), [30, 30, 0]);
-        assert_eq!([0, 1_800_000].map(|elapsed| max_wait("Custom::Thing", elapsed)), [8, 0]);
+        assert_eq!([0, 600_000, 1_800_000].map(|elapsed| max_wait("AWS::EC2::NatGateway", elapsed)), [30_000, 30_000, 0]);
+        assert_eq!([0, 1_800_000].map(|elapsed| max_wait("Custom::Thing", elapsed)), [8_000, 0]);
     }
 }

@@ -55,6 +55,7 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
     let crashed = result.reason.as_ref().is_some_and(|reason| *reason == Code::WorkerCrashed);
     let resource = state.row_mut(node)?;
     resource.ms += result.ms;
+    resource.max_wait_ms = 0;
     let was_preflight = std::mem::take(&mut resource.preflight);
     if was_preflight || matches!(result.outcome, TaskOutcome::Checked(_)) {
         // The delete has not begun: its time and its wave count from the first call.

@@ -12,6 +12,7 @@ mod polling;
 mod preflights;
 mod props;
 mod protection;
+mod waiting;
 
 use std::collections::BTreeMap;
 

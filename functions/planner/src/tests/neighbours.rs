@@ -383,7 +383,11 @@ fn encrypted_database(fixture: &Fixture, key: &str, policy: &str) -> Run {
 }
 
 fn key_stack(fixture: &Fixture) -> Run {
-    Run { run_id: "keys".into(), ..stack(fixture, "Keys", json!({"Key": row("AWS::KMS::Key", KEY, json!({}), &[])})) }
+    let alias = row("AWS::KMS::Alias", "alias/orders", json!({"TargetKeyId": KEY}), &["Key"]);
+    Run {
+        run_id: "keys".into(),
+        ..stack(fixture, "Keys", json!({"Alias": alias, "Key": row("AWS::KMS::Key", KEY, json!({}), &[])}))
+    }
 }
 
 #[tokio::test(start_paused = true)]
@@ -392,6 +396,7 @@ async fn a_key_stays_if_an_earlier_teardown_left_data_that_needs_it() {
     for (key, policy, status, why) in [
         (arn.as_str(), "Snapshot", Status::Retained, "encrypts the final snapshot of Data/Db"),
         (KEY, "Retain", Status::Retained, "is used by Data/Db, which is retained"),
+        ("alias/orders", "Snapshot", Status::Retained, "encrypts the final snapshot of Data/Db"),
         (KEY, "Delete", Status::Deleted, ""),
     ] {
         let fixture = Fixture::new();
@@ -405,10 +410,11 @@ async fn a_key_stays_if_an_earlier_teardown_left_data_that_needs_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_dry_run_and_a_refused_run_keep_no_key() {
-    for dry_run in [true, false] {
+async fn a_run_that_does_not_delete_the_database_keeps_no_key() {
+    for (dry_run, skip_guarded) in [(true, false), (false, false), (false, true)] {
         let fixture = Fixture::new();
-        let run = Run { dry_run, options: Default::default(), ..encrypted_database(&fixture, KEY, "Snapshot") };
+        let options = run("Data", REGION, json!({"skipGuarded": skip_guarded})).options;
+        let run = Run { dry_run, options, ..encrypted_database(&fixture, KEY, "Snapshot") };
         let mut drive = Drive::of(&fixture, run);
         drive.plan().await;
         drive.all(TaskOutcome::Checked(Preflight::Refuses { reason: Code::Protected, message: "on".into() }), &[]);
@@ -424,4 +430,14 @@ async fn no_delete_begins_while_a_needed_key_cannot_be_written_or_read() {
         fixture.fail(format!("{call} {}", needed_key(KEY)), 1, BucketErrorKind::Unavailable);
         assert_eq!(Drive::of(&fixture, run).plan().await.next, PlanNext::Wait, "{call}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_that_two_stacks_record_stays_for_the_snapshot_of_the_first() {
+    let fixture = Fixture::new();
+    let database = row("AWS::RDS::DBCluster", "db", json!({"KmsKeyId": KEY}), &["Key"]);
+    let data = stack(&fixture, "Data", json!({"Db": database, "Key": row("AWS::KMS::Key", KEY, json!({}), &[])}));
+    let keys = key_stack(&fixture);
+    assert_eq!(to_the_end(&mut Drive::of(&fixture, data)).await, ["Data/Db"]);
+    assert_eq!(to_the_end(&mut Drive::of(&fixture, keys)).await, ["Keys/Alias"]);
 }

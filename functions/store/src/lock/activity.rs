@@ -2,8 +2,9 @@
 
 use std::collections::HashMap;
 
+use ebb_core::keys::root_of;
 use ebb_core::ports::{Bucket, BucketError};
-use ebb_core::{Clock, Millis, text};
+use ebb_core::{Clock, Millis, StackKey, text};
 use serde::Deserialize;
 
 use crate::at_once;
@@ -22,6 +23,10 @@ pub(super) async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &s
     let mut keys = keys_under(bucket, &format!("{stack}~")).await?;
     keys.retain(|key| key.strip_prefix(stack).and_then(|rest| rest.split('/').nth(1)) == Some(region));
     keys.extend(keys_under(bucket, folder).await?);
+    // The events of a nested stack are in the streams of its root.
+    if let Some((prefix, name)) = stack.rsplit_once('/').filter(|(_, name)| root_of(name) != *name) {
+        keys.extend(keys_under(bucket, &StackKey::new(prefix, root_of(name), region).deployments()).await?);
+    }
     // Every stream counts: the newest one can be that of a command which did not get the lock.
     keys.retain(|key| ["/state.json", "/rollback-journal.json", ".jsonl"].iter().any(|end| key.ends_with(end)));
     let reads: Vec<_> = keys.iter().map(|key| shows_work(bucket, clock, key)).collect();
@@ -97,7 +102,9 @@ mod tests {
             let stream: String = events.iter().map(|event| format!("{event}\n")).collect();
             bucket.raw_put("p/S/r/deployments/20251206T000000000Z-1a2b3c4d.jsonl", stream);
             bucket.raw_put("p/S/r/deployments/index.json", "{}");
-            assert_eq!(is_active(&bucket, &clock, "p/S/r/").await, Ok(active), "{events:?}");
+            for folder in ["p/S/r/", "p/S~N/r/"] {
+                assert_eq!(is_active(&bucket, &clock, folder).await, Ok(active), "{folder} {events:?}");
+            }
         }
     }
 

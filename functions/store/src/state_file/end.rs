@@ -67,6 +67,12 @@ pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFi
     }
 }
 
+/// Whether a rollback journal or an old version of it may exist.
+pub async fn may_have_journal(bucket: &dyn Bucket, key: &StackKey) -> bool {
+    let journal = key.rollback_journal();
+    !matches!(join(bucket.get(&journal), bucket.versions(&journal)).await, (Ok(None), Ok(versions)) if versions.iter().all(|version| version.latest))
+}
+
 /// Deletes the rollback journal of a failed deploy and its old versions: a later rollback would apply it to a new stack.
 /// Returns warnings.
 pub async fn delete_journal(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Vec<String> {

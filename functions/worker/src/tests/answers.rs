@@ -87,11 +87,11 @@ async fn a_delete_in_progress_is_polled_until_max_wait_ms_has_passed() {
     fixture.will_return(Ok(Progress::in_progress_with(Duration::from_secs(2), "deleting", json!({ "token": "t" }))));
     fixture.will_return(Ok(Progress::DELETED));
     let result = fixture.delete().await;
-    assert_eq!((result.outcome, result.ms), (TaskOutcome::Deleted, 250), "polled before the callback delay has passed");
+    assert_eq!((result.outcome, result.ms), (TaskOutcome::Deleted, 200), "polled before the callback delay has passed");
     assert_eq!(fixture.provider.seen.lock().unwrap()[1].1, json!({ "token": "t" }).into());
 
     for (max_wait, call_count, ms) in
-        [(0, 1, 0), (1_000, 5, 1_000), (3_999, 17, 3_999), (25_000, 83, 25_000), (60_000, 92, 29_812)]
+        [(0, 1, 0), (1_000, 6, 1_000), (3_999, 20, 3_800), (25_000, 92, 25_000), (60_000, 101, 30_000)]
     {
         let mut fixture = self::fixture();
         fixture.request.task.max_wait_ms = max_wait;
@@ -112,7 +112,7 @@ async fn a_delete_in_progress_is_polled_until_max_wait_ms_has_passed() {
 async fn the_lock_is_read_again_between_the_polls() {
     let mut fixture = fixture();
     fixture.request.task.max_wait_ms = 25_000;
-    for _ in 0..83 {
+    for _ in 0..92 {
         fixture.will_do(|_, ctx| {
             assert!(ctx.fence.is_open());
             Ok(Progress::in_progress(Duration::from_secs(10), "deleting"))
@@ -127,11 +127,11 @@ async fn the_lock_is_read_again_between_the_polls() {
 async fn a_changed_callback_context_is_returned_within_ten_seconds() {
     let mut fixture = fixture();
     fixture.request.task.max_wait_ms = 25_000;
-    for _ in 0..41 {
+    for _ in 0..49 {
         fixture.will_return(Ok(Progress::in_progress_with(Duration::from_secs(5), "deleting", json!({ "token": "new" }))));
     }
     let result = fixture.delete().await;
-    assert_eq!((result.outcome, result.ms, fixture.call_count()), (TaskOutcome::InProgress, 10_000, 41));
+    assert_eq!((result.outcome, result.ms, fixture.call_count()), (TaskOutcome::InProgress, 9_870, 49));
 }
 
 #[tokio::test(start_paused = true)]
@@ -164,7 +164,7 @@ async fn if_the_delay_after_an_error_is_too_long_the_worker_returns_at_once() {
 /// Even if each call takes some time.
 #[tokio::test(start_paused = true)]
 async fn the_last_poll_comes_when_max_wait_ms_has_passed() {
-    for (max_wait, call_count, ms) in [(500, 2, 650), (1_000, 3, 1_100), (350, 1, 200)] {
+    for (max_wait, call_count, ms) in [(500, 2, 600), (1_000, 3, 1_000), (350, 1, 200)] {
         let mut fixture = fixture();
         fixture.request.task.max_wait_ms = max_wait;
         fixture.provider.takes_ms.store(200, std::sync::atomic::Ordering::SeqCst);

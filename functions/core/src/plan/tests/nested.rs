@@ -183,3 +183,14 @@ fn a_retained_nested_stack_keeps_the_container_that_it_uses() {
     assert_eq!(bench.delete_all(), PlanNext::Finish);
     assert_eq!((bench.code("Db"), bench.status("Base")), (Some("HoldsRetained"), Status::Deleted));
 }
+
+#[test]
+fn a_retained_resource_keeps_its_container_two_levels_down() {
+    let mut nodes = rows_in("S", json!([["Table", "AWS::Glue::Table", null, {"DatabaseName": "db"}, ["N"]], ["N", NESTED]]));
+    nodes[0].row.deletion_policy = Some("Retain".into());
+    nodes.extend(rows_in("S~N", json!([["M", NESTED]])));
+    nodes.extend(rows_in("S~N~M", json!([["User", QUEUE, null, {}, ["Db"]], ["Db", "AWS::Glue::Database", "db"]])));
+    let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
+    assert_eq!(bench.delete_all(), PlanNext::Finish);
+    assert_eq!((bench.code("S~N~M/Db"), bench.status("S~N~M/User")), (Some("HoldsRetained"), Status::Deleted));
+}

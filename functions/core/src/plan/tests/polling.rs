@@ -34,8 +34,8 @@ fn a_slow_delete_delays_only_the_resources_that_it_needs() {
     bench.plan(&[]);
     let results = [bench.result("Nat", TaskOutcome::InProgress), bench.result("A", TaskOutcome::Deleted)];
     assert_eq!(bench.plan(&results), PlanNext::Wave);
-    assert_eq!(bench.wave(), ["B"]);
-    let results = bench.all(TaskOutcome::Deleted);
+    assert_eq!(bench.wave(), ["Nat", "B"]);
+    let results = [bench.result("Nat", TaskOutcome::InProgress), bench.result("B", TaskOutcome::Deleted)];
     assert_eq!(bench.plan(&results), PlanNext::Wave);
     assert_eq!(bench.wave(), ["Nat"], "there is nothing else to do, so a worker waits for it");
     assert_eq!(bench.status("Base"), Status::Waiting);
@@ -65,11 +65,12 @@ fn a_worker_waits_until_a_rate_limit_lets_the_next_delete_begin() {
     assert!(bench.wave().contains(&"B".to_owned()));
 }
 
-// A wave ends with its slowest task, so only one worker waits, and none does while other deletes can begin.
+// Each delete lets another one begin, and a wave ends with its slowest task. So only one worker waits, and none while deletes begin.
 #[test]
 fn one_worker_waits_for_the_delete_with_the_longest_remaining_path() {
     let rows = json!([
-        ["Db", "AWS::RDS::DBInstance"],
+        ["Db", "AWS::RDS::DBInstance", null, {}, ["Base"]],
+        ["Base", QUEUE],
         ["Nat", NAT, null, {}, ["Vpc"]],
         ["Vpc", "AWS::EC2::VPC"],
         ["A", QUEUE, null, {}, ["B"]],

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use aws_sdk_ec2::types::{Filter, NetworkInterface, NetworkInterfaceStatus};
-use ebb_core::Progress;
+use ebb_core::{Progress, Reason};
 
 use super::filter;
 use crate::Cx;
@@ -69,14 +69,16 @@ pub(crate) struct Leftover {
 
 impl Leftover {
     /// The progress if only Lambda's interfaces are left. `None` if something else uses the resource.
-    pub(crate) fn lambda_only(&self) -> Option<Progress> {
+    pub(crate) fn lambda_only(&self, cx: &Cx<'_>) -> Option<Progress> {
         if self.released > 0 {
             let note = format!("Ebb deleted {} detached network interfaces of Lambda", self.released);
             return Some(Progress::in_progress(Duration::from_secs(1), note));
         }
         if self.others.is_empty() && !self.lambdas.is_empty() {
             let note = format!("Lambda still uses {}", self.lambdas.join(", "));
-            return Some(Progress::in_progress(Duration::from_secs(15), note));
+            // As an error, because each poll is another delete call, and EC2 allows only a few of them.
+            let progress = Progress::in_progress(Duration::from_secs(15), note);
+            return Some(progress.after_error(Reason::aws("DependencyViolation"), cx.clock.now()));
         }
         None
     }

@@ -19,7 +19,7 @@ pub(crate) async fn security_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         Err(call) => return Err(call.into()),
     };
     let left = release_lambda_interfaces(cx, &InterfaceFilter::group(&id)).await?;
-    if let Some(progress) = left.lambda_only() {
+    if let Some(progress) = left.lambda_only(cx) {
         return Ok(progress);
     }
     let rules = dependents::groups_that_refer_to(cx, &id).await;

@@ -16,7 +16,7 @@ pub(crate) async fn subnet(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         Err(call) => return Err(call.into()),
     };
     let left = release_lambda_interfaces(cx, &InterfaceFilter::subnet(&r.physical_id)).await?;
-    match left.lambda_only() {
+    match left.lambda_only(cx) {
         Some(progress) => Ok(progress),
         None => Err(call.in_use_by([left.lambdas, left.others].concat()).into()),
     }
