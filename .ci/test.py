@@ -1,6 +1,6 @@
 """Runs a test command while `cargo test` runs: `test.py COMMAND…`. Prints the output of `cargo test` first, then that of the command.
 
-The end-to-end tests mostly wait, and the simulation needs the processor. So both together take about as long as the slower one.
+The simulation uses the processor while end-to-end tests wait.
 """
 
 from __future__ import annotations

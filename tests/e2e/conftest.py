@@ -14,7 +14,7 @@ from app import App
 
 
 # The files that take longest. They run first, so that the processes of `make test` end at about the same time.
-LONGEST = ("test_stop.py", "test_sweep.py", "test_commands.py", "test_types.py", "test_lock.py", "test_upgrade.py")
+LONGEST = ("test_stop.py", "test_sweep.py", "test_commands.py", "test_types.py", "test_identity.py", "test_upgrade.py", "test_lock.py")
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

@@ -137,8 +137,7 @@ fn the_numbers_of_the_performance_page_are_right() {
     assert_eq!((lock.acquire, lock.renew, lock.finish, lock.wave_warm, lock.wave_cold), (2, 3, 24, 4, 5), "{lock:#?}");
     assert_eq!((lock.first_plan_ms, lock.wave_ms, lock.finish_ms), (60, 90, 270), "{lock:#?}");
     assert_eq!((lock.idle_writes, lock.lists), (0, 0), "{lock:#?}");
-    let on_aws = aws::measure(&graphs::constructs().unwrap(), 1, &lock).unwrap();
+    let on_aws = aws::measure(&graphs::constructs().unwrap(), 5, &lock).unwrap();
     assert_eq!((on_aws.rest_api_timeouts, on_aws.left_when_capped), (0, 0), "{on_aws:#?}");
-    // With fewer teardowns than in the benchmark, the ratios differ a little.
-    assert!(on_aws.aws_over_critical <= 1.03 && on_aws.aws_over_critical_small <= 1.26, "{on_aws:#?}");
+    assert!(on_aws.aws_over_critical <= 1.03 && on_aws.aws_over_critical_small <= 1.25, "{on_aws:#?}");
 }

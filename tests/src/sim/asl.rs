@@ -261,7 +261,7 @@ mod tests {
     fn all_state_machines_can_be_read() {
         let machines = machines();
         assert_eq!(machines.teardown.timeout_seconds, 172_800);
-        assert_eq!(machines.keeper.start_at, "Renew");
+        assert_eq!(machines.keeper.start_at, "Warm up the workers");
         let State::Map(map) = &machines.drive.states["Delete a wave"] else { panic!("Delete a wave is not a Map") };
         assert_eq!((map.max_concurrency, map.item_processor.start_at.as_str()), (40, "Delete one"));
     }

@@ -59,6 +59,7 @@ fn the_delete_waits_for_attached_interfaces_of_lambda() {
         let mut bench = Bench::new(name, id, json!({}));
         let (callback_delay, note) = in_progress(next(&mut bench, refused(action, filter, vec![attached])));
         assert_eq!(callback_delay, seconds(15));
+        assert!(bench.callback_context.error.is_some(), "the worker waits for the whole delay");
         assert!(note.contains("eni-busy (AWS Lambda VPC ENI-fn-0f3c; owner 123456789012; in-use)"), "{note}");
 
         let script = Script::new().on(&[&format!("Action={action}&")], 200, done(action));
