@@ -441,3 +441,13 @@ async fn a_key_that_two_stacks_record_stays_for_the_snapshot_of_the_first() {
     assert_eq!(to_the_end(&mut Drive::of(&fixture, data)).await, ["Data/Db"]);
     assert_eq!(to_the_end(&mut Drive::of(&fixture, keys)).await, ["Keys/Alias"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_needed_key_is_written_between_the_preflight_check_and_the_delete() {
+    let fixture = Fixture::new();
+    let mut drive = Drive::of(&fixture, Run { options: Default::default(), ..encrypted_database(&fixture, KEY, "Snapshot") });
+    drive.plan().await;
+    drive.all(TaskOutcome::Checked(Preflight::Clear), &[]);
+    assert_eq!(drive.plan().await.next, PlanNext::Wave);
+    assert_eq!(fixture.object(&needed_key(KEY)).as_deref(), Some("encrypts the final snapshot of Data/Db"));
+}
