@@ -19,7 +19,7 @@ PROVIDERS = ROOT / "functions/providers/src"
 FUNCTIONS = PROVIDERS / "services/mod.rs"
 CLIENTS = PROVIDERS / "clients.rs"
 # Begins the lists that the demo's worker is built without.
-ALL_SERVICES = "    all_services {"
+ALL_SERVICES = '    #[cfg(feature = "all-services")] {'
 # How long Ebb tries again after an error that passes, by the end of the error's code: a first guess.
 PASSING = {"ConflictException": "5, 5 * MINUTE", "ResourceInUseException": "5, 5 * MINUTE"}
 
@@ -29,14 +29,14 @@ def main(name: str, client: str) -> None:
     known = json.loads((ROOT / "functions/types/registry.json").read_text()).get(name)
     if not match or known is None:
         sys.exit(f"{name!r} is not in functions/types/registry.json. Usage: make type NAME=AWS::Service::Type")
-    if f'"{name}" =>' in FUNCTIONS.read_text():
+    if re.search(rf'"{name}" =>\s+delete', FUNCTIONS.read_text()):
         sys.exit(f"{name} has a native delete already: see {FUNCTIONS.relative_to(ROOT)}")
     service, resource = match.groups()
     action = delete_action(name, resource, known.get("actions", []))
     prefix, call = action.split(":")
     crate = client or f"aws-sdk-{prefix.replace('-', '')}"
     call = snake(call)
-    source = add_client(crate, service)
+    source = add_client(crate)
     operation = Operation(source, call)
     poll = next((o for o in (Operation(source, f"{verb}_{snake(resource)}") for verb in ("describe", "get")) if o.exists), None)
     if poll and set(poll.required) - set(operation.required):
@@ -79,7 +79,7 @@ class Operation:
         self.errors = re.findall(r"^    (\w+)\(crate::types::error::", errors, re.M)
 
 
-def add_client(crate: str, service: str) -> Path:
+def add_client(crate: str) -> Path:
     """Adds the crate if it is missing. Returns the folder of its source."""
     manifest = ROOT / "functions/providers/Cargo.toml"
     if f"\n{crate}" not in manifest.read_text():
@@ -89,7 +89,7 @@ def add_client(crate: str, service: str) -> Path:
         features = 'default-features = false, features = ["rt-tokio"], optional = true'
         insert(manifest, f'{crate} = {{ version = "1", {features} }}', r"aws-sdk-\w+(\.workspace)? = ")
         name = crate.removeprefix("aws-sdk-")
-        insert(CLIENTS, f"        {name}: {crate.replace('-', '_')},", r"        \w+: aws_sdk_\w+,", f"        /// {service}.", ALL_SERVICES)
+        insert(CLIENTS, f"        {name}: {crate.replace('-', '_')},", r"        \w+: aws_sdk_\w+,", ALL_SERVICES)
     metadata = subprocess.run(["cargo", "metadata", "--format-version=1"], cwd=ROOT, check=True, capture_output=True).stdout
     return next(Path(p["manifest_path"]).parent for p in json.loads(metadata)["packages"] if p["name"] == crate)
 
@@ -107,13 +107,15 @@ def add_entry(name: str, service: str, action: str, prefix: str, poll: Operation
     if not file.exists():
         file.write_text("use crate::Type;\n\npub(super) const TYPES: &[Type] = &[\n];\n")
         insert(TYPES / "mod.rs", f"    {service.lower()}", r"    [a-z0-9]+$")
-    text = file.read_text()
-    # An entry with only Cloud Control's times is replaced.
-    text = re.sub(rf'\s*Type::new\("{name}"\)(\.\w+\([^()]*\))*,?', "", text)
-    text = text.replace("= &[", f"= &[\n{entry},", 1)
-    if retry and "MINUTE" not in text.split("pub(super)")[0]:
-        text = text.replace("use crate::Type;", "use crate::{MINUTE, Type};").replace("{Match, Type}", "{MINUTE, Match, Type}")
-    file.write_text(text)
+    # An entry without a provider keeps its facts.
+    for known in (TYPES / "others.rs", file):
+        if old := re.search(rf'\s*Type::new\("{name}"\)((?:\s*\.\w+\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\))*),?', known.read_text()):
+            entry += old[1]
+            known.write_text(old.string.replace(old[0], ""))
+    text = re.sub(r"(TYPES: &\[Type\] =\s*&\[)", lambda start: f"{start[0]}\n{entry},", file.read_text())
+    used = set(re.findall(r"\b(By|Guard|HOUR|MINUTE|PhysicalId|Snapshot)\b", entry))
+    imports = lambda old: f"use crate::{{{', '.join(used.union(old[1].split(', ')))}}};"  # noqa: E731
+    file.write_text(re.sub(r"use crate::\{?([^;}]*)\}?;", imports, text, count=1))
 
 
 def add_function(
@@ -126,14 +128,13 @@ def add_function(
     required = operation.required or [identifier]
     own = identifier if identifier in required else required[-1]
     parents = [parameter for parameter in required if parameter != own]
-    lines = [f'    let {p} = r.address("{camel(p)}")?.ok_or_else(|| ProviderError::missing("{camel(p)}"))?;\n' for p in parents]
-    arguments = "".join(f".{p}({p})" for p in parents)
+    lines = [f'    let {p} = required(r, "{camel(p)}")?;\n' for p in parents]
 
     def request(of: Operation) -> str:
         return f"{client}.{of.name}(){''.join(f'.{p}({p})' for p in parents if p in of.required)}.{own}(&r.physical_id).send().await"
 
     noun = snake(resource).replace("_", " ")
-    body = f"    {client}.{operation.name}(){arguments}.{own}(&r.physical_id).send().await?;\n    Ok(Progress::DELETED)\n"
+    body = f"    {request(operation)}.deleted()\n"
     if poll:
         body = f"""    if !cx.is_requested() {{
         {request(operation)}?;
@@ -147,18 +148,16 @@ def add_function(
     code = f"\npub(crate) async fn {function}(r: &Resource, cx: &Cx<'_>) -> DeleteResult {{\n{''.join(lines)}{body}}}\n"
     file = PROVIDERS / f"services/{module}.rs"
     if not file.exists():
-        imports = ["use crate::Cx;", f"use crate::call::{{{'CallResult, ' if poll else ''}DeleteResult{', ProviderError' if parents else ''}}};"]
-        delay = "\nuse std::time::Duration;\n" if poll else ""
         constant = "\nconst CALLBACK_DELAY: Duration = Duration::from_secs(2);\n" if poll else ""
-        head = f"//! {service}.\n{delay}\nuse ebb_core::{{Progress, Resource}};\n\n" + "\n".join(imports) + f"\n{constant}"
+        head = f"//! {service}.\n\nuse crate::prelude::*;\n{constant}"
         file.write_text(head + code + test(name, function, parents, operation, poll))
         insert(FUNCTIONS, f"        mod {module};", r"        (pub\(crate\) )?mod \w+;")
     else:
         text = file.read_text()
         before, tests, after = text.partition("\n#[cfg(test)]\n")
         file.write_text(before + code + tests + after)
-        print(f"add a test to {file.relative_to(ROOT)}, and the imports that it lacks")
-    insert(FUNCTIONS, f'        "{name}" => {module}::{function},', r'        "AWS::[\w:]+" => \w+::[\w:]+,', after=ALL_SERVICES)
+        print(f"add a test to {file.relative_to(ROOT)}")
+    insert(FUNCTIONS, f'        "{name}" => delete({module}::{function});', r'        "AWS::[\w:]+" =>', ALL_SERVICES)
 
 
 def test(name: str, function: str, parents: list[str], operation: Operation, poll: Operation | None) -> str:
@@ -193,22 +192,22 @@ mod tests {{
 """
 
 
-def insert(file: Path, line: str, kind: str, above: str = "", after: str = "") -> None:
+def insert(file: Path, line: str, kind: str, after: str = "") -> None:
     """Adds a line to the first list of such lines, in order. With `after`, to the first one below that line."""
     lines = file.read_text().split("\n")
     start = lines.index(after) if after else 0
     of_kind = [n for n, text in enumerate(lines) if n >= start and re.match(kind, text)]
-    # The list ends where other lines follow, but for comments.
+    # The list ends where other lines follow, but for comments and continued lines.
     first = of_kind[0]
     listed = [first]
     for n in of_kind[1:]:
-        if all(re.match(r"\s*//", text) for text in lines[listed[-1] + 1 : n]):
+        if all(re.match(r"\s*//| {12}", text) for text in lines[listed[-1] + 1 : n]):
             listed.append(n)
     key = lambda text: text.replace("pub(crate) ", "")  # noqa: E731
     place = next((n for n in listed if key(lines[n]) > key(line)), listed[-1] + 1)
     while place in listed and lines[place - 1].lstrip().startswith("//"):
         place -= 1
-    lines[place:place] = [*([above] if above else []), line]
+    lines[place:place] = [line]
     file.write_text("\n".join(lines))
 
 

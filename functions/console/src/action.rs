@@ -1,14 +1,12 @@
 //! What a widget or a button asks for. A button carries its action as JSON, and CloudWatch adds the theme and the fields that
 //! the person filled in.
 
-use ebb_core::request::{is_region, is_stack_name};
-use ebb_core::{RunError, RunResult, StackRef, text};
+use ebb_core::{Result, RunResult, StackRef, is_region, is_stack_name, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::schedule::Schedule;
 
-/// One call of a widget or a button.
 pub(crate) struct Call {
     pub(crate) action: Action,
     pub(crate) context: Context,
@@ -52,7 +50,6 @@ pub(crate) enum Action {
     },
 }
 
-/// Which stacks the list shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum Show {
@@ -66,7 +63,6 @@ pub(crate) enum Show {
 }
 
 impl Action {
-    /// Whether it changes nothing and starts nothing.
     pub(crate) fn only_shows(&self) -> bool {
         matches!(self, Action::Stacks { .. } | Action::Running | Action::Ended | Action::ShowStack(_) | Action::ShowReport { .. })
     }
@@ -87,19 +83,17 @@ impl Action {
 
 /// What CloudWatch says about the widget (`widgetContext`).
 pub(crate) struct Context {
-    /// Whether CloudWatch has a dark theme.
     pub(crate) dark: bool,
     /// The dashboard's time zone, as its distance from UTC in minutes.
     pub(crate) offset: i32,
-    /// What the person entered, by the name of the field.
     fields: Value,
     /// The schedule of the app, from the parameters of the widget in the dashboard.
     pub(crate) schedule: Option<Schedule>,
 }
 
 impl Call {
-    pub(crate) fn read(mut payload: Value) -> Result<Call, RunError> {
-        let invalid = |what: String| RunError::new(RunResult::InvalidRequest, what);
+    pub(crate) fn read(mut payload: Value) -> Result<Call> {
+        let invalid = |what: String| RunResult::InvalidRequest.because(what);
         let context = payload.get_mut("widgetContext").map(Value::take).unwrap_or_default();
         let context = Context {
             dark: context["theme"] == "dark",
@@ -129,7 +123,6 @@ fn minutes(offset: &str) -> Option<i32> {
 }
 
 impl Context {
-    /// What the person entered into a field.
     pub(crate) fn field(&self, name: &str) -> &str {
         self.fields[name].as_str().unwrap_or_default().trim()
     }

@@ -3,26 +3,21 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::page::{Tone, count, roughly};
-use ebb_core::plan::CriticalPath;
-use ebb_core::state::Policy;
-use ebb_core::sweep::tree::{Read, trees};
-use ebb_core::{Graph, Millis, Node, RunError, RunResult, StackRef, StateDoc, text};
+use ebb_core::sweep::tree::Read;
+use ebb_core::sweep::trees;
+use ebb_core::{CriticalPath, Graph, Node, Policy, StateDoc};
 use ebb_store::index::listed_states;
-use ebb_store::{IndexedState, at_once, state_file};
-use maud::{Markup, html};
+use ebb_store::{IndexedState, state_file};
 
-use crate::Deps;
 use crate::next::{root, summaries};
-use crate::widget::{Widget, numbers};
+use crate::prelude::*;
+use crate::widget::numbers;
 
-/// How many names a list has.
 const MAX_NAMES: usize = 12;
 
 pub(crate) struct Contents {
     stack: StackRef,
     owner: Option<String>,
-    /// When the state was last written.
     changed: Option<Millis>,
     /// The number of resources of each type, the most first.
     types: Vec<(String, usize)>,
@@ -31,25 +26,21 @@ pub(crate) struct Contents {
     retained: Vec<(String, String)>,
     /// The stacks that have to be deleted before it.
     used_by: Vec<String>,
-    /// The typical time of a teardown, or why there is none.
-    time: Result<Millis, RunError>,
+    time: Result<Millis>,
 }
 
 impl Contents {
-    pub(crate) async fn read(stack: &StackRef, deps: &Deps) -> Result<Contents, RunError> {
+    pub(crate) async fn read(stack: &StackRef, deps: &Deps) -> Result<Contents> {
         let place = deps.place().await?;
-        let states = deps.index.states(&*place.bucket, &place.prefix, |_| false).await.map_err(|error| error.run_error())?;
-        let own = states
-            .iter()
-            .filter(|state| root(state) == *stack)
-            .map(|state| StackRef { stack: state.listed.stack.clone(), region: stack.region.clone() });
+        let states = deps.index.states(&*place.bucket, &place.prefix, |_| false).await?;
+        let own = states.iter().filter(|state| root(state) == *stack);
+        let own = own.map(|state| StackRef { stack: state.listed.stack.clone(), region: stack.region.clone() });
         let reads = own.map(|own| async move {
             Ok(state_file::read(&*place.bucket, &place.key(&own)).await?.map(|file| (own.stack, file.doc)))
         });
-        let read: Result<Vec<_>, RunError> = at_once(reads).await.into_iter().collect();
-        let docs: Vec<(String, StateDoc)> = read?.into_iter().flatten().collect();
+        let docs: Vec<(String, StateDoc)> = try_at_once::<_, RunError>(reads).await?.into_iter().flatten().collect();
         if docs.is_empty() {
-            return Err(RunError::new(RunResult::StackNotFound, format!("{} does not exist any more", stack.stack)));
+            return Err(RunResult::StackNotFound.because(format!("{} does not exist any more", stack.stack)));
         }
         let nodes = Node::all(docs.iter().map(|(name, doc)| (name.as_str(), doc)));
         let named = |node: &Node| {
@@ -70,7 +61,6 @@ impl Contents {
         })
     }
 
-    /// Where it is, whose it is, and when it was deployed.
     pub(crate) fn place(&self, widget: &Widget<'_>) -> Markup {
         html! {
             p.small.soft {
@@ -84,7 +74,6 @@ impl Contents {
         self.types.iter().map(|(_, resources)| resources).sum()
     }
 
-    /// The resources by type, and what stays.
     pub(crate) fn lists(&self) -> Markup {
         html! {
             (list("Stays in AWS, by its deletion policy", &self.retained))
@@ -99,8 +88,7 @@ impl Contents {
     }
 }
 
-/// The window of a stack.
-pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let contents = Contents::read(stack, deps).await?;
     let time = contents.time.as_ref().map(|time| (roughly(*time), "a teardown usually takes")).ok();
     let facts = [
@@ -121,20 +109,15 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
     })
 }
 
-/// Names, each with its type.
 fn list(title: &str, rows: &[(String, String)]) -> Markup {
     html! {
         @if !rows.is_empty() {
             h3 { (title) }
-            ul {
-                @for (name, resource_type) in rows.iter().take(MAX_NAMES) { li { b { (name) } " " span.small.soft { (resource_type) } } }
-                @if rows.len() > MAX_NAMES { li { "and " (rows.len() - MAX_NAMES) " more" } }
-            }
+            (bullets(rows, MAX_NAMES, |(name, resource_type)| html! { b { (name) } " " span.small.soft { (resource_type) } }))
         }
     }
 }
 
-/// The stacks that use values of a stack.
 fn used_by(stack: &StackRef, states: Vec<IndexedState>) -> Vec<String> {
     let is_of = |read: &Read| {
         read.strong && read.stack.split('~').next() == Some(&stack.stack) && read.region.eq_ignore_ascii_case(&stack.region)

@@ -4,31 +4,22 @@ use std::cmp::Reverse;
 use std::sync::{Arc, PoisonError};
 
 use ebb_core::notification::{Detail, Finished, Subject, notification};
-use ebb_core::page::{Tone, sentence};
-use ebb_core::{Millis, RunError, RunResult, text};
-use ebb_store::at_once;
-use maud::{Markup, html};
 
-use crate::Deps;
-use crate::action::Action;
-use crate::machines::{Listed, Machine};
-use crate::teardown::LOOK;
-use crate::widget::{Display, Widget};
+use crate::prelude::*;
 
-/// How many executions of each machine are listed, and how many of them are read.
 const MAX_LISTED: i32 = 100;
 const MAX_READ: usize = 25;
-/// How many resources that are left a row names.
 const MAX_LEFT: usize = 3;
 
-/// An execution that has ended.
+/// The names of the dry runs begin like this. No mail is sent about their end.
+pub(crate) const LOOK: &str = "look-";
+
 pub(crate) struct Ended {
     pub(crate) at: Millis,
     pub(crate) detail: Arc<Detail>,
 }
 
-/// The widget.
-pub(crate) async fn ended(widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn ended(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let list = |machine| deps.machines.list(machine, false, MAX_LISTED);
     let (teardowns, sweeps) = tokio::try_join!(list(Machine::Teardown), list(Machine::Sweep))?;
     let rows = read(teardowns.into_iter().chain(sweeps), deps).await?;
@@ -39,15 +30,14 @@ pub(crate) async fn ended(widget: &Widget<'_>, deps: &Deps) -> Result<Markup, Ru
 }
 
 /// Teardowns that have deleted a stack only in part, the newest first.
-pub(crate) async fn partial(deps: &Deps) -> Result<Vec<Ended>, RunError> {
+pub(crate) async fn partial(deps: &Deps) -> Result<Vec<Ended>> {
     let listed = deps.machines.list(Machine::Teardown, false, MAX_LISTED).await?;
     let mut ended = read(listed.into_iter().filter(|listed| listed.failed), deps).await?;
     ended.retain(|ended| matches!(ended.detail.result, RunResult::Partial | RunResult::Interrupted));
     Ok(ended)
 }
 
-/// Reads the newest of these executions that have ended.
-async fn read(listed: impl Iterator<Item = Listed>, deps: &Deps) -> Result<Vec<Ended>, RunError> {
+async fn read(listed: impl Iterator<Item = Listed>, deps: &Deps) -> Result<Vec<Ended>> {
     let ended = listed.filter(|listed| !listed.name.starts_with(LOOK));
     let mut ended: Vec<(Millis, Listed)> = ended.filter_map(|listed| Some((listed.ended_at?, listed))).collect();
     ended.sort_by_key(|(at, _)| Reverse(*at));
@@ -55,18 +45,16 @@ async fn read(listed: impl Iterator<Item = Listed>, deps: &Deps) -> Result<Vec<E
     let read = ended
         .iter()
         .map(|(at, listed)| async move { Ok(detail(&listed.execution, deps).await?.map(|detail| Ended { at: *at, detail })) });
-    let read: Result<Vec<_>, RunError> = at_once(read).await.into_iter().collect();
-    Ok(read?.into_iter().flatten().collect())
+    Ok(try_at_once::<_, RunError>(read).await?.into_iter().flatten().collect())
 }
 
 /// How an execution ended. `None` if Step Functions does not know its end yet.
-pub(crate) async fn detail(execution: &str, deps: &Deps) -> Result<Option<Arc<Detail>>, RunError> {
+pub(crate) async fn detail(execution: &str, deps: &Deps) -> Result<Option<Arc<Detail>>> {
     let known = || deps.ends.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(detail) = known().get(execution).cloned() {
         return Ok(Some(detail));
     }
-    let described = deps.services.executions.describe(execution).await;
-    let described = described.map_err(|error| RunError::new(RunResult::Error, error.to_string()))?;
+    let described = deps.services.executions.describe(execution).await?;
     let Some(finished) = described.and_then(|described| Finished::of(execution, described)) else { return Ok(None) };
     let detail = notification(&finished, &deps.guardrails.app).map(|notification| Arc::new(notification.detail));
     if let Some(detail) = &detail {
@@ -95,7 +83,6 @@ fn end(row: &Ended, widget: &Widget<'_>) -> Markup {
     }
 }
 
-/// Shows the report, if there is one.
 pub(crate) fn report(detail: &Detail, widget: &Widget<'_>) -> Markup {
     let action = Action::ShowReport { execution: detail.execution.clone() };
     html! { @if detail.report().is_some() { (widget.link("Report", "", &action, Display::Popup)) } }
@@ -109,7 +96,6 @@ fn tone(result: RunResult) -> Tone {
     }
 }
 
-/// The stack and its region, or the sweep.
 fn name(subject: &Subject) -> (String, String) {
     let shown = |name: &Option<String>| name.as_deref().map(text::display);
     match subject {

@@ -1,18 +1,12 @@
 //! Keeps a stack until a date, and releases it.
 
+use ebb_core::When;
 use ebb_core::kept::Kept;
 use ebb_core::lock::Reading;
-use ebb_core::page::Tone;
-use ebb_core::ports::When;
-use ebb_core::{Millis, RunError, StackRef, text};
 use ebb_store::if_unchanged;
-use maud::{Markup, html};
 
-use crate::Deps;
-use crate::action::{Action, Context};
-use crate::widget::Widget;
+use crate::prelude::*;
 
-/// For how many days a stack can be kept.
 const DAYS: [u64; 5] = [1, 3, 7, 14, 30];
 const USUAL: u64 = 7;
 const DAY: Millis = 86_400_000;
@@ -39,8 +33,7 @@ pub(crate) fn ask(stack: &StackRef, wrong: &str, context: &Context, widget: &Wid
     }
 }
 
-/// Writes the object that keeps the stack.
-pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let (who, why) = (context.field("who"), context.field("why"));
     let again = |wrong: &str| Ok(ask(stack, wrong, context, widget));
     let Some(days) = context.field("days").parse().ok().filter(|days| DAYS.contains(days)) else {
@@ -51,7 +44,7 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     }
     let place = deps.place().await?;
     let (key, until) = (place.key(stack), widget.now + days * DAY);
-    let before = place.bucket.get(&key.kept()).await.map_err(|error| error.run_error())?;
+    let before = place.bucket.get(&key.kept()).await?;
     // Another person may have kept the stack since this form was opened.
     if let Some(longer) = before.as_ref().and_then(|object| Kept::parse(&object.body)).filter(|kept| kept.until > until) {
         let (who, until) = (text::display(&longer.who), widget.when(longer.until));
@@ -72,10 +65,9 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     Ok(widget.message(Tone::Good, &format!("{} is kept until {}", stack.stack, widget.when(kept.until))))
 }
 
-/// Deletes that object.
-pub(crate) async fn release(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn release(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let place = deps.place().await?;
-    place.bucket.delete(&place.key(stack).kept(), When::Always).await.map_err(|error| error.run_error())?;
+    place.bucket.delete(&place.key(stack).kept(), When::Always).await?;
     tracing::info!(stack = %stack.stack, region = %stack.region, "released");
     Ok(widget.message(Tone::Good, &format!("{} is not kept any more", stack.stack)))
 }

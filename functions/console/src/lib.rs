@@ -11,6 +11,7 @@ mod lock;
 mod machines;
 mod next;
 mod place;
+mod prelude;
 mod progress;
 mod report;
 mod running;
@@ -29,20 +30,18 @@ mod tests;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
-use ebb_core::guardrails::Guardrails;
+use action::{Action, Call};
 use ebb_core::notification::Detail;
 use ebb_core::page::Tone;
 use ebb_core::ports::Services;
-use ebb_core::{Run, RunError, RunResult};
+use ebb_core::{Guardrails, Result, Run, RunResult};
 use ebb_store::StateIndex;
-use maud::Markup;
-use serde_json::{Value, json};
-use tokio::sync::OnceCell;
-
-use action::{Action, Call};
 pub use machines::{AwsMachines, Listed, Machine, Machines};
+use maud::Markup;
 use place::Place;
+use serde_json::{Value, json};
 pub use settings::Settings;
+use tokio::sync::OnceCell;
 use widget::Widget;
 
 /// What CloudWatch shows beside the editor of a widget's parameters.
@@ -63,14 +62,13 @@ pub struct Deps {
 }
 
 impl Deps {
-    /// The dependencies of a new container.
     pub fn new(services: Services, guardrails: Guardrails, machines: Arc<dyn Machines>, settings: Settings) -> Self {
         let (index, place, runs, ends) = (StateIndex::default(), OnceCell::new(), Mutex::default(), Mutex::default());
         Deps { services, guardrails, machines, settings, index, place, runs, ends }
     }
 
     /// The state bucket. The first call looks for it.
-    async fn place(&self) -> Result<&Place, RunError> {
+    async fn place(&self) -> Result<&Place> {
         self.place.get_or_try_init(|| Place::find(self)).await
     }
 }
@@ -94,11 +92,11 @@ pub async fn handle(payload: Value, deps: &Deps) -> Value {
     widget.page(&body).into()
 }
 
-async fn answer(call: &Call, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+async fn answer(call: &Call, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let context = &call.context;
     if !call.action.only_shows() && !deps.settings.operates {
         let message = "nothing was changed: this function only shows. Open the dashboard for operators";
-        return Err(RunError::new(RunResult::Refused, message));
+        return Err(RunResult::Refused.because(message));
     }
     match &call.action {
         Action::Stacks { show } => stacks::stacks(*show, context, widget, deps).await,

@@ -1,17 +1,12 @@
 //! Removes the lock of a process that has died. Only the lock-keeper can do it; the console asks it.
 
 use ebb_core::lock::Reading;
-use ebb_core::page::Tone;
-use ebb_core::{RunError, RunResult, StackRef, text};
-use maud::{Markup, html};
 use serde_json::json;
 
-use crate::Deps;
-use crate::action::{Action, Context};
-use crate::widget::Widget;
+use crate::prelude::*;
 
 /// Shows who holds the lock, and the form. `wrong` says what was wrong with the form.
-pub(crate) async fn ask(stack: &StackRef, wrong: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn ask(stack: &StackRef, wrong: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let lock = deps.place().await?.lock(stack).await?;
     let Some(lock) = lock else { return Ok(widget.message(Tone::Good, &format!("{} is not locked any more", stack.stack))) };
     // The keeper can update the state of a stopped teardown only while the lock exists.
@@ -43,13 +38,7 @@ pub(crate) async fn ask(stack: &StackRef, wrong: &str, widget: &Widget<'_>, deps
 }
 
 /// Asks the lock-keeper to remove the lock. `seen` is the ETag of the lock that the form has shown.
-pub(crate) async fn unlock(
-    stack: &StackRef,
-    seen: &str,
-    context: &Context,
-    widget: &Widget<'_>,
-    deps: &Deps,
-) -> Result<Markup, RunError> {
+pub(crate) async fn unlock(stack: &StackRef, seen: &str, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     if let Some(wrong) = context.wrong_name(&stack.stack) {
         return ask(stack, &wrong, widget, deps).await;
     }
@@ -65,7 +54,7 @@ pub(crate) async fn unlock(
         Some(0) => Ok(widget.message(Tone::Good, &format!("{} is not locked any more", stack.stack))),
         _ => {
             let why = answer["failed"][0]["message"].as_str().unwrap_or("the lock-keeper did not say why");
-            Err(RunError::new(RunResult::LockError, format!("the lock was not removed: {why}")))
+            Err(RunResult::LockError.because(format!("the lock was not removed: {why}")))
         }
     }
 }

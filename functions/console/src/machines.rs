@@ -5,9 +5,9 @@ use aws_sdk_lambda::primitives::Blob;
 use aws_sdk_sfn::error::ProvideErrorMetadata;
 use aws_sdk_sfn::types::{ExecutionListItem, ExecutionStatus};
 use aws_types::SdkConfig;
-use ebb_core::{Millis, RunError, RunResult};
+use ebb_core::{Millis, Result, RunError, RunResult};
 use ebb_runtime::executions::millis;
-use ebb_store::s3::text_of;
+use ebb_store::s3::code_and_message;
 use serde_json::Value;
 
 use crate::Settings;
@@ -15,24 +15,17 @@ use crate::Settings;
 /// A state machine whose executions the dashboards show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Machine {
-    /// Tears one stack down.
     Teardown,
-    /// Tears many stacks down.
     Sweep,
 }
 
-/// An execution in a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Listed {
-    /// Its ARN.
     pub execution: String,
-    /// Its name.
     pub name: String,
-    /// When it began.
     pub started_at: Millis,
     /// When it ended. `None` while it runs.
     pub ended_at: Option<Millis>,
-    /// Whether it failed, timed out or was stopped.
     pub failed: bool,
 }
 
@@ -40,16 +33,13 @@ pub struct Listed {
 #[async_trait]
 pub trait Machines: Send + Sync {
     /// The latest `most` executions of a machine, the newest first; only the running ones if `running` is set.
-    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<Listed>, RunError>;
+    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<Listed>>;
     /// Starts a teardown and returns its ARN. The same name and input start it only once.
-    async fn start_teardown(&self, name: &str, input: &Value) -> Result<String, RunError>;
-    /// Stops an execution.
-    async fn stop(&self, execution: &str) -> Result<(), RunError>;
-    /// Calls the lock-keeper.
-    async fn call_lock_keeper(&self, payload: &Value) -> Result<Value, RunError>;
+    async fn start_teardown(&self, name: &str, input: &Value) -> Result<String>;
+    async fn stop(&self, execution: &str) -> Result<()>;
+    async fn call_lock_keeper(&self, payload: &Value) -> Result<Value>;
 }
 
-/// The machines of the app on AWS.
 pub struct AwsMachines {
     sfn: aws_sdk_sfn::Client,
     lambda: aws_sdk_lambda::Client,
@@ -66,40 +56,40 @@ impl AwsMachines {
 
 #[async_trait]
 impl Machines for AwsMachines {
-    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<Listed>, RunError> {
+    async fn list(&self, machine: Machine, running: bool, most: i32) -> Result<Vec<Listed>> {
         let machine = match machine {
             Machine::Teardown => &self.settings.teardown_machine,
             Machine::Sweep => &self.settings.sweep_machine,
         };
         let call = self.sfn.list_executions().state_machine_arn(machine).max_results(most);
         let answer = call.set_status_filter(running.then_some(ExecutionStatus::Running)).send().await;
-        let answer = answer.map_err(|error| failed("ListExecutions", error.code(), error.message(), &text_of(&error)))?;
+        let answer = answer.map_err(|error| failed("ListExecutions", &error))?;
         Ok(answer.executions().iter().map(listed).collect())
     }
 
-    async fn start_teardown(&self, name: &str, input: &Value) -> Result<String, RunError> {
+    async fn start_teardown(&self, name: &str, input: &Value) -> Result<String> {
         let call = self.sfn.start_execution().state_machine_arn(&self.settings.teardown_machine);
         let answer = call.name(name).input(input.to_string()).send().await;
-        let answer = answer.map_err(|error| failed("StartExecution", error.code(), error.message(), &text_of(&error)))?;
+        let answer = answer.map_err(|error| failed("StartExecution", &error))?;
         Ok(answer.execution_arn().to_owned())
     }
 
-    async fn stop(&self, execution: &str) -> Result<(), RunError> {
+    async fn stop(&self, execution: &str) -> Result<()> {
         let call = self.sfn.stop_execution().execution_arn(execution).error("Stopped").cause("stopped in the dashboard");
         let answer = call.send().await;
-        answer.map(drop).map_err(|error| failed("StopExecution", error.code(), error.message(), &text_of(&error)))
+        answer.map(drop).map_err(|error| failed("StopExecution", &error))
     }
 
-    async fn call_lock_keeper(&self, payload: &Value) -> Result<Value, RunError> {
+    async fn call_lock_keeper(&self, payload: &Value) -> Result<Value> {
         let call = self.lambda.invoke().function_name(&self.settings.lock_keeper).payload(Blob::new(payload.to_string()));
         let answer = call.send().await;
-        let answer = answer.map_err(|error| failed("Invoke", error.code(), error.message(), &text_of(&error)))?;
+        let answer = answer.map_err(|error| failed("Invoke", &error))?;
         let body = answer.payload().map(AsRef::as_ref).unwrap_or_default();
-        let body: Value = serde_json::from_slice(body)
-            .map_err(|_| RunError::new(RunResult::Error, "the answer of the lock-keeper cannot be read"))?;
+        let body: Value =
+            serde_json::from_slice(body).map_err(|_| RunResult::Error.because("the answer of the lock-keeper cannot be read"))?;
         match answer.function_error() {
             None => Ok(body),
-            Some(_) => Err(RunError::new(RunResult::Error, body["errorMessage"].as_str().unwrap_or("the lock-keeper failed"))),
+            Some(_) => Err(RunResult::Error.because(body["errorMessage"].as_str().unwrap_or("the lock-keeper failed"))),
         }
     }
 }
@@ -114,7 +104,6 @@ fn listed(item: &ExecutionListItem) -> Listed {
     }
 }
 
-fn failed(operation: &str, code: Option<&str>, message: Option<&str>, other: &str) -> RunError {
-    let what = code.map_or_else(|| other.to_owned(), |code| format!("{code} {}", message.unwrap_or_default()));
-    RunError::new(RunResult::Error, format!("{operation}: {what}"))
+fn failed(operation: &str, error: &(impl ProvideErrorMetadata + std::error::Error)) -> RunError {
+    RunResult::Error.because(format!("{operation}: {}", code_and_message(error)))
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ebb_console::{AwsMachines, Deps, Settings, handle};
-use ebb_core::guardrails::Guardrails;
+use ebb_core::Guardrails;
 use ebb_runtime::{aws, serve};
 
 #[tokio::main(flavor = "current_thread")]
@@ -12,10 +12,6 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let settings = Settings::from_vars(|name| std::env::var(name).ok())?;
     let (services, sessions) = aws::services().await;
     let machines = Arc::new(AwsMachines::new(sessions.own(), &settings));
-    let deps = Arc::new(Deps::new(services, guardrails, machines, settings));
-    serve(|payload| {
-        let deps = deps.clone();
-        async move { Ok(handle(payload, &deps).await) }
-    })
-    .await
+    let deps = Deps::new(services, guardrails, machines, settings);
+    serve(async |payload| Ok(handle(payload, &deps).await)).await
 }

@@ -2,28 +2,24 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::Bucket;
 use ebb_core::kept::Kept;
 use ebb_core::keys::kept_folder;
 use ebb_core::lock::{LockInfo, Reading};
 use ebb_core::notification::Subject;
-use ebb_core::ports::Bucket;
-use ebb_core::sweep::tree::{Tree, trees};
-use ebb_core::{Millis, RunError, StackRef};
+use ebb_core::sweep::{Tree, trees};
 use ebb_store::index::listed_states;
-use ebb_store::stacks::{keys_under, objects_under};
-use ebb_store::{Content, IndexedState, at_once};
+use ebb_store::{Content, IndexedState, keys_under, objects_under};
 
-use crate::Deps;
-use crate::action::{Context, Show};
+use crate::action::Show;
 use crate::announced::{Announced, announced};
 use crate::ended::{Ended, partial};
+use crate::prelude::*;
 use crate::progress::{Teardown, teardowns};
 use crate::schedule::{Fate, Schedule};
 
-/// One stack of the list.
 pub(crate) struct Row<'a> {
     pub(crate) stack: StackRef,
-    /// When its state was last written.
     pub(crate) changed: Option<Millis>,
     pub(crate) summary: Summary,
     pub(crate) next: Next<'a>,
@@ -34,13 +30,10 @@ pub(crate) struct Row<'a> {
 pub(crate) struct Summary {
     pub(crate) resources: usize,
     pub(crate) owner: Option<String>,
-    /// Whether a resource has the protecting tag.
     protected: bool,
 }
 
-/// What happens next to a stack.
 pub(crate) enum Next<'a> {
-    /// It is torn down now.
     Running(&'a Teardown),
     /// A sweep has announced that it will delete it.
     Announced(&'a Announced),
@@ -58,7 +51,6 @@ pub(crate) enum Next<'a> {
     Scheduled(&'a Schedule),
     /// A guardrail refuses every teardown.
     Protected(String),
-    /// It stays, for this reason.
     Stays(String),
 }
 
@@ -89,7 +81,6 @@ impl Next<'_> {
     }
 }
 
-/// What is known of all stacks.
 pub(crate) struct Known {
     trees: Vec<Tree>,
     summaries: BTreeMap<StackRef, Summary>,
@@ -102,12 +93,11 @@ pub(crate) struct Known {
 }
 
 impl Known {
-    /// Asks for everything at the same time.
-    pub(crate) async fn read(context: &Context, deps: &Deps) -> Result<Known, RunError> {
+    pub(crate) async fn read(context: &Context, deps: &Deps) -> Result<Known> {
         let ((states, locks), kept, running, announced, partial) =
             tokio::try_join!(states_and_locks(deps), all_kept(deps), teardowns(deps), announced(deps), partial(deps))?;
         let (place, schedule) = (deps.place().await?, context.schedule.as_ref());
-        let due_tag = schedule.and_then(|schedule| schedule.due_tag(place, &deps.guardrails));
+        let due_tag = schedule.and_then(|schedule| schedule.select(place, &deps.guardrails)?.due_tag);
         let summaries = summaries(&states, &deps.guardrails.protect_tag);
         let trees = trees(listed_states(states, due_tag.as_deref()));
         let fates = |schedule: &Schedule| schedule.fates(&trees, place, &deps.guardrails, deps.services.clock.now());
@@ -162,26 +152,19 @@ impl Known {
 }
 
 fn is_of(ended: &Ended, stack: &StackRef, account: &str) -> bool {
-    match &ended.detail.subject {
-        Subject::Teardown(of) => {
-            (of.stack.as_deref(), of.region.as_deref(), of.account.as_deref())
-                == (Some(&*stack.stack), Some(&*stack.region), Some(account))
-        }
-        Subject::Sweep(_) => false,
-    }
+    let Subject::Teardown(of) = &ended.detail.subject else { return false };
+    [&of.stack, &of.region, &of.account].map(Option::as_deref) == [&*stack.stack, &stack.region, account].map(Some)
 }
 
 fn changed(tree: &Tree) -> Option<Millis> {
     tree.facts.as_ref().ok().and_then(|facts| facts.last_modified)
 }
 
-/// The root of a stack, which may be nested.
 pub(crate) fn root(state: &IndexedState) -> StackRef {
     let root = state.listed.stack.split('~').next().unwrap_or_default();
     StackRef { stack: root.to_owned(), region: state.listed.region.clone().unwrap_or_default() }
 }
 
-/// One summary for each stack with its nested stacks.
 pub(crate) fn summaries(states: &[IndexedState], protect_tag: &str) -> BTreeMap<StackRef, Summary> {
     let mut summaries: BTreeMap<StackRef, Summary> = BTreeMap::new();
     for state in states {
@@ -195,10 +178,10 @@ pub(crate) fn summaries(states: &[IndexedState], protect_tag: &str) -> BTreeMap<
 }
 
 /// Reads the states that have changed, and all locks that are not expired. One listing has the keys of both.
-async fn states_and_locks(deps: &Deps) -> Result<(Vec<IndexedState>, BTreeMap<StackRef, LockInfo>), RunError> {
+async fn states_and_locks(deps: &Deps) -> Result<(Vec<IndexedState>, BTreeMap<StackRef, LockInfo>)> {
     let place = deps.place().await?;
     let (bucket, folder, now) = (&*place.bucket, format!("{}/", place.prefix), deps.services.clock.now());
-    let objects = objects_under(bucket, &folder).await.map_err(|error| error.run_error())?;
+    let objects = objects_under(bucket, &folder).await?;
     let of = |key: &str| match key.strip_prefix(&folder)?.split('/').collect::<Vec<_>>()[..] {
         [stack, region, "lock.json"] => Some(StackRef { stack: stack.to_owned(), region: region.to_owned() }),
         _ => None,
@@ -213,11 +196,10 @@ async fn states_and_locks(deps: &Deps) -> Result<(Vec<IndexedState>, BTreeMap<St
     Ok((states, locks.collect()))
 }
 
-/// Reads all stacks that are kept.
-async fn all_kept(deps: &Deps) -> Result<BTreeMap<StackRef, Option<Kept>>, RunError> {
+async fn all_kept(deps: &Deps) -> Result<BTreeMap<StackRef, Option<Kept>>> {
     let place = deps.place().await?;
     let (folder, now) = (kept_folder(&place.prefix), deps.services.clock.now());
-    let keys = keys_under(&*place.bucket, &folder).await.map_err(|error| error.run_error())?;
+    let keys = keys_under(&*place.bucket, &folder).await?;
     let of = |key: &str| {
         let (stack, region) = key.strip_prefix(&folder)?.strip_suffix(".json")?.rsplit_once('/')?;
         Some(StackRef { stack: stack.to_owned(), region: region.to_owned() })
@@ -227,11 +209,9 @@ async fn all_kept(deps: &Deps) -> Result<BTreeMap<StackRef, Option<Kept>>, RunEr
     Ok(kept.filter(|(_, kept)| kept.as_ref().is_none_or(|kept| kept.holds(now))).collect())
 }
 
-/// Reads one object for each stack.
-async fn read_all(bucket: &dyn Bucket, keys: Vec<(StackRef, String)>) -> Result<Vec<(StackRef, Vec<u8>)>, RunError> {
+async fn read_all(bucket: &dyn Bucket, keys: Vec<(StackRef, String)>) -> Result<Vec<(StackRef, Vec<u8>)>> {
     let reads = keys
         .into_iter()
         .map(|(stack, key)| async move { bucket.get(&key).await.map(|object| Some((stack, object?.body.to_vec()))) });
-    let read: Result<Vec<_>, _> = at_once(reads).await.into_iter().collect();
-    Ok(read.map_err(|error| error.run_error())?.into_iter().flatten().collect())
+    Ok(try_at_once(reads).await?.into_iter().flatten().collect())
 }

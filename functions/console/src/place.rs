@@ -2,16 +2,10 @@
 
 use std::sync::Arc;
 
-use ebb_core::ports::{Bucket, Object};
-use ebb_core::request::account_of_role;
-use ebb_core::{RunError, StackKey, StackRef, Target};
+use ebb_core::{Bucket, Caller, Object, Result, RunError, StackKey, StackRef, Target, account_of_role};
 
 use crate::Deps;
 
-/// The name of the session in which the calls are made.
-const SESSION: &str = "console";
-
-/// The state bucket and the prefix of the states.
 pub(crate) struct Place {
     account: String,
     /// Whether it is cdkd's default bucket. With a role, Ebb uses that one, and not the bucket of the parameter `StateBucket`.
@@ -22,11 +16,12 @@ pub(crate) struct Place {
 
 impl Place {
     /// Looks for the bucket. Use [`Deps::place`], which remembers it.
-    pub(crate) async fn find(deps: &Deps) -> Result<Place, RunError> {
+    pub(crate) async fn find(deps: &Deps) -> Result<Place> {
         let (accounts, guardrails, account) = (&deps.services.accounts, &deps.guardrails, &deps.settings.account);
+        let at = Caller { target: None, run_id: "console", account };
         let named = guardrails.bucket(None, None);
-        let found = accounts.find_bucket(None, SESSION, account, named, None).await?;
-        let bucket = accounts.open_bucket(None, SESSION, account, &found.name, &found.region).await?;
+        let found = accounts.find_bucket(at, named, None).await?;
+        let bucket = accounts.open_bucket(at, &found.name, &found.region).await?;
         let is_default = named.is_none_or(|name| name.starts_with(&format!("cdkd-state-{account}")));
         Ok(Place { account: account.clone(), is_default, bucket, prefix: guardrails.default_prefix.clone() })
     }
@@ -42,8 +37,7 @@ impl Place {
         StackKey::new(&self.prefix, &stack.stack, &stack.region)
     }
 
-    /// The stack's lock, as it is in the bucket.
-    pub(crate) async fn lock(&self, stack: &StackRef) -> Result<Option<Object>, RunError> {
-        self.bucket.get(&self.key(stack).lock()).await.map_err(|error| error.run_error())
+    pub(crate) async fn lock(&self, stack: &StackRef) -> Result<Option<Object>> {
+        self.bucket.get(&self.key(stack).lock()).await.map_err(RunError::from)
     }
 }

@@ -3,26 +3,17 @@
 use std::collections::HashMap;
 use std::sync::{Arc, PoisonError};
 
-use ebb_core::page::roughly;
-use ebb_core::plan::CriticalPath;
-use ebb_core::record::RunRecord;
-use ebb_core::run::ExecutionArn;
-use ebb_core::{Graph, Millis, Run, RunError, RunResult, StackRef, Status, text};
+use ebb_core::{CriticalPath, ExecutionArn, Graph, Run};
 use ebb_runtime::runs::run_in;
-use ebb_store::{at_once, record_file, state_file};
-use maud::{Markup, html};
+use ebb_store::{record_file, state_file};
 
-use crate::Deps;
-use crate::machines::{Listed, Machine};
+use crate::prelude::*;
 
-/// How many running executions of a machine are shown.
 pub(crate) const MAX_RUNNING: i32 = 50;
 
-/// A running teardown.
 pub(crate) struct Teardown {
     pub(crate) run: Arc<Run>,
     pub(crate) started_at: Millis,
-    /// Whether the dashboard lists its stack.
     is_listed: bool,
     /// `None` if the stack is in another account, or if nothing is planned yet.
     pub(crate) progress: Option<Progress>,
@@ -37,7 +28,6 @@ pub(crate) struct Progress {
     pub(crate) left: Option<Millis>,
 }
 
-/// A delete in progress.
 pub(crate) struct Active {
     pub(crate) name: String,
     pub(crate) resource_type: String,
@@ -51,7 +41,6 @@ impl Teardown {
         self.is_listed && self.run.key().stack_ref() == *stack
     }
 
-    /// How much of the stack is deleted.
     pub(crate) fn bar(&self) -> Markup {
         let Some(progress) = &self.progress else {
             let hint = if self.is_listed { "It has not deleted anything yet." } else { "Its execution shows how far it is." };
@@ -69,7 +58,7 @@ impl Teardown {
 }
 
 /// All running teardowns that have taken, or wait for, the lock of their stack.
-pub(crate) async fn teardowns(deps: &Deps) -> Result<Vec<Teardown>, RunError> {
+pub(crate) async fn teardowns(deps: &Deps) -> Result<Vec<Teardown>> {
     let listed = deps.machines.list(Machine::Teardown, true, MAX_RUNNING).await?;
     let read = listed.into_iter().map(|listed| async move {
         let Some(run) = run_of(&listed, deps).await? else { return Ok(None) };
@@ -77,26 +66,24 @@ pub(crate) async fn teardowns(deps: &Deps) -> Result<Vec<Teardown>, RunError> {
         let progress = progress(&run, deps).await?;
         Ok(Some(Teardown { run, started_at: listed.started_at, is_listed, progress }))
     });
-    let read: Result<Vec<_>, RunError> = at_once(read).await.into_iter().collect();
-    Ok(read?.into_iter().flatten().collect())
+    Ok(try_at_once::<_, RunError>(read).await?.into_iter().flatten().collect())
 }
 
 /// The run of an execution, as its keeper has it. A dry run has no keeper.
-async fn run_of(listed: &Listed, deps: &Deps) -> Result<Option<Arc<Run>>, RunError> {
+async fn run_of(listed: &Listed, deps: &Deps) -> Result<Option<Arc<Run>>> {
     let known = || deps.runs.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(run) = known().get(&listed.execution).cloned() {
         return Ok(Some(run));
     }
     let Some(arn) = ExecutionArn::parse(&listed.execution) else { return Ok(None) };
-    let keeper = deps.services.executions.describe(&arn.keeper()).await;
-    let keeper = keeper.map_err(|error| RunError::new(RunResult::Error, error.to_string()))?;
+    let keeper = deps.services.executions.describe(&arn.keeper()).await?;
     let run = keeper.and_then(|keeper| run_in(&keeper)).filter(|run| run.is_of(&arn, &listed.execution, listed.started_at));
     let Some(run) = run.map(Arc::from) else { return Ok(None) };
     known().insert(listed.execution.clone(), Arc::clone(&run));
     Ok(Some(run))
 }
 
-async fn progress(run: &Run, deps: &Deps) -> Result<Option<Progress>, RunError> {
+async fn progress(run: &Run, deps: &Deps) -> Result<Option<Progress>> {
     let bucket = &*deps.place().await?.bucket;
     if run.bucket != bucket.name() {
         return Ok(None);
@@ -104,10 +91,9 @@ async fn progress(run: &Run, deps: &Deps) -> Result<Option<Progress>, RunError> 
     let Some(recorded) = record_file::read(bucket, run).await? else { return Ok(None) };
     let record = recorded.record;
     let now = deps.services.clock.now();
-    let is_active = |status: Status| matches!(status, Status::InFlight | Status::InProgress);
-    let active = record.resources.iter().filter(|(_, row)| is_active(row.status) && !row.preflight && row.started_at > 0);
+    let active = record.resources.iter().filter(|(_, row)| row.is_being_deleted() && row.started_at > 0);
     let active: HashMap<&str, Millis> = active.map(|(id, row)| (id.as_str(), now.saturating_sub(row.started_at))).collect();
-    let graph = graph(&record, deps).await;
+    let graph = state_file::graph(bucket, &record).await;
     let usual: HashMap<&str, Millis> = graph.iter().flat_map(Graph::nodes).map(|node| (node.id.as_str(), usual(node))).collect();
     let mut rows: Vec<Active> = active
         .iter()
@@ -130,15 +116,4 @@ async fn progress(run: &Run, deps: &Deps) -> Result<Option<Progress>, RunError> 
 fn usual(node: &ebb_core::Node) -> Millis {
     let seconds = ebb_types::find(&node.row.resource_type).times_of(&node.row.properties).p90;
     Millis::from(seconds.max(30)) * 1000
-}
-
-/// The resources that are left. `None` if a state cannot be read.
-async fn graph(record: &RunRecord, deps: &Deps) -> Option<Graph> {
-    let bucket = &*deps.place().await.ok()?.bucket;
-    let mut nodes = Vec::new();
-    for (stack, _) in record.stacks.iter().filter(|(_, state)| !state.removed) {
-        let file = state_file::read(bucket, &record.run.key().sibling(stack)).await.ok()??;
-        nodes.extend(ebb_core::Node::all([(stack.as_str(), &file.doc)]));
-    }
-    Graph::build(nodes).ok()
 }

@@ -1,21 +1,16 @@
 //! The widget with sweeps that have announced what they will delete, and with running teardowns.
 
-use ebb_core::page::{count, duration, roughly};
-use ebb_core::{Millis, RunError, links, text};
-use maud::{Markup, html};
+use ebb_core::links;
 
-use crate::Deps;
 use crate::announced::{Announced, announced};
+use crate::prelude::*;
 use crate::progress::{Progress, Teardown, teardowns};
 use crate::stop;
-use crate::widget::Widget;
 
-/// How many deletes in progress are named.
 const MAX_ACTIVE: usize = 5;
-/// How many stacks of an announced sweep are named.
 const MAX_STACKS: usize = 10;
 
-pub(crate) async fn running(widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn running(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let (teardowns, announced) = tokio::try_join!(teardowns(deps), announced(deps))?;
     Ok(html! {
         @if teardowns.is_empty() && announced.is_empty() { p.soft { "Nothing is being deleted, and no sweep has announced anything." } }
@@ -30,12 +25,9 @@ fn notice(sweep: &Announced, widget: &Widget<'_>) -> Markup {
         div.card.note {
             h3 { (count(sweep.stacks.len(), "stack")) " will be deleted " (widget.when(sweep.until)) }
             p.small.soft { "In " (roughly(left)) ", by the sweep " (sweep.name) ". A stack that is kept or changed before then stays." }
-            ul {
-                @for stack in sweep.stacks.iter().take(MAX_STACKS) {
-                    li { b { (text::display(&stack.stack)) } " " span.small.soft { (text::display(&stack.region)) } }
-                }
-                @if sweep.stacks.len() > MAX_STACKS { li { "and " (sweep.stacks.len() - MAX_STACKS) " more" } }
-            }
+            (bullets(&sweep.stacks, MAX_STACKS, |stack| html! {
+                b { (text::display(&stack.stack)) } " " span.small.soft { (text::display(&stack.region)) }
+            }))
             p.links {
                 @if widget.settings.operates { (stop::button(&sweep.execution, &format!("the sweep {}", sweep.name), widget)) }
                 (execution(&sweep.execution))
@@ -60,7 +52,6 @@ fn card(teardown: &Teardown, widget: &Widget<'_>) -> Markup {
     }
 }
 
-/// The deletes in progress, each with its time.
 fn active(progress: &Progress) -> Markup {
     html! {
         @if !progress.active.is_empty() {

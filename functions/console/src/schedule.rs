@@ -2,12 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::guardrails::Guardrails;
-use ebb_core::sweep::request::SweepRequest;
 use ebb_core::sweep::select::{Forecast, pick, settle};
-use ebb_core::sweep::tree::Tree;
-use ebb_core::sweep::{Select, Sweep};
-use ebb_core::{Millis, Request, RunError, RunResult, StackRef};
+use ebb_core::sweep::{Select, Sweep, SweepRequest, Tree};
+use ebb_core::{Guardrails, Millis, Request, Result, RunResult, StackRef};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -22,7 +19,6 @@ pub(crate) struct Schedule {
     /// How many hours before the first delete its sweep announces what it will delete.
     #[serde(default)]
     pub(crate) notice_hours: u64,
-    /// The input of the execution that it starts.
     pub(crate) input: Value,
 }
 
@@ -30,12 +26,6 @@ pub(crate) struct Schedule {
 pub(crate) type Fate = Result<(), String>;
 
 impl Schedule {
-    /// The tag with the due date that its sweep looks at.
-    pub(crate) fn due_tag(&self, place: &Place, guardrails: &Guardrails) -> Option<String> {
-        self.select(place, guardrails)?.due_tag
-    }
-
-    /// What it does with each stack.
     pub(crate) fn fates(&self, trees: &[Tree], place: &Place, guardrails: &Guardrails, now: Millis) -> BTreeMap<StackRef, Fate> {
         let of = |tree: &Tree| StackRef { stack: tree.stack.clone(), region: tree.region.clone() };
         let Some(select) = self.select(place, guardrails) else {
@@ -47,11 +37,8 @@ impl Schedule {
             let Some(request) = Request::parse(&self.input.to_string()).ok().filter(is_here) else { return BTreeMap::new() };
             let is_meant =
                 |tree: &&Tree| tree.stack == request.stack && request.region.as_ref().is_none_or(|region| *region == tree.region);
-            return trees
-                .iter()
-                .filter(is_meant)
-                .map(|tree| (of(tree), self.allowed(tree, guardrails).map_err(message)))
-                .collect();
+            let fate = |tree| (of(tree), self.allowed(tree, guardrails).map_err(|refused| refused.message));
+            return trees.iter().filter(is_meant).map(fate).collect();
         };
         let (picked, excluded) = pick(trees, &select, now);
         let judged = picked.into_iter().map(|n| (n, self.allowed(&trees[n], guardrails).map(|()| Forecast::default())));
@@ -62,27 +49,20 @@ impl Schedule {
         chosen.chain(stay).collect()
     }
 
-    fn allowed(&self, tree: &Tree, guardrails: &Guardrails) -> Result<(), RunError> {
+    fn allowed(&self, tree: &Tree, guardrails: &Guardrails) -> Result<()> {
         guardrails.check_stack(&tree.stack)?;
         guardrails.check_region(&tree.region)?;
         let is_protected = tree.facts.as_ref().is_ok_and(|facts| facts.termination_protection);
         if is_protected && self.input["removeProtection"] != true {
-            return Err(RunError::new(RunResult::Refused, "it was deployed with terminationProtection: true"));
+            return Err(RunResult::Refused.because("it was deployed with terminationProtection: true"));
         }
         Ok(())
     }
 
     /// Which of the listed stacks its sweep chooses. `None` if it starts no sweep of them.
-    fn select(&self, place: &Place, guardrails: &Guardrails) -> Option<Select> {
+    pub(crate) fn select(&self, place: &Place, guardrails: &Guardrails) -> Option<Select> {
         let request = SweepRequest::parse(&self.input.to_string()).ok()?;
-        let locations = request.locations(&guardrails.default_prefix).ok()?;
-        locations
-            .into_iter()
-            .find(|location| place.lists(location.target.as_ref(), location.bucket.as_deref(), &location.prefix))
-            .map(|location| location.select)
+        let mut locations = request.locations(&guardrails.default_prefix).ok()?.into_iter();
+        locations.find(|at| place.lists(at.target.as_ref(), at.bucket.as_deref(), &at.prefix)).map(|location| location.select)
     }
-}
-
-fn message(run_error: RunError) -> String {
-    run_error.message
 }

@@ -1,29 +1,22 @@
 //! What the template tells the functions about the app.
 
-use ebb_core::{RunError, RunResult};
+use ebb_core::{Result, RunResult};
 
-/// The settings from the functions' environment variables.
 #[derive(Clone, Debug)]
 pub struct Settings {
     /// Whether this function may act, or only shows.
     pub operates: bool,
     /// The function's own ARN, which the buttons call.
     pub endpoint: String,
-    /// The app's account.
     pub account: String,
-    /// ARN of the state machine for teardowns.
     pub teardown_machine: String,
-    /// ARN of the state machine for sweeps.
     pub sweep_machine: String,
-    /// Name of the lock-keeper function.
     pub lock_keeper: String,
 }
 
 impl Settings {
-    /// Reads the environment through `var`.
-    pub fn from_vars(var: impl Fn(&str) -> Option<String>) -> Result<Self, RunError> {
-        let text =
-            |name: &str| var(name).ok_or_else(|| RunError::new(RunResult::Error, format!("the variable {name} is not set")));
+    pub fn from_vars(var: impl Fn(&str) -> Option<String>) -> Result<Self> {
+        let text = |name: &str| var(name).ok_or_else(|| RunResult::Error.because(format!("the variable {name} is not set")));
         let endpoint = text("EBB_ENDPOINT")?;
         Ok(Settings {
             operates: var("EBB_OPERATES").as_deref() == Some("true"),

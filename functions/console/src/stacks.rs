@@ -1,23 +1,19 @@
 //! The widget with the list of all stacks.
 
 use ebb_core::lock::CLOSED;
-use ebb_core::page::{Tone, count, roughly, sentence};
-use ebb_core::request::{is_region, is_stack_name};
-use ebb_core::{RunError, text};
-use maud::{Markup, html};
+use ebb_core::{is_region, is_stack_name};
 
-use crate::Deps;
-use crate::action::{Action, Context, Show};
+use crate::action::Show;
 use crate::ended::{report, why};
 use crate::next::{Known, Next, Row};
+use crate::prelude::*;
 use crate::schedule::Schedule;
 use crate::stop;
-use crate::widget::{Display, Widget};
 
 /// How many stacks the list has. The search field finds the others.
 const MAX_ROWS: usize = 300;
 
-pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let known = Known::read(context, deps).await?;
     let all = known.rows(context, deps);
     let find = context.field("find").to_lowercase();
@@ -72,7 +68,6 @@ fn tabs(show: Show, all: &[Row<'_>], find: &str, widget: &Widget<'_>) -> Markup 
     }
 }
 
-/// The name, which shows what the stack consists of.
 fn name(row: &Row<'_>, widget: &Widget<'_>) -> Markup {
     let name = text::display(&row.stack.stack);
     match is_named(row) {
@@ -81,7 +76,6 @@ fn name(row: &Row<'_>, widget: &Widget<'_>) -> Markup {
     }
 }
 
-/// Whether a request can name the stack.
 fn is_named(row: &Row<'_>) -> bool {
     is_stack_name(&row.stack.stack) && is_region(&row.stack.region)
 }

@@ -1,12 +1,6 @@
 //! Stops a teardown or a sweep.
 
-use ebb_core::RunError;
-use ebb_core::page::Tone;
-use maud::Markup;
-
-use crate::Deps;
-use crate::action::Action;
-use crate::widget::Widget;
+use crate::prelude::*;
 
 /// The button, for operators only. `what` is the stack, or the sweep with its name.
 pub(crate) fn button(execution: &str, what: &str, widget: &Widget<'_>) -> Markup {
@@ -14,8 +8,7 @@ pub(crate) fn button(execution: &str, what: &str, widget: &Widget<'_>) -> Markup
     widget.after_question("Stop", "bad", &Action::Stop { execution: execution.to_owned() }, &question)
 }
 
-/// Stops the execution.
-pub(crate) async fn stop(execution: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn stop(execution: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     deps.machines.stop(execution).await?;
     tracing::info!(execution, "stopped");
     let is_sweep = execution.starts_with(&deps.settings.sweep_machine.replacen(":stateMachine:", ":execution:", 1));

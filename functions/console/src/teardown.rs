@@ -4,34 +4,27 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ebb_core::output::{LeftResource, Plan, RunOutput};
-use ebb_core::page::{Tone, roughly, sentence};
-use ebb_core::{Code, Millis, Request, RunError, RunResult, StackRef, links, text};
+use ebb_core::output::{LeftResource, Plan};
+use ebb_core::{Code, Request, RunOutput, links};
 use ebb_store::state_file;
-use maud::{Markup, html};
 use serde_json::json;
 
-use crate::Deps;
-use crate::action::{Action, Context};
 use crate::contents::Contents;
-use crate::widget::{Widget, numbers};
+use crate::ended::LOOK;
+use crate::prelude::*;
+use crate::widget::numbers;
 
-/// The names of the dry runs begin like this. No mail is sent about their end.
-pub(crate) const LOOK: &str = "look-";
 /// How long a call waits for the dry run. CloudWatch does not wait for ever.
 const PATIENCE: Millis = 8_000;
 const POLL: Duration = Duration::from_millis(400);
 /// How long a plan can be followed by a teardown.
 const VALID: Millis = 3_600_000;
-/// How many resources a list names.
 const MAX_NAMES: usize = 10;
 
-/// Starts the dry run and shows its plan.
-pub(crate) async fn ask(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn ask(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let place = deps.place().await?;
     let state = state_file::read(&*place.bucket, &place.key(stack)).await?;
-    let state =
-        state.ok_or_else(|| RunError::new(RunResult::StackNotFound, format!("{} does not exist any more", stack.stack)))?;
+    let state = state.ok_or_else(|| RunResult::StackNotFound.because(format!("{} does not exist any more", stack.stack)))?;
     let last_modified = state.doc.last_modified().unwrap_or(0);
     // The name cannot be guessed, so a hidden button in another dashboard cannot refer to it.
     let look = format!("{LOOK}{:016x}{:016x}", fastrand::u64(..), fastrand::u64(..));
@@ -48,7 +41,7 @@ struct Look {
 }
 
 /// Shows the plan of a dry run, or says that it needs more time.
-pub(crate) async fn show_plan(look: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+pub(crate) async fn show_plan(look: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let clock = &deps.services.clock;
     let until = clock.now() + PATIENCE;
     let found = loop {
@@ -67,14 +60,13 @@ pub(crate) async fn show_plan(look: &str, widget: &Widget<'_>, deps: &Deps) -> R
 }
 
 /// The dry run of that name. `None` while it runs.
-async fn read(look: &str, deps: &Deps) -> Result<Option<Look>, RunError> {
-    let unknown = || RunError::new(RunResult::InvalidRequest, "nothing was deleted: this plan is not known. Make a new one");
+async fn read(look: &str, deps: &Deps) -> Result<Option<Look>> {
+    let unknown = || RunResult::InvalidRequest.because("nothing was deleted: this plan is not known. Make a new one");
     if !look.starts_with(LOOK) || !look.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
         return Err(unknown());
     }
     let execution = format!("{}:{look}", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
-    let described = deps.services.executions.describe(&execution).await;
-    let described = described.map_err(|error| RunError::new(RunResult::Error, error.to_string()))?;
+    let described = deps.services.executions.describe(&execution).await?;
     // DescribeExecution may not know the execution yet.
     let Some(execution) = described else { return Ok(None) };
     let Some(end) = execution.end else { return Ok(None) };
@@ -83,12 +75,12 @@ async fn read(look: &str, deps: &Deps) -> Result<Option<Look>, RunError> {
         return Err(unknown());
     }
     let answer = end.output.or(end.cause).and_then(|answer| serde_json::from_str::<RunOutput>(&answer).ok());
-    let output = answer.ok_or_else(|| RunError::new(RunResult::Error, "the plan could not be made. Try again"))?;
+    let output = answer.ok_or_else(|| RunResult::Error.because("the plan could not be made. Try again"))?;
     Ok(Some(Look { request, started_at: execution.started_at, output }))
 }
 
 /// The plan, with the form that starts the teardown. `wrong` says what was wrong with the form.
-async fn plan(name: &str, look: &Look, wrong: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
+async fn plan(name: &str, look: &Look, wrong: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let (stack, output) = (&look.request.stack, &look.output);
     let Some(plan) = output.plan.as_ref().filter(|_| output.result == RunResult::DryRun) else {
         return Ok(html! {
@@ -166,8 +158,8 @@ fn reason(row: &LeftResource) -> Option<String> {
 }
 
 /// Starts the teardown that the plan has shown.
-pub(crate) async fn tear_down(look: &str, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup, RunError> {
-    let refuse = |what: &str| RunError::new(RunResult::Refused, format!("nothing was deleted: {what}"));
+pub(crate) async fn tear_down(look: &str, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+    let refuse = |what: &str| RunResult::Refused.because(format!("nothing was deleted: {what}"));
     let found = read(look, deps).await?.ok_or_else(|| refuse("the plan is not ready yet"))?;
     let Look { request, started_at, output } = &found;
     let made = output.plan.as_ref().filter(|_| output.result == RunResult::DryRun);

@@ -4,10 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
-use ebb_core::guardrails::Guardrails;
-use ebb_core::ports::{Bucket, BucketError, End, Execution, Executions, ExecutionsError, Services};
-use ebb_core::run::{ExecutionArn, run_id};
-use ebb_core::{Millis, Run, RunError};
+use ebb_core::ports::Services;
+use ebb_core::{Bucket, BucketError, End, Execution, ExecutionArn, Executions, Guardrails, Millis, Run, RunError, run_id};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
 
@@ -60,7 +58,7 @@ pub(crate) fn run(arn: &str, stack: &str) -> Run {
 
 #[async_trait]
 impl Executions for FakeMachines {
-    async fn describe(&self, execution: &str) -> Result<Option<Execution>, ExecutionsError> {
+    async fn describe(&self, execution: &str) -> Result<Option<Execution>, RunError> {
         Ok(self.executions.lock().unwrap().get(execution).cloned())
     }
 }

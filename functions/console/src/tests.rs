@@ -2,8 +2,7 @@ use std::collections::BTreeSet;
 use std::iter::successors;
 
 use ebb_core::kept::Kept;
-use ebb_core::ports::End;
-use ebb_core::{Run, StackRef};
+use ebb_core::{End, Run, StackRef};
 use serde_json::{Value, json};
 
 use crate::action::{Action, Show};

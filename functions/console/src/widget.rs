@@ -10,12 +10,9 @@ use crate::action::Action;
 
 const STYLE: &str = include_str!("widget.css");
 
-/// How the answer to a call is shown.
 pub(crate) struct Widget<'a> {
     pub(crate) settings: &'a Settings,
-    /// Whether CloudWatch has a dark theme.
     pub(crate) dark: bool,
-    /// The time of the call.
     pub(crate) now: Millis,
     /// The dashboard's time zone, as its distance from UTC in minutes.
     pub(crate) offset: i32,
@@ -24,14 +21,11 @@ pub(crate) struct Widget<'a> {
 /// Where CloudWatch shows the answer of a button.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Display {
-    /// In a window over the dashboard.
     Popup,
-    /// In place of the widget.
     Widget,
 }
 
 impl Widget<'_> {
-    /// The whole answer.
     pub(crate) fn page(&self, body: &Markup) -> String {
         html! {
             style { (PreEscaped(nested_style("ebb", self.dark, STYLE))) }
@@ -68,7 +62,6 @@ impl Widget<'_> {
         self.action(label, class, action, Display::Popup, Some(question))
     }
 
-    /// The button that sends a form.
     pub(crate) fn submit(&self, label: &str, class: &str, action: &Action) -> Markup {
         self.action(label, &format!("button {class}"), action, Display::Popup, None)
     }
@@ -83,18 +76,15 @@ impl Widget<'_> {
         }
     }
 
-    /// One text, for errors and for the result of an action.
     pub(crate) fn message(&self, tone: Tone, message: &str) -> Markup {
         html! { div.card.(tone.class()) { p { (sentence(message)) } } }
     }
 
-    /// What was wrong with a form, above the form itself.
     pub(crate) fn wrong(&self, what: &str) -> Markup {
         self.message(Tone::Bad, &format!("nothing was changed: {what}"))
     }
 }
 
-/// Large numbers, each with what it counts.
 pub(crate) fn numbers(numbers: &[(String, &str)]) -> Markup {
     html! { div.numbers { @for (number, what) in numbers { div { b { (number) } " " span { (what) } } } } }
 }

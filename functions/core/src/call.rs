@@ -5,12 +5,9 @@ use std::time::Duration;
 
 use ebb_types::{Guard, registry};
 
-use crate::ports::Millis;
-use crate::ports::provider::{Context, Provider, Resource};
-use crate::progress::{CallbackContext, DeleteError, ErrorKind, PassingError, Preflight, Progress, Protection};
-use crate::reason::Code;
+use crate::progress::{PassingError, Protection};
+use crate::{CallbackContext, Code, Context, DeleteError, ErrorKind, Millis, Preflight, Progress, Provider, Resource, text};
 
-/// The message for a resource whose deletion protection is on.
 const PROTECTED: &str = "deletion protection is on: switch it off, or set removeProtection in the request";
 /// How long AWS may still refuse a delete for a protection that was switched off.
 const SETTLES: Duration = Duration::from_secs(60);
@@ -21,10 +18,10 @@ pub async fn delete(
     resource: &Resource,
     ctx: &Context<'_>,
 ) -> (Result<Progress, DeleteError>, CallbackContext) {
-    let mut next = ctx.callback_context.clone();
+    let (call, mut next) = (Call { provider, resource, ctx }, ctx.callback_context.clone());
     let failure = match next.failure.take() {
         Some(failure) => failure,
-        None => match try_delete(provider, resource, ctx, &mut next).await {
+        None => match call.try_delete(&mut next).await {
             Err(error) if error.kind != ErrorKind::FenceClosed && next.is_unprotected() => {
                 // The time that the delete was retried does not count for the protection.
                 next.error = None;
@@ -33,92 +30,113 @@ pub async fn delete(
             answer => return (answer, next),
         },
     };
-    (restore_protection(provider, resource, ctx, &mut next, failure).await, next)
+    (call.restore_protection(&mut next, failure).await, next)
 }
 
-async fn try_delete(
-    provider: &dyn Provider,
-    resource: &Resource,
-    ctx: &Context<'_>,
-    next: &mut CallbackContext,
-) -> Result<Progress, DeleteError> {
-    let answer = match compare(provider, resource, ctx, next).await {
-        Ok(()) => unprotect_and_delete(provider, resource, ctx, next).await,
-        Err(error) => {
-            if error.reason == Code::CreatedAgain {
-                // The run switched off the protection of the old resource, so it does not change that of the new one.
-                next.protection = None;
-            }
-            Err(error)
+#[derive(Clone, Copy)]
+struct Call<'a> {
+    provider: &'a dyn Provider,
+    resource: &'a Resource,
+    ctx: &'a Context<'a>,
+}
+
+impl Call<'_> {
+    async fn try_delete(self, next: &mut CallbackContext) -> Result<Progress, DeleteError> {
+        let Call { ctx, .. } = self;
+        let compared = self.compare(next).await;
+        if compared.as_ref().is_err_and(|error| error.reason == Code::CreatedAgain) {
+            // The run switched off the protection of the old resource, so it does not change that of the new one.
+            next.protection = None;
         }
-    };
-    match answer {
-        Ok(progress) => Ok(remember(progress, next)),
-        Err(changed) if changed.reason == Code::Changed => Ok(Progress::skipped(Code::Changed, changed.message)),
-        Err(error) => retry(after_removal(error, next, ctx.clock.now()), next, ctx),
+        let answer = match compared {
+            Ok(()) => self.unprotect_and_delete(next).await,
+            Err(error) => Err(error),
+        };
+        match answer {
+            Ok(progress) => Ok(remember(progress, next)),
+            Err(changed) if changed.reason == Code::Changed => Ok(Progress::skipped(Code::Changed, changed.message)),
+            Err(error) => retry(after_removal(error, next, ctx.clock.now()), next, ctx),
+        }
     }
-}
 
-async fn unprotect_and_delete(
-    provider: &dyn Provider,
-    resource: &Resource,
-    ctx: &Context<'_>,
-    next: &mut CallbackContext,
-) -> Result<Progress, DeleteError> {
-    match remove_protection(provider, resource, ctx, next).await {
-        Ok(Some(progress)) => Ok(progress),
-        Ok(None) => provider.delete(resource, ctx).await,
-        // The protection may be off: then AWS deletes the resource. If it is on, the missing right is the reason to report.
-        Err(denied) if denied.kind == ErrorKind::Denied => match provider.delete(resource, ctx).await {
-            Err(refused) if refused.kind == ErrorKind::Protected => Err(denied),
-            answer => answer,
-        },
-        Err(error) => Err(error),
+    async fn unprotect_and_delete(self, next: &mut CallbackContext) -> Result<Progress, DeleteError> {
+        let Call { provider, resource, ctx } = self;
+        match self.remove_protection(next).await {
+            Ok(Some(progress)) => Ok(progress),
+            Ok(None) => provider.delete(resource, ctx).await,
+            // The protection may be off: then AWS deletes the resource. If it is on, the missing right is the reason to report.
+            Err(denied) if denied.kind == ErrorKind::Denied => match provider.delete(resource, ctx).await {
+                Err(refused) if refused.kind == ErrorKind::Protected => Err(denied),
+                answer => answer,
+            },
+            Err(error) => Err(error),
+        }
     }
-}
 
-/// Refuses a resource that is not the recorded one, before the first call that changes it.
-async fn compare(
-    provider: &dyn Provider,
-    resource: &Resource,
-    ctx: &Context<'_>,
-    context: &CallbackContext,
-) -> Result<(), DeleteError> {
-    // A stored protection or snapshot name does not count: after Ebb stored it, the run may have been paused.
-    let has_begun = context.requested_at.is_some() || context.provider.is_some();
-    let can_differ = match registry::setting(&resource.resource_type) {
-        Some(_) => ctx.parent_stays,
-        None => ctx.deployed_at > 0,
-    };
-    if has_begun || !can_differ {
-        return Ok(());
+    /// Refuses a resource that is not the recorded one, before the first call that changes it.
+    async fn compare(self, context: &CallbackContext) -> Result<(), DeleteError> {
+        let Call { provider, resource, ctx } = self;
+        // A stored protection or snapshot name does not count: after Ebb stored it, the run may have been paused.
+        let has_begun = context.requested_at.is_some() || context.provider.is_some();
+        let can_differ = match registry::setting(&resource.resource_type) {
+            Some(_) => ctx.parent_stays,
+            None => ctx.deployed_at > 0,
+        };
+        if has_begun || !can_differ {
+            return Ok(());
+        }
+        provider.current(resource, ctx).await?.check(resource, ctx)
     }
-    provider.current(resource, ctx).await?.check(resource, ctx)
-}
 
-/// Switches the deletion protection off. Returns `None` when it is off. The callback context holds the protection before it is
-/// switched off, so that a later call can switch it on again if this one crashes.
-async fn remove_protection(
-    provider: &dyn Provider,
-    resource: &Resource,
-    ctx: &Context<'_>,
-    next: &mut CallbackContext,
-) -> Result<Option<Progress>, DeleteError> {
-    // AWS has accepted the delete, so no protection is on.
-    if !ctx.run.options.remove_protection || next.requested_at.is_some() || !can_be_protected(&resource.resource_type) {
-        return Ok(None);
+    /// Switches the deletion protection off. Returns `None` when it is off. The callback context holds the protection before it is
+    /// switched off, so that a later call can switch it on again if this one crashes.
+    async fn remove_protection(self, next: &mut CallbackContext) -> Result<Option<Progress>, DeleteError> {
+        let Call { provider, resource, ctx } = self;
+        // AWS has accepted the delete, so no protection is on.
+        if !ctx.run.options.remove_protection || next.requested_at.is_some() || !can_be_protected(&resource.resource_type) {
+            return Ok(None);
+        }
+        let Some(was) = provider.protection(resource, ctx).await? else { return Ok(None) };
+        if !next.is_unprotected() {
+            next.protection = Some(Protection::Removed { at: ctx.clock.now(), was });
+            return Ok(Some(Progress::in_progress(Duration::ZERO, "deletion protection is on: switching it off")));
+        }
+        ctx.fence.check().await?;
+        let off = provider.set_protection(resource, ctx, None).await;
+        if matches!(&off, Err(error) if error.is_final()) {
+            next.protection = None;
+        }
+        off
     }
-    let Some(was) = provider.protection(resource, ctx).await? else { return Ok(None) };
-    if !next.is_unprotected() {
-        next.protection = Some(Protection::Removed { at: ctx.clock.now(), was });
-        return Ok(Some(Progress::in_progress(Duration::ZERO, "deletion protection is on: switching it off")));
+
+    /// After a failed delete: switches the protection on again if this run switched it off, then reports the failure.
+    async fn restore_protection(self, next: &mut CallbackContext, failure: DeleteError) -> Result<Progress, DeleteError> {
+        let Call { provider, resource, ctx } = self;
+        let Some(Protection::Removed { was, .. }) = next.protection.clone() else { return Err(failure) };
+        let answer = match ctx.fence.check().await {
+            Ok(()) => provider.set_protection(resource, ctx, Some(&was)).await,
+            Err(closed) => Err(closed),
+        };
+        let answer = match answer {
+            Ok(None) => {
+                next.protection = Some(Protection::Restored);
+                return Err(failure);
+            }
+            Ok(Some(progress)) => Ok(remember(progress, next)),
+            Err(error) => retry(error, next, ctx),
+        };
+        match answer {
+            Err(error) if error.is_final() => {
+                let message = format!("{} (its deletion protection could not be switched on again: {error})", failure.message);
+                Err(DeleteError { message, ..failure })
+            }
+            Ok(Progress::InProgress { .. }) | Err(_) => {
+                next.failure = Some(failure.shortened());
+                answer
+            }
+            deleted => deleted,
+        }
     }
-    ctx.fence.check().await?;
-    let off = provider.set_protection(resource, ctx, None).await;
-    if matches!(&off, Err(error) if error.is_final()) {
-        next.protection = None;
-    }
-    off
 }
 
 /// AWS may refuse a delete for a protection that was switched off a moment ago.
@@ -129,40 +147,6 @@ fn after_removal(error: DeleteError, next: &CallbackContext, now: Millis) -> Del
             DeleteError { kind: ErrorKind::Retry { after: Duration::from_secs(3), give_up: None }, ..error }
         }
         _ => error,
-    }
-}
-
-/// After a failed delete: switches the protection on again if this run switched it off, then reports the failure.
-async fn restore_protection(
-    provider: &dyn Provider,
-    resource: &Resource,
-    ctx: &Context<'_>,
-    next: &mut CallbackContext,
-    failure: DeleteError,
-) -> Result<Progress, DeleteError> {
-    let Some(Protection::Removed { was, .. }) = next.protection.clone() else { return Err(failure) };
-    let answer = match ctx.fence.check().await {
-        Ok(()) => provider.set_protection(resource, ctx, Some(&was)).await,
-        Err(closed) => Err(closed),
-    };
-    let answer = match answer {
-        Ok(None) => {
-            next.protection = Some(Protection::Restored);
-            return Err(failure);
-        }
-        Ok(Some(progress)) => Ok(remember(progress, next)),
-        Err(error) => retry(error, next, ctx),
-    };
-    match answer {
-        Err(error) if error.is_final() => {
-            let message = format!("{} (its deletion protection could not be switched on again: {error})", failure.message);
-            Err(DeleteError { message, ..failure })
-        }
-        Ok(Progress::InProgress { .. }) | Err(_) => {
-            next.failure = Some(failure.shortened());
-            answer
-        }
-        deleted => deleted,
     }
 }
 
@@ -186,7 +170,7 @@ fn retry(error: DeleteError, next: &mut CallbackContext, ctx: &Context<'_>) -> R
     let since = next.error.as_ref().filter(|last| last.reason == error.reason).map_or(now, |last| last.since);
     let waited = Duration::from_millis(now.saturating_sub(since));
     let message = match in_use_by.filter(|by| !by.is_empty()) {
-        Some(by) => format!("in use by {}", named(by)),
+        Some(by) => format!("in use by {}", text::first(by, 5, ", ")),
         None => error.message.clone(),
     };
     if give_up.is_some_and(|give_up| waited >= give_up) {
@@ -196,13 +180,6 @@ fn retry(error: DeleteError, next: &mut CallbackContext, ctx: &Context<'_>) -> R
     next.error = Some(PassingError { in_use: in_use_by.is_some(), reason: error.reason, since });
     // The delay is a tenth of the time since the first error, at most a minute, and at least what the provider asks for.
     Ok(Progress::in_progress(after.max((waited / 10).min(Duration::from_secs(60))), message))
-}
-
-/// The first ids, and how many more there are.
-fn named(by: &[String]) -> String {
-    const NAMED: usize = 5;
-    let first = by.iter().take(NAMED).map(String::as_str).collect::<Vec<_>>().join(", ");
-    if by.len() > NAMED { format!("{first} and {} more", by.len() - NAMED) } else { first }
 }
 
 /// Saves the callback context of an answer in `next`, and adds the final snapshot to the result.
@@ -226,7 +203,8 @@ fn remember(progress: Progress, next: &mut CallbackContext) -> Progress {
 
 /// Checks whether something would refuse the delete. Reads only.
 pub async fn preflight(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Preflight {
-    let protection = match compare(provider, resource, ctx, &CallbackContext::default()).await {
+    let call = Call { provider, resource, ctx };
+    let protection = match call.compare(&CallbackContext::default()).await {
         Ok(()) if !ctx.run.options.remove_protection && can_be_protected(&resource.resource_type) => {
             provider.protection(resource, ctx).await
         }
@@ -248,7 +226,6 @@ pub async fn preflight(provider: &dyn Provider, resource: &Resource, ctx: &Conte
     })
 }
 
-/// Whether a resource of the type can have a deletion protection.
 fn can_be_protected(resource_type: &str) -> bool {
     ebb_types::find(resource_type).guard == Some(Guard::DeletionProtection) || registry::can_be_protected(resource_type)
 }

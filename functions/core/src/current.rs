@@ -5,10 +5,8 @@ use std::net::IpAddr;
 
 use serde_json::Value;
 
-use crate::ports::Millis;
-use crate::ports::provider::{Context, Resource, is_masked};
-use crate::progress::DeleteError;
-use crate::{Code, text};
+use crate::json::items;
+use crate::{Code, Context, DeleteError, Millis, Resource, is_masked, text};
 
 /// The clocks of a service and of S3 may differ by this much.
 const CLOCKS_DIFFER: Millis = 60_000;
@@ -25,17 +23,14 @@ pub struct Current {
 }
 
 impl Current {
-    /// A resource with only a creation time.
     pub fn created(at: Option<Millis>) -> Self {
         Current { created_at: at, ..Current::default() }
     }
 
-    /// A resource with a creation time and a unique id.
     pub fn unique(at: Option<Millis>, attribute: &'static str, id: &str) -> Self {
         Current { unique_id: Some((attribute, id.to_owned())), ..Current::created(at) }
     }
 
-    /// A setting.
     pub fn setting(values: impl IntoIterator<Item = Value>) -> Self {
         Current { values: values.into_iter().collect(), ..Current::default() }
     }
@@ -43,12 +38,9 @@ impl Current {
     /// Refuses a resource that is not the recorded one.
     pub fn check(&self, resource: &Resource, ctx: &Context<'_>) -> Result<(), DeleteError> {
         self.check_age(resource, ctx.deployed_at)?;
-        match ctx.parent_stays && self.values.iter().any(|value| !has_recorded_value(resource, value)) {
-            true => {
-                Err(DeleteError::fatal(Code::Changed, "someone has changed it since the deployment, so Ebb leaves it as it is"))
-            }
-            false => Ok(()),
-        }
+        let is_changed = ctx.parent_stays && self.values.iter().any(|value| !has_recorded_value(resource, value));
+        let message = "someone has changed it since the deployment, so Ebb leaves it as it is";
+        if is_changed { Err(DeleteError::fatal(Code::Changed, message)) } else { Ok(()) }
     }
 
     fn check_age(&self, resource: &Resource, deployed_at: Millis) -> Result<(), DeleteError> {
@@ -82,22 +74,19 @@ fn has_recorded_value(resource: &Resource, current: &Value) -> bool {
 fn is_same(recorded: &Value, current: &Value) -> bool {
     match (recorded, current) {
         (Value::String(text), _) if is_masked(text) => true,
-        (Value::String(text), _) if text.starts_with('{') => match serde_json::from_str::<Value>(text) {
-            Ok(parsed @ Value::Object(_)) => is_same(&parsed, current),
-            _ => recorded == current,
-        },
-        (_, Value::String(text)) if text.starts_with('{') => match serde_json::from_str::<Value>(text) {
-            Ok(parsed @ Value::Object(_)) => is_same(recorded, &parsed),
-            _ => recorded == current,
-        },
+        (Value::String(text), _) if text.starts_with('{') => {
+            serde_json::from_str(text).map_or(recorded == current, |parsed| is_same(&parsed, current))
+        }
+        (_, Value::String(text)) if text.starts_with('{') => {
+            serde_json::from_str(text).is_ok_and(|parsed| is_same(recorded, &parsed))
+        }
         (Value::Array(_), _) | (_, Value::Array(_)) => {
             let (recorded, current) = (items(recorded), items(current));
             recorded.iter().all(|one| current.iter().any(|other| is_same(one, other)))
                 && current.iter().all(|one| is_of_emptier(one) || recorded.iter().any(|other| is_same(other, one)))
         }
         (Value::Object(one), Value::Object(other)) => {
-            let mut names = one.keys().chain(other.keys());
-            names.all(|name| is_same(&recorded[name], &current[name]))
+            one.keys().chain(other.keys()).all(|name| is_same(&recorded[name], &current[name]))
         }
         // `"Principal": "*"` and `"Principal": {"AWS": "*"}`.
         (Value::Object(one), Value::String(_)) if one.len() == 1 => is_same(&recorded["AWS"], current),
@@ -109,16 +98,7 @@ fn is_same(recorded: &Value, current: &Value) -> bool {
     }
 }
 
-fn items(value: &Value) -> &[Value] {
-    match value {
-        Value::Array(items) => items,
-        Value::Null => &[],
-        one => std::slice::from_ref(one),
-    }
-}
-
-/// A scalar as text. A missing value and `false` are the same. Route 53 puts spaces between the parts of a long text and shortens
-/// addresses.
+/// A missing value and `false` are the same. Route 53 puts spaces between the parts of a long text and shortens addresses.
 fn plain(value: &Value) -> String {
     match value {
         Value::String(text) => match text.parse::<IpAddr>() {

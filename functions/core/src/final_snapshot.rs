@@ -3,9 +3,7 @@
 use ebb_types::Snapshot;
 use serde_json::{Map, Value};
 
-use crate::Resource;
-use crate::ports::provider::ProvisionedBy;
-use crate::state::{Policy, Row};
+use crate::{Policy, ProvisionedBy, Resource, Row};
 
 /// Why AWS cannot take the final snapshot that the resource's deletion policy asks for. A delete without the snapshot would
 /// lose the data, so cdkd refuses such a resource, too.
@@ -36,7 +34,6 @@ pub fn keeps_backups(properties: &Map<String, Value>) -> bool {
     properties.get("DeleteAutomatedBackups").is_some_and(|value| *value == false || *value == "false")
 }
 
-/// The message for a resource of which AWS cannot take a final snapshot.
 pub fn none_of(what: &str) -> String {
     format!("no final snapshot can be taken of {what}: change its DeletionPolicy, or set skipFinalSnapshot in the request")
 }

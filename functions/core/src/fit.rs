@@ -20,9 +20,7 @@ pub type More = BTreeMap<String, usize>;
 
 /// A list that can lose its last entries.
 pub trait List {
-    /// How many entries it has.
     fn entries(&self) -> usize;
-    /// Keeps the first `entries`.
     fn keep(&mut self, entries: usize);
 }
 

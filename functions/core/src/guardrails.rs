@@ -6,37 +6,26 @@ use std::fmt;
 
 use globset::GlobSet;
 
-use crate::request::{Request, account_of_role, check_prefix, is_account, is_bucket_name, is_region};
+use crate::request::{check_prefix, is_bucket_name};
 use crate::self_protection::SelfProtection;
-use crate::state::{Row, StateDoc};
 use crate::sweep::request::MAX_STACKS;
-use crate::{RunError, RunResult, Target, glob, text};
+use crate::{Request, Result, Row, RunError, RunResult, StateDoc, Target, account_of_role, glob, is_account, is_region, text};
 
-/// The largest stack when the variable is not set.
-const DEFAULT_MAX_RESOURCES: usize = 1000;
-/// The most stacks of a sweep when the variable is not set.
-const DEFAULT_MAX_STACKS: usize = 50;
 /// The protecting tag when the variable is not set; the guardrail itself cannot be switched off.
 const DEFAULT_PROTECT_TAG: &str = "ebb:protect";
-/// cdkd's default.
-const DEFAULT_PREFIX: &str = "cdkd";
 
-/// The app's guardrails and defaults.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub struct Guardrails {
     /// The app's name: its functions, roles and machines are `{app}-…`.
     pub app: String,
     /// The app's state bucket; `None` for cdkd's default of the account.
     pub default_bucket: Option<String>,
-    /// The app's state prefix.
     pub default_prefix: String,
     /// Whether the app is paused: nothing starts, and running teardowns wait.
     pub paused: bool,
     /// The most resources of a stack, with its nested stacks.
     pub max_resources: usize,
-    /// The tag that protects a stack.
     pub protect_tag: String,
-    /// The most stacks of a sweep.
     pub max_stacks: usize,
     allow: GlobSet,
     deny: GlobSet,
@@ -48,15 +37,9 @@ pub struct Guardrails {
     trusted: Vec<String>,
 }
 
-impl fmt::Debug for Guardrails {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Guardrails({}, paused {}, at most {})", self.app, self.paused, self.max_resources)
-    }
-}
-
 impl Guardrails {
     /// Reads the environment through `var`. An unset `EBB_ALLOW_STACKS` allows every stack, an empty one none.
-    pub fn from_vars(var: impl Fn(&str) -> Option<String>) -> Result<Self, RunError> {
+    pub fn from_vars(var: impl Fn(&str) -> Option<String>) -> Result<Self> {
         let text = |name: &str| var(name).map(|v| v.trim().to_owned()).filter(|v| !v.is_empty());
         let app =
             text("EBB_APP").ok_or_else(|| bad("EBB_APP", "is not set: it is the name of the app's CloudFormation stack"))?;
@@ -65,44 +48,46 @@ impl Guardrails {
             return Err(bad("EBB_STATE_BUCKET", "is not a bucket's name (parameter StateBucket)"));
         }
         // As it is set: an empty prefix is valid.
-        let default_prefix = var("EBB_PREFIX").unwrap_or_else(|| DEFAULT_PREFIX.to_owned());
+        let default_prefix = var("EBB_PREFIX").unwrap_or_else(|| "cdkd".to_owned());
         check_prefix(&default_prefix).map_err(|what| bad("EBB_PREFIX", format!("{what} (parameter Prefix)")))?;
-        let paused = match text("EBB_PAUSED").as_deref() {
-            None | Some("false") => false,
-            Some("true") => true,
-            Some(_) => return Err(bad("EBB_PAUSED", "must be true or false (parameter Paused)")),
-        };
+        let paused = text("EBB_PAUSED").map_or(Ok(false), |paused| paused.parse());
+        let paused = paused.map_err(|_| bad("EBB_PAUSED", "must be true or false (parameter Paused)"))?;
         let limit = |name: &str, parameter: &str, default: usize| match text(name).map(|n| n.parse::<usize>()) {
             None => Ok(default),
             Some(Ok(n @ 1..)) => Ok(n),
             Some(_) => Err(bad(name, format!("must be a whole number from 1 (parameter {parameter})"))),
         };
+        let list = |name: &str, default: &str| -> Vec<String> {
+            var(name).as_deref().unwrap_or(default).split(',').map(str::trim).filter(|v| !v.is_empty()).map(Into::into).collect()
+        };
         let patterns = |name: &str, parameter: &str, default: &str, read: ReadGlobs| {
-            let list = var(name).unwrap_or_else(|| default.to_owned());
-            let patterns = list.split(',').map(str::trim).filter(|pattern| !pattern.is_empty()).map(str::to_owned);
-            read(&patterns.collect::<Vec<String>>())
+            read(&list(name, default))
                 .map_err(|_| bad(name, format!("has a pattern that cannot be read (parameter {parameter})")))
+        };
+        let values = |name: &str, parameter: &str, is_valid: fn(&str) -> bool| {
+            let values = Some(list(name, "")).filter(|values| values.iter().all(|value| is_valid(value)));
+            values.ok_or_else(|| bad(name, format!("has a value that is not valid (parameter {parameter})")))
         };
         Ok(Guardrails {
             app,
             default_bucket,
             default_prefix,
             paused,
-            max_resources: limit("EBB_MAX_RESOURCES", "MaxResources", DEFAULT_MAX_RESOURCES)?,
-            max_stacks: limit("EBB_MAX_STACKS", "MaxStacks", DEFAULT_MAX_STACKS)?.min(MAX_STACKS),
+            max_resources: limit("EBB_MAX_RESOURCES", "MaxResources", 1000)?,
+            max_stacks: limit("EBB_MAX_STACKS", "MaxStacks", 50)?.min(MAX_STACKS),
             protect_tag: text("EBB_PROTECT_TAG").unwrap_or_else(|| DEFAULT_PROTECT_TAG.to_owned()),
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
             deny_types: patterns("EBB_DENY_TYPES", "DenyTypes", "", glob::any_case)?,
-            regions: list("EBB_ALLOWED_REGIONS", "AllowedRegions", is_region, text("EBB_ALLOWED_REGIONS"))?,
-            trusted: list("EBB_TRUSTED_REQUESTERS", "TrustedRequesters", is_account, text("EBB_TRUSTED_REQUESTERS"))?,
+            regions: values("EBB_ALLOWED_REGIONS", "AllowedRegions", is_region)?,
+            trusted: values("EBB_TRUSTED_REQUESTERS", "TrustedRequesters", is_account)?,
             target_roles: patterns("EBB_ALLOWED_TARGET_ROLES", "AllowedTargetRoles", "", glob::exact)?,
         })
     }
 
     /// Checks a request, also one for a dry run: the app is not paused, and allows the stack, the region, the role and the
     /// requester. `home` is the app's own account.
-    pub fn check_request(&self, request: &Request, home: &str) -> Result<(), RunError> {
+    pub fn check_request(&self, request: &Request, home: &str) -> Result<()> {
         self.check_start()?;
         self.check_stack(&request.stack)?;
         request.region.as_deref().map_or(Ok(()), |region| self.check_region(region))?;
@@ -111,70 +96,59 @@ impl Guardrails {
         self.check_requester(request.requested_by.as_deref(), account)
     }
 
-    /// Checks that the app is not paused.
-    pub fn check_start(&self) -> Result<(), RunError> {
-        require(!self.paused, "Paused", || "teardowns are paused".to_owned())
+    pub fn check_start(&self) -> Result<()> {
+        require(!self.paused, "Paused", "teardowns are paused")
     }
 
-    /// Checks whether stacks of that region may be torn down.
-    pub fn check_region(&self, region: &str) -> Result<(), RunError> {
+    pub fn check_region(&self, region: &str) -> Result<()> {
         let is_allowed = self.regions.is_empty() || self.regions.iter().any(|allowed| allowed == region);
-        require(is_allowed, "AllowedRegions", || {
-            format!("{} is not among the regions whose stacks may be torn down", shown(region))
-        })
+        let what = format!("{} is not among the regions whose stacks may be torn down", shown(region));
+        require(is_allowed, "AllowedRegions", &what)
     }
 
-    /// Checks whether the app may assume the role of the target.
-    pub fn check_target(&self, target: Option<&Target>) -> Result<(), RunError> {
+    pub fn check_target(&self, target: Option<&Target>) -> Result<()> {
         let Some(Target { role_arn, .. }) = target else { return Ok(()) };
-        require(self.target_roles.is_match(role_arn), "AllowedTargetRoles", || {
-            format!("this app may not assume `roleArn` {}", shown(role_arn))
-        })
+        let what = format!("this app may not assume `roleArn` {}", shown(role_arn));
+        require(self.target_roles.is_match(role_arn), "AllowedTargetRoles", &what)
     }
 
     /// Checks the account that sent the event: only a trusted one may tear down stacks in other accounts.
-    pub fn check_requester(&self, requester: Option<&str>, account: &str) -> Result<(), RunError> {
+    pub fn check_requester(&self, requester: Option<&str>, account: &str) -> Result<()> {
         let Some(requester) = requester else { return Ok(()) };
         let is_trusted = requester == account || self.trusted.iter().any(|trusted| trusted == requester);
-        require(is_trusted, "TrustedRequesters", || {
-            format!("an event from account {} may tear down stacks of that account only", shown(requester))
-        })
+        let what = format!("an event from account {} may tear down stacks of that account only", shown(requester));
+        require(is_trusted, "TrustedRequesters", &what)
     }
 
-    /// Checks whether one sweep may tear down that many stacks.
-    pub fn check_sweep(&self, stacks: usize) -> Result<(), RunError> {
+    pub fn check_sweep(&self, stacks: usize) -> Result<()> {
         let max = self.max_stacks;
-        require(stacks <= max, "MaxStacks", || {
-            format!("{stacks} stacks were chosen, at most {max} are allowed in one sweep; set `limit` or choose fewer")
-        })
+        let what = format!("{stacks} stacks were chosen, at most {max} are allowed in one sweep; set `limit` or choose fewer");
+        require(stacks <= max, "MaxStacks", &what)
     }
 
     /// Checks whether a stack of that name may be torn down. To allow or deny a stack is to allow or deny its nested stacks, too.
-    pub fn check_stack(&self, stack: &str) -> Result<(), RunError> {
+    pub fn check_stack(&self, stack: &str) -> Result<()> {
         let lineage = || stack.match_indices('~').map(|(at, _)| &stack[..at]).chain([stack]);
         let (is_denied, is_allowed) =
             (lineage().any(|name| self.deny.is_match(name)), lineage().any(|name| self.allow.is_match(name)));
-        require(!is_denied, "DenyStacks", || format!("{} is never torn down", shown(stack)))?;
-        require(is_allowed, "AllowStacks", || format!("{} is not among the stacks that may be torn down", shown(stack)))
+        require(!is_denied, "DenyStacks", &format!("{} is never torn down", shown(stack)))?;
+        require(is_allowed, "AllowStacks", &format!("{} is not among the stacks that may be torn down", shown(stack)))
     }
 
     /// Checks the recorded resources of a stack and its nested stacks: their number, their types, and the protecting tag.
-    pub fn check_state(&self, states: &[&StateDoc]) -> Result<(), RunError> {
+    pub fn check_state(&self, states: &[&StateDoc]) -> Result<()> {
         let (resources, max) = (states.iter().map(|state| state.resource_count()).sum::<usize>(), self.max_resources);
-        require(resources <= max, "MaxResources", || format!("the stack has {resources} resources, at most {max} are allowed"))?;
+        require(resources <= max, "MaxResources", &format!("the stack has {resources} resources, at most {max} are allowed"))?;
         let denied = states.iter().flat_map(|state| state.rows()).find(|row| self.deny_types.is_match(&row.resource_type));
         if let Some(Row { logical_id, resource_type, .. }) = denied {
             let (id, resource_type) = (shown(&logical_id), shown(&resource_type));
             let what = format!("{id} is of the type {resource_type}, and stacks with that type are never torn down");
             return Err(refused("DenyTypes", &what));
         }
-        let protected = states.iter().find_map(|state| state.protected_by(&self.protect_tag));
-        protected.map_or(Ok(()), |id| {
-            let (id, tag) = (shown(&id), shown(&self.protect_tag));
-            let what =
-                format!("{id} has the tag {tag}, which protects the stack. To tear it down, deploy the stack without the tag");
-            Err(refused("ProtectTag", &what))
-        })
+        let Some(id) = states.iter().find_map(|state| state.protected_by(&self.protect_tag)) else { return Ok(()) };
+        let (id, tag) = (shown(&id), shown(&self.protect_tag));
+        let what = format!("{id} has the tag {tag}, which protects the stack. To tear it down, deploy the stack without the tag");
+        Err(refused("ProtectTag", &what))
     }
 
     /// The bucket that the request names, or the app's own. A request for another account does not use the app's own bucket.
@@ -188,41 +162,32 @@ impl Guardrails {
     }
 }
 
-/// One of [`glob`]'s functions.
 type ReadGlobs = fn(&[String]) -> Result<GlobSet, globset::Error>;
 
-/// Reads comma-separated values. `is_one` checks each of them.
-fn list(variable: &str, parameter: &str, is_one: fn(&str) -> bool, list: Option<String>) -> Result<Vec<String>, RunError> {
-    let values: Vec<String> =
-        list.iter().flat_map(|list| list.split(',')).map(|v| v.trim().to_owned()).filter(|v| !v.is_empty()).collect();
-    match values.iter().all(|value| is_one(value)) {
-        true => Ok(values),
-        false => Err(bad(variable, format!("has a value that is not valid (parameter {parameter})"))),
-    }
-}
-
-fn require(holds: bool, parameter: &str, what: impl FnOnce() -> String) -> Result<(), RunError> {
-    if holds { Ok(()) } else { Err(refused(parameter, &what())) }
+fn require(holds: bool, parameter: &str, what: &str) -> Result<()> {
+    if holds { Ok(()) } else { Err(refused(parameter, what)) }
 }
 
 fn refused(parameter: &str, what: &str) -> RunError {
     let message = format!("{parameter}: {what}. The app's owner changes this with the parameter {parameter}");
-    RunError::new(RunResult::Refused, message)
+    RunResult::Refused.because(message)
 }
 
 fn shown(text: &str) -> String {
-    text::cut(&text::display(text), 255)
+    text::brief(text, 255)
 }
 
 fn bad(variable: &str, what: impl fmt::Display) -> RunError {
-    RunError::new(RunResult::Error, format!("the variable {variable} {what}"))
+    RunResult::Error.because(format!("the variable {variable} {what}"))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::state::{Layout, samples};
     use serde_json::json;
+
+    use super::*;
+    use crate::Layout;
+    use crate::state::samples;
 
     fn guardrails(vars: &[(&str, &str)]) -> Result<Guardrails, RunError> {
         let value = |name: &str| vars.iter().find(|(n, _)| *n == name).map(|(_, v)| (*v).to_owned());

@@ -6,12 +6,11 @@
 
 use std::collections::BTreeSet;
 
-use ebb_types::registry;
+use ebb_types::{PhysicalId, registry};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::ports::provider::{is_custom_resource, is_masked};
-use crate::state::{Row, StateDoc};
+use crate::{Arn, Row, StateDoc, is_custom_resource, is_masked, json};
 
 /// The hash of an identity or an id in the index. Two different ones can have the same hash, so Ebb also compares the texts.
 pub type Hash = u32;
@@ -26,31 +25,6 @@ pub struct Identity {
     names: BTreeSet<String>,
 }
 
-/// Types whose recorded id is unique only together with these properties, where the registry's identifier does not say so.
-const UNIQUE_WITH: &[(&str, &[&str])] = &[
-    // A region has only one for each account. The stack owns the role that it sets there.
-    ("AWS::ApiGateway::Account", &["CloudWatchRoleArn"]),
-    ("AWS::ApiGatewayV2::Stage", &["ApiId"]),
-    ("AWS::EC2::SecurityGroupEgress", &["CidrIp", "CidrIpv6", "DestinationPrefixListId", "DestinationSecurityGroupId"]),
-    ("AWS::EC2::SecurityGroupIngress", &["CidrIp", "CidrIpv6", "SourcePrefixListId", "SourceSecurityGroupId"]),
-    ("AWS::Events::Rule", &["EventBusName"]),
-    // `cdkd import` may record only the name, as CloudFormation does.
-    ("AWS::Route53::RecordSet", &["HostedZoneId", "SetIdentifier", "Type"]),
-    // Until someone confirms it, the id can be `PendingConfirmation`.
-    ("AWS::SNS::Subscription", &["Endpoint", "TopicArn"]),
-    ("AWS::Scheduler::Schedule", &["GroupName"]),
-];
-
-/// Types that set something in each of the resources that these properties list. `true` if the recorded id is its name.
-const SET_IN_EACH: &[(&str, &[&str], bool)] = &[
-    ("AWS::IAM::GroupPolicy", &["GroupName"], true),
-    ("AWS::IAM::Policy", &["Groups", "Roles", "Users"], true),
-    ("AWS::IAM::RolePolicy", &["RoleName"], true),
-    ("AWS::IAM::UserPolicy", &["UserName"], true),
-    ("AWS::SNS::TopicPolicy", &["Topics"], false),
-    ("AWS::SQS::QueuePolicy", &["Queues"], false),
-];
-
 /// Services whose resources belong to no region. The names of buckets are unique in all regions.
 const GLOBAL: &[&str] = &[
     "AWS::Budgets::",
@@ -62,20 +36,12 @@ const GLOBAL: &[&str] = &[
     "AWS::S3::",
 ];
 
-/// Types for which a stack owns no resource.
-const NOTHING: &[&str] =
-    &["AWS::BedrockAgentCore::Browser", "AWS::BedrockAgentCore::CodeInterpreter", "AWS::IAM::UserToGroupAddition"];
-
-/// Types whose recorded id is that of another resource, in which they set something.
-const NAMED_FOR_ANOTHER: &[&str] =
-    &["AWS::Lambda::Url", "AWS::S3::BucketPolicy", "AWS::SNS::TopicPolicy", "AWS::SQS::QueuePolicy"];
-
 /// The resources that a record means: mostly one. It is none for a nested stack, for an unknown id, and for a custom resource,
 /// whose handler can choose any id.
 pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
-    let resource_type = row.resource_type.as_str();
+    let (resource_type, meaning) = (row.resource_type.as_str(), ebb_types::find(&row.resource_type).physical_id);
     let is_record = ["AWS::CDK::", "AWS::CloudFormation::"].iter().any(|service| resource_type.starts_with(service));
-    if is_custom_resource(resource_type) || is_record || NOTHING.contains(&resource_type) {
+    if is_custom_resource(resource_type) || is_record || meaning == PhysicalId::Nothing {
         return Vec::new();
     }
     let Some(id) = row.physical_id.as_deref().filter(|id| !is_masked(id)) else { return Vec::new() };
@@ -87,13 +53,16 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
         },
         names,
     };
-    if let Some((.., properties, is_named)) = SET_IN_EACH.iter().find(|(name, ..)| *name == resource_type) {
+    if let Some(properties) = ebb_types::part_of(resource_type) {
+        let is_named = meaning == PhysicalId::PolicyName;
+
         // Old records have the role in the id: `policy:role`.
-        let (name, role) = id.split_once(':').filter(|_| *is_named).unwrap_or((id, ""));
-        let listed = properties.iter().flat_map(|property| texts(row.properties.get(*property)));
+        let (name, role) = id.split_once(':').filter(|_| is_named).unwrap_or((id, ""));
+        let listed =
+            properties.iter().filter_map(|name| row.properties.get(*name)).flat_map(json::items).filter_map(Value::as_str);
         let mut holders: BTreeSet<&str> = listed.filter(|holder| !is_masked(holder)).collect();
         if holders.is_empty() {
-            holders.extend(Some(if *is_named { role } else { name }).filter(|holder| !holder.is_empty()));
+            holders.extend(Some(if is_named { role } else { name }).filter(|holder| !holder.is_empty()));
         }
         let of = |holder: &&str| {
             let names = [short(holder)].into_iter().chain(is_named.then(|| name.to_owned()));
@@ -123,7 +92,7 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
 
 /// The properties that make a recorded id unique: the other fields of the type's identifier.
 fn unique_with(resource_type: &str) -> Vec<&'static str> {
-    if let Some((_, properties)) = UNIQUE_WITH.iter().find(|(name, _)| *name == resource_type) {
+    if let PhysicalId::UniqueWith(properties) = ebb_types::find(resource_type).physical_id {
         return properties.to_vec();
     }
     let Some(registered) = registry::find(resource_type) else { return Vec::new() };
@@ -142,7 +111,6 @@ pub fn emptied_bucket(row: &Row) -> Option<Identity> {
 }
 
 impl Identity {
-    /// The hash that the index stores.
     pub fn hash(&self) -> Hash {
         let names = self.names.iter().map(String::as_str);
         hash([self.resource_type.as_str(), &self.region].into_iter().chain(names))
@@ -159,7 +127,6 @@ impl Identity {
 pub struct Id(String);
 
 impl Id {
-    /// The hash that the index stores.
     pub fn hash(&self) -> Hash {
         hash([self.0.as_str()])
     }
@@ -167,12 +134,7 @@ impl Id {
     /// Finds the ids in a value of a state in `region`, at any depth. Names that a person chose, such as `orders`, do not
     /// count: a resource of another region or type may have the same name.
     pub fn all(value: &Value, region: &str, found: &mut BTreeSet<Id>) {
-        match value {
-            Value::String(text) => Id::in_text(text, region, found),
-            Value::Array(items) => items.iter().for_each(|item| Id::all(item, region, found)),
-            Value::Object(members) => members.values().for_each(|member| Id::all(member, region, found)),
-            _ => {}
-        }
+        json::texts(value).into_iter().for_each(|text| Id::in_text(text, region, found));
     }
 
     /// The ids in the values that other stacks may import.
@@ -182,12 +144,11 @@ impl Id {
         found
     }
 
-    /// The ids of the recorded resource itself.
     pub fn of_row(row: &Row, region: &str) -> BTreeSet<Id> {
         let mut found = BTreeSet::new();
+        let is_own = !matches!(ebb_types::find(&row.resource_type).physical_id, PhysicalId::OfParent | PhysicalId::PolicyHolder);
         // A composite id contains the ids of other resources.
-        let id = row.physical_id.as_deref().filter(|id| !id.contains('|') && !NAMED_FOR_ANOTHER.contains(&&*row.resource_type));
-        let Some(id) = id else { return found };
+        let Some(id) = row.physical_id.as_deref().filter(|id| is_own && !id.contains('|')) else { return found };
         Id::in_text(id, region, &mut found);
         if row.resource_type == "AWS::S3::Bucket" {
             found.insert(Id(format!("s3:::{id}")));
@@ -215,7 +176,6 @@ impl Id {
         found.extend(names.filter(|name| is_generated(name)).map(|name| Id(format!("{region}/{name}"))));
     }
 
-    /// The id for messages.
     pub fn text(&self) -> &str {
         self.0.split_once('/').filter(|(region, _)| !region.contains(':')).map_or(&self.0, |(_, name)| name)
     }
@@ -227,23 +187,9 @@ fn is_generated(name: &str) -> bool {
     name.len() >= 10 && name.bytes().any(|byte| byte.is_ascii_alphabetic()) && name.split(['-', '_']).any(part)
 }
 
-/// An ARN: `arn:{partition}:{service}:{region}:{account}:{resource}`.
-struct Arn<'a> {
-    service: &'a str,
-    region: &'a str,
-    account: &'a str,
-    resource: &'a str,
-}
-
-impl<'a> Arn<'a> {
-    fn parse(text: &'a str) -> Option<Self> {
-        let mut parts = text.strip_prefix("arn:")?.splitn(5, ':').skip(1);
-        Some(Arn { service: parts.next()?, region: parts.next()?, account: parts.next()?, resource: parts.next()? })
-    }
-
-    /// Whether an account owns it, not AWS.
+impl Arn<'_> {
     fn is_own(&self) -> bool {
-        !self.resource.is_empty() && (self.service == "s3" || self.account.len() == 12)
+        self.service == "s3" || self.account.len() == 12
     }
 
     /// Without its partition, and without what follows the resource's own name.
@@ -283,15 +229,6 @@ fn contains_name(text: &str, name: &str) -> bool {
     !name.is_empty() && text.match_indices(name).any(|(at, _)| is_whole(at))
 }
 
-/// A text, or the texts of a list.
-fn texts(value: Option<&Value>) -> Vec<&str> {
-    match value {
-        Some(Value::String(text)) => vec![text],
-        Some(Value::Array(items)) => items.iter().filter_map(Value::as_str).collect(),
-        _ => Vec::new(),
-    }
-}
-
 pub(crate) fn hash<'a>(parts: impl IntoIterator<Item = &'a str>) -> Hash {
     let mut digest = Sha256::new();
     for part in parts {
@@ -304,9 +241,10 @@ pub(crate) fn hash<'a>(parts: impl IntoIterator<Item = &'a str>) -> Hash {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::state::Layout;
     use serde_json::json;
+
+    use super::*;
+    use crate::Layout;
 
     fn row(resource_type: &str, id: &str, properties: Value) -> Row {
         let row = json!({"resourceType": resource_type, "physicalId": id, "properties": properties});

@@ -3,24 +3,18 @@
 use serde_json::Value;
 
 use crate::state::{Import, Members};
-use crate::{RunError, RunResult};
+use crate::{Result, RunError, RunResult};
 
 /// The imports of a state that is not valid for Ebb: cdkd ignores errors in other parts of the state. `Ok(Err(…))` says why
 /// cdkd ignores the whole state.
-pub fn imports_of_unparsed(body: &[u8]) -> Result<Result<Vec<Import>, &'static str>, RunError> {
+pub fn imports_of_unparsed(body: &[u8]) -> Result<Result<Vec<Import>, &'static str>> {
     let state = String::from_utf8_lossy(body);
     let Ok(state) = Members::parse(state.trim_start_matches('\u{feff}')) else { return Ok(Err("it is no JSON object")) };
     // Absent before schema 4 and after a partial teardown.
     let Some(imports) = state.get("imports") else { return Ok(Ok(Vec::new())) };
-    let imports: Value = serde_json::from_str(imports.get())
-        .map_err(|_| RunError::new(RunResult::MalformedState, "its `imports` cannot be read"))?;
-    let text = |import: &Value, name: &str| import.get(name).and_then(Value::as_str).map(str::to_owned);
-    let read = |import: &Value| {
-        let source_stack = text(import, "sourceStack")?;
-        let source_region = text(import, "sourceRegion").unwrap_or_default();
-        Some(Import { source_stack, source_region, name: text(import, "exportName").unwrap_or_default() })
-    };
-    Ok(Ok(imports.as_array().into_iter().flatten().filter_map(read).collect()))
+    serde_json::from_str::<Value>(imports.get())
+        .map_err(|_| RunResult::MalformedState.because("its `imports` cannot be read"))?;
+    Ok(Ok(crate::state::reads(Some(imports), "exportName")))
 }
 
 /// The error for a state that could not be read, so that Ebb does not know whether `who` (such as "others import from
@@ -32,7 +26,7 @@ pub fn not_known(who: &str, why: &RunError) -> RunError {
         _ => "try again, or fix what the error names",
     };
     let message = format!("Ebb does not know whether {who}, because a state could not be read ({fix}): {}", why.message);
-    RunError::new(why.run_result, message)
+    why.run_result.because(message)
 }
 
 #[cfg(test)]

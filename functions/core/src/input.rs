@@ -1,6 +1,6 @@
 //! Reads the input of an execution with serde. Every error names the field and what to write instead, and never repeats a value.
 
-use std::fmt::{self, Display};
+use std::fmt::Display;
 
 use serde::de::value::{MapDeserializer, SeqDeserializer};
 use serde::de::{DeserializeOwned, Deserializer, Error, Expected, IntoDeserializer, Unexpected, Visitor};
@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 
 use crate::nearest::nearest;
 use crate::state::Members;
-use crate::{RunError, RunResult, text};
+use crate::{Result, RunError, RunResult, text};
 
 /// Step Functions asks state machines to add this field when they start an execution. The console then links the two executions.
 pub(crate) const STARTED_BY: &str = "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID";
@@ -23,7 +23,7 @@ pub(crate) struct Input<'a> {
 
 impl<'a> Input<'a> {
     /// `example` is the smallest valid input.
-    pub(crate) fn parse(json: &'a str, example: &'static str) -> Result<Self, RunError> {
+    pub(crate) fn parse(json: &'a str, example: &'static str) -> Result<Self> {
         let mut members = Members::parse(json).map_err(|_| match json.trim_start().starts_with('{') {
             true => invalid("the input is not JSON"),
             false => invalid(format!("the input is not an object such as {example}")),
@@ -36,22 +36,21 @@ impl<'a> Input<'a> {
         Ok(Input { members, known: Vec::new(), example })
     }
 
-    /// Takes a member out, as JSON text.
     pub(crate) fn take(&mut self, name: &str) -> Option<&'a str> {
         self.members.entries.shift_remove(name).map(RawValue::get)
     }
 
     /// Reads some of the fields. Another struct has the others.
-    pub(crate) fn part<T: DeserializeOwned>(&mut self) -> Result<T, RunError> {
+    pub(crate) fn part<T: DeserializeOwned>(&mut self) -> Result<T> {
         self.read(false)
     }
 
     /// Reads the other fields, and refuses a field that no struct has.
-    pub(crate) fn rest<T: DeserializeOwned>(mut self) -> Result<T, RunError> {
+    pub(crate) fn rest<T: DeserializeOwned>(mut self) -> Result<T> {
         self.read(true)
     }
 
-    fn read<T: DeserializeOwned>(&mut self, is_last: bool) -> Result<T, RunError> {
+    fn read<T: DeserializeOwned>(&mut self, is_last: bool) -> Result<T> {
         let object = Object { members: &self.members, known: &mut self.known, is_last };
         serde_path_to_error::deserialize(object).map_err(|error| {
             let parents: Vec<String> = error.path().iter().map(ToString::to_string).collect();
@@ -69,38 +68,25 @@ impl<'a> Input<'a> {
     }
 }
 
-/// An input that cannot be read.
 pub(crate) fn invalid(what: impl AsRef<str>) -> RunError {
-    RunError::new(RunResult::InvalidRequest, what)
+    RunResult::InvalidRequest.because(what)
 }
 
-/// Refuses a field unless its value `is_valid`.
-pub(crate) fn require(is_valid: bool, field: impl Display, what: impl Display) -> Result<(), RunError> {
+pub(crate) fn require(is_valid: bool, field: impl Display, what: impl Display) -> Result<()> {
     if is_valid { Ok(()) } else { Err(invalid(format!("`{field}` {what}"))) }
 }
 
-/// What is wrong with an input. Serde says where.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 enum Problem {
-    /// An object lacks this field.
+    #[error("`{0}` is missing")]
     Missing(&'static str),
     /// An object has a field of this name, which is wrong.
+    #[error("`{0}` {1}")]
     Name(String, String),
     /// The value must be another one.
+    #[error("{0}")]
     Value(String),
 }
-
-impl Display for Problem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Problem::Missing(field) => write!(f, "`{field}` is missing"),
-            Problem::Name(field, what) => write!(f, "`{field}` {what}"),
-            Problem::Value(what) => f.write_str(what),
-        }
-    }
-}
-
-impl std::error::Error for Problem {}
 
 impl Error for Problem {
     fn custom<T: Display>(what: T) -> Self {
@@ -122,7 +108,6 @@ impl Error for Problem {
     }
 }
 
-/// An object from which a struct reads its fields.
 struct Object<'i, 'a> {
     members: &'i Members<'a>,
     known: &'i mut Vec<&'static str>,
@@ -210,12 +195,8 @@ impl<'de> Deserializer<'de> for Json<'_> {
 
     /// An empty list may come from a script that found nothing. It must not mean the same as a missing list.
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
-        const EXPECTED: &str = "a list with at least one element";
-        let elements: Vec<&RawValue> =
-            serde_json::from_str(self.0.get()).map_err(|_| Problem::Value(format!("must be {EXPECTED}")))?;
-        if elements.is_empty() {
-            return Err(Problem::Value(format!("must be {EXPECTED}")));
-        }
+        let elements = serde_json::from_str::<Vec<&RawValue>>(self.0.get()).ok().filter(|elements| !elements.is_empty());
+        let elements = elements.ok_or_else(|| Problem::custom("must be a list with at least one element"))?;
         visitor.visit_seq(SeqDeserializer::new(elements.into_iter().map(Json)))
     }
 

@@ -10,113 +10,47 @@ pub struct Shape {
     pub len: usize,
 }
 
-/// Appends `json` to `out`, indented for a place `depth` levels inside a document.
-pub fn indent_into(out: &mut Vec<u8>, json: &str, depth: usize) {
-    lay_out(out, json.as_bytes(), depth);
-}
-
-/// The whole document `json`, indented.
 pub fn indent(json: &str) -> Vec<u8> {
     let mut out = Vec::with_capacity(json.len());
-    indent_into(&mut out, json, 0);
+    lay_out(json.as_bytes(), |token, spaces| {
+        out.extend_from_slice(token);
+        out.resize(out.len() + spaces, b' ');
+    });
     out
 }
 
 /// Measures `json` without indenting it: a short, deep text could fill the memory.
 pub fn measure(json: &str) -> Shape {
-    let mut shape = Shape::default();
-    lay_out(&mut shape, json.as_bytes(), 0);
-    shape
+    let mut len = 0_usize;
+    let depth = lay_out(json.as_bytes(), |token, spaces| len = len.saturating_add(token.len() + spaces));
+    Shape { depth, len }
 }
 
-/// Appends a line break and the indentation of `depth`.
-pub(crate) fn new_line(out: &mut Vec<u8>, depth: usize) {
-    out.line(depth);
-}
-
-trait Sink {
-    fn text(&mut self, bytes: &[u8]);
-    fn line(&mut self, depth: usize);
-    fn nest(&mut self, _depth: usize) {}
-}
-
-impl Sink for Vec<u8> {
-    fn text(&mut self, bytes: &[u8]) {
-        self.extend_from_slice(bytes);
-    }
-    fn line(&mut self, depth: usize) {
-        self.push(b'\n');
-        self.resize(self.len() + 2 * depth, b' ');
-    }
-}
-
-impl Sink for Shape {
-    fn text(&mut self, bytes: &[u8]) {
-        self.len = self.len.saturating_add(bytes.len());
-    }
-    fn line(&mut self, depth: usize) {
-        self.len = self.len.saturating_add(1 + 2 * depth);
-    }
-    fn nest(&mut self, depth: usize) {
-        self.depth = self.depth.max(depth);
-    }
-}
-
-/// Cuts only beside ASCII bytes, so multi-byte characters stay whole.
-fn lay_out(sink: &mut impl Sink, json: &[u8], mut depth: usize) {
-    let mut at = skip(json, 0, is_space);
-    while let Some(&byte) = json.get(at) {
-        let mut end = at + 1;
-        match byte {
-            b'"' => {
-                end = string_end(json, at);
-                sink.text(&json[at..end]);
-            }
-            b'{' | b'[' => {
-                sink.nest(depth + 1);
-                sink.text(&[byte]);
-                end = skip(json, end, is_space);
-                match json.get(end) {
-                    Some(&close @ (b'}' | b']')) => {
-                        sink.text(&[close]);
-                        end += 1;
-                    }
-                    _ => {
-                        depth += 1;
-                        sink.line(depth);
-                    }
-                }
-            }
-            b'}' | b']' => {
-                depth = depth.saturating_sub(1);
-                sink.line(depth);
-                sink.text(&[byte]);
-            }
-            b',' => {
-                sink.text(b",");
-                sink.line(depth);
-            }
-            b':' => sink.text(b": "),
+/// Calls `write` with each token and the number of spaces after it. Returns the deepest nesting.
+fn lay_out(json: &[u8], mut write: impl FnMut(&[u8], usize)) -> usize {
+    let (mut rest, mut last, mut depth, mut deepest) = (json.trim_ascii_start(), 0, 0_usize, 0);
+    while let Some(&first) = rest.first() {
+        let (token, after) = rest.split_at(match first {
+            b'"' => string_end(rest),
             _ => {
-                end = skip(json, end, |b| !is_space(b) && !b"{}[],:\"".contains(&b));
-                sink.text(&json[at..end]);
+                rest.iter().position(|byte| byte.is_ascii_whitespace() || b"{}[],:\"".contains(byte)).unwrap_or(rest.len()).max(1)
             }
+        });
+        let (has_opened, closes) = (matches!(last, b'{' | b'['), matches!(first, b'}' | b']'));
+        depth = depth.saturating_sub(closes.into());
+        // Empty brackets stay on one line.
+        if has_opened != closes || last == b',' {
+            write(b"\n", 2 * depth);
         }
-        at = skip(json, end, is_space);
+        write(token, usize::from(first == b':'));
+        depth += usize::from(matches!(first, b'{' | b'['));
+        (rest, last, deepest) = (after.trim_ascii_start(), first, deepest.max(depth));
     }
+    deepest
 }
 
-fn is_space(byte: u8) -> bool {
-    matches!(byte, b' ' | b'\t' | b'\n' | b'\r')
-}
-
-fn skip(json: &[u8], from: usize, over: impl Fn(u8) -> bool) -> usize {
-    json[from..].iter().position(|&b| !over(b)).map_or(json.len(), |n| from + n)
-}
-
-/// The index after the string that opens at `from`.
-fn string_end(json: &[u8], from: usize) -> usize {
-    let mut at = from + 1;
+fn string_end(json: &[u8]) -> usize {
+    let mut at = 1;
     while let Some(&byte) = json.get(at) {
         match byte {
             b'"' => return at + 1,
@@ -144,13 +78,6 @@ mod tests {
         assert_eq!(text(laid_out), laid_out);
         assert_eq!(text(&laid_out.replace('\n', "\r\n\t ").replace("[]", "[ \n]")), laid_out);
         assert_eq!(measure(minified), Shape { depth: 3, len: laid_out.len() });
-    }
-
-    #[test]
-    fn starts_at_the_depth_it_is_given() {
-        let mut out = b"x: ".to_vec();
-        indent_into(&mut out, r#"{"a":[]}"#, 2);
-        assert_eq!(out, b"x: {\n      \"a\": []\n    }");
     }
 
     #[test]

@@ -2,9 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Millis, RunError, RunResult, StackKey, text};
+use crate::{Millis, Result, RunResult, StackKey, text};
 
-/// The version of the format.
 const VERSION: u64 = 1;
 
 /// Who keeps a stack, until when, and why. `ebb/kept/…` in the state bucket has one object for each kept stack.
@@ -13,16 +12,12 @@ pub struct Kept {
     version: u64,
     /// When the stack may be deleted again, in milliseconds since 1970.
     pub until: Millis,
-    /// The name that the person gave.
     pub who: String,
-    /// The reason that the person gave.
     pub why: String,
-    /// When the person asked for it.
     pub at: Millis,
 }
 
 impl Kept {
-    /// Keeps a stack from `at` until `until`.
     pub fn new(until: Millis, who: &str, why: &str, at: Millis) -> Kept {
         Kept { version: VERSION, until, who: text::display(who), why: text::display(why), at }
     }
@@ -32,30 +27,24 @@ impl Kept {
         serde_json::from_slice(body).ok().filter(|kept: &Kept| kept.version == VERSION)
     }
 
-    /// Whether the stack is still kept.
     pub fn holds(&self, now: Millis) -> bool {
         now < self.until
     }
 }
 
 /// Refuses a teardown of a stack if `body`, its object under `ebb/kept/`, says that the stack is kept.
-pub fn refuse_kept(key: &StackKey, body: &[u8], now: Millis) -> Result<(), RunError> {
-    let stack = text::cut(&text::display(&key.stack), 255);
+pub fn refuse_kept(key: &StackKey, body: &[u8], now: Millis) -> Result<()> {
+    let stack = text::brief(&key.stack, 255);
     let object = text::display(&key.kept());
-    let message = match Kept::parse(body) {
+    let (how, fix) = match Kept::parse(body) {
         Some(kept) if !kept.holds(now) => return Ok(()),
-        Some(Kept { until, who, why, .. }) => format!(
-            "Kept: {stack} is kept until {}. {} gave the reason: {}. To release it, press Release in the dashboard, or delete \
-             {object} from the state bucket",
-            text::iso(until),
-            text::cut(&text::display(&who), 100),
-            text::cut(&text::display(&why), 300),
+        Some(Kept { until, who, why, .. }) => (
+            format!(" until {}. {} gave the reason: {}", text::iso(until), text::brief(&who, 100), text::brief(&why, 300)),
+            format!("it, press Release in the dashboard, or delete {object} from the state bucket"),
         ),
-        None => format!(
-            "Kept: {stack} is kept, but {object} in the state bucket cannot be read. To release the stack, delete that object"
-        ),
+        None => (format!(", but {object} in the state bucket cannot be read"), "the stack, delete that object".to_owned()),
     };
-    Err(RunError::new(RunResult::Refused, message))
+    Err(RunResult::Refused.because(format!("Kept: {stack} is kept{how}. To release {fix}")))
 }
 
 #[cfg(test)]

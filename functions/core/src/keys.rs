@@ -7,23 +7,18 @@ use serde::{Deserialize, Serialize};
 pub struct StackRef {
     /// The stack's name, `{parent}~{logicalId}` for a nested one.
     pub stack: String,
-    /// The stack's region.
     pub region: String,
 }
 
 /// Where a stack's objects are: prefix, stack and region. With an empty prefix the keys begin with a slash, as cdkd writes them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct StackKey {
-    /// State prefix, `cdkd` by default.
     pub prefix: String,
-    /// Stack name.
     pub stack: String,
-    /// Region.
     pub region: String,
 }
 
 impl StackKey {
-    /// A key from its three parts.
     pub fn new(prefix: &str, stack: &str, region: &str) -> Self {
         StackKey { prefix: prefix.into(), stack: stack.into(), region: region.into() }
     }
@@ -32,11 +27,9 @@ impl StackKey {
         format!("{}/{}/{}/{name}", self.prefix, self.stack, self.region)
     }
 
-    /// The state.
     pub fn state(&self) -> String {
         self.at("state.json")
     }
-    /// The lock.
     pub fn lock(&self) -> String {
         self.at("lock.json")
     }
@@ -52,7 +45,6 @@ impl StackKey {
     pub fn rollback_journal(&self) -> String {
         self.at("rollback-journal.json")
     }
-    /// The ledger of create tokens.
     pub fn create_tokens(&self) -> String {
         self.at("create-tokens.json")
     }
@@ -60,24 +52,19 @@ impl StackKey {
     pub fn stack_instance(&self) -> String {
         self.at("stack-instance.json")
     }
-    /// The folder of deployment events.
     pub fn deployments(&self) -> String {
         self.at("deployments/")
     }
-    /// The event stream of one run.
     pub fn events(&self, run_id: &str) -> String {
         self.at(&format!("deployments/{run_id}.jsonl"))
     }
-    /// The index of event streams.
     pub fn events_index(&self) -> String {
         self.at("deployments/index.json")
     }
-    /// The region's exports.
     pub fn exports_index(&self) -> String {
         format!("{}{}/exports.json", self.exports_folder(), self.region)
     }
 
-    /// The folder with the exports of all regions.
     pub fn exports_folder(&self) -> String {
         format!("{}/_index/", self.prefix)
     }
@@ -87,25 +74,22 @@ impl StackKey {
     }
     /// Ebb's run record; `.json` and `.html` reports lie beside it.
     pub fn run_record(&self, run_id: &str) -> String {
-        format!("ebb/runs/{}/{}/{}/{run_id}.json", self.prefix, self.stack, self.region)
+        format!("ebb/runs/{}.json", self.at(run_id))
     }
     /// The folder in which the workers of a run write what they have deleted.
     pub fn results(&self, run_id: &str) -> String {
-        format!("ebb/results/{}/{}/{}/{run_id}/", self.prefix, self.stack, self.region)
+        format!("ebb/results/{}/", self.at(run_id))
     }
-    /// The machine-readable report of a run.
     pub fn report_json(&self, run_id: &str) -> String {
-        format!("ebb/runs/{}/{}/{}/{run_id}.report.json", self.prefix, self.stack, self.region)
+        format!("ebb/runs/{}.report.json", self.at(run_id))
     }
-    /// The report of a run for people.
     pub fn report_html(&self, run_id: &str) -> String {
-        format!("ebb/runs/{}/{}/{}/{run_id}.report.html", self.prefix, self.stack, self.region)
+        format!("ebb/runs/{}.report.html", self.at(run_id))
     }
     /// Says until when a person keeps the stack. A nested stack is kept with its root.
     pub fn kept(&self) -> String {
         format!("{}{}/{}.json", kept_folder(&self.prefix), root_of(&self.stack), self.region)
     }
-    /// The stack and region, without the prefix.
     pub fn stack_ref(&self) -> StackRef {
         StackRef { stack: self.stack.clone(), region: self.region.clone() }
     }
@@ -120,7 +104,6 @@ pub fn root_of(stack: &str) -> &str {
     stack.split('~').next().unwrap_or(stack)
 }
 
-/// Ebb's index of the states under a prefix.
 pub fn states_index(prefix: &str) -> String {
     format!("ebb/index/{prefix}/states.json")
 }
@@ -135,7 +118,6 @@ pub fn history_cleaned(prefix: &str) -> String {
     format!("ebb/index/{prefix}/cleaned.json")
 }
 
-/// The folder with an object for each stack that a person keeps.
 pub fn kept_folder(prefix: &str) -> String {
     format!("ebb/kept/{prefix}/")
 }

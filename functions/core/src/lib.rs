@@ -1,6 +1,7 @@
 //! The rules and the data of a teardown: states, locks, plans, requests and reports. No I/O, no clock, no AWS crate. Every
 //! other crate depends on this one; it depends on `ebb-types` only.
 
+mod arn;
 pub mod call;
 pub mod crash;
 pub mod current;
@@ -12,6 +13,7 @@ pub mod guardrails;
 pub mod identity;
 pub mod importers;
 mod input;
+pub mod json;
 pub mod json_indent;
 pub mod kept;
 pub mod keys;
@@ -45,17 +47,21 @@ pub mod text;
 pub mod unfinished;
 pub mod wave;
 
+pub use arn::Arn;
 pub use current::Current;
 pub use graph::{Graph, Node};
-pub use keys::{StackKey, StackRef};
-pub use ports::{Clock, Context, Fence, Millis, Provider, Resource};
+pub use guardrails::Guardrails;
+pub use keys::{StackKey, StackRef, root_of};
+pub use output::{ReportFiles, RunOutput};
+pub use plan::CriticalPath;
+pub use ports::*;
 pub use progress::{CallbackContext, DeleteError, ErrorKind, Preflight, Progress};
 pub use reason::{Code, Reason};
-pub use record::RunRecord;
-pub use request::{Options, Request};
-pub use run::{Run, Target};
-pub use run_result::{RunError, RunResult};
-pub use state::StateDoc;
+pub use record::{ResourceRecord, RunRecord};
+pub use request::{Options, Request, account_of_role, is_account, is_region, is_stack_name};
+pub use run::{ExecutionArn, Run, Target, run_id};
+pub use run_result::{FailState, Result, RunError, RunResult};
+pub use state::{Layout, Policy, Row, StateDoc};
 pub use state_summary::StateSummary;
 pub use status::Status;
-pub use wave::{Outcome, Span, Task, TaskMode, TaskOutcome, TaskResult};
+pub use wave::{Span, Task, TaskMode, TaskOutcome, TaskResult};

@@ -2,7 +2,7 @@
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode as encode};
 
-use crate::run::ExecutionArn;
+use crate::ExecutionArn;
 
 /// What is encoded in a name, in an ARN and in a key.
 const NAME: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');

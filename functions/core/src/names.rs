@@ -3,9 +3,8 @@
 use proptest::prelude::*;
 
 use crate::keys::{StateKey, parse_state_key};
-use crate::request::{check_prefix, is_bucket_name, is_region, is_role_arn, is_stack_name};
-use crate::run::{ExecutionArn, run_id};
-use crate::{StackKey, StackRef, text};
+use crate::request::{check_prefix, is_bucket_name, is_role_arn};
+use crate::{ExecutionArn, StackKey, StackRef, is_region, is_stack_name, run_id, text};
 
 /// Unusual parts of a key. S3 allows all characters; only a slash ends a part.
 const PARTS: [&str; 14] = [

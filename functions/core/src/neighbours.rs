@@ -3,10 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use crate::graph::Node;
 use crate::identity::{Hash, Id, Identity, emptied_bucket, identities};
 use crate::sweep::tree::Read;
-use crate::{StateDoc, StateSummary};
+use crate::{Node, StateDoc, StateSummary};
 
 /// What a stack and its nested stacks have and a neighbour could have, too.
 #[derive(Debug, Default)]
@@ -18,7 +17,6 @@ pub struct Claims {
     hashes: HashSet<Hash>,
 }
 
-/// What a neighbour also has.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Overlap {
     /// Resources of the stack (`stack/LogicalId`), each with the neighbour's logical id.
@@ -43,13 +41,11 @@ impl Claims {
         claims
     }
 
-    /// Whether Ebb has to read the neighbour's state.
     pub fn may_overlap(&self, neighbour: &StateSummary) -> bool {
         neighbour.identities.iter().any(|hash| self.hashes.contains(hash))
             || self.exported.iter().any(|id| neighbour.uses.binary_search(&id.hash()).is_ok())
     }
 
-    /// Compares with the neighbour's state.
     pub fn overlap(&self, neighbour: &StateDoc, region: &str) -> Overlap {
         let mut overlap = Overlap::default();
         // An id that the neighbour also records does not come from this stack.

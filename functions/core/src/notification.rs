@@ -5,10 +5,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::crash::Crash;
-use crate::ports::Execution;
-use crate::run::ExecutionArn;
-use crate::{Millis, RunResult, links, text};
+use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, links, text};
 
 mod announcement;
 mod mail;
@@ -24,10 +21,8 @@ pub const DETAIL_VERSION: u64 = 1;
 /// SNS takes a subject of less than 100 characters (`Publish` in its API reference).
 const MAX_SUBJECT: usize = 99;
 
-/// An execution that has ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finished {
-    /// Its ARN.
     pub execution: String,
     /// `SUCCEEDED`, `FAILED`, `TIMED_OUT` or `ABORTED`.
     pub status: String,
@@ -35,27 +30,17 @@ pub struct Finished {
     pub input: String,
     /// The output of one that succeeded, JSON text.
     pub output: Option<String>,
-    /// The error name of one that failed.
     pub error: Option<String>,
-    /// The Cause of one that failed.
     pub cause: Option<String>,
-    /// When it began.
     pub started_at: Millis,
 }
 
 impl Finished {
     /// `None` if Step Functions does not know the end yet.
     pub fn of(execution_arn: &str, execution: Execution) -> Option<Self> {
-        let end = execution.end?;
-        Some(Finished {
-            execution: execution_arn.to_owned(),
-            status: end.status,
-            input: execution.input,
-            output: end.output,
-            error: end.error,
-            cause: end.cause,
-            started_at: execution.started_at,
-        })
+        let Execution { input, started_at, end, .. } = execution;
+        let crate::End { status, output, error, cause } = end?;
+        Some(Finished { execution: execution_arn.to_owned(), status, input, output, error, cause, started_at })
     }
 }
 
@@ -65,11 +50,9 @@ impl Finished {
 pub struct Notification {
     /// `Ebb Teardown Ended` or `Ebb Sweep Ended`.
     pub detail_type: &'static str,
-    /// The event's detail.
     pub detail: Detail,
     /// The subject of the mail: one line, plain ASCII.
     pub subject: String,
-    /// The text of the mail.
     pub text: String,
 }
 
@@ -106,17 +89,15 @@ pub struct Detail {
 }
 
 /// Pages in the AWS console.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Links {
     /// The execution.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub execution: Option<String>,
     /// The report.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub report: Option<String>,
     /// The dashboard for operators.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub dashboard: Option<String>,
 }
 
@@ -141,22 +122,12 @@ pub fn notification(finished: &Finished, app: &str) -> Option<Notification> {
     })
 }
 
-/// The parts that teardowns and sweeps have in common.
-struct End {
-    result: RunResult,
-    message: String,
-    next_step: Option<String>,
-    crash: Option<Crash>,
-    report: Option<String>,
-}
-
 impl Detail {
-    fn new(finished: &Finished, app: &str, end: End, subject: Subject) -> Self {
+    /// Of `end`, only the result, the message, the next step and the crash count. `report` is a link.
+    fn new(finished: &Finished, app: &str, end: RunOutput, report: Option<String>, subject: Subject) -> Self {
         let result = end.result;
-        let mut message = match end.message.is_empty() {
-            true => result.meaning().to_owned(),
-            false => text::display(&end.message),
-        };
+        let mut message = text::display(if end.message.is_empty() { result.meaning() } else { &end.message });
+        let (execution, dashboard) = (links::execution(&finished.execution), links::dashboard(&finished.execution, app));
         if let Some(crash) = end.crash {
             message += &format!(": {crash}");
         }
@@ -171,17 +142,11 @@ impl Detail {
             message,
             next_step: end.next_step.map_or_else(|| result.next_step().to_owned(), |step| text::shorten(&step, text::MAX_TEXT)),
             started_at: text::iso(finished.started_at),
-            links: Links {
-                execution: links::execution(&finished.execution),
-                report: end.report,
-                dashboard: links::dashboard(&finished.execution, app),
-            },
+            links: Links { execution, report, dashboard },
             subject,
         }
     }
-}
 
-impl Detail {
     /// How it ended, in a few words: `deleted`, `2 of 84 resources are left`, `not deleted (LockHeld)`.
     pub fn in_short(&self) -> String {
         let left = match &self.subject {
@@ -207,13 +172,10 @@ impl Detail {
     /// The page of its report: `s3://bucket/key`. `None` for a sweep with several.
     pub fn report(&self) -> Option<&str> {
         let files = match &self.subject {
-            Subject::Teardown(teardown) => teardown.report.as_ref(),
-            Subject::Sweep(sweep) => match &sweep.locations[..] {
-                [location] => location.report.as_ref(),
-                _ => None,
-            },
+            Subject::Teardown(teardown) => &teardown.report,
+            Subject::Sweep(sweep) => &sweep.locations.first().filter(|_| sweep.locations.len() == 1)?.report,
         };
-        files?.html.as_deref()
+        files.as_ref()?.html.as_deref()
     }
 }
 
@@ -228,24 +190,12 @@ fn output<T: DeserializeOwned>(finished: &Finished) -> Option<T> {
     serde_json::from_str(output?).ok()
 }
 
-/// How an execution without an output ended.
-enum NoOutput {
-    /// It was stopped or took too long, as the text says.
-    Interrupted(&'static str),
-    /// It failed; the message names the error.
-    Failed(String),
-}
-
-impl NoOutput {
-    fn of(finished: &Finished) -> Self {
-        match finished.status.as_str() {
-            "ABORTED" => NoOutput::Interrupted("was stopped"),
-            "TIMED_OUT" => NoOutput::Interrupted("took longer than its state machine allows"),
-            _ => {
-                let error = finished.error.as_deref().unwrap_or("no error name");
-                NoOutput::Failed(format!("the execution failed with {}", text::display(error)))
-            }
-        }
+/// How an execution without an output was interrupted. If it failed, the error is a message about that.
+fn interrupted(finished: &Finished) -> Result<&'static str, String> {
+    match finished.status.as_str() {
+        "ABORTED" => Ok("was stopped"),
+        "TIMED_OUT" => Ok("took longer than its state machine allows"),
+        _ => Err(format!("the execution failed with {}", text::display(finished.error.as_deref().unwrap_or("no error name")))),
     }
 }
 

@@ -8,7 +8,8 @@ use crate::fit::More;
 use crate::record::Counts;
 
 /// The output of a teardown's execution.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RunOutput {
@@ -19,27 +20,22 @@ pub struct RunOutput {
     pub exit_code: u8,
     /// The run's id. `None` when Ebb refused the request before it made a run.
     #[serde(default)]
+    #[serialize_always]
     pub run_id: Option<String>,
     /// The stack.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stack: Option<String>,
     /// The stack's region.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub region: Option<String>,
     /// The stack's account.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub account: Option<String>,
     /// How many resources ended how.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counts: Option<Counts>,
     /// Where the report is.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub report: Option<ReportFiles>,
     /// What happened.
     #[serde(default)]
     pub message: String,
     /// What to do next. Ends with the input for a new start, if there is one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_step: Option<String>,
     /// The first resources that could not be deleted, without those that only wait for them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -48,36 +44,17 @@ pub struct RunOutput {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
     /// What a dry run found.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub plan: Option<Plan>,
     /// How many entries `left` and `warnings` lack. The report has them all.
     #[serde(default, skip_serializing_if = "More::is_empty")]
     pub more: More,
     /// The error of a function or a state machine that crashed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub crash: Option<Crash>,
 }
 
 impl RunOutput {
-    /// An output with nothing but a result and a message.
     pub fn new(result: RunResult, message: impl Into<String>) -> Self {
-        RunOutput {
-            result,
-            exit_code: result.exit_code(),
-            run_id: None,
-            stack: None,
-            region: None,
-            account: None,
-            counts: None,
-            report: None,
-            message: message.into(),
-            next_step: None,
-            left: Vec::new(),
-            warnings: Vec::new(),
-            plan: None,
-            more: More::new(),
-            crash: None,
-        }
+        RunOutput { result, exit_code: result.exit_code(), message: message.into(), ..RunOutput::default() }
     }
 }
 
@@ -96,16 +73,15 @@ pub struct ReportFiles {
 }
 
 /// A resource that still exists, or that a real run would not delete.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct LeftResource {
     /// `stack/LogicalId`.
     pub id: String,
     /// Ebb's code or AWS's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code: Option<String>,
     /// Why.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
 }
 

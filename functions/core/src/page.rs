@@ -2,14 +2,12 @@
 //! scripts, fonts or requests. `maud` escapes every text in it.
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
-use time::OffsetDateTime;
 use time::macros::format_description;
 
-use crate::Millis;
+use crate::{Millis, text};
 
 const STYLE: &str = include_str!("page/style.css");
 
-/// A whole page.
 pub fn page(title: &str, body: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
@@ -34,25 +32,20 @@ pub fn nested_style(class: &str, dark: bool, more: &str) -> String {
     format!(".{class} {{\n{}\ncolor-scheme: {scheme};\n{STYLE}\n{more}}}", colours(dark))
 }
 
-/// The colours of all pages, as declarations of CSS.
 fn colours(dark: bool) -> &'static str {
     let set = if dark { STYLE.split("(prefers-color-scheme: dark) { :root {").nth(1) } else { STYLE.split(":root {").nth(1) };
     set.and_then(|set| set.split('}').next()).unwrap_or_default().trim()
 }
 
-/// How serious a result is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
-    /// Nothing is left to do.
     Good,
     /// A person should know something.
     Note,
-    /// A person has something to do.
     Bad,
 }
 
 impl Tone {
-    /// The class that gives it its colour.
     pub fn class(self) -> &'static str {
         match self {
             Tone::Good => "good",
@@ -62,7 +55,6 @@ impl Tone {
     }
 }
 
-/// The top of a page: subject, result, message and details.
 pub fn headline(name: &str, badge: &str, tone: Tone, message: &str, details: &str) -> Markup {
     html! {
         h1 { (name) " " span.badge.(tone.class()) { (badge) } }
@@ -105,11 +97,8 @@ pub fn roughly(ms: Millis) -> String {
 /// A time as people say it: `today at 13:31`, `tomorrow at 13:31`, `Thu, 24 Dec at 13:31`. `offset` is the time zone's distance
 /// from UTC in minutes.
 pub fn day_and_hour(at: Millis, now: Millis, offset: i32) -> String {
-    let local = |at: Millis| {
-        let nanoseconds = (i128::from(at) + i128::from(offset) * 60_000) * 1_000_000;
-        OffsetDateTime::from_unix_timestamp_nanos(nanoseconds).ok()
-    };
-    let (Some(at_there), Some(now_there)) = (local(at), local(now)) else { return crate::text::iso(at) };
+    let local = |at: Millis| text::instant(at)?.checked_add(time::Duration::minutes(offset.into()));
+    let (Some(at_there), Some(now_there)) = (local(at), local(now)) else { return text::iso(at) };
     let day = match at_there.to_julian_day() - now_there.to_julian_day() {
         -1 => Ok("yesterday".to_owned()),
         0 => Ok("today".to_owned()),
@@ -137,13 +126,19 @@ pub fn period(from: Millis, to: Millis) -> String {
 /// `Thu, 17 Dec 2026, 13:31`, in UTC.
 pub fn day_and_time(at: Millis) -> String {
     let format = format_description!("[weekday repr:short], [day padding:none] [month repr:short] [year], [hour]:[minute]");
-    let instant = OffsetDateTime::from_unix_timestamp_nanos(i128::from(at) * 1_000_000).ok();
-    instant.and_then(|instant| instant.format(&format).ok()).unwrap_or_else(|| crate::text::iso(at))
+    text::instant(at).and_then(|instant| instant.format(&format).ok()).unwrap_or_else(|| text::iso(at))
 }
 
 /// `1 resource`, `2 resources`.
 pub fn count(n: usize, noun: &str) -> String {
     format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
+}
+
+pub fn bullets<T>(items: &[T], max: usize, show: impl Fn(&T) -> Markup) -> Markup {
+    html! { ul {
+        @for item in items.iter().take(max) { li { (show(item)) } }
+        @if items.len() > max { li { "and " (items.len() - max) " more" } }
+    } }
 }
 
 #[cfg(test)]

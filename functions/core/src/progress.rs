@@ -1,32 +1,36 @@
 //! The result of a provider's call, in the terms of CloudFormation, and what it stores for the next call.
 
 use std::borrow::Cow;
-use std::fmt;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::ports::Millis;
-use crate::reason::{Code, Reason};
-use crate::text;
+use crate::{Code, Millis, Reason, text};
 
 /// The progress of a delete after a call, like CloudFormation's `ProgressEvent`.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::large_enum_variant, reason = "one exists at a time")]
 pub enum Progress {
     /// It is deleted. The report shows the `note`, such as the name of the final snapshot.
-    Deleted { note: Option<Cow<'static, str>> },
-    /// It did not exist any more.
+    Deleted {
+        note: Option<Cow<'static, str>>,
+    },
     AlreadyGone,
     /// The delete is in progress: call again after `callback_delay`. Fields that `context` does not set keep their values.
-    InProgress { callback_delay: Duration, message: Cow<'static, str>, context: CallbackContext },
+    InProgress {
+        callback_delay: Duration,
+        message: Cow<'static, str>,
+        context: CallbackContext,
+    },
     /// No call could address it, or Ebb could not verify that it is deleted. It stays in the state.
-    Skipped { reason: Code, message: Cow<'static, str> },
+    Skipped {
+        reason: Code,
+        message: Cow<'static, str>,
+    },
 }
 
 impl Progress {
-    /// Deleted, with nothing to report.
     pub const DELETED: Progress = Progress::Deleted { note: None };
 
     /// Deleted by this call, or `already` before it.
@@ -34,17 +38,14 @@ impl Progress {
         if already { Progress::AlreadyGone } else { Progress::DELETED }
     }
 
-    /// Deleted, with a note for the report.
     pub fn deleted_with(note: impl Into<Cow<'static, str>>) -> Progress {
         Progress::Deleted { note: Some(note.into()) }
     }
 
-    /// In progress, with nothing new for the next call.
     pub fn in_progress(callback_delay: Duration, message: impl Into<Cow<'static, str>>) -> Progress {
         Progress::in_progress_with(callback_delay, message, CallbackContext::default())
     }
 
-    /// In progress, with something for the next call.
     pub fn in_progress_with(
         callback_delay: Duration,
         message: impl Into<Cow<'static, str>>,
@@ -55,14 +56,11 @@ impl Progress {
 
     /// The same progress with an error that occurred at `now`. The next call waits for at least `callback_delay`.
     #[must_use]
-    pub fn after_error(self, reason: impl Into<Reason>, now: Millis) -> Progress {
-        match self {
-            Progress::InProgress { callback_delay, message, context } => {
-                let error = Some(PassingError { reason: reason.into(), since: now, in_use: false });
-                Progress::InProgress { callback_delay, message, context: CallbackContext { error, ..context } }
-            }
-            settled => settled,
+    pub fn after_error(mut self, reason: impl Into<Reason>, now: Millis) -> Progress {
+        if let Progress::InProgress { context, .. } = &mut self {
+            context.error = Some(PassingError { reason: reason.into(), since: now, in_use: false });
         }
+        self
     }
 
     /// No call could address it, or Ebb could not verify that it is deleted.
@@ -72,31 +70,23 @@ impl Progress {
 }
 
 /// What one call stores for the next. It is part of the run record, and the report uses it.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct CallbackContext {
     /// When AWS accepted the delete.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub requested_at: Option<Millis>,
-    /// What this run did to its deletion protection.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub protection: Option<Protection>,
-    /// The name of its final snapshot.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub final_snapshot: Option<String>,
     /// The error of the last call, if Ebb retries it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<PassingError>,
     /// Why the delete failed. Ebb reports it after it has switched the deletion protection on again.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<DeleteError>,
     /// Data that only the type's provider reads.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub provider: Option<Value>,
 }
 
 impl CallbackContext {
-    /// Whether there is nothing to remember.
     pub fn is_empty(&self) -> bool {
         *self == CallbackContext::default()
     }
@@ -115,8 +105,7 @@ impl CallbackContext {
         }
     }
 
-    /// The delete has failed. The next call only switches the deletion protection on again, and its errors have their own time
-    /// limits.
+    /// The next call only switches the deletion protection on again, and its errors have their own time limits.
     pub(crate) fn fail(&mut self, failure: DeleteError) {
         (self.failure, self.error) = (Some(failure.shortened()), None);
     }
@@ -134,67 +123,57 @@ impl From<Value> for CallbackContext {
     }
 }
 
-/// What this run did to a deletion protection.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Protection {
     /// It is off, or will be in a moment.
-    Removed {
-        /// When Ebb read that it was on.
-        at: Millis,
-        /// What it was set to.
-        was: String,
-    },
+    Removed { at: Millis, was: String },
     /// It is on again, because the delete failed.
     Restored,
 }
 
-/// An error that Ebb retries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PassingError {
-    /// Its code.
     pub reason: Reason,
-    /// When it first occurred.
     pub since: Millis,
-    /// Other resources use this one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub in_use: bool,
 }
 
-/// How Ebb handles an error.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum ErrorKind {
     /// The service reports that this resource does not exist.
     AlreadyGone,
     /// Call again after `after`. The error is final if it lasts for `give_up`, or when the delete times out.
-    Retry { after: Duration, give_up: Option<Duration> },
+    Retry {
+        after: Duration,
+        give_up: Option<Duration>,
+    },
     /// Other resources use this one; `by` names them. Call again after `after`, as for `Retry`.
-    InUse { after: Duration, give_up: Option<Duration>, by: Vec<String> },
-    /// Deletion protection is on.
+    InUse {
+        after: Duration,
+        give_up: Option<Duration>,
+        by: Vec<String>,
+    },
     Protected,
-    /// Ebb has no right to do this.
     Denied,
     /// The lock is not ours, closed, or its lease is too short.
     FenceClosed,
-    /// Final.
     Fatal,
 }
 
-/// Why a call failed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[error("{reason}: {message}")]
 pub struct DeleteError {
-    /// Ebb's code or AWS's.
     pub reason: Reason,
-    /// How Ebb handles it.
     pub kind: ErrorKind,
     /// The message of the service or of Ebb. Ebb's messages contain no property values. It is sanitized only when it is stored.
     pub message: String,
 }
 
 impl DeleteError {
-    /// A final error.
     pub fn fatal(reason: impl Into<Reason>, message: impl Into<String>) -> Self {
         DeleteError { reason: reason.into(), kind: ErrorKind::Fatal, message: message.into() }
     }
@@ -203,7 +182,7 @@ impl DeleteError {
     #[must_use]
     pub fn shortened(self) -> Self {
         const LONGEST: usize = 100;
-        DeleteError { message: text::cut(&text::display(&self.message), LONGEST), ..self }
+        DeleteError { message: text::brief(&self.message, LONGEST), ..self }
     }
 
     /// Whether another call would have the same result.
@@ -211,21 +190,11 @@ impl DeleteError {
         matches!(self.kind, ErrorKind::Protected | ErrorKind::Denied | ErrorKind::Fatal)
     }
 
-    /// The fence is closed.
     pub fn fence_closed(message: impl Into<String>) -> Self {
         DeleteError { kind: ErrorKind::FenceClosed, ..DeleteError::fatal(Code::FenceClosed, message) }
     }
 }
 
-impl fmt::Display for DeleteError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.reason, self.message)
-    }
-}
-
-impl std::error::Error for DeleteError {}
-
-/// The result of a preflight check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Preflight {

@@ -1,24 +1,19 @@
 //! Why a resource has its status: a code of Ebb, or an error code of AWS.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 
 use crate::text;
 
 macro_rules! codes {
     ($($(#[$doc:meta])* $name:ident $(=> $advice:literal)?,)*) => {
-        /// What Ebb itself decides about a resource.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
         pub enum Code {
             $($(#[$doc])* $name,)*
         }
 
         impl Code {
-            /// Every code.
             pub const ALL: &[Code] = &[$(Code::$name),*];
 
-            /// The stable name.
             pub fn name(self) -> &'static str {
                 match self {
                     $(Code::$name => stringify!($name),)*
@@ -134,29 +129,19 @@ impl Code {
     }
 }
 
-impl fmt::Display for Code {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
-}
-
-/// A code of Ebb or of AWS.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, derive_more::Display, derive_more::From)]
 #[serde(rename_all = "camelCase")]
 pub enum Reason {
-    /// Ebb's.
+    #[from]
     Ebb(Code),
-    /// AWS's.
     Aws(String),
 }
 
 impl Reason {
-    /// An error code of AWS, sanitized.
     pub fn aws(code: &str) -> Self {
-        Reason::Aws(text::cut(&text::display(code), 64))
+        Reason::Aws(text::brief(code, 64))
     }
 
-    /// The code as text.
     pub fn name(&self) -> &str {
         match self {
             Reason::Ebb(code) => code.name(),
@@ -178,7 +163,6 @@ impl Reason {
         }
     }
 
-    /// The code, when it is Ebb's.
     pub fn code(&self) -> Option<Code> {
         match self {
             Reason::Ebb(code) => Some(*code),
@@ -187,21 +171,9 @@ impl Reason {
     }
 }
 
-impl From<Code> for Reason {
-    fn from(code: Code) -> Self {
-        Reason::Ebb(code)
-    }
-}
-
 impl PartialEq<Code> for Reason {
     fn eq(&self, code: &Code) -> bool {
         self.code() == Some(*code)
-    }
-}
-
-impl fmt::Display for Reason {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
     }
 }
 

@@ -6,23 +6,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::identity::{Hash, Id};
-use crate::progress::{CallbackContext, Preflight};
-use crate::reason::{Code, Reason};
-use crate::run::Run;
-use crate::run_result::{RunError, RunResult};
-use crate::state::StateDoc;
-use crate::status::Status;
-use crate::wave::{Outcome, TaskResult};
-use crate::{Millis, text};
+use crate::json::is_default;
+use crate::{
+    CallbackContext, Code, Millis, Preflight, Reason, Run, RunError, RunResult, StateDoc, Status, TaskResult, json, text,
+};
 
 /// The record's format. A newer one is refused; each release reads the one before.
 pub const RECORD_VERSION: u64 = 1;
 
-/// The run record.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub struct RunRecord {
-    /// [`RECORD_VERSION`] of the release that wrote it.
     pub record_version: u64,
     /// The run. Its `execution` tells which execution the record belongs to.
     pub run: Run,
@@ -36,20 +31,18 @@ pub struct RunRecord {
     pub drive: u32,
     /// Estimated events in that drive's history.
     pub events: u64,
-    /// Waves so far.
     pub wave: u64,
     /// The answer of this plan, without the tasks.
     pub answer: Answer,
     /// The run does not end before this time, because a call that crashed or was retried may still be running.
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub drain_until: Millis,
     /// Preflight checks before this time do not count, because the run was paused or interrupted after them.
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub checks_from: Millis,
     /// When the state was written that the run found: nothing in it was created later. 0 if unknown.
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub deployed_at: Millis,
-    /// The state files of the run.
     pub stacks: BTreeMap<String, StateDigests>,
     /// Every resource, by `stack/LogicalId`.
     pub resources: BTreeMap<String, ResourceRecord>,
@@ -60,19 +53,15 @@ pub struct RunRecord {
     #[serde(default)]
     pub exports: Exports,
     /// When the neighbours were last read; see [`crate::neighbours`].
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub neighbours_at: Millis,
-    /// Warnings for the report.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
     /// Whether the state did not exist any more when the run had the lock.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub absent: bool,
-    /// Why the run stops early, if it does.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run_error: Option<RunError>,
     /// How it ended. This is the last write of a run.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended: Option<Ended>,
 }
 
@@ -87,7 +76,6 @@ pub struct Exports {
 }
 
 impl Exports {
-    /// What these states export.
     pub fn of<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, region: &str) -> Exports {
         let mut exports = Exports::default();
         for (stack, state) in states {
@@ -101,24 +89,19 @@ impl Exports {
     }
 }
 
-/// What the planner answered.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub struct Answer {
-    /// What the drive does.
     pub next: PlanNext,
-    /// How long the drive waits.
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub seconds: u64,
 }
 
-/// What a drive does next.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub enum PlanNext {
-    /// Run the tasks.
     Wave,
-    /// Wait: there is nothing to do now.
+    #[default]
     Wait,
     /// Continue in a new drive: the history of this execution is nearly full.
     Again,
@@ -128,13 +111,10 @@ pub enum PlanNext {
     Stop,
 }
 
-/// How a run ended.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Ended {
-    /// Result or error name.
     pub result: RunResult,
-    /// When.
     pub at: Millis,
     /// For people; display-safe.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -154,80 +134,54 @@ pub struct StateDigests {
     pub removed: bool,
 }
 
-/// One resource.
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ResourceRecord {
-    /// Its type.
     #[serde(rename = "type")]
+    #[serde_with(skip_apply)]
     pub resource_type: String,
     /// Its physical id, as recorded in the state; display-safe.
-    #[serde(skip_serializing_if = "String::is_empty")]
     pub physical_id: String,
-    /// Its status.
+    #[serde_with(skip_apply)]
     pub status: Status,
-    /// How often its worker crashed.
-    #[serde(skip_serializing_if = "is_zero_u32")]
     pub crashes: u32,
     /// Whether it is in flight for its preflight check.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub preflight: bool,
-    /// The result of the preflight check.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub preflight_result: Option<Preflight>,
-    /// When it was checked.
-    #[serde(skip_serializing_if = "is_zero")]
     pub checked_at: Millis,
     /// Since when the check has had no result, or the worker could not read the state or use its role.
-    #[serde(skip_serializing_if = "is_zero")]
     pub unknown_since: Millis,
     /// When its first call was planned.
-    #[serde(skip_serializing_if = "is_zero")]
     pub started_at: Millis,
     /// When AWS accepted the first call and did not throttle it. The timeout counts from this time.
-    #[serde(skip_serializing_if = "is_zero")]
     pub accepted_at: Millis,
     /// When its worker saw the end. Without a worker: when the planner settled it.
-    #[serde(skip_serializing_if = "is_zero")]
     pub ended_at: Millis,
     /// The last resource (`stack/LogicalId`) that had to be deleted before this one. For a blocked resource: the cause.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub waited_for: Option<String>,
     /// How long its worker in the current wave may wait for the delete.
-    #[serde(skip_serializing_if = "is_zero")]
     pub max_wait_ms: Millis,
-    /// When to poll it again.
-    #[serde(skip_serializing_if = "is_zero")]
     pub next_poll_at: Millis,
-    /// The callback context for the next call.
-    #[serde(skip_serializing_if = "CallbackContext::is_empty")]
     pub callback_context: CallbackContext,
     /// Why it has its status. For a delete in progress: the last error.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<Reason>,
     /// For people; sanitized.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// Whether it did not exist any more.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub already: bool,
     /// The wave of its first call.
-    #[serde(skip_serializing_if = "is_zero")]
     pub wave: u64,
     /// Another stack that records it, too.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub shared: Option<Shared>,
     /// How long all its calls took, in milliseconds.
-    #[serde(skip_serializing_if = "is_zero")]
     pub ms: u64,
 }
 
-/// Another stack records the resource, too.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shared {
     /// The logical id there and the stack, display-safe.
     pub with: String,
-    /// How far this stack has given it up.
     pub stage: SharedStage,
 }
 
@@ -235,19 +189,12 @@ pub struct Shared {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum SharedStage {
-    /// Both record it.
     #[default]
     Recorded,
     /// This stack's state says that it gives the resource up.
     GivenUp,
     /// This stack's state no longer records it.
     Left,
-}
-
-impl ResourceRecord {
-    fn shared_stage(&self) -> Option<SharedStage> {
-        self.shared.as_ref().map(|shared| shared.stage)
-    }
 }
 
 /// The number of resources by result.
@@ -268,7 +215,6 @@ impl Counts {
         self.skipped + self.failed + self.blocked
     }
 
-    /// Whether nothing is left to fix.
     pub fn is_clean(&self) -> bool {
         self.left() == 0
     }
@@ -280,12 +226,14 @@ impl ResourceRecord {
         matches!(self.preflight_result, Some(Preflight::Unknown { .. }))
     }
 
-    /// Whether its delete has begun and not ended.
+    fn shared_stage(&self) -> Option<SharedStage> {
+        self.shared.as_ref().map(|shared| shared.stage)
+    }
+
     pub fn is_being_deleted(&self) -> bool {
         matches!(self.status, Status::InFlight | Status::InProgress) && !self.preflight
     }
 
-    /// Whether this code of Ebb is its reason.
     pub fn has_reason(&self, code: Code) -> bool {
         self.reason.as_ref().is_some_and(|reason| *reason == code)
     }
@@ -307,17 +255,16 @@ impl RunRecord {
         }
     }
 
-    /// The number of resources by result. Resources that are not settled count as blocked, but not in a dry run: a real run
-    /// would delete them.
+    /// Resources that are not settled count as blocked, but not in a dry run: a real run would delete them.
     pub fn counts(&self) -> Counts {
         let mut counts = Counts::default();
         for resource in self.resources.values().filter(|r| r.status.is_settled() || !self.run.dry_run) {
-            match resource.status.outcome() {
-                Outcome::Deleted => counts.deleted += 1,
-                Outcome::Retained => counts.retained += 1,
-                Outcome::Skipped => counts.skipped += 1,
-                Outcome::Failed => counts.failed += 1,
-                Outcome::Blocked | Outcome::InProgress => counts.blocked += 1,
+            match resource.status {
+                Status::Deleted => counts.deleted += 1,
+                Status::Retained => counts.retained += 1,
+                Status::Skipped => counts.skipped += 1,
+                Status::Failed => counts.failed += 1,
+                Status::Blocked | Status::Waiting | Status::InFlight | Status::InProgress => counts.blocked += 1,
             }
         }
         counts
@@ -329,7 +276,6 @@ impl RunRecord {
         self.in_stack(stack).filter(move |(_, row)| row.status == Status::Deleted || left(row)).map(|(id, _)| id)
     }
 
-    /// Logical ids of a stack's resources that it gives up.
     pub fn given_up_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
         let given_up = |row: &ResourceRecord| row.status == Status::Waiting && row.shared_stage() == Some(SharedStage::GivenUp);
         self.in_stack(stack).filter(move |(_, row)| given_up(row)).map(|(id, _)| id)
@@ -342,7 +288,6 @@ impl RunRecord {
         self.in_stack(stack).filter(move |(_, row)| is_kept(row)).map(|(id, _)| id)
     }
 
-    /// A stack's resources by logical id.
     pub fn in_stack<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = (&'a str, &'a ResourceRecord)> {
         let from = format!("{stack}/");
         self.resources.range(from..).map_while(move |(id, r)| Some((id.strip_prefix(stack)?.strip_prefix('/')?, r)))
@@ -350,36 +295,19 @@ impl RunRecord {
 
     /// Reads a record. One of a newer release is an error.
     pub fn parse(body: &[u8]) -> Result<RunRecord, RecordError> {
-        #[derive(Deserialize)]
-        #[serde(rename_all = "camelCase")]
-        struct Version {
-            record_version: u64,
+        match json::member(body, "recordVersion") {
+            Some(version) if version > RECORD_VERSION => Err(RecordError::Newer(version)),
+            _ => serde_json::from_slice(body).map_err(|_| RecordError::Unreadable),
         }
-        let version: Version = serde_json::from_slice(body).map_err(|_| RecordError::Unreadable)?;
-        if version.record_version > RECORD_VERSION {
-            return Err(RecordError::Newer(version.record_version));
-        }
-        serde_json::from_slice(body).map_err(|_| RecordError::Unreadable)
     }
 }
 
-/// Why a record cannot be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RecordError {
-    /// Not JSON, or not a record.
     #[error("the run record cannot be read")]
     Unreadable,
-    /// Written by a newer release.
     #[error("the run record has version {0}, this release knows up to {RECORD_VERSION}")]
     Newer(u64),
-}
-
-fn is_zero(value: &u64) -> bool {
-    *value == 0
-}
-
-fn is_zero_u32(value: &u32) -> bool {
-    *value == 0
 }
 
 #[cfg(test)]

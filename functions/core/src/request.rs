@@ -4,16 +4,15 @@ mod force_unlock;
 mod names;
 mod options;
 
-use serde::Deserialize;
-
-use crate::input::{Input, invalid, require};
-use crate::{Millis, RunError, Target};
 pub use force_unlock::ForceUnlockRequest;
 pub use names::{account_of_role, check_prefix, is_account, is_bucket_name, is_region, is_role_arn, is_stack_name};
 pub(crate) use names::{check_location, check_target};
 pub use options::{MAX_LOCK_WAIT, Options};
+use serde::Deserialize;
 
-/// The smallest request that deletes something.
+use crate::input::{Input, invalid, require};
+use crate::{Millis, Result, Target};
+
 pub const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
 /// The largest `expectedLastModified`: JavaScript writes no larger whole number exactly (`Number.MAX_SAFE_INTEGER`).
 pub const MAX_LAST_MODIFIED: Millis = (1 << 53) - 1;
@@ -60,7 +59,7 @@ struct Sender {
 
 impl Request {
     /// Reads an execution's input: a request, or an event's `{requestedBy, request}`.
-    pub fn parse(json: &str) -> Result<Self, RunError> {
+    pub fn parse(json: &str) -> Result<Self> {
         let mut input = Input::parse(json, EXAMPLE)?;
         let Some(request) = input.take("request") else { return Self::read(input) };
         // EventBridge adds the account of the event. A request must not have this field itself.
@@ -69,7 +68,7 @@ impl Request {
         Ok(Request { requested_by: Some(requested_by), ..Self::read(Input::parse(request, EXAMPLE)?)? })
     }
 
-    fn read(mut input: Input<'_>) -> Result<Self, RunError> {
+    fn read(mut input: Input<'_>) -> Result<Self> {
         let options: Options = input.part()?;
         let request = Request { options, ..input.rest()? };
         let Request { stack, region, bucket, prefix, target, .. } = &request;
@@ -83,7 +82,7 @@ impl Request {
 }
 
 /// Nothing is deleted unless `confirm` repeats the `name` of what is to be deleted.
-pub(crate) fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, of: &str) -> Result<(), RunError> {
+pub(crate) fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, of: &str) -> Result<()> {
     let what = match confirm {
         _ if dry_run => return Ok(()),
         Some(confirm) if confirm == name => return Ok(()),
@@ -94,3 +93,6 @@ pub(crate) fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, of
         r#"`confirm` {what} the {of}'s name. To delete, add "confirm": "{name}"; to see the plan, add "dryRun": true"#
     )))
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,18 +1,15 @@
 //! A run: one teardown of one stack. The check makes it from the execution, and the state machines pass it to the functions.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use sha2::{Digest, Sha256};
 
-use crate::keys::StackKey;
-use crate::{Millis, Options, RunError, RunResult, text};
+use crate::{Millis, Options, Result, RunError, RunResult, StackKey, text};
 
 /// The role that Ebb assumes in another account.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[debug("{role_arn}")] // Without the external ID.
 pub struct Target {
     /// The role's ARN. The other account deploys the role with `infra/target-role.yaml`.
     pub role_arn: String,
@@ -29,57 +26,39 @@ impl Target {
     }
 }
 
-impl fmt::Debug for Target {
-    /// Without the external ID.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.role_arn)
-    }
-}
-
 /// One teardown of one stack. `owner` and `timestamp` come from the execution.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub struct Run {
     /// The run's id, in the form of cdkd: start time, `-`, eight hex digits of the execution's hash.
     pub run_id: String,
-    /// ARN of the teardown's execution.
     pub execution: String,
-    /// The owner this run writes into locks.
     pub owner: String,
     /// The execution's start in milliseconds, the lock's `timestamp`.
     pub timestamp: Millis,
     /// The account that owns the state and the stack. Every call for the state bucket has it as `ExpectedBucketOwner`.
     pub account: String,
-    /// The state bucket.
     pub bucket: String,
     /// The state bucket's region, which may differ from the stack's.
     pub bucket_region: String,
-    /// The state prefix.
     pub prefix: String,
-    /// The stack.
     pub stack: String,
-    /// The stack's region.
     pub region: String,
-    /// The role that Ebb assumes, if any.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub target: Option<Target>,
     /// Only make a plan, and change nothing.
     pub dry_run: bool,
     /// `lastModified` of the state when the stack was chosen, in milliseconds; 0 if the state had none. `None` allows any state.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected_last_modified: Option<Millis>,
-    /// What the request allows.
     #[serde(default)]
     pub options: Options,
 }
 
 impl Run {
-    /// Where the stack's objects are.
     pub fn key(&self) -> StackKey {
         StackKey::new(&self.prefix, &self.stack, &self.region)
     }
 
-    /// Whether it is the run of this execution.
     pub fn is_of(&self, arn: &ExecutionArn<'_>, execution_arn: &str, started_at: Millis) -> bool {
         self.execution == execution_arn
             && self.owner == arn.owner()
@@ -87,7 +66,7 @@ impl Run {
     }
 
     /// Refuses a stack whose state has changed since it was chosen. Works only until this run writes the state.
-    pub fn refuse_fresh(&self, last_modified: Option<Millis>) -> Result<(), RunError> {
+    pub fn refuse_fresh(&self, last_modified: Option<Millis>) -> Result<()> {
         match self.expected_last_modified {
             Some(then) if then != last_modified.unwrap_or(0) => Err(deployed_again(last_modified)),
             _ => Ok(()),
@@ -99,7 +78,7 @@ impl Run {
 /// contents may be different now.
 pub fn deployed_again(last_modified: Option<Millis>) -> RunError {
     let at = last_modified.map_or_else(String::new, |at| format!(": its state was written at {}", text::iso(at)));
-    RunError::new(RunResult::Refused, format!("the stack was deployed again, or torn down in part, after it was chosen{at}"))
+    RunResult::Refused.because(format!("the stack was deployed again, or torn down in part, after it was chosen{at}"))
 }
 
 /// The fields of a run in outputs and Causes: id, stack, region and account. Without a run, the id is null.
@@ -113,29 +92,19 @@ pub fn summary(run: Option<&Run>) -> Value {
 /// The parts of an execution's ARN: `arn:{partition}:states:{region}:{account}:execution:{machine}:{name}`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExecutionArn<'a> {
-    /// Partition (`aws`, `aws-cn`, …).
     pub partition: &'a str,
-    /// Region of the app.
     pub region: &'a str,
-    /// Account of the app.
     pub account: &'a str,
-    /// State machine name.
     pub machine: &'a str,
-    /// Execution name.
     pub name: &'a str,
 }
 
 impl<'a> ExecutionArn<'a> {
     /// `None` when the text is not an execution's ARN.
     pub fn parse(arn: &'a str) -> Option<Self> {
-        match arn.split(':').collect::<Vec<_>>()[..] {
-            ["arn", partition, "states", region, account, "execution", machine, name]
-                if !machine.is_empty() && !name.is_empty() =>
-            {
-                Some(ExecutionArn { partition, region, account, machine, name })
-            }
-            _ => None,
-        }
+        let parts: Vec<&str> = arn.split(':').collect();
+        let ["arn", partition, "states", region, account, "execution", machine, name] = parts[..] else { return None };
+        (!machine.is_empty() && !name.is_empty()).then_some(ExecutionArn { partition, region, account, machine, name })
     }
 
     /// The ARN of the keeper that a teardown starts: it has the same name.
@@ -154,8 +123,7 @@ impl<'a> ExecutionArn<'a> {
 
 /// The run's id: sorts by time, and two executions never share one.
 pub fn run_id(execution_arn: &str, started_at: Millis) -> String {
-    let hash = Sha256::digest(execution_arn.as_bytes());
-    let hex: String = hash.iter().take(4).map(|b| format!("{b:02x}")).collect();
+    let hex = &text::digest(execution_arn.as_bytes())[..8];
     let instant: String = crate::text::iso(started_at).chars().filter(|c| !"-:.".contains(*c)).collect();
     format!("{instant}-{hex}")
 }

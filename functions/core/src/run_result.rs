@@ -1,20 +1,18 @@
 //! How a run can end: names, exit codes, meanings and next steps. State machines and alarms rely on the names, so renaming one
 //! is a breaking change.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::text;
 
 macro_rules! results {
-    ($($name:ident, $exit_code:literal, $outcome:literal, $meaning:literal, $next_step:literal;)*) => {
+    ($($(#[$attribute:meta])? $name:ident, $exit_code:literal, $outcome:literal, $meaning:literal, $next_step:literal;)*) => {
         /// The result of a run, or the error name it failed with.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, Default, derive_more::Display)]
         #[cfg_attr(test, derive(schemars::JsonSchema))]
         pub enum RunResult {
-            $($name,)*
+            $($(#[$attribute])? $name,)*
         }
 
         impl RunResult {
@@ -23,27 +21,27 @@ macro_rules! results {
 
             /// The stable name.
             pub fn name(self) -> &'static str {
-                match self { $(RunResult::$name => stringify!($name),)* }
+                [$( stringify!($name)),*][self as usize]
             }
 
             /// 0 success, 1 refused or failed before the first delete, 2 something is left, 130 interrupted (cdkd's exit codes).
             pub fn exit_code(self) -> u8 {
-                match self { $(RunResult::$name => $exit_code,)* }
+                [$( $exit_code),*][self as usize]
             }
 
             /// The kind of result for events: `completed`, `partial`, `refused` (nothing was deleted), `interrupted`, `failed`.
             pub fn outcome(self) -> &'static str {
-                match self { $(RunResult::$name => $outcome,)* }
+                [$( $outcome),*][self as usize]
             }
 
             /// What happened, in one clause.
             pub fn meaning(self) -> &'static str {
-                match self { $(RunResult::$name => $meaning,)* }
+                [$( $meaning),*][self as usize]
             }
 
             /// What a person does next.
             pub fn next_step(self) -> &'static str {
-                match self { $(RunResult::$name => $next_step,)* }
+                [$( $next_step),*][self as usize]
             }
         }
     };
@@ -74,11 +72,10 @@ results! {
     Refused, 1, "refused", "deletion protection, data or a guardrail stopped the teardown", "do what the message says, or let the app's owner change the parameter that it names";
     LockHeld, 1, "refused", "someone else holds the stack's lock", "wait for its owner, or do what the message says if the owner does not run any more";
     LockError, 1, "failed", "the lock could not be read or written", "fix what the message names, then start again";
-    Error, 1, "failed", "Internal error. See the message and the function's log.", "read the message, then start again: the keeper settles the run";
+    #[default] Error, 1, "failed", "Internal error. See the message and the function's log.", "read the message, then start again: the keeper settles the run";
 }
 
 impl RunResult {
-    /// Whether the execution ends as succeeded.
     pub fn succeeds(self) -> bool {
         self.exit_code() == 0
     }
@@ -88,39 +85,32 @@ impl RunResult {
         self.succeeds() || (dry_run && self.outcome() == "refused")
     }
 
-    /// The result with that name.
     pub fn from_name(name: &str) -> Option<RunResult> {
         RunResult::ALL.iter().copied().find(|result| result.name() == name)
     }
-}
 
-impl fmt::Display for RunResult {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
+    pub fn because(self, message: impl AsRef<str>) -> RunError {
+        RunError { run_result: self, message: text::display(message.as_ref()) }
     }
 }
 
 /// Why a run stops: its result and a display-safe message.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[serde(rename_all = "camelCase")]
+#[error("{run_result}: {message}")]
 pub struct RunError {
-    /// The error name.
     pub run_result: RunResult,
     /// The details for people, display-safe.
     pub message: String,
 }
 
+pub type Result<T, E = RunError> = std::result::Result<T, E>;
+
 impl RunError {
-    /// The error of a teardown that was redriven.
     pub fn redriven() -> Self {
         let message = "a teardown cannot be redriven, because nothing would renew its lock: start a new execution, which \
                        continues where this one stopped";
-        RunError::new(RunResult::InvalidRequest, message)
-    }
-
-    /// An error with a display-safe message.
-    pub fn new(run_result: RunResult, message: impl AsRef<str>) -> Self {
-        RunError { run_result, message: text::display(message.as_ref()) }
+        RunResult::InvalidRequest.because(message)
     }
 
     /// The Cause of the failed execution: JSON text with what happened and what to do. `whose` identifies the run
@@ -136,22 +126,12 @@ impl RunError {
     }
 }
 
-impl fmt::Display for RunError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.run_result, self.message)
-    }
-}
-
-impl std::error::Error for RunError {}
-
 /// The error of a state machine's Fail state. Both fields are missing when the machine continues.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailState {
-    /// The error's name, a [`RunResult`].
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
     /// JSON text: what happened, and what to do next.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
 }
 

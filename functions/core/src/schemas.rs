@@ -9,10 +9,10 @@ use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
 use crate::notification::Detail;
-use crate::output::RunOutput;
-use crate::request::{ForceUnlockRequest, Request};
-use crate::sweep::request::SweepRequest;
+use crate::request::ForceUnlockRequest;
+use crate::sweep::SweepRequest;
 use crate::sweep::summary::SweepOutput;
+use crate::{Request, RunOutput};
 
 const TABLE: &str = "<!-- `make schemas` writes this table -->\n";
 const END: &str = "<!-- end of the table -->";

@@ -3,21 +3,18 @@
 
 use serde_json::Value;
 
-use crate::state::Row;
+use crate::Row;
 
 /// The app's functions, `{app}-{part}`.
 pub const PARTS: [&str; 6] = ["planner", "worker", "lock-keeper", "finalizer", "console", "operator"];
+const FUNCTION_PARTS: [&str; 5] = ["Alias", "EventInvokeConfig", "Permission", "Url", "Version"];
 
 /// What a run must not delete, because it needs it.
 #[derive(Clone, Copy, Debug)]
 pub struct SelfProtection<'a> {
-    /// The app's name.
     pub app: &'a str,
-    /// The state bucket.
     pub bucket: &'a str,
-    /// ARN of the KMS key that encrypts the stack's state.
     pub state_key: Option<&'a str>,
-    /// ARN of the role that the run assumes.
     pub target_role: Option<&'a str>,
 }
 
@@ -34,11 +31,7 @@ impl SelfProtection<'_> {
         };
         let (yes, reason) = match row.resource_type.as_str() {
             "AWS::Lambda::Function" => (any("FunctionName", &|n| self.is_function(n)), "it is one of this app's functions"),
-            "AWS::Lambda::Permission"
-            | "AWS::Lambda::Alias"
-            | "AWS::Lambda::Version"
-            | "AWS::Lambda::Url"
-            | "AWS::Lambda::EventInvokeConfig" => {
+            name if name.strip_prefix("AWS::Lambda::").is_some_and(|part| FUNCTION_PARTS.contains(&part)) => {
                 (property("FunctionName").is_some_and(|n| self.is_function(n)), "it is part of one of this app's functions")
             }
             "AWS::IAM::Role" => (any("RoleName", &|n| self.is_role(n)), "it is a role that this app uses"),
@@ -108,16 +101,16 @@ impl SelfProtection<'_> {
     }
 }
 
-/// The last part of a name with a path, or of an ARN.
 fn last(name: &str) -> &str {
     name.rsplit(['/', ':']).next().unwrap_or(name)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::state::{Layout, StateDoc};
     use serde_json::json;
+
+    use super::*;
+    use crate::{Layout, StateDoc};
 
     fn reason(resource_type: &str, physical_id: &str, properties: Value) -> Option<&'static str> {
         let own = SelfProtection {

@@ -8,8 +8,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::identity::{Hash, Id, hash, identities};
-use crate::state::{Import, StateDoc};
-use crate::{Millis, text};
+use crate::json::is_default;
+use crate::state::Import;
+use crate::{Millis, StateDoc, text};
 
 /// The key of the tag that says whose stack it is, in upper or lower case.
 const OWNER: &str = "owner";
@@ -18,79 +19,61 @@ const MAX_OWNER: usize = 64;
 
 /// A hash of the code and the facts that make a summary of a state. If they change, the stored summaries are not used any more.
 pub static RULES: LazyLock<Hash> = LazyLock::new(|| {
-    let code = [include_str!("identity.rs"), include_str!("state/row.rs"), include_str!("state_summary.rs")];
-    let with_data = ebb_types::all().map(|entry| entry.name).filter(|name| ebb_types::can_hold_data(name));
-    hash(code.into_iter().chain([ebb_types::registry::TEXT]).chain(with_data))
+    let code = [include_str!("arn.rs"), include_str!("identity.rs"), include_str!("json.rs"), include_str!("state/row.rs")];
+    let entries = format!("{:?}", Vec::from_iter(ebb_types::all()));
+    hash(code.into_iter().chain([include_str!("state_summary.rs"), ebb_types::registry::TEXT, &entries]))
 });
 
 /// What other stacks and sweeps need to know about a state.
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct StateSummary {
-    /// The region in the state.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub region: Option<String>,
     /// When it was last written, according to the state.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub last_modified: Option<Millis>,
-    /// Whether it has a parent.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub nested: bool,
-    /// Whether the CDK app sets `terminationProtection`.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub termination_protection: bool,
     /// Whether it has outputs, which other stacks may import.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_outputs: bool,
-    /// How many resources it records.
+    #[serde_with(skip_apply)]
     pub resources: usize,
     /// Ids of its resources that its outputs export.
-    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub exported: BTreeSet<Hash>,
     /// Strong reads of other stacks' exports.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub imports: Vec<Import>,
     /// Weak reads of other stacks' outputs.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub output_reads: Vec<Import>,
     /// How many resources have tags or hold data. All of them need the tag with the due date.
+    #[serde_with(skip_apply)]
     pub tagged: usize,
-    /// The tags, by key.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub tags: BTreeMap<String, TagSummary>,
     /// The value of the tag `owner`, if all resources with that tag have the same.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub owner: Option<String>,
     /// Which resources it records; see [`crate::identity::Identity`].
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub identities: Vec<Hash>,
     /// Ids of other stacks' resources that it uses; see [`Id`].
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub uses: Vec<Hash>,
 }
 
-/// A tag on the resources of a state.
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct TagSummary {
-    /// How many resources have it.
+    #[serde_with(skip_apply)]
     pub resources: usize,
     /// Whether one of them has another value than `false`. If this is the protecting tag, it then protects the stack.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub protects: bool,
     /// Those of its values that begin like a date.
-    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub dates: BTreeSet<String>,
     /// Whether it has other values, too.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub others: bool,
 }
 
 impl StateSummary {
-    /// The summary of a state whose resources are in `region`.
     pub fn of(doc: &StateDoc, region: &str) -> StateSummary {
         let mut summary = StateSummary {
-            region: doc.region().text().map(str::to_owned),
+            region: doc.region.text().map(str::to_owned),
             last_modified: doc.last_modified(),
             nested: doc.parent().is_some(),
             termination_protection: doc.has_termination_protection(),
@@ -118,7 +101,7 @@ impl StateSummary {
                 summary.tags.entry(key.to_owned()).or_default().add(value);
             }
             let owner = row.tags().filter(|(key, _)| key.eq_ignore_ascii_case(OWNER));
-            owners.extend(owner.filter_map(|(_, value)| Some(text::cut(&text::display(value?.as_str()?), MAX_OWNER))));
+            owners.extend(owner.filter_map(|(_, value)| Some(text::brief(value?.as_str()?, MAX_OWNER))));
         }
         summary.owner = owners.pop_first().filter(|owner| owners.is_empty() && !owner.is_empty());
         summary.identities = recorded.into_iter().collect();

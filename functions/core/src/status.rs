@@ -1,25 +1,17 @@
 //! The status of a resource in the run record, and which changes of it are legal.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 
-use crate::wave::Outcome;
-
-/// The status of a resource between plans.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Status {
-    /// Its delete has not begun.
     #[default]
     Waiting,
     /// It is in the current wave.
     InFlight,
     /// Its delete is in progress, and Ebb will poll it.
     InProgress,
-    /// It is deleted.
     Deleted,
-    /// Its policy retains it.
     Retained,
     /// No call could address it, or Ebb could not verify that it is deleted. It stays in the state.
     Skipped,
@@ -30,42 +22,28 @@ pub enum Status {
 }
 
 impl Status {
-    /// Whether it does not change any more in this run.
     pub fn is_settled(self) -> bool {
         !matches!(self, Status::Waiting | Status::InFlight | Status::InProgress)
     }
 
     /// The outcome for the report. A resource that is not settled is in progress, or blocked if its delete has not begun.
-    pub fn outcome(self) -> Outcome {
+    pub fn outcome(self) -> Status {
         match self {
-            Status::InFlight | Status::InProgress => Outcome::InProgress,
-            Status::Deleted => Outcome::Deleted,
-            Status::Retained => Outcome::Retained,
-            Status::Skipped => Outcome::Skipped,
-            Status::Failed => Outcome::Failed,
-            Status::Waiting | Status::Blocked => Outcome::Blocked,
+            Status::InFlight => Status::InProgress,
+            Status::Waiting => Status::Blocked,
+            other => other,
         }
     }
 }
 
 /// A change that must not happen.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("a resource that is {from:?} cannot become {to:?}")]
 pub struct IllegalTransition {
-    /// The status it has.
     pub from: Status,
-    /// The status it was to get.
     pub to: Status,
 }
 
-impl fmt::Display for IllegalTransition {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "a resource that is {:?} cannot become {:?}", self.from, self.to)
-    }
-}
-
-impl std::error::Error for IllegalTransition {}
-
-/// The legal changes of a status.
 pub fn transition(from: Status, to: Status) -> Result<Status, IllegalTransition> {
     use Status::{Blocked, Deleted, Failed, InFlight, InProgress, Retained, Skipped, Waiting};
     match (from, to) {

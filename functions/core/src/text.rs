@@ -2,6 +2,7 @@
 //! message or an output, as in cdkd.
 
 use serde_json::Value;
+use sha2::{Digest, Sha256};
 use time::OffsetDateTime;
 use time::macros::format_description;
 
@@ -14,22 +15,31 @@ pub const MAX_TEXT: usize = 1024;
 
 /// Control characters, line and paragraph separators and bidirectional overrides become spaces; trimmed and cut at 1 KiB.
 pub fn display(text: &str) -> String {
-    let safe: String = text.chars().map(|c| if is_hostile(c) { ' ' } else { c }).collect();
-    let safe = safe.trim();
-    if safe.is_empty() && !text.is_empty() {
-        return UNRENDERABLE.to_owned();
-    }
-    cut(safe, MAX_TEXT)
+    trimmed(&text.replace(is_hostile, " "), text)
+}
+
+/// As [`display`], with at most `max` bytes.
+pub fn brief(text: &str, max: usize) -> String {
+    cut(&display(text), max)
 }
 
 /// As [`display`], and only printable ASCII is kept: for names that appear in ready-made commands.
 pub fn ascii(text: &str) -> String {
-    let safe: String = text.chars().filter(|c| (' '..='~').contains(c)).collect();
-    let safe = safe.trim();
-    if safe.is_empty() && !text.is_empty() {
-        return UNRENDERABLE.to_owned();
-    }
-    cut(safe, MAX_TEXT)
+    trimmed(&text.replace(|c| !(' '..='~').contains(&c), ""), text)
+}
+
+fn trimmed(safe: &str, original: &str) -> String {
+    if safe.trim().is_empty() && !original.is_empty() { UNRENDERABLE.to_owned() } else { cut(safe.trim(), MAX_TEXT) }
+}
+
+/// The first `max` names, and how many more there are: `a, b and 3 more`.
+pub fn first(names: &[String], max: usize, separator: &str) -> String {
+    let shown = names[..max.min(names.len())].join(separator);
+    if names.len() > max { format!("{shown} and {} more", names.len() - max) } else { shown }
+}
+
+pub fn digest(bytes: &[u8]) -> String {
+    Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// A JSON value for people: a string's display form, or the kind of anything else, never its value.
@@ -37,19 +47,20 @@ pub fn display_value(value: Option<&Value>) -> String {
     match value {
         None | Some(Value::Null) => String::new(),
         Some(Value::String(s)) => display(s),
-        Some(other) => kind(other).to_owned(),
+        Some(other) => kind(&other.to_string()).to_owned(),
     }
 }
 
-/// The kind of a JSON value, for messages that must not show the value.
-pub fn kind(value: &Value) -> &'static str {
-    match value {
-        Value::Null => "null",
-        Value::Bool(_) => "a boolean",
-        Value::Number(_) => "a number",
-        Value::String(_) => "a string",
-        Value::Array(_) => "an array",
-        Value::Object(_) => "an object",
+/// The kind of a JSON text, for messages that must not show the value.
+pub fn kind(json: &str) -> &'static str {
+    match json.trim_start().bytes().next() {
+        Some(b'{') => "an object",
+        Some(b'[') => "an array",
+        Some(b'"') => "a string",
+        Some(b't' | b'f') => "a boolean",
+        Some(b'n') => "null",
+        Some(b'-' | b'0'..=b'9') => "a number",
+        _ => "no JSON",
     }
 }
 
@@ -59,11 +70,8 @@ pub fn cut(text: &str, max: usize) -> String {
     if text.len() <= max {
         return text.to_owned();
     }
-    let Some(room) = max.checked_sub(ELLIPSIS.len_utf8()) else {
-        return String::new();
-    };
-    let end = (0..=room).rev().find(|&i| text.is_char_boundary(i)).unwrap_or(0);
-    format!("{}{ELLIPSIS}", &text[..end])
+    let Some(room) = max.checked_sub(ELLIPSIS.len_utf8()) else { return String::new() };
+    format!("{}{ELLIPSIS}", &text[..text.floor_char_boundary(room)])
 }
 
 /// Shortens a message to at most `max` bytes and marks the cut. If the message ends with an input to copy (a JSON object), the
@@ -78,8 +86,7 @@ pub fn shorten(message: &str, max: usize) -> String {
     let input = Some(format!("{CUT} {input}")).filter(|said| !input.is_empty() && said.len() <= max);
     let said = input.unwrap_or_else(|| CUT.to_owned());
     let Some(room) = max.checked_sub(said.len()) else { return String::new() };
-    let end = (0..=room.min(prose.len())).rev().find(|&i| prose.is_char_boundary(i)).unwrap_or(0);
-    format!("{}{said}", &prose[..end])
+    format!("{}{said}", &prose[..prose.floor_char_boundary(room)])
 }
 
 /// A wrong name for an error message: invisible characters, and those that look like others, are escaped (`confirm\u{200b}`).
@@ -95,20 +102,22 @@ pub fn escaped(name: &str) -> String {
 /// A time as cdkd writes it: ISO 8601, UTC, milliseconds (`2026-08-15T09:30:12.123Z`).
 pub fn iso(at: Millis) -> String {
     let format = format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:3]Z");
-    OffsetDateTime::from_unix_timestamp_nanos(i128::from(at) * 1_000_000)
-        .ok()
-        .and_then(|instant| instant.format(&format).ok())
-        .unwrap_or_else(|| format!("{at}ms"))
+    instant(at).and_then(|instant| instant.format(&format).ok()).unwrap_or_else(|| format!("{at}ms"))
 }
 
 fn is_hostile(c: char) -> bool {
     matches!(c, '\u{0}'..='\u{1f}' | '\u{7f}'..='\u{9f}' | '\u{2028}' | '\u{2029}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
+pub(crate) fn instant(at: Millis) -> Option<OffsetDateTime> {
+    OffsetDateTime::from_unix_timestamp_nanos(i128::from(at) * 1_000_000).ok()
+}
+
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn hostile_characters_become_spaces() {

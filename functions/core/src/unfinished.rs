@@ -4,8 +4,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::keys::root_of;
-use crate::{RunError, RunResult, StackKey, StateDoc, text};
+use crate::{Result, RunResult, StackKey, StateDoc, json, root_of, text};
 
 const MOVING: &str = "`cdkd refactor` has not finished moving resources to another stack. Run it again";
 
@@ -18,25 +17,16 @@ const FIELDS: &[(&str, &str)] = &[
 
 /// Refuses a stack with something that only cdkd can finish. `moves` lists the moves of `cdkd refactor`, and `journal` what failed
 /// deployments of this stack did.
-pub fn refuse(key: &StackKey, state: &StateDoc, moves: Option<&[u8]>, journal: Option<&[u8]>) -> Result<(), RunError> {
+pub fn refuse(key: &StackKey, state: &StateDoc, moves: Option<&[u8]>, journal: Option<&[u8]>) -> Result<()> {
     let field = FIELDS.iter().find(|(field, _)| state.member(field).is_some_and(|value| value != Value::Array(Vec::new())));
     let why = field.map(|(_, why)| (*why).to_owned());
     let why = why.or_else(|| moves.filter(|body| is_moved(key, body)).map(|_| MOVING.to_owned()));
-    match why.or_else(|| left_by_a_deployment(state, journal?)) {
-        None => Ok(()),
-        Some(why) => {
-            let stack = text::cut(&text::display(&key.stack), 255);
-            Err(RunError::new(RunResult::Refused, format!("only cdkd can delete {stack} completely: {why}")))
-        }
-    }
+    let Some(why) = why.or_else(|| left_by_a_deployment(state, journal?)) else { return Ok(()) };
+    Err(RunResult::Refused.because(format!("only cdkd can delete {} completely: {why}", text::brief(&key.stack, 255))))
 }
 
 /// Whether one of the moves is from or to the stack. `true` if the list cannot be read.
 fn is_moved(key: &StackKey, body: &[u8]) -> bool {
-    #[derive(Deserialize)]
-    struct Moves {
-        moves: Vec<Move>,
-    }
     #[derive(Deserialize)]
     #[serde(rename_all = "camelCase")]
     struct Move {
@@ -46,7 +36,7 @@ fn is_moved(key: &StackKey, body: &[u8]) -> bool {
         to_region: String,
     }
     let is_ours = |stack: &str, region: &str| root_of(stack) == root_of(&key.stack) && region == key.region;
-    serde_json::from_slice(body).map_or(true, |Moves { moves }| {
+    json::member::<Vec<Move>>(body, "moves").is_none_or(|moves| {
         moves.iter().any(|one| is_ours(&one.from_stack, &one.from_region) || is_ours(&one.to_stack, &one.to_region))
     })
 }
@@ -70,7 +60,7 @@ fn left_by_a_deployment(state: &StateDoc, journal: &[u8]) -> Option<String> {
             // The parent's journal has the operations of a nested stack, too.
             let is_own = is_created && !is_imported && segment["reason"] != "nested-pending-parent";
             if let Some(id) = operation["physicalId"].as_str().filter(|id| is_own && !is_recorded(kind, id)) {
-                let what = text::cut(&text::display(&format!("{kind} {id}")), 300);
+                let what = text::brief(&format!("{kind} {id}"), 300);
                 return Some(format!("a failed deployment left {what}, which the state does not record. Use `cdkd destroy`"));
             }
         }
@@ -83,7 +73,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::state::Layout;
+    use crate::Layout;
 
     const QUEUE: &str = "AWS::SQS::Queue";
 

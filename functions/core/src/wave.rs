@@ -3,27 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::fit::fit;
-use crate::progress::{CallbackContext, Preflight};
-use crate::reason::{Code, Reason};
-use crate::{Millis, text};
-
-/// The result for a resource, as reports show it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Outcome {
-    /// It is deleted, or did not exist any more.
-    Deleted,
-    /// Its delete is in progress.
-    InProgress,
-    /// Its DeletionPolicy retains it.
-    Retained,
-    /// No call could address it, or Ebb could not verify that it is deleted. It stays in the state.
-    Skipped,
-    /// Its delete failed. It stays in the state.
-    Failed,
-    /// Ebb did not try to delete it, because a resource that needs it still exists.
-    Blocked,
-}
+use crate::json::is_default;
+use crate::{CallbackContext, Code, Millis, Preflight, Reason, text};
 
 /// The position of a resource in its stack's state. With it, the worker need not read the whole of a large state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,11 +22,11 @@ impl Span {
     pub const LONGEST_ETAG: usize = 40;
 }
 
-/// What a worker does with a resource.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub enum TaskMode {
     /// Make the preflight check, which changes nothing.
+    #[default]
     Check,
     /// Make the preflight check again, because the last one is old. The delete begins only if nothing refuses it.
     CheckAndDelete,
@@ -55,8 +36,8 @@ pub enum TaskMode {
     Look,
 }
 
-/// A task for a worker: one resource.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub struct Task {
     /// `stack/LogicalId`.
@@ -74,36 +55,31 @@ pub struct Task {
     /// It is a setting of something that this run does not delete.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub parent_stays: bool,
-    /// What to do. It has no default, so that no worker deletes what another version of the planner wants to check.
+    /// What to do. A payload must have it, so that no worker deletes what another version of the planner wants to check.
     pub mode: TaskMode,
     /// For a container, such as a hosted zone: how many of the things in it can be the run's own. `None` if that is unknown.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_contents: Option<usize>,
-    /// The callback context of the last call.
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]
     pub callback_context: CallbackContext,
     /// How long the worker may wait for the delete, in milliseconds, before it returns that the delete is in progress.
     #[serde(default)]
     pub max_wait_ms: Millis,
     /// The position of the resource, if its state is large.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub span: Option<Span>,
 }
 
 impl Task {
-    /// Whether it is only the preflight check.
     pub fn is_preflight(&self) -> bool {
         self.mode == TaskMode::Check
     }
 }
 
-/// The result of a worker's call.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub enum TaskOutcome {
-    /// It does not exist any more.
     Deleted,
     /// The delete is in progress, or Ebb has to try it again.
+    #[default]
     InProgress,
     /// No call could address it, or Ebb could not verify that it is deleted. It stays in the state.
     Skipped,
@@ -114,43 +90,33 @@ pub enum TaskOutcome {
 }
 
 /// The result of a task. At most [`TaskResult::MAX_BYTES`] as JSON, so that the results of a wave of 100 fit into a payload.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub struct TaskResult {
     /// `stack/LogicalId`.
     pub id: String,
-    /// The step of the plan that made the task.
     pub step: u64,
-    /// What happened.
     pub outcome: TaskOutcome,
     /// Whether it did not exist any more before this run deleted it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub already: bool,
     /// Why. For a delete in progress: the error after which Ebb has to try again.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Reason>,
     /// For people; sanitized.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// How long to wait before the next call, in milliseconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub callback_delay_ms: Option<u64>,
     /// The context for the next call. `None` keeps the old one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub callback_context: Option<CallbackContext>,
     /// How long the worker took, in milliseconds.
     #[serde(default)]
     pub ms: u64,
-    /// The worker's time at the end of the call.
     #[serde(default)]
     pub ended_at: Millis,
     /// How often the same task was sent before (`$$.State.RetryCount`). Above 0, an earlier call may still be running.
-    #[serde(default, skip_serializing_if = "is_zero")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub retry: u32,
-}
-
-fn is_zero(value: &u32) -> bool {
-    *value == 0
 }
 
 impl TaskResult {
@@ -159,21 +125,8 @@ impl TaskResult {
     /// The largest callback context, in bytes of JSON. The message is shortened to make room for it.
     pub const MAX_CONTEXT_BYTES: usize = 512;
 
-    /// A result with nothing but an outcome.
     pub fn new(id: &str, step: u64, outcome: TaskOutcome) -> Self {
-        TaskResult {
-            id: id.to_owned(),
-            step,
-            outcome,
-            already: false,
-            reason: None,
-            message: None,
-            callback_delay_ms: None,
-            callback_context: None,
-            ms: 0,
-            ended_at: 0,
-            retry: 0,
-        }
+        TaskResult { id: id.to_owned(), step, outcome, ..TaskResult::default() }
     }
 
     /// Adds the reason, and a message that is sanitized here.

@@ -5,10 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::payload::{DeleteRequest, FailState, PlanAnswer, PlanNext, PlanRequest};
-use ebb_core::plan::{self, CriticalPath, EVENT_BUDGET, MAX_TASKS, PlanContext};
-use ebb_core::state::{Layout, MAX_BYTES};
-use ebb_core::{CallbackContext, Graph, Node, Reason, Run, RunRecord, Span, StackKey, StateDoc, TaskOutcome, TaskResult};
+use ebb_core::payload::{DeleteRequest, PlanAnswer, PlanNext, PlanRequest};
+use ebb_core::plan::{EVENT_BUDGET, MAX_TASKS, PlanContext};
+use ebb_core::state::MAX_BYTES;
+use ebb_core::{
+    CallbackContext, CriticalPath, FailState, Graph, Layout, Node, Reason, Run, RunRecord, Span, StackKey, StateDoc, TaskOutcome,
+    TaskResult, plan,
+};
 use serde_json::{Value, json};
 
 const T: u64 = 1_765_000_000_000;

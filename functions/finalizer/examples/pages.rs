@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::error::Error;
 use std::path::PathBuf;
 
-use ebb_core::record::{Ended, ResourceRecord, RunRecord};
+use ebb_core::record::Ended;
 use ebb_core::sweep::summary::{LocationOutcome, SweepReport};
-use ebb_core::{Code, Millis, Preflight, Reason, RunResult, Status};
+use ebb_core::{Code, Millis, Preflight, Reason, ResourceRecord, RunRecord, RunResult, Status};
 use ebb_finalizer::report::{Forecast, Report};
 use serde_json::{Value, json};
 

@@ -1,16 +1,15 @@
 //! The answer to the state machine: the run's output, which is also the Cause of a failed run.
 
 use ebb_core::fit::{List, fit, limit, shorten_longest};
-use ebb_core::output::{LeftResource, Plan, ReportFiles, RunOutput};
-use ebb_core::payload::{FailState, FinishAnswer, FinishNext};
-use ebb_core::record::{ResourceRecord, RunRecord};
-use ebb_core::{Run, RunResult, Status, text};
+use ebb_core::output::{LeftResource, Plan};
+use ebb_core::payload::FinishAnswer;
+use ebb_core::{ReportFiles, ResourceRecord, Run, RunOutput, RunRecord, RunResult, Status, text};
 use serde_json::json;
 
 use crate::forecast::Forecast;
 use crate::reason::reason;
 use crate::report::Advice;
-use crate::verdict::causes;
+use crate::verdict::{causes, end_of};
 
 /// The largest plan in an output, in bytes of JSON; the report has all of it.
 const MAX_PLAN: usize = 8 * 1024;
@@ -20,32 +19,23 @@ const MAX_WARNINGS: usize = 10;
 /// The longest warning or reason, in bytes.
 const MAX_REASON: usize = 300;
 
-/// The answer of a run that has a record with its end in it.
 pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Option<&Forecast>) -> FinishAnswer {
-    let (result, message) = match &record.ended {
-        Some(ended) => (ended.result, ended.message.as_deref()),
-        None => (RunResult::Error, None),
-    };
+    let (result, _, message) = end_of(record);
     let is_dry_run = result == RunResult::DryRun;
     let mut output = RunOutput {
         counts: Some(record.counts()),
         report: Some(report),
         next_step: Advice::of(record, result).text(),
-        left: if is_dry_run {
-            Vec::new()
-        } else {
-            causes(record, &[Status::Failed, Status::Skipped]).into_iter().map(left).collect()
-        },
-        warnings: record.warnings.iter().map(|warning| text::cut(&text::display(warning), MAX_REASON)).collect(),
+        left: causes(record, if is_dry_run { &[] } else { &[Status::Failed, Status::Skipped] }).into_iter().map(left).collect(),
+        warnings: record.warnings.iter().map(|warning| text::brief(warning, MAX_REASON)).collect(),
         plan: is_dry_run.then(|| plan(record, forecast)),
-        ..output(&record.run, result, message.unwrap_or(result.meaning()))
+        ..output(&record.run, result, message)
     };
     limit("left", &mut output.left, MAX_LEFT, &mut output.more);
     limit("warnings", &mut output.warnings, MAX_WARNINGS, &mut output.more);
     answer(&record.run, &output)
 }
 
-/// The answer of a run without a record.
 pub(crate) fn without_record(run: &Run, result: RunResult, message: &str) -> FinishAnswer {
     answer(run, &RunOutput { next_step: Some(result.next_step().to_owned()), ..output(run, result, &text::display(message)) })
 }
@@ -61,26 +51,14 @@ fn output(run: &Run, result: RunResult, message: &str) -> RunOutput {
 }
 
 fn answer(run: &Run, output: &RunOutput) -> FinishAnswer {
-    let (result, output) = (output.result, json!(output));
-    match result.succeeds_in(run.dry_run) {
-        true => FinishAnswer { next: FinishNext::Succeed, output, fail: FailState::default() },
-        false => {
-            let fail = FailState { error: Some(result.name().to_owned()), cause: Some(output.to_string()) };
-            FinishAnswer { next: FinishNext::Fail, output, fail }
-        }
-    }
+    FinishAnswer::new(output.result, output.result.succeeds_in(run.dry_run), json!(output))
 }
 
 fn left((id, row): (&String, &ResourceRecord)) -> LeftResource {
-    let why = reason(row);
-    LeftResource {
-        id: text::display(id),
-        code: why.code.map(text::display),
-        reason: why.message.map(|message| text::cut(&text::display(message), MAX_REASON)),
-    }
+    let (code, message) = reason(row);
+    LeftResource { id: text::display(id), code: code.map(text::display), reason: message.map(|why| text::brief(why, MAX_REASON)) }
 }
 
-/// The plan of a dry run.
 fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
     let retained = record.resources.iter().filter(|(_, row)| row.status == Status::Retained);
     let mut plan = Plan {
@@ -109,11 +87,9 @@ fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
 mod tests {
     use std::collections::BTreeMap;
 
-    use ebb_core::payload::PlanNext;
-    use ebb_core::plan::{self, CriticalPath};
+    use ebb_core::payload::{FinishNext, PlanNext};
     use ebb_core::record::Ended;
-    use ebb_core::state::Layout;
-    use ebb_core::{Code, Graph, Node, Preflight, StateDoc, Task, TaskOutcome, TaskResult};
+    use ebb_core::{Code, CriticalPath, Graph, Layout, Node, Preflight, StateDoc, Task, TaskOutcome, TaskResult, plan};
     use serde_json::Value;
 
     use super::*;

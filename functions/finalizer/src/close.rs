@@ -5,7 +5,7 @@
 use ebb_core::Run;
 use ebb_core::payload::CloseAnswer;
 use ebb_core::plan::looks;
-use ebb_runtime::lambda::Failure;
+use ebb_runtime::Failure;
 use ebb_store::lock::close_all;
 use ebb_store::record_file;
 
@@ -32,8 +32,8 @@ pub(crate) async fn close(run: &Run, deps: &Deps) -> Result<CloseAnswer, Failure
 #[cfg(test)]
 mod tests {
     use ebb_core::lock::{CLOSE_LEASE, Identity, LockBody};
-    use ebb_core::record::{Ended, RunRecord};
-    use ebb_core::{RunResult, Status, TaskMode};
+    use ebb_core::record::Ended;
+    use ebb_core::{RunRecord, RunResult, Status, TaskMode};
     use serde_json::json;
 
     use super::*;

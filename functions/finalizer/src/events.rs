@@ -1,14 +1,12 @@
-//! Writes the run as cdkd's deployment events, so that `cdkd events` shows it beside the deployments. A failure is only a
-//! warning.
+//! Writes the run as cdkd's deployment events, so that `cdkd events` shows it beside the deployments. Failures are warnings.
 
-use ebb_core::ports::Bucket;
-use ebb_core::record::{ResourceRecord, RunRecord};
-use ebb_core::{Clock, Millis, RunResult, Status};
+use ebb_core::{Bucket, Clock, Millis, ResourceRecord, RunRecord, Status};
 use ebb_store::event_log::{purge_events, write_run};
 use ebb_store::lock::read_fence;
 use ebb_store::{Counts, Event, EventError, EventResult, EventType, RunEvents};
 
 use crate::reason::{aws_code, reason};
+use crate::verdict::end_of;
 
 /// Writes the run's events and adds the run to the index. If the request has `purgeEvents` and the teardown is complete, deletes
 /// all events of the stack instead. A `repeated` finish does only what is still missing. Returns warnings.
@@ -49,29 +47,22 @@ async fn is_indexed(bucket: &dyn Bucket, record: &RunRecord) -> bool {
 /// The events of a run. As in cdkd, there are events for a nested stack, but not for its resources.
 pub(crate) fn run_events(record: &RunRecord) -> RunEvents {
     let key = record.run.key();
-    let ended = record.ended.as_ref();
-    let run_result = ended.map_or(RunResult::Error, |ended| ended.result);
-    let finished_at = ended.map_or(record.at, |ended| ended.at);
+    let (run_result, finished_at, message) = end_of(record);
     let result = if run_result.succeeds() { EventResult::Succeeded } else { EventResult::Failed };
     let rows: Vec<(&str, &ResourceRecord)> = record.in_stack(&key.stack).collect();
 
-    let mut dated: Vec<(Millis, Event)> = Vec::new();
-    for (id, row) in &rows {
-        dated.extend(row_events(record, id, row));
-    }
+    let mut dated: Vec<(Millis, Event)> = rows.iter().flat_map(|(id, row)| row_events(record, id, row)).collect();
     // The sort is stable, so the start of a delete stays before its end.
     dated.sort_by_key(|(at, _)| *at);
     let mut events = vec![Event::run_started(record.started_at, &key)];
     events.extend(dated.into_iter().map(|(_, event)| event));
 
     let count = |wanted: &[Status]| rows.iter().filter(|(_, r)| wanted.contains(&r.status)).count() as u32;
-    let counts = Counts::of(count(&[Status::Deleted]), count(&[Status::Failed, Status::Blocked]), count(&[Status::Skipped]));
-    let error = (!run_result.succeeds()).then(|| {
-        let message = ended.and_then(|ended| ended.message.as_deref()).unwrap_or(run_result.meaning());
-        EventError::new(run_result.name(), message, None, None)
-    });
+    let (deleted, skipped) = (count(&[Status::Deleted]), count(&[Status::Skipped]));
+    let counts = Counts { deleted, skipped, failed: count(&[Status::Failed, Status::Blocked]), ..Counts::default() };
+    let error = (!run_result.succeeds()).then(|| EventError::new(run_result.name(), message, None));
     let took = finished_at.saturating_sub(record.started_at);
-    events.push(Event::run_finished(finished_at, &key.stack, result, counts, took, error));
+    events.push(Event::run_finished(finished_at, &key.stack, result, counts, error).took(took));
     RunEvents { run_id: record.run.run_id.clone(), started_at: record.started_at, finished_at, result, events }
 }
 
@@ -82,11 +73,8 @@ fn row_events(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<(Millis
         let event = Event::resource(at, kind, stack, id, &row.resource_type);
         if row.physical_id.is_empty() { event } else { event.physical_id(&row.physical_id) }
     };
-    let mut events = Vec::new();
     let began = began(record, id, row);
-    if let Some(began) = began {
-        events.push((began, event(began, EventType::ResourceStarted)));
-    }
+    let mut events = Vec::from_iter(began.map(|at| (at, event(at, EventType::ResourceStarted))));
     let kind = match row.status {
         Status::Deleted => EventType::ResourceSucceeded,
         Status::Retained => EventType::ResourceRetained,
@@ -97,10 +85,10 @@ fn row_events(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<(Millis
     };
     let at = row.ended_at.max(began.unwrap_or(0));
     let mut ended = event(at, kind).took(began.map_or(0, |began| at - began));
-    let why = reason(row);
-    let (code, reason) = (why.code.unwrap_or("Failed"), why.message.unwrap_or_default());
+    let (code, message) = reason(row);
+    let (code, reason) = (code.unwrap_or("Failed"), message.unwrap_or_default());
     match row.status {
-        Status::Failed | Status::Blocked => ended = ended.failed_with(EventError::new(code, reason, aws_code(row), None)),
+        Status::Failed | Status::Blocked => ended = ended.failed_with(EventError::new(code, reason, aws_code(row))),
         Status::Skipped => ended = ended.reason(if reason.is_empty() { code } else { reason }),
         _ => {}
     }
@@ -110,23 +98,15 @@ fn row_events(record: &RunRecord, id: &str, row: &ResourceRecord) -> Vec<(Millis
 
 /// When the delete of a resource started. For a nested stack, when the first delete of its resources started.
 fn began(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Millis> {
-    let first = match row.resource_type.as_str() {
-        "AWS::CloudFormation::Stack" => {
-            let child = format!("{}~{id}", record.run.stack);
-            record
-                .resources
-                .iter()
-                .filter(|(id, r)| r.started_at > 0 && id.strip_prefix(&child).is_some_and(|rest| rest.starts_with(['/', '~'])))
-                .map(|(_, r)| r.started_at)
-                .min()
-        }
-        _ => None,
-    };
+    let child = format!("{}~{id}", record.run.stack);
+    let below = record.resources.range(child.clone()..).map_while(|(id, row)| Some((id.strip_prefix(&child)?, row.started_at)));
+    let first = below.filter(|(rest, at)| *at > 0 && rest.starts_with(['/', '~'])).map(|(_, at)| at).min();
     first.or(Some(row.started_at)).filter(|at| *at > 0)
 }
 
 #[cfg(test)]
 mod tests {
+    use ebb_core::RunResult;
     use serde_json::{Value, json};
 
     use super::*;

@@ -4,21 +4,20 @@
 
 use std::time::Duration;
 
-use ebb_core::output::ReportFiles;
-use ebb_core::payload::{FailState, FinishAnswer};
-use ebb_core::ports::{Bucket, Services};
-use ebb_core::record::{Ended, ResourceRecord, RunRecord};
-use ebb_core::{Clock, Run, RunError, RunResult, StackKey, text};
-use ebb_runtime::lambda::Failure;
+use ebb_core::payload::FinishAnswer;
+use ebb_core::ports::Services;
+use ebb_core::record::Ended;
+use ebb_core::{Bucket, Clock, FailState, ReportFiles, ResourceRecord, Run, RunError, RunRecord, RunResult, StackKey, text};
+use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
 use ebb_store::lock::{locks, purge_locks, read_fence, release_all, release_listed};
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
-use ebb_store::results;
+use ebb_store::{results, state_file};
 
 use crate::responses::remove_responses;
-use crate::settle::{delete_journal_of_kept_state, may_settle, settle};
-use crate::verdict::{ReportedError, had_state, is_clean, verdict};
+use crate::settle::{may_settle, settle};
+use crate::verdict::{ReportedError, end_of, had_state, is_clean, verdict};
 use crate::{Deps, answer, events, forecast, report, unprotected};
 
 /// The name of the error after which the keeper tries again.
@@ -93,17 +92,14 @@ pub(crate) async fn nothing_left(run: &Run, deps: &Deps) -> Result<(), Failure> 
     Ok(())
 }
 
-/// What came of settling the state.
 #[derive(Default)]
 struct Settled {
-    /// The error with which the run has to end.
     problem: Option<RunError>,
     warnings: Vec<String>,
     /// Whether the state was not settled, and so not deleted either.
     is_kept: bool,
 }
 
-/// The run, its bucket and the clock.
 struct Finisher<'a> {
     bucket: &'a dyn Bucket,
     clock: &'a dyn Clock,
@@ -152,10 +148,8 @@ impl Finisher<'_> {
             if let Some(ended) = self.round(recorded, reported).await? {
                 return Ok(Some(ended));
             }
-            match record_file::read(self.bucket, self.run).await? {
-                Some(again) => recorded = again,
-                None => return Ok(None),
-            }
+            let Some(again) = record_file::read(self.bucket, self.run).await? else { return Ok(None) };
+            recorded = again;
         }
         Err(Failure::new(RunResult::Error.name(), "other calls keep changing the run's record"))
     }
@@ -171,10 +165,8 @@ impl Finisher<'_> {
                 // Another step, so that no plan can write one. `at` stays the same, because the state contains it.
                 record.step += 1;
                 mark_removed_unless(&mut record, reported);
-                etag = match self.write(&record, &etag).await? {
-                    Some(etag) => etag,
-                    None => return Ok(None),
-                };
+                let Some(written) = self.write(&record, &etag).await? else { return Ok(None) };
+                etag = written;
             }
         }
         self.settle_and_end(Recorded { record, etag }, reported, problem, &mut Files::default()).await
@@ -204,9 +196,8 @@ impl Finisher<'_> {
             if let Some(digests) = record.stacks.get_mut(&self.run.stack).filter(|_| settled.is_kept) {
                 digests.removed = false;
             }
-            let warnings = settled.warnings.into_iter().chain(responses).chain(results).collect();
-            add_warnings(&mut record, warnings);
-            let warnings = unprotected::warnings(&record);
+            let warnings =
+                settled.warnings.into_iter().chain(responses).chain(results).chain(unprotected::warnings(&record)).collect();
             add_warnings(&mut record, warnings);
             problem = settled.problem;
         }
@@ -223,7 +214,7 @@ impl Finisher<'_> {
         }
         let mut files = Files::default();
         let read = async {
-            let deleted = results::deleted(self.bucket, record).await.map_err(|error| error.run_error())?;
+            let deleted = results::deleted(self.bucket, record).await?;
             // The states must match the last step before the next one changes them.
             reconcile(self.bucket, self.clock, record, &mut files).await.map(|_| deleted)
         };
@@ -244,7 +235,11 @@ impl Finisher<'_> {
             Ok(warnings) => return Ok(Settled { warnings, ..Settled::default() }),
             Err(run_error) => run_error,
         };
-        let mut warnings = delete_journal_of_kept_state(self.bucket, self.clock, record, &run_error).await;
+        let mut warnings = Vec::new();
+        // A later rollback would apply the journal to a new stack. After a conflict it stays, because someone else changes the stack.
+        if run_error.run_result == RunResult::LedgerNotDeletable {
+            warnings = state_file::delete_journal(self.bucket, self.clock, &self.run.key()).await;
+        }
         if matches!(run_error.run_result, RunResult::StateConflict | RunResult::LockLost) || is_clean(record, reported) {
             return Ok(Settled { problem: Some(run_error), warnings, is_kept: true });
         }
@@ -280,12 +275,8 @@ impl Finisher<'_> {
             }
             (record, files) = released;
         }
-        if let Some(ended) = &record.ended {
-            tracing::info!(
-                run = %self.run.run_id, stack = %self.run.stack, region = %self.run.region, outcome = %ended.result, repeated,
-                "finished"
-            );
-        }
+        let Run { run_id, stack, region, .. } = self.run;
+        tracing::info!(run = %run_id, %stack, %region, outcome = %end_of(&record).0, repeated, "finished");
         answer::of_record(&record, files, forecast.as_ref())
     }
 

@@ -1,10 +1,7 @@
 //! The forecast of a dry run: the order of the deletes, and the typical time of the longest chain. If a state cannot be read,
 //! there is no forecast.
 
-use ebb_core::plan::CriticalPath;
-use ebb_core::ports::Bucket;
-use ebb_core::record::RunRecord;
-use ebb_core::{Graph, Node, text};
+use ebb_core::{Bucket, CriticalPath, Graph, RunRecord, text};
 use ebb_store::state_file;
 use serde::Serialize;
 
@@ -18,41 +15,24 @@ pub struct Forecast {
     pub levels: Vec<Vec<String>>,
 }
 
-/// The forecast of a dry run.
 pub(crate) async fn forecast(bucket: &dyn Bucket, record: &RunRecord) -> Option<Forecast> {
-    let mut nodes = Vec::new();
-    for stack in record.stacks.keys() {
-        let file = state_file::read(bucket, &record.run.key().sibling(stack)).await.ok()??;
-        nodes.extend(Node::all([(stack.as_str(), &file.doc)]));
-    }
-    let graph = Graph::build(nodes).ok()?;
+    let graph = state_file::graph(bucket, record).await?;
     Some(Forecast { levels: levels(&graph, record), longest_path_seconds: CriticalPath::of(&graph).longest().ceil() as u64 })
 }
 
-/// Puts each resource into the level after the last resource that needs it. A retained resource takes no time.
 fn levels(graph: &Graph, record: &RunRecord) -> Vec<Vec<String>> {
     let id = |node: usize| graph.nodes()[node].id.as_str();
-    let is_deleted = |node: usize| record.resources.get(id(node)).is_none_or(|r| !r.status.is_settled());
-    let mut level = vec![0; graph.nodes().len()];
-    let mut levels: Vec<Vec<String>> = Vec::new();
-    for &node in graph.in_order() {
-        level[node] = graph.needed_by(node).iter().map(|&by| level[by] + usize::from(is_deleted(by))).max().unwrap_or(0);
-        if is_deleted(node) {
-            levels.resize(levels.len().max(level[node] + 1), Vec::new());
-            levels[level[node]].push(text::display(id(node)));
-        }
-    }
+    let waves = graph.waves(|node| record.resources.get(id(node)).is_none_or(|row| !row.status.is_settled()));
+    let mut levels: Vec<Vec<_>> = waves.iter().map(|wave| wave.iter().map(|&node| text::display(id(node))).collect()).collect();
     levels.iter_mut().for_each(|ids| ids.sort_unstable());
     levels
 }
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::state::Layout;
-    use ebb_core::{StateDoc, Status};
+    use ebb_core::{Graph, Layout, Node, StateDoc, Status};
     use serde_json::json;
 
-    use super::*;
     use crate::testing::{record, resource};
 
     #[test]
@@ -68,6 +48,6 @@ mod tests {
         let graph = Graph::build(Node::all([("S", &doc)])).unwrap();
         let mut record = record();
         record.resources.insert("S/Kept".into(), resource("AWS::X::Y", Status::Retained));
-        assert_eq!(levels(&graph, &record), [vec!["S/First", "S/Free", "S/Under"], vec!["S/Mid"], vec!["S/Last"]]);
+        assert_eq!(super::levels(&graph, &record), [vec!["S/First", "S/Free", "S/Under"], vec!["S/Mid"], vec!["S/Last"]]);
     }
 }

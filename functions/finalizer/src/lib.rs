@@ -20,25 +20,20 @@ mod testing;
 
 use ebb_core::payload::FinalizerRequest;
 use ebb_core::ports::Services;
-use ebb_runtime::lambda::{Failure, write};
+use ebb_runtime::Failure;
+use ebb_runtime::lambda::write;
 use ebb_store::history::delete_old;
-use serde_json::Value;
-
 pub use finish::{finish, finish_planned, mark_removed};
+use serde_json::Value;
 use verdict::ReportedError;
 
-/// The dependencies of the finalizer.
 #[derive(Clone)]
 pub struct Deps {
-    /// Accounts, executions and the clock.
     pub services: Services,
-    /// The app's name.
     pub app: String,
-    /// How many days history is kept.
     pub history_days: u32,
 }
 
-/// Answers one request.
 pub async fn handle(request: FinalizerRequest, deps: &Deps) -> Result<Value, Failure> {
     match request {
         FinalizerRequest::Close { run } => write(&close::close(&run, deps).await?),

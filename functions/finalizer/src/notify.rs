@@ -2,28 +2,24 @@
 
 use ebb_core::RunResult;
 use ebb_core::notification::{Finished, Notification, notification};
-use ebb_runtime::lambda::Failure;
+use ebb_runtime::Failure;
 
 use crate::Deps;
 
 /// The notification about an execution. If DescribeExecution does not know the end yet, the state machine tries again.
 pub(crate) async fn notify(execution_arn: &str, deps: &Deps) -> Result<Notification, Failure> {
-    let described = deps.services.executions.describe(execution_arn).await;
-    let described = described.map_err(|error| Failure::new(RunResult::Error.name(), &error.to_string()))?;
-    let finished = described.and_then(|execution| Finished::of(execution_arn, execution));
-    let finished = finished.ok_or_else(|| {
-        Failure::new(RunResult::Error.name(), "DescribeExecution does not know yet that the execution has ended")
-    })?;
-    let notification = notification(&finished, &deps.app);
-    let notification = notification
-        .ok_or_else(|| Failure::new(RunResult::InvalidRequest.name(), "`execution` is not the ARN of an execution"))?;
+    let finished = deps.services.executions.describe(execution_arn).await?.and_then(|ended| Finished::of(execution_arn, ended));
+    let finished =
+        finished.ok_or(RunResult::Error.because("DescribeExecution does not know yet that the execution has ended"))?;
+    let invalid = RunResult::InvalidRequest.because("`execution` is not the ARN of an execution");
+    let notification = notification(&finished, &deps.app).ok_or(invalid)?;
     tracing::info!(execution = %execution_arn, outcome = %notification.detail.result, "notification written");
     Ok(notification)
 }
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::ports::{End, Execution};
+    use ebb_core::{End, Execution};
     use serde_json::json;
 
     use super::*;

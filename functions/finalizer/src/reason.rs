@@ -1,27 +1,17 @@
-//! The code and the message of a resource in the run record, as people and programs see them.
+//! The name, the code and the message of a resource in the run record, as people and programs see them.
 
-use ebb_core::record::ResourceRecord;
-use ebb_core::{Code, Preflight, Reason as Why, Status};
-
-/// Why a resource has its status.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Reason<'a> {
-    /// Ebb's code, or the error code of AWS.
-    pub(crate) code: Option<&'a str>,
-    /// The explanation for people.
-    pub(crate) message: Option<&'a str>,
-}
+use ebb_core::{Code, Preflight, Reason, ResourceRecord, Status};
 
 /// The last code and message of a resource. Before its first delete, those of the preflight check.
-pub(crate) fn reason(row: &ResourceRecord) -> Reason<'_> {
+pub(crate) fn reason(row: &ResourceRecord) -> (Option<&str>, Option<&str>) {
     let (code, message) = found(row).filter(|_| row.status == Status::Waiting).unzip();
-    Reason { code: row.reason.as_ref().map(Why::name).or(code), message: row.message.as_deref().or(message) }
+    (row.reason.as_ref().map(Reason::name).or(code), row.message.as_deref().or(message))
 }
 
 /// What a person does about a resource. For one that `skipGuarded` left, the preflight check decides.
 pub(crate) fn advice(row: &ResourceRecord) -> Option<&'static str> {
     let found = match row.preflight_result.as_ref() {
-        Some(Preflight::Refuses { reason, .. }) => Some(Why::Ebb(*reason)),
+        Some(Preflight::Refuses { reason, .. }) => Some(Reason::Ebb(*reason)),
         Some(Preflight::Unknown { reason, .. }) => Some(reason.clone()),
         _ => None,
     };
@@ -32,12 +22,16 @@ pub(crate) fn advice(row: &ResourceRecord) -> Option<&'static str> {
     }
 }
 
-/// The error code of AWS for a failed resource.
 pub(crate) fn aws_code(row: &ResourceRecord) -> Option<&str> {
     match &row.reason {
-        Some(Why::Aws(code)) if row.status == Status::Failed => Some(code),
+        Some(Reason::Aws(code)) if row.status == Status::Failed => Some(code),
         _ => None,
     }
+}
+
+/// The name of a resource within the stack: `Queue`, or `Child/Role` in a nested one.
+pub(crate) fn name_in<'a>(stack: &str, id: &'a str) -> &'a str {
+    id.strip_prefix(stack).and_then(|name| name.strip_prefix(['/', '~'])).unwrap_or(id)
 }
 
 /// Code and message of a preflight check that was not clear.

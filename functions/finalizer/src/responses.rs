@@ -1,22 +1,16 @@
 //! Deletes the answers of custom resources' handlers after every run, because they can contain secrets.
 
-use ebb_core::ports::provider::{is_custom_resource, response_keys};
-use ebb_core::ports::{Bucket, When};
-use ebb_core::record::{ResourceRecord, RunRecord};
-use ebb_core::text;
-use ebb_store::versions::purge;
+use ebb_core::ports::provider::response_keys;
+use ebb_core::{Bucket, ResourceRecord, RunRecord, When, is_custom_resource, text};
+use ebb_store::purge;
 
 /// Deletes the answers of all custom resources whose delete this run has started, and their old versions. Returns warnings.
 pub(crate) async fn remove_responses(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
     let mut warnings = Vec::new();
     for key in keys(record) {
-        let deleted = match bucket.get(&key).await {
-            // In a versioned bucket, the delete of a missing object would create a delete marker.
-            Ok(None) => Ok(()),
-            Ok(Some(_)) => bucket.delete(&key, When::Always).await,
-            Err(error) => Err(error),
-        };
-        match deleted {
+        // In a versioned bucket, the delete of a missing object would create a delete marker.
+        let delete = async { if bucket.get(&key).await?.is_some() { bucket.delete(&key, When::Always).await } else { Ok(()) } };
+        match delete.await {
             Ok(()) => warnings.extend(purge(bucket, &key).await),
             Err(error) => {
                 warnings.push(text::display(&format!("could not delete the answer of a custom resource at {key}: {error}")))

@@ -5,26 +5,18 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ebb_core::lock::{FenceView, Shut};
-use ebb_core::ports::Bucket;
-use ebb_core::record::RunRecord;
-use ebb_core::{Clock, RunError, RunResult, StackKey};
-use ebb_runtime::lambda::Failure;
-use ebb_store::at_once::at_once;
+use ebb_core::{Bucket, Clock, Result, RunRecord, RunResult, StackKey};
+use ebb_runtime::Failure;
+use ebb_store::at_once;
 use ebb_store::lock::read_fence;
 use ebb_store::reconcile::{Files, reconcile};
-use ebb_store::state_file;
 
-/// How often `settle` and the reading of a lock are tried.
 const TRIES: u32 = 3;
 const PAUSE: Duration = Duration::from_secs(2);
 
 /// Checks that the run still holds the locks of all its stacks, open or closed. The inner error says which lock is lost; the
 /// outer error means that a lock could not be read.
-pub(crate) async fn may_settle(
-    bucket: &dyn Bucket,
-    clock: &dyn Clock,
-    record: &RunRecord,
-) -> Result<Result<(), RunError>, Failure> {
+pub(crate) async fn may_settle(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<Result<()>, Failure> {
     let root = record.run.key();
     let mut keys = BTreeSet::from([root.clone()]);
     keys.extend(record.stacks.keys().map(|stack| root.sibling(stack)));
@@ -36,7 +28,7 @@ pub(crate) async fn may_settle(
                 Shut::Closed { .. } | Shut::ShortLease { .. } => "the lock has expired".to_owned(),
                 other => other.to_string(),
             };
-            return Ok(Err(RunError::new(RunResult::LockLost, format!("{} in {}: {why}", key.stack, key.region))));
+            return Ok(Err(RunResult::LockLost.because(format!("{} in {}: {why}", key.stack, key.region))));
         }
     }
     Ok(Ok(()))
@@ -45,17 +37,14 @@ pub(crate) async fn may_settle(
 async fn holds(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, record: &RunRecord) -> Result<Result<(), Shut>, Failure> {
     for _ in 0..TRIES {
         let view = read_fence(bucket, clock, key, &record.run).await.map_err(|error| {
-            Failure::new(
-                RunResult::LockError.name(),
-                &format!("Ebb does not know whether the run still holds the lock of {}: {error}", key.stack),
-            )
+            RunResult::LockError
+                .because(format!("Ebb does not know whether the run still holds the lock of {}: {error}", key.stack))
         })?;
         match view {
-            view if view.may_settle() => return Ok(Ok(())),
             // The lock may be valid, but this reading took too long.
             FenceView::Shut(Shut::StaleReading) => {}
-            FenceView::Shut(shut) => return Ok(Err(shut)),
-            FenceView::Open { .. } => return Ok(Ok(())),
+            FenceView::Shut(shut) if !view.may_settle() => return Ok(Err(shut)),
+            _ => return Ok(Ok(())),
         }
     }
     Err(Failure::new(RunResult::LockError.name(), &format!("reading the lock of {} takes too long", key.stack)))
@@ -68,7 +57,7 @@ pub(crate) async fn settle(
     clock: &dyn Clock,
     record: &RunRecord,
     files: &mut Files,
-) -> Result<Result<Vec<String>, RunError>, Failure> {
+) -> Result<Result<Vec<String>>, Failure> {
     let mut tried = 1;
     loop {
         match reconcile(bucket, clock, record, files).await {
@@ -81,19 +70,5 @@ pub(crate) async fn settle(
         if let Err(lost) = may_settle(bucket, clock, record).await? {
             return Ok(Err(lost));
         }
-    }
-}
-
-/// Deletes the rollback journal if the state stays because of its ledger: a later rollback would apply it to a new stack. After
-/// a conflict the journal stays, too, because someone else is changing the stack.
-pub(crate) async fn delete_journal_of_kept_state(
-    bucket: &dyn Bucket,
-    clock: &dyn Clock,
-    record: &RunRecord,
-    run_error: &RunError,
-) -> Vec<String> {
-    match run_error.run_result {
-        RunResult::LedgerNotDeletable => state_file::delete_journal(bucket, clock, &record.run.key()).await,
-        _ => Vec::new(),
     }
 }

@@ -6,9 +6,11 @@ use std::time::Duration;
 
 use ebb_core::lock::{Identity, LockBody};
 use ebb_core::payload::{FinalizerRequest, PlanNext};
-use ebb_core::ports::{BucketError, BucketErrorKind, Execution, When};
-use ebb_core::record::{Answer, Ended, RECORD_VERSION, ResourceRecord, RunRecord, StateDigests};
-use ebb_core::{Clock, Code, Millis, Preflight, Reason, Run, RunResult, Status};
+use ebb_core::record::{Answer, Ended, RECORD_VERSION, StateDigests};
+use ebb_core::{
+    BucketError, BucketErrorKind, Clock, Code, Execution, Millis, Preflight, Reason, ResourceRecord, Run, RunRecord, RunResult,
+    Status, When,
+};
 use ebb_runtime::Failure;
 pub(crate) use ebb_testing::run;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};

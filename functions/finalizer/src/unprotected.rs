@@ -1,17 +1,13 @@
 //! Resources whose deletion protection this run switched off and that still exist without it.
 
-use ebb_core::record::{ResourceRecord, RunRecord};
-use ebb_core::{Status, text};
+use ebb_core::{ResourceRecord, RunRecord, Status, text};
 
-/// The text about such a resource.
 pub(crate) const WHAT: &str = "this run switched its deletion protection off and did not switch it on again";
 
-/// Whether the resource is one of them.
 pub(crate) fn is_unprotected(row: &ResourceRecord) -> bool {
     row.status != Status::Deleted && row.callback_context.is_unprotected()
 }
 
-/// A warning for each of them.
 pub(crate) fn warnings(record: &RunRecord) -> Vec<String> {
     let rows = record.resources.iter().filter(|(_, row)| is_unprotected(row));
     rows.map(|(id, _)| format!("{}: {WHAT}", text::display(id))).collect()

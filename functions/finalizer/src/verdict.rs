@@ -1,45 +1,33 @@
 //! Decides the result of a run. If there are several errors, a fixed order decides which one counts.
 
 use ebb_core::page::count;
-use ebb_core::record::{ResourceRecord, RunRecord};
-use ebb_core::{RunError, RunResult, Status, text};
+use ebb_core::{Millis, ResourceRecord, RunError, RunRecord, RunResult, Status, text};
 use serde_json::Value;
 
-use crate::reason::reason;
-use crate::report::name_in;
+use crate::reason::{name_in, reason};
 
 /// How many resources a message names. The report contains all of them.
 const MAX_NAMES: usize = 3;
 
-/// The error that the state machine passed in its request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ReportedError {
-    /// Its name.
     pub(crate) error: String,
-    /// Its Cause.
     pub(crate) cause: Option<String>,
 }
 
 impl ReportedError {
-    /// The error, if the request contains one.
     pub(crate) fn of(error: Option<String>, cause: Option<String>) -> Option<Self> {
-        error
-            .filter(|error| !error.is_empty())
-            .map(|error| ReportedError { error, cause: cause.filter(|cause| !cause.is_empty()) })
+        Some(ReportedError { error: error.filter(|error| !error.is_empty())?, cause: cause.filter(|cause| !cause.is_empty()) })
     }
 
     /// The run's error for it. If Ebb does not know the name, the result is `Error`, and the message contains the name.
     pub(crate) fn run_error(&self) -> RunError {
         let report: Option<Value> = self.cause.as_deref().and_then(|cause| serde_json::from_str(cause).ok());
-        let message = match (&report, &self.cause) {
-            (Some(report), _) if report["message"].is_string() => report["message"].as_str().unwrap_or_default(),
-            (Some(_), _) | (None, None) => "",
-            (None, Some(cause)) => cause,
-        };
+        let message = report.as_ref().map_or(self.cause.as_deref(), |report| report["message"].as_str()).unwrap_or_default();
         match RunResult::from_name(&self.error).filter(|run_result| !run_result.succeeds()) {
-            Some(run_result) if message.is_empty() => RunError::new(run_result, run_result.meaning()),
-            Some(run_result) => RunError::new(run_result, message),
-            None => RunError::new(RunResult::Error, format!("{}: {message}", self.error).trim_end_matches(": ")),
+            Some(run_result) if message.is_empty() => run_result.because(run_result.meaning()),
+            Some(run_result) => run_result.because(message),
+            None => RunResult::Error.because(format!("{}: {message}", self.error).trim_end_matches(": ")),
         }
     }
 }
@@ -55,19 +43,19 @@ pub(crate) fn had_state(record: &RunRecord) -> bool {
     record.stacks.contains_key(&record.run.stack)
 }
 
-/// The result and its message. `problem` says why the state was not settled: a lost lock, a conflict, or a ledger that could not
-/// be deleted.
+pub(crate) fn end_of(record: &RunRecord) -> (RunResult, Millis, &str) {
+    let Some(ended) = &record.ended else { return (RunResult::Error, record.at, RunResult::Error.meaning()) };
+    (ended.result, ended.at, ended.message.as_deref().unwrap_or(ended.result.meaning()))
+}
+
+/// `problem` says why the state was not settled: a lost lock, a conflict, or a ledger that could not be deleted.
 pub(crate) fn verdict(
     record: &RunRecord,
     reported: Option<&ReportedError>,
     problem: Option<&RunError>,
 ) -> (RunResult, Option<String>) {
-    let refused = |run_error: RunError| (run_error.run_result, Some(run_error.message));
-    if let Some(reported) = reported {
-        return refused(reported.run_error());
-    }
-    if let Some(run_error) = record.run_error.as_ref().or(problem) {
-        return refused(run_error.clone());
+    if let Some(run_error) = reported.map(ReportedError::run_error).or(record.run_error.clone()).or(problem.cloned()) {
+        return (run_error.run_result, Some(run_error.message));
     }
     if record.run.dry_run {
         return (RunResult::DryRun, Some(found(record)));
@@ -86,7 +74,6 @@ pub(crate) fn verdict(
     }
 }
 
-/// What a dry run found.
 fn found(record: &RunRecord) -> String {
     let (guarded, free): (Vec<Resource<'_>>, Vec<Resource<'_>>) =
         record.resources.iter().filter(|(_, row)| row.status == Status::Waiting).partition(|(_, row)| row.guard().is_some());
@@ -131,12 +118,11 @@ pub(crate) fn causes<'a>(record: &'a RunRecord, statuses: &[Status]) -> Vec<Reso
 /// `2 resources failed: Group (DependencyViolation), Child/Role (Denied)`; `None` for none.
 fn named(record: &RunRecord, rows: &[Resource<'_>], what: &str) -> Option<String> {
     let name = |(id, row): &Resource<'_>| {
-        let code = reason(row).code.map(|code| format!(" ({})", text::cut(&text::display(code), 64))).unwrap_or_default();
-        text::cut(&text::display(name_in(&record.run.stack, id)), 80) + &code
+        let code = reason(row).0.map(|code| format!(" ({})", text::brief(code, 64))).unwrap_or_default();
+        text::brief(name_in(&record.run.stack, id), 80) + &code
     };
-    let names: Vec<String> = rows.iter().take(MAX_NAMES).map(name).collect();
-    let more = if rows.len() > MAX_NAMES { format!(" and {} more", rows.len() - MAX_NAMES) } else { String::new() };
-    (!rows.is_empty()).then(|| format!("{} {what}: {}{more}", count(rows.len(), "resource"), names.join(", ")))
+    let names = text::first(&Vec::from_iter(rows.iter().map(name)), MAX_NAMES, ", ");
+    (!rows.is_empty()).then(|| format!("{} {what}: {names}", count(rows.len(), "resource")))
 }
 
 #[cfg(test)]
@@ -151,10 +137,10 @@ mod tests {
     #[test]
     fn the_error_of_the_state_machine_keeps_its_name_and_message() {
         let of = |error, cause| reported(error, cause).run_error();
-        assert_eq!(of("LockLost", Some(r#"{"message":"held by jo"}"#)), RunError::new(RunResult::LockLost, "held by jo"));
+        assert_eq!(of("LockLost", Some(r#"{"message":"held by jo"}"#)), RunResult::LockLost.because("held by jo"));
         assert_eq!(of("LockLost", None).message, RunResult::LockLost.meaning());
-        assert_eq!(of("States.Timeout", Some("sub\nmachine")), RunError::new(RunResult::Error, "States.Timeout: sub machine"));
-        assert_eq!(of("Weird", Some("{}")), RunError::new(RunResult::Error, "Weird"));
+        assert_eq!(of("States.Timeout", Some("sub\nmachine")), RunResult::Error.because("States.Timeout: sub machine"));
+        assert_eq!(of("Weird", Some("{}")), RunResult::Error.because("Weird"));
         // The name of a success is not an error.
         assert_eq!(of("Deleted", None).run_result, RunResult::Error);
         assert_eq!(ReportedError::of(Some(String::new()), None), None);
@@ -171,7 +157,7 @@ mod tests {
             record
         };
         let mut refused = with(&[Deleted]);
-        refused.run_error = Some(RunError::new(RunResult::Refused, "guards"));
+        refused.run_error = Some(RunResult::Refused.because("guards"));
         let mut dry = with(&[Waiting]);
         dry.run.dry_run = true;
         let mut absent = with(&[]);
@@ -179,7 +165,7 @@ mod tests {
         absent.absent = true;
         let mut orphans = with(&[]);
         orphans.orphans.push("S/Old".into());
-        let lost = RunError::new(RunResult::LockLost, "gone");
+        let lost = RunResult::LockLost.because("gone");
         let error = reported("CircularDependency", None);
         for (record, reported, problem, run_result, clean) in [
             (&with(&[Deleted, Retained]), None, None, RunResult::Deleted, true),

@@ -3,7 +3,7 @@
 
 use ebb_core::payload::AcquireAnswer;
 use ebb_core::{Millis, Run, RunResult};
-use ebb_runtime::lambda::Failure;
+use ebb_runtime::Failure;
 use ebb_store::lock::acquire_all;
 
 use crate::Deps;
@@ -13,7 +13,6 @@ use crate::Deps;
 const SHORTEST_WAIT: u64 = 15;
 const LONGEST_WAIT: u64 = 60;
 
-/// Takes the run's locks.
 pub(crate) async fn acquire(run: &Run, deps: &Deps) -> Result<AcquireAnswer, Failure> {
     if run.dry_run {
         return Err(Failure::new(RunResult::Error.name(), "a dry run takes no lock"));
@@ -26,17 +25,14 @@ pub(crate) async fn acquire(run: &Run, deps: &Deps) -> Result<AcquireAnswer, Fai
     match acquire_all(bucket.as_ref(), clock, run).await {
         Ok(held) => {
             tracing::info!(run = %run.run_id, stack = %run.stack, region = %run.region, locks = held.len(), "lock held");
-            Ok(AcquireAnswer::drive())
+            Ok(AcquireAnswer::Drive)
         }
         Err(run_error) => {
-            let left = match run_error.run_result {
-                RunResult::LockHeld => wait_left(run, clock.now()),
-                _ => 0,
-            };
+            let left = if run_error.run_result == RunResult::LockHeld { wait_left(run, clock.now()) } else { 0 };
             tracing::info!(run = %run.run_id, stack = %run.stack, region = %run.region, outcome = %run_error, left, "lock not held");
             match left {
                 0 => Ok(AcquireAnswer::refuse(&run_error, run)),
-                left => Ok(AcquireAnswer::wait(left.min(next_try(run, clock.now())))),
+                left => Ok(AcquireAnswer::Wait { seconds: left.min(next_try(run, clock.now())) }),
             }
         }
     }
@@ -56,7 +52,6 @@ fn next_try(run: &Run, now: Millis) -> u64 {
 #[cfg(test)]
 mod tests {
     use ebb_core::lock::TTL;
-    use ebb_core::payload::AcquireNext;
     use ebb_core::request::MAX_LOCK_WAIT;
     use serde_json::{Value, json};
 
@@ -66,9 +61,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_repeated_acquire_succeeds_and_renews_the_lock() {
         let fixture = Fixture::new();
-        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::drive()));
+        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::Drive));
         fixture.wait(1_000).await;
-        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::drive()));
+        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::Drive));
         assert!(fixture.lock("S").unwrap().contains(&(T + 1_000 + TTL).to_string()));
     }
 
@@ -77,8 +72,9 @@ mod tests {
         let fixture = Fixture::new();
         fixture.put_lock("S", &foreign(T + TTL));
         let answer = acquire(&run(), &fixture.deps).await.unwrap();
-        assert_eq!((answer.next, answer.fail.error.as_deref()), (AcquireNext::Refuse, Some("LockHeld")));
-        let cause: Value = serde_json::from_str(&answer.fail.cause.unwrap()).unwrap();
+        let AcquireAnswer::Refuse(fail) = answer else { panic!("{answer:?}") };
+        assert_eq!(fail.error.as_deref(), Some("LockHeld"));
+        let cause: Value = serde_json::from_str(&fail.cause.unwrap()).unwrap();
         assert!(cause["message"].as_str().unwrap().contains("jo@host:1"), "{cause}");
         assert_eq!(cause["exitCode"], 1);
         let run = run();
@@ -97,10 +93,11 @@ mod tests {
         let mut waits = Vec::new();
         loop {
             let answer = acquire(&waiting, &fixture.deps).await.unwrap();
-            match answer.seconds {
-                Some(seconds) => waits.push(seconds),
-                None => {
-                    assert_eq!((answer.next, answer.fail.error.as_deref()), (AcquireNext::Refuse, Some("LockHeld")));
+            match answer {
+                AcquireAnswer::Wait { seconds } => waits.push(seconds),
+                _ => {
+                    let AcquireAnswer::Refuse(fail) = answer else { panic!("{answer:?}") };
+                    assert_eq!(fail.error.as_deref(), Some("LockHeld"));
                     break;
                 }
             }
@@ -117,7 +114,7 @@ mod tests {
         let mut waiting = run();
         waiting.options.lock_wait = MAX_LOCK_WAIT;
         let mut tries = 1;
-        while let Some(seconds) = acquire(&waiting, &fixture.deps).await.unwrap().seconds {
+        while let AcquireAnswer::Wait { seconds } = acquire(&waiting, &fixture.deps).await.unwrap() {
             fixture.wait(seconds * 1000).await;
             tries += 1;
         }
@@ -131,7 +128,8 @@ mod tests {
         let mut waiting = run();
         waiting.options.lock_wait = 40;
         let answer = acquire(&waiting, &fixture.deps).await.unwrap();
-        assert_eq!((answer.next, answer.fail.error.as_deref()), (AcquireNext::Refuse, Some("LockError")));
+        let AcquireAnswer::Refuse(fail) = answer else { panic!("{answer:?}") };
+        assert_eq!(fail.error.as_deref(), Some("LockError"));
     }
 
     #[tokio::test(start_paused = true)]

@@ -4,53 +4,41 @@
 use std::sync::Arc;
 
 use ebb_core::lock::Reading;
-use ebb_core::ports::{Bucket, When};
 use ebb_core::request::ForceUnlockRequest;
-use ebb_core::{RunError, RunResult, StackKey, text};
-use ebb_runtime::lambda::Failure;
-use ebb_store::regions_of;
-use ebb_store::versions::purge;
+use ebb_core::{Bucket, Caller, Result, RunResult, StackKey, When, text};
+use ebb_runtime::Failure;
+use ebb_store::{purge, regions_of};
 use serde::{Deserialize, Serialize};
 
 use crate::Deps;
 
-/// The name of the session in which the calls are made.
 const SESSION: &str = "force-unlock";
 /// The region for a stack without state if the function's region is unknown.
 const LAST_RESORT: &str = "us-east-1";
 
-/// The result for one lock.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Unlocked {
-    /// The lock's key.
     pub key: String,
     /// The lock's owner, safe to display.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<String>,
     /// The owner's operation, safe to display.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub operation: Option<String>,
     /// Why the lock, or an old version of it, could not be removed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
 }
 
-/// The answer of `force-unlock`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ForceUnlockAnswer {
-    /// Locks that were removed.
     pub removed: Vec<Unlocked>,
-    /// Locks that did not exist.
     pub absent: Vec<Unlocked>,
-    /// Locks that could not be removed.
     pub failed: Vec<Unlocked>,
     /// 1 if a lock could not be removed, else 0.
     pub exit_code: u8,
 }
 
-/// Removes the locks that `request` names.
 pub(crate) async fn force_unlock(request: &ForceUnlockRequest, deps: &Deps) -> Result<ForceUnlockAnswer, Failure> {
     let bucket = bucket_of(request, deps).await?;
     let mut answer = ForceUnlockAnswer::default();
@@ -91,10 +79,7 @@ async fn keys(request: &ForceUnlockRequest, bucket: &dyn Bucket, deps: &Deps) ->
         return Ok(vec![at(region).lock()]);
     }
     let listed = regions_of(bucket, prefix, stack).await.map_err(|error| {
-        Failure::new(
-            RunResult::Error.name(),
-            &format!("the regions of {stack} could not be listed, nothing was removed: {error}"),
-        )
+        RunResult::Error.because(format!("the regions of {stack} could not be listed, nothing was removed: {error}"))
     })?;
     for region in listed.iter().filter_map(|stack| stack.region.as_deref()) {
         deps.guardrails.check_region(region)?;
@@ -111,18 +96,17 @@ async fn keys(request: &ForceUnlockRequest, bucket: &dyn Bucket, deps: &Deps) ->
     Ok(keys)
 }
 
-/// Checks the request and finds its bucket.
-async fn bucket_of(request: &ForceUnlockRequest, deps: &Deps) -> Result<Arc<dyn Bucket>, RunError> {
+async fn bucket_of(request: &ForceUnlockRequest, deps: &Deps) -> Result<Arc<dyn Bucket>> {
     // Whether the app is paused does not matter here.
     deps.guardrails.check_stack(&request.stack)?;
     request.region.as_deref().map_or(Ok(()), |region| deps.guardrails.check_region(region))?;
     deps.guardrails.check_target(request.target.as_ref())?;
     let target = request.target.as_ref();
     let accounts = &deps.services.accounts;
-    let account = accounts.account(target, SESSION).await?;
+    let at = Caller { target, run_id: SESSION, account: &accounts.account(target, SESSION).await? };
     let name = deps.guardrails.bucket(request.bucket.as_deref(), target);
-    let found = accounts.find_bucket(target, SESSION, &account, name, request.region.as_deref()).await?;
-    accounts.open_bucket(target, SESSION, &account, &found.name, &found.region).await
+    let found = accounts.find_bucket(at, name, request.region.as_deref()).await?;
+    accounts.open_bucket(at, &found.name, &found.region).await
 }
 
 #[cfg(test)]

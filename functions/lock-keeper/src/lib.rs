@@ -8,22 +8,18 @@ mod renew;
 #[cfg(test)]
 mod testing;
 
-use ebb_core::RunError;
-use ebb_core::guardrails::Guardrails;
 use ebb_core::payload::{AcquireAnswer, KeeperRequest};
 use ebb_core::ports::Services;
 use ebb_core::request::ForceUnlockRequest;
-use ebb_runtime::lambda::{self, Failure, write};
+use ebb_core::{Guardrails, RunError};
+use ebb_runtime::lambda::write;
+use ebb_runtime::{Failure, lambda};
+pub use force_unlock::{ForceUnlockAnswer, Unlocked};
 use serde_json::Value;
 
-pub use force_unlock::{ForceUnlockAnswer, Unlocked};
-
-/// The dependencies of the lock-keeper.
 #[derive(Clone)]
 pub struct Deps {
-    /// Accounts, executions and the clock.
     pub services: Services,
-    /// The app's defaults and limits.
     pub guardrails: Guardrails,
     /// The function's region. `force-unlock` uses it for a stack without state.
     pub home_region: Option<String>,
@@ -37,7 +33,6 @@ pub fn read(payload: Value) -> Result<KeeperRequest, Failure> {
     }
 }
 
-/// Answers one request.
 pub async fn handle(request: KeeperRequest, deps: &Deps) -> Result<Value, Failure> {
     match request {
         // A redrive continues after the check, and the keeper of the execution has ended.

@@ -1,6 +1,4 @@
-//! The lock-keeper Lambda.
-
-use ebb_core::guardrails::Guardrails;
+use ebb_core::Guardrails;
 use ebb_lock_keeper::{Deps, handle, read};
 use ebb_runtime::{aws, serve};
 
@@ -10,9 +8,5 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let (services, _) = aws::services().await;
     let home_region = std::env::var("AWS_REGION").ok();
     let deps = Deps { services, guardrails, home_region };
-    serve(|payload| {
-        let deps = deps.clone();
-        async move { handle(read(payload)?, &deps).await }
-    })
-    .await
+    serve(async |payload| handle(read(payload)?, &deps).await).await
 }

@@ -3,36 +3,31 @@
 //! After an error, the state machine tries again at the next renewal; a lock lasts for several of them.
 
 use ebb_core::Run;
-use ebb_core::payload::{RenewAnswer, RenewNext};
-use ebb_runtime::lambda::Failure;
+use ebb_core::payload::RenewAnswer;
+use ebb_runtime::Failure;
 use ebb_runtime::runs::{Resolution, find_run};
 use ebb_store::lock::renew_all;
 
 use crate::Deps;
 
-/// Renews the locks of the run of `execution`.
 pub(crate) async fn renew(execution: &str, run: Option<Box<Run>>, deps: &Deps) -> Result<RenewAnswer, Failure> {
-    let answer = |next, run| Ok(RenewAnswer { next, run });
     let (run, running) = match find_run(&deps.services, execution, run).await? {
-        Resolution::ExecutionNotFound => return answer(RenewNext::Held, None),
-        Resolution::NotARun => return answer(RenewNext::End, None),
+        Resolution::ExecutionNotFound => return Ok(RenewAnswer::Held),
+        Resolution::NotARun => return Ok(RenewAnswer::End),
         // A dry run holds no lock, so there is nothing to renew and nothing to settle.
-        Resolution::Run { run, .. } if run.dry_run => return answer(RenewNext::End, None),
+        Resolution::Run { run, .. } if run.dry_run => return Ok(RenewAnswer::End),
         Resolution::Run { run, running } => (run, running),
     };
     if !running {
         tracing::info!(run = %run.run_id, stack = %run.stack, region = %run.region, "run is over");
-        return answer(RenewNext::Over, Some(*run));
+        return Ok(RenewAnswer::Over { run });
     }
     let bucket = deps.services.accounts.bucket(&run).await?;
     let renewed = renew_all(bucket.as_ref(), deps.services.clock.as_ref(), &run).await?;
     for (key, verdict) in renewed.locks {
         tracing::info!(run = %run.run_id, stack = %key.stack, region = %key.region, outcome = ?verdict, "renewed");
     }
-    match renewed.root_lost {
-        true => answer(RenewNext::Over, Some(*run)),
-        false => answer(RenewNext::Held, None),
-    }
+    Ok(if renewed.root_lost { RenewAnswer::Over { run } } else { RenewAnswer::Held })
 }
 
 #[cfg(test)]
@@ -43,7 +38,7 @@ mod tests {
     use crate::testing::{EXECUTION, Fixture, T, foreign, run};
 
     fn held() -> Result<RenewAnswer, Failure> {
-        Ok(RenewAnswer { next: RenewNext::Held, run: None })
+        Ok(RenewAnswer::Held)
     }
 
     #[tokio::test(start_paused = true)]
@@ -67,7 +62,7 @@ mod tests {
         crate::acquire::acquire(&run(), &fixture.deps).await.unwrap();
         fixture.executes(true, Some(run()));
         fixture.put_lock("S", &foreign(T + 600_000));
-        assert_eq!(renew(EXECUTION, None, &fixture.deps).await, Ok(RenewAnswer { next: RenewNext::Over, run: Some(run()) }));
+        assert_eq!(renew(EXECUTION, None, &fixture.deps).await, Ok(RenewAnswer::Over { run: run().into() }));
         assert!(fixture.lock("S~A").unwrap().contains("destroy-stopping"));
         assert_eq!(fixture.lock("S"), Some(foreign(T + 600_000)));
     }
@@ -96,19 +91,18 @@ mod tests {
         fixture.wait(1000).await;
         let mut dry = run();
         dry.dry_run = true;
-        for (running, kept, next, with_run) in [
-            (false, Some(run()), RenewNext::Over, true),
-            (false, None, RenewNext::Held, false),
-            (false, Some(dry), RenewNext::End, false),
+        for (running, kept, expected) in [
+            (false, Some(run()), RenewAnswer::Over { run: run().into() }),
+            (false, None, RenewAnswer::Held),
+            (false, Some(dry), RenewAnswer::End),
         ] {
             fixture.executes(running, kept);
-            let expected = RenewAnswer { next, run: with_run.then(run) };
             assert_eq!(renew(EXECUTION, None, &fixture.deps).await, Ok(expected));
             assert_eq!(fixture.lock("S"), before, "nothing was renewed");
         }
         fixture.wait(5 * 60_000).await;
         fixture.executes(false, None);
-        assert_eq!(renew(EXECUTION, None, &fixture.deps).await, Ok(RenewAnswer { next: RenewNext::End, run: None }));
+        assert_eq!(renew(EXECUTION, None, &fixture.deps).await, Ok(RenewAnswer::End));
     }
 
     /// The state machine then waits and tries again.

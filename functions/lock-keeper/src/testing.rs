@@ -4,10 +4,7 @@ use std::collections::HashSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use ebb_core::guardrails::Guardrails;
-use ebb_core::ports::{BucketError, BucketErrorKind, Execution, ExecutionsError};
-use ebb_core::run::run_id;
-use ebb_core::{Millis, Run, RunError, RunResult, StackKey};
+use ebb_core::{BucketError, BucketErrorKind, Execution, Guardrails, Millis, Run, RunResult, StackKey, run_id};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 
 use crate::Deps;
@@ -80,11 +77,11 @@ impl Fixture {
     }
 
     pub(crate) fn lose_executions(&self) {
-        self.account.executes(Err(ExecutionsError("throttled".into())));
+        self.account.executes(Err(RunResult::Error.because("throttled")));
     }
 
     pub(crate) fn lose_bucket(&self) {
-        self.account.refuses(Some(RunError::new(RunResult::BucketNotFound, "no such bucket")));
+        self.account.refuses(Some(RunResult::BucketNotFound.because("no such bucket")));
     }
 
     pub(crate) fn put(&self, key: &str, body: &str) {

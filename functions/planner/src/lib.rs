@@ -16,12 +16,12 @@ mod tests;
 
 use std::sync::Mutex;
 
-use ebb_core::Run;
-use ebb_core::guardrails::Guardrails;
 use ebb_core::payload::PlannerRequest;
-use ebb_core::ports::{Bucket, Services};
+use ebb_core::ports::Services;
 use ebb_core::sweep::payload::{Selected, StackResult};
-use ebb_runtime::lambda::{Failure, write};
+use ebb_core::{Bucket, Guardrails, Run};
+use ebb_runtime::Failure;
+use ebb_runtime::lambda::write;
 use ebb_store::StateIndex;
 use neighbours::Neighbourhood;
 use serde_json::Value;
@@ -35,7 +35,6 @@ pub struct Deps {
 }
 
 impl Deps {
-    /// The dependencies of a new container.
     pub fn new(services: Services, guardrails: Guardrails) -> Self {
         Deps { services, guardrails, warm: Mutex::default(), index: StateIndex::default() }
     }
@@ -45,7 +44,6 @@ impl Deps {
     }
 }
 
-/// Answers one request.
 pub async fn handle(request: PlannerRequest, deps: &Deps) -> Result<Value, Failure> {
     match request {
         PlannerRequest::Check { execution } => write(&check::check(&execution, deps).await?),

@@ -1,8 +1,4 @@
-//! The planner Lambda.
-
-use std::sync::Arc;
-
-use ebb_core::guardrails::Guardrails;
+use ebb_core::Guardrails;
 use ebb_planner::{Deps, handle};
 use ebb_runtime::{aws, lambda, serve};
 
@@ -10,10 +6,7 @@ use ebb_runtime::{aws, lambda, serve};
 async fn main() -> Result<(), lambda_runtime::Error> {
     let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok())?;
     let (services, _) = aws::services().await;
-    let deps = Arc::new(Deps::new(services, guardrails));
-    serve(|payload| {
-        let deps = deps.clone();
-        async move { handle(lambda::read(payload)?, &deps).await }
-    })
-    .await
+    let deps = Deps::new(services, guardrails);
+    // Without the box, the future is nested more deeply than rustc allows.
+    serve(async |payload| Box::pin(handle(lambda::read(payload)?, &deps)).await).await
 }

@@ -3,12 +3,11 @@
 
 use ebb_core::keys::needed_key;
 use ebb_core::payload::PlanNext;
-use ebb_core::ports::{Bucket, Put, When};
-use ebb_core::{Graph, RunError, RunRecord, plan, text};
-use ebb_store::at_once;
+use ebb_core::{Bucket, Graph, Put, Result, RunRecord, When, plan, text};
+use ebb_store::{at_once, try_at_once};
 
 /// Writes which keys the run's data needs, if the plan `next` begins a delete or can remove the state.
-pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) -> Result<(), RunError> {
+pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) -> Result<()> {
     let is_complete = next.answer.next == PlanNext::Finish && next.run_error.is_none();
     if next.run.dry_run || !(next.has_begun() || is_complete) {
         return Ok(());
@@ -16,16 +15,16 @@ pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) 
     let writes = plan::needed_keys(next, graph).into_iter().map(|(id, why)| async move {
         bucket.put(&needed_key(&id), Put { content_type: "text/plain", ..Put::json(why) }, When::Always).await
     });
-    at_once(writes).await.into_iter().try_for_each(|written| written.map(drop).map_err(|error| error.run_error()))
+    Ok(try_at_once(writes).await.map(drop)?)
 }
 
 /// Retains the run's keys that the data of earlier teardowns needs.
-pub(crate) async fn keep(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Graph) -> Result<(), RunError> {
+pub(crate) async fn keep(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Graph) -> Result<()> {
     let keys: Vec<_> = plan::own_keys(graph).into_iter().map(|(node, id)| (node, needed_key(id))).collect();
     let reads: Vec<_> = keys.iter().map(|(_, path)| bucket.get(path)).collect();
     let objects = at_once(reads).await;
     for ((node, path), object) in keys.iter().zip(objects) {
-        if let Some(object) = object.map_err(|error| error.run_error())? {
+        if let Some(object) = object? {
             let why = format!("{} (see {path})", text::cut(&String::from_utf8_lossy(&object.body), 400));
             plan::keep_key(&mut record.resources, &node.id, &why, record.at);
         }

@@ -3,29 +3,23 @@
 use std::collections::BTreeMap;
 
 use ebb_core::importers::{imports_of_unparsed, not_known};
-use ebb_core::keys::root_of;
 use ebb_core::lock::Reading;
 use ebb_core::neighbours::{Claims, Overlap};
 use ebb_core::plan::Neighbour;
-use ebb_core::ports::Bucket;
 use ebb_core::record::Exports;
-use ebb_core::state::{Import, Layout};
-use ebb_core::{Clock, Node, Run, RunError, RunResult, StackKey, StackRef, StateDoc, text};
+use ebb_core::state::Import;
+use ebb_core::{Bucket, Clock, Layout, Node, Result, Run, RunError, RunResult, StackKey, StackRef, StateDoc, root_of, text};
 use ebb_store::{Content, IndexedState, StateIndex, at_once};
 
-/// How many consumers the error names.
 const NAMED: usize = 12;
 
-/// What the check found if the run may continue.
 #[derive(Debug, Default)]
 pub(crate) struct Found {
     /// The resources (`stack/LogicalId`) that a neighbour records, too.
     pub(crate) shared: BTreeMap<String, Neighbour>,
-    /// Warnings for the report.
     pub(crate) warnings: Vec<String>,
 }
 
-/// What the check of the neighbours needs.
 #[derive(Clone, Copy)]
 pub(crate) struct Neighbourhood<'a> {
     pub(crate) bucket: &'a dyn Bucket,
@@ -34,7 +28,6 @@ pub(crate) struct Neighbourhood<'a> {
     pub(crate) run: &'a Run,
 }
 
-/// What one neighbour has to do with the run's stacks.
 #[derive(Default)]
 struct Answer {
     overlap: Overlap,
@@ -44,21 +37,20 @@ struct Answer {
 }
 
 impl Neighbourhood<'_> {
-    /// All neighbours.
-    pub(crate) async fn states(self) -> Result<Vec<IndexedState>, RunError> {
+    pub(crate) async fn states(self) -> Result<Vec<IndexedState>> {
         let run = self.run;
         let nested = format!("{}~", run.stack);
         let is_own =
             |other: &StackRef| other.region == run.region && (other.stack == run.stack || other.stack.starts_with(&nested));
         self.index.states(self.bucket, &run.prefix, is_own).await.map_err(|error| {
             let message = format!("Ebb does not know whether other stacks use {}: {error}", text::display(&run.stack));
-            RunError::new(error.run_error().run_result, message)
+            RunError::from(error).run_result.because(message)
         })
     }
 
     /// Checks all neighbours. `nodes` are the resources that are left. Refuses the run if a neighbour uses an exported value, as
     /// cdkd does, or if a state cannot be read.
-    pub(crate) async fn judge(self, states: Vec<IndexedState>, nodes: &[Node], exports: &Exports) -> Result<Found, RunError> {
+    pub(crate) async fn judge(self, states: Vec<IndexedState>, nodes: &[Node], exports: &Exports) -> Result<Found> {
         let run = self.run;
         let stack = text::display(&run.stack);
         let claims = Claims::of(nodes, &run.region, &exports.ids);
@@ -76,11 +68,7 @@ impl Neighbourhood<'_> {
         let (mut found, mut consumers) = (Found::default(), Vec::new());
         for (IndexedState { listed, .. }, answer) in answers.await {
             let answer = answer.map_err(|why| not_known(&format!("others use {stack}"), &why))?;
-            let name = format!(
-                "{} in {}",
-                text::display(&listed.stack),
-                text::display(listed.region.as_deref().unwrap_or("an unknown region"))
-            );
+            let name = text::display(&format!("{} in {}", listed.stack, listed.region.as_deref().unwrap_or("an unknown region")));
             found.warnings.extend(answer.warning);
             let is_import = |import: &&Import| exports.stacks.iter().any(|stack| import.reads(stack, &run.region));
             let before = consumers.len();
@@ -107,37 +95,33 @@ impl Neighbourhood<'_> {
         }
         consumers.sort();
         consumers.dedup();
-        let more = consumers.len().saturating_sub(NAMED);
-        consumers.truncate(NAMED);
-        let more = if more > 0 { format!("; and {more} more") } else { String::new() };
-        let message = format!("other stacks use values of {stack}: {}{more}", consumers.join("; "));
-        Err(RunError::new(RunResult::ActiveImports, message))
+        Err(RunResult::ActiveImports
+            .because(format!("other stacks use values of {stack}: {}", text::first(&consumers, NAMED, "; "))))
     }
 
-    async fn check_state(self, claims: &Claims, state: &IndexedState) -> Result<Answer, RunError> {
+    async fn check_state(self, claims: &Claims, state: &IndexedState) -> Result<Answer> {
         match &state.content {
             Content::Withheld(why) => Err(why.clone()),
             Content::Unparsed(body) => unparsed(claims, &state.listed.key, body),
             Content::Summary(entry) => {
                 let imports = entry.summary.imports.clone();
                 // The hashes contain the region, which the oldest states do not have.
-                let overlap = match state.listed.region.is_none() || claims.may_overlap(&entry.summary) {
-                    true => return self.compare(claims, state, imports).await,
-                    false => Overlap::default(),
-                };
-                Ok(Answer { overlap, imports, is_parsed: true, warning: None })
+                match state.listed.region.is_none() || claims.may_overlap(&entry.summary) {
+                    true => self.compare(claims, state, imports).await,
+                    false => Ok(Answer { imports, is_parsed: true, ..Answer::default() }),
+                }
             }
         }
     }
 
     /// Compares with the neighbour's state, because the index contains only hashes.
-    async fn compare(self, claims: &Claims, state: &IndexedState, imports: Vec<Import>) -> Result<Answer, RunError> {
+    async fn compare(self, claims: &Claims, state: &IndexedState, imports: Vec<Import>) -> Result<Answer> {
         let listed = &state.listed;
         // Like cdkd, Ebb takes a state without a region for one of the run's region.
         let region = listed.region.as_deref().unwrap_or(&self.run.region);
         // The lock is read before the state. If the neighbour's teardown ends in between, the state already shows its result.
         let is_torn_down = self.is_torn_down(&StackKey::new(&self.run.prefix, &listed.stack, region)).await?;
-        let Some(object) = self.bucket.get(&listed.key).await.map_err(|error| error.run_error())? else {
+        let Some(object) = self.bucket.get(&listed.key).await? else {
             return Ok(Answer::default());
         };
         let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
@@ -151,15 +135,15 @@ impl Neighbourhood<'_> {
     }
 
     /// Whether a teardown of the stack is running. Only then does the stack give up the resources that its state marks.
-    async fn is_torn_down(self, key: &StackKey) -> Result<bool, RunError> {
-        let lock = self.bucket.get(&key.lock()).await.map_err(|error| error.run_error())?;
+    async fn is_torn_down(self, key: &StackKey) -> Result<bool> {
+        let lock = self.bucket.get(&key.lock()).await?;
         Ok(lock.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(self.clock.now(), lock.date)))
     }
 }
 
 /// Searches the text of a state that is malformed or has a newer version.
-fn unparsed(claims: &Claims, key: &str, body: &[u8]) -> Result<Answer, RunError> {
-    let imports = imports_of_unparsed(body).map_err(|why| RunError::new(why.run_result, format!("{key}: {}", why.message)))?;
+fn unparsed(claims: &Claims, key: &str, body: &[u8]) -> Result<Answer> {
+    let imports = imports_of_unparsed(body).map_err(|why| why.run_result.because(format!("{key}: {}", why.message)))?;
     let warning = imports.as_ref().err().map(|why| {
         text::display(&format!("Ebb could not parse {key}, so it only searched the text for shared resources: {why}"))
     });

@@ -5,20 +5,20 @@
 use std::collections::BTreeMap;
 
 use ebb_core::lock::FenceView;
-use ebb_core::payload::{FailState, FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
-use ebb_core::plan::{self, CriticalPath, PlanContext};
-use ebb_core::ports::Bucket;
-use ebb_core::record::ResourceRecord;
+use ebb_core::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
+use ebb_core::plan::PlanContext;
 use ebb_core::run::summary;
-use ebb_core::{Code, Graph, Millis, Node, Run, RunError, RunRecord, RunResult, StackKey, Status, text};
+use ebb_core::{
+    Bucket, Code, CriticalPath, FailState, Graph, Millis, Node, ResourceRecord, Result, Run, RunError, RunRecord, RunResult,
+    StackKey, Status, plan, text,
+};
 use ebb_finalizer::{finish, finish_planned, mark_removed};
-use ebb_runtime::lambda::Failure;
-use ebb_store::at_once::at_once;
+use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
 use ebb_store::kept_file::check_kept;
-use ebb_store::lock;
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
+use ebb_store::{at_once, lock};
 
 use crate::survey::{Survey, survey};
 use crate::{Deps, needed_keys};
@@ -41,20 +41,17 @@ const TRY_AGAIN_SECONDS: u64 = 15;
 /// How long the bucket may fail before the run ends with the error, in milliseconds.
 const LONGEST_ERROR: Millis = 10 * 60_000;
 
-/// Returns the next plan of a drive.
 pub(crate) async fn plan(request: &PlanRequest, deps: &Deps) -> Result<PlanAnswer, Failure> {
     let run = &request.run;
     let mut warm = std::mem::take(&mut *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner));
     if warm.run_id != run.run_id {
         warm = Warm { run_id: run.run_id.clone(), files: Files::default() };
     }
-    let answer = match deps.services.accounts.bucket(run).await {
-        Ok(bucket) => {
-            let planner = Planner { deps, bucket: &*bucket, run, began: deps.services.clock.now() };
-            planner.answer(request, &mut warm.files).await
-        }
-        Err(run_error) => Err(run_error),
+    let answer = async {
+        let bucket = deps.services.accounts.bucket(run).await?;
+        Planner { deps, bucket: &*bucket, run, began: deps.services.clock.now() }.answer(request, &mut warm.files).await
     };
+    let answer = answer.await;
     *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = warm;
     Ok(match answer {
         Ok(answer) => {
@@ -99,7 +96,7 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    async fn answer(&self, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer, RunError> {
+    async fn answer(&self, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
         let clock = &*self.deps.services.clock;
         let first = request.step == 0 && request.drive == 1;
         let survey = async { if first { Some(self.survey().await) } else { None } };
@@ -121,7 +118,7 @@ impl Planner<'_> {
         lock?;
         self.fence_nested(record.stacks.keys().map(|stack| self.run.key().sibling(stack)).collect()).await?;
         if record.ended.is_some() {
-            return Err(RunError::new(RunResult::LockLost, "the run has already ended"));
+            return Err(RunResult::LockLost.because("the run has already ended"));
         }
         if record.step < request.step {
             return Err(lost("is older than the drive's last step"));
@@ -163,7 +160,7 @@ impl Planner<'_> {
         seen: u64,
         request: &PlanRequest,
         files: &mut Files,
-    ) -> Result<PlanAnswer, RunError> {
+    ) -> Result<PlanAnswer> {
         let ends = next.answer.next == PlanNext::Finish;
         if ends {
             mark_removed(&mut next);
@@ -173,7 +170,7 @@ impl Planner<'_> {
             Err(ChangeError::Changed) => {
                 return self.overtaken(seen, request, files).await?.ok_or_else(|| lost("was changed by someone else"));
             }
-            Err(ChangeError::Failed(error)) => return Err(error.run_error()),
+            Err(ChangeError::Failed(error)) => return Err(error.into()),
         };
         if ends {
             let step = next.step;
@@ -188,7 +185,7 @@ impl Planner<'_> {
     }
 
     /// Ends a run whose last plan is recorded. Reads the record and the locks again.
-    async fn finish_again(&self, step: u64) -> Result<PlanAnswer, RunError> {
+    async fn finish_again(&self, step: u64) -> Result<PlanAnswer> {
         ended_with(finish(self.run, &self.deps.services).await, step)
     }
 
@@ -210,7 +207,7 @@ impl Planner<'_> {
     }
 
     /// During a pause, a person may have decided to keep the stack.
-    async fn judge_kept(&self, record: &mut RunRecord) -> Result<(), RunError> {
+    async fn judge_kept(&self, record: &mut RunRecord) -> Result<()> {
         match check_kept(self.bucket, &*self.deps.services.clock, &self.run.key()).await {
             Ok(()) => {}
             Err(kept) if kept.run_result == RunResult::Refused => {
@@ -222,18 +219,11 @@ impl Planner<'_> {
         Ok(())
     }
 
-    async fn judge_neighbours(
-        &self,
-        record: &mut RunRecord,
-        graph: &Graph,
-        critical_path: &CriticalPath,
-    ) -> Result<(), RunError> {
+    async fn judge_neighbours(&self, record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath) -> Result<()> {
         let neighbourhood = self.deps.neighbourhood(self.bucket, self.run);
         match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports).await {
             Ok(found) => plan::share(record, graph, critical_path, &found.shared),
-            Err(run_error) if run_error.run_result == RunResult::ActiveImports => {
-                record.run_error.get_or_insert(run_error);
-            }
+            Err(run_error) if run_error.run_result == RunResult::ActiveImports => _ = record.run_error.get_or_insert(run_error),
             Err(run_error) => return Err(run_error),
         }
         record.neighbours_at = self.deps.services.clock.now();
@@ -241,11 +231,8 @@ impl Planner<'_> {
     }
 
     /// Reads the run's stacks for the first plan. It repeats the refusals of `check`, now with the lock.
-    async fn survey(&self) -> Result<Result<Option<Survey>, RunError>, RunError> {
-        let nested = async {
-            let tree = lock::tree(self.bucket, self.run).await.map_err(|error| error.run_error())?;
-            self.fence_nested(tree).await
-        };
+    async fn survey(&self) -> Result<Result<Option<Survey>>> {
+        let nested = async { self.fence_nested(lock::tree(self.bucket, self.run).await?).await };
         // `check` has already refused a state without a region if the request contained none.
         let survey = survey(self.deps.neighbourhood(self.bucket, self.run), &self.deps.guardrails, true);
         // Both at the same time: the run has had the locks since before this plan.
@@ -253,20 +240,17 @@ impl Planner<'_> {
         nested.map(|()| surveyed)
     }
 
-    /// The first plan.
-    async fn begin(
-        &self,
-        surveyed: Result<Option<Survey>, RunError>,
-        request: &PlanRequest,
-        files: &mut Files,
-    ) -> Result<PlanAnswer, RunError> {
+    async fn begin(&self, surveyed: Result<Option<Survey>>, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
         // The states that an earlier try has read may be out of date.
         *files = Files::default();
         let (mut record, graph) = match surveyed {
             Ok(Some(survey)) => self.first_record(survey, files),
-            Ok(None) => (RunRecord { absent: true, ..self.empty_record()? }, Graph::build(Vec::new())?),
             Err(run_error) if run_error.run_result == RunResult::Error => return Err(run_error),
-            Err(run_error) => (RunRecord { run_error: Some(run_error), ..self.empty_record()? }, Graph::build(Vec::new())?),
+            nothing => {
+                let graph = Graph::build(Vec::new())?;
+                let record = plan::begin(self.run.clone(), &graph, BTreeMap::new(), Vec::new(), self.deps.services.clock.now());
+                (RunRecord { absent: nothing.is_ok(), run_error: nothing.err(), ..record }, graph)
+            }
         };
         let critical_path = CriticalPath::of(&graph);
         let now = self.deps.services.clock.now();
@@ -276,11 +260,6 @@ impl Planner<'_> {
         needed_keys::write(self.bucket, &record, &graph).await?;
         set_digests(&mut record, files);
         self.carry_out(record, None, 0, request, files).await
-    }
-
-    fn empty_record(&self) -> Result<RunRecord, RunError> {
-        let graph = Graph::build(Vec::new())?;
-        Ok(plan::begin(self.run.clone(), &graph, BTreeMap::new(), Vec::new(), self.deps.services.clock.now()))
     }
 
     fn first_record(&self, survey: Survey, files: &mut Files) -> (RunRecord, Graph) {
@@ -308,7 +287,7 @@ impl Planner<'_> {
     }
 
     /// The answer of another call that has already written a step after `seen`. `None` if there is none.
-    async fn overtaken(&self, seen: u64, request: &PlanRequest, files: &mut Files) -> Result<Option<PlanAnswer>, RunError> {
+    async fn overtaken(&self, seen: u64, request: &PlanRequest, files: &mut Files) -> Result<Option<PlanAnswer>> {
         let recorded = record_file::read(self.bucket, self.run).await?.ok_or_else(|| lost("was deleted"))?;
         if recorded.record.step <= seen.max(request.step) {
             return Ok(None);
@@ -321,7 +300,7 @@ impl Planner<'_> {
     }
 
     /// Fails unless the run holds these locks, and they are open and last long enough. A dry run has no locks.
-    async fn fence(&self, keys: Vec<StackKey>) -> Result<(), RunError> {
+    async fn fence(&self, keys: Vec<StackKey>) -> Result<()> {
         if self.run.dry_run {
             return Ok(());
         }
@@ -329,26 +308,23 @@ impl Planner<'_> {
         at_once(checks).await.into_iter().collect()
     }
 
-    /// Like `fence`, for the nested stacks only.
-    async fn fence_nested(&self, mut stacks: Vec<StackKey>) -> Result<(), RunError> {
+    async fn fence_nested(&self, mut stacks: Vec<StackKey>) -> Result<()> {
         stacks.retain(|key| *key != self.run.key());
         self.fence(stacks).await
     }
 
-    async fn check_lock(&self, key: StackKey) -> Result<(), RunError> {
+    async fn check_lock(&self, key: StackKey) -> Result<()> {
         let clock = &*self.deps.services.clock;
-        let view = lock::read_fence(self.bucket, clock, &key, self.run).await.map_err(|error| error.run_error())?;
-        if view.is_open(clock.now()) {
-            return Ok(());
-        }
+        let view = lock::read_fence(self.bucket, clock, &key, self.run).await?;
         let why = match view {
+            _ if view.is_open(clock.now()) => return Ok(()),
             FenceView::Shut(shut) => shut.to_string(),
             FenceView::Open { .. } => "reading it took too long".to_owned(),
         };
-        Err(RunError::new(RunResult::LockLost, format!("{}: {why}", text::ascii(&key.stack))))
+        Err(RunResult::LockLost.because(format!("{}: {why}", text::ascii(&key.stack))))
     }
 
-    async fn reconcile(&self, record: &RunRecord, files: &mut Files) -> Result<(), RunError> {
+    async fn reconcile(&self, record: &RunRecord, files: &mut Files) -> Result<()> {
         let warnings = reconcile(self.bucket, &*self.deps.services.clock, record, files).await?;
         for warning in warnings {
             tracing::warn!(run = %record.run.run_id, %warning, "state");
@@ -356,36 +332,23 @@ impl Planner<'_> {
         Ok(())
     }
 
-    fn graph(&self, files: &Files) -> Result<Graph, RunError> {
+    fn graph(&self, files: &Files) -> Result<Graph> {
         Graph::build(Node::all(files.all().map(|file| (file.key.stack.as_str(), &file.doc))))
     }
 
     /// The answer for the record's step. It depends only on the record and its states, so a repeated call returns the same.
-    fn answer_of(&self, record: &RunRecord, files: &Files) -> Result<PlanAnswer, RunError> {
-        match record.answer.next {
-            PlanNext::Wave => Ok(answer_of(record, &self.graph(files)?, files)),
-            _ => Ok(answer_of(record, &Graph::build(Vec::new())?, files)),
+    fn answer_of(&self, record: &RunRecord, files: &Files) -> Result<PlanAnswer> {
+        let mut answer = blank(record.answer.next, record.step);
+        answer.seconds = (answer.next == PlanNext::Wait).then_some(record.answer.seconds.max(1));
+        if answer.next == PlanNext::Wave {
+            let graph = self.graph(files)?;
+            (answer.wave, answer.tasks) = (Some(record.wave), plan::tasks(record, &graph, &CriticalPath::of(&graph)));
         }
-    }
-}
-
-/// The answer for the record's step. `files` must match the record, because each task contains the position of its resource in
-/// the state.
-fn answer_of(record: &RunRecord, graph: &Graph, files: &Files) -> PlanAnswer {
-    let mut answer = blank(record.answer.next, record.step);
-    match record.answer.next {
-        PlanNext::Wave => {
-            answer.wave = Some(record.wave);
-            answer.tasks = plan::tasks(record, graph, &CriticalPath::of(graph));
-            for task in &mut answer.tasks {
-                let row = task.id.split_once('/');
-                task.span = row.and_then(|(stack, logical_id)| files.get(stack)?.span(logical_id));
-            }
+        for task in &mut answer.tasks {
+            task.span = task.id.split_once('/').and_then(|(stack, logical_id)| files.get(stack)?.span(logical_id));
         }
-        PlanNext::Wait => answer.seconds = Some(record.answer.seconds.max(1)),
-        PlanNext::Again | PlanNext::Finish | PlanNext::Stop => {}
+        Ok(answer)
     }
-    answer
 }
 
 /// Whether the run was paused since the last check of the neighbours.
@@ -399,11 +362,11 @@ fn is_ending(record: &RunRecord, request: &PlanRequest) -> bool {
 }
 
 /// The last answer of a drive. After an error, the drive tries again.
-fn ended_with(ended: Result<FinishAnswer, Failure>, step: u64) -> Result<PlanAnswer, RunError> {
-    let FinishAnswer { output, fail, .. } = ended.map_err(|failure| RunError::new(RunResult::Error, failure.message))?;
+fn ended_with(ended: Result<FinishAnswer, Failure>, step: u64) -> Result<PlanAnswer> {
+    let FinishAnswer { output, fail, .. } = ended.map_err(|failure| RunResult::Error.because(failure.message))?;
     Ok(PlanAnswer { output: Some(output), fail, ..blank(PlanNext::Finish, step) })
 }
 
 fn lost(why: &str) -> RunError {
-    RunError::new(RunResult::RunRecordLost, format!("the run record {why}"))
+    RunResult::RunRecordLost.because(format!("the run record {why}"))
 }

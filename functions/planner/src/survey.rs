@@ -3,13 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::guardrails::Guardrails;
-use ebb_core::keys::root_of;
-use ebb_core::ports::Bucket;
 use ebb_core::record::Exports;
 use ebb_core::self_protection::SelfProtection;
-use ebb_core::state::{Policy, RegionNote, Row};
-use ebb_core::{Clock, Graph, Node, Run, RunError, RunResult, StateDoc, text};
+use ebb_core::state::RegionNote;
+use ebb_core::{Graph, Guardrails, Node, Policy, Result, Row, Run, RunError, RunResult, StateDoc, root_of, text};
 use ebb_store::kept_file::check_kept;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::unfinished::Unfinished;
@@ -20,46 +17,35 @@ use crate::neighbours::{Found, Neighbourhood};
 /// How many levels deep stacks may be nested. More than two are rare.
 const MAX_DEPTH: usize = 5;
 
+/// Nested stacks whose state cannot be used. Their deletes fail, and their resources stay.
+type Broken = Vec<(String, RunError)>;
+
 /// A stack that may be torn down, with its nested stacks.
 #[derive(Debug)]
 pub(crate) struct Survey {
-    /// The state files by stack.
     pub(crate) files: BTreeMap<String, StateFile>,
-    /// The dependencies of the resources.
     pub(crate) graph: Graph,
-    /// Nested stacks whose state cannot be used. Their deletes fail, and their resources stay.
-    pub(crate) broken: Vec<(String, RunError)>,
+    pub(crate) broken: Broken,
     /// The orphans as `stack/LogicalId`.
     pub(crate) orphans: Vec<String>,
     /// The values that other stacks may use.
     pub(crate) exports: Exports,
-    /// The result of the neighbours' check.
     pub(crate) found: Found,
 }
 
 /// Reads and checks a run's stacks. `None` if there is no state. `region_given` says whether the request contains the region: it
 /// must if the state contains none.
-pub(crate) async fn survey(
-    neighbourhood: Neighbourhood<'_>,
-    guardrails: &Guardrails,
-    region_given: bool,
-) -> Result<Option<Survey>, RunError> {
-    let Neighbourhood { bucket, clock, run, .. } = neighbourhood;
+pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
     // Both at the same time: the list of the neighbours does not depend on the stack.
-    let (survey, states) = tokio::join!(tree(bucket, clock, run, guardrails, region_given), neighbourhood.states());
+    let (survey, states) = tokio::join!(tree(at, guardrails, region_given), at.states());
     let Some(mut survey) = survey? else { return Ok(None) };
-    survey.found = neighbourhood.judge(states?, survey.graph.nodes(), &survey.exports).await?;
+    survey.found = at.judge(states?, survey.graph.nodes(), &survey.exports).await?;
     Ok(Some(survey))
 }
 
 /// Like [`survey`], but without the neighbours, which a sweep has already read.
-pub(crate) async fn tree(
-    bucket: &dyn Bucket,
-    clock: &dyn Clock,
-    run: &Run,
-    guardrails: &Guardrails,
-    region_given: bool,
-) -> Result<Option<Survey>, RunError> {
+pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
+    let Neighbourhood { bucket, clock, run, .. } = at;
     let key = run.key();
     let (root, kept, unfinished) =
         tokio::join!(state_file::read(bucket, &key), check_kept(bucket, clock, &key), Unfinished::read(bucket, &key));
@@ -82,9 +68,8 @@ pub(crate) async fn tree(
     guardrails.check_stack(&run.stack)?;
     guardrails.check_region(&run.region)?;
 
-    let mut broken = Vec::new();
     let mut files = BTreeMap::from([(run.stack.clone(), root)]);
-    nested(bucket, run, guardrails, &mut files, &mut broken).await?;
+    let broken = nested(at, guardrails, &mut files).await?;
     let docs: Vec<_> = files.values().map(|file| &file.doc).collect();
     guardrails.check_state(&docs)?;
 
@@ -92,7 +77,7 @@ pub(crate) async fn tree(
     refuse_own(&nodes, run, guardrails, files.get(&run.stack).and_then(|file| file.kms_key.as_deref()))?;
     let orphans = files
         .iter()
-        .flat_map(|(stack, file)| file.doc.orphans().iter().map(move |id| format!("{stack}/{}", text::display(id))))
+        .flat_map(|(stack, file)| file.doc.orphans.iter().map(move |id| format!("{stack}/{}", text::display(id))))
         .collect();
     let graph = Graph::build(nodes)?;
     let exports = Exports::of(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)), &run.region);
@@ -102,8 +87,8 @@ pub(crate) async fn tree(
 /// Refuses a state without a region, unless the ID of a resource contains the run's account and region, as ARNs and queue URLs
 /// do, or the request sets `trustRegion`. In the wrong region Ebb would find no resource, and would remove all of them from the
 /// state although they exist.
-fn check_location(state: &StateDoc, run: &Run, region_given: bool) -> Result<(), RunError> {
-    let refuse = |message: &str| Err(RunError::new(RunResult::InvalidRequest, message));
+fn check_location(state: &StateDoc, run: &Run, region_given: bool) -> Result<()> {
+    let refuse = |message: &str| Err(RunResult::InvalidRequest.because(message));
     if !region_given {
         return refuse("the state contains no region: set `region` to the region of the stack's resources");
     }
@@ -125,13 +110,8 @@ fn check_location(state: &StateDoc, run: &Run, region_given: bool) -> Result<(),
 
 /// Reads the states of the nested stacks, level by level. A nested stack without state is already deleted. If its state cannot be
 /// used, its delete fails.
-async fn nested(
-    bucket: &dyn Bucket,
-    run: &Run,
-    guardrails: &Guardrails,
-    files: &mut BTreeMap<String, StateFile>,
-    broken: &mut Vec<(String, RunError)>,
-) -> Result<(), RunError> {
+async fn nested(at: Neighbourhood<'_>, guardrails: &Guardrails, files: &mut BTreeMap<String, StateFile>) -> Result<Broken> {
+    let (bucket, run, mut broken) = (at.bucket, at.run, Vec::new());
     let mut level = vec![run.stack.clone()];
     for depth in 0.. {
         let mut rows = Vec::new();
@@ -143,23 +123,19 @@ async fn nested(
             rows.extend(children.map(|row| (stack.clone(), row.logical_id)));
         }
         if rows.is_empty() {
-            return Ok(());
+            break;
         }
         if depth == MAX_DEPTH {
             let message = format!("stacks are nested more than {MAX_DEPTH} levels deep under {}", text::display(&run.stack));
-            return Err(RunError::new(RunResult::MalformedState, message));
+            return Err(RunResult::MalformedState.because(message));
         }
         level.clear();
         for (parent, logical_id) in rows {
             let child = format!("{parent}~{logical_id}");
             let key = run.key().sibling(&child);
             let (file, unfinished) = tokio::join!(state_file::read(bucket, &key), Unfinished::read(bucket, &key));
-            let file = match file {
-                Ok(None) => continue,
-                Ok(Some(file)) => file.doc.check_region(&run.region).map(|_| file),
-                Err(run_error) => Err(run_error),
-            };
-            match file {
+            let Some(file) = file.transpose() else { continue };
+            match file.and_then(|file| file.doc.check_region(&run.region).map(|_| file)) {
                 Ok(file) => {
                     guardrails.check_stack(&child)?;
                     unfinished?.refuse(&key, &file.doc)?;
@@ -173,7 +149,7 @@ async fn nested(
             }
         }
     }
-    Ok(())
+    Ok(broken)
 }
 
 /// Whether the state was read, but its content cannot be used.
@@ -181,15 +157,9 @@ pub(crate) fn is_invalid_state(run_result: RunResult) -> bool {
     matches!(run_result, RunResult::MalformedState | RunResult::UnsupportedVersion | RunResult::RegionMismatch)
 }
 
-/// Refuses a stack that contains a resource which this run needs.
-fn refuse_own(nodes: &[Node], run: &Run, guardrails: &Guardrails, state_key: Option<&str>) -> Result<(), RunError> {
+fn refuse_own(nodes: &[Node], run: &Run, guardrails: &Guardrails, state_key: Option<&str>) -> Result<()> {
     let role = run.target.as_ref().map(|target| target.role_arn.as_str());
     let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };
-    for node in nodes {
-        if let Some(reason) = own.reason(&node.row) {
-            let message = format!("{} is {reason}: Ebb never deletes what it needs to run", text::display(&node.id));
-            return Err(RunError::new(RunResult::Refused, message));
-        }
-    }
-    Ok(())
+    let Some((id, why)) = nodes.iter().find_map(|node| Some((&node.id, own.reason(&node.row)?))) else { return Ok(()) };
+    Err(RunResult::Refused.because(format!("Ebb never deletes what it needs to run, such as {id}: {why}")))
 }

@@ -4,12 +4,12 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use ebb_core::guardrails::Guardrails;
 use ebb_core::lock::{Identity, LockBody};
 use ebb_core::payload::{CheckAnswer, PlanAnswer, PlanRequest, PlannerRequest};
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Execution, ExecutionsError, Object};
-use ebb_core::run::run_id;
-use ebb_core::{Millis, Run, RunError, RunRecord, StackKey, TaskOutcome, TaskResult};
+use ebb_core::{
+    Bucket, BucketError, BucketErrorKind, Execution, Guardrails, Millis, Object, Run, RunError, RunRecord, StackKey, TaskOutcome,
+    TaskResult, run_id,
+};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
 
@@ -100,7 +100,7 @@ impl Fixture {
         self.deps = Deps::new(self.deps.services.clone(), guardrails(&vars));
     }
 
-    pub(crate) fn executes(&self, execution: Result<Option<Execution>, ExecutionsError>) {
+    pub(crate) fn executes(&self, execution: Result<Option<Execution>, RunError>) {
         self.account.executes(execution);
     }
 

@@ -8,6 +8,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::Cx;
+use crate::call::Result;
 
 impl Cx<'_> {
     /// Whether AWS has accepted the delete.
@@ -21,8 +22,7 @@ impl Cx<'_> {
         Progress::in_progress_with(callback_delay, message, CallbackContext { requested_at, ..CallbackContext::default() })
     }
 
-    /// AWS is deleting the resource, perhaps because of another request. Then Ebb does not know whether AWS takes a final
-    /// snapshot.
+    /// AWS is deleting the resource, perhaps because of another request. Then it may take no final snapshot.
     pub(crate) fn seen_deleting(&self, callback_delay: Duration, message: &'static str) -> Progress {
         match self.is_requested() || self.callback_context.final_snapshot.is_none() {
             true => self.requested(callback_delay, message),
@@ -35,6 +35,11 @@ impl Cx<'_> {
         let seconds = if self.is_requested() { 10 } else { self.known.times.p50.into() };
         self.requested(Duration::from_secs(seconds), message)
     }
+
+    /// Whether an earlier call stored a time under `key`, less than `limit` ago.
+    pub(crate) fn is_recent(&self, key: &str, limit: Duration) -> bool {
+        number(self, key).is_some_and(|at| self.since(at) < limit)
+    }
 }
 
 /// The state of a resource whose delete AWS accepts first and carries out later.
@@ -42,10 +47,27 @@ impl Cx<'_> {
 pub(crate) enum DeleteState {
     /// The resource does not exist, or AWS only keeps its record.
     Deleted,
-    /// AWS is deleting the resource.
     Deleting,
     /// The resource exists, and AWS does not show that it is being deleted.
     Exists,
+}
+
+/// Sends `delete` in the first call, and again if AWS is not deleting the resource. `delete` returns whether the resource existed.
+/// Returns `None` while `state` shows the resource.
+pub(crate) async fn delete_and_poll(
+    delete: impl Future<Output = Result<bool>>,
+    state: impl Future<Output = Result<DeleteState>>,
+    cx: &Cx<'_>,
+) -> Result<Option<Progress>> {
+    if !cx.is_requested() {
+        let existed = delete.await?;
+        return Ok((state.await? == DeleteState::Deleted).then(|| Progress::gone(!existed)));
+    }
+    match state.await? {
+        DeleteState::Deleted => Ok(Some(Progress::DELETED)),
+        DeleteState::Deleting => Ok(None),
+        DeleteState::Exists => delete.await.map(|_| None),
+    }
 }
 
 /// What an earlier call stored for the type's delete function, if it has the form `T`.
@@ -58,9 +80,12 @@ pub(crate) fn get<'a>(cx: &'a Cx<'_>, key: &str) -> Option<&'a Value> {
     cx.callback_context.provider.as_ref()?.get(key)
 }
 
-/// The text that an earlier call stored under `key`.
 pub(crate) fn text<'a>(cx: &'a Cx<'_>, key: &str) -> Option<&'a str> {
     get(cx, key).and_then(Value::as_str)
+}
+
+pub(crate) fn number(cx: &Cx<'_>, key: &str) -> Option<u64> {
+    get(cx, key)?.as_u64()
 }
 
 /// What earlier calls stored, together with `more`.

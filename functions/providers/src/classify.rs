@@ -89,15 +89,11 @@ const PASSING_TEXTS: &[Retry] = &[
     ("already being deleted", 10, 3600),
 ];
 
-/// What a failed call means for a resource of the type `known`.
 pub(crate) fn classify(call: &CallError, known: &Type) -> DeleteError {
     if call.fence_closed {
         return DeleteError::fence_closed(&call.message);
     }
-    let reason = match call.code.as_str() {
-        "" => Code::NoAnswer.into(),
-        code => Reason::aws(code),
-    };
+    let reason = if call.code.is_empty() { Code::NoAnswer.into() } else { Reason::aws(&call.code) };
     let mut kind = kind(call, known);
     if let (ErrorKind::Retry { after, .. } | ErrorKind::InUse { after, .. }, Some(asked)) = (&mut kind, call.retry_after) {
         *after = (*after).max(asked.min(LONGEST_RETRY_AFTER));
@@ -107,45 +103,28 @@ pub(crate) fn classify(call: &CallError, known: &Type) -> DeleteError {
 
 fn kind(call: &CallError, known: &Type) -> ErrorKind {
     let is_one_of = |errors: &[Match]| errors.iter().any(|error| matches(call, error));
-    if !call.of_another_resource && is_one_of(known.gone) {
-        return ErrorKind::AlreadyGone;
-    }
-    if is_one_of(known.protected) {
-        return ErrorKind::Protected;
-    }
-    if is_one_of(known.fatal) {
-        return ErrorKind::Fatal;
-    }
-    if let Some(((_, wait, budget), in_use)) = rule(call, known) {
-        let (after, give_up) = (seconds(wait), Some(seconds(budget)));
-        return match in_use {
-            true => ErrorKind::InUse { after, give_up, by: call.in_use_by.clone() },
-            false => ErrorKind::Retry { after, give_up },
-        };
-    }
-    if call.is(DENIALS) {
-        return ErrorKind::Denied;
-    }
-    if call.is(FINAL) {
-        return ErrorKind::Fatal;
-    }
-    if call.is(THROTTLES) || matches!(call.status, Some(429 | 503)) {
-        return ErrorKind::Retry { after: Duration::from_secs(4), give_up: None };
-    }
-    if call.is(CREDENTIALS) {
-        return ErrorKind::Retry { after: Duration::from_secs(10), give_up: Some(Duration::from_secs(120)) };
-    }
-    if call.code.is_empty() && call.status.is_none() || matches!(call.status, Some(500 | 502 | 504)) || call.is(FAULTS) {
-        return ErrorKind::Retry { after: Duration::from_secs(3), give_up: None };
-    }
+    let retry = |wait, budget: Option<u32>| ErrorKind::Retry { after: seconds(wait), give_up: budget.map(seconds) };
     let text = call.message.to_lowercase();
-    if is_protection(&call.code, &text) {
-        return ErrorKind::Protected;
+    let no_answer = call.code.is_empty() && call.status.is_none();
+    match known.retries().find(|((error, ..), _)| matches(call, error)) {
+        _ if !call.of_another_resource && is_one_of(known.gone) => ErrorKind::AlreadyGone,
+        _ if is_one_of(known.protected) => ErrorKind::Protected,
+        _ if is_one_of(known.fatal) => ErrorKind::Fatal,
+        Some(((_, wait, budget), true)) => {
+            ErrorKind::InUse { after: seconds(wait), give_up: Some(seconds(budget)), by: call.in_use_by.clone() }
+        }
+        Some(((_, wait, budget), false)) => retry(wait, Some(budget)),
+        None if call.is(DENIALS) => ErrorKind::Denied,
+        None if call.is(FINAL) => ErrorKind::Fatal,
+        None if call.is(THROTTLES) || matches!(call.status, Some(429 | 503)) => retry(4, None),
+        None if call.is(CREDENTIALS) => retry(10, Some(120)),
+        None if no_answer || matches!(call.status, Some(500 | 502 | 504)) || call.is(FAULTS) => retry(3, None),
+        None if is_protection(&call.code, &text) => ErrorKind::Protected,
+        None => {
+            let passing = PASSING_TEXTS.iter().find(|(fragment, ..)| says(call, &text, fragment));
+            passing.map_or(ErrorKind::Fatal, |&(_, wait, budget)| retry(wait, Some(budget)))
+        }
     }
-    if let Some(&(_, wait, budget)) = PASSING_TEXTS.iter().find(|(fragment, ..)| says(call, &text, fragment)) {
-        return ErrorKind::Retry { after: seconds(wait), give_up: Some(seconds(budget)) };
-    }
-    ErrorKind::Fatal
 }
 
 /// Whether the code or the message contains `fragment`. A name that people chose may contain it too
@@ -168,19 +147,9 @@ fn is_protection(code: &str, text: &str) -> bool {
     code.starts_with("OperationNotPermitted") || prevents || texts.iter().any(|t| text.contains(t))
 }
 
-/// Whether an error is the one that a rule names.
 pub(crate) fn matches(call: &CallError, rule: Match) -> bool {
-    match rule.split_once('~') {
-        None => call.code == rule,
-        Some((code, text)) => {
-            (code.is_empty() || call.code == code) && call.message.to_lowercase().contains(&text.to_lowercase())
-        }
-    }
-}
-
-/// The type's rule for a passing error, and whether the error means that other resources use this one.
-fn rule(call: &CallError, known: &Type) -> Option<(Retry, bool)> {
-    known.retries().find(|((error, ..), _)| matches(call, error))
+    let Some((code, text)) = rule.split_once('~') else { return call.code == rule };
+    (code.is_empty() || call.code == code) && call.message.to_lowercase().contains(&text.to_lowercase())
 }
 
 /// Whether the error means that other resources use this one: the provider then finds out which.

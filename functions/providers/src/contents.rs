@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use aws_smithy_async::future::pagination_stream::PaginationStream;
 use ebb_core::{Code, DeleteError, ErrorKind, Preflight};
 
 use crate::Cx;
-use crate::call::ProviderError;
+use crate::call::{ProviderError, Result};
 
 /// How many things the container may have. `None` if the delete does not need to be refused, or only the delete can tell.
 pub(crate) fn limit(cx: &Cx<'_>) -> Option<usize> {
@@ -26,6 +27,23 @@ pub(crate) fn preflight(count: usize, limit: usize, found: &str) -> Preflight {
 pub(crate) fn not_empty(reason: Code, message: impl Into<String>) -> ProviderError {
     let kind = ErrorKind::Retry { after: Duration::from_secs(3), give_up: Some(Duration::from_secs(60)) };
     DeleteError { kind, ..DeleteError::fatal(reason, message) }.into()
+}
+
+/// Counts the items of a list until there are more than `limit`.
+pub(crate) async fn count<T, E>(mut items: PaginationStream<Result<T, E>>, limit: usize) -> Result<usize, E> {
+    let mut count = 0;
+    while count <= limit && items.try_next().await?.is_some() {
+        count += 1;
+    }
+    Ok(count)
+}
+
+/// Refuses the delete of something that the stack does not record, unless the request allows it. `found` says what it is in.
+pub(crate) fn may_delete(found: &str, name: &str, cx: &Cx<'_>) -> Result<()> {
+    let message = format!(
+        "{found} that the stack does not record, for example {name}: Ebb deletes them only if the request sets deleteData"
+    );
+    if cx.run.options.delete_data { Ok(()) } else { Err(ProviderError::refuse(Code::DataGuard, message)) }
 }
 
 #[cfg(test)]

@@ -1,7 +1,6 @@
 //! Chooses what deletes a resource, by the same rules as cdkd.
 
-use ebb_core::ports::provider::{ProvisionedBy, is_masked};
-use ebb_core::{Code, DeleteError, Options, Resource, final_snapshot};
+use ebb_core::{Code, DeleteError, Options, ProvisionedBy, Resource, final_snapshot, is_masked};
 use ebb_types::{Method, cannot_delete, is_third_party, registry};
 
 /// What deletes a resource under the request's options, or why nothing can delete it. With `extra_policy`, the worker has

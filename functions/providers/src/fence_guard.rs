@@ -1,7 +1,6 @@
 //! The fence inside the AWS clients: they refuse every mutating call while the fence of the current delete is closed. A
 //! provider cannot forget the check, and a mutating call outside a delete is refused too.
 
-use std::fmt;
 use std::sync::Arc;
 
 use aws_smithy_runtime_api::box_error::BoxError;
@@ -22,16 +21,9 @@ pub async fn with_fence<T>(fence: Arc<dyn Fence>, future: impl Future<Output = T
 }
 
 /// The call was not sent: Ebb does not own the lock, the lock is closed or about to expire, or Ebb read it too long ago.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("the fence is closed: no call that changes something may start")]
 pub(crate) struct FenceClosed;
-
-impl fmt::Display for FenceClosed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the fence is closed: no call that changes something may start")
-    }
-}
-
-impl std::error::Error for FenceClosed {}
 
 /// Part of every client's configuration.
 #[derive(Debug)]

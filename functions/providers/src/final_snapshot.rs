@@ -1,18 +1,14 @@
 //! Final snapshots: their names, how long Ebb waits for them, and how the report names them. If a snapshot fails, Ebb keeps
 //! the resource. Some deletes take the snapshot themselves and only get its name (`planned`). For other types Ebb takes the
 //! snapshot first and waits until it is complete (`SnapshotInProgress`); Cloud Control deletes some of these
-//! (`then_cloud_control`).
+//! (`by_cloud_control`).
 
-use std::time::Duration;
-
-use ebb_core::{CallbackContext, Code, DeleteError, ErrorKind, Millis, Progress, Resource, text};
+use aws_smithy_async::future::pagination_stream::PaginationStream;
+use ebb_core::text;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
-use crate::call::{DeleteResult, ProviderError};
-use crate::classify::classify;
+use crate::prelude::*;
 use crate::services::cloud_control;
-use crate::{Cx, callback_context};
 
 /// The longest name in bytes that RDS, DocumentDB, Neptune and Redshift take.
 pub(crate) const LONGEST: usize = 255;
@@ -30,7 +26,6 @@ pub(crate) fn name(id: &str, longest: usize, at: Millis) -> String {
     format!("{}{INFIX}{date}-{time}", base(id, longest))
 }
 
-/// Whether `name` is a name of a final snapshot of `id`, taken at any time.
 pub(crate) fn is_name_of(name: &str, id: &str, longest: usize) -> bool {
     let at = name.strip_prefix(base(id, longest).as_str()).and_then(|rest| rest.strip_prefix(INFIX));
     let digits = |part: &str, count| part.len() == count && part.bytes().all(|b| b.is_ascii_digit());
@@ -71,7 +66,6 @@ const MAX_WAIT: Duration = Duration::from_secs(3600);
 /// How long AWS may not find a new snapshot.
 const MISSING: Duration = Duration::from_secs(120);
 
-/// Whether the resource's data is saved.
 #[expect(clippy::large_enum_variant, reason = "one exists at a time")]
 pub(crate) enum Saved {
     /// The data is in the complete snapshot of this name.
@@ -82,20 +76,15 @@ pub(crate) enum Saved {
     NotYet(Progress),
 }
 
-/// The state of a snapshot, as AWS answers it.
 pub(crate) enum State {
-    /// The resource may be deleted.
     Complete,
-    /// AWS is taking it.
     UnderWay,
     /// It ended with this status and will never be complete.
     Ended(String),
-    /// AWS does not find it.
     Missing,
 }
 
 impl State {
-    /// From a status of ElastiCache or Redshift.
     pub(crate) fn of(status: Option<&str>) -> State {
         match status.unwrap_or_default() {
             "available" => State::Complete,
@@ -108,7 +97,6 @@ impl State {
 /// A snapshot that is being taken, as the callback context holds it.
 #[derive(Clone, Deserialize, Serialize)]
 pub(crate) struct SnapshotInProgress {
-    /// Its name or id.
     pub(crate) snapshot: String,
     since: Millis,
     /// Since when AWS does not find it.
@@ -122,7 +110,6 @@ impl SnapshotInProgress {
         callback_context::read(cx)
     }
 
-    /// A snapshot that this call started or found.
     pub(crate) fn begun(snapshot: impl Into<String>, cx: &Cx<'_>) -> Self {
         SnapshotInProgress { snapshot: snapshot.into(), since: cx.clock.now(), missing: None }
     }
@@ -132,14 +119,9 @@ impl SnapshotInProgress {
         Progress::in_progress_with(CALLBACK_DELAY, format!("the final snapshot {} is being taken", self.snapshot), json!(self))
     }
 
-    /// What the state of the snapshot means for the resource.
-    ///
-    /// # Errors
-    /// `FinalSnapshotFailed` if the snapshot will never be complete, `FinalSnapshotTimeout` after an hour.
-    pub(crate) fn seen(self, state: State, cx: &Cx<'_>) -> Result<Saved, ProviderError> {
+    pub(crate) fn seen(self, state: State, cx: &Cx<'_>) -> Result<Saved> {
         let now = cx.clock.now();
         let missing = matches!(state, State::Missing).then(|| self.missing.unwrap_or(now));
-        let passed = |since: Millis| Duration::from_millis(now.saturating_sub(since));
         let under_way = SnapshotInProgress { missing, ..self };
         let name = &under_way.snapshot;
         match state {
@@ -147,14 +129,14 @@ impl SnapshotInProgress {
             State::Ended(status) => {
                 return Err(failed(format!("the final snapshot {name} ended with status {status}: Ebb keeps the resource")));
             }
-            State::Missing if missing.is_some_and(|since| passed(since) >= MISSING) => {
+            State::Missing if missing.is_some_and(|since| cx.since(since) >= MISSING) => {
                 return Err(failed(format!("AWS does not find the final snapshot {name}: Ebb keeps the resource")));
             }
             State::UnderWay | State::Missing => {}
         }
-        if passed(under_way.since) >= MAX_WAIT {
+        if cx.since(under_way.since) >= MAX_WAIT {
             let message = format!("the final snapshot {name} is not complete after an hour: Ebb keeps the resource");
-            return Err(DeleteError::fatal(Code::FinalSnapshotTimeout, message).into());
+            return Err(ProviderError::refuse(Code::FinalSnapshotTimeout, message));
         }
         Ok(Saved::NotYet(under_way.in_progress()))
     }
@@ -162,48 +144,68 @@ impl SnapshotInProgress {
 
 /// There is no final snapshot, so Ebb keeps the resource.
 pub(crate) fn failed(message: impl Into<String>) -> ProviderError {
-    DeleteError::fatal(Code::FinalSnapshotFailed, message).into()
+    ProviderError::refuse(Code::FinalSnapshotFailed, message)
 }
 
-/// Deletes a resource through Cloud Control. If the deletion policy asks for a snapshot, `saved` takes it first.
-pub(crate) async fn then_cloud_control(
-    saved: impl Future<Output = Result<Saved, ProviderError>> + Send,
+/// Runs `delete`. If the deletion policy asks for a snapshot, `saved` takes it first, and the progress has its name.
+pub(crate) async fn then_delete(
+    saved: impl Future<Output = Result<Saved>>,
+    delete: impl Future<Output = DeleteResult>,
     r: &Resource,
     cx: &Cx<'_>,
 ) -> DeleteResult {
     // After the delete was requested, there is nothing more to save.
-    let name = match r.snapshot && planned(cx).is_none() && !cx.is_requested() {
-        true => match saved.await? {
-            Saved::NotYet(progress) => return Ok(progress),
-            Saved::In(name) => Some(name),
-            Saved::Nothing => None,
-        },
-        false => None,
+    if !r.snapshot || planned(cx).is_some() || cx.is_requested() {
+        return delete.await;
+    }
+    let name = match saved.await? {
+        Saved::NotYet(progress) => return Ok(progress),
+        Saved::Nothing => return delete.await,
+        Saved::In(name) => name,
     };
-    let progress = match cloud_control::delete(r, cx).await {
-        // The type's own rules decide about errors that Cloud Control's rules do not know.
-        Err(ProviderError::Call(call)) => match classify(&call, &cloud_control::ERRORS) {
-            DeleteError { kind: ErrorKind::Fatal, .. } => return Err(ProviderError::Call(call)),
-            DeleteError { kind: ErrorKind::AlreadyGone, .. } => Progress::AlreadyGone,
-            error => return Err(ProviderError::Ours(error)),
-        },
-        answer => answer?,
-    };
-    Ok(saved_in(name, progress))
+    let mut progress = delete.await?;
+    match &mut progress {
+        Progress::InProgress { context, .. } => context.final_snapshot = Some(name),
+        Progress::Deleted { .. } | Progress::AlreadyGone => progress = Progress::deleted_with(format!("final snapshot: {name}")),
+        Progress::Skipped { .. } => {}
+    }
+    Ok(progress)
 }
 
-/// Adds the name of the final snapshot to the progress of the delete.
-pub(crate) fn saved_in(name: Option<String>, progress: Progress) -> Progress {
-    match (progress, name) {
-        (Progress::InProgress { callback_delay, message, context }, Some(name)) => {
-            let context = CallbackContext { final_snapshot: Some(name), ..context };
-            Progress::InProgress { callback_delay, message, context }
-        }
-        (Progress::Deleted { .. } | Progress::AlreadyGone, Some(name)) => {
-            Progress::deleted_with(format!("final snapshot: {name}"))
-        }
-        (progress, _) => progress,
+/// Deletes a resource through Cloud Control. The type's own rules decide about errors that Cloud Control's rules do not know.
+pub(crate) async fn by_cloud_control(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    match cloud_control::delete(r, cx).await {
+        Err(ProviderError::Call(call)) => match classify(&call, &cloud_control::ERRORS) {
+            DeleteError { kind: ErrorKind::Fatal, .. } => Err(call.into()),
+            DeleteError { kind: ErrorKind::AlreadyGone, .. } => Ok(Progress::AlreadyGone),
+            error => Err(error.into()),
+        },
+        answer => answer,
     }
+}
+
+/// Waits for the snapshot that an earlier call started, or else for a new one. `create` returns `None` without a resource.
+pub(crate) async fn begin(
+    under_way: Option<String>,
+    create: impl Future<Output = Result<Option<String>>>,
+    cx: &Cx<'_>,
+) -> Result<Saved> {
+    let name = if under_way.is_some() { under_way } else { create.await? };
+    Ok(name.map_or(Saved::Nothing, |name| Saved::NotYet(SnapshotInProgress::begun(name, cx).in_progress())))
+}
+
+/// Searches the first ten pages of a list of snapshots. After an error, Ebb takes a new snapshot.
+pub(crate) async fn search<P, E: Into<CallError>>(
+    mut pages: PaginationStream<Result<P, E>>,
+    name_in: impl Fn(P) -> Option<String>,
+) -> Option<String> {
+    let warn = |error: E| tracing::warn!(code = error.into().code, "snapshots cannot be listed: Ebb takes a new one");
+    for _ in 0..10 {
+        if let Some(name) = name_in(pages.next().await?.map_err(warn).ok()?) {
+            return Some(name);
+        }
+    }
+    None
 }
 
 #[cfg(test)]

@@ -1,16 +1,32 @@
 //! Reads recorded ids for AWS calls: refuses masked and empty ids, and splits composite ids at their `|`.
 
-use ebb_core::Resource;
-use ebb_core::ports::provider::{Masked, is_masked};
+use ebb_core::ports::provider::Masked;
+use ebb_core::{Resource, is_masked};
 
-use crate::call::ProviderError;
+use crate::call::{ProviderError, Result};
 
-/// The recorded id, if a call can use it.
-pub(crate) fn physical_id<'r>(r: &'r Resource, expected: &str) -> Result<&'r str, ProviderError> {
-    if is_masked(&r.physical_id) {
-        return Err(Masked { property: "physicalId".into() }.into());
-    }
-    if fits_path(&r.physical_id) { Ok(&r.physical_id) } else { Err(ProviderError::malformed_id(expected)) }
+pub(crate) fn physical_id<'r>(r: &'r Resource, expected: &str) -> Result<&'r str> {
+    Some(unmasked_id(r)?).filter(|id| fits_path(id)).ok_or_else(|| ProviderError::malformed_id(expected))
+}
+
+pub(crate) fn unmasked_id(r: &Resource) -> Result<&str, Masked> {
+    if is_masked(&r.physical_id) { Err(Masked { property: "physicalId".into() }) } else { Ok(&r.physical_id) }
+}
+
+/// A property without which no call can address the resource.
+pub(crate) fn required<'r>(r: &'r Resource, name: &str) -> Result<&'r str> {
+    r.address(name)?.ok_or_else(|| ProviderError::missing(name))
+}
+
+/// A whole number, which cdkd records as a number or as a text.
+pub(crate) fn integer(r: &Resource, property: &str) -> Option<i32> {
+    let value = r.properties.get(property)?;
+    value.as_i64().or_else(|| value.as_str()?.parse().ok())?.try_into().ok()
+}
+
+/// Compares identifiers that are not case-sensitive.
+pub(crate) fn is_same(found: Option<&str>, recorded: &str) -> bool {
+    found.is_some_and(|found| found.eq_ignore_ascii_case(recorded))
 }
 
 /// Whether a call can use this part of an id in its path. A dot segment would address the parent.
@@ -18,7 +34,6 @@ pub(crate) fn fits_path(part: &str) -> bool {
     !matches!(part, "" | "." | "..")
 }
 
-/// The parts of an id that has exactly `N` of them.
 pub(crate) fn parts<const N: usize>(id: &str) -> Option<[&str; N]> {
     let parts: Vec<&str> = id.split('|').collect();
     let parts: [&str; N] = parts.try_into().ok()?;
@@ -30,13 +45,12 @@ pub(crate) fn parts<const N: usize>(id: &str) -> Option<[&str; N]> {
 pub(crate) enum Parent {
     First,
     Last,
-    /// Ebb does not know it.
     Unknown,
 }
 
 /// The parent and the child of a resource. The recorded id is either the child alone, with the parent in `property`, or both
 /// joined by `|`. In a joined id, the part that equals the recorded parent is the parent.
-pub(crate) fn child<'r>(r: &'r Resource, property: &str, parent: Parent) -> Result<(&'r str, &'r str), ProviderError> {
+pub(crate) fn child<'r>(r: &'r Resource, property: &str, parent: Parent) -> Result<(&'r str, &'r str)> {
     let malformed = || ProviderError::malformed_id(&format!("the id, or {property} and the id joined by a bar"));
     let id = physical_id(r, &format!("an id beside {property}"))?;
     let recorded = r.address(property);
@@ -57,6 +71,11 @@ pub(crate) fn child<'r>(r: &'r Resource, property: &str, parent: Parent) -> Resu
         (_, parent) => parent == Parent::First,
     };
     Ok(if first_is_parent { (first, last) } else { (last, first) })
+}
+
+/// Skips a resource unless its recorded id `is_valid`.
+pub(crate) fn check_id(is_valid: bool, expected: &str) -> Result<()> {
+    if is_valid { Ok(()) } else { Err(ProviderError::malformed_id(expected)) }
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 
 mod arn;
 mod call;
+mod call_result;
 mod callback_context;
 #[cfg(test)]
 mod changed;
@@ -12,7 +13,6 @@ mod classify;
 mod clients;
 mod contents;
 mod delete_method;
-mod dependents;
 #[cfg(test)]
 mod every_type;
 mod fence_guard;
@@ -20,6 +20,7 @@ mod final_snapshot;
 #[cfg(test)]
 mod fuzz;
 mod ids;
+mod prelude;
 mod services;
 #[cfg(test)]
 mod testing;
@@ -27,73 +28,47 @@ mod testing;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_core::ports::Bucket;
-use ebb_core::{Code, Context, Current, DeleteError, Preflight, Progress, Provider, Resource};
-use ebb_types::rights::delete_role;
-use ebb_types::{Method, Type};
-
-use classify::classify;
-
 pub use call::{CallError, DeleteResult, ProviderError};
+use classify::classify;
 pub use clients::Clients;
 pub use delete_method::delete_method;
+use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress, Provider, Resource};
+use ebb_types::rights::delete_role;
+use ebb_types::{Method, Type};
 pub use fence_guard::with_fence;
 
+use crate::services::cloud_control;
+
 /// What a delete function gets: the run's context, the clients of the resource's region and the state bucket.
+#[derive(derive_more::Deref)]
 pub struct Cx<'a> {
-    /// Run, callback context, fence, clock.
+    #[deref]
     pub ctx: &'a Context<'a>,
     /// Clients of the stack's account and region. Every mutating call needs an open fence.
     pub aws: &'a Clients,
     /// The state bucket, to which the handlers of custom resources write their responses.
     pub bucket: &'a dyn Bucket,
-    /// The type's entry in `ebb-types`.
     pub known: &'static Type,
     /// The beginning of the ARNs of the delete roles.
     pub delete_roles: Option<&'a str>,
 }
 
 impl Cx<'_> {
-    /// The role that Cloud Control assumes to delete a resource of the type. Without a role it uses the worker's own
-    /// permissions.
+    /// The role that Cloud Control assumes to delete a resource of the type. Without a role it uses the worker's own permissions.
     fn delete_role(&self, resource_type: &str) -> Option<String> {
         let number = delete_role(resource_type)?;
         self.delete_roles.map(|roles| format!("{roles}{number}"))
     }
 }
 
-impl<'a> std::ops::Deref for Cx<'a> {
-    type Target = Context<'a>;
-
-    fn deref(&self) -> &Context<'a> {
-        self.ctx
-    }
-}
-
-/// Deletes the resources of one account and region.
 pub struct Providers {
-    clients: Arc<Clients>,
-    bucket: Arc<dyn Bucket>,
-    extra_delete_policy: bool,
-    delete_roles: Option<String>,
-}
-
-impl Providers {
-    /// Providers that call AWS with `clients` and store the responses of custom resources in `bucket`.
-    pub fn new(clients: Arc<Clients>, bucket: Arc<dyn Bucket>) -> Self {
-        Providers { clients, bucket, extra_delete_policy: false, delete_roles: None }
-    }
-
+    pub clients: Arc<Clients>,
+    /// The handlers of custom resources write their responses to it.
+    pub bucket: Arc<dyn Bucket>,
+    /// Whether the worker has a delete policy in addition to the app's. Only then does Ebb try to delete types of third parties.
+    pub extra_delete_policy: bool,
     /// The beginning of the ARNs of the account's delete roles; a number follows.
-    pub fn with_delete_roles(self, begin: Option<String>) -> Self {
-        Providers { delete_roles: begin, ..self }
-    }
-
-    /// Whether the worker has a delete policy in addition to the app's. Only then does Ebb try to delete types of third
-    /// parties.
-    pub fn with_extra_delete_policy(self, given: bool) -> Self {
-        Providers { extra_delete_policy: given, ..self }
-    }
+    pub delete_roles: Option<String>,
 }
 
 #[async_trait]
@@ -107,13 +82,13 @@ impl Provider for Providers {
                 Some(delete) => delete.await,
                 None => return Err(DeleteError::fatal(Code::NoProvider, "Ebb has no delete function for this type")),
             },
-            Method::CloudControl => services::cloud_control::delete(resource, &cx).await,
+            Method::CloudControl => cloud_control::delete(resource, &cx).await,
             Method::CustomResource => services::custom_resource::delete(resource, &cx).await,
             Method::RecordOnly | Method::NestedStack => return Ok(Progress::DELETED),
         };
         answer.or_else(|error| match error {
             ProviderError::Skip { reason, message } => Ok(Progress::skipped(reason, message)),
-            error => Err(classified(error, errors(method, &cx))),
+            error => Err(classified(error, if method == Method::CloudControl { &cloud_control::ERRORS } else { cx.known })),
         })
     }
 
@@ -121,51 +96,31 @@ impl Provider for Providers {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);
         let Ok(method) = self.method(resource, &cx) else { return Ok(Current::default()) };
-        let (answer, errors) = match services::current(resource, &cx) {
-            Some(current) => (current.await, cx.known),
+        match services::current(resource, &cx) {
+            Some(current) => read_or(Current::default(), current.await, cx.known),
             None if method == Method::CloudControl => {
-                (services::cloud_control::current::current(resource, &cx).await, errors(method, &cx))
+                read_or(Current::default(), cloud_control::current::current(resource, &cx).await, &cloud_control::ERRORS)
             }
-            None => return Ok(Current::default()),
-        };
-        answer.or_else(|error| match error {
-            // The delete will make no call for this resource.
-            ProviderError::Skip { .. } => Ok(Current::default()),
-            error => Err(classified(error, errors)),
-        })
+            None => Ok(Current::default()),
+        }
     }
 
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {
         let cx = self.cx(resource, ctx);
-        let method = match self.method(resource, &cx) {
-            Ok(method) => method,
-            Err(error) => return refused(error),
-        };
-        let answer = match method {
-            Method::Provider | Method::CloudControl => match services::preflight(resource, &cx) {
-                Some(preflight) => preflight.await,
-                None => return Ok(Preflight::Clear),
-            },
-            Method::CustomResource | Method::RecordOnly | Method::NestedStack => return Ok(Preflight::Clear),
-        };
-        answer.or_else(|error| match error {
-            // The delete will make no call for this resource.
-            ProviderError::Skip { .. } => Ok(Preflight::Clear),
-            error => Err(classified(error, cx.known)),
-        })
+        if let Err(error) = self.method(resource, &cx) {
+            return error.reason.code().map(|reason| Preflight::Refuses { reason, message: error.message.clone() }).ok_or(error);
+        }
+        let Some(preflight) = services::preflight(resource, &cx) else { return Ok(Preflight::Clear) };
+        read_or(Preflight::Clear, preflight.await, cx.known)
     }
 
     async fn protection(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Option<String>, DeleteError> {
         let cx = self.cx(resource, ctx);
         is_in_this_build(resource, &cx)?;
-        let (answer, errors) = match services::protection(resource, &cx) {
-            Some(protection) => (protection.await, cx.known),
-            None => (services::cloud_control::protection::read(resource, &cx).await, errors(Method::CloudControl, &cx)),
-        };
-        answer.or_else(|error| match error {
-            ProviderError::Skip { .. } => Ok(None),
-            error => Err(classified(error, errors)),
-        })
+        match services::protection(resource, &cx) {
+            Some(protection) => read_or(None, protection.await, cx.known),
+            None => read_or(None, cloud_control::protection::read(resource, &cx).await, &cloud_control::ERRORS),
+        }
     }
 
     async fn set_protection(
@@ -178,8 +133,8 @@ impl Provider for Providers {
         match services::set_protection(resource, &cx, to) {
             Some(set) => set.await.map(|()| None).map_err(|error| classified(error, cx.known)),
             None => {
-                let answer = services::cloud_control::protection::set(resource, &cx, to.is_some()).await;
-                answer.map_err(|error| classified(error, errors(Method::CloudControl, &cx)))
+                let answer = cloud_control::protection::set(resource, &cx, to.is_some()).await;
+                answer.map_err(|error| classified(error, &cloud_control::ERRORS))
             }
         }
     }
@@ -201,7 +156,6 @@ impl Providers {
         Cx { ctx, aws: &self.clients, bucket: &*self.bucket, known, delete_roles: self.delete_roles.as_deref() }
     }
 
-    /// What deletes the resource, or why nothing can.
     fn method(&self, resource: &Resource, cx: &Cx<'_>) -> Result<Method, DeleteError> {
         is_in_this_build(resource, cx)?;
         delete_method(resource, &cx.run.options, self.extra_delete_policy)
@@ -217,15 +171,6 @@ fn is_in_this_build(resource: &Resource, cx: &Cx<'_>) -> Result<(), DeleteError>
     Err(DeleteError::fatal(Code::NoProvider, message))
 }
 
-/// Returns the reason why nothing can delete the resource as the result of the preflight check.
-fn refused(error: DeleteError) -> Result<Preflight, DeleteError> {
-    match error.reason.code() {
-        Some(reason) => Ok(Preflight::Refuses { reason, message: error.message }),
-        None => Err(error),
-    }
-}
-
-/// What an error means, by the rules of the type's entry.
 fn classified(error: ProviderError, known: &Type) -> DeleteError {
     match error {
         ProviderError::Call(call) => classify(&call, known),
@@ -234,10 +179,12 @@ fn classified(error: ProviderError, known: &Type) -> DeleteError {
     }
 }
 
-/// The error rules for the delete method: Cloud Control has its own.
-fn errors(method: Method, cx: &Cx<'_>) -> &'static Type {
-    static CLOUD_CONTROL: Type = services::cloud_control::ERRORS;
-    if method == Method::CloudControl { &CLOUD_CONTROL } else { cx.known }
+/// The result of a read. It is `unaddressed` for a resource for which the delete will make no call.
+fn read_or<T>(unaddressed: T, answer: Result<T, ProviderError>, known: &Type) -> Result<T, DeleteError> {
+    match answer {
+        Err(ProviderError::Skip { .. }) => Ok(unaddressed),
+        answer => answer.map_err(|error| classified(error, known)),
+    }
 }
 
 #[cfg(test)]

@@ -7,11 +7,10 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::ports::provider::ProvisionedBy;
-use ebb_core::ports::{Bucket, BucketError};
 use ebb_core::progress::Protection;
 use ebb_core::{
-    CallbackContext, Clock, Code, Context, DeleteError, ErrorKind, Fence, Millis, Preflight, Progress, Resource, Run, call,
+    Bucket, BucketError, CallbackContext, Clock, Code, Context, DeleteError, ErrorKind, Fence, Millis, Preflight, Progress,
+    ProvisionedBy, Resource, Run, call,
 };
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
 use serde_json::Value;
@@ -185,9 +184,12 @@ impl Bench {
     }
 
     pub(crate) fn providers(&self, script: &Script) -> Providers {
-        Providers::new(Arc::new(script.clients()), self.bucket.clone())
-            .with_extra_delete_policy(self.extra_delete_policy)
-            .with_delete_roles(Some(DELETE_ROLES.into()))
+        Providers {
+            clients: Arc::new(script.clients()),
+            bucket: self.bucket.clone(),
+            extra_delete_policy: self.extra_delete_policy,
+            delete_roles: Some(DELETE_ROLES.into()),
+        }
     }
 
     /// One call of the worker against `script`; keeps the callback context for the next.

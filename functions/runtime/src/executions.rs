@@ -3,16 +3,12 @@
 use async_trait::async_trait;
 use aws_sdk_sfn::Client;
 use aws_sdk_sfn::error::ProvideErrorMetadata;
-use aws_sdk_sfn::operation::describe_execution::DescribeExecutionError;
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use aws_types::SdkConfig;
-use ebb_core::ports::{End, Execution, Executions, ExecutionsError};
-use ebb_core::{Millis, text};
+use ebb_core::{End, Execution, Executions, Millis, RunError, RunResult};
+use ebb_store::s3::code_and_message;
 
-use ebb_store::s3::text_of;
-
-/// The executions in the app's account.
 #[derive(Clone)]
 pub struct SfnExecutions {
     client: Client,
@@ -27,22 +23,15 @@ impl SfnExecutions {
 
 #[async_trait]
 impl Executions for SfnExecutions {
-    async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, ExecutionsError> {
+    async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, RunError> {
+        let failed = |why: String| RunResult::Error.because(format!("DescribeExecution: {why}"));
         let answer = match self.client.describe_execution().execution_arn(execution_arn).send().await {
             Ok(answer) => answer,
             // DescribeExecution is eventually consistent: it may not know an execution that has just started.
-            Err(error) if matches!(error.as_service_error(), Some(DescribeExecutionError::ExecutionDoesNotExist(_))) => {
-                return Ok(None);
-            }
-            Err(error) => {
-                let what = match error.code() {
-                    Some(code) => format!("{code} {}", error.message().unwrap_or_default()),
-                    None => text_of(&error),
-                };
-                return Err(ExecutionsError(text::display(&what)));
-            }
+            Err(error) if error.code() == Some("ExecutionDoesNotExist") => return Ok(None),
+            Err(error) => return Err(failed(code_and_message(&error))),
         };
-        let missing = |what: &str| ExecutionsError(format!("the answer has no {what}"));
+        let missing = |what: &str| failed(format!("the answer has no {what}"));
         let end = |status: &ExecutionStatus| End {
             status: status.as_str().to_owned(),
             output: answer.output().map(str::to_owned),
@@ -74,7 +63,7 @@ mod tests {
 
     const ARN: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:nightly-7";
 
-    async fn describe(answers: impl IntoIterator<Item = Answer>) -> Result<Option<Execution>, ExecutionsError> {
+    async fn describe(answers: impl IntoIterator<Item = Answer>) -> Result<Option<Execution>, RunError> {
         SfnExecutions::new(&Replay::new(answers).config()).describe(ARN).await
     }
 

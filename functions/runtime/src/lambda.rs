@@ -1,8 +1,6 @@
 //! Connects a function to the Lambda runtime: JSON requests, JSON answers, and errors with stable names that the state machines
 //! match on. A function's `main` calls [`serve`].
 
-use std::future::Future;
-
 use ebb_core::{RunError, RunResult, text};
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
 use serde::de::DeserializeOwned;
@@ -31,8 +29,9 @@ impl Failure {
     }
 }
 
-impl From<RunError> for Failure {
-    fn from(run_error: RunError) -> Self {
+impl<E: Into<RunError>> From<E> for Failure {
+    fn from(error: E) -> Self {
+        let run_error = error.into();
         Failure::new(run_error.run_result.name(), &run_error.message)
     }
 }
@@ -49,27 +48,17 @@ pub fn read<T: DeserializeOwned>(payload: Value) -> Result<T, Failure> {
         .map_err(|error| Failure::invalid_request(&format!("cannot be read: {}", without_values(&error.to_string()))))
 }
 
-/// Converts an answer to JSON.
 pub fn write(answer: &impl serde::Serialize) -> Result<Value, Failure> {
     serde_json::to_value(answer)
         .map_err(|error| Failure::new(RunResult::Error.name(), &format!("the answer cannot be written: {error}")))
 }
 
-/// Answers all invocations of this container with `handler`.
-pub async fn serve<F, Fut>(handler: F) -> Result<(), lambda_runtime::Error>
-where
-    F: Fn(Value) -> Fut,
-    Fut: Future<Output = Result<Value, Failure>>,
-{
+pub async fn serve(handler: impl AsyncFn(Value) -> Result<Value, Failure>) -> Result<(), lambda_runtime::Error> {
     telemetry::init();
     lambda_runtime::run(service_fn(|event: LambdaEvent<Payload>| respond(&handler, event.payload))).await
 }
 
-async fn respond<F, Fut>(handler: &F, payload: Payload) -> Result<Value, Diagnostic>
-where
-    F: Fn(Value) -> Fut,
-    Fut: Future<Output = Result<Value, Failure>>,
-{
+async fn respond(handler: &impl AsyncFn(Value) -> Result<Value, Failure>, payload: Payload) -> Result<Value, Diagnostic> {
     let answer = match payload.0 {
         Ok(payload) => handler(payload).await,
         Err(problem) => Err(Failure::invalid_request(&problem)),
@@ -108,9 +97,9 @@ fn without_values(message: &str) -> String {
 #[cfg(test)]
 mod tests {
     use ebb_core::payload::PlannerRequest;
+    use serde_json::json;
 
     use super::*;
-    use serde_json::json;
 
     fn problem(payload: Value) -> String {
         let failure = read::<PlannerRequest>(payload).unwrap_err();
@@ -151,7 +140,7 @@ mod tests {
         let echo = |payload: Value| async move { Ok(json!({ "got": payload })) };
         assert_eq!(respond(&echo, Payload(Ok(json!(1)))).await.unwrap(), json!({"got": 1}));
 
-        let refuse = |_| async { Err(RunError::new(RunResult::LockHeld, "held by\nsomeone").into()) };
+        let refuse = |_| async { Err(RunResult::LockHeld.because("held by\nsomeone").into()) };
         let diagnostic = respond(&refuse, Payload(Ok(Value::Null))).await.unwrap_err();
         assert_eq!((diagnostic.error_type.as_str(), diagnostic.error_message.as_str()), ("LockHeld", "held by someone"));
     }

@@ -8,28 +8,26 @@ use std::time::Duration;
 use aws_config::timeout::TimeoutConfig;
 use aws_config::{BehaviorVersion, ConfigLoader, Region};
 use aws_credential_types::Credentials;
-use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider, error::CredentialsError, future};
+use aws_credential_types::provider::error::CredentialsError;
+use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider, future};
 use aws_sdk_sts::error::ProvideErrorMetadata;
-use aws_sdk_sts::operation::assume_role::{AssumeRoleError, AssumeRoleOutput};
+use aws_sdk_sts::operation::assume_role::AssumeRoleError;
 use aws_sdk_sts::types::Tag;
 use aws_smithy_http_client::tls;
 use aws_smithy_types::retry::RetryConfig;
 use aws_types::SdkConfig;
-use ebb_core::{Clock, Millis, RunError, RunResult, Target};
-use tokio::sync::Mutex;
-
+use ebb_core::{Clock, Millis, Result, RunError, RunResult, Target};
 use ebb_store::s3::text_of;
+use tokio::sync::Mutex;
 
 /// The version of the SDK's default behavior. It is fixed, so that an upgrade of the SDK does not change it.
 pub fn behavior() -> BehaviorVersion {
     BehaviorVersion::v2026_01_12()
 }
 
-/// Attempts of one SDK operation.
 pub const ATTEMPTS: u32 = 3;
 /// The longest time of an SDK operation, including retries. The fence relies on it.
 pub const OPERATION_TIMEOUT: Duration = Duration::from_secs(20);
-/// How long a connection may take.
 pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long a session of a target role lasts. AWS allows no more when a role assumes another role.
 const SESSION: Duration = Duration::from_secs(3600);
@@ -60,23 +58,20 @@ impl Sessions {
         Sessions::of(loader().load().await, clock)
     }
 
-    /// Uses the given configuration.
     pub fn of(own: SdkConfig, clock: Arc<dyn Clock>) -> Self {
         Sessions { own, clock, assumed: Mutex::default() }
     }
 
-    /// The configuration with the function's role and region.
     pub fn own(&self) -> &SdkConfig {
         &self.own
     }
 
-    /// The region that the function runs in.
     pub fn home_region(&self) -> &str {
         self.own.region().map_or("us-east-1", Region::as_ref)
     }
 
     /// The configuration for a run's calls in `region`, with the target role or, without a target, the function's role.
-    pub async fn config(&self, target: Option<&Target>, run_id: &str, region: &str) -> Result<SdkConfig, RunError> {
+    pub async fn config(&self, target: Option<&Target>, run_id: &str, region: &str) -> Result<SdkConfig> {
         let builder = self.own.to_builder().region(Region::new(region.to_owned()));
         let Some(target) = target else {
             return Ok(builder.build());
@@ -101,7 +96,7 @@ impl Sessions {
         SharedCredentialsProvider::new(RoleCredentials { sessions, target, run_id, is_fresh })
     }
 
-    async fn session(&self, target: &Target, run_id: &str) -> Result<SharedCredentialsProvider, RunError> {
+    async fn session(&self, target: &Target, run_id: &str) -> Result<SharedCredentialsProvider> {
         let key = (target.role_arn.clone(), target.external_id.clone(), run_id.to_owned());
         // Locked while the role is assumed, so that concurrent calls share one session.
         let mut assumed = self.assumed.lock().await;
@@ -116,15 +111,17 @@ impl Sessions {
         Ok(credentials)
     }
 
-    async fn assume(&self, target: &Target, run_id: &str) -> Result<(Credentials, Millis), RunError> {
-        let client = aws_sdk_sts::Client::new(&self.own);
-        let answer = match self.assume_role(&client, target, run_id, true).await {
+    async fn assume(&self, target: &Target, run_id: &str) -> Result<(Credentials, Millis)> {
+        let call = aws_sdk_sts::Client::new(&self.own).assume_role().role_arn(&target.role_arn).role_session_name(run_id);
+        let call = call.set_external_id(target.external_id.clone()).duration_seconds(SESSION.as_secs() as i32);
+        let tags = Tag::builder().key(RUN_TAG).value(run_id).build().ok().map(|tag| vec![tag]);
+        let answer = match call.clone().set_tags(tags).send().await {
             // A trust policy may allow sts:AssumeRole without sts:TagSession.
-            Err(error) if is_denied(&error) => self.assume_role(&client, target, run_id, false).await,
+            Err(error) if is_denied(&error) => call.send().await,
             other => other,
         };
         let answer = answer.map_err(|error| run_error(target, &error))?;
-        let invalid = |what: &str| RunError::new(RunResult::Error, format!("AssumeRole of {}: {what}", target.role_arn));
+        let invalid = |what: &str| RunResult::Error.because(format!("AssumeRole of {}: {what}", target.role_arn));
         let given = answer.credentials().ok_or_else(|| invalid("the answer has no credentials"))?;
         let ends = given.expiration().to_millis().ok().and_then(|ends| Millis::try_from(ends).ok());
         let ends = ends.ok_or_else(|| invalid("the session's end cannot be read"))?;
@@ -132,25 +129,6 @@ impl Sessions {
         let token = Some(given.session_token().to_owned());
         let credentials = Credentials::new(given.access_key_id(), given.secret_access_key(), token, expiry, "ebb-target");
         Ok((credentials, ends))
-    }
-
-    async fn assume_role(
-        &self,
-        client: &aws_sdk_sts::Client,
-        target: &Target,
-        run_id: &str,
-        tagged: bool,
-    ) -> Result<AssumeRoleOutput, aws_sdk_sts::error::SdkError<AssumeRoleError>> {
-        let tag = Tag::builder().key(RUN_TAG).value(run_id).build().ok().filter(|_| tagged);
-        client
-            .assume_role()
-            .role_arn(&target.role_arn)
-            .set_external_id(target.external_id.clone())
-            .role_session_name(run_id)
-            .duration_seconds(i32::try_from(SESSION.as_secs()).unwrap_or(3600))
-            .set_tags(tag.map(|tag| vec![tag]))
-            .send()
-            .await
     }
 }
 
@@ -173,25 +151,21 @@ fn run_error(target: &Target, error: &aws_sdk_sts::error::SdkError<AssumeRoleErr
     let role = &target.role_arn;
     if is_denied(error) {
         let why = "its trust policy must name this app's functions and the external id";
-        return RunError::new(RunResult::AccessDenied, format!("sts:AssumeRole of {role} is denied: {why}"));
+        return RunResult::AccessDenied.because(format!("sts:AssumeRole of {role} is denied: {why}"));
     }
     let what = error.code().map_or_else(|| text_of(error), str::to_owned);
-    RunError::new(RunResult::Error, format!("sts:AssumeRole of {role} failed: {what}"))
+    RunResult::Error.because(format!("sts:AssumeRole of {role} failed: {what}"))
 }
 
 /// The credentials of a target role. The SDK asks for them again when they expire.
+#[derive(derive_more::Debug)]
+#[debug("RoleCredentials({target:?})")]
 struct RoleCredentials {
     sessions: Arc<Sessions>,
     target: Target,
     run_id: String,
     /// Whether each use starts a new session.
     is_fresh: bool,
-}
-
-impl std::fmt::Debug for RoleCredentials {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "RoleCredentials({})", self.target.role_arn)
-    }
 }
 
 impl ProvideCredentials for RoleCredentials {

@@ -1,12 +1,10 @@
-//! The system's clock, for functions and tools. Only this module reads the time or sleeps; all other code uses an
-//! [`ebb_core::Clock`].
+//! The system's clock. Only this module reads the time or sleeps; all other code uses an [`ebb_core::Clock`].
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use async_trait::async_trait;
 use ebb_core::{Clock, Millis};
 
-/// The system's clock.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SystemClock;
 

@@ -1,8 +1,6 @@
 //! The log: JSON events on stdout. `EBB_LOG` sets the level of Ebb's events. Of the AWS SDK and the Lambda runtime, only warnings
 //! and errors are logged, because their debug events show requests and answers.
 
-use std::sync::Once;
-
 use tracing::level_filters::LevelFilter;
 use tracing_subscriber::Registry;
 use tracing_subscriber::filter::Targets;
@@ -15,12 +13,7 @@ pub const LEVEL_VARIABLE: &str = "EBB_LOG";
 
 /// Starts the log. Only the first call has an effect.
 pub fn init() {
-    static STARTED: Once = Once::new();
-    STARTED.call_once(|| {
-        let asked = std::env::var(LEVEL_VARIABLE).ok();
-        // This fails if a test has already set a subscriber.
-        let _ = subscriber(level(asked.as_deref()), std::io::stdout).try_init();
-    });
+    let _ = subscriber(level(std::env::var(LEVEL_VARIABLE).ok().as_deref()), std::io::stdout).try_init();
 }
 
 /// The level with this name. An unknown name means `info`, so that a typing error does not turn the log off.
@@ -44,9 +37,10 @@ where
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use std::io::Write;
     use std::sync::{Arc, Mutex};
+
+    use super::*;
 
     #[derive(Clone, Default)]
     struct Lines(Arc<Mutex<Vec<u8>>>);

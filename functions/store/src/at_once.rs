@@ -2,10 +2,8 @@
 
 use std::future::Future;
 
-use futures::StreamExt;
-use futures::stream;
+use futures::{StreamExt, stream};
 
-/// How many run at the same time.
 const AT_ONCE: usize = 16;
 
 /// Runs all futures and returns their results in order.
@@ -13,4 +11,9 @@ pub async fn at_once<F: Future>(work: impl IntoIterator<Item = F>) -> Vec<F::Out
     // Collected first: a stream over a borrowing iterator is not `Send` in general.
     let work: Vec<F> = work.into_iter().collect();
     stream::iter(work).buffered(AT_ONCE).collect().await
+}
+
+/// The same for futures that can fail. All of them run to their end; the result is the first error.
+pub async fn try_at_once<T, E>(work: impl IntoIterator<Item = impl Future<Output = Result<T, E>>>) -> Result<Vec<T>, E> {
+    at_once(work).await.into_iter().collect()
 }

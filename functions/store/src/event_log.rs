@@ -8,28 +8,21 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use ebb_core::ports::{Bucket, BucketError, Put, When};
-use ebb_core::{Millis, StackKey, text};
-
-use crate::stacks::keys_under;
-use crate::versions::purge;
+use ebb_core::{Bucket, BucketError, Millis, Put, StackKey, When, text};
 pub use event::{Counts, Event, EventError, EventResult, EventType};
+
+use crate::{keys_under, purge};
 
 /// The value of `cdkdVersion` in events and in the index.
 pub const VERSION: &str = concat!("ebb/", env!("CARGO_PKG_VERSION"));
 
-/// A run, as its event stream and the index describe it.
 #[derive(Clone, Debug)]
 pub struct RunEvents {
-    /// The run's id, which names the stream.
     pub run_id: String,
-    /// When the run started.
     pub started_at: Millis,
     /// When it ended; also the index's `lastModified`.
     pub finished_at: Millis,
-    /// How it ended.
     pub result: EventResult,
-    /// Everything that happened, in order.
     pub events: Vec<Event>,
 }
 
@@ -40,16 +33,13 @@ pub async fn write_run(bucket: &dyn Bucket, key: &StackKey, run: &RunEvents) -> 
         return Vec::new();
     }
     // The stream is first, so that the index never lists a missing one.
-    let mut warnings = match write_stream(bucket, key, &run.run_id, &run.events).await {
-        Ok(()) => Vec::new(),
-        Err(warning) => return vec![warning],
-    };
-    match index::add(bucket, key, run).await {
-        Ok(Some(oldest_kept)) => warnings.extend(prune(bucket, key, &oldest_kept).await),
-        Ok(None) => {}
-        Err(warning) => warnings.push(warning),
+    if let Err(warning) = write_stream(bucket, key, &run.run_id, &run.events).await {
+        return vec![warning];
     }
-    warnings
+    match index::add(bucket, key, run).await {
+        Ok(Some(oldest_kept)) => prune(bucket, key, &oldest_kept).await,
+        other => Vec::from_iter(other.err()),
+    }
 }
 
 /// Writes all events of a run, which may still be in progress. The error is the text of a warning.

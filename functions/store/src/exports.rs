@@ -3,21 +3,18 @@
 
 use std::time::Duration;
 
-use ebb_core::{Clock, Millis, StackKey, text};
+use ebb_core::json_indent::indent;
+use ebb_core::{Bucket, Clock, Millis, Put, StackKey, When, text};
 use indexmap::IndexMap;
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 
-use ebb_core::ports::{Bucket, BucketErrorKind, Put, When};
-
-use crate::at_once;
-use crate::stacks::keys_under;
+use crate::{at_once, keys_under};
 
 /// How often the update is tried if others change the index at the same time.
 const TRIES: u32 = 5;
-/// The first and the longest wait between two tries. The wait doubles each time.
-const WAITS: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(1));
-/// The newest version of the index that Ebb can read.
+/// The wait between two tries doubles each time.
+const FIRST_WAIT: Duration = Duration::from_millis(100);
 const INDEX_VERSION: f64 = 1.0;
 
 /// Members with the JSON text of their values, so that numbers keep all digits.
@@ -49,42 +46,24 @@ impl Indexes {
     /// Removes the stack's exports from them. Returns warnings.
     pub(crate) async fn remove_exports(self, bucket: &dyn Bucket, key: &StackKey, clock: &dyn Clock) -> Vec<String> {
         let removals: Vec<_> = self.keys.iter().map(|index| remove_from(bucket, index, key, clock)).collect();
-        at_once(removals).await.into_iter().flatten().chain(self.warning).collect()
+        let warn = |index, why| text::display(&format!("the stack's entries stay in the exports index {index}: {why}"));
+        let results = self.keys.iter().zip(at_once(removals).await);
+        results.filter_map(|(index, removed)| Some(warn(index, removed.err()?))).chain(self.warning).collect()
     }
 }
 
-async fn remove_from(bucket: &dyn Bucket, index: &str, key: &StackKey, clock: &dyn Clock) -> Vec<String> {
-    let warn = |what: &str| vec![text::display(&format!("the stack's entries stay in the exports index {index}: {what}"))];
-    let mut wait = WAITS.0;
+async fn remove_from(bucket: &dyn Bucket, index: &str, key: &StackKey, clock: &dyn Clock) -> Result<(), String> {
     for attempt in 1..=TRIES {
-        let object = match bucket.get(index).await {
-            Ok(Some(object)) => object,
-            // cdkd rebuilds it from the states when it needs it.
-            Ok(None) => return Vec::new(),
-            Err(error) => return warn(&error.to_string()),
-        };
-        let body = match without_stack(&object.body, key, clock.now()) {
-            Ok(Some(body)) => body,
-            Ok(None) => return Vec::new(),
-            Err(why) => return warn(&why),
-        };
+        // cdkd rebuilds a missing index from the states when it needs it.
+        let Some(object) = bucket.get(index).await.map_err(|error| error.to_string())? else { return Ok(()) };
+        let Some(body) = without_stack(&object.body, key, clock.now())? else { return Ok(()) };
         match bucket.put(index, Put::json(body), When::Unchanged(object.etag)).await {
-            Ok(_) => return Vec::new(),
-            // Another writer changed or deleted the index: read it again.
-            Err(error) if is_race(error.kind) => {
-                if attempt < TRIES {
-                    clock.sleep(wait).await;
-                    wait = (wait * 2).min(WAITS.1);
-                }
-            }
-            Err(error) => return warn(&error.to_string()),
+            Err(error) if error.kind.is_race() && attempt == TRIES => {}
+            Err(error) if error.kind.is_race() => clock.sleep(FIRST_WAIT * (1 << (attempt - 1))).await,
+            written => return written.map(drop).map_err(|error| error.to_string()),
         }
     }
-    warn(&format!("other writers changed it {TRIES} times in the meantime"))
-}
-
-fn is_race(kind: BucketErrorKind) -> bool {
-    matches!(kind, BucketErrorKind::Precondition | BucketErrorKind::Conflict | BucketErrorKind::NotFound)
+    Err(format!("other writers changed it {TRIES} times in the meantime"))
 }
 
 /// The index without the stack's entries; `None` if it has none. An error says why Ebb must not change the index.
@@ -96,7 +75,7 @@ fn without_stack(body: &[u8], key: &StackKey, now: Millis) -> Result<Option<Vec<
     match version.as_ref().map(|version| version.as_f64().ok_or(version)) {
         Some(Ok(version)) if version <= INDEX_VERSION => {}
         Some(Ok(_)) => return Err("its indexVersion is newer than this release of Ebb supports".to_owned()),
-        Some(Err(other)) => return Err(format!("its indexVersion is {}, not a number", text::kind(other))),
+        Some(Err(other)) => return Err(format!("its indexVersion is {}, not a number", text::kind(&other.to_string()))),
         None => return Err("it has no indexVersion".to_owned()),
     }
     let exports = index.get("exports").ok_or("it has no exports")?;
@@ -107,29 +86,15 @@ fn without_stack(body: &[u8], key: &StackKey, now: Millis) -> Result<Option<Vec<
         return Ok(None);
     }
     let raw = |error: serde_json::Error| error.to_string();
-    index.insert("exports".to_owned(), RawValue::from_string(pretty(&exports, "  ")?).map_err(raw)?);
+    index.insert("exports".to_owned(), to_raw_value(&exports).map_err(raw)?);
     index.insert("lastModified".to_owned(), to_raw_value(&now).map_err(raw)?);
-    pretty(&index, "").map(|text| Some(text.into_bytes()))
+    Ok(Some(indent(&serde_json::to_string(&index).map_err(raw)?)))
 }
 
 /// Whether an entry belongs to the stack. An entry that is not an object never does.
 fn is_of(entry: &RawValue, key: &StackKey) -> bool {
-    let Ok(Value::Object(entry)) = serde_json::from_str(entry.get()) else {
-        return false;
-    };
-    let is = |member: &str, value: &str| entry.get(member).and_then(Value::as_str) == Some(value);
-    is("producerStack", &key.stack) && is("producerRegion", &key.region)
-}
-
-/// Formats members with two spaces of indentation, as cdkd does. The values keep the indentation that they have.
-fn pretty(members: &Members, indent: &str) -> Result<String, String> {
-    let mut lines = Vec::with_capacity(members.len());
-    for (name, value) in members {
-        let name = serde_json::to_string(name).map_err(|error| error.to_string())?;
-        lines.push(format!("\n{indent}  {name}: {}", value.get()));
-    }
-    let end = if lines.is_empty() { String::new() } else { format!("\n{indent}") };
-    Ok(format!("{{{}{end}}}", lines.join(",")))
+    let entry: Value = serde_json::from_str(entry.get()).unwrap_or_default();
+    entry["producerStack"] == key.stack && entry["producerRegion"] == key.region
 }
 
 #[cfg(test)]

@@ -5,29 +5,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use ebb_core::keys::{history_cleaned, own_folder};
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Put, Version, When};
-use ebb_core::run::run_id;
-use ebb_core::{Clock, Millis, StackKey};
-use serde::{Deserialize, Serialize};
+use ebb_core::{Bucket, BucketError, Clock, Millis, Put, StackKey, Version, When, run_id};
+use serde_json::json;
 
-use crate::at_once::at_once;
 use crate::event_log::is_run_id;
-use crate::stacks::objects_under;
-use crate::versions::purge;
+use crate::{at_once, objects_under, purge};
 
 const DAY: Millis = 24 * 3_600_000;
 /// A function ends after a minute. What is left is deleted on the next day.
 const LONGEST: Duration = Duration::from_secs(30);
-/// Keys per page of a listing.
 const PAGE: usize = 1000;
 /// The length of the time in a run's ID, such as `20260815T093012123Z`.
 const INSTANT: usize = 19;
-
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Cleaned {
-    cleaned_at: Millis,
-}
 
 /// Deletes what is older than `days`, unless another call has done so today. A failure is only logged.
 pub async fn delete_old(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, days: u32) {
@@ -55,25 +44,20 @@ async fn claim_day(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str) -> Resu
     let (key, now) = (history_cleaned(prefix), clock.now());
     let (last, when) = match bucket.get(&key).await? {
         None => (None, When::Absent),
-        Some(object) => (serde_json::from_slice::<Cleaned>(&object.body).ok(), When::Unchanged(object.etag)),
+        Some(object) => (ebb_core::json::member(&object.body, "cleanedAt"), When::Unchanged(object.etag)),
     };
-    if last.is_some_and(|last| now.saturating_sub(last.cleaned_at) < DAY) {
+    if last.is_some_and(|at| now.saturating_sub(at) < DAY) {
         return Ok(false);
     }
-    let body = serde_json::to_vec(&Cleaned { cleaned_at: now }).unwrap_or_default();
-    match bucket.put(&key, Put::json(body), when).await {
+    match bucket.put(&key, Put::json(json!({"cleanedAt": now}).to_string()), when).await {
         Ok(_) => {
             purge(bucket, &key).await;
             Ok(true)
         }
         // Another call does it.
-        Err(error) if is_race(error.kind) => Ok(false),
+        Err(error) if error.kind.is_race() => Ok(false),
         Err(error) => Err(error),
     }
-}
-
-fn is_race(kind: BucketErrorKind) -> bool {
-    matches!(kind, BucketErrorKind::Precondition | BucketErrorKind::Conflict | BucketErrorKind::NotFound)
 }
 
 struct Old<'a> {
@@ -93,7 +77,10 @@ impl Old<'_> {
         loop {
             let page = self.bucket.list(folder, next.as_deref(), PAGE).await?;
             let runs: BTreeSet<&str> = page.keys.iter().filter_map(|key| self.old_run(folder, depth, key)).collect();
-            let deletes: Vec<_> = runs.into_iter().map(|run| self.delete_under(run)).collect();
+            let deletes: Vec<_> = runs
+                .into_iter()
+                .map(|run| async { self.delete_versions(&self.bucket.versions_under(run).await?).await })
+                .collect();
             at_once(deletes).await.into_iter().collect::<Result<(), _>>()?;
             next = page.next;
             if next.is_none() {
@@ -108,10 +95,6 @@ impl Old<'_> {
         let above: usize = rest.split_inclusive('/').take(depth).map(str::len).sum();
         let id = rest.get(above..)?.split(['.', '/']).next().filter(|id| self.is_old(id))?;
         key.get(..folder.len() + above + id.len())
-    }
-
-    async fn delete_under(&self, start: &str) -> Result<(), BucketError> {
-        self.delete_versions(&self.bucket.versions_under(start).await?).await
     }
 
     async fn delete_versions(&self, versions: &[Version]) -> Result<(), BucketError> {
@@ -137,9 +120,7 @@ impl Old<'_> {
         }
         // A legacy state or lock is not in the folder of a region.
         let is_gone = |&(stack, region): &(&str, &str)| {
-            !exists.contains(&(stack, region))
-                && !exists.contains(&(stack, "state.json"))
-                && !exists.contains(&(stack, "lock.json"))
+            ![region, "state.json", "lock.json"].iter().any(|name| exists.contains(&(stack, *name)))
         };
         let is_old = |file: &str| file == "index.json" || file.strip_suffix(".jsonl").is_some_and(|run| self.is_old(run));
         stacks.retain(|stack, files| is_gone(stack) && files.iter().all(|(file, _)| is_old(file)));
@@ -153,7 +134,7 @@ impl Old<'_> {
         if let Some((_, etag)) = files.iter().find(|(file, _)| *file == "index.json") {
             match self.bucket.delete(&index, When::Unchanged((*etag).to_owned())).await {
                 Ok(()) => {}
-                Err(error) if is_race(error.kind) => return Ok(()),
+                Err(error) if error.kind.is_race() => return Ok(()),
                 Err(error) => return Err(error),
             }
         }

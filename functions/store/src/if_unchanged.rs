@@ -3,8 +3,7 @@
 
 use std::time::Duration;
 
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Put, When};
-use ebb_core::{Clock, RunError, RunResult};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Put, RunError, RunResult, When};
 use serde::Serialize;
 
 /// The waits between tries. They are few, because a function ends after a minute.
@@ -24,10 +23,10 @@ pub enum ChangeError {
 
 impl ChangeError {
     /// The run's error for a file that only the holder of the lock may change.
-    pub fn run_error(&self, key: &str) -> RunError {
+    pub fn run_error(self, key: &str) -> RunError {
         match self {
-            ChangeError::Changed => RunError::new(RunResult::StateConflict, format!("{key}: {self}")),
-            ChangeError::Failed(error) => error.run_error(),
+            ChangeError::Changed => RunResult::StateConflict.because(format!("{key}: {self}")),
+            ChangeError::Failed(error) => error.into(),
         }
     }
 }
@@ -63,7 +62,6 @@ pub async fn write(
     }
 }
 
-/// Like [`write`], for a document.
 pub async fn write_json(
     bucket: &dyn Bucket,
     clock: &dyn Clock,
@@ -71,13 +69,8 @@ pub async fn write_json(
     document: &impl Serialize,
     etag: Option<&str>,
 ) -> Result<String, ChangeError> {
-    let body = serde_json::to_vec(document).map_err(|error| BucketError {
-        kind: BucketErrorKind::Other,
-        operation: "PutObject",
-        key: key.to_owned(),
-        code: "Unserializable".into(),
-        message: error.to_string(),
-    })?;
+    let body =
+        serde_json::to_vec(document).map_err(|error| BucketErrorKind::Other.of("PutObject", key, "Unserializable", error))?;
     write(bucket, clock, key, Put::json(body), etag).await
 }
 

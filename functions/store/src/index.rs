@@ -2,65 +2,43 @@
 //! valid while the bucket's listing shows the same ETag. States that cannot be read or parsed are never in the index. After an
 //! upgrade, Ebb makes a new index.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
 use ebb_core::identity::Hash;
 use ebb_core::keys::{StateKey, parse_state_key, states_index};
 use ebb_core::neighbours::reads_by_use;
-use ebb_core::ports::{Bucket, BucketError, Put, When};
-use ebb_core::state::{Layout, peek_region};
+use ebb_core::state::peek_region;
 use ebb_core::state_summary::RULES;
 use ebb_core::sweep::tree::ListedState;
-use ebb_core::{RunError, StackRef, StateDoc, StateSummary};
+use ebb_core::{Bucket, BucketError, Layout, Put, RunError, StackRef, StateDoc, StateSummary, When, json};
 use serde::{Deserialize, Serialize};
 
-use crate::at_once::at_once;
-use crate::stacks::{ListedStack, objects_under};
+use crate::{ListedStack, at_once, objects_under};
 
 /// The version of the format. Ebb neither reads nor replaces an index with a newer one.
 const INDEX_VERSION: u64 = 1;
 /// Up to this number of states, reading them one by one is faster than reading or writing the index.
 const FEW: usize = 8;
 
-/// A state that the bucket lists.
 #[derive(Clone, Debug)]
 pub struct IndexedState {
-    /// The stack that it belongs to.
     pub listed: ListedStack,
-    /// Its content.
     pub content: Content,
 }
 
-/// The content of a listed state.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
 pub enum Content {
-    /// The summary of the state, from the state itself or from the index.
-    Summary(Arc<Entry>),
-    /// The body of a state that is malformed or has a newer version.
-    Unparsed(Bytes),
-    /// The state could not be read.
+    Summary(#[debug(skip)] Arc<Entry>),
+    /// The body  of a state that is malformed or has a newer version.
+    Unparsed(#[debug(skip)] Bytes),
     Withheld(RunError),
 }
 
-impl std::fmt::Debug for Content {
-    /// Shows sizes only, never a body.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Content::Summary(entry) => write!(f, "Summary({} resources)", entry.summary.resources),
-            Content::Unparsed(body) => write!(f, "Unparsed({} bytes)", body.len()),
-            Content::Withheld(error) => write!(f, "Withheld({error})"),
-        }
-    }
-}
-
-/// The summary of one state.
 #[derive(Serialize, Deserialize)]
 pub struct Entry {
-    /// The ETag of the object that was parsed.
     etag: String,
-    /// The part of the state that checks need.
     pub summary: StateSummary,
 }
 
@@ -112,26 +90,17 @@ impl StateIndex {
 
         let reads = listed.iter().map(|(state, key, etag)| {
             let entry = known.get(key).filter(|entry| entry.etag == *etag).cloned();
-            async move {
-                match entry {
-                    Some(entry) => Some(Read::Known(entry)),
-                    None => read_state(bucket, state, key).await,
-                }
-            }
+            async move { if entry.is_some() { entry.map(Content::Summary) } else { read_state(bucket, state, key).await } }
         });
         let read = at_once(reads).await;
         let (mut fresh, mut entries, mut found) = (0, Entries::new(), Vec::with_capacity(listed.len()));
-        for ((state, key, _), read) in listed.into_iter().zip(read) {
+        for ((state, key, etag), content) in listed.into_iter().zip(read) {
             // The state was deleted after it was listed.
-            let Some(read) = read else { continue };
-            fresh += usize::from(matches!(read, Read::New(_)));
-            let content = match read {
-                Read::Known(entry) | Read::New(entry) => {
-                    entries.insert(key.clone(), entry.clone());
-                    Content::Summary(entry)
-                }
-                Read::Other(content) => content,
-            };
+            let Some(content) = content else { continue };
+            if let Content::Summary(entry) = &content {
+                fresh += usize::from(!is_known(&known, &key, &etag));
+                entries.insert(key.clone(), entry.clone());
+            }
             found.push(IndexedState { listed: stack_of(state, key, &content), content });
         }
         if let Some(when) = stored.filter(|_| fresh > FEW) {
@@ -139,17 +108,9 @@ impl StateIndex {
         }
         self.known().insert(location, entries);
 
-        let regional: HashSet<(String, Option<String>)> = found
-            .iter()
-            .filter(|state| !state.listed.legacy)
-            .map(|state| (state.listed.stack.clone(), state.listed.region.clone()))
-            .collect();
-        found.retain(|state| {
-            !state.listed.legacy || !regional.contains(&(state.listed.stack.clone(), state.listed.region.clone()))
-        });
-        found.sort_by(|a, b| {
-            let by = |state: &IndexedState| (state.listed.stack.clone(), state.listed.region.clone(), state.listed.key.clone());
-            by(a).cmp(&by(b))
+        found.sort_by_cached_key(|IndexedState { listed, .. }| (listed.stack.clone(), listed.region.clone(), listed.legacy));
+        found.dedup_by(|legacy, first| {
+            (&legacy.listed.stack, &legacy.listed.region) == (&first.listed.stack, &first.listed.region)
         });
         found
     }
@@ -159,29 +120,16 @@ impl StateIndex {
     }
 }
 
-enum Read {
-    Known(Arc<Entry>),
-    New(Arc<Entry>),
-    Other(Content),
-}
-
 /// Reads a state. `None` if it does not exist any more.
-async fn read_state(bucket: &dyn Bucket, state: &StateKey, key: &str) -> Option<Read> {
+async fn read_state(bucket: &dyn Bucket, state: &StateKey, key: &str) -> Option<Content> {
     let object = match bucket.get(key).await {
         Ok(object) => object?,
-        Err(error) => return Some(Read::Other(Content::Withheld(error.run_error()))),
+        Err(error) => return Some(Content::Withheld(error.into())),
     };
     let layout = if matches!(state, StateKey::Legacy(_)) { Layout::Legacy } else { Layout::Regional };
-    Some(match StateDoc::parse(&object.body, layout) {
-        Ok(doc) => {
-            let region = match state {
-                StateKey::Regional(stack) => &stack.region,
-                StateKey::Legacy(_) => doc.region().text().unwrap_or_default(),
-            };
-            Read::New(Arc::new(Entry { etag: object.etag, summary: StateSummary::of(&doc, region) }))
-        }
-        Err(_) => Read::Other(Content::Unparsed(object.body)),
-    })
+    let Ok(doc) = StateDoc::parse(&object.body, layout) else { return Some(Content::Unparsed(object.body)) };
+    let region = if let StateKey::Regional(stack) = state { &stack.region } else { doc.region.text().unwrap_or_default() };
+    Some(Content::Summary(Arc::new(Entry { etag: object.etag, summary: StateSummary::of(&doc, region) })))
 }
 
 fn stack_of(state: StateKey, key: String, content: &Content) -> ListedStack {
@@ -228,14 +176,8 @@ struct Stored<T> {
     states: T,
 }
 
-/// The stored index, and the condition for replacing it; `None` if Ebb must not replace it. Without an index, every state is
-/// read.
+/// The stored index, and the condition for replacing it; `None` if Ebb must not replace it. Without an index, Ebb reads all.
 async fn read(bucket: &dyn Bucket, prefix: &str) -> (Entries, Option<When>) {
-    #[derive(Deserialize)]
-    #[serde(rename_all = "camelCase")]
-    struct Version {
-        index_version: u64,
-    }
     let object = match bucket.get(&states_index(prefix)).await {
         Ok(Some(object)) => object,
         Ok(None) => return (Entries::new(), Some(When::Absent)),
@@ -244,28 +186,21 @@ async fn read(bucket: &dyn Bucket, prefix: &str) -> (Entries, Option<When>) {
             return (Entries::new(), None);
         }
     };
-    let when = When::Unchanged(object.etag);
-    match serde_json::from_slice::<Version>(&object.body) {
-        Ok(version) if version.index_version > INDEX_VERSION => (Entries::new(), None),
-        _ => {
-            let stored = serde_json::from_slice::<Stored<HashMap<String, Entry>>>(&object.body).ok();
-            // With the hashes of another release, Ebb would not see that two stacks share a resource.
-            let stored = stored.filter(|stored| stored.rules == *RULES);
-            let entries = stored.into_iter().flat_map(|stored| stored.states).map(|(key, entry)| (key, Arc::new(entry)));
-            (entries.collect(), Some(when))
-        }
+    if json::member(&object.body, "indexVersion") > Some(INDEX_VERSION) {
+        return (Entries::new(), None);
     }
+    let stored = serde_json::from_slice::<Stored<HashMap<String, Entry>>>(&object.body).ok();
+    // With the hashes of another release, Ebb would not see that two stacks share a resource.
+    let states = stored.filter(|stored| stored.rules == *RULES).into_iter().flat_map(|stored| stored.states);
+    (states.map(|(key, entry)| (key, Arc::new(entry))).collect(), Some(When::Unchanged(object.etag)))
 }
 
 /// Writes the index, unless another check has written it in the meantime. If this fails, the next check reads more states.
 async fn write(bucket: &dyn Bucket, prefix: &str, entries: &Entries, when: When) {
     let states: BTreeMap<&str, &Entry> = entries.iter().map(|(key, entry)| (key.as_str(), &**entry)).collect();
-    let written = match serde_json::to_vec(&Stored { index_version: INDEX_VERSION, rules: *RULES, states }) {
-        Ok(body) => bucket.put(&states_index(prefix), Put::json(body), when).await.map(drop).map_err(|error| error.to_string()),
-        Err(error) => Err(error.to_string()),
-    };
-    if let Err(error) = written {
-        tracing::info!(error, "the index of states was not written");
+    let Ok(body) = serde_json::to_vec(&Stored { index_version: INDEX_VERSION, rules: *RULES, states }) else { return };
+    if let Err(error) = bucket.put(&states_index(prefix), Put::json(body), when).await {
+        tracing::info!(%error, "the index of states was not written");
     }
 }
 

@@ -19,8 +19,9 @@ pub mod state_file;
 pub mod unfinished;
 pub mod versions;
 
-pub use at_once::at_once;
+pub use at_once::{at_once, try_at_once};
 pub use event_log::{Counts, Event, EventError, EventResult, EventType, RunEvents};
 pub use index::{Content, IndexedState, StateIndex};
 pub use s3::S3Bucket;
-pub use stacks::{ListedStack, not_found, regions_of};
+pub use stacks::{ListedStack, keys_under, not_found, objects_under, regions_of};
+pub use versions::purge;

@@ -5,33 +5,26 @@ mod activity;
 mod drive;
 mod tree;
 
-pub use tree::{locks, tree};
-
+use drive::drive;
 use ebb_core::lock::{
     Acquire, Acquired, AcquiredBy, Close, Closed, FenceView, ForceUnlockInput, Identity, LockError, ReadAt, Reading, Release,
     Released, Renew, Renewed, fence,
 };
-use ebb_core::ports::{Bucket, BucketError};
-use ebb_core::{Clock, Millis, Run, RunError, RunResult, StackKey, text};
+use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey, text};
+pub use tree::{locks, tree};
 
-use crate::at_once::at_once;
-use crate::versions::purge;
-use drive::drive;
+use crate::{at_once, purge};
 
-/// A lock that this run holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Held {
-    /// The locked stack.
     pub key: StackKey,
-    /// When its lease ends.
     pub expires_at: Millis,
-    /// How the run got it.
     pub acquired_by: AcquiredBy,
 }
 
 /// Takes the lock of `key` for `run`. Never waits, and never takes a lock that another owner still holds. Fails with
 /// `LockHeld`, `LockError` or `LockLost`.
-pub async fn acquire(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Held, RunError> {
+pub async fn acquire(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Held> {
     let path = key.lock();
     let (acquired, error) = drive(bucket, clock, &path, Acquire::new(Identity::of(run), clock.now())).await;
     match acquired {
@@ -45,33 +38,28 @@ pub async fn acquire(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run
             Ok(Held { key: key.clone(), expires_at, acquired_by })
         }
         Acquired::Contended(contention) => {
-            Err(RunError::new(RunResult::LockHeld, contention.message(&ForceUnlockInput::new(run, key), clock.now())))
+            Err(RunResult::LockHeld.because(contention.message(&ForceUnlockInput::new(run, key), clock.now())))
         }
         Acquired::Failed(cause) => Err(lock_error("acquire", key, cause, error.as_ref())),
-        Acquired::Lost => Err(RunError::new(
-            RunResult::LockLost,
-            format!("this run's lock of {} is closed or deleted: the run was stopped, or its lock was removed", name(key)),
-        )),
+        Acquired::Lost => Err(RunResult::LockLost.because(format!(
+            "this run's lock of {} is closed or deleted: the run was stopped, or its lock was removed",
+            name(key)
+        ))),
     }
 }
 
 /// Takes the lock of the root stack, then the locks of its nested stacks in the order of their keys. If one cannot be taken,
 /// releases the others. The root is first: while it is locked, cdkd deploys no nested stack, so the list of them is complete.
-pub async fn acquire_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Result<Vec<Held>, RunError> {
+pub async fn acquire_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Result<Vec<Held>> {
     let mut held = vec![acquire(bucket, clock, &run.key(), run).await?];
     let Err(run_error) = acquire_nested(bucket, clock, run, &mut held).await else { return Ok(held) };
-    let mut released = Vec::new();
-    for Held { key, .. } in held.into_iter().rev() {
-        match release(bucket, clock, &key, run).await {
-            None => released.push(key),
-            Some(warning) => tracing::warn!(stack = %key.stack, region = %key.region, %warning, "lock not released"),
-        }
-    }
+    let (released, warnings) = release_listed(bucket, clock, run, held.into_iter().map(|held| held.key).collect()).await;
+    warnings.iter().for_each(|warning| tracing::warn!(%warning, "lock not released"));
     purge_locks(bucket, &released).await;
     Err(run_error)
 }
 
-async fn acquire_nested(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, held: &mut Vec<Held>) -> Result<(), RunError> {
+async fn acquire_nested(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, held: &mut Vec<Held>) -> Result<()> {
     let tree = tree(bucket, run).await.map_err(|error| unlisted(run, &error))?;
     for key in tree.iter().filter(|key| **key != run.key()) {
         held.push(acquire(bucket, clock, key, run).await?);
@@ -87,12 +75,10 @@ async fn known_locks(bucket: &dyn Bucket, run: &Run) -> (Vec<StackKey>, Option<R
     }
 }
 
-/// Renews the lock of `key` if this run holds it and it is open.
 pub async fn renew(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> (Renewed, Option<BucketError>) {
     drive(bucket, clock, &key.lock(), Renew::new(Identity::of(run))).await
 }
 
-/// What [`renew_all`] did.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Renewals {
     /// Each lock of the run, the root's first.
@@ -103,7 +89,7 @@ pub struct Renewals {
 }
 
 /// Renews every open lock of the run, the root's first. An error means that at least one lock may not be renewed; the others are.
-pub async fn renew_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Result<Renewals, RunError> {
+pub async fn renew_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Result<Renewals> {
     let mut renewed = Vec::new();
     let (keys, mut problem) = known_locks(bucket, run).await;
     for key in keys {
@@ -127,8 +113,7 @@ pub async fn renew_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Res
     problem.map_or(Ok(Renewals { locks: renewed, root_lost }), Err)
 }
 
-/// Closes the lock of `key` if this run holds it.
-pub async fn close(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Closed, RunError> {
+pub async fn close(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Closed> {
     match drive(bucket, clock, &key.lock(), Close::new(Identity::of(run))).await {
         (Closed::Failed(cause), error) => Err(lock_error("close", key, cause, error.as_ref())),
         (closed, _) => Ok(closed),
@@ -137,16 +122,14 @@ pub async fn close(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: 
 
 /// Closes every lock of the run and returns the stacks whose locks it closed. Always tries all of them; an error means that
 /// one may still be open.
-pub async fn close_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Result<Vec<StackKey>, RunError> {
+pub async fn close_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Result<Vec<StackKey>> {
     let mut closed = Vec::new();
     let (keys, mut problem) = known_locks(bucket, run).await;
     for key in keys {
         match close(bucket, clock, &key, run).await {
             Ok(Closed::Closed) => closed.push(key),
             Ok(_) => {}
-            Err(run_error) => {
-                problem.get_or_insert(run_error);
-            }
+            Err(run_error) => problem = problem.or(Some(run_error)),
         }
     }
     problem.map_or(Ok(closed), Err)
@@ -215,12 +198,12 @@ fn name(key: &StackKey) -> String {
 }
 
 fn unlisted(run: &Run, error: &BucketError) -> RunError {
-    RunError::new(RunResult::LockError, format!("the stacks nested in {} could not be listed: {error}", name(&run.key())))
+    RunResult::LockError.because(format!("the stacks nested in {} could not be listed: {error}", name(&run.key())))
 }
 
 fn lock_error(what: &str, key: &StackKey, cause: LockError, error: Option<&BucketError>) -> RunError {
     let detail = error.map(|error| format!(" ({error})")).unwrap_or_default();
-    RunError::new(RunResult::LockError, format!("could not {what} the lock of {}: {}{detail}", name(key), cause.advice()))
+    RunResult::LockError.because(format!("could not {what} the lock of {}: {cause}{detail}", name(key)))
 }
 
 #[cfg(test)]

@@ -4,15 +4,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use ebb_core::ports::Bucket;
 use ebb_core::record::StateDigests;
-use ebb_core::state::{Layout, Policy};
-use ebb_core::{Clock, RunError, RunRecord, RunResult, StackKey, StateDoc};
+use ebb_core::text::digest;
+use ebb_core::{Bucket, Clock, Layout, Policy, Result, RunError, RunRecord, RunResult, StackKey, StateDoc};
 use futures::future::{join, join3};
 
-use crate::at_once::at_once;
 use crate::exports::Indexes;
-use crate::state_file::{self, Body, StateFile, digest};
+use crate::state_file::StateFile;
+use crate::{at_once, state_file};
 
 /// The state files that this container has read or written, by stack, with the digests of their bodies. A warm container reads
 /// a file again only if the run record does not contain its digest.
@@ -25,17 +24,15 @@ pub struct Files {
 impl Files {
     /// Keeps a file that was read or written. Returns its digest.
     pub fn remember(&mut self, stack: &str, file: StateFile) -> String {
-        let digest = digest(&file.body.0);
+        let digest = digest(&file.body);
         self.known.insert(stack.to_owned(), (digest.clone(), file));
         digest
     }
 
-    /// The file of a stack.
     pub fn get(&self, stack: &str) -> Option<&StateFile> {
         self.known.get(stack).map(|(_, file)| file)
     }
 
-    /// All files.
     pub fn all(&self) -> impl Iterator<Item = &StateFile> {
         self.known.values().map(|(_, file)| file)
     }
@@ -47,8 +44,7 @@ pub fn trimmed(doc: &StateDoc, record: &RunRecord, key: &StackKey) -> Vec<u8> {
     doc.retaining(record.kept_keys_in(&key.stack)).trim(&deleted, &given_up, record.at, key)
 }
 
-/// Puts the digests of the states after the record's step into the record. `files` are the states before it. A dry run changes
-/// no state.
+/// Puts the digests of the states after the record's step into the record. `files` are the states before it.
 pub fn set_digests(record: &mut RunRecord, files: &Files) {
     if record.run.dry_run {
         return;
@@ -74,12 +70,7 @@ fn has_changes(doc: &StateDoc, record: &RunRecord, stack: &str) -> bool {
 
 /// Writes every state as the run record describes it, and deletes the files of stacks that the record marks as removed.
 /// Repeating it changes nothing.
-pub async fn reconcile(
-    bucket: &dyn Bucket,
-    clock: &dyn Clock,
-    record: &RunRecord,
-    files: &mut Files,
-) -> Result<Vec<String>, RunError> {
+pub async fn reconcile(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, files: &mut Files) -> Result<Vec<String>> {
     let mut warnings = Vec::new();
     // Nested stacks first: the parent's state lists a nested stack until that stack's files are deleted.
     for (stack, digests) in record.stacks.iter().rev() {
@@ -94,7 +85,6 @@ pub async fn reconcile(
     Ok(warnings)
 }
 
-/// One state of a run.
 struct OneState<'a> {
     bucket: &'a dyn Bucket,
     clock: &'a dyn Clock,
@@ -105,7 +95,7 @@ struct OneState<'a> {
 
 impl OneState<'_> {
     /// Writes the state as it is after the record's step. Returns warnings.
-    async fn write(&self, files: &mut Files) -> Result<Vec<String>, RunError> {
+    async fn write(&self, files: &mut Files) -> Result<Vec<String>> {
         let stack = &self.key.stack;
         let is_of_step = |(digest, _): &(String, StateFile)| *digest == self.digests.after || *digest == self.digests.before;
         if !files.known.get(stack).is_some_and(is_of_step) {
@@ -127,14 +117,14 @@ impl OneState<'_> {
         let written = state_file::write_trimmed(self.bucket, self.clock, file, body.clone()).await;
         let written = written.map_err(|error| error.run_error(&self.key.state()))?;
         let doc = StateDoc::parse(&body, Layout::Regional)?;
-        let file = StateFile { layout: Layout::Regional, etag: written.etag, body: Body(body), doc, ..file.clone() };
+        let file = StateFile { layout: Layout::Regional, etag: written.etag, body, doc, ..file.clone() };
         files.remember(stack, file);
         Ok(written.warnings)
     }
 
     /// Deletes the files of a stack without resources, in cdkd's order: ledgers, state, journal, exports. If the state has to stay,
     /// it is written without the deleted resources, and the journal is deleted. Returns warnings.
-    async fn remove(&self, files: &mut Files) -> Result<Vec<String>, RunError> {
+    async fn remove(&self, files: &mut Files) -> Result<Vec<String>> {
         match self.try_remove(files).await {
             // Someone else changes the stack, so everything stays as it is.
             Err(run_error) if run_error.run_result != RunResult::StateConflict => {
@@ -146,7 +136,7 @@ impl OneState<'_> {
         }
     }
 
-    async fn try_remove(&self, files: &mut Files) -> Result<Vec<String>, RunError> {
+    async fn try_remove(&self, files: &mut Files) -> Result<Vec<String>> {
         let (bucket, clock, key) = (self.bucket, self.clock, &self.key);
         // Most stacks have neither a journal nor exports. Reading that now saves time after the delete.
         let (warnings, has_journal, indexes) =
@@ -158,8 +148,7 @@ impl OneState<'_> {
         Ok([warnings, journal, exports].concat())
     }
 
-    /// Deletes the ledgers, then the state.
-    async fn delete_state(&self, files: &mut Files) -> Result<Vec<String>, RunError> {
+    async fn delete_state(&self, files: &mut Files) -> Result<Vec<String>> {
         let (bucket, clock, key) = (self.bucket, self.clock, &self.key);
         // The state is read again, because another container may have written or deleted it.
         let ledgers = state_file::ledgers(key);
@@ -168,7 +157,7 @@ impl OneState<'_> {
         let file = file?;
         // An earlier call may have deleted the state, but not the legacy state, which may list other resources.
         let is_ours = |file: &StateFile| {
-            let digest = digest(&file.body.0);
+            let digest = digest(&file.body);
             file.layout == Layout::Legacy || digest == self.digests.after || digest == self.digests.before
         };
         if !file.as_ref().is_none_or(is_ours) {
@@ -176,12 +165,8 @@ impl OneState<'_> {
         }
         let mut warnings = Vec::new();
         for (ledger, etag) in ledgers.iter().zip(etags) {
-            let deleted = match etag {
-                Ok(Some(etag)) => state_file::delete_ledger(bucket, clock, ledger, &etag).await,
-                Ok(None) => Ok(()),
-                Err(run_error) => Err(run_error),
-            };
-            match deleted {
+            let Some(etag) = etag.transpose() else { continue };
+            match async { state_file::delete_ledger(bucket, clock, ledger, &etag?).await }.await {
                 // A ledger protects a state. If there is none, the other files are deleted, too.
                 Err(run_error) if run_error.run_result == RunResult::LedgerNotDeletable && file.is_none() => {
                     warnings.push(run_error.message);
@@ -197,7 +182,7 @@ impl OneState<'_> {
     }
 
     fn conflict(&self, why: &str) -> RunError {
-        RunError::new(RunResult::StateConflict, format!("{}: {why}", self.key.state()))
+        RunResult::StateConflict.because(format!("{}: {why}", self.key.state()))
     }
 }
 
@@ -205,8 +190,8 @@ impl OneState<'_> {
 mod tests {
     use std::sync::Arc;
 
-    use ebb_core::ports::{BucketError, BucketErrorKind};
-    use ebb_core::{Graph, Node, Status, plan};
+    use ebb_core::text::digest;
+    use ebb_core::{BucketError, BucketErrorKind, Graph, Node, Status, plan};
     use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
     use super::*;

@@ -1,28 +1,24 @@
 //! The run record in the bucket. A write succeeds only if the record is still the one that was read. So if the planner is
 //! called twice for the same step, one call writes the record, and the other reads it and returns the same answer.
 
-use ebb_core::ports::Bucket;
 use ebb_core::record::RecordError;
-use ebb_core::{Clock, Run, RunError, RunRecord, RunResult};
+use ebb_core::{Bucket, Clock, Result, Run, RunRecord, RunResult};
 
 use crate::if_unchanged::{self, ChangeError};
 
-/// A record as it was read.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Recorded {
-    /// The record.
     pub record: RunRecord,
     /// Its ETag: the condition of the next write.
     pub etag: String,
 }
 
-/// Reads the record of a run; `None` if there is none. Fails with `RunRecordLost` if it belongs to another execution or
-/// cannot be parsed.
-pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Option<Recorded>, RunError> {
+/// `None` if there is none. Fails with `RunRecordLost` if it belongs to another execution or cannot be parsed.
+pub async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Option<Recorded>> {
     let key = run.key().run_record(&run.run_id);
-    let object = bucket.get(&key).await.map_err(|error| error.run_error())?;
+    let object = bucket.get(&key).await?;
     let Some(object) = object else { return Ok(None) };
-    let lost = |why: String| RunError::new(RunResult::RunRecordLost, format!("{key}: {why}"));
+    let lost = |why: String| RunResult::RunRecordLost.because(format!("{key}: {why}"));
     let record = RunRecord::parse(&object.body).map_err(|error: RecordError| lost(error.to_string()))?;
     if record.run.execution != run.execution {
         return Err(lost("it belongs to another execution".into()));

@@ -1,12 +1,9 @@
 //! What the workers of a run have deleted. A state machine that is stopped loses the results of its last wave, so each worker also
 //! writes its result into the bucket. The last finish reads what the run record lacks, and deletes the folder.
 
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Put, When};
-use ebb_core::record::ResourceRecord;
-use ebb_core::{Run, RunRecord, TaskResult, text};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Put, ResourceRecord, Run, RunRecord, TaskResult, When, text};
 
-use crate::at_once;
-use crate::stacks::keys_under;
+use crate::{keys_under, try_at_once};
 
 /// Writes the result of a resource that was deleted. The first one stays: only it can name the final snapshot.
 pub async fn write(bucket: &dyn Bucket, run: &Run, result: &TaskResult) -> Result<(), BucketError> {
@@ -27,7 +24,7 @@ pub async fn deleted(bucket: &dyn Bucket, record: &RunRecord) -> Result<Vec<Task
         let step_and_id = key.strip_prefix(&folder).and_then(|rest| rest.split_once('/'));
         step_and_id.and_then(|(_, id)| record.resources.get(id)).is_some_and(ResourceRecord::is_being_deleted)
     });
-    let objects = at_once(keys.iter().map(|key| bucket.get(key))).await.into_iter().collect::<Result<Vec<_>, _>>()?;
+    let objects = try_at_once(keys.iter().map(|key| bucket.get(key))).await?;
     Ok(objects.into_iter().flatten().filter_map(|object| serde_json::from_slice(&object.body).ok()).collect())
 }
 

@@ -20,18 +20,15 @@ use aws_sdk_s3::primitives::ByteStream;
 use aws_sdk_s3::types::{Delete, EncodingType, ObjectIdentifier};
 use aws_types::SdkConfig;
 use bytes::Bytes;
-use ebb_core::Span;
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
-
 use calls::{DateOfAnswer, decode_key};
-pub use errors::{error_of, text_of};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
+pub use errors::{code_and_message, error_of, text_of};
 
 /// The most keys in one DeleteObjects call, and in one page of a listing.
 const MOST_KEYS: usize = 1000;
 /// How long a body may take after its headers. The headers have the SDK's time-out.
 const BODY_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// A bucket in S3.
 #[derive(Clone)]
 pub struct S3Bucket {
     client: Client,
@@ -53,17 +50,12 @@ impl S3Bucket {
 
     /// Signs each presigned URL with new credentials from this provider. A URL expires with the session that signed it, so a URL
     /// that must last long needs a new session.
-    pub fn presigning_with(mut self, credentials: SharedCredentialsProvider) -> Self {
-        self.presigner = Some(credentials);
-        self
-    }
-
-    fn error(&self, kind: BucketErrorKind, operation: &'static str, key: &str, code: &str, message: &str) -> BucketError {
-        BucketError { kind, operation, key: key.to_owned(), code: code.to_owned(), message: message.to_owned() }
+    pub fn presigning_with(self, presigner: Option<SharedCredentialsProvider>) -> Self {
+        S3Bucket { presigner, ..self }
     }
 
     fn invalid(&self, operation: &'static str, key: &str, message: &str) -> BucketError {
-        self.error(BucketErrorKind::Other, operation, key, "InvalidResponse", message)
+        BucketErrorKind::Other.of(operation, key, "InvalidResponse", message)
     }
 
     fn etag(&self, operation: &'static str, key: &str, etag: Option<String>) -> Result<String, BucketError> {
@@ -71,7 +63,7 @@ impl S3Bucket {
     }
 
     async fn body(&self, operation: &'static str, key: &str, body: ByteStream) -> Result<Bytes, BucketError> {
-        let unread = |code: &str, why: &str| self.error(BucketErrorKind::Unknown, operation, key, code, why);
+        let unread = |code: &str, why: &str| BucketErrorKind::Unknown.of(operation, key, code, why);
         match tokio::time::timeout(BODY_TIMEOUT, body.collect()).await {
             Ok(Ok(body)) => Ok(body.into_bytes()),
             Ok(Err(error)) => Err(unread("BrokenBody", &error.to_string())),
@@ -119,12 +111,10 @@ impl Bucket for S3Bucket {
         const OPERATION: &str = "GetObject";
         let date = Arc::new(Mutex::new(None));
         let call = self.client.get_object().bucket(&self.name).key(key).expected_bucket_owner(&self.owner);
-        let answer = match call.customize().interceptor(DateOfAnswer(date.clone())).send().await {
-            Ok(answer) => answer,
-            Err(error) => {
-                let error = error_of(OPERATION, key, &error);
-                return if error.kind == BucketErrorKind::NotFound { Ok(None) } else { Err(error) };
-            }
+        let answer = call.customize().interceptor(DateOfAnswer(date.clone())).send().await;
+        let answer = match answer.map_err(|error| error_of(OPERATION, key, &error)) {
+            Err(error) if error.kind == BucketErrorKind::NotFound => return Ok(None),
+            answer => answer?,
         };
         let etag = self.etag(OPERATION, key, answer.e_tag)?;
         let body = self.body(OPERATION, key, answer.body).await?;
@@ -150,18 +140,10 @@ impl Bucket for S3Bucket {
 
     async fn put(&self, key: &str, put: Put, when: When) -> Result<String, BucketError> {
         const OPERATION: &str = "PutObject";
-        let mut call = self
-            .client
-            .put_object()
-            .bucket(&self.name)
-            .key(key)
-            .expected_bucket_owner(&self.owner)
-            .content_type(put.content_type)
-            .body(ByteStream::from(put.body));
-        for (name, value) in put.metadata {
-            call = call.metadata(name, value);
-        }
-        call = match when {
+        let call = self.client.put_object().bucket(&self.name).key(key).expected_bucket_owner(&self.owner);
+        let call =
+            call.content_type(put.content_type).set_metadata(Some(put.metadata.into_iter().collect())).body(put.body.into());
+        let call = match when {
             When::Absent => call.if_none_match("*"),
             When::Unchanged(etag) => call.if_match(etag),
             When::Always => call,
@@ -178,7 +160,7 @@ impl Bucket for S3Bucket {
             When::Unchanged(etag) => call.if_match(etag),
             When::Absent => {
                 let why = "a delete cannot have the condition that the key is missing";
-                return Err(self.error(BucketErrorKind::Other, OPERATION, key, "InvalidRequest", why));
+                return Err(BucketErrorKind::Other.of(OPERATION, key, "InvalidRequest", why));
             }
         };
         call.send().await.map(drop).map_err(|error| error_of(OPERATION, key, &error))
@@ -186,18 +168,9 @@ impl Bucket for S3Bucket {
 
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError> {
         const OPERATION: &str = "ListObjectsV2";
-        let answer = self
-            .client
-            .list_objects_v2()
-            .bucket(&self.name)
-            .expected_bucket_owner(&self.owner)
-            .prefix(prefix)
-            .set_continuation_token(next.map(str::to_owned))
-            .max_keys(i32::try_from(limit.clamp(1, MOST_KEYS)).unwrap_or(1))
-            .encoding_type(EncodingType::Url)
-            .send()
-            .await
-            .map_err(|error| error_of(OPERATION, prefix, &error))?;
+        let call = self.client.list_objects_v2().bucket(&self.name).expected_bucket_owner(&self.owner).prefix(prefix);
+        let call = call.set_continuation_token(next.map(str::to_owned)).max_keys(limit.clamp(1, MOST_KEYS) as i32);
+        let answer = call.encoding_type(EncodingType::Url).send().await.map_err(|error| error_of(OPERATION, prefix, &error))?;
         let encoded = answer.encoding_type() == Some(&EncodingType::Url);
         let mut keys = Vec::with_capacity(answer.contents().len());
         let mut etags = Vec::with_capacity(keys.capacity());
@@ -220,21 +193,12 @@ impl Bucket for S3Bucket {
     async fn versions_under(&self, prefix: &str) -> Result<Vec<Version>, BucketError> {
         const OPERATION: &str = "ListObjectVersions";
         let mut found = Vec::new();
-        let mut marker: Option<(String, Option<String>)> = None;
+        let (mut key_marker, mut version_marker) = (None, None);
         loop {
-            let (key_marker, version_marker) = marker.take().map_or((None, None), |(key, version)| (Some(key), version));
-            let answer = self
-                .client
-                .list_object_versions()
-                .bucket(&self.name)
-                .expected_bucket_owner(&self.owner)
-                .prefix(prefix)
-                .set_key_marker(key_marker.clone())
-                .set_version_id_marker(version_marker.clone())
-                .encoding_type(EncodingType::Url)
-                .send()
-                .await
-                .map_err(|error| error_of(OPERATION, prefix, &error))?;
+            let call = self.client.list_object_versions().bucket(&self.name).expected_bucket_owner(&self.owner).prefix(prefix);
+            let call = call.set_key_marker(key_marker.clone()).set_version_id_marker(version_marker.clone());
+            let answer =
+                call.encoding_type(EncodingType::Url).send().await.map_err(|error| error_of(OPERATION, prefix, &error))?;
             let encoded = answer.encoding_type() == Some(&EncodingType::Url);
             let versions = answer.versions().iter().map(|v| (v.key(), v.version_id(), v.is_latest()));
             let markers = answer.delete_markers().iter().map(|m| (m.key(), m.version_id(), m.is_latest()));
@@ -255,7 +219,7 @@ impl Bucket for S3Bucket {
             if Some(&next) == key_marker.as_ref() && next_version == version_marker {
                 return Err(self.invalid(OPERATION, prefix, "the listing returned the same marker twice"));
             }
-            marker = Some((next, next_version));
+            (key_marker, version_marker) = (Some(next), next_version);
         }
     }
 
@@ -269,7 +233,7 @@ impl Bucket for S3Bucket {
 
     async fn presign_put(&self, key: &str, expires: Duration) -> Result<String, BucketError> {
         const OPERATION: &str = "PutObject (presigned)";
-        let failed = |code: &str, why: String| self.error(BucketErrorKind::Other, OPERATION, key, code, &why);
+        let failed = |code: &str, why: String| BucketErrorKind::Other.of(OPERATION, key, code, &why);
         let presigning = PresigningConfig::expires_in(expires).map_err(|error| failed("InvalidExpiry", error.to_string()))?;
         // The handler sends no checksum, no content type and no expected owner, so none of them may be signed.
         let mut overrides =

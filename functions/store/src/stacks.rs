@@ -5,36 +5,27 @@ use std::collections::BTreeSet;
 
 use ebb_core::keys::{StateKey, parse_state_key};
 use ebb_core::nearest::nearest;
-use ebb_core::ports::{Bucket, BucketError};
-use ebb_core::request::{is_region, is_stack_name};
 use ebb_core::state::peek_region;
-use ebb_core::{Run, RunError, RunResult, StackKey, StackRef, text};
+use ebb_core::{Bucket, BucketError, Run, RunError, RunResult, StackKey, StackRef, is_region, is_stack_name, text};
 
 const PAGE: usize = 1000;
 
-/// A stack that has state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedStack {
-    /// Its name.
     pub stack: String,
     /// Its region. `None` for a legacy state that contains no region or cannot be read.
     pub region: Option<String>,
-    /// The key of its state.
     pub key: String,
-    /// Whether that is a legacy key, without a region.
     pub legacy: bool,
 }
 
-/// The regions in which a stack has state, sorted. A legacy state is left out if the stack has a regional one in the same
-/// region.
+/// The regions in which a stack has state, sorted. A legacy state is left out if the stack has a regional one in the same region.
 pub async fn regions_of(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Result<Vec<ListedStack>, BucketError> {
     // The legacy key is in the same folder.
     let keys = keys_under(bucket, &format!("{prefix}/{stack}/")).await?;
-    let regional = |key: &String| match parse_state_key(prefix, key)? {
-        StateKey::Regional(StackRef { stack, region }) => {
-            Some(ListedStack { stack, region: Some(region), key: key.clone(), legacy: false })
-        }
-        StateKey::Legacy(_) => None,
+    let regional = |key: &String| {
+        let StateKey::Regional(StackRef { stack, region }) = parse_state_key(prefix, key)? else { return None };
+        Some(ListedStack { stack, region: Some(region), key: key.clone(), legacy: false })
     };
     let mut regions: Vec<ListedStack> = keys.iter().filter_map(regional).collect();
     let key = StackKey::new(prefix, stack, "").legacy_state();
@@ -56,14 +47,10 @@ pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
     // An error of this listing must not replace `StackNotFound`.
     let keys = keys_under(bucket, &format!("{}/", run.prefix)).await.unwrap_or_default();
     let suggestion = suggest(&run.stack, &run.prefix, &keys);
-    RunError::new(
-        RunResult::StackNotFound,
-        format!("no state of {stack}{region} under {prefix}/ in bucket {}{suggestion}", run.bucket),
-    )
+    RunResult::StackNotFound.because(format!("no state of {stack}{region} under {prefix}/ in bucket {}{suggestion}", run.bucket))
 }
 
-/// Suggests the same stack in other regions, or else the stacks with the most similar names. Leaves out stacks that a request
-/// cannot name.
+/// Suggests the same stack in other regions, or else stacks with similar names. Leaves out stacks that a request cannot name.
 fn suggest(stack: &str, prefix: &str, keys: &[String]) -> String {
     const MAX_NAMED: usize = 3;
     let listed = keys.iter().filter_map(|key| match parse_state_key(prefix, key)? {
@@ -77,17 +64,11 @@ fn suggest(stack: &str, prefix: &str, keys: &[String]) -> String {
     let near = if names.contains(stack) { vec![stack] } else { nearest(stack, names) };
     let near = near.into_iter().flat_map(|name| listed.iter().filter(move |listed| listed.stack == name));
     let near: Vec<&StackRef> = near.take(MAX_NAMED).collect();
-    match near.first() {
-        None => String::new(),
-        Some(StackRef { stack, region }) => {
-            let named: Vec<String> = near.iter().map(|listed| format!("{} in {}", listed.stack, listed.region)).collect();
-            let input = format!(r#""stack": "{stack}", "region": "{region}""#);
-            format!(". Did you mean {}? Then start again with {input}", named.join(" or "))
-        }
-    }
+    let Some(StackRef { stack, region }) = near.first() else { return String::new() };
+    let named: Vec<String> = near.iter().map(|listed| format!("{} in {}", listed.stack, listed.region)).collect();
+    format!(r#". Did you mean {}? Then start again with "stack": "{stack}", "region": "{region}""#, named.join(" or "))
 }
 
-/// Every key under `prefix`.
 pub async fn keys_under(bucket: &dyn Bucket, prefix: &str) -> Result<Vec<String>, BucketError> {
     Ok(objects_under(bucket, prefix).await?.into_iter().map(|(key, _)| key).collect())
 }

@@ -5,13 +5,14 @@
 mod end;
 
 use bytes::Bytes;
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Object, Put};
-use ebb_core::state::{Belonging, Layout, peek_region};
-use ebb_core::{Clock, Millis, RunError, RunResult, Span, StackKey, StateDoc, text};
-use sha2::{Digest, Sha256};
+use ebb_core::state::{Belonging, peek_region};
+use ebb_core::{
+    Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
+    RunResult, Span, StackKey, StateDoc, text,
+};
+pub use end::{delete_journal, delete_ledger, delete_state, ledgers, may_have_journal, read_ledger};
 
 use crate::if_unchanged::{self, ChangeError};
-pub use end::{delete_journal, delete_ledger, delete_state, ledgers, may_have_journal, read_ledger};
 
 /// A state below this size, in bytes, is always read whole: reading a part of it is not faster.
 const LARGE: usize = 256 << 10;
@@ -19,12 +20,9 @@ const LARGE: usize = 256 << 10;
 /// In the metadata of a trimmed state: when cdkd wrote the state, because S3's own date is that of the trim.
 const DEPLOYED_AT: &str = "ebb-deployed-at";
 
-/// A state as it was read.
-#[derive(Clone, Debug)]
+#[derive(Clone, derive_more::Debug)]
 pub struct StateFile {
-    /// The stack that it belongs to.
     pub key: StackKey,
-    /// Which of the two keys it was read from.
     pub layout: Layout,
     /// The ETag of that object, quotes included.
     pub etag: String,
@@ -32,24 +30,12 @@ pub struct StateFile {
     pub deployed_at: Option<Millis>,
     /// ARN of the KMS key that encrypts it, if a customer's key does.
     pub kms_key: Option<String>,
-    /// The body as read.
-    pub body: Body,
-    /// The parsed body.
+    #[debug("{} bytes", body.len())]
+    pub body: Bytes,
     pub doc: StateDoc,
 }
 
-/// A body; `Debug` shows its length only.
-#[derive(Clone, PartialEq, Eq)]
-pub struct Body(pub Bytes);
-
-impl std::fmt::Debug for Body {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} bytes", self.0.len())
-    }
-}
-
 impl StateFile {
-    /// The key of the object that was read.
     pub fn object_key(&self) -> String {
         match self.layout {
             Layout::Regional => self.key.state(),
@@ -57,10 +43,9 @@ impl StateFile {
         }
     }
 
-    /// The position of a resource in a large state. `None` for a legacy state, because the first write moves it to the regional
-    /// key.
+    /// The position of a resource in a large state. `None` for a legacy state, because the first write moves it to another key.
     pub fn span(&self, logical_id: &str) -> Option<Span> {
-        if self.body.0.len() < LARGE || self.layout == Layout::Legacy || self.etag.len() > Span::LONGEST_ETAG {
+        if self.body.len() < LARGE || self.layout == Layout::Legacy || self.etag.len() > Span::LONGEST_ETAG {
             return None;
         }
         let range = self.doc.span(logical_id)?;
@@ -68,7 +53,6 @@ impl StateFile {
     }
 }
 
-/// A trimmed state that was written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Written {
     /// Its ETag: the condition of the next write.
@@ -79,7 +63,7 @@ pub struct Written {
 
 /// Reads a stack's state from the regional key, or else from the legacy key if that state belongs to the region. `None` if there
 /// is none. The caller of a regional state still has to call `StateDoc::check_region`.
-pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>, RunError> {
+pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
     if let Some(object) = get(bucket, &key.state()).await? {
         return parsed(key, Layout::Regional, object).map(Some);
     }
@@ -98,8 +82,18 @@ pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFil
     }
 }
 
+/// The graph of the resources that a run has not deleted yet. `None` if a state cannot be read.
+pub async fn graph(bucket: &dyn Bucket, record: &RunRecord) -> Option<Graph> {
+    let mut nodes = Vec::new();
+    for (stack, _) in record.stacks.iter().filter(|(_, state)| !state.removed) {
+        let file = read(bucket, &record.run.key().sibling(stack)).await.ok()??;
+        nodes.extend(Node::all([(stack.as_str(), &file.doc)]));
+    }
+    Graph::build(nodes).ok()
+}
+
 /// Reads the part of a state that `span` describes. `None` if the state was changed or deleted.
-pub async fn read_span(bucket: &dyn Bucket, key: &StackKey, span: &Span) -> Result<Option<Bytes>, RunError> {
+pub async fn read_span(bucket: &dyn Bucket, key: &StackKey, span: &Span) -> Result<Option<Bytes>> {
     bucket.get_span(&key.state(), span).await.map_err(|error| run_error(bucket.name(), &error))
 }
 
@@ -123,35 +117,27 @@ pub async fn write_trimmed(
     Ok(Written { etag, warnings })
 }
 
-/// The SHA-256 of a body in hexadecimal. The run record identifies a state by it.
-pub fn digest(body: &[u8]) -> String {
-    Sha256::digest(body).iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
-fn parsed(key: &StackKey, layout: Layout, object: Object) -> Result<StateFile, RunError> {
+fn parsed(key: &StackKey, layout: Layout, object: Object) -> Result<StateFile> {
     let doc = StateDoc::parse(&object.body, layout)?;
     let deployed_at = object.metadata.get(DEPLOYED_AT).and_then(|at| at.parse().ok()).or(object.last_modified);
     let Object { etag, kms_key, body, .. } = object;
-    Ok(StateFile { key: key.clone(), layout, etag, deployed_at, kms_key, body: Body(body), doc })
+    Ok(StateFile { key: key.clone(), layout, etag, deployed_at, kms_key, body, doc })
 }
 
-async fn get(bucket: &dyn Bucket, key: &str) -> Result<Option<Object>, RunError> {
+async fn get(bucket: &dyn Bucket, key: &str) -> Result<Option<Object>> {
     bucket.get(key).await.map_err(|error| run_error(bucket.name(), &error))
 }
 
 /// The run's error for a failed read. A denied read never means that there is no state.
 fn run_error(bucket: &str, error: &BucketError) -> RunError {
     match error.kind {
-        BucketErrorKind::Denied => RunError::new(
-            RunResult::AccessDenied,
-            format!(
-                "{} of {} in {bucket} was denied. Grant s3:GetObject and s3:ListBucket: without s3:ListBucket, S3 answers 403 even \
+        BucketErrorKind::Denied => RunResult::AccessDenied.because(format!(
+            "{} of {} in {bucket} was denied. Grant s3:GetObject and s3:ListBucket: without s3:ListBucket, S3 answers 403 even \
                  for a key that does not exist. S3 also denies access if the bucket belongs to another account than the run's",
-                error.operation, error.key
-            ),
-        ),
-        BucketErrorKind::NoSuchBucket => RunError::new(RunResult::BucketNotFound, format!("the bucket {bucket} does not exist")),
-        _ => RunError::new(RunResult::Error, format!("the state in {bucket} could not be read: {error}")),
+            error.operation, error.key
+        )),
+        BucketErrorKind::NoSuchBucket => RunResult::BucketNotFound.because(format!("the bucket {bucket} does not exist")),
+        _ => RunResult::Error.because(format!("the state in {bucket} could not be read: {error}")),
     }
 }
 

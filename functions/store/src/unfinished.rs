@@ -1,7 +1,6 @@
 //! Reads the objects that say what only cdkd can finish. `ebb_core::unfinished` has the rules.
 
-use ebb_core::ports::{Bucket, Object};
-use ebb_core::{RunError, StackKey, StateDoc, unfinished};
+use ebb_core::{Bucket, Object, Result, RunError, StackKey, StateDoc, unfinished};
 use futures::future::try_join;
 
 /// The moves of `cdkd refactor` and the rollback journal of a stack.
@@ -12,15 +11,14 @@ pub struct Unfinished {
 }
 
 impl Unfinished {
-    /// Reads them at the same time.
-    pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Self, RunError> {
+    pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Self> {
         let (moves, journal) = (key.pending_moves(), key.rollback_journal());
         let read = try_join(bucket.get(&moves), bucket.get(&journal)).await;
-        read.map(|(moves, journal)| Unfinished { moves, journal }).map_err(|error| error.run_error())
+        read.map(|(moves, journal)| Unfinished { moves, journal }).map_err(RunError::from)
     }
 
     /// Refuses the stack if there is something that only cdkd can finish.
-    pub fn refuse(&self, key: &StackKey, state: &StateDoc) -> Result<(), RunError> {
+    pub fn refuse(&self, key: &StackKey, state: &StateDoc) -> Result<()> {
         let [moves, journal] = [&self.moves, &self.journal].map(|object| object.as_ref().map(|object| &object.body[..]));
         unfinished::refuse(key, state, moves, journal)
     }

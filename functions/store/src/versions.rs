@@ -1,16 +1,13 @@
 //! Deletes the old versions of an object. A versioned bucket keeps them after a delete, so Ebb purges objects that may contain
 //! secrets or that are of no use any more. It never purges a state, so that the user can restore it.
 
-use ebb_core::text;
-
-use ebb_core::ports::{Bucket, BucketError, Version};
+use ebb_core::{Bucket, BucketError, Version, text};
 
 /// Deletes the noncurrent versions and delete markers of exactly `key`. Returns a warning if it cannot.
 pub async fn purge(bucket: &dyn Bucket, key: &str) -> Option<String> {
     purge_listed(bucket, key, bucket.versions(key).await).await
 }
 
-/// The same for versions that are already listed.
 pub async fn purge_listed(bucket: &dyn Bucket, key: &str, versions: Result<Vec<Version>, BucketError>) -> Option<String> {
     let warn = |what: String| Some(text::display(&format!("old versions of {key} stay: {what}")));
     let noncurrent: Vec<Version> = match versions {

@@ -50,7 +50,6 @@ pub type Match = &'static str;
 /// An error that Ebb retries: which one, seconds until the next try, and seconds from its first appearance until it is final.
 pub type Retry = (Match, u32, u32);
 
-/// How resources of a type are deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Method {
     /// A function of `ebb-providers` calls the type's own service.
@@ -74,7 +73,6 @@ pub enum Guard {
     Data,
 }
 
-/// How a final snapshot is taken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Snapshot {
     /// The delete call takes it; Cloud Control has no parameter for it.
@@ -90,10 +88,26 @@ pub enum By {
     Property(&'static str),
     /// By their ids in this property. Without the property it belongs to none of them.
     OptionalProperty(&'static str),
-    /// Both are in the same VPC.
     SameVpc,
     /// By their ids anywhere in its properties.
     AnyProperty,
+}
+
+/// What the recorded physical id means. With it, Ebb tells whether two stacks record the same resource.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PhysicalId {
+    /// The resource, together with the other fields of the registry's identifier.
+    Unique,
+    /// The resource, together with these properties.
+    UniqueWith(&'static [&'static str]),
+    /// The resource that it belongs to.
+    OfParent,
+    /// The name of an inline policy in each resource that [`registry::Setting::of`] names.
+    PolicyName,
+    /// One of these resources. Each of them has only one policy.
+    PolicyHolder,
+    /// The stack owns no resource.
+    Nothing,
 }
 
 /// An account's quota: so many deletes can begin within so many seconds.
@@ -101,7 +115,6 @@ pub enum By {
 pub struct RateLimit {
     /// Types with the same key share the quota.
     pub key: &'static str,
-    /// Deletes.
     pub deletes: usize,
     /// Seconds.
     pub seconds: u32,
@@ -120,99 +133,89 @@ pub struct Times {
 
 /// Resources of a type that take longer or shorter than the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Variant {
+pub struct Variant {
     property: &'static str,
     /// Without a value, the property only has to exist.
     value: Option<&'static str>,
     times: Times,
 }
 
-/// One resource type.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Type {
-    /// `AWS::Service::Type`; empty for a type without an entry.
-    pub name: &'static str,
+/// A type that is deleted later, and how the properties name its resources.
+pub type Before = (&'static str, &'static [By]);
+
+/// Each line has a field of [`Type`] and its default. A method that only sets this field can follow.
+macro_rules! fields {
+    ($($(#[$doc:meta])* $field:ident: $type:ty = $default:expr $(, $set:ident($($argument:tt)*) => $value:expr)?;)*) => {
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub struct Type {
+            /// `AWS::Service::Type`; empty for a type without an entry.
+            pub name: &'static str,
+            $($(#[$doc])* pub $field: $type,)*
+        }
+
+        impl Type {
+            /// A type that Cloud Control deletes within seconds.
+            pub const fn new(name: &'static str) -> Self {
+                Type { name, $($field: $default),* }
+            }
+
+            $($(pub const fn $set(self, $($argument)*) -> Self {
+                Type { $field: $value, ..self }
+            })?)*
+        }
+    };
+}
+
+fields! {
     /// Who deletes it.
-    pub method: Method,
+    method: Method = Method::CloudControl;
     /// Whether the provider also deletes resources that were created through Cloud Control, which cannot delete them or
     /// deletes something else.
-    pub always_by_provider: bool,
+    always_by_provider: bool = false, always() => true;
     /// IAM actions that the provider calls.
-    pub actions: &'static [&'static str],
+    actions: &'static [&'static str] = &[];
     /// How long its delete takes; see [`Type::times_of`].
-    pub times: Times,
-    variant: Option<Variant>,
+    times: Times = Times { p50: 3, p90: 8, timeout: 30 * MINUTE };
+    variant: Option<Variant> = None;
+    physical_id: PhysicalId = PhysicalId::Unique, physical_id(meaning: PhysicalId) => meaning;
     /// What is checked before the run deletes anything.
-    pub guard: Option<Guard>,
+    guard: Option<Guard> = None, guard(guard: Guard) => Some(guard);
     /// It holds data, but has neither a guard nor a snapshot; see [`can_hold_data`].
-    pub holds_data: bool,
+    holds_data: bool = false, holds_data() => true;
     /// Whether its provider can compare a resource with its record; see [`is_compared`].
-    pub compared: bool,
+    compared: bool = false, compared() => true;
     /// How its final snapshot is taken; without it a `Snapshot` policy is refused.
-    pub snapshot: Option<Snapshot>,
+    snapshot: Option<Snapshot> = None, snapshot(snapshot: Snapshot) => Some(snapshot);
     /// A resource without a `DeletionPolicy` has `Snapshot`, as in CloudFormation.
-    pub snapshot_by_default: bool,
+    snapshot_by_default: bool = false, snapshot_by_default() => true;
     /// Errors that say that it does not exist.
-    pub gone: &'static [Match],
+    gone: &'static [Match] = &[], gone(list: &'static [Match]) => list;
     /// Errors that Ebb retries.
-    pub retry: &'static [Retry],
+    retry: &'static [Retry] = &[], retry(list: &'static [Retry]) => list;
     /// Errors that Ebb retries until other resources no longer use it.
-    pub in_use: &'static [Retry],
+    in_use: &'static [Retry] = &[], in_use(list: &'static [Retry]) => list;
     /// Errors that are final, although Ebb retries them for most services.
-    pub fatal: &'static [Match],
+    fatal: &'static [Match] = &[], fatal(list: &'static [Match]) => list;
     /// Errors that say that it is protected against deletion.
-    pub protected: &'static [Match],
+    protected: &'static [Match] = &[], protected(list: &'static [Match]) => list;
     /// How many deletes may begin at once.
-    pub rate_limit: Option<RateLimit>,
+    rate_limit: Option<RateLimit> = None;
     /// Types that its delete deletes with it.
-    pub contains: &'static [&'static str],
+    contains: &'static [&'static str] = &[], contains(list: &'static [&'static str]) => list;
     /// Types that belong to it and without which it does not work. They stay if a guard keeps it.
-    pub members: &'static [&'static str],
+    members: &'static [&'static str] = &[], members(list: &'static [&'static str]) => list;
     /// Resources that stay need it, although AWS deletes it while they use it.
-    pub needed_while_used: bool,
+    needed_while_used: bool = false, needed_while_used() => true;
     /// Types that are deleted after it, and how it names them.
-    pub before: &'static [(&'static str, &'static [By])],
+    before: &'static [Before] = &[], before(list: &'static [Before]) => list;
     /// What is special about its delete, for the docs.
-    pub note: &'static str,
+    note: &'static str = "", note(text: &'static str) => text;
 }
 
 impl Type {
-    /// A type that Cloud Control deletes within seconds.
-    pub const fn new(name: &'static str) -> Self {
-        Type {
-            name,
-            method: Method::CloudControl,
-            always_by_provider: false,
-            actions: &[],
-            times: Times { p50: 3, p90: 8, timeout: 30 * MINUTE },
-            variant: None,
-            guard: None,
-            holds_data: false,
-            compared: false,
-            snapshot: None,
-            snapshot_by_default: false,
-            gone: &[],
-            retry: &[],
-            in_use: &[],
-            fatal: &[],
-            protected: &[],
-            rate_limit: None,
-            contains: &[],
-            members: &[],
-            needed_while_used: false,
-            before: &[],
-            note: "",
-        }
-    }
-
     /// A provider deletes it with calls of these IAM actions, in a second or two.
     pub const fn provider(self, actions: &'static [&'static str]) -> Self {
         Type { method: Method::Provider, actions, ..self }.duration(1, 2)
-    }
-
-    /// The provider also deletes resources that were created through Cloud Control.
-    pub const fn always(self) -> Self {
-        Type { always_by_provider: true, ..self }
     }
 
     /// Neither a provider nor Cloud Control deletes it.
@@ -235,84 +238,9 @@ impl Type {
         Type { variant: Some(Variant { property, value, times: Times { p50, p90, timeout } }), ..self }
     }
 
-    /// Something is checked before the run deletes anything.
-    pub const fn guard(self, guard: Guard) -> Self {
-        Type { guard: Some(guard), ..self }
-    }
-
-    /// It holds data, but has neither a guard nor a snapshot.
-    pub const fn holds_data(self) -> Self {
-        Type { holds_data: true, ..self }
-    }
-
-    /// The provider can tell whether another resource got its name, or whether someone changed it.
-    pub const fn compared(self) -> Self {
-        Type { compared: true, ..self }
-    }
-
-    /// A final snapshot can be taken.
-    pub const fn snapshot(self, snapshot: Snapshot) -> Self {
-        Type { snapshot: Some(snapshot), ..self }
-    }
-
-    /// It is taken also of a resource without a `DeletionPolicy`.
-    pub const fn snapshot_by_default(self) -> Self {
-        Type { snapshot_by_default: true, ..self }
-    }
-
-    /// Errors that say that it does not exist.
-    pub const fn gone(self, gone: &'static [Match]) -> Self {
-        Type { gone, ..self }
-    }
-
-    /// Errors that Ebb retries.
-    pub const fn retry(self, retry: &'static [Retry]) -> Self {
-        Type { retry, ..self }
-    }
-
-    /// Errors that Ebb retries until other resources no longer use it.
-    pub const fn in_use(self, in_use: &'static [Retry]) -> Self {
-        Type { in_use, ..self }
-    }
-
-    /// Errors that are final.
-    pub const fn fatal(self, fatal: &'static [Match]) -> Self {
-        Type { fatal, ..self }
-    }
-
-    /// Errors that say that it is protected against deletion.
-    pub const fn protected(self, protected: &'static [Match]) -> Self {
-        Type { protected, ..self }
-    }
-
     /// An account's quota: `deletes` of all types with this key begin within `seconds`.
     pub const fn rate_limit(self, key: &'static str, deletes: usize, seconds: u32) -> Self {
         Type { rate_limit: Some(RateLimit { key, deletes, seconds }), ..self }
-    }
-
-    /// Its delete deletes these with it.
-    pub const fn contains(self, contains: &'static [&'static str]) -> Self {
-        Type { contains, ..self }
-    }
-
-    /// These belong to it, and it does not work without them.
-    pub const fn members(self, members: &'static [&'static str]) -> Self {
-        Type { members, ..self }
-    }
-
-    /// Resources that stay need it, although AWS deletes it while they use it.
-    pub const fn needed_while_used(self) -> Self {
-        Type { needed_while_used: true, ..self }
-    }
-
-    /// These are deleted after it.
-    pub const fn before(self, before: &'static [(&'static str, &'static [By])]) -> Self {
-        Type { before, ..self }
-    }
-
-    /// What is special about its delete, for the docs.
-    pub const fn note(self, note: &'static str) -> Self {
-        Type { note, ..self }
     }
 
     /// How long the delete of a resource with these recorded properties takes.
@@ -341,22 +269,28 @@ pub fn find(name: &str) -> &'static Type {
     BY_NAME.get(if is_custom_resource(name) { "Custom::*" } else { name }).copied().unwrap_or(&DEFAULT)
 }
 
-/// Whether the type is a custom resource, which a handler deletes.
 pub fn is_custom_resource(name: &str) -> bool {
     name.starts_with("Custom::") || name == "AWS::CloudFormation::CustomResource"
 }
 
-/// Whether the type is a KMS key.
 pub fn is_kms_key(name: &str) -> bool {
     matches!(name, "AWS::KMS::Key" | "AWS::KMS::ReplicaKey")
 }
 
-/// Whether AWS did not accept a call because too many are made.
-pub fn is_throttle(code: &str) -> bool {
-    THROTTLES.contains(&code)
+/// Whether it is a custom resource of CDK that only sets or empties something in another resource, and leaves nothing behind.
+pub fn is_cdk_helper(name: &str) -> bool {
+    let helpers = ["ECRAutoDeleteImages", "LogRetention", "S3AutoDeleteObjects", "S3BucketNotifications", "VpcRestrictDefaultSG"];
+    name.strip_prefix("Custom::").is_some_and(|name| helpers.contains(&name))
 }
 
-/// Every type that has an entry, by service.
+/// For a policy, or a helper of a bucket: the properties that name the resources that it belongs to.
+pub fn part_of(name: &str) -> Option<Vec<&'static str>> {
+    match find(name).physical_id {
+        PhysicalId::PolicyName | PhysicalId::PolicyHolder => Some(registry::setting(name)?.of),
+        _ => is_cdk_helper(name).then(|| vec!["BucketName"]),
+    }
+}
+
 pub fn all() -> impl Iterator<Item = &'static Type> {
     services::ALL.iter().copied().flatten()
 }
@@ -383,7 +317,6 @@ pub fn is_compared(name: &str) -> bool {
     find(name).compared || registry::is_compared(name)
 }
 
-/// Whether a resource of the type can hold data, which its delete loses.
 pub fn can_hold_data(name: &str) -> bool {
     let known = find(name);
     known.guard.is_some() || known.snapshot.is_some() || known.holds_data

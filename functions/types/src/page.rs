@@ -5,7 +5,6 @@ use std::fmt::Write;
 
 use crate::{Guard, Type, all, cannot_delete, find, registry, rights};
 
-/// Where the page is, from the repository's root.
 pub const FILE: &str = "docs/supported-types.md";
 
 /// How many types of AWS can be deleted with the rights that the delete roles have, and how many cannot be deleted at all.
@@ -15,7 +14,6 @@ pub fn count() -> (usize, usize) {
     (others.iter().filter(|name| rights::missing(&roles, name).is_empty()).count(), refused.len())
 }
 
-/// The page, as Markdown.
 pub fn text() -> String {
     let (deletable, refused) = count();
     let mut special: Vec<&Type> = all().filter(|entry| is_special(entry)).collect();
@@ -65,7 +63,6 @@ fn is_special(entry: &Type) -> bool {
     entry.guard.is_some() || entry.snapshot.is_some() || !entry.note.is_empty()
 }
 
-/// The table row of a type.
 fn row(entry: &Type) -> String {
     let guard = match entry.guard {
         Some(Guard::DeletionProtection) => "deletion protection",
@@ -81,7 +78,6 @@ fn row(entry: &Type) -> String {
     format!("| `{}` |{}\n", entry.name, cells.concat())
 }
 
-/// A line for each service with its types.
 fn by_service<'a>(names: impl Iterator<Item = &'a str>) -> String {
     let mut services: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for name in names {

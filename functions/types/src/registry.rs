@@ -6,54 +6,40 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 use serde_json::Value;
 
-/// The whole registry.
 pub static TEXT: &str = include_str!("../registry.json");
 
 /// What the CloudFormation registry says about a type.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct Registered {
     /// The fields of the identifier that Cloud Control takes, in order.
-    #[serde(default)]
     pub identifier: Vec<&'static str>,
     /// Which field of a composite identifier the recorded physical id is, when it is only one of them.
-    #[serde(default)]
     pub physical_id: Option<&'static str>,
     /// The other fields that AWS generates. The state has them as attributes, and all others as properties.
-    #[serde(default)]
     pub attributes: Vec<&'static str>,
     /// The deletion protection that Cloud Control can switch off.
-    #[serde(default)]
     pub protection: Option<Protection>,
     /// The property that says when AWS created it, if another resource can get its name later.
-    #[serde(default)]
     pub created: Option<&'static str>,
     /// It is a value inside another resource, where others can change it.
-    #[serde(default)]
     pub setting: Option<Setting>,
     /// IAM actions of the read handler, for a type with one of these two.
-    #[serde(default)]
     pub reads: Vec<&'static str>,
     /// IAM actions of the delete handler; without a list there is no such handler.
-    #[serde(default)]
     pub actions: Option<Vec<&'static str>>,
 }
 
-/// A property that protects a resource from being deleted.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Protection {
-    /// The property's name.
     pub property: &'static str,
-    /// Its value when the resource is protected.
     pub on: Value,
-    /// Its value when it is not.
     pub off: Value,
     /// IAM actions of the handlers that read and set it.
     pub actions: Vec<&'static str>,
 }
 
-/// A value inside another resource.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Setting {
@@ -75,7 +61,6 @@ fn line(name: &str) -> Option<&'static str> {
     LINES.binary_search_by_key(&name, |(name, _)| name).ok().map(|at| LINES[at].1)
 }
 
-/// What the registry says about a type, if it has the type.
 pub fn find(name: &str) -> Option<Registered> {
     serde_json::from_str(line(name)?).ok()
 }
@@ -101,7 +86,6 @@ pub fn setting(name: &str) -> Option<Setting> {
     find(name)?.setting
 }
 
-/// The names of all types, sorted.
 pub fn names() -> impl Iterator<Item = &'static str> {
     LINES.iter().map(|(name, _)| *name)
 }

@@ -7,7 +7,6 @@ use serde::Serialize;
 
 use crate::{Method, all, find, registry};
 
-/// Where the policies are, from the repository's root.
 pub const FILE: &str = "infra/policies/delete-policies.json";
 
 /// What the worker calls for any type that Cloud Control deletes.
@@ -29,8 +28,7 @@ const PARTS: &[&str] = &["AWS::ECR", "AWS::P"];
 /// Characters of a managed policy that are left for actions. IAM allows 6,144 and does not count white space.
 const POLICY: usize = 6_000;
 
-/// Managed policies, each as a list of IAM actions. A role can have ten; the worker's role keeps one free for
-/// `ExtraDeletePolicyArn`.
+/// Managed policies, as lists of IAM actions. A role can have ten; the worker's role keeps one free for `ExtraDeletePolicyArn`.
 #[derive(Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct DeletePolicies {
@@ -48,7 +46,6 @@ pub fn delete_role(name: &str) -> Option<u8> {
     u8::try_from(part + 1).ok()
 }
 
-/// The policies of all roles.
 pub fn policies() -> DeletePolicies {
     let called = all().flat_map(|entry| entry.actions).chain(CLOUD_CONTROL);
     let mut roles = vec![Vec::new(); PARTS.len() + 1];
@@ -67,7 +64,6 @@ pub fn missing(roles: &[Vec<Vec<&str>>], name: &str) -> Vec<&'static str> {
     handler_actions(name).into_iter().flatten().filter(|action| !held(action)).collect()
 }
 
-/// The file's text.
 pub fn text() -> serde_json::Result<String> {
     Ok(serde_json::to_string_pretty(&policies())? + "\n")
 }
@@ -94,30 +90,21 @@ fn packed(actions: impl IntoIterator<Item = &'static str>) -> Vec<Vec<&'static s
     // IAM ignores case, and the registry has some names in two spellings.
     let unique: BTreeMap<String, &str> = actions.into_iter().map(|action| (action.to_lowercase(), action)).collect();
     let sorted: Vec<&str> = unique.into_values().collect();
-    let mut policies: Vec<Vec<&str>> = vec![Vec::new()];
-    let mut free = POLICY;
-    for service in sorted.chunk_by(|a, b| service_of(a) == service_of(b)) {
+    let (mut policies, mut policy, mut free) = (Vec::new(), Vec::new(), POLICY);
+    for service in sorted.chunk_by(|a, b| a.split(':').next() == b.split(':').next()) {
         let whole: usize = service.iter().map(|action| size(action)).sum();
-        if whole > free && whole <= POLICY {
-            policies.push(Vec::new());
-            free = POLICY;
-        }
-        for &action in service {
-            if size(action) > free {
-                policies.push(Vec::new());
+        for (n, &action) in service.iter().enumerate() {
+            let needed = if n == 0 && whole <= POLICY { whole } else { size(action) };
+            if needed > free {
+                policies.push(std::mem::take(&mut policy));
                 free = POLICY;
             }
             free -= size(action);
-            if let Some(policy) = policies.last_mut() {
-                policy.push(action);
-            }
+            policy.push(action);
         }
     }
+    policies.push(policy);
     policies
-}
-
-fn service_of(action: &str) -> &str {
-    action.split(':').next().unwrap_or(action)
 }
 
 /// With quotes and a comma.

@@ -7,8 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use async_trait::async_trait;
 use aws_types::SdkConfig;
 use aws_types::region::Region;
-use ebb_core::ports::Bucket;
-use ebb_core::{Provider, Run, RunError};
+use ebb_core::{Bucket, Provider, Result, Run};
 use ebb_providers::{Clients, Providers};
 use ebb_runtime::Sessions;
 
@@ -20,7 +19,6 @@ const MOST_KEPT: usize = 32;
 /// Role and external ID, run, region.
 type Key = (Option<(String, Option<String>)>, String, String);
 
-/// Creates providers that use the credentials of [`Sessions`].
 pub struct AwsProviders {
     sessions: Arc<Sessions>,
     clients: Mutex<HashMap<Key, Arc<Clients>>>,
@@ -29,19 +27,8 @@ pub struct AwsProviders {
 }
 
 impl AwsProviders {
-    /// Uses the credentials of `sessions`.
-    pub fn new(sessions: Arc<Sessions>) -> Self {
-        AwsProviders { sessions, clients: Mutex::default(), extra_delete_policy: false, delete_roles: None }
-    }
-
-    /// Sets whether the worker's role, or the target role, has a delete policy in addition to the app's.
-    pub fn with_extra_delete_policy(self, given: bool) -> Self {
-        AwsProviders { extra_delete_policy: given, ..self }
-    }
-
-    /// Sets the first part of the ARNs of the delete roles in the app's account.
-    pub fn with_delete_roles(self, begin: Option<String>) -> Self {
-        AwsProviders { delete_roles: begin, ..self }
+    pub fn new(sessions: Arc<Sessions>, extra_delete_policy: bool, delete_roles: Option<String>) -> Self {
+        AwsProviders { sessions, clients: Mutex::default(), extra_delete_policy, delete_roles }
     }
 
     fn config(&self, run: &Run, region: &str) -> SdkConfig {
@@ -65,16 +52,13 @@ impl AwsProviders {
 
 #[async_trait]
 impl ProviderFactory for AwsProviders {
-    async fn provider(&self, run: &Run, region: &str, bucket: Arc<dyn Bucket>) -> Result<Arc<dyn Provider>, RunError> {
+    async fn provider(&self, run: &Run, region: &str, bucket: Arc<dyn Bucket>) -> Result<Arc<dyn Provider>> {
         // If the role cannot be assumed, this error says so. Later it would look like a failed call.
         self.sessions.config(run.target.as_ref(), &run.run_id, region).await?;
         // The names of the delete roles in a target account start with the name of the target role.
-        let delete_roles = match &run.target {
-            Some(target) => Some(format!("{}-delete-", target.role_arn)),
-            None => self.delete_roles.clone(),
-        };
-        let providers = Providers::new(self.clients(run, region), bucket).with_delete_roles(delete_roles);
-        Ok(Arc::new(providers.with_extra_delete_policy(self.extra_delete_policy)))
+        let delete_roles = run.target.as_ref().map(|target| format!("{}-delete-", target.role_arn)).or(self.delete_roles.clone());
+        let (clients, extra_delete_policy) = (self.clients(run, region), self.extra_delete_policy);
+        Ok(Arc::new(Providers { clients, bucket, extra_delete_policy, delete_roles }))
     }
 }
 
@@ -88,7 +72,7 @@ mod tests {
     #[tokio::test]
     async fn clients_are_cached_by_role_run_and_region() {
         let clock = Arc::new(VirtualClock::starting_at(0));
-        let providers = AwsProviders::new(Arc::new(Sessions::of(SdkConfig::builder().build(), clock)));
+        let providers = AwsProviders::new(Arc::new(Sessions::of(SdkConfig::builder().build(), clock)), false, None);
         let run = crate::tests::bench::fixture().request.run;
         let target = |external_id: Option<&str>| Target {
             role_arn: "arn:aws:iam::210987654321:role/ebb-target".into(),

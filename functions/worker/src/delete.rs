@@ -5,9 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ebb_core::payload::DeleteRequest;
-use ebb_core::{
-    CallbackContext, Context, Fence, Millis, Preflight, Progress, StackKey, Task, TaskMode, TaskOutcome, TaskResult, call,
-};
+use ebb_core::{Context, Fence, Millis, Preflight, Progress, StackKey, Task, TaskMode, TaskOutcome, TaskResult, call};
 use ebb_providers::with_fence;
 
 use crate::fence::{LockFence, ReadOnly};
@@ -22,7 +20,6 @@ const LONGEST_WAIT: Millis = 30_000;
 const SHORTEST_INTERVAL: Duration = Duration::from_millis(200);
 const LONGEST_INTERVAL: Duration = Duration::from_secs(5);
 
-/// The result of a task.
 pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps: &Deps, started: Millis) -> TaskResult {
     let result = delete(request, key, logical_id, deps, started).await;
     match (&result.outcome, &result.reason, &result.message) {
@@ -58,7 +55,7 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
     if let Err(closed) = open {
         return after(blank, 5_000).because(closed.reason, &closed.message);
     }
-    let resource = match row.and_then(|row| row::check(&blank, &row, key, request, deps)) {
+    let resource = match row.and_then(|row| row::check(&blank, &row, key, run, deps)) {
         Ok(resource) => resource,
         Err(result) => return *result,
     };
@@ -67,27 +64,29 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
         Err(run_error) => return unavailable(blank, &run_error),
     };
 
+    let &Task { started_at, deployed_at, parent_stays, own_contents, ref callback_context, .. } = task;
+    let ctx = {
+        let (fence, clock, soft_deadline) = (&ReadOnly, &**clock, started + SOFT_BUDGET);
+        Context { run, started_at, deployed_at, parent_stays, own_contents, callback_context, fence, clock, soft_deadline }
+    };
     if matches!(task.mode, TaskMode::Check | TaskMode::CheckAndDelete) {
-        let read_only: Arc<dyn Fence> = Arc::new(ReadOnly);
-        let ctx = context(request, deps, &*read_only, &task.callback_context, started + SOFT_BUDGET);
-        let preflight = with_fence(read_only.clone(), call::preflight(&*provider, &resource, &ctx)).await;
+        let preflight = with_fence(Arc::new(ReadOnly), call::preflight(&*provider, &resource, &ctx)).await;
         if task.is_preflight() || preflight != Preflight::Clear {
             return of_preflight(blank, &resource, preflight);
         }
     }
     let mut callback_context = task.callback_context.clone();
     let max_wait = task.max_wait_ms.min(LONGEST_WAIT);
+    let soft_deadline = started + SOFT_BUDGET.max(max_wait);
     loop {
-        let ctx = context(request, deps, &*fence, &callback_context, started + SOFT_BUDGET.max(max_wait));
+        let ctx = Context { fence: &*fence, callback_context: &callback_context, soft_deadline, ..ctx };
         // Reading the state may have taken long.
         if !is_read_only && let Err(closed) = fence.check().await {
             return of_delete(blank, &resource, Err(closed), callback_context);
         }
         let (answer, next) = with_fence(fence.clone(), call::delete(&*provider, &resource, &ctx)).await;
-        let (callback_delay, has_time, elapsed) = match &answer {
-            Ok(Progress::InProgress { callback_delay, .. }) => (*callback_delay, ctx.has_time(), ctx.elapsed()),
-            _ => return of_delete(blank, &resource, answer, next),
-        };
+        let Ok(Progress::InProgress { callback_delay, .. }) = answer else { return of_delete(blank, &resource, answer, next) };
+        let (has_time, elapsed) = (ctx.has_time(), ctx.since(started_at));
         // The planner must store this callback context before the next call. Otherwise, if this invocation is killed, Ebb does
         // not know that it has switched off a protection.
         let must_store = callback_delay.is_zero() && next != callback_context;
@@ -110,19 +109,6 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
         }
         clock.sleep(wait).await;
     }
-}
-
-/// The context of a provider's call.
-fn context<'a>(
-    request: &'a DeleteRequest,
-    deps: &'a Deps,
-    fence: &'a dyn Fence,
-    callback_context: &'a CallbackContext,
-    soft_deadline: Millis,
-) -> Context<'a> {
-    let (run, clock) = (&request.run, &*deps.services.clock);
-    let &Task { started_at, deployed_at, parent_stays, own_contents, .. } = &request.task;
-    Context { run, started_at, deployed_at, parent_stays, own_contents, callback_context, fence, clock, soft_deadline }
 }
 
 fn millis(duration: Duration) -> Millis {

@@ -5,14 +5,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use async_trait::async_trait;
 use ebb_core::lock::{FenceView, Shut};
-use ebb_core::ports::Bucket;
-use ebb_core::{Clock, DeleteError, Fence, Millis, Run, StackKey};
+use ebb_core::{Bucket, Clock, DeleteError, Fence, Millis, Run, StackKey};
 use ebb_store::lock::read_fence;
 
 /// If the last reading is older than this, `check` reads the lock again, although the reading may still be valid.
 const FRESH: Millis = 5_000;
 
-/// The fence of a run for the resources of one stack.
 pub struct LockFence {
     bucket: Arc<dyn Bucket>,
     clock: Arc<dyn Clock>,

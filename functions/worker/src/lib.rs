@@ -13,35 +13,29 @@ mod tests;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_core::guardrails::Guardrails;
+pub use aws::AwsProviders;
 use ebb_core::payload::{DeleteRequest, WorkerRequest};
-use ebb_core::ports::{Bucket, Services};
-use ebb_core::{Provider, Run, RunError, RunResult, StackKey, TaskOutcome, TaskResult};
+use ebb_core::ports::Services;
+use ebb_core::{Bucket, Guardrails, Provider, Result, Run, RunError, RunResult, StackKey, TaskOutcome, TaskResult};
 use ebb_runtime::Failure;
 use ebb_store::results;
-use serde_json::{Value, json};
-
-pub use aws::AwsProviders;
 pub use fence::LockFence;
+use serde_json::{Value, json};
 
 /// Creates providers: for AWS in the Lambda function, for a model of AWS in the simulation.
 #[async_trait]
 pub trait ProviderFactory: Send + Sync {
     /// The provider for a run's resources in `region`; custom resources answer through `bucket`.
-    async fn provider(&self, run: &Run, region: &str, bucket: Arc<dyn Bucket>) -> Result<Arc<dyn Provider>, RunError>;
+    async fn provider(&self, run: &Run, region: &str, bucket: Arc<dyn Bucket>) -> Result<Arc<dyn Provider>>;
 }
 
-/// The dependencies of the worker.
 pub struct Deps {
-    /// The clock, accounts and buckets.
     pub services: Services,
-    /// Creates the providers that delete resources.
     pub providers: Arc<dyn ProviderFactory>,
     /// Knows the resources that Ebb needs to run and must not delete.
     pub guardrails: Guardrails,
 }
 
-/// Answers one request.
 pub async fn answer(request: WorkerRequest, deps: &Deps) -> Result<Value, Failure> {
     match request {
         WorkerRequest::Delete(request) => ebb_runtime::lambda::write(&handle(*request, deps).await?),
@@ -78,12 +72,9 @@ pub async fn handle(request: DeleteRequest, deps: &Deps) -> Result<TaskResult, F
 
 /// Writes the result into the bucket, because a state machine that was stopped does not take it.
 async fn keep(run: &Run, result: &TaskResult, deps: &Deps) {
-    let written = match deps.services.accounts.bucket(run).await {
-        Ok(bucket) => results::write(&*bucket, run, result).await.map_err(|error| error.to_string()),
-        Err(run_error) => Err(run_error.to_string()),
-    };
-    if let Err(error) = written {
-        tracing::warn!(run = %run.run_id, resource = %result.id, error, "result not written");
+    let write = async { Ok::<_, RunError>(results::write(&*deps.services.accounts.bucket(run).await?, run, result).await?) };
+    if let Err(error) = write.await {
+        tracing::warn!(run = %run.run_id, resource = %result.id, %error, "result not written");
     }
 }
 

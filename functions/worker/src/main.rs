@@ -1,8 +1,6 @@
-//! The worker Lambda.
-
 use std::sync::Arc;
 
-use ebb_core::guardrails::Guardrails;
+use ebb_core::Guardrails;
 use ebb_runtime::{aws, lambda, serve};
 use ebb_worker::{AwsProviders, Deps, answer};
 
@@ -12,11 +10,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let (services, sessions) = aws::services().await;
     let extra = std::env::var("EBB_EXTRA_DELETE_POLICY").is_ok_and(|given| given == "1");
     let delete_roles = std::env::var("EBB_DELETE_ROLE").ok();
-    let providers = AwsProviders::new(sessions).with_extra_delete_policy(extra).with_delete_roles(delete_roles);
-    let deps = Arc::new(Deps { services, providers: Arc::new(providers), guardrails });
-    serve(|payload| {
-        let deps = deps.clone();
-        async move { answer(lambda::read(payload)?, &deps).await }
-    })
-    .await
+    let providers = AwsProviders::new(sessions, extra, delete_roles);
+    let deps = Deps { services, providers: Arc::new(providers), guardrails };
+    serve(async |payload| answer(lambda::read(payload)?, &deps).await).await
 }

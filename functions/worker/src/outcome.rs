@@ -54,7 +54,6 @@ pub(crate) fn of_delete(
     }
 }
 
-/// The result of a preflight check.
 pub(crate) fn of_preflight(blank: TaskResult, resource: &Resource, preflight: Preflight) -> TaskResult {
     let preflight = match preflight {
         Preflight::Clear => Preflight::Clear,

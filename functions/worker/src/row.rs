@@ -1,9 +1,7 @@
 //! Reads a task's resource from the current state. If a large state has not changed since the plan, only the part with the
 //! resource is read.
 
-use ebb_core::ports::Bucket;
-use ebb_core::state::{Policy, Row};
-use ebb_core::{Code, Resource, RunError, StackKey, Task, TaskOutcome, TaskResult};
+use ebb_core::{Bucket, Code, Policy, Resource, Result, Row, Run, RunError, StackKey, Task, TaskOutcome, TaskResult};
 use ebb_store::state_file;
 
 use crate::Deps;
@@ -17,25 +15,15 @@ pub(crate) async fn read(
     logical_id: &str,
     task: &Task,
 ) -> Result<Row, Box<TaskResult>> {
-    match read_part(bucket, key, logical_id, task).await {
-        Ok(Some(row)) => return Ok(row),
-        Ok(None) => {}
-        Err(run_error) => return Err(Box::new(unavailable(blank.clone(), &run_error))),
+    let unread = |run_error: RunError| Box::new(unavailable(blank.clone(), &run_error));
+    if let Some(row) = read_part(bucket, key, logical_id, task).await.map_err(unread)? {
+        return Ok(row);
     }
-    let file = match state_file::read(bucket, key).await {
-        Ok(Some(file)) => file,
-        Ok(None) => {
-            // The resource does not count as deleted. The planner finds out that the state is missing, and stops the run.
-            let result = after(blank.clone(), 5_000);
-            return Err(Box::new(
-                result.because(Code::StateNotFound, "the stack's state does not exist, so Ebb deletes nothing"),
-            ));
-        }
-        Err(run_error) => return Err(Box::new(unavailable(blank.clone(), &run_error))),
-    };
-    if let Err(run_error) = file.doc.check_region(&key.region) {
-        return Err(Box::new(unavailable(blank.clone(), &run_error)));
-    }
+    let file = state_file::read(bucket, key).await.map_err(unread)?.ok_or_else(|| {
+        // The resource does not count as deleted. The planner finds out that the state is missing, and stops the run.
+        after(blank.clone(), 5_000).because(Code::StateNotFound, "the stack's state does not exist, so Ebb deletes nothing")
+    })?;
+    file.doc.check_region(&key.region).map_err(unread)?;
     file.doc.row(logical_id).ok_or_else(|| {
         // The task was called twice, and the planner has already removed the resource from the state.
         let result = TaskResult { outcome: TaskOutcome::Deleted, already: true, ..blank.clone() };
@@ -45,7 +33,7 @@ pub(crate) async fn read(
 
 /// Reads the resource at the position in the task. `None` if the state has changed since the plan, which checked its region and
 /// its format, or if something else is at that position.
-async fn read_part(bucket: &dyn Bucket, key: &StackKey, logical_id: &str, task: &Task) -> Result<Option<Row>, RunError> {
+async fn read_part(bucket: &dyn Bucket, key: &StackKey, logical_id: &str, task: &Task) -> Result<Option<Row>> {
     let Some(span) = &task.span else { return Ok(None) };
     let bytes = state_file::read_span(bucket, key, span).await?;
     let row = bytes.and_then(|bytes| Row::alone(&bytes, logical_id));
@@ -54,14 +42,7 @@ async fn read_part(bucket: &dyn Bucket, key: &StackKey, logical_id: &str, task: 
 
 /// The resource for the provider, or the result if this run must not delete it. The planner checks the same before the first
 /// wave, but the state may have changed.
-pub(crate) fn check(
-    blank: &TaskResult,
-    row: &Row,
-    key: &StackKey,
-    request: &ebb_core::payload::DeleteRequest,
-    deps: &Deps,
-) -> Result<Resource, Box<TaskResult>> {
-    let run = &request.run;
+pub(crate) fn check(blank: &TaskResult, row: &Row, key: &StackKey, run: &Run, deps: &Deps) -> Result<Resource, Box<TaskResult>> {
     let failed = |reason: Code, message: &str| {
         Box::new(TaskResult { outcome: TaskOutcome::Failed, ..blank.clone() }.because(reason, message))
     };
@@ -77,7 +58,7 @@ pub(crate) fn check(
         }
     }
     row.to_resource(key, run.options.skip_final_snapshot).map_err(|none| {
-        let outcome = if none.is_skipped() { TaskOutcome::Skipped } else { TaskOutcome::Failed };
-        Box::new(TaskResult { outcome, ..blank.clone() }.because(none.code(), none.reason()))
+        let outcome = if none.is_skipped { TaskOutcome::Skipped } else { TaskOutcome::Failed };
+        Box::new(TaskResult { outcome, ..blank.clone() }.because(none.code, none.reason))
     })
 }

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::ports::provider::is_custom_resource;
-use ebb_core::state::Row;
-use ebb_core::{Graph, Node, RunError};
+use ebb_core::{Graph, Node, Row, RunError, is_custom_resource};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 

@@ -4,8 +4,10 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use ebb_core::payload::PlanNext;
-use ebb_core::plan::{self, CriticalPath, PlanContext};
-use ebb_core::{Code, Graph, Millis, Preflight, Reason, RunError, RunResult, Status, TaskOutcome, TaskResult};
+use ebb_core::plan::PlanContext;
+use ebb_core::{
+    Code, CriticalPath, Graph, Millis, Preflight, Reason, RunError, RunResult, Status, TaskOutcome, TaskResult, plan,
+};
 use serde_json::json;
 
 use super::graphs::Template;
@@ -48,7 +50,7 @@ fn stacks_of(stacks: usize, resource_type: &str, resources: usize) -> Result<Vec
     let all: serde_json::Map<String, serde_json::Value> = (0..resources).map(resource).collect();
     let stack = |n: usize| {
         let template: Result<Template, _> = serde_json::from_value(json!({"name": format!("Stack{n}"), "resources": all}));
-        template.map_err(|error| RunError::new(RunResult::Error, error.to_string()))?.graph()
+        template.map_err(|error| RunResult::Error.because(error.to_string()))?.graph()
     };
     (0..stacks).map(stack).collect()
 }

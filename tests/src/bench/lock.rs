@@ -6,11 +6,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
-use ebb_core::guardrails::Guardrails;
 use ebb_core::payload::{KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
-use ebb_core::ports::{BucketError, Execution, Services};
-use ebb_core::run::run_id;
-use ebb_core::{Millis, Preflight, Run, RunResult, TaskOutcome, TaskResult};
+use ebb_core::ports::Services;
+use ebb_core::{BucketError, Execution, Guardrails, Millis, Preflight, Run, RunResult, TaskOutcome, TaskResult, run_id};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};

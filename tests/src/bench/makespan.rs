@@ -2,8 +2,8 @@
 //! use the same random durations of the deletes.
 
 use ebb_core::payload::PlanNext;
-use ebb_core::plan::{self, CriticalPath, PlanContext};
-use ebb_core::{Graph, Millis, Preflight, Run, RunError, RunResult, Status, Task, TaskOutcome, TaskResult};
+use ebb_core::plan::PlanContext;
+use ebb_core::{CriticalPath, Graph, Millis, Preflight, Run, RunError, RunResult, Status, Task, TaskOutcome, TaskResult, plan};
 
 use super::latency::{CALL, Latencies};
 
@@ -53,7 +53,12 @@ pub fn critical_path(graph: &Graph, takes: &[Millis]) -> Millis {
 
 /// The duration with cdkd, which deletes level by level. Each level takes as long as its slowest delete.
 pub fn levels(graph: &Graph, takes: &[Millis]) -> Millis {
-    graph.levels().iter().map(|level| level.iter().map(|&n| takes[n]).max().unwrap_or(0)).sum()
+    let (mut level, mut slowest) = (vec![0; takes.len()], vec![0; takes.len()]);
+    for &node in graph.in_order().iter().rev() {
+        level[node] = graph.needs(node).iter().map(|&n| level[n] + 1).max().unwrap_or(0);
+        slowest[level[node]] = takes[node].max(slowest[level[node]]);
+    }
+    slowest.iter().sum()
 }
 
 /// The price of a state transition and of a read of S3, in US dollars.
@@ -165,7 +170,7 @@ pub fn ebb(graph: &Graph, takes: &[Millis], latencies: &Latencies) -> Result<Tea
     match (record.resources.values().all(|row| row.status == Status::Deleted), record.run_error) {
         (true, None) => Ok(done),
         (_, run_error) => {
-            Err(run_error.unwrap_or(RunError::new(RunResult::Error, "a teardown of the benchmark did not delete everything")))
+            Err(run_error.unwrap_or(RunResult::Error.because("a teardown of the benchmark did not delete everything")))
         }
     }
 }

@@ -6,9 +6,8 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use ebb_core::plan::{self, CriticalPath, PlanContext};
-use ebb_core::state::Layout;
-use ebb_core::{Graph, Node, RunError, StateDoc};
+use ebb_core::plan::PlanContext;
+use ebb_core::{CriticalPath, Graph, Layout, Node, RunError, StateDoc, plan};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use ebb_core::payload::{DeleteRequest, KeeperRequest, PlanAnswer, PlanRequest, PlannerRequest};
-use ebb_core::ports::Bucket;
-use ebb_core::{Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError, TaskOutcome};
+use ebb_core::{
+    Bucket, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError, TaskOutcome,
+};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_worker::ProviderFactory;

@@ -5,11 +5,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::guardrails::Guardrails;
 use ebb_core::payload::{CheckAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
-use ebb_core::ports::{Execution, Services};
+use ebb_core::ports::Services;
 use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, WaveAnswer, WaveNext};
-use ebb_core::{Millis, Run, RunResult, TaskOutcome, TaskResult};
+use ebb_core::{Execution, Guardrails, Millis, Run, RunResult, TaskOutcome, TaskResult};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_testing::{FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};

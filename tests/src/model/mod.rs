@@ -7,13 +7,12 @@ mod clients;
 mod run;
 pub mod scenes;
 
-use ebb_core::Millis;
-use ebb_core::lock::{Acquired, AcquiredBy, LockBody, Machine, Transition};
-use stateright::{Model, Property};
-
 pub use bucket::{DelayedRequest, Delivery};
 pub use clients::{Cdkd, Ebb, Keeper, Operator, Phase};
+use ebb_core::Millis;
+use ebb_core::lock::{Acquired, AcquiredBy, LockBody, Machine, Transition};
 pub use run::{Report, check};
+use stateright::{Model, Property};
 
 /// The time at the start. It is not 0, because clocks can be slow.
 pub(crate) const START: Millis = 10_000_000;

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ebb_core::ports::provider::request_id;
-use ebb_core::ports::{BucketErrorKind, Put, When};
-use ebb_core::{Code, Context, DeleteError, ErrorKind, Progress, Resource, keys};
+use ebb_core::{BucketErrorKind, Code, Context, DeleteError, ErrorKind, Progress, Put, Resource, When, keys};
 use serde_json::Value;
 
 use super::aws::{Behaviour, Call};
@@ -36,7 +35,7 @@ pub async fn delete(provider: &SimProvider, id: &str, resource: &Resource, ctx: 
             _ => Ok(Progress::skipped(Code::HandlerFailed, "the handler failed")),
         };
     }
-    if ctx.elapsed() > RESPONSE_TIMEOUT {
+    if ctx.since(ctx.started_at) > RESPONSE_TIMEOUT {
         return Ok(Progress::skipped(Code::HandlerDidNotComplete, "the handler did not answer within an hour"));
     }
     if marked {

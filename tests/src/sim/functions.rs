@@ -8,9 +8,11 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::guardrails::Guardrails;
-use ebb_core::ports::{Accounts, Bucket, Execution, Executions, ExecutionsError, Services, StateBucket};
-use ebb_core::{Clock, Millis, Provider, Run, RunError, RunResult, Target};
+use ebb_core::ports::Services;
+use ebb_core::{
+    Accounts, Bucket, Caller, Clock, Execution, Executions, Guardrails, Millis, Provider, Run, RunError, RunResult, StateBucket,
+    Target,
+};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;
 use ebb_testing::VirtualClock;
@@ -61,19 +63,19 @@ struct SimServices(Weak<Sim>);
 
 impl SimServices {
     fn sim(&self) -> Result<Arc<Sim>, RunError> {
-        self.0.upgrade().ok_or_else(|| RunError::new(RunResult::Error, "the simulation ended"))
+        self.0.upgrade().ok_or_else(|| RunResult::Error.because("the simulation ended"))
     }
 }
 
 #[async_trait]
 impl Executions for SimServices {
-    async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, ExecutionsError> {
-        let sim = self.sim().map_err(|error| ExecutionsError(error.message))?;
+    async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, RunError> {
+        let sim = self.sim().map_err(|error| RunResult::Error.because(error.message))?;
         let (rates, rng) = (&sim.scenario.rates, &sim.rng.machines);
         sim.sleep(rng.millis(10, 120)).await;
         if rng.chance(sim.fault_rate(rates.describe_error)) {
             sim.fault("DescribeExecution fails");
-            return Err(ExecutionsError("ThrottlingException".into()));
+            return Err(RunResult::Error.because("ThrottlingException"));
         }
         if rng.chance(sim.fault_rate(rates.describe_unknown)) {
             sim.fault("DescribeExecution does not find it yet");
@@ -107,20 +109,13 @@ impl Accounts for SimServices {
         Ok(ACCOUNT.to_owned())
     }
 
-    async fn find_bucket(
-        &self,
-        _: Option<&Target>,
-        _: &str,
-        _: &str,
-        name: Option<&str>,
-        _: Option<&str>,
-    ) -> Result<StateBucket, RunError> {
+    async fn find_bucket(&self, _: Caller<'_>, name: Option<&str>, _: Option<&str>) -> Result<StateBucket, RunError> {
         let sim = self.sim()?;
         let name = name.unwrap_or(&sim.scenario.bucket).to_owned();
         Ok(StateBucket { name, region: "us-east-1".into(), warnings: Vec::new() })
     }
 
-    async fn open_bucket(&self, _: Option<&Target>, _: &str, _: &str, _: &str, _: &str) -> Result<Arc<dyn Bucket>, RunError> {
+    async fn open_bucket(&self, _: Caller<'_>, _: &str, _: &str) -> Result<Arc<dyn Bucket>, RunError> {
         Ok(Arc::new(SimBucket::new(self.sim()?)))
     }
 }

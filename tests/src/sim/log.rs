@@ -156,8 +156,9 @@ pub fn brief(value: &Value) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn the_size_of_a_payload_is_that_of_its_json() {

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::ports::{Bucket, Put, When};
-use ebb_core::{Clock, Options, Run, StackKey};
+use ebb_core::{Bucket, Clock, Options, Put, Run, StackKey, When};
 use ebb_store::lock::{acquire_all, release_all, renew_all};
 use serde_json::{Value, json};
 

@@ -132,8 +132,9 @@ fn split(arguments: &str) -> Vec<&str> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn templates_are_filled_with_paths_and_functions() {

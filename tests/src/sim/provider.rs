@@ -5,11 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::ports::Bucket;
 use ebb_core::{
-    CallbackContext, Code, Context, Current, DeleteError, ErrorKind, Preflight, Progress, Provider, Reason, Resource,
+    Bucket, CallbackContext, Code, Context, Current, DeleteError, ErrorKind, Preflight, Progress, Provider, Reason, Resource,
 };
-
 use serde_json::json;
 
 use super::aws::{Behaviour, Call, Refused, Shown};

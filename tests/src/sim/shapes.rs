@@ -6,16 +6,15 @@ mod samples;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::ports::provider::{is_custom_resource, is_masked};
+use ebb_core::{is_custom_resource, is_masked};
 use ebb_types::Times;
+use generated::generated;
+pub use generated::{fleet, huge};
+pub use samples::{constructs, samples};
 use serde_json::{Map, Value, json};
 
 use super::rng::Rng;
 use super::world::SECRET;
-
-use generated::generated;
-pub use generated::{fleet, huge};
-pub use samples::{constructs, samples};
 
 /// A stack to tear down, with its nested stacks and other objects in the bucket.
 #[derive(Clone, Debug)]

@@ -6,8 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use ebb_core::Span;
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
 
 use crate::MemoryBucket;
 

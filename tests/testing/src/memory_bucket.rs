@@ -6,10 +6,8 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use ebb_core::{Clock, Millis};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Listing, Millis, Object, Put, Version, When};
 use sha2::{Digest, Sha256};
-
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
 
 /// The most keys in one page of a listing.
 const MOST_KEYS: usize = 1000;

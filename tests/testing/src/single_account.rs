@@ -3,10 +3,9 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use ebb_core::{Clock, Run, RunError, Target};
+use ebb_core::ports::Services;
+use ebb_core::{Accounts, Bucket, Caller, Clock, Execution, Executions, Run, RunError, StateBucket, Target};
 use serde_json::json;
-
-use ebb_core::ports::{Accounts, Bucket, Execution, Executions, ExecutionsError, Services, StateBucket};
 
 /// The id of the account.
 pub const ACCOUNT: &str = "123456789012";
@@ -14,7 +13,7 @@ pub const ACCOUNT: &str = "123456789012";
 /// One account, one bucket, one execution.
 pub struct SingleAccount {
     bucket: Arc<dyn Bucket>,
-    execution: Mutex<Result<Option<Execution>, ExecutionsError>>,
+    execution: Mutex<Result<Option<Execution>, RunError>>,
     keeps: Mutex<Option<Run>>,
     run_error: Mutex<Option<RunError>>,
 }
@@ -31,7 +30,7 @@ impl SingleAccount {
     }
 
     /// Sets the answer of DescribeExecution.
-    pub fn executes(&self, execution: Result<Option<Execution>, ExecutionsError>) {
+    pub fn executes(&self, execution: Result<Option<Execution>, RunError>) {
         *held(&self.execution) = execution;
     }
 
@@ -56,7 +55,7 @@ fn held<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 #[async_trait]
 impl Executions for SingleAccount {
-    async fn describe(&self, arn: &str) -> Result<Option<Execution>, ExecutionsError> {
+    async fn describe(&self, arn: &str) -> Result<Option<Execution>, RunError> {
         let execution = held(&self.execution).clone()?;
         if !arn.contains("-keeper:") {
             return Ok(execution);
@@ -72,20 +71,13 @@ impl Accounts for SingleAccount {
         self.reach().map(|()| ACCOUNT.to_owned())
     }
 
-    async fn find_bucket(
-        &self,
-        _: Option<&Target>,
-        _: &str,
-        _: &str,
-        name: Option<&str>,
-        _: Option<&str>,
-    ) -> Result<StateBucket, RunError> {
+    async fn find_bucket(&self, _: Caller<'_>, name: Option<&str>, _: Option<&str>) -> Result<StateBucket, RunError> {
         self.reach()?;
         let name = name.unwrap_or(self.bucket.name()).to_owned();
         Ok(StateBucket { name, region: "us-east-1".to_owned(), warnings: Vec::new() })
     }
 
-    async fn open_bucket(&self, _: Option<&Target>, _: &str, _: &str, _: &str, _: &str) -> Result<Arc<dyn Bucket>, RunError> {
+    async fn open_bucket(&self, _: Caller<'_>, _: &str, _: &str) -> Result<Arc<dyn Bucket>, RunError> {
         self.reach().map(|()| self.bucket.clone())
     }
 }

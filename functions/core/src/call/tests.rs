@@ -6,9 +6,8 @@ use async_trait::async_trait;
 use serde_json::json;
 
 use super::*;
-use crate::ports::provider::ProvisionedBy;
 use crate::progress::Protection;
-use crate::{Clock, Current, Fence, Reason, Run};
+use crate::{Clock, Current, Fence, ProvisionedBy, Reason, Run};
 
 const T: Millis = 1_765_000_000_000;
 

@@ -1,16 +1,14 @@
 //! Edges that no dependency records. Ebb computes them from the resources' properties: a composite alarm names other alarms,
 //! and the handler of a custom resource needs the policy of its role. cdkd does not need them, because it deletes level by level.
 
-use std::cell::OnceCell;
 use std::collections::{BTreeSet, HashMap};
 
 use ebb_types::is_custom_resource;
 use serde_json::Value;
 
-use super::references::{Reference, at, read, walk};
+use super::references::{Names, Reference, at, read, walk};
 use super::{Edge, Index, Node, Stack};
 
-/// All computed edges.
 pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     let mut edges = Vec::new();
     for stack in &index.stacks {
@@ -27,89 +25,64 @@ pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
 struct Scope<'a> {
     nodes: &'a [Node],
     stack: &'a Stack<'a>,
-    /// Role name → role.
-    roles: HashMap<&'a str, usize>,
+    roles: Names<'a>,
+    functions: Names<'a>,
     /// Role → its policies.
     policies: HashMap<usize, Vec<usize>>,
-    /// Function name → function. Built on first use.
-    functions: OnceCell<HashMap<&'a str, usize>>,
 }
 
 impl<'a> Scope<'a> {
     fn of(nodes: &'a [Node], stack: &'a Stack<'a>) -> Self {
-        let mut scope = Scope { nodes, stack, roles: HashMap::new(), policies: HashMap::new(), functions: OnceCell::new() };
-        scope.roles = scope.by_physical_id("AWS::IAM::Role", name_in);
+        let [roles, functions] = ["AWS::IAM::Role", "AWS::Lambda::Function"].map(|of| Names::of(nodes, stack, of, name_in));
+        let mut scope = Scope { nodes, stack, roles, functions, policies: HashMap::new() };
         scope.policies = scope.policies_by_role();
         scope
     }
 
-    /// The resources of a type by (a part of) their physical ids.
-    fn by_physical_id(&self, resource_type: &str, part: impl Fn(&'a str) -> &'a str) -> HashMap<&'a str, usize> {
-        let rows = self.stack.of_type(resource_type);
-        let mut found = HashMap::with_capacity(rows.len());
-        found.extend(rows.iter().filter_map(|&n| Some((part(self.nodes[n].row.physical_id.as_deref()?), n))));
-        found
+    fn names(&self, resource_type: &'static str) -> Names<'a> {
+        Names::of(self.nodes, self.stack, resource_type, |id| id)
     }
 
-    fn functions(&self) -> &HashMap<&'a str, usize> {
-        self.functions.get_or_init(|| self.by_physical_id("AWS::Lambda::Function", name_in))
+    fn at(&self, node: usize, path: &str) -> Vec<Reference<'a>> {
+        at(&self.nodes[node].row.properties, path)
+    }
+
+    fn of_types(&self, types: &[&str]) -> Vec<usize> {
+        types.iter().flat_map(|resource_type| self.stack.of_type(resource_type)).copied().collect()
     }
 
     /// Inline and managed policies by role. Either the policy names the role, or the role names the policy.
     fn policies_by_role(&self) -> HashMap<usize, Vec<usize>> {
         let mut found: HashMap<usize, Vec<usize>> = HashMap::new();
-        for resource_type in ["AWS::IAM::Policy", "AWS::IAM::RolePolicy", "AWS::IAM::ManagedPolicy"] {
-            for &policy in self.stack.of_type(resource_type) {
-                let properties = &self.nodes[policy].row.properties;
-                for reference in at(properties, "Roles").into_iter().chain(at(properties, "RoleName")) {
-                    if let Some(role) = self.role_of(&reference) {
-                        found.entry(role).or_default().push(policy);
-                    }
-                }
+        for policy in self.of_types(&["AWS::IAM::Policy", "AWS::IAM::RolePolicy", "AWS::IAM::ManagedPolicy"]) {
+            for role in self.at(policy, "Roles").iter().chain(&self.at(policy, "RoleName")).filter_map(|role| self.role_of(role))
+            {
+                found.entry(role).or_default().push(policy);
             }
         }
-        let managed = self.by_physical_id("AWS::IAM::ManagedPolicy", |arn| arn);
+        let managed = self.names("AWS::IAM::ManagedPolicy");
         for &role in self.stack.of_type("AWS::IAM::Role") {
-            for reference in at(&self.nodes[role].row.properties, "ManagedPolicyArns") {
-                let policy = match &reference {
-                    Reference::Id(arn) => managed.get(arn).copied(),
-                    Reference::Logical(id) => self.logical(id, "AWS::IAM::ManagedPolicy"),
-                    Reference::Unknown => None,
-                };
-                found.entry(role).or_default().extend(policy);
+            for policy in managed.at(role, "ManagedPolicyArns") {
+                found.entry(role).or_default().push(policy);
             }
         }
         found
     }
 
-    /// The resource with that logical id, if it has that type.
-    fn logical(&self, id: &str, resource_type: &str) -> Option<usize> {
-        self.stack.logical(id).filter(|&n| self.nodes[n].row.resource_type == resource_type)
-    }
-
     fn role_of(&self, reference: &Reference<'_>) -> Option<usize> {
-        match reference {
-            Reference::Id(id) if !id.contains(':') || id.contains(":role/") => self.roles.get(name_in(id)).copied(),
-            Reference::Logical(id) => self.logical(id, "AWS::IAM::Role"),
-            Reference::Id(_) | Reference::Unknown => None,
-        }
+        let is_other_arn = matches!(reference, Reference::Id(id) if id.contains(':') && !id.contains(":role/"));
+        self.roles.find(reference).filter(|_| !is_other_arn)
     }
 
     /// A composite alarm is deleted before every alarm that its rule names. Only the text of the rule links them.
     fn composite_alarms(&self, edges: &mut Vec<Edge>) {
-        let composites = self.stack.of_type("AWS::CloudWatch::CompositeAlarm");
-        if composites.is_empty() {
-            return;
-        }
         let mut alarms: HashMap<&str, usize> = HashMap::new();
-        for resource_type in ["AWS::CloudWatch::Alarm", "AWS::CloudWatch::CompositeAlarm"] {
-            for &alarm in self.stack.of_type(resource_type) {
-                let row = &self.nodes[alarm].row;
-                let name = row.properties.get("AlarmName").and_then(Value::as_str).or(row.physical_id.as_deref());
-                alarms.extend(name.map(|name| (alarm_name(name), alarm)));
-            }
+        for alarm in self.of_types(&["AWS::CloudWatch::Alarm", "AWS::CloudWatch::CompositeAlarm"]) {
+            let row = &self.nodes[alarm].row;
+            let name = row.properties.get("AlarmName").and_then(Value::as_str).or(row.physical_id.as_deref());
+            alarms.extend(name.map(|name| (alarm_name(name), alarm)));
         }
-        for &composite in composites {
+        for &composite in self.stack.of_type("AWS::CloudWatch::CompositeAlarm") {
             if let Some(rule) = self.nodes[composite].row.properties.get("AlarmRule").and_then(Value::as_str) {
                 edges.extend(alarms_in(rule).into_iter().filter_map(|name| alarms.get(name)).map(|&alarm| (composite, alarm)));
             }
@@ -121,12 +94,8 @@ impl<'a> Scope<'a> {
         if self.policies.is_empty() {
             return;
         }
-        for &user in &self.stack.members {
-            let node = &self.nodes[user];
-            if node.row.resource_type.starts_with("AWS::IAM::") {
-                continue;
-            }
-            for role in self.roles_used(node) {
+        for &user in self.stack.members.iter().filter(|&&n| !self.nodes[n].row.resource_type.starts_with("AWS::IAM::")) {
+            for role in self.roles_used(&self.nodes[user]) {
                 edges.extend(self.policies_of(role).map(|policy| (user, policy)));
             }
         }
@@ -149,48 +118,31 @@ impl<'a> Scope<'a> {
 
     /// A function is deleted before its log group: a late invocation would create the group again, and no state would record it.
     fn log_groups(&self, edges: &mut Vec<Edge>) {
-        let groups = self.by_physical_id("AWS::Logs::LogGroup", |name| name);
-        if groups.is_empty() {
-            return;
-        }
-        for (name, &function) in self.functions() {
-            let own = format!("/aws/lambda/{name}");
-            let configured = at(&self.nodes[function].row.properties, "LoggingConfig.LogGroup");
-            edges.extend(groups.get(own.as_str()).map(|&group| (function, group)));
-            edges.extend(configured.into_iter().filter_map(|reference| match reference {
-                Reference::Id(id) => groups.get(id).map(|&group| (function, group)),
-                _ => None,
-            }));
+        let groups = self.names("AWS::Logs::LogGroup");
+        for (name, &function) in &self.functions.by_id {
+            let own = groups.find(&Reference::Id(&format!("/aws/lambda/{name}")));
+            edges.extend(groups.at(function, "LoggingConfig.LogGroup").chain(own).map(|group| (function, group)));
         }
     }
 
     /// A custom resource is deleted before its handler, the handler's role, policies and permissions, and, when the handler is
     /// in a VPC, before the network of that VPC. If the service token is a topic, its subscriptions name the handlers.
     fn custom_resources(&self, edges: &mut Vec<Edge>) {
-        let customs: Vec<usize> =
-            self.stack.members.iter().copied().filter(|&n| is_custom_resource(&self.nodes[n].row.resource_type)).collect();
-        if customs.is_empty() {
-            return;
-        }
+        let topics = self.names("AWS::SNS::Topic");
         let mut permissions: HashMap<usize, Vec<usize>> = HashMap::new();
         for &permission in self.stack.of_type("AWS::Lambda::Permission") {
-            for function in at(&self.nodes[permission].row.properties, "FunctionName") {
-                if let Some(function) = self.function(&function) {
-                    permissions.entry(function).or_default().push(permission);
-                }
+            for function in self.functions.at(permission, "FunctionName") {
+                permissions.entry(function).or_default().push(permission);
             }
         }
-        for custom in customs {
-            let tokens = at(&self.nodes[custom].row.properties, "ServiceToken");
-            let Some(token) = tokens.first() else { continue };
-            let mut handlers: Vec<usize> = self.function(token).into_iter().collect();
-            if let Some(topic) = self.topic(token) {
+        for &custom in self.stack.members.iter().filter(|&&n| is_custom_resource(&self.nodes[n].row.resource_type)) {
+            let mut handlers: Vec<usize> = self.functions.at(custom, "ServiceToken").collect();
+            for topic in topics.at(custom, "ServiceToken") {
                 edges.push((custom, topic));
                 for &subscription in self.stack.of_type("AWS::SNS::Subscription") {
-                    let properties = &self.nodes[subscription].row.properties;
-                    if at(properties, "TopicArn").iter().any(|arn| self.topic(arn) == Some(topic)) {
+                    if topics.at(subscription, "TopicArn").any(|other| other == topic) {
                         edges.push((custom, subscription));
-                        handlers.extend(at(properties, "Endpoint").iter().filter_map(|function| self.function(function)));
+                        handlers.extend(self.functions.at(subscription, "Endpoint"));
                     }
                 }
             }
@@ -199,7 +151,7 @@ impl<'a> Scope<'a> {
                 if let Some(Value::Object(environment)) = self.nodes[framework].row.properties.get("Environment") {
                     walk(environment, &mut |_, value| match read(value) {
                         Reference::Id(text) if !text.contains(":function:") => {}
-                        function => handlers.extend(self.function(&function)),
+                        function => handlers.extend(self.functions.find(&function)),
                     });
                 }
             }
@@ -215,34 +167,11 @@ impl<'a> Scope<'a> {
         }
     }
 
-    fn function(&self, reference: &Reference<'_>) -> Option<usize> {
-        match reference {
-            Reference::Id(arn) => self.functions().get(name_in(arn)).copied(),
-            Reference::Logical(id) => self.logical(id, "AWS::Lambda::Function"),
-            Reference::Unknown => None,
-        }
-    }
-
-    fn topic(&self, reference: &Reference<'_>) -> Option<usize> {
-        match reference {
-            Reference::Id(arn) => {
-                let topics = self.stack.of_type("AWS::SNS::Topic").iter().copied();
-                topics.into_iter().find(|&n| self.nodes[n].row.physical_id.as_deref() == Some(*arn))
-            }
-            Reference::Logical(id) => self.logical(id, "AWS::SNS::Topic"),
-            Reference::Unknown => None,
-        }
-    }
-
     /// The NAT gateways, routes, gateway attachments and endpoints of the stack. A handler in a VPC answers through them.
     fn handler_network(&self, custom: usize, handler: usize, edges: &mut Vec<Edge>) {
-        if at(&self.nodes[handler].row.properties, "VpcConfig.SubnetIds").is_empty() {
-            return;
-        }
-        for resource_type in
-            ["AWS::EC2::NatGateway", "AWS::EC2::Route", "AWS::EC2::VPCGatewayAttachment", "AWS::EC2::VPCEndpoint"]
-        {
-            edges.extend(self.stack.of_type(resource_type).iter().map(|&connection| (custom, connection)));
+        let network = ["AWS::EC2::NatGateway", "AWS::EC2::Route", "AWS::EC2::VPCGatewayAttachment", "AWS::EC2::VPCEndpoint"];
+        if !self.at(handler, "VpcConfig.SubnetIds").is_empty() {
+            edges.extend(self.of_types(&network).into_iter().map(|connection| (custom, connection)));
         }
     }
 
@@ -252,14 +181,11 @@ impl<'a> Scope<'a> {
         if emptiers.is_empty() {
             return;
         }
-        let buckets = self.by_physical_id("AWS::S3::Bucket", |name| name);
+        let buckets = self.names("AWS::S3::Bucket");
         // The name of a bucket. The policy of another stack's bucket may be in this stack.
         let name = |reference: &Reference<'a>| match reference {
             Reference::Id(name) => Some(*name),
-            Reference::Logical(id) => {
-                self.logical(id, "AWS::S3::Bucket").and_then(|bucket| self.nodes[bucket].row.physical_id.as_deref())
-            }
-            Reference::Unknown => None,
+            other => self.nodes[buckets.find(other)?].row.physical_id.as_deref(),
         };
         let mut policies: HashMap<&str, BTreeSet<usize>> = HashMap::new();
         for &policy in self.stack.of_type("AWS::S3::BucketPolicy") {
@@ -271,7 +197,7 @@ impl<'a> Scope<'a> {
         }
         for &emptier in emptiers {
             for bucket in at(&self.nodes[emptier].row.properties, "BucketName").iter().filter_map(name) {
-                edges.extend(buckets.get(bucket).map(|&bucket| (emptier, bucket)));
+                edges.extend(buckets.by_id.get(bucket).map(|&bucket| (emptier, bucket)));
                 edges.extend(policies.get(bucket).into_iter().flatten().map(|&policy| (emptier, policy)));
             }
         }
@@ -280,15 +206,9 @@ impl<'a> Scope<'a> {
 
 /// The name in an ARN (`…:role/path/name`, `…:function:name`, `…:function:name:alias`) or the name itself.
 fn name_in(id: &str) -> &str {
-    if id.contains(':')
-        && let Some((_, function)) = id.split_once(":function:")
-    {
-        return function.split(':').next().unwrap_or(function);
-    }
-    id.rsplit('/').next().unwrap_or(id)
+    id.split_once(":function:").map_or(id.rsplit('/').next(), |(_, function)| function.split(':').next()).unwrap_or(id)
 }
 
-/// What follows `:alarm:` in an ARN, or the name.
 fn alarm_name(text: &str) -> &str {
     text.split_once(":alarm:").map_or(text, |(_, name)| name)
 }

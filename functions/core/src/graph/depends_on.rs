@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 
 use super::Graph;
 use super::references::{Reference, read, walk};
-use crate::state::Row;
+use crate::Row;
 
 impl Graph {
     /// Whether `earlier` is deleted before `later` only because of a `DependsOn`: then AWS can delete them in any order.
@@ -21,7 +21,6 @@ impl Graph {
     }
 }
 
-/// Whether something in `properties` is, or may be, a name of `row`.
 fn may_name(properties: &Map<String, Value>, row: &Row) -> bool {
     let Some(id) = row.physical_id.as_deref().filter(|_| !properties.is_empty()) else { return true };
     // A text that is also in the resource's own properties names something else, such as its VPC or its route table.

@@ -13,39 +13,28 @@ mod tests;
 
 use std::collections::{HashMap, HashSet};
 
+use indexmap::IndexSet;
 use petgraph::acyclic::Acyclic;
 use petgraph::algo::astar;
 use petgraph::graph::{DiGraph, NodeIndex};
 
-use crate::run_result::{RunError, RunResult};
-use crate::state::{Row, StateDoc};
-use crate::text;
+use crate::{Result, Row, RunResult, StateDoc, text};
 
-/// A resource of a stack, as a node of the run's graph.
 #[derive(Debug, Clone)]
 pub struct Node {
     /// `stack/LogicalId`.
     pub id: String,
-    /// The stack that records it.
     pub stack: String,
-    /// The resource as the state records it.
     pub row: Row,
 }
 
 impl Node {
-    /// The node for a resource of `stack`.
     pub fn new(stack: &str, row: Row) -> Node {
         Node { id: [stack, "/", &row.logical_id].concat(), stack: stack.to_owned(), row }
     }
 
-    /// The nodes for all resources of the states, in their order.
     pub fn all<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>) -> Vec<Node> {
-        let states: Vec<_> = states.into_iter().collect();
-        let mut nodes = Vec::with_capacity(states.iter().map(|(_, state)| state.resource_count()).sum());
-        for (stack, state) in states {
-            nodes.extend(state.rows().map(|row| Node::new(stack, row)));
-        }
-        nodes
+        states.into_iter().flat_map(|(stack, state)| state.rows().map(|row| Node::new(stack, row))).collect()
     }
 }
 
@@ -53,7 +42,6 @@ impl Node {
 #[derive(Debug)]
 pub struct Graph {
     nodes: Vec<Node>,
-    /// Nodes sorted by their ids.
     by_id: Vec<usize>,
     /// `needs[a]` holds every `b` that must be deleted after `a`.
     needs: Vec<Vec<usize>>,
@@ -62,7 +50,6 @@ pub struct Graph {
     in_order: Vec<usize>,
     /// Edges that Ebb adds, whether a state records them or not. Sorted.
     rules: Vec<Edge>,
-    /// Problems with the dependencies, for the report.
     pub warnings: Vec<String>,
 }
 
@@ -71,7 +58,7 @@ type Edge = (usize, usize);
 
 impl Graph {
     /// Builds the graph of a stack and its nested stacks. Recorded edges that form a cycle are an error, which names the cycle.
-    pub fn build(nodes: Vec<Node>) -> Result<Graph, RunError> {
+    pub fn build(nodes: Vec<Node>) -> Result<Graph> {
         let mut by_id: Vec<usize> = (0..nodes.len()).collect();
         by_id.sort_by(|&a, &b| nodes[a].id.cmp(&nodes[b].id));
         let (mut warnings, index) = (Vec::new(), Index::of(&nodes));
@@ -81,7 +68,8 @@ impl Graph {
         for _ in &nodes {
             recorded.add_node(());
         }
-        for (earlier, later) in distinct(index.recorded(&nodes, &mut warnings)) {
+        let mut known = IndexSet::from_iter(index.recorded(&nodes, &mut warnings));
+        for &(earlier, later) in &known {
             needs[earlier].push(later);
             needed_by[later].push(earlier);
             recorded.add_edge(NodeIndex::new(earlier), NodeIndex::new(later), ());
@@ -90,7 +78,7 @@ impl Graph {
             let names: Vec<String> = cycle(&recorded, found.node_id()).map(|node| text::display(&nodes[node].id)).collect();
             let shown = names.iter().take(12).map(String::as_str).collect::<Vec<_>>().join(" -> ");
             let message = format!("Circular dependency detected: {shown} -> {}", names.first().map_or("", String::as_str));
-            RunError::new(RunResult::CircularDependency, message)
+            RunResult::CircularDependency.because(message)
         })?;
 
         let (type_rules, computed) = (rules::edges(&nodes, &index), computed::edges(&nodes, &index));
@@ -98,37 +86,27 @@ impl Graph {
         rules.sort_unstable();
         rules.dedup();
         let mut graph = Graph { needs, needed_by, in_order: Vec::new(), rules, warnings, by_id, nodes };
-        graph.add_implicit(type_rules, &mut order);
-        graph.add_implicit(computed, &mut order);
+        graph.add_implicit(type_rules, &mut known, &mut order);
+        graph.add_implicit(computed, &mut known, &mut order);
         graph.in_order = order.nodes_iter().map(NodeIndex::index).collect();
         Ok(graph)
     }
 
     /// Adds edges, sorted by the ids of `later` and `earlier`. Leaves an edge out, with a warning, if it would close a cycle.
-    fn add_implicit(&mut self, mut implicit: Vec<Edge>, order: &mut Acyclic<DiGraph<(), ()>>) {
+    fn add_implicit(&mut self, mut implicit: Vec<Edge>, known: &mut IndexSet<Edge>, order: &mut Acyclic<DiGraph<(), ()>>) {
         let mut rank = vec![0; self.nodes.len()];
         self.by_id.iter().enumerate().for_each(|(place, &node)| rank[node] = place);
         implicit.sort_unstable_by_key(|&(earlier, later)| (rank[later], rank[earlier]));
-        // For each node: the `later` of its last edge.
-        let mut has_edge_to = vec![usize::MAX; self.nodes.len()];
-        for same in implicit.chunk_by(|a, b| a.1 == b.1) {
-            self.needed_by[same[0].1].iter().for_each(|&known| has_edge_to[known] = same[0].1);
-            for &(earlier, later) in same {
-                if earlier == later || has_edge_to[earlier] == later {
-                    continue;
-                }
-                if order.try_add_edge(NodeIndex::new(earlier), NodeIndex::new(later), ()).is_ok() {
-                    has_edge_to[earlier] = later;
-                    self.needs[earlier].push(later);
-                    self.needed_by[later].push(earlier);
-                } else {
-                    let name = |i: usize| text::display(&self.nodes[i].id);
-                    self.warnings.push(format!(
-                        "a rule says to delete {} before {}, but recorded dependencies say the opposite: Ebb ignores the rule",
-                        name(earlier),
-                        name(later)
-                    ));
-                }
+        for (earlier, later) in
+            implicit.into_iter().filter(|&(earlier, later)| earlier != later && known.insert((earlier, later)))
+        {
+            if order.try_add_edge(NodeIndex::new(earlier), NodeIndex::new(later), ()).is_ok() {
+                self.needs[earlier].push(later);
+                self.needed_by[later].push(earlier);
+            } else {
+                let [earlier, later] = [earlier, later].map(|n| text::display(&self.nodes[n].id));
+                let why = "but recorded dependencies say the opposite: Ebb ignores the rule";
+                self.warnings.push(format!("a rule says to delete {earlier} before {later}, {why}"));
             }
         }
     }
@@ -138,7 +116,6 @@ impl Graph {
         &self.nodes
     }
 
-    /// The nodes, sorted by their ids.
     pub(crate) fn by_id(&self) -> &[usize] {
         &self.by_id
     }
@@ -170,25 +147,15 @@ impl Graph {
         &self.in_order
     }
 
-    /// All edges by id, `(earlier, later)`, sorted: for tests and golden files.
-    pub fn edges(&self) -> Vec<(&str, &str)> {
-        let mut all: Vec<(&str, &str)> = (0..self.nodes.len())
-            .flat_map(|a| self.needs[a].iter().map(move |&b| (self.nodes[a].id.as_str(), self.nodes[b].id.as_str())))
-            .collect();
-        all.sort_unstable();
-        all
-    }
-
-    /// The waves of cdkd, for comparison: each wave waits for the one before.
-    pub fn levels(&self) -> Vec<Vec<usize>> {
-        let mut level = vec![0usize; self.nodes.len()];
-        for &node in self.in_order().iter().rev() {
-            level[node] = self.needs[node].iter().map(|&n| level[n] + 1).max().unwrap_or(0);
-        }
-        let depth = level.iter().max().map_or(0, |m| m + 1);
-        let mut waves = vec![Vec::new(); depth];
-        for (node, &l) in level.iter().enumerate() {
-            waves[depth - 1 - l].push(node);
+    /// Puts each node into the wave after the last node that needs it. A node without a delete takes no time and is in no wave.
+    pub fn waves(&self, has_delete: impl Fn(usize) -> bool) -> Vec<Vec<usize>> {
+        let (mut wave_of, mut waves) = (vec![0; self.nodes.len()], Vec::new());
+        for &node in &self.in_order {
+            wave_of[node] = self.needed_by[node].iter().map(|&by| wave_of[by] + usize::from(has_delete(by))).max().unwrap_or(0);
+            if has_delete(node) {
+                waves.resize(waves.len().max(wave_of[node] + 1), Vec::new());
+                waves[wave_of[node]].push(node);
+            }
         }
         waves
     }
@@ -201,24 +168,13 @@ fn cycle(graph: &DiGraph<(), ()>, node: NodeIndex) -> impl Iterator<Item = usize
     shortest.into_iter().flat_map(|(_, path)| path).map(NodeIndex::index)
 }
 
-/// Removes duplicate edges and keeps the order.
-fn distinct(edges: Vec<Edge>) -> impl Iterator<Item = Edge> {
-    let mut places: Vec<(Edge, usize)> = edges.into_iter().zip(0..).collect();
-    places.sort_unstable();
-    places.dedup_by_key(|&mut (edge, _)| edge);
-    places.sort_unstable_by_key(|&(_, place)| place);
-    places.into_iter().map(|(edge, _)| edge)
-}
-
 /// Finds resources by their stack, logical id or type.
 pub(crate) struct Index<'a> {
     stacks: Vec<Stack<'a>>,
-    /// The stack of each node, as an index of `stacks`.
     stack_of: Vec<usize>,
     by_name: HashMap<&'a str, usize>,
 }
 
-/// The resources of one stack.
 #[derive(Default)]
 struct Stack<'a> {
     /// In the order of the nodes.
@@ -228,12 +184,10 @@ struct Stack<'a> {
 }
 
 impl Stack<'_> {
-    /// The resource with that logical id.
     fn logical(&self, logical_id: &str) -> Option<usize> {
         self.by_logical.get(logical_id).copied()
     }
 
-    /// The resources of a type.
     fn of_type(&self, resource_type: &str) -> &[usize] {
         self.by_type.get(resource_type).map_or(&[], Vec::as_slice)
     }
@@ -249,11 +203,9 @@ impl<'a> Index<'a> {
             }
             let stack = &mut index.stacks[at];
             stack.members.push(i);
+            stack.by_logical.insert(&node.row.logical_id, i);
             stack.by_type.entry(&node.row.resource_type).or_default().push(i);
             index.stack_of.push(at);
-        }
-        for stack in &mut index.stacks {
-            stack.by_logical = stack.members.iter().map(|&i| (nodes[i].row.logical_id.as_str(), i)).collect();
         }
         index
     }
@@ -263,15 +215,12 @@ impl<'a> Index<'a> {
         let mut edges = Vec::new();
         for (i, node) in nodes.iter().enumerate() {
             let stack = &self.stacks[self.stack_of[i]];
+            let ignored = |what: &str| text::display(&format!("{} depends on {what}; ignored", node.id));
             for wanted in &node.row.dependencies {
                 match stack.logical(wanted) {
-                    Some(j) if j == i => warnings.push(format!("{} depends on itself; ignored", text::display(&node.id))),
+                    Some(j) if j == i => warnings.push(ignored("itself")),
                     Some(j) => edges.push((i, j)),
-                    None => warnings.push(format!(
-                        "{} depends on {}, which is not in the stack any more; ignored",
-                        text::display(&node.id),
-                        text::display(wanted)
-                    )),
+                    None => warnings.push(ignored(&format!("{wanted}, which is not in the stack any more"))),
                 }
             }
             for wanted in references::intrinsics(&node.row.properties) {

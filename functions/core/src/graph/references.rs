@@ -1,18 +1,49 @@
 //! Reads references to other resources from properties: resolved ids, unresolved intrinsics, and values that cannot be read.
 
+use std::collections::HashMap;
+
 use serde_json::{Map, Value};
 
-use crate::ports::provider::is_masked;
+use super::{Node, Stack};
+use crate::{is_masked, json};
 
-/// What a property says about another resource.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Reference<'a> {
-    /// A resolved id.
     Id(&'a str),
     /// A resource of the same stack, named by an intrinsic.
     Logical(String),
     /// Something that cannot be read (a mask, a dynamic reference, another intrinsic).
     Unknown,
+}
+
+/// Finds the resources of one type in a stack that references name.
+pub(super) struct Names<'a> {
+    nodes: &'a [Node],
+    stack: &'a Stack<'a>,
+    resource_type: &'static str,
+    /// The part of an id that is compared.
+    part: fn(&str) -> &str,
+    pub(super) by_id: HashMap<&'a str, usize>,
+}
+
+impl<'a> Names<'a> {
+    pub(super) fn of(nodes: &'a [Node], stack: &'a Stack<'a>, resource_type: &'static str, part: fn(&str) -> &str) -> Self {
+        let ids = stack.of_type(resource_type).iter().filter_map(|&n| Some((part(nodes[n].row.physical_id.as_deref()?), n)));
+        Names { nodes, stack, resource_type, part, by_id: ids.collect() }
+    }
+
+    pub(super) fn find(&self, reference: &Reference<'_>) -> Option<usize> {
+        match reference {
+            Reference::Id(id) => self.by_id.get((self.part)(id)).copied(),
+            Reference::Logical(id) => self.stack.logical(id).filter(|&n| self.nodes[n].row.resource_type == self.resource_type),
+            Reference::Unknown => None,
+        }
+    }
+
+    /// The resources that a property of `node` names.
+    pub(super) fn at(&self, node: usize, path: &str) -> impl Iterator<Item = usize> {
+        at(&self.nodes[node].row.properties, path).into_iter().filter_map(|reference| self.find(&reference))
+    }
 }
 
 /// The references at a dotted path. A list has one for each element, a missing property has none.
@@ -27,21 +58,13 @@ pub(super) fn at<'a>(properties: &'a Map<String, Value>, path: &str) -> Vec<Refe
             Some(_) => return vec![Reference::Unknown],
         };
     }
-    match value {
-        None | Some(Value::Null) => Vec::new(),
-        Some(Value::Array(items)) => items.iter().map(read).collect(),
-        Some(other) => vec![read(other)],
-    }
+    value.into_iter().flat_map(json::items).map(read).collect()
 }
 
-/// Reads one value.
 pub(super) fn read(value: &Value) -> Reference<'_> {
     match value {
         Value::String(text) if !is_masked(text) => Reference::Id(text),
-        Value::Object(map) if map.len() == 1 => match target(map) {
-            Some(id) => Reference::Logical(id),
-            None => Reference::Unknown,
-        },
+        Value::Object(map) if map.len() == 1 => target(map).map_or(Reference::Unknown, Reference::Logical),
         _ => Reference::Unknown,
     }
 }
@@ -63,41 +86,20 @@ fn target(map: &Map<String, Value>) -> Option<String> {
 
 /// The logical ids that unresolved intrinsics in `properties` name. They are rare: cdkd records resolved values.
 pub(super) fn intrinsics(properties: &Map<String, Value>) -> Vec<String> {
-    let mut found = Vec::new();
-    properties.values().for_each(|value| collect(value, &mut found));
-    found
+    properties.values().flat_map(named_in).collect()
 }
 
-fn collect(value: &Value, found: &mut Vec<String>) {
-    match value {
-        Value::Array(items) => items.iter().for_each(|item| collect(item, found)),
-        Value::Object(map) => {
-            found.extend((map.len() == 1).then(|| target(map)).flatten());
-            match map.iter().find(|(name, _)| *name == "Fn::Sub").map(|(_, value)| value) {
-                Some(Value::String(template)) => placeholders(template, found),
-                Some(Value::Array(parts)) => {
-                    if let Some(Value::String(template)) = parts.first() {
-                        placeholders(template, found);
-                    }
-                }
-                _ => {}
-            }
-            map.values().for_each(|inner| collect(inner, found));
-        }
-        _ => {}
-    }
+fn named_in(value: &Value) -> Vec<String> {
+    let Value::Object(map) = value else { return value.as_array().into_iter().flatten().flat_map(named_in).collect() };
+    let template = map.get("Fn::Sub").and_then(|sub| json::items(sub).first()?.as_str());
+    let in_template = template.into_iter().flat_map(placeholders).map(str::to_owned);
+    (map.len() == 1).then(|| target(map)).flatten().into_iter().chain(in_template).chain(intrinsics(map)).collect()
 }
 
 /// Finds `${Id}` and `${Id.Attribute}`. Ignores `${!Literal}` and `${AWS::…}`.
-fn placeholders(template: &str, found: &mut Vec<String>) {
-    for part in template.split("${").skip(1) {
-        if let Some((name, _)) = part.split_once('}') {
-            let id = name.split('.').next().unwrap_or(name).trim();
-            if !id.starts_with('!') && !id.starts_with("AWS::") && !id.is_empty() {
-                found.push(id.to_owned());
-            }
-        }
-    }
+fn placeholders(template: &str) -> impl Iterator<Item = &str> {
+    let ids = template.split("${").skip(1).filter_map(|part| part.split_once('}')?.0.split('.').next());
+    ids.map(str::trim).filter(|id| !id.starts_with('!') && !id.starts_with("AWS::") && !id.is_empty())
 }
 
 /// Visits every value that may be a reference (a string, an intrinsic), with the name of its property.
@@ -119,8 +121,9 @@ fn under<'a>(name: &'a str, value: &'a Value, visit: &mut impl FnMut(&'a str, &'
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     fn map(value: Value) -> Map<String, Value> {
         value.as_object().cloned().unwrap()

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 
 use ebb_types::By;
 
-use super::references::{Reference, at, read, walk};
+use super::references::{Names, Reference, at, read, walk};
 use super::{Edge, Index, Node, Stack};
 
 /// For each rule: a type, the key's type, and how the properties name the key.
@@ -13,7 +13,6 @@ fn rules() -> impl Iterator<Item = (&'static str, &'static (&'static str, &'stat
     ebb_types::all().flat_map(|entry| entry.before.iter().map(|rule| (entry.name, rule)))
 }
 
-/// The edges of all type rules.
 pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     let mut edges = Vec::new();
     for stack in &index.stacks {
@@ -29,13 +28,14 @@ pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
                     by_id.entry(tail(id)).or_default().push(key);
                 }
             }
-            let needs_vpcs = by.contains(&By::SameVpc);
-            let by_vpc = if needs_vpcs { ByVpc::of(keys, &vpcs) } else { ByVpc::default() };
+            let mut by_vpc = ByVpc::new();
+            for &key in keys.iter().filter(|_| by.contains(&By::SameVpc)) {
+                let own = vpcs.of(key).map_or(vec![None], |own| own.into_iter().map(Some).collect());
+                own.into_iter().for_each(|vpc| by_vpc.entry(vpc).or_default().push(key));
+            }
             for &row in earlier {
-                match belongs((key_type, by), row, &by_id, &by_vpc, &vpcs) {
-                    Some(found) => edges.extend(found.into_iter().map(|key| (row, key))),
-                    None => edges.extend(keys.iter().map(|&key| (row, key))),
-                }
+                let found = belongs((key_type, by), row, &by_id, &by_vpc, &vpcs);
+                edges.extend(found.as_deref().unwrap_or(keys).iter().map(|&key| (row, key)));
             }
         }
     }
@@ -45,25 +45,8 @@ pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
 /// Keys by the last part of their physical ids. Two keys can have the same.
 type ById<'a> = HashMap<&'a str, Vec<usize>>;
 
-/// Keys by VPC, and keys whose VPC is unknown: they may be in any.
-#[derive(Default)]
-struct ByVpc {
-    of: HashMap<String, Vec<usize>>,
-    anywhere: Vec<usize>,
-}
-
-impl ByVpc {
-    fn of(keys: &[usize], vpcs: &Vpcs<'_>) -> Self {
-        let mut by_vpc = ByVpc::default();
-        for &key in keys {
-            match vpcs.of(key) {
-                Some(own) => own.into_iter().for_each(|vpc| by_vpc.of.entry(vpc).or_default().push(key)),
-                None => by_vpc.anywhere.push(key),
-            }
-        }
-        by_vpc
-    }
-}
+/// Keys by VPC. Those whose VPC is unknown may be in any.
+type ByVpc = HashMap<Option<String>, Vec<usize>>;
 
 /// The keys that `row` belongs to. `None` when the ids do not tell.
 fn belongs((key_type, by): (&str, &[By]), row: usize, by_id: &ById<'_>, by_vpc: &ByVpc, vpcs: &Vpcs<'_>) -> Option<Vec<usize>> {
@@ -88,8 +71,8 @@ fn belongs((key_type, by): (&str, &[By]), row: usize, by_id: &ById<'_>, by_vpc: 
                 }
             }
             By::SameVpc => {
-                let own = vpcs.of(row)?;
-                found.extend(own.iter().filter_map(|vpc| by_vpc.of.get(vpc)).flatten().chain(&by_vpc.anywhere));
+                let own = vpcs.of(row)?.into_iter().map(Some).chain([None]);
+                found.extend(own.filter_map(|vpc| by_vpc.get(&vpc)).flatten());
             }
             By::AnyProperty => {
                 let mut known = !node.row.properties.is_empty();
@@ -111,36 +94,30 @@ fn tail(id: &str) -> &str {
     id.rsplit('/').next().unwrap_or(id)
 }
 
-/// Finds the VPCs of resources.
 struct Vpcs<'a> {
     nodes: &'a [Node],
     stack: &'a Stack<'a>,
-    subnets: HashMap<&'a str, usize>,
+    subnets: Names<'a>,
     /// Internet gateway → its VPCs, from the attachments. `None` when an attachment cannot be read.
     gateways: Option<HashMap<usize, Vec<String>>>,
 }
 
 impl<'a> Vpcs<'a> {
     fn of_stack(nodes: &'a [Node], stack: &'a Stack<'a>) -> Self {
-        let by_id = |resource_type: &str| -> HashMap<&'a str, usize> {
-            let rows = stack.of_type(resource_type).iter();
-            rows.filter_map(|&n| Some((nodes[n].row.physical_id.as_deref()?, n))).collect()
-        };
+        let by_id = |resource_type| Names::of(nodes, stack, resource_type, |id| id);
         let mut vpcs = Vpcs { nodes, stack, subnets: by_id("AWS::EC2::Subnet"), gateways: None };
         vpcs.gateways = vpcs.attached(&by_id("AWS::EC2::InternetGateway"));
         vpcs
     }
 
-    fn attached(&self, gateways: &HashMap<&str, usize>) -> Option<HashMap<usize, Vec<String>>> {
+    fn attached(&self, gateways: &Names<'_>) -> Option<HashMap<usize, Vec<String>>> {
         let mut attached: HashMap<usize, Vec<String>> = HashMap::new();
         for &attachment in self.stack.of_type("AWS::EC2::VPCGatewayAttachment") {
             for reference in at(&self.nodes[attachment].row.properties, "InternetGatewayId") {
-                let gateway = match reference {
-                    Reference::Id(id) => gateways.get(id).copied(),
-                    Reference::Logical(id) => self.stack.logical(&id),
-                    Reference::Unknown => return None,
-                };
-                if let Some(gateway) = gateway {
+                if reference == Reference::Unknown {
+                    return None;
+                }
+                if let Some(gateway) = gateways.find(&reference) {
                     attached.entry(gateway).or_default().extend(self.named(attachment)?);
                 }
             }
@@ -153,29 +130,17 @@ impl<'a> Vpcs<'a> {
         let node = &self.nodes[row];
         match node.row.resource_type.as_str() {
             "AWS::EC2::VPC" => Some(vec![node.row.physical_id.clone()?]),
-            "AWS::EC2::NatGateway" => self.named(self.subnet_of(row)?),
+            "AWS::EC2::NatGateway" => self.named(self.subnets.at(row, "SubnetId").next()?),
             // A gateway without an attachment in this stack may be in any VPC.
             "AWS::EC2::InternetGateway" => self.gateways.as_ref()?.get(&row).cloned(),
             _ => self.named(row),
         }
     }
 
-    /// The VPC that the resource's `VpcId` names.
     fn named(&self, row: usize) -> Option<Vec<String>> {
         match at(&self.nodes[row].row.properties, "VpcId").first()? {
             Reference::Id(id) => Some(vec![(*id).to_owned()]),
-            Reference::Logical(id) => {
-                let vpc = self.stack.logical(id)?;
-                Some(vec![self.nodes[vpc].row.physical_id.clone()?])
-            }
-            Reference::Unknown => None,
-        }
-    }
-
-    fn subnet_of(&self, row: usize) -> Option<usize> {
-        match at(&self.nodes[row].row.properties, "SubnetId").first()? {
-            Reference::Id(id) => self.subnets.get(id).copied(),
-            Reference::Logical(id) => self.stack.logical(id),
+            Reference::Logical(id) => Some(vec![self.nodes[self.stack.logical(id)?].row.physical_id.clone()?]),
             Reference::Unknown => None,
         }
     }

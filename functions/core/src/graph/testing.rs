@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{Graph, Node};
-use crate::state::{Layout, StateDoc};
+use crate::{Layout, StateDoc};
 
 /// The nodes for the resources of a state.
 pub(crate) fn nodes(stack: &str, doc: &StateDoc) -> Vec<Node> {
@@ -48,5 +48,25 @@ impl Graph {
     /// The node of that id.
     pub(crate) fn node(&self, id: &str) -> usize {
         self.nodes().iter().position(|node| node.id == id).expect(id)
+    }
+}
+
+impl Graph {
+    /// All edges by id, `(earlier, later)`, sorted.
+    pub(crate) fn edges(&self) -> Vec<(&str, &str)> {
+        let id = |node: usize| self.nodes[node].id.as_str();
+        let mut all: Vec<_> = (0..self.nodes.len()).flat_map(|a| self.needs[a].iter().map(move |&b| (id(a), id(b)))).collect();
+        all.sort_unstable();
+        all
+    }
+
+    /// The waves of cdkd, for comparison: each node is in the last wave that is possible.
+    pub(crate) fn levels(&self) -> Vec<Vec<usize>> {
+        let mut level = vec![0usize; self.nodes.len()];
+        for &node in self.in_order.iter().rev() {
+            level[node] = self.needs[node].iter().map(|&n| level[n] + 1).max().unwrap_or(0);
+        }
+        let depth = level.iter().max().map_or(0, |deepest| deepest + 1);
+        (0..depth).rev().map(|wanted| (0..level.len()).filter(|&node| level[node] == wanted).collect()).collect()
     }
 }

@@ -8,7 +8,6 @@ use crate::Millis;
 /// How often in a row a lock may disappear before Ebb can read it. After that, it counts as contention.
 const VANISHES: u8 = 3;
 
-/// An attempt to take a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Acquire {
     me: Identity,
@@ -26,29 +25,31 @@ pub struct Acquire {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum At {
-    /// Create the lock.
     Create,
-    /// Wait, then create it again.
     Backoff,
-    /// Read the lock that exists.
     Read,
     /// Renew the lock, which is ours already.
-    Rewrite { etag: String },
+    Rewrite {
+        etag: String,
+    },
     /// Ask whether the holder of an expired lock still works. cdkd does not renew its lock while it waits for a slow resource.
-    Ask { etag: String, info: LockInfo },
+    Ask {
+        etag: String,
+        info: LockInfo,
+    },
     /// Delete the expired lock of another holder.
-    Remove { etag: String, info: LockInfo },
+    Remove {
+        etag: String,
+        info: LockInfo,
+    },
 }
 
 /// The result of an attempt to take a lock. A run that ignores it could change a stack without the lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[must_use]
 pub enum Acquired {
-    /// The lock is ours.
     Held {
-        /// When the lease ends.
         expires_at: Millis,
-        /// How we got the lock.
         acquired_by: AcquiredBy,
     },
     /// Another holder has the lock: `LockHeld`.
@@ -59,76 +60,54 @@ pub enum Acquired {
     Lost,
 }
 
-/// How a run got a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum AcquiredBy {
-    /// No lock existed.
     Created,
     /// It was ours already: the same request came twice.
     Ours,
     /// Its lease had ended.
     TookOver {
-        /// The lock of the previous holder.
         from: LockInfo,
     },
 }
 
-/// Why the state bucket did not do what was requested.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+/// Why the state bucket did not do what was requested, and how to fix it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 pub enum LockError {
-    /// The lock is not JSON. Only force-unlock deletes it.
+    #[error("the lock is not JSON; read it, then remove it with force-unlock")]
     Unparseable,
-    /// The bucket does not support conditional requests.
+    #[error("the bucket does not support conditional requests, which the lock needs")]
     NotConditional,
-    /// Deleting the expired lock with a condition is denied.
+    #[error(
+        "the lock has expired, but deleting it with a condition is denied; grant s3:DeleteObject and s3:GetObject on it, or \
+         force-unlock the stack"
+    )]
     TakeoverDenied,
-    /// Reading or writing it is denied.
+    #[error("access to the lock is denied; grant s3:GetObject, s3:PutObject, s3:DeleteObject and s3:ListBucket")]
     Denied,
-    /// The bucket does not exist.
+    #[error("the state bucket does not exist")]
     NoSuchBucket,
-    /// Another write of the lock was in progress, twice.
+    #[error("another process was writing the lock at the same time; start again")]
     Conflict,
-    /// The lock changes faster than Ebb can read it.
+    #[error("the lock changes faster than it can be read; start again")]
     Restless,
-    /// The bucket refused the request for now.
+    #[error("the bucket refused the request for now; start again")]
     Unavailable,
-    /// The bucket did not answer.
+    #[error("the bucket did not answer; start again")]
     NoAnswer,
-    /// The answer had no ETag.
+    #[error("the bucket's answer had no ETag, which the lock needs")]
     NoEtag,
-    /// Anything else.
+    #[error("the bucket refused the request")]
     Other,
 }
 
 impl LockError {
-    /// What is wrong and how to fix it, as a part of a sentence.
-    pub fn advice(self) -> &'static str {
-        match self {
-            LockError::Unparseable => "the lock is not JSON; read it, then remove it with force-unlock",
-            LockError::NotConditional => "the bucket does not support conditional requests, which the lock needs",
-            LockError::TakeoverDenied => {
-                "the lock has expired, but deleting it with a condition is denied; grant s3:DeleteObject and s3:GetObject on \
-                 it, or force-unlock the stack"
-            }
-            LockError::Denied => {
-                "access to the lock is denied; grant s3:GetObject, s3:PutObject, s3:DeleteObject and s3:ListBucket"
-            }
-            LockError::NoSuchBucket => "the state bucket does not exist",
-            LockError::Conflict => "another process was writing the lock at the same time; start again",
-            LockError::Restless => "the lock changes faster than it can be read; start again",
-            LockError::Unavailable => "the bucket refused the request for now; start again",
-            LockError::NoAnswer => "the bucket did not answer; start again",
-            LockError::NoEtag => "the bucket's answer had no ETag, which the lock needs",
-            LockError::Other => "the bucket refused the request",
-        }
-    }
-
-    /// The error for an unexpected reply.
     pub(crate) fn of(reply: &Reply) -> Self {
         match reply {
             Reply::Denied => LockError::Denied,
             Reply::NotImplemented => LockError::NotConditional,
             Reply::NoSuchBucket => LockError::NoSuchBucket,
+            Reply::Precondition => LockError::Restless,
             Reply::Conflict => LockError::Conflict,
             Reply::Unavailable => LockError::Unavailable,
             Reply::Unknown => LockError::NoAnswer,
@@ -138,7 +117,6 @@ impl LockError {
 }
 
 impl Acquire {
-    /// Begins with the request that creates the lock.
     pub fn new(identity: Identity, now: Millis) -> Self {
         Acquire {
             sent: LockBody::open(&identity, now),
@@ -217,35 +195,25 @@ impl Machine for Acquire {
         }
     }
 
-    fn on_reply(mut self, reply: Reply, now: Millis) -> Transition<Self, Acquired> {
+    fn on_reply(self, reply: Reply, now: Millis) -> Transition<Self, Acquired> {
         match (self.at.clone(), reply) {
             (At::Create | At::Rewrite { .. }, Reply::Written) => self.held(),
             (At::Create, Reply::Precondition | Reply::Unknown) => self.go(At::Read),
             (At::Create, Reply::Conflict) if !self.paused && self.removed.is_none() => {
-                self.paused = true;
-                self.go(At::Backoff)
+                Acquire { paused: true, ..self }.go(At::Backoff)
             }
             (At::Backoff, _) => self.create(now),
             (At::Read, Reply::Found { body, etag, date }) => self.classify(&body, etag, date, now),
             (At::Read, Reply::Missing) if self.own_seen => Transition::Done(Acquired::Lost),
             (At::Read, Reply::Missing) if self.removed.is_some() => contended(ContentionReason::Raced, self.removed),
             (At::Read, Reply::Missing) if self.vanished >= VANISHES => contended(ContentionReason::Restless, None),
-            (At::Read, Reply::Missing) => {
-                self.vanished += 1;
-                self.create(now)
-            }
+            (At::Read, Reply::Missing) => Acquire { vanished: self.vanished + 1, ..self }.create(now),
             (At::Rewrite { .. }, Reply::Precondition | Reply::Conflict | Reply::Unknown) => self.go(At::Read),
             (At::Rewrite { .. }, Reply::Missing) => Transition::Done(Acquired::Lost),
             (At::Ask { etag, info }, Reply::Idle) => self.go(At::Remove { etag, info }),
             (At::Ask { info, .. }, Reply::Active) => contended(ContentionReason::StillWorking, Some(info)),
-            (At::Remove { info, .. }, Reply::Deleted) => {
-                self.removed = Some(info);
-                self.create(now)
-            }
-            (At::Remove { .. }, Reply::Missing) if !self.found_cleared => {
-                self.found_cleared = true;
-                self.create(now)
-            }
+            (At::Remove { info, .. }, Reply::Deleted) => Acquire { removed: Some(info), ..self }.create(now),
+            (At::Remove { .. }, Reply::Missing) if !self.found_cleared => Acquire { found_cleared: true, ..self }.create(now),
             (At::Remove { info, .. }, Reply::Missing | Reply::Precondition | Reply::Conflict) => {
                 contended(ContentionReason::Raced, Some(info))
             }
@@ -260,7 +228,7 @@ fn failed(cause: LockError) -> Transition<Acquire, Acquired> {
 }
 
 fn contended(reason: ContentionReason, info: Option<LockInfo>) -> Transition<Acquire, Acquired> {
-    Transition::Done(Acquired::Contended(Contention::new(reason, info)))
+    Transition::Done(Acquired::Contended(Contention { reason, info }))
 }
 
 #[cfg(test)]
@@ -424,8 +392,8 @@ mod tests {
             expect(vec![Precondition, expired(), Idle, reply], "create get ask delete", Failed(LockError::TakeoverDenied));
         }
         assert!(
-            LockError::TakeoverDenied.advice().contains("s3:GetObject")
-                && LockError::TakeoverDenied.advice().contains("force-unlock")
+            LockError::TakeoverDenied.to_string().contains("s3:GetObject")
+                && LockError::TakeoverDenied.to_string().contains("force-unlock")
         );
         expect(vec![Precondition, expired(), Idle, Unknown], "create get ask delete", Failed(LockError::NoAnswer));
         expect(vec![Precondition, expired(), Idle, Unavailable], "create get ask delete", Failed(LockError::Unavailable));

@@ -1,5 +1,6 @@
 //! The content of `lock.json`: what Ebb writes, and how it reads the bytes of others, which it does not trust.
 
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{CLOSE_LEASE, CLOSED, OPEN, TTL};
@@ -8,41 +9,33 @@ use crate::{Millis, Run, text};
 /// Who holds a lock. The same owner and timestamp mean the same holder, even after the lease.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Identity {
-    /// Derived from the execution's ARN.
     pub owner: String,
     /// The execution's start.
     pub timestamp: Millis,
 }
 
 impl Identity {
-    /// The identity of a run.
     pub fn of(run: &Run) -> Self {
         Identity { owner: run.owner.clone(), timestamp: run.timestamp }
     }
 }
 
 /// What Ebb writes into `lock.json`: four fields, and nothing from an earlier lock.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct LockBody {
-    /// The holder.
     pub owner: String,
     /// When the holder's execution started; constant over renewals.
     pub timestamp: Millis,
-    /// When the lease ends.
     pub expires_at: Millis,
     /// [`OPEN`] or [`CLOSED`].
     pub operation: &'static str,
 }
 
 impl LockBody {
-    /// An open lock with a full lease from `now`.
     pub fn open(identity: &Identity, now: Millis) -> Self {
-        LockBody {
-            owner: identity.owner.clone(),
-            timestamp: identity.timestamp,
-            expires_at: now.saturating_add(TTL),
-            operation: OPEN,
-        }
+        let Identity { owner, timestamp } = identity.clone();
+        LockBody { owner, timestamp, expires_at: now.saturating_add(TTL), operation: OPEN }
     }
 
     /// A closed lock. It expires soon, and never later than the open one.
@@ -51,23 +44,17 @@ impl LockBody {
         LockBody { expires_at: lease.map_or(latest, |at| at.min(latest)), operation: CLOSED, ..LockBody::open(identity, now) }
     }
 
-    /// The JSON that is stored.
     pub fn to_json(&self) -> String {
-        json!({
-            "owner": self.owner, "timestamp": self.timestamp, "expiresAt": self.expires_at, "operation": self.operation,
-        })
-        .to_string()
+        json!(self).to_string()
     }
 }
 
-/// The content of a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Reading {
     /// It is not JSON. Only force-unlock deletes it.
     Unparseable,
     /// It is JSON, but not an object, so Ebb cannot take it over.
     NotAnObject,
-    /// A lock.
     Lock(LockInfo),
 }
 
@@ -78,11 +65,9 @@ pub struct LockInfo {
     pub owner: String,
     /// Whether `owner` is a text.
     pub named: bool,
-    /// When it was acquired.
     pub timestamp: Option<Millis>,
     /// When the lease ends; `None` when that is not a finite number.
     pub expires_at: Option<Millis>,
-    /// Sanitised operation.
     pub operation: String,
 }
 
@@ -115,7 +100,6 @@ impl LockInfo {
         self.named && self.owner == text::display(&identity.owner) && self.timestamp == Some(identity.timestamp)
     }
 
-    /// Whether it has the operation of an open lock.
     pub fn is_open(&self) -> bool {
         self.operation == OPEN
     }
@@ -125,7 +109,6 @@ impl LockInfo {
         self.owner.starts_with("ebb@") && self.owner.contains('/')
     }
 
-    /// Whether it is exactly what Ebb wrote.
     pub fn is_exactly(&self, body: &LockBody) -> bool {
         self.is(&Identity { owner: body.owner.clone(), timestamp: body.timestamp })
             && self.expires_at == Some(body.expires_at)

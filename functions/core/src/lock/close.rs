@@ -4,7 +4,6 @@
 use super::{Identity, LockBody, LockError, LockRequest, Machine, REREADS, Reading, Reply, Transition, jittered};
 use crate::Millis;
 
-/// An attempt to close a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Close {
     me: Identity,
@@ -19,7 +18,6 @@ enum At {
     Backoff { since: Millis },
 }
 
-/// The result of an attempt to close a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[must_use]
 pub enum Closed {
@@ -27,24 +25,19 @@ pub enum Closed {
     Closed,
     /// The lock is not ours. Ebb did not change it.
     NotOurs,
-    /// No lock exists.
     Missing,
     /// The lock may still be open: try again.
     Failed(LockError),
 }
 
 impl Close {
-    /// Begins with a read.
     pub fn new(identity: Identity) -> Self {
         Close { me: identity, at: At::Read, rereads: 0 }
     }
 
     fn again(mut self, at: At, reply: &Reply) -> Transition<Self, Closed> {
         if self.rereads >= REREADS {
-            return Transition::Done(Closed::Failed(match reply {
-                Reply::Precondition => LockError::Restless,
-                other => LockError::of(other),
-            }));
+            return Transition::Done(Closed::Failed(LockError::of(reply)));
         }
         self.rereads += 1;
         self.at = at;
@@ -80,10 +73,7 @@ impl Machine for Close {
             (At::Write { .. }, Reply::Written) => Transition::Done(Closed::Closed),
             (At::Write { .. }, reply @ (Reply::Precondition | Reply::Unknown)) => self.again(At::Read, &reply),
             (At::Write { .. }, reply @ Reply::Conflict) => self.again(At::Backoff { since: now }, &reply),
-            (At::Backoff { .. }, _) => {
-                self.at = At::Read;
-                Transition::Next(self)
-            }
+            (At::Backoff { .. }, _) => Transition::Next(Close { at: At::Read, ..self }),
             (_, other) => Transition::Done(Closed::Failed(LockError::of(&other))),
         }
     }
@@ -91,10 +81,11 @@ impl Machine for Close {
 
 #[cfg(test)]
 mod tests {
+    use Reply::*;
+
     use super::super::testing::{T, found, me, ours, ours_closed, play, theirs};
     use super::super::{CLOSE_LEASE, TTL};
     use super::*;
-    use Reply::*;
 
     fn expect(replies: Vec<Reply>, requests: &str, verdict: Closed) {
         assert_eq!(play(Close::new(me()), replies), (requests.to_owned(), Some(verdict)));

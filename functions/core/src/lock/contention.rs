@@ -3,8 +3,7 @@
 use serde::Serialize;
 
 use super::{CLOSED, LockInfo};
-use crate::keys::StackKey;
-use crate::{Millis, Run, Target, text};
+use crate::{Millis, Run, StackKey, Target, text};
 
 /// A longer owner is cut in the message, so that the input for force-unlock fits.
 const MAX_OWNER: usize = 256;
@@ -12,7 +11,6 @@ const MAX_OWNER: usize = 256;
 /// Why a run could not take a lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ContentionReason {
-    /// Its lease has not ended.
     Held,
     /// Its lease has ended, but its holder still works.
     StillWorking,
@@ -26,20 +24,13 @@ pub enum ContentionReason {
     Restless,
 }
 
-/// A lock that another holder has.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Contention {
-    /// Why the run could not take it.
     pub reason: ContentionReason,
-    /// The content of the lock, if it could be read.
     pub info: Option<LockInfo>,
 }
 
 impl Contention {
-    pub(crate) fn new(reason: ContentionReason, info: Option<LockInfo>) -> Self {
-        Contention { reason, info }
-    }
-
     /// The message: owner, operation, expiry, and how to remove the lock if its holder does not run any more.
     pub fn message(&self, unlock: &ForceUnlockInput, now: Millis) -> String {
         let mut message = format!("the lock of {} in {} ", text::ascii(&unlock.stack), text::ascii(&unlock.region));
@@ -92,11 +83,8 @@ impl Contention {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ForceUnlockInput {
     action: &'static str,
-    /// The stack.
     pub stack: String,
-    /// Its region.
     pub region: String,
-    /// The bucket that the run uses, resolved.
     pub bucket: String,
     /// The prefix. It is also given when it is cdkd's default, because the app can have another default.
     pub prefix: String,
@@ -105,26 +93,16 @@ pub struct ForceUnlockInput {
 }
 
 impl ForceUnlockInput {
-    /// The input for the lock of `key`, one of the run's stacks.
     pub fn new(run: &Run, key: &StackKey) -> Self {
-        ForceUnlockInput {
-            action: "force-unlock",
-            stack: key.stack.clone(),
-            region: key.region.clone(),
-            bucket: run.bucket.clone(),
-            prefix: key.prefix.clone(),
-            target: run.target.as_ref().map(Target::without_external_id),
-        }
+        let (StackKey { prefix, stack, region }, target) = (key.clone(), run.target.as_ref().map(Target::without_external_id));
+        ForceUnlockInput { action: "force-unlock", stack, region, bucket: run.bucket.clone(), prefix, target }
     }
 
     /// The JSON to copy. `None` when a name in it must be sanitised, because the input would then be wrong or hostile.
     pub fn to_json(&self) -> Option<String> {
         let clean = |text: &str| text.is_empty() || text::ascii(text) == text;
-        [&self.stack, &self.region, &self.bucket, &self.prefix]
-            .iter()
-            .all(|text| clean(text))
-            .then(|| serde_json::to_string(self).ok())
-            .flatten()
+        let is_clean = [&self.stack, &self.region, &self.bucket, &self.prefix].iter().all(|text| clean(text));
+        serde_json::to_string(self).ok().filter(|_| is_clean)
     }
 }
 
@@ -135,7 +113,7 @@ mod tests {
     use super::*;
 
     fn held(json: &str) -> Contention {
-        Contention::new(ContentionReason::Held, Some(info(json)))
+        Contention { reason: ContentionReason::Held, info: Some(info(json)) }
     }
 
     fn unlock(stack: &str, prefix: &str) -> ForceUnlockInput {
@@ -168,7 +146,7 @@ mod tests {
             assert!(!message.contains("running") && !message.contains("secret") && !message.contains("until"), "{message}");
             assert!(message.contains("force-unlock"), "{message}");
         }
-        let message = Contention::new(ContentionReason::NotAnObject, None).message(&unlock("S", "cdkd"), T);
+        let message = Contention { reason: ContentionReason::NotAnObject, info: None }.message(&unlock("S", "cdkd"), T);
         assert!(message.contains("cannot be taken over") && message.contains("force-unlock"), "{message}");
     }
 
@@ -195,14 +173,14 @@ mod tests {
         let run = Run { target: Some(target), ..run() };
         let unlock = ForceUnlockInput::new(&run, &StackKey::new("cdkd", &"S".repeat(128), "us-west-2"));
         let lock = held(&format!(r#"{{"owner":"{}"}}"#, "x".repeat(5000)));
-        let message = crate::RunError::new(crate::RunResult::LockHeld, lock.message(&unlock, T)).message;
+        let message = crate::RunResult::LockHeld.because(lock.message(&unlock, T)).message;
         assert!(message.ends_with("remove the lock with events/force-unlock.json") && !message.contains('{'), "{message}");
     }
 
     #[test]
     fn a_long_owner_is_cut_so_that_the_input_fits() {
         let lock = held(&format!(r#"{{"owner":"{}"}}"#, "x".repeat(5000)));
-        let message = crate::RunError::new(crate::RunResult::LockHeld, lock.message(&unlock("S", "team"), T)).message;
+        let message = crate::RunResult::LockHeld.because(lock.message(&unlock("S", "team"), T)).message;
         assert!(message.ends_with(r#""prefix":"team"}"#), "{message}");
     }
 }

@@ -3,14 +3,12 @@
 use super::{FENCE_AGE, FENCE_MARGIN, Identity, Reading};
 use crate::Millis;
 
-/// When a lock was read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ReadAt {
     /// Local time before the GET. The content may be as old as that.
     pub asked: Millis,
     /// Local time when the answer came.
     pub now: Millis,
-    /// The answer's `Date`.
     pub date: Option<Millis>,
 }
 
@@ -23,33 +21,24 @@ pub enum FenceView {
         /// Ten seconds after the GET was sent, or when 60 s of lease are left, whichever comes first.
         until: Millis,
     },
-    /// No call may start.
     Shut(Shut),
 }
 
-/// Why the fence is shut.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+/// Why the fence is shut. `left` is how long the lease still lasts, by the later clock.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, derive_more::Display)]
 pub enum Shut {
-    /// The lock does not exist: force-unlock removed it, or another holder took it over and released it.
+    /// Force-unlock removed it, or another holder took it over and released it.
+    #[display("the lock does not exist any more")]
     Missing,
-    /// The content is not a valid lock.
+    #[display("the lock is not valid")]
     Unreadable,
-    /// Another holder has it.
-    Foreign {
-        /// The holder, display-safe.
-        owner: String,
-    },
-    /// It is ours, but closed.
-    Closed {
-        /// How long the lease still lasts, by the later clock.
-        left: Millis,
-    },
-    /// It is ours and open, but the lease ends in 60 s or less.
-    ShortLease {
-        /// How long the lease still lasts, by the later clock.
-        left: Millis,
-    },
-    /// The read took too long to rely on its result.
+    #[display("the lock is held by {}", if owner.is_empty() { "another holder" } else { owner })]
+    Foreign { owner: String },
+    #[display("the lock is closed: the run is being stopped")]
+    Closed { left: Millis },
+    #[display("only {} s of the lock's lease are left", left / 1000)]
+    ShortLease { left: Millis },
+    #[display("reading the lock took too long")]
     StaleReading,
 }
 
@@ -75,7 +64,6 @@ pub fn fence(reading: Option<&Reading>, identity: &Identity, at: ReadAt) -> Fenc
 }
 
 impl FenceView {
-    /// Whether a mutating call may start at `now`.
     pub fn is_open(&self, now: Millis) -> bool {
         matches!(self, FenceView::Open { until } if now < *until)
     }
@@ -92,20 +80,6 @@ impl FenceView {
     /// Whether the run has lost its lock. A closed lock, a short lease and a slow read do not count.
     pub fn is_lost(&self) -> bool {
         matches!(self, FenceView::Shut(Shut::Missing | Shut::Unreadable | Shut::Foreign { .. }))
-    }
-}
-
-impl std::fmt::Display for Shut {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Shut::Missing => f.write_str("the lock does not exist any more"),
-            Shut::Unreadable => f.write_str("the lock is not valid"),
-            Shut::Foreign { owner } if owner.is_empty() => f.write_str("another holder has the lock"),
-            Shut::Foreign { owner } => write!(f, "the lock is held by {owner}"),
-            Shut::Closed { .. } => f.write_str("the lock is closed: the run is being stopped"),
-            Shut::ShortLease { left } => write!(f, "only {} s of the lock's lease are left", left / 1000),
-            Shut::StaleReading => f.write_str("reading the lock took too long"),
-        }
     }
 }
 

@@ -4,7 +4,6 @@
 use super::{Identity, LockError, LockRequest, Machine, Reading, Reply, Transition};
 use crate::Millis;
 
-/// An attempt to release a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Release {
     me: Identity,
@@ -12,13 +11,10 @@ pub struct Release {
     reread: bool,
 }
 
-/// The result of an attempt to release a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[must_use]
 pub enum Released {
-    /// The lock was ours and is deleted.
     Released,
-    /// No lock existed.
     Missing,
     /// The lock is not ours. Ebb did not delete it.
     NotOurs,
@@ -27,7 +23,6 @@ pub enum Released {
 }
 
 impl Release {
-    /// Begins with a read.
     pub fn new(identity: Identity) -> Self {
         Release { me: identity, delete: None, reread: false }
     }
@@ -43,26 +38,22 @@ impl Machine for Release {
         }
     }
 
-    fn on_reply(mut self, reply: Reply, _now: Millis) -> Transition<Self, Released> {
+    fn on_reply(self, reply: Reply, _now: Millis) -> Transition<Self, Released> {
         match (&self.delete, reply) {
             // The reply to our delete was lost, but the delete succeeded.
             (None, Reply::Missing) if self.reread => Transition::Done(Released::Released),
             (_, Reply::Missing) => Transition::Done(Released::Missing),
             (None, Reply::Found { body, etag, .. }) => match (Reading::of(&body), etag) {
                 (Reading::Lock(info), Some(etag)) if info.is(&self.me) => {
-                    self.delete = Some(etag);
-                    Transition::Next(self)
+                    Transition::Next(Release { delete: Some(etag), ..self })
                 }
                 (Reading::Lock(info), None) if info.is(&self.me) => Transition::Done(Released::Left(LockError::NoEtag)),
                 _ => Transition::Done(Released::NotOurs),
             },
             (Some(_), Reply::Deleted) => Transition::Done(Released::Released),
             (Some(_), Reply::Precondition | Reply::Unknown) if !self.reread => {
-                self.reread = true;
-                self.delete = None;
-                Transition::Next(self)
+                Transition::Next(Release { reread: true, delete: None, ..self })
             }
-            (Some(_), Reply::Precondition) => Transition::Done(Released::Left(LockError::Restless)),
             (_, other) => Transition::Done(Released::Left(LockError::of(&other))),
         }
     }
@@ -70,9 +61,10 @@ impl Machine for Release {
 
 #[cfg(test)]
 mod tests {
+    use Reply::*;
+
     use super::super::testing::{T, found, me, ours, ours_closed, play, theirs};
     use super::*;
-    use Reply::*;
 
     fn expect(replies: Vec<Reply>, requests: &str, verdict: Released) {
         assert_eq!(play(Release::new(me()), replies), (requests.to_owned(), Some(verdict)));

@@ -4,7 +4,6 @@
 use super::{Identity, LockBody, LockError, LockRequest, Machine, REREADS, Reading, Reply, Transition};
 use crate::Millis;
 
-/// An attempt to renew a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Renew {
     me: Identity,
@@ -14,37 +13,29 @@ pub struct Renew {
     rereads: u8,
 }
 
-/// The result of an attempt to renew a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[must_use]
 pub enum Renewed {
-    /// The lock is renewed.
     Held {
-        /// When the lease ends.
         expires_at: Millis,
     },
     /// The lock is ours, but closed, and is not renewed.
     Closed,
     /// The lock is not ours. Ebb did not change it.
     NotOurs,
-    /// No lock exists.
     Missing,
     /// The renewal failed this time. The lease stays as it was.
     NotNow(LockError),
 }
 
 impl Renew {
-    /// Begins with a read.
     pub fn new(identity: Identity) -> Self {
         Renew { me: identity, write: None, sent: None, rereads: 0 }
     }
 
     fn reread(mut self, reply: &Reply) -> Transition<Self, Renewed> {
         if self.rereads >= REREADS {
-            return Transition::Done(Renewed::NotNow(match reply {
-                Reply::Precondition => LockError::Restless,
-                other => LockError::of(other),
-            }));
+            return Transition::Done(Renewed::NotNow(LockError::of(reply)));
         }
         self.rereads += 1;
         self.sent = self.write.take().map(|(_, body)| body);
@@ -89,10 +80,11 @@ impl Machine for Renew {
 
 #[cfg(test)]
 mod tests {
+    use Reply::*;
+
     use super::super::TTL;
     use super::super::testing::{T, found, me, ours, ours_closed, play, theirs};
     use super::*;
-    use Reply::*;
 
     fn expect(replies: Vec<Reply>, requests: &str, verdict: Renewed) {
         assert_eq!(play(Renew::new(me()), replies), (requests.to_owned(), Some(verdict)));

@@ -4,12 +4,9 @@ use serde_json::{Value, json};
 
 use super::{DETAIL_VERSION, MAX_SUBJECT};
 use crate::page::{count, day_and_time};
-use crate::run::ExecutionArn;
-use crate::sweep::Sweep;
-use crate::sweep::select::Chosen;
-use crate::{Millis, links, text};
+use crate::sweep::{Chosen, Sweep};
+use crate::{ExecutionArn, Millis, links, text};
 
-/// How many stacks the event and the mail name.
 const MAX_NAMED: usize = 100;
 
 /// The announcement of a sweep that waits `until` then. `stacks` are the chosen ones, with their accounts.
@@ -53,13 +50,7 @@ pub fn announcement(sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, 
 
 /// How to keep the stacks of other accounts, if there are some: the dashboard lists only those of the app's own account.
 fn elsewhere(sweep: &Sweep, stacks: &[(String, Chosen)]) -> String {
-    match ExecutionArn::parse(&sweep.execution) {
-        Some(app) if stacks.iter().any(|(account, _)| account != app.account) => {
-            format!(
-                " The dashboard lists only the stacks of account {}. To keep another stack, deploy a change of it.",
-                app.account
-            )
-        }
-        _ => String::new(),
-    }
+    let own = ExecutionArn::parse(&sweep.execution).map(|arn| arn.account);
+    let Some(own) = own.filter(|own| stacks.iter().any(|(account, _)| account != own)) else { return String::new() };
+    format!(" The dashboard lists only the stacks of account {own}. To keep another stack, deploy a change of it.")
 }

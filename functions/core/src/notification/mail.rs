@@ -8,7 +8,6 @@ use crate::page::sentence;
 /// How many entries of a list a mail has. The report has all of them.
 const MAX_ENTRIES: usize = 20;
 
-/// The lines of a mail.
 pub(super) struct Mail {
     lines: Vec<String>,
     /// Inputs for the next start. They are last, because they are hard to read on a phone.
@@ -41,17 +40,14 @@ impl Mail {
         }
     }
 
-    /// Adds an empty line.
     pub(super) fn gap(&mut self) {
         self.lines.push(String::new());
     }
 
-    /// Adds a line with a name and a value.
     pub(super) fn fact(&mut self, name: &str, value: Option<&String>) {
         self.lines.extend(value.map(|value| format!("{name}: {value}")));
     }
 
-    /// Adds the links that every mail has.
     pub(super) fn links(&mut self, detail: &Detail) {
         self.fact("Dashboard", detail.links.dashboard.as_ref());
         self.fact("Execution", Some(detail.links.execution.as_ref().unwrap_or(&detail.execution)));
@@ -60,13 +56,8 @@ impl Mail {
         }
     }
 
-    /// Adds the inputs and returns the text.
-    pub(super) fn end(mut self) -> String {
-        for input in std::mem::take(&mut self.inputs) {
-            self.gap();
-            self.lines.push(input);
-        }
-        self.lines.join("\n")
+    pub(super) fn end(self) -> String {
+        [self.lines.join("\n")].into_iter().chain(self.inputs).collect::<Vec<_>>().join("\n\n")
     }
 }
 

@@ -4,24 +4,22 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::mail::Mail;
-use super::{Detail, End, Finished, NoOutput, Notification, Subject, output, request, subject};
-use crate::run::run_id;
+use super::{Detail, Finished, Notification, Subject, interrupted, output, request, subject};
 use crate::sweep::summary::{Counts, LocationReport, StackReport, SweepOutput};
-use crate::{RunResult, text};
+use crate::{RunOutput, RunResult, run_id, text};
 
 /// The next step after a sweep that did not finish.
 const START_AGAIN: &str = "wait until its teardowns have ended, then start the sweep again with the same input";
 
 /// The members that only the event of a sweep has. Its stacks are in the reports.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SweepDetail {
     /// The sweep.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub sweep_id: Option<String>,
     /// Its name.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// How many stacks ended how.
     pub counts: Counts,
@@ -38,21 +36,12 @@ pub(super) fn notification(finished: &Finished, app: &str, input: &Value) -> Not
     }
     output.name = request(input)["name"].as_str().map(|name| text::cut(&text::ascii(name), 64));
     let what = output.name.as_ref().map_or_else(|| "a sweep without a name".to_owned(), |name| format!("sweep {name}"));
-    let detail = SweepDetail {
-        sweep_id: output.sweep_id.clone(),
-        name: output.name.clone(),
-        counts: output.counts,
-        locations: output.locations.clone(),
-    };
-    let reports: Vec<&String> = output.locations.iter().filter_map(url).collect();
-    let end = End {
-        result: output.result,
-        message: output.message.clone(),
-        next_step: output.next_step.clone(),
-        crash: output.crash.clone(),
-        report: Some(&reports).filter(|reports| reports.len() == 1).map(|reports| reports[0].clone()),
-    };
-    let detail = Detail::new(finished, app, end, Subject::Sweep(detail));
+    let SweepOutput { sweep_id, name, counts, locations, result, message, next_step, crash, .. } = output.clone();
+    let mut reports: Vec<String> = locations.iter().filter_map(|location| location.report.as_ref()?.url.clone()).collect();
+    let only_report = reports.pop().filter(|_| reports.is_empty());
+    let detail = SweepDetail { sweep_id, name, counts, locations };
+    let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
+    let detail = Detail::new(finished, app, end, only_report, Subject::Sweep(detail));
     Notification { detail_type: "Ebb Sweep Ended", subject: subject(&what, &detail), text: mail(&what, &detail, &output), detail }
 }
 
@@ -71,10 +60,8 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
     mail.list("Could not be read", &unread, output.unreadable, |location| {
         with_reason(location.place(), location.error.as_deref().unwrap_or_default(), location.message.as_deref())
     });
-    mail.list(left_title, &left, undone, |stack| stack_line(stack));
-    mail.list(done_title, &done, (counts.deleted + counts.planned).saturating_sub(output.guarded + output.partly), |stack| {
-        stack_line(stack)
-    });
+    mail.list(left_title, &left, undone, stack_line);
+    mail.list(done_title, &done, (counts.deleted + counts.planned).saturating_sub(output.guarded + output.partly), stack_line);
     let unread_more = output.unreadable.saturating_sub(unread.len());
     let reports: Vec<&LocationReport> = read.into_iter().filter(|location| location.report.is_some()).collect();
     mail.list("Reports", &reports, reports.len() + more("locations").saturating_sub(unread_more), |location| {
@@ -89,11 +76,7 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
     mail.end()
 }
 
-fn url(location: &LocationReport) -> Option<&String> {
-    location.report.as_ref()?.url.as_ref()
-}
-
-fn stack_line(stack: &StackReport) -> String {
+fn stack_line(stack: &&StackReport) -> String {
     let account = if stack.account.is_empty() { String::new() } else { format!(" of account {}", stack.account) };
     let end = stack.result.to_string();
     let line = with_reason(format!("{} in {}{account}", stack.stack, stack.region), &end, stack.message.as_deref());
@@ -111,9 +94,9 @@ fn with_reason(what: String, name: &str, reason: Option<&str>) -> String {
 /// A stopped execution has no output, so its sweep id is derived the same way as at its start.
 fn without_output(finished: &Finished, input: &Value) -> SweepOutput {
     let next_step = Some(START_AGAIN.to_owned());
-    let how = match NoOutput::of(finished) {
-        NoOutput::Failed(message) => return SweepOutput { next_step, ..SweepOutput::new(RunResult::Error, message) },
-        NoOutput::Interrupted(how) => how,
+    let how = match interrupted(finished) {
+        Err(message) => return SweepOutput { next_step, ..SweepOutput::new(RunResult::Error, message) },
+        Ok(how) => how,
     };
     let output = match request(input)["dryRun"] == true {
         true => SweepOutput::new(RunResult::Interrupted, format!("the dry run {how}; nothing was changed")),

@@ -4,39 +4,31 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::mail::Mail;
-use super::{Detail, End, Finished, NoOutput, Notification, Subject, output, request, subject};
-use crate::RunResult;
+use super::{Detail, Finished, Notification, Subject, interrupted, output, request, subject};
 use crate::fit::More;
-use crate::output::{LeftResource, ReportFiles, RunOutput};
+use crate::output::LeftResource;
 use crate::record::Counts;
-use crate::request::{account_of_role, is_account, is_region, is_stack_name};
-use crate::run::run_id;
+use crate::{ReportFiles, RunOutput, RunResult, account_of_role, is_account, is_region, is_stack_name, run_id};
 
 /// The members that only the event of a teardown has.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct TeardownDetail {
     /// The run.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub run_id: Option<String>,
     /// The stack.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub stack: Option<String>,
     /// Its region.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub region: Option<String>,
     /// Its account.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub account: Option<String>,
     /// The account of the role that the request names.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub target_account: Option<String>,
     /// The account that sent the request as an event.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub requested_by: Option<String>,
     /// How many resources ended how.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub counts: Option<Counts>,
     /// The first resources that could not be deleted.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -45,7 +37,6 @@ pub struct TeardownDetail {
     #[serde(skip_serializing_if = "More::is_empty")]
     pub more: More,
     /// Where the report is.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub report: Option<ReportFiles>,
 }
 
@@ -64,9 +55,8 @@ pub(super) fn notification(finished: &Finished, app: &str, input: &Value, home: 
         (Some(stack), None) => stack.clone(),
         _ => "a request that names no stack".to_owned(),
     };
-    let report = output.report.and_then(|report| report.url);
-    let end = End { result: output.result, message: output.message, next_step: output.next_step, crash: output.crash, report };
-    let detail = Detail::new(finished, app, end, Subject::Teardown(detail));
+    let report = output.report.as_ref().and_then(|report| report.url.clone());
+    let detail = Detail::new(finished, app, output, report, Subject::Teardown(detail));
     Notification { detail_type: "Ebb Teardown Ended", subject: subject(&what, &detail), text: mail(&what, &detail), detail }
 }
 
@@ -89,9 +79,9 @@ fn mail(what: &str, detail: &Detail) -> String {
 
 /// A stopped execution has no output, so its run id is derived the same way as in Check.
 fn without_output(finished: &Finished, input: &Value) -> RunOutput {
-    let how = match NoOutput::of(finished) {
-        NoOutput::Failed(message) => return RunOutput::new(RunResult::Error, message),
-        NoOutput::Interrupted(how) => how,
+    let how = match interrupted(finished) {
+        Err(message) => return RunOutput::new(RunResult::Error, message),
+        Ok(how) => how,
     };
     let message = match request(input)["dryRun"] == true {
         true => format!("the dry run {how}; nothing was changed"),

@@ -1,9 +1,8 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::run::run_id;
-use crate::sweep::Sweep;
-use crate::sweep::request::SweepRequest;
+use crate::run_id;
+use crate::sweep::{Sweep, SweepRequest};
 
 const TEARDOWN: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:x";
 const CONSOLE: &str = "https://us-east-1.console.aws.amazon.com";

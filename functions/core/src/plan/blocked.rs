@@ -3,12 +3,10 @@
 
 use std::collections::HashMap;
 
+use super::blocking::{BlockingState, blocking_state, blocking_states};
 use super::plan_state::PlanState;
-use super::{BlockingState, blocking_state, blocking_states, shared};
-use crate::progress::DeleteError;
-use crate::record::ResourceRecord;
-use crate::status::Status;
-use crate::{Code, Millis, text};
+use super::shared;
+use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status, text};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.
 const RESTORE: Millis = 5 * 60_000;
@@ -26,11 +24,10 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
         let Some(resource) = state.row(node).filter(in_progress) else { continue };
         if resource.unknown_since > 0 && state.record.at.saturating_sub(resource.unknown_since) >= LONGEST_UNAVAILABLE {
             let message = format!("for 10 minutes: {}", resource.message.as_deref().unwrap_or("no answer"));
-            state.explain(node, Code::Unavailable, message);
-            state.set(node, Status::Failed);
+            state.settle(node, Status::Failed, Code::Unavailable, message);
             continue;
         }
-        let timeout = state.critical_path.known(node).timeout();
+        let timeout = state.critical_path.timeout(node);
         // While AWS throttles every call, the delete has not begun.
         let begun_at = if resource.accepted_at > 0 { resource.accepted_at } else { resource.started_at + LONGEST_THROTTLE };
         let elapsed = state.record.at.saturating_sub(begun_at);
@@ -47,47 +44,28 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
             }
             continue;
         }
-        state.explain(node, failure.reason, failure.message);
-        state.set(node, Status::Failed);
+        state.settle(node, Status::Failed, failure.reason, failure.message);
     }
 }
 
 fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, timeout: Millis) -> DeleteError {
-    let last = match (&resource.reason, &resource.message) {
-        (Some(reason), Some(message)) => format!("; last: {reason}: {message}"),
-        (Some(reason), None) => format!("; last: {reason}"),
-        (None, Some(message)) => format!("; last: {message}"),
-        (None, None) => String::new(),
-    };
+    let last: Vec<&str> = resource.reason.iter().map(Reason::name).chain(resource.message.as_deref()).collect();
+    let last = if last.is_empty() { String::new() } else { format!("; last: {}", last.join(": ")) };
     let message = format!("not deleted after {} min{last}", timeout / 60_000);
     // AWS does not delete a resource that is in use, so another run would not help.
     let by = state.graph.needed_by(node).iter().find(|&&by| state.status(by) == Some(Status::Retained));
-    match by.filter(|_| is_in_use(resource)) {
-        Some(&by) => {
-            let message = format!("{message}; {} is retained and needs it", text::display(state.id(by)));
-            DeleteError::fatal(Code::HoldsRetained, message)
-        }
-        None => DeleteError::fatal(Code::ResourceTimeout, message),
-    }
+    let Some(&by) = by.filter(|_| is_in_use(resource)) else { return DeleteError::fatal(Code::ResourceTimeout, message) };
+    DeleteError::fatal(Code::HoldsRetained, format!("{message}; {} is retained and needs it", text::display(state.id(by))))
 }
 
-/// Whether the last error was that other resources use it.
 fn is_in_use(resource: &ResourceRecord) -> bool {
     let error = resource.callback_context.error.as_ref();
     error.is_some_and(|error| error.in_use && resource.reason.as_ref() == Some(&error.reason))
 }
 
-/// Blocks the resources that a failed or blocked resource needs. Nested stacks do not change, because this could delete them.
-pub(super) fn blocked_rows(state: &mut PlanState<'_>) {
-    settle(state, false);
-}
-
-/// Blocks resources, and settles nested stacks after their resources. Not for a dry run, and only after the preflight checks.
-pub(super) fn blocked_and_nested(state: &mut PlanState<'_>) -> Vec<BlockingState> {
-    settle(state, true)
-}
-
-fn settle(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
+/// Blocks the resources that a failed or blocked resource needs. With `nested_too`, also settles nested stacks after their resources.
+/// That can delete their states, so it is not for a dry run, and comes only after the preflight checks.
+pub(super) fn settle(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
     let graph = state.graph;
     let mut settling = Settling { blocking_states: blocking_states(state), roots: HashMap::new(), state };
     for &node in graph.in_order() {
@@ -125,15 +103,9 @@ impl Settling<'_, '_> {
             BlockingState::Blocks => !self.state.graph.is_only_depends_on(*by, node),
             BlockingState::Open | BlockingState::Free => false,
         };
-        self.state
-            .graph
-            .needed_by(node)
-            .iter()
-            .copied()
-            .find(blocks)
-            .or_else(|| self.contained_resource(node))
-            .or_else(|| self.user(node))
-            .or_else(|| self.guarded_whole(node))
+        let direct = self.state.graph.needed_by(node).iter().copied().find(blocks);
+        let contained = || self.contained_resources(node).first().copied();
+        direct.or_else(contained).or_else(|| self.user(node)).or_else(|| self.guarded_whole(node))
     }
 
     /// The guarded resource that does not work without `node`, for example a protected cluster without its instance. AWS does not
@@ -142,7 +114,7 @@ impl Settling<'_, '_> {
         let graph = self.state.graph;
         let resource_type = graph.nodes()[node].row.resource_type.as_str();
         let is_guarded = |of| self.state.row(of).is_some_and(|resource| resource.has_reason(Code::Guarded));
-        let has_member = |of| self.state.critical_path.known(of).entry.members.contains(&resource_type);
+        let has_member = |of: usize| self.state.critical_path.entries[of].members.contains(&resource_type);
         graph.needs(node).iter().copied().find(|&of| has_member(of) && is_guarded(of))
     }
 
@@ -153,19 +125,15 @@ impl Settling<'_, '_> {
         // `shared` decides about the resources that another stack records, too.
         let is_retained = |by| self.state.status(by) == Some(Status::Retained) && !shared::is_shared(self.state, by);
         let uses = |&&by: &&usize| is_retained(by) && !graph.is_only_depends_on(by, node);
-        let entry = self.state.critical_path.known(node).entry;
+        let entry = self.state.critical_path.entries[node];
         graph.needed_by(node).iter().find(uses).copied().filter(|_| entry.needed_while_used)
-    }
-
-    fn contained_resource(&self, node: usize) -> Option<usize> {
-        self.contained_resources(node).first().copied()
     }
 
     /// The resources that stay although AWS would delete them together with `node`. They can also be in the parent stack or in a
     /// nested stack.
     fn contained_resources(&self, node: usize) -> Vec<usize> {
         let nodes = self.state.graph.nodes();
-        let contains = self.state.critical_path.known(node).entry.contains;
+        let contains = self.state.critical_path.entries[node].contains;
         if contains.is_empty() {
             return Vec::new();
         }
@@ -213,16 +181,12 @@ impl Settling<'_, '_> {
         let reason = match self.blocking_states[by].blocks() {
             true if root == by => format!("needed by {}", name(by)),
             true => format!("needed by {}, which waits for {}", name(by), name(root)),
-            false if self.contained_resource(node).is_none() => format!("needed by {}, which stays", name(by)),
+            false if self.contained_resources(node).is_empty() => format!("needed by {}, which stays", name(by)),
             false => format!("needed by {}, which stays and would be deleted with it", name(by)),
         };
-        let code = match self.state.status(root) {
-            Some(Status::Retained) => Code::HoldsRetained,
-            _ => Code::Blocked,
-        };
-        self.state.explain(node, code, reason);
+        let code = if self.state.status(root) == Some(Status::Retained) { Code::HoldsRetained } else { Code::Blocked };
         self.state.waited_for(node, Some(root));
-        self.state.set(node, Status::Blocked);
+        self.state.settle(node, Status::Blocked, code, reason);
     }
 
     /// The resource that caused a chain of blocked resources: its delete failed, or it stays.
@@ -231,10 +195,8 @@ impl Settling<'_, '_> {
             if let Some(&root) = self.roots.get(&node) {
                 return root;
             }
-            match self.blocker(node) {
-                Some(by) => node = by,
-                None => break,
-            }
+            let Some(by) = self.blocker(node) else { break };
+            node = by;
         }
         node
     }
@@ -262,23 +224,17 @@ impl Settling<'_, '_> {
         self.state.waited_for(node, left);
         if failed > 0 {
             let reason = format!("{failed} of the nested stack's resources failed; see {child}");
-            self.state.explain(node, Code::ChildFailed, reason);
-            self.state.set(node, Status::Failed);
+            self.state.settle(node, Status::Failed, Code::ChildFailed, reason);
         } else if skipped > 0 {
             let reason = format!("nested stack skipped {skipped} resource(s); see {child}");
-            self.state.explain(node, Code::ChildSkipped, reason);
-            self.state.set(node, Status::Skipped);
+            self.state.settle(node, Status::Skipped, Code::ChildSkipped, reason);
         } else if let Some(by) = self.blocker(node) {
             self.block(node, by);
         } else if let Some((kept, container)) = self.retained_in_container(&child) {
             // Without this state, the next run would delete the container and the retained resource in it.
             let [kept, container] = [kept, container].map(|n| self.state.id(n));
-            self.state.explain(
-                node,
-                Code::HoldsRetained,
-                format!("its state stays, because {kept} is retained and needs {container}"),
-            );
-            self.state.set(node, Status::Skipped);
+            let reason = format!("its state stays, because {kept} is retained and needs {container}");
+            self.state.settle(node, Status::Skipped, Code::HoldsRetained, reason);
         } else {
             if let Some(digests) = self.state.record.stacks.get_mut(&child) {
                 digests.removed = true;

@@ -1,6 +1,6 @@
 //! Containers, such as a hosted zone: the preflight check compares what is in them with what the run deletes.
 
-use crate::graph::Graph;
+use crate::Graph;
 
 /// How many of the things in the container can be the run's own, at most. `None` if `node` is no container, or if a custom
 /// resource needs it: what the handler has put into the container, it may also remove.
@@ -33,8 +33,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::graph::Node;
-    use crate::state::{Layout, StateDoc};
+    use crate::{Layout, Node, StateDoc};
 
     /// What counts as the run's own in a container with these other resources. Each has a type and the resource that it needs.
     fn within(container: &str, others: &[(&str, &str)]) -> Option<usize> {

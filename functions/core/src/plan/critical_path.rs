@@ -2,8 +2,9 @@
 
 use std::collections::HashMap;
 
-use super::known::Known;
-use crate::graph::Graph;
+use ebb_types::{Times, Type};
+
+use crate::{Graph, Millis, Policy, Row};
 
 /// A run is short if it typically takes fewer seconds than this.
 pub(super) const SHORT_RUN: f64 = 30.0;
@@ -11,28 +12,28 @@ pub(super) const SHORT_RUN: f64 = 30.0;
 /// For each node, the typical seconds from its start until the last resource that waits for it is deleted.
 #[derive(Debug)]
 pub struct CriticalPath {
-    known: Vec<Known>,
+    pub(super) entries: Vec<&'static Type>,
+    times: Vec<Times>,
     remaining_path: Vec<f64>,
     /// The place of each node in that order.
     position: Vec<usize>,
 }
 
 impl CriticalPath {
-    /// The remaining paths of a graph.
     pub fn of(graph: &Graph) -> Self {
         let nodes = graph.nodes().len();
-        let known: Vec<Known> = graph.nodes().iter().map(|node| Known::of(&node.row)).collect();
+        let (entries, times): (Vec<_>, Vec<_>) = graph.nodes().iter().map(|node| known(&node.row)).unzip();
         let mut remaining_path = vec![0.0; nodes];
         for &node in graph.in_order().iter().rev() {
             let behind = graph.needs(node).iter().map(|&n| remaining_path[n]).fold(0.0, f64::max);
-            remaining_path[node] = behind + known[node].typical();
+            remaining_path[node] = behind + f64::from(times[node].p50);
         }
         // Equal paths are sorted by id, so that a plan is always the same.
         let mut order = graph.by_id().to_vec();
         order.sort_by(|&a, &b| remaining_path[b].total_cmp(&remaining_path[a]));
         let mut position = vec![0; nodes];
         order.into_iter().enumerate().for_each(|(place, node)| position[node] = place);
-        CriticalPath { known, remaining_path, position }
+        CriticalPath { entries, times, remaining_path, position }
     }
 
     /// Typical seconds of the whole graph: the longest path, with the waits for rate limits.
@@ -42,16 +43,16 @@ impl CriticalPath {
 
     /// The same for a graph in which some deletes are in progress. `elapsed` is the number of seconds that a node has taken so far.
     pub fn left(&self, elapsed: impl Fn(usize) -> f64) -> f64 {
-        let mut nodes: Vec<usize> = (0..self.known.len()).collect();
+        let mut nodes: Vec<usize> = (0..self.entries.len()).collect();
         self.sort(&mut nodes);
         let mut begun: HashMap<&str, usize> = HashMap::new();
         let paths = nodes.into_iter().map(|node| {
-            let wait = self.known[node].entry.rate_limit.map_or(0.0, |limit| {
+            let wait = self.entries[node].rate_limit.map_or(0.0, |limit| {
                 let before = begun.entry(limit.key).or_default();
                 *before += 1;
                 ((*before - 1) / limit.deletes) as f64 * f64::from(limit.seconds)
             });
-            wait + self.remaining_path[node] - elapsed(node).min(self.known[node].typical())
+            wait + self.remaining_path[node] - elapsed(node).min(self.times[node].p50.into())
         });
         paths.fold(0.0, f64::max)
     }
@@ -66,10 +67,17 @@ impl CriticalPath {
         nodes.min_by_key(|&node| self.position[node])
     }
 
-    /// What Ebb knows about a node's type.
-    pub(super) fn known(&self, node: usize) -> &Known {
-        &self.known[node]
+    /// A delete that takes longer has failed.
+    pub(super) fn timeout(&self, node: usize) -> Millis {
+        Millis::from(self.times[node].timeout) * 1000
     }
+}
+
+fn known(row: &Row) -> (&'static Type, Times) {
+    let entry = ebb_types::find(&row.resource_type);
+    // A retained resource takes no time, and a nested stack is deleted with its resources.
+    let has_no_delete = row.policy() == Policy::Retain || row.is_nested_stack();
+    (entry, if has_no_delete { Times { p50: 0, p90: 0, ..entry.times } } else { entry.times_of(&row.properties) })
 }
 
 #[cfg(test)]

@@ -2,14 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use super::blocking::BlockingState;
 use super::plan_state::PlanState;
-use super::rate_limit::RateLimiter;
-use super::{BlockingState, EVENT_BUDGET, PlanContext, blocked, shared, waiting};
-use crate::progress::{DeleteError, Preflight};
-use crate::record::{Answer, PlanNext, ResourceRecord, RunRecord};
-use crate::run_result::{RunError, RunResult};
-use crate::status::Status;
-use crate::{Code, Millis, text};
+use super::waiting::Waits;
+use super::{EVENT_BUDGET, PlanContext, blocked, shared, waiting};
+use crate::record::{Answer, PlanNext};
+use crate::{Code, DeleteError, Millis, Preflight, ResourceRecord, RunRecord, RunResult, Status, text};
 
 /// The largest wave: a hundred items and their results fit a state's payload.
 pub const MAX_TASKS: usize = 100;
@@ -19,7 +17,6 @@ const TOGETHER: Millis = 500;
 const MAX_WAIT: Millis = 120_000;
 /// How old a preflight check may be when the delete begins.
 pub(super) const FRESH: Millis = 5 * 60_000;
-/// How long a paused run waits before it checks again.
 const PAUSED_WAIT: u64 = 60;
 
 /// How many events the history gets for a plan, for a wave, for each task of the wave, and for a wait.
@@ -36,7 +33,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
     // After the first delete, each task makes its own check.
     let mut tasks = if has_begun { Vec::new() } else { without_preflight(state) };
     let is_preflight = !tasks.is_empty();
-    let (mut next_start, mut waits) = (None, Vec::new());
+    let (mut next_start, mut waits) = (None, Waits::new());
     if !is_preflight {
         if !has_begun && unchecked(state).next().is_some() {
             return idle(state, None);
@@ -49,12 +46,12 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
         if state.record.run_error.is_some() {
             return answer(PlanNext::Finish, 0);
         }
-        let blocking_states = blocked::blocked_and_nested(state);
+        let blocking_states = blocked::settle(state, true);
         let mut ready = ready(state, &blocking_states);
         state.critical_path.sort(&mut ready);
-        next_start = RateLimiter::of(state).hold_back(&mut ready);
+        next_start = super::rate_limit::hold_back(state, &mut ready);
         waits = waiting::waits(state, &ready, &blocking_states, next_start);
-        tasks = Vec::from_iter(BTreeSet::from_iter(due(state).into_iter().chain(ready).chain(waits.iter().map(|&(n, _)| n))));
+        tasks = Vec::from_iter(BTreeSet::from_iter(due(state).into_iter().chain(ready).chain(waits.keys().copied())));
         let is_last = tasks.is_empty() && next_start.is_none() && state.with_status(Status::InProgress).next().is_none();
         if is_last && shared::give_up(state, &blocking_states) {
             return wait_until(state.record, state.record.at + 1);
@@ -82,18 +79,12 @@ pub(super) fn end(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
     match next_poll {
         None => Answer { next: PlanNext::Finish, seconds: 0 },
         Some(until) if until > at + TOGETHER => wait_until(state.record, until),
-        Some(_) => start(state, context, off, false, &[]),
+        Some(_) => start(state, context, off, false, &Waits::new()),
     }
 }
 
 /// Starts a wave, unless the app is paused or the history is full. `waits` says how long workers may wait for their deletes.
-fn start(
-    state: &mut PlanState<'_>,
-    context: PlanContext,
-    mut tasks: Vec<usize>,
-    is_preflight: bool,
-    waits: &[(usize, Millis)],
-) -> Answer {
+fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>, is_preflight: bool, waits: &Waits) -> Answer {
     let answer = |next, seconds| Answer { next, seconds };
     if context.paused && !state.record.run.dry_run {
         return budget(state.record, 0).unwrap_or(answer(PlanNext::Wait, PAUSED_WAIT));
@@ -112,7 +103,7 @@ fn start(
         }
         if let Some(resource) = state.row_mut(node) {
             resource.preflight = is_preflight;
-            resource.max_wait_ms = waits.iter().find(|(n, _)| *n == node).map_or(0, |&(_, wait)| wait);
+            resource.max_wait_ms = waits.get(&node).copied().unwrap_or(0);
             if resource.started_at == 0 {
                 resource.started_at = at;
                 resource.wave = wave;
@@ -183,76 +174,52 @@ fn unchecked<'a>(state: &'a PlanState<'_>) -> impl Iterator<Item = &'a ResourceR
 impl ResourceRecord {
     /// Why this resource would make the run refuse before its first delete. A resource that is not deleted cannot.
     pub fn guard(&self) -> Option<(Code, &str)> {
-        match &self.preflight_result {
-            Some(Preflight::Refuses { reason, message }) if self.status == Status::Waiting && self.shared.is_none() => {
-                Some((*reason, message))
-            }
-            _ => None,
-        }
+        let Some(Preflight::Refuses { reason, message }) = &self.preflight_result else { return None };
+        (self.status == Status::Waiting && self.shared.is_none()).then_some((*reason, message))
     }
 }
 
 /// Handles all guards at once: before the first delete the run refuses and names them, or skips these resources and those that
 /// they need. After the first delete, it can only skip them.
 fn guard(state: &mut PlanState<'_>, has_begun: bool) {
-    let guarded: Vec<(usize, Code, String)> = state
-        .graph
-        .by_id()
-        .iter()
-        .filter_map(|&n| state.row(n)?.guard().map(|(reason, message)| (n, reason, format!("{reason}: {message}"))))
-        .collect();
+    let of = |&n: &usize| state.row(n)?.guard().map(|(reason, message)| (n, reason, format!("{reason}: {message}")));
+    let guarded: Vec<(usize, Code, String)> = state.graph.by_id().iter().filter_map(of).collect();
     if guarded.is_empty() {
         return;
     }
     if has_begun || state.record.run.options.skip_guarded {
         for (node, _, message) in guarded {
-            state.explain(node, Code::Guarded, message);
-            state.set(node, Status::Skipped);
+            state.settle(node, Status::Skipped, Code::Guarded, message);
         }
         return;
     }
     let name = |(node, _, message): &(usize, Code, String)| format!("{} ({message})", text::display(state.id(*node)));
-    let named: Vec<String> = guarded.iter().take(8).map(name).collect();
-    let more = guarded.len().saturating_sub(named.len());
-    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+    let named = text::cut(&text::first(&Vec::from_iter(guarded.iter().map(name)), 8, "; "), 800);
     let reasons: Vec<Code> = guarded.iter().map(|(_, reason, _)| *reason).collect();
-    let message = format!(
-        "nothing was deleted, because the preflight checks found problems: {}{more}. {}",
-        text::cut(&named.join("; "), 800),
-        what_helps(&reasons)
-    );
-    state.record.run_error = Some(RunError::new(RunResult::Refused, message));
+    let message = format!("nothing was deleted, because the preflight checks found problems: {named}. {}", what_helps(&reasons));
+    state.record.run_error = Some(RunResult::Refused.because(message));
 }
 
 /// In a dry run: settles what its delete would leave, because it is not the recorded resource any more. A real run finds that out
 /// only then, unless the type has a guard.
 fn forecast(state: &mut PlanState<'_>) {
-    let is_compared = |reason: &Code| matches!(reason, Code::Changed | Code::CreatedAgain | Code::NotChecked);
-    let left: Vec<(usize, Code, String)> = state
-        .with_status(Status::Waiting)
-        .filter(|(_, row)| !ebb_types::has_preflight(&row.resource_type))
-        .filter_map(|(node, row)| row.guard().map(|(reason, message)| (node, reason, message.to_owned())))
-        .filter(|(_, reason, _)| is_compared(reason))
-        .collect();
-    for (node, reason, message) in left {
-        state.explain(node, reason, message);
-        state.set(node, if reason == Code::Changed { Status::Skipped } else { Status::Failed });
+    for node in 0..state.graph.nodes().len() {
+        let guard = state.row(node).filter(|row| !ebb_types::has_preflight(&row.resource_type)).and_then(ResourceRecord::guard);
+        let Some((reason @ (Code::Changed | Code::CreatedAgain | Code::NotChecked), message)) = guard else { continue };
+        let message = message.to_owned();
+        state.settle(node, if reason == Code::Changed { Status::Skipped } else { Status::Failed }, reason, message);
     }
-    blocked::blocked_rows(state);
+    blocked::settle(state, false);
 }
 
-/// The options that let the run go on.
 fn what_helps(reasons: &[Code]) -> String {
     let options: Vec<Option<&str>> = reasons.iter().map(|code| code.option()).collect();
     let helpful: BTreeSet<&str> = options.iter().copied().flatten().collect();
-    if helpful.is_empty() {
-        return "Set skipGuarded to keep these resources and those that they need".into();
+    match Vec::from_iter(helpful).join(" and ") {
+        none if none.is_empty() => "Set skipGuarded to keep these resources and those that they need".into(),
+        _ if options.contains(&None) => "Set skipGuarded: no other option helps for all of them".into(),
+        helpful => format!("Set {helpful} to delete them, or skipGuarded to keep them"),
     }
-    if options.contains(&None) {
-        return "Set skipGuarded: no other option helps for all of them".into();
-    }
-    let helpful: Vec<&str> = helpful.into_iter().collect();
-    format!("Set {} to delete them, or skipGuarded to keep them", helpful.join(" and "))
 }
 
 /// The resources whose delete can begin: everything that needs them is settled.
@@ -265,7 +232,6 @@ fn ready(state: &PlanState<'_>, blocking_states: &[BlockingState]) -> Vec<usize>
     waiting.filter(|n| graph.needed_by(*n).iter().all(|&by| blocking_states[by] != BlockingState::Open)).collect()
 }
 
-/// The deletes in progress that are due for a poll.
 fn due(state: &PlanState<'_>) -> Vec<usize> {
     let is_due = |r: &ResourceRecord| r.next_poll_at <= state.record.at + TOGETHER;
     state.with_status(Status::InProgress).filter(|(_, r)| is_due(r)).map(|(n, _)| n).collect()

@@ -6,10 +6,7 @@ use ebb_types::is_kms_key;
 use serde_json::Value;
 
 use super::shared::names;
-use crate::graph::{Graph, Node};
-use crate::record::{ResourceRecord, RunRecord};
-use crate::state::Policy;
-use crate::{Code, Millis, Run, Status, final_snapshot, text};
+use crate::{Code, Graph, Millis, Node, Policy, ResourceRecord, Run, RunRecord, Status, final_snapshot, text};
 
 /// Retains each key that encrypts a final snapshot of this run, or automated backups that stay. Also retains the key of a retained
 /// resource in another stack of the run: when the state of a nested stack is deleted, no state shows any more that the resource
@@ -74,7 +71,6 @@ pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String
     needed
 }
 
-/// Why the key of this resource is still needed after the run, if it is.
 fn why_needed(run: &Run, Node { id, row, .. }: &Node) -> Option<String> {
     let is_asked = row.policy() == Policy::Snapshot && ebb_types::find(&row.resource_type).snapshot.is_some();
     if row.policy() == Policy::Retain {

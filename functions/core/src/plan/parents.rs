@@ -3,9 +3,7 @@
 use ebb_types::registry;
 use serde_json::Value;
 
-use crate::graph::Graph;
-use crate::record::ResourceRecord;
-use crate::status::Status;
+use crate::{Graph, ResourceRecord, Status};
 
 /// Whether the node is a setting of something that this run does not delete. Others may have changed the setting there.
 pub(super) fn parent_stays(graph: &Graph, rows: &[Option<&ResourceRecord>], node: usize) -> bool {
@@ -34,8 +32,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::graph::Node;
-    use crate::state::{Layout, StateDoc};
+    use crate::{Layout, Node, StateDoc};
 
     /// Whether the bucket stays in which a policy is set, if the bucket has this status.
     fn stays(bucket: &str, status: Status) -> bool {

@@ -3,13 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::critical_path::CriticalPath;
-use crate::graph::Graph;
-use crate::progress::CallbackContext;
-use crate::reason::Reason;
-use crate::record::{ResourceRecord, RunRecord};
-use crate::run_result::{RunError, RunResult};
-use crate::status::{Status, transition};
-use crate::text;
+use crate::status::transition;
+use crate::{CallbackContext, Graph, Reason, ResourceRecord, RunRecord, RunResult, Status, text};
 
 pub(super) struct PlanState<'a> {
     /// The record. Its resources are in `rows`.
@@ -43,22 +38,18 @@ impl<'a> PlanState<'a> {
         self.rows[node].as_deref()
     }
 
-    /// As [`Self::row`], to change it.
     pub(super) fn row_mut(&mut self, node: usize) -> Option<&mut ResourceRecord> {
         self.rows[node].as_deref_mut()
     }
 
-    /// The status of a node.
     pub(super) fn status(&self, node: usize) -> Option<Status> {
         self.row(node).map(|row| row.status)
     }
 
-    /// All nodes with a record.
     pub(super) fn rows(&self) -> impl Iterator<Item = (usize, &ResourceRecord)> {
         self.rows.iter().enumerate().filter_map(|(node, row)| Some((node, row.as_deref()?)))
     }
 
-    /// The nodes with that status.
     pub(super) fn with_status(&self, status: Status) -> impl Iterator<Item = (usize, &ResourceRecord)> {
         self.rows().filter(move |(_, row)| row.status == status)
     }
@@ -67,20 +58,16 @@ impl<'a> PlanState<'a> {
     pub(super) fn set(&mut self, node: usize, to: Status) {
         let (at, id) = (self.record.at, self.id(node));
         let Some(row) = self.row_mut(node) else { return };
-        match transition(row.status, to) {
-            Ok(status) => {
-                row.status = status;
-                if status.is_settled() {
-                    row.ended_at = at;
-                    if status == Status::Deleted {
-                        row.callback_context = CallbackContext::default();
-                    }
-                }
-            }
-            Err(illegal) => {
-                let message = format!("{}: {illegal}", text::display(id));
-                self.record.run_error.get_or_insert(RunError::new(RunResult::Error, message));
-            }
+        if let Err(illegal) = transition(row.status, to) {
+            self.record.run_error.get_or_insert(RunResult::Error.because(format!("{id}: {illegal}")));
+            return;
+        }
+        row.status = to;
+        if to.is_settled() {
+            row.ended_at = at;
+        }
+        if to == Status::Deleted {
+            row.callback_context = CallbackContext::default();
         }
     }
 
@@ -92,7 +79,6 @@ impl<'a> PlanState<'a> {
         self.graph.needed_by(node).iter().filter_map(ended).max().map(|(_, by)| by)
     }
 
-    /// Records what a resource waited for.
     pub(super) fn waited_for(&mut self, node: usize, by: Option<usize>) {
         let by = by.map(|by| self.id(by).to_owned());
         if let Some(row) = self.row_mut(node) {
@@ -100,8 +86,8 @@ impl<'a> PlanState<'a> {
         }
     }
 
-    /// Records why a resource has its status.
-    pub(super) fn explain(&mut self, node: usize, reason: impl Into<Reason>, message: impl AsRef<str>) {
+    pub(super) fn settle(&mut self, node: usize, to: Status, reason: impl Into<Reason>, message: impl AsRef<str>) {
+        self.set(node, to);
         if let Some(row) = self.row_mut(node) {
             row.reason = Some(reason.into());
             row.message = Some(text::display(message.as_ref())).filter(|message| !message.is_empty());

@@ -2,8 +2,7 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use crate::Millis;
-use crate::ports::provider::is_custom_resource;
+use crate::{Millis, is_custom_resource};
 
 /// Polls of a delete are at least this far apart, and at most [`LONGEST`].
 const SHORTEST: Millis = 1_000;

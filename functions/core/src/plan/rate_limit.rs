@@ -2,53 +2,33 @@
 
 use std::collections::HashMap;
 
-use ebb_types::RateLimit;
-
-use super::critical_path::CriticalPath;
 use super::plan_state::PlanState;
 use crate::Millis;
-use crate::record::ResourceRecord;
 
-pub(super) struct RateLimiter<'a> {
-    critical_path: &'a CriticalPath,
-    at: Millis,
-    /// For each quota: when the deletes that still count began, the oldest first.
-    began: HashMap<&'static str, Vec<Millis>>,
-}
-
-impl<'a> RateLimiter<'a> {
-    pub(super) fn of(state: &PlanState<'a>) -> Self {
-        let (critical_path, at) = (state.critical_path, state.record.at);
-        let mut began: HashMap<&'static str, Vec<Millis>> = HashMap::new();
-        for n in 0..state.graph.nodes().len() {
-            let Some(limit) = critical_path.known(n).entry.rate_limit else { continue };
-            // A throttled delete counts from its next try.
-            let slot = |r: &ResourceRecord| if r.accepted_at > 0 { r.accepted_at } else { r.started_at.max(r.next_poll_at) };
-            let slot = state.row(n).filter(|r| r.started_at > 0).map(slot);
-            began.entry(limit.key).or_default().extend(slot.filter(|slot| slot + millis(limit) > at));
+/// Removes deletes that exceed a quota from the end of `free`. Returns when the next of them may begin.
+pub(super) fn hold_back(state: &PlanState<'_>, free: &mut Vec<usize>) -> Option<Millis> {
+    let at = state.record.at;
+    let limit_of = |n: usize| state.critical_path.entries[n].rate_limit.map(|limit| (limit, Millis::from(limit.seconds) * 1000));
+    // For each quota: when the deletes that still count began, the oldest first.
+    let mut began: HashMap<&str, Vec<Millis>> = HashMap::new();
+    for (n, row) in state.rows().filter(|(_, row)| row.started_at > 0) {
+        let Some((limit, period)) = limit_of(n) else { continue };
+        // A throttled delete counts from its next try.
+        let slot = if row.accepted_at > 0 { row.accepted_at } else { row.started_at.max(row.next_poll_at) };
+        began.entry(limit.key).or_default().extend((slot + period > at).then_some(slot));
+    }
+    began.values_mut().for_each(|began| began.sort_unstable());
+    let mut next = Vec::new();
+    free.retain(|&n| {
+        let Some((limit, period)) = limit_of(n) else { return true };
+        let began = began.entry(limit.key).or_default();
+        let fits = began.len() < limit.deletes;
+        if fits {
+            began.push(at)
+        } else {
+            next.push(began[began.len() - limit.deletes] + period)
         }
-        began.values_mut().for_each(|began| began.sort_unstable());
-        RateLimiter { critical_path, at, began }
-    }
-
-    /// Removes deletes that exceed a quota from the end of `free`. Returns when the next of them may begin.
-    pub(super) fn hold_back(mut self, free: &mut Vec<usize>) -> Option<Millis> {
-        let mut next = None;
-        free.retain(|&n| {
-            let Some(limit) = self.critical_path.known(n).entry.rate_limit else { return true };
-            let began = self.began.entry(limit.key).or_default();
-            if began.len() < limit.deletes {
-                began.push(self.at);
-                return true;
-            }
-            let slot = began[began.len() - limit.deletes] + millis(limit);
-            next = Some(next.map_or(slot, |next: Millis| next.min(slot)));
-            false
-        });
-        next
-    }
-}
-
-fn millis(limit: RateLimit) -> Millis {
-    Millis::from(limit.seconds) * 1000
+        fits
+    });
+    next.into_iter().min()
 }

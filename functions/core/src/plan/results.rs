@@ -5,12 +5,7 @@ use std::collections::HashMap;
 use super::DRAIN;
 use super::plan_state::PlanState;
 use super::polling::{poll_delay, spread};
-use crate::progress::Preflight;
-use crate::reason::{Code, Reason};
-use crate::record::RunRecord;
-use crate::status::Status;
-use crate::wave::{TaskOutcome, TaskResult};
-use crate::{Millis, text};
+use crate::{Code, Millis, Preflight, Reason, RunRecord, Status, TaskOutcome, TaskResult, text};
 
 /// How often the worker of a resource may crash. After one more crash, the resource has failed.
 const MAX_CRASHES: u32 = 3;
@@ -28,17 +23,11 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
     let mut in_progress = Vec::new();
     for node in in_flight {
         let id = state.id(node);
-        match answers.get(id) {
-            Some(result) => {
-                in_progress.extend(apply_one(state, node, result));
-                set_end(state, node, result.ended_at);
-            }
-            // The wave ended without a result for it, so it is unknown what its worker did.
-            None => {
-                let lost = TaskResult::new(id, asked, TaskOutcome::InProgress).because(Code::WorkerCrashed, "no answer");
-                in_progress.extend(apply_one(state, node, &lost));
-            }
-        }
+        // If the wave ended without a result for it, it is unknown what its worker did.
+        let lost = TaskResult::new(id, asked, TaskOutcome::InProgress).because(Code::WorkerCrashed, "no answer");
+        let result = answers.get(id).copied().unwrap_or(&lost);
+        in_progress.extend(apply_one(state, node, result));
+        set_end(state, node, result.ended_at);
     }
     in_progress
 }
@@ -61,22 +50,14 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
         // The delete has not begun: its time and its wave count from the first call.
         (resource.started_at, resource.wave) = (0, 0);
     }
-    if crashed {
-        resource.crashes += 1;
-        let last = resource.crashes > MAX_CRASHES;
-        if last {
-            state.explain(node, Code::WorkerCrashed, "its worker crashed four times");
-            state.set(node, Status::Failed);
-        }
-        if !was_preflight {
-            drain(state.record);
-        }
-        if last {
-            return None;
-        }
-    }
-    if result.retry > 0 && !was_preflight {
+    resource.crashes += u32::from(crashed);
+    let is_last = crashed && resource.crashes > MAX_CRASHES;
+    if (crashed || result.retry > 0) && !was_preflight {
         drain(state.record);
+    }
+    if is_last {
+        state.settle(node, Status::Failed, Code::WorkerCrashed, "its worker crashed four times");
+        return None;
     }
     if was_preflight || matches!(result.outcome, TaskOutcome::Checked(_)) {
         if !crashed {
@@ -110,7 +91,7 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
 
 /// Decides when a delete in progress is polled again, or tried again after an error.
 fn poll_later(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
-    let (at, id, timeout) = (state.record.at, state.id(node), state.critical_path.known(node).timeout());
+    let (at, id, timeout) = (state.record.at, state.id(node), state.critical_path.timeout(node));
     let Some(resource) = state.row_mut(node) else { return };
     let is_unavailable = result.reason.as_ref().is_some_and(|reason| *reason == Code::Unavailable);
     resource.unknown_since = match resource.unknown_since {
@@ -142,7 +123,7 @@ fn poll_later(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
 fn is_throttled(reason: &Reason) -> bool {
     match reason {
         Reason::Ebb(code) => *code == Code::WorkerNotStarted,
-        Reason::Aws(code) => ebb_types::is_throttle(code),
+        Reason::Aws(code) => ebb_types::THROTTLES.contains(&code.as_str()),
     }
 }
 

@@ -9,28 +9,12 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use super::BlockingState;
+use super::blocking::BlockingState;
 use super::critical_path::CriticalPath;
 use super::plan_state::PlanState;
-use crate::graph::Graph;
-use crate::record::{ResourceRecord, RunRecord, Shared, SharedStage};
-use crate::status::Status;
-use crate::{Code, text};
+use crate::record::{Shared, SharedStage};
+use crate::{Code, Graph, ResourceRecord, RunRecord, Status, json, text};
 
-/// Types that empty a resource or set its policy, and the properties that name that resource. They stay together with it.
-const PARTS: &[(&str, &[&str])] = &[
-    ("AWS::IAM::GroupPolicy", &["GroupName"]),
-    ("AWS::IAM::Policy", &["Groups", "Roles", "Users"]),
-    ("AWS::IAM::RolePolicy", &["RoleName"]),
-    ("AWS::IAM::UserPolicy", &["UserName"]),
-    ("AWS::S3::BucketPolicy", &["Bucket"]),
-    ("AWS::SNS::TopicPolicy", &["Topics"]),
-    ("AWS::SQS::QueuePolicy", &["Queues"]),
-    ("Custom::S3AutoDeleteObjects", &["BucketName"]),
-    ("Custom::S3BucketNotifications", &["BucketName"]),
-];
-
-/// Another stack that records a resource.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Neighbour {
     /// The logical id and the stack, display-safe.
@@ -86,8 +70,7 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
     // The result of its preflight check is not applied yet. The next look at the neighbours decides.
     let Some(Neighbour { name, is_certain }) = neighbour.filter(|_| !resource.preflight) else { return };
     if !is_certain {
-        state.explain(node, Code::Shared, format!("{name} may record it, too"));
-        state.set(node, Status::Blocked);
+        state.settle(node, Status::Blocked, Code::Shared, format!("{name} may record it, too"));
     } else if ebb_types::is_custom_resource(&state.graph.nodes()[node].row.resource_type) {
         // Its handler would empty the neighbour's bucket.
         leave(state, node, format!("its handler is not called, because {name} records the bucket, too"));
@@ -104,13 +87,11 @@ fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
     if used.is_empty() {
         return leave(state, node, reason);
     }
-    state.explain(node, Code::Shared, reason);
-    state.set(node, Status::Retained);
+    state.settle(node, Status::Retained, Code::Shared, reason);
     let by = text::display(state.id(node));
     for other in used {
         if state.status(other) == Some(Status::Waiting) {
-            state.explain(other, Code::Shared, format!("used by {by}, which {neighbour} records, too"));
-            state.set(other, Status::Blocked);
+            state.settle(other, Status::Blocked, Code::Shared, format!("used by {by}, which {neighbour} records, too"));
         }
     }
 }
@@ -118,8 +99,7 @@ fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
 /// Keeps the resource in AWS and removes its record from this state.
 fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
     let dry_run = state.record.run.dry_run;
-    state.explain(node, Code::Shared, reason);
-    state.set(node, Status::Retained);
+    state.settle(node, Status::Retained, Code::Shared, reason);
     if let Some(shared) = state.row_mut(node).and_then(|resource| resource.shared.as_mut()).filter(|_| !dry_run) {
         shared.stage = SharedStage::Left;
     }
@@ -129,7 +109,7 @@ fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
 fn keep_part(state: &mut PlanState<'_>, node: usize, shared: &[usize]) {
     let nodes = state.graph.nodes();
     let row = &nodes[node].row;
-    let Some((_, properties)) = PARTS.iter().find(|(name, _)| *name == row.resource_type) else { return };
+    let Some(properties) = ebb_types::part_of(&row.resource_type) else { return };
     if state.status(node) != Some(Status::Waiting) || is_shared(state, node) {
         return;
     }
@@ -143,8 +123,7 @@ fn keep_part(state: &mut PlanState<'_>, node: usize, shared: &[usize]) {
     };
     let reason = format!("a part of {}, which {with} records, too", text::display(state.id(whole)));
     if state.status(whole) == Some(Status::Blocked) {
-        state.explain(node, Code::Shared, reason);
-        state.set(node, Status::Blocked);
+        state.settle(node, Status::Blocked, Code::Shared, reason);
         return;
     }
     if let Some(resource) = state.row_mut(node) {
@@ -167,10 +146,5 @@ fn uses(state: &PlanState<'_>, node: usize, other: usize) -> bool {
 
 /// Whether a text in the value is the id. A long id may also be a part of a text.
 pub(super) fn names(value: &Value, id: &str) -> bool {
-    match value {
-        Value::String(text) => !id.is_empty() && (text == id || id.len() >= 10 && text.contains(id)),
-        Value::Array(items) => items.iter().any(|item| names(item, id)),
-        Value::Object(members) => members.values().any(|member| names(member, id)),
-        _ => false,
-    }
+    !id.is_empty() && json::texts(value).into_iter().any(|text| text == id || id.len() >= 10 && text.contains(id))
 }

@@ -21,9 +21,7 @@ use serde_json::{Value, json};
 use super::{CriticalPath, PlanContext, advance, begin, tasks};
 use crate::graph::testing;
 use crate::payload::PlanNext;
-use crate::record::{ResourceRecord, RunRecord};
-use crate::wave::Task;
-use crate::{Code, Graph, Millis, Preflight, Run, Status, TaskOutcome, TaskResult};
+use crate::{Code, Graph, Millis, Preflight, ResourceRecord, Run, RunRecord, Status, Task, TaskOutcome, TaskResult};
 
 const T: Millis = 1_765_000_000_000;
 const QUEUE: &str = "AWS::SQS::Queue";

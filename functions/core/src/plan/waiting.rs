@@ -1,26 +1,23 @@
 //! Which workers of a wave wait for their deletes. That saves waves, but a wave ends only with its slowest worker.
 
+use std::collections::BTreeMap;
+
 use ebb_types::Method;
 
-use super::BlockingState;
+use super::blocking::BlockingState;
 use super::critical_path::SHORT_RUN;
 use super::plan_state::PlanState;
 use super::polling::{max_wait, poll_delay};
-use crate::ports::provider::ProvisionedBy;
-use crate::state::Row;
-use crate::{Millis, Status, final_snapshot};
+use crate::{Millis, ProvisionedBy, Row, Status, final_snapshot};
 
 /// How many workers may wait at the same time. Each of them calls AWS several times a second.
 const MOST: usize = 5;
 
-/// The deletes whose workers wait, and for how long at most. `ready` begin in this wave. At `next_start`, a rate limit lets the next
-/// delete begin.
-pub(super) fn waits(
-    state: &PlanState<'_>,
-    ready: &[usize],
-    blocking_states: &[BlockingState],
-    next_start: Option<Millis>,
-) -> Vec<(usize, Millis)> {
+/// The deletes whose workers wait, and for how long at most.
+pub(super) type Waits = BTreeMap<usize, Millis>;
+
+/// `ready` begin in this wave. At `next_start`, a rate limit lets the next delete begin.
+pub(super) fn waits(state: &PlanState<'_>, ready: &[usize], blocking: &[BlockingState], next_start: Option<Millis>) -> Waits {
     let at = state.record.at;
     let running: Vec<usize> = state.with_status(Status::InProgress).map(|(n, _)| n).chain(ready.iter().copied()).collect();
     let elapsed = |n| state.row(n).filter(|row| row.started_at > 0).map_or(0, |row| at.saturating_sub(row.started_at));
@@ -33,7 +30,7 @@ pub(super) fn waits(
         && !running.iter().any(has_error)
         && !ready.iter().any(|&n| must_be_recorded(&state.graph.nodes()[n].row))
     {
-        waiting = before_all_others(state, &running, blocking_states);
+        waiting = before_all_others(state, &running, blocking);
     }
     if waiting.is_empty() && ready.is_empty() {
         waiting.extend(state.critical_path.first(running.iter().copied()).filter(|n| !has_error(n)));
@@ -55,9 +52,9 @@ fn must_be_recorded(row: &Row) -> bool {
 }
 
 /// The running deletes that have to end before any other delete can begin.
-fn before_all_others(state: &PlanState<'_>, running: &[usize], blocking_states: &[BlockingState]) -> Vec<usize> {
+fn before_all_others(state: &PlanState<'_>, running: &[usize], blocking: &[BlockingState]) -> Vec<usize> {
     let graph = state.graph;
-    let is_later = |n: &usize| blocking_states[*n] == BlockingState::Open && !running.contains(n);
+    let is_later = |n: &usize| blocking[*n] == BlockingState::Open && !running.contains(n);
     let needed = running.iter().flat_map(|&n| graph.needs(n));
     let next: Vec<usize> = needed.copied().filter(|n| is_later(n) && !graph.needed_by(*n).iter().any(is_later)).collect();
     running.iter().copied().filter(|n| next.iter().all(|&next| graph.needed_by(next).contains(n))).collect()

@@ -8,15 +8,8 @@ const MOST: usize = 8;
 
 /// As many as the widest wave needs. None for a long run, in which a cold start does not matter.
 pub fn workers_to_warm_up(graph: &Graph) -> usize {
-    if CriticalPath::of(graph).longest() >= SHORT_RUN {
-        return 0;
-    }
-    let (mut wave_of, mut tasks_in) = (vec![0; graph.nodes().len()], vec![0; graph.nodes().len()]);
-    for &node in graph.in_order() {
-        wave_of[node] = graph.needed_by(node).iter().map(|&by| wave_of[by] + 1).max().unwrap_or(0);
-        tasks_in[wave_of[node]] += 1;
-    }
-    tasks_in.into_iter().max().unwrap_or(0).min(MOST)
+    let widest = graph.waves(|_| true).iter().map(Vec::len).max().unwrap_or(0);
+    if CriticalPath::of(graph).longest() < SHORT_RUN { widest.min(MOST) } else { 0 }
 }
 
 #[cfg(test)]

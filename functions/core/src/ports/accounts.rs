@@ -5,48 +5,38 @@ use std::sync::Arc;
 use async_trait::async_trait;
 
 use super::Bucket;
-use crate::{Run, RunError, Target};
+use crate::{Result, Run, Target};
 
-/// A state bucket that was found.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateBucket {
-    /// Its name.
     pub name: String,
-    /// Its region.
     pub region: String,
     /// Warnings for the report, such as that the old default bucket is deprecated.
     pub warnings: Vec<String>,
+}
+
+/// Who makes a call: a run, in an account, with the role of `target`.
+#[derive(Clone, Copy, Debug)]
+pub struct Caller<'a> {
+    pub target: Option<&'a Target>,
+    pub run_id: &'a str,
+    pub account: &'a str,
 }
 
 /// Access to the app's own account, and to other accounts through a role.
 #[async_trait]
 pub trait Accounts: Send + Sync {
     /// The account of `target`, or the app's own without a target. From STS GetCallerIdentity.
-    async fn account(&self, target: Option<&Target>, run_id: &str) -> Result<String, RunError>;
+    async fn account(&self, target: Option<&Target>, run_id: &str) -> Result<String>;
 
     /// Finds the state bucket and its region: `name` if there is one, otherwise cdkd's default for the account
     /// (`cdkd-state-{account}`, before that `cdkd-state-{account}-{region}`).
-    async fn find_bucket(
-        &self,
-        target: Option<&Target>,
-        run_id: &str,
-        account: &str,
-        name: Option<&str>,
-        stack_region: Option<&str>,
-    ) -> Result<StateBucket, RunError>;
+    async fn find_bucket(&self, at: Caller<'_>, name: Option<&str>, region: Option<&str>) -> Result<StateBucket>;
 
-    /// A state bucket that `find_bucket` has found, used with the role of `target`.
-    async fn open_bucket(
-        &self,
-        target: Option<&Target>,
-        run_id: &str,
-        account: &str,
-        name: &str,
-        region: &str,
-    ) -> Result<Arc<dyn Bucket>, RunError>;
+    async fn open_bucket(&self, at: Caller<'_>, name: &str, region: &str) -> Result<Arc<dyn Bucket>>;
 
-    /// The state bucket of a run.
-    async fn bucket(&self, run: &Run) -> Result<Arc<dyn Bucket>, RunError> {
-        self.open_bucket(run.target.as_ref(), &run.run_id, &run.account, &run.bucket, &run.bucket_region).await
+    async fn bucket(&self, run: &Run) -> Result<Arc<dyn Bucket>> {
+        let at = Caller { target: run.target.as_ref(), run_id: &run.run_id, account: &run.account };
+        self.open_bucket(at, &run.bucket, &run.bucket_region).await
     }
 }

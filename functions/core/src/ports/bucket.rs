@@ -1,7 +1,6 @@
 //! A trait for buckets. S3 implements it, and for tests a bucket in memory. The same conformance tests check both.
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -10,63 +9,46 @@ use bytes::Bytes;
 use super::Millis;
 use crate::{RunError, RunResult, Span};
 
-/// The condition of a write or a delete.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum When {
     /// The key must not exist (`If-None-Match: *`).
     Absent,
     /// The object must not have changed since it was read (`If-Match` with its ETag, quotes included).
     Unchanged(String),
-    /// No condition.
     Always,
 }
 
-/// An object as read.
-#[derive(Clone, PartialEq, Eq)]
+/// `Debug` does not show the body, which may hold secrets.
+#[derive(Clone, PartialEq, Eq, derive_more::Debug)]
+#[debug("Object({} bytes, {etag})", body.len())]
 pub struct Object {
-    /// The body.
     pub body: Bytes,
     /// The ETag, quotes included. An answer without one is an error.
     pub etag: String,
-    /// The response's `Date`, when it had one.
     pub date: Option<Millis>,
     /// User metadata (`x-amz-meta-…`, lower case, without the prefix).
     pub metadata: BTreeMap<String, String>,
-    /// When the object was written.
     pub last_modified: Option<Millis>,
     /// ARN of the KMS key that encrypts the object, if a customer's key does.
     pub kms_key: Option<String>,
 }
 
-impl fmt::Debug for Object {
-    /// Bodies may hold secrets.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Object({} bytes, {})", self.body.len(), self.etag)
-    }
-}
-
-/// An object to write.
 #[derive(Clone)]
 pub struct Put {
-    /// The body.
     pub body: Bytes,
     /// `application/json`, `application/x-ndjson`, `text/html; charset=utf-8`.
     pub content_type: &'static str,
-    /// User metadata.
     pub metadata: BTreeMap<String, String>,
 }
 
 impl Put {
-    /// A JSON document.
     pub fn json(body: impl Into<Bytes>) -> Self {
         Put { body: body.into(), content_type: "application/json", metadata: BTreeMap::new() }
     }
 }
 
-/// One page of keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Listing {
-    /// Keys in order.
     pub keys: Vec<String>,
     /// The ETag of each key. Empty when the store does not return it.
     pub etags: Vec<String>,
@@ -74,18 +56,13 @@ pub struct Listing {
     pub next: Option<String>,
 }
 
-/// One version of an object.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Version {
-    /// The full key.
     pub key: String,
-    /// The version's id.
     pub id: String,
-    /// Whether it is the current version or marker.
     pub latest: bool,
 }
 
-/// The kind of an error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BucketErrorKind {
     /// A conditional write or delete of a key that does not exist (404 NoSuchKey).
@@ -104,42 +81,45 @@ pub enum BucketErrorKind {
     Unavailable,
     /// No answer. The request may have had an effect.
     Unknown,
-    /// Anything else.
     Other,
 }
 
-/// An error of a bucket call, with the call and the key.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{operation} of {key}: {kind:?} ({code}) {message}")]
 pub struct BucketError {
-    /// Its kind.
     pub kind: BucketErrorKind,
     /// `GetObject`, `PutObject`, …
     pub operation: &'static str,
     /// The key, or the bucket for calls without one.
     pub key: String,
-    /// The service's code.
     pub code: String,
-    /// The service's message.
     pub message: String,
 }
 
-impl BucketError {
-    /// The error of a run that cannot continue without the call.
-    pub fn run_error(&self) -> RunError {
-        let run_result = match self.kind {
+impl BucketErrorKind {
+    /// Whether a conditional request failed because another writer changed or deleted the object.
+    pub fn is_race(self) -> bool {
+        matches!(self, BucketErrorKind::Precondition | BucketErrorKind::Conflict | BucketErrorKind::NotFound)
+    }
+
+    pub fn of(self, operation: &'static str, key: &str, code: &str, message: impl ToString) -> BucketError {
+        BucketError { kind: self, operation, key: key.to_owned(), code: code.to_owned(), message: message.to_string() }
+    }
+}
+
+impl From<BucketError> for RunError {
+    fn from(error: BucketError) -> RunError {
+        let run_result = match error.kind {
             BucketErrorKind::Denied => RunResult::AccessDenied,
             BucketErrorKind::NoSuchBucket => RunResult::BucketNotFound,
             _ => RunResult::Error,
         };
-        RunError::new(run_result, self.to_string())
+        run_result.because(error.to_string())
     }
 }
 
-/// The state bucket.
 #[async_trait]
 pub trait Bucket: Send + Sync {
-    /// The bucket's name.
     fn name(&self) -> &str;
 
     /// The object, or `None` when the key does not exist. A denied read is an error, never `None`.
@@ -148,13 +128,9 @@ pub trait Bucket: Send + Sync {
     /// The bytes of a span. `None` when the object has changed, does not exist, or has no such bytes.
     async fn get_span(&self, key: &str, span: &Span) -> Result<Option<Bytes>, BucketError> {
         let object = self.get(key).await?.filter(|object| object.etag == span.etag);
-        let bounds = (usize::try_from(span.first).ok(), usize::try_from(span.last).ok());
-        Ok(match (object, bounds) {
-            (Some(object), (Some(first), Some(last))) if first <= last && last < object.body.len() => {
-                Some(object.body.slice(first..=last))
-            }
-            _ => None,
-        })
+        Ok(object.and_then(|object| {
+            object.body.get(span.first as usize..=span.last as usize).filter(|part| !part.is_empty()).map(Bytes::copy_from_slice)
+        }))
     }
 
     /// Writes an object and returns its new ETag.
@@ -164,7 +140,6 @@ pub trait Bucket: Send + Sync {
     /// and [`BucketErrorKind::NotFound`] with a condition.
     async fn delete(&self, key: &str, when: When) -> Result<(), BucketError>;
 
-    /// One page of keys under `prefix`, at most `limit`.
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError>;
 
     /// All versions and delete markers of the keys that start with `prefix`.

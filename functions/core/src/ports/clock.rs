@@ -13,6 +13,5 @@ pub trait Clock: Send + Sync {
     /// The local clock, in milliseconds since the epoch.
     fn now(&self) -> Millis;
 
-    /// Returns after `duration` of this clock's time.
     async fn sleep(&self, duration: Duration);
 }

@@ -3,8 +3,8 @@
 use async_trait::async_trait;
 
 use super::Millis;
+use crate::RunError;
 
-/// An execution of the teardown machine, from DescribeExecution.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Execution {
     /// The input, JSON text: the request.
@@ -15,31 +15,22 @@ pub struct Execution {
     pub running: bool,
     /// Whether it was redriven. It would continue in the middle, without its lock.
     pub redriven: bool,
-    /// How it ended, if it has.
     pub end: Option<End>,
 }
 
-/// How an execution ended.
 #[derive(Clone, PartialEq, Eq)]
 pub struct End {
     /// `SUCCEEDED`, `FAILED`, `TIMED_OUT`, `ABORTED`.
     pub status: String,
     /// The output of one that succeeded, JSON text.
     pub output: Option<String>,
-    /// The error name of one that failed.
     pub error: Option<String>,
-    /// The Cause of one that failed.
     pub cause: Option<String>,
 }
 
 /// DescribeExecution. Its quota is low, and it is eventually consistent, so Ebb calls it only where nothing else helps.
 #[async_trait]
 pub trait Executions: Send + Sync {
-    /// The execution. `None` when Step Functions does not know it yet.
-    async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, ExecutionsError>;
+    /// The execution. `None` when Step Functions does not know it yet. After an error, it may still be running.
+    async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, RunError>;
 }
-
-/// DescribeExecution failed, so it is unknown whether the execution is running.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("DescribeExecution: {0}")]
-pub struct ExecutionsError(pub String);

@@ -9,19 +9,15 @@ pub mod provider;
 
 use std::sync::Arc;
 
-pub use accounts::{Accounts, StateBucket};
+pub use accounts::{Accounts, Caller, StateBucket};
 pub use bucket::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
 pub use clock::{Clock, Millis};
-pub use executions::{End, Execution, Executions, ExecutionsError};
-pub use provider::{Context, Fence, Provider, Resource};
+pub use executions::{End, Execution, Executions};
+pub use provider::{Context, Fence, Provider, ProvisionedBy, Resource, is_custom_resource, is_masked};
 
-/// Everything that a function needs from outside.
 #[derive(Clone)]
 pub struct Services {
-    /// Time.
     pub clock: Arc<dyn Clock>,
-    /// DescribeExecution.
     pub executions: Arc<dyn Executions>,
-    /// Accounts and buckets.
     pub accounts: Arc<dyn Accounts>,
 }

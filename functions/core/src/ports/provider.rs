@@ -1,6 +1,5 @@
 //! The trait with which the worker deletes resources. `ebb-providers` implements it with AWS, and the simulation without.
 
-use std::fmt;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -8,50 +7,35 @@ pub use ebb_types::is_custom_resource;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::Current;
-use crate::ports::{Clock, Millis};
-use crate::progress::{CallbackContext, DeleteError, Preflight, Progress};
-use crate::run::Run;
+use crate::{CallbackContext, Clock, Current, DeleteError, Millis, Preflight, Progress, Run, json, text};
 
-/// How a resource was created, as the state records it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ProvisionedBy {
     /// Through the service's own API.
     #[default]
     #[serde(rename = "sdk")]
     Sdk,
-    /// Through Cloud Control.
     #[serde(rename = "cc-api")]
     CloudControl,
 }
 
 /// A resource of a state, as a provider needs it. `Debug` never shows its properties.
-#[derive(Clone, PartialEq)]
+#[derive(Clone, PartialEq, derive_more::Debug)]
+#[debug("{stack}/{logical_id} ({resource_type})")]
 pub struct Resource {
-    /// The stack that records it.
     pub stack: String,
     /// Its region. All calls use this region, and only here a missing resource counts as deleted.
     pub region: String,
-    /// Its key in `resources`.
     pub logical_id: String,
-    /// Its type.
     pub resource_type: String,
-    /// Its physical id, as recorded.
     pub physical_id: String,
     /// Its resolved properties. They can contain secrets.
     pub properties: Map<String, Value>,
     /// Its recorded attributes. A provider uses them if the address is nowhere else.
     pub attributes: Map<String, Value>,
-    /// What created it.
     pub provisioned_by: ProvisionedBy,
     /// Whether the effective DeletionPolicy asks for a snapshot first.
     pub snapshot: bool,
-}
-
-impl fmt::Debug for Resource {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{} ({})", self.stack, self.logical_id, self.resource_type)
-    }
 }
 
 impl Resource {
@@ -77,25 +61,17 @@ impl Resource {
 
     /// The value of a recorded tag. `Tags` may be a list of `{Key, Value}` or a map.
     pub fn tag(&self, key: &str) -> Option<&Value> {
-        match self.properties.get("Tags") {
-            Some(Value::Array(tags)) => tags
-                .iter()
-                .filter_map(Value::as_object)
-                .find(|tag| tag.get("Key").and_then(Value::as_str) == Some(key))
-                .and_then(|tag| tag.get("Value")),
-            Some(Value::Object(tags)) => tags.get(key),
-            _ => None,
+        match self.properties.get("Tags")? {
+            Value::Array(tags) => tags.iter().find(|tag| tag["Key"] == key)?.get("Value"),
+            tags => tags.get(key),
         }
     }
 }
 
-/// Whether the recorded properties of a database instance name a cluster.
 pub fn names_cluster(properties: &Map<String, Value>) -> bool {
-    !matches!(properties.get("DBClusterIdentifier"), None | Some(Value::Null))
-        && properties.get("DBClusterIdentifier").and_then(Value::as_str) != Some("")
+    properties.get("DBClusterIdentifier").is_some_and(|cluster| !cluster.is_null() && cluster != "")
 }
 
-/// `true` or `"true"`.
 pub fn is_true(value: Option<&Value>) -> bool {
     matches!(value, Some(Value::Bool(true))) || value.and_then(Value::as_str) == Some("true")
 }
@@ -105,23 +81,13 @@ pub fn is_masked(text: &str) -> bool {
     text.contains("***") || text.contains("{{resolve")
 }
 
-/// Whether the properties contain a mask or a dynamic reference.
 pub fn holds_mask(properties: &Map<String, Value>) -> bool {
-    fn masked(value: &Value) -> bool {
-        match value {
-            Value::String(text) => is_masked(text),
-            Value::Array(values) => values.iter().any(masked),
-            Value::Object(values) => values.values().any(masked),
-            _ => false,
-        }
-    }
-    properties.values().any(masked)
+    properties.values().flat_map(json::texts).any(is_masked)
 }
 
 /// An addressing property whose recorded value is a mask.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Masked {
-    /// The property's name.
     pub property: String,
 }
 
@@ -135,10 +101,8 @@ pub trait Fence: Send + Sync {
     fn is_open(&self) -> bool;
 }
 
-/// What a provider can use besides the resource.
 #[derive(Clone, Copy)]
 pub struct Context<'a> {
-    /// The run, with its options.
     pub run: &'a Run,
     /// When the first call of the delete was planned.
     pub started_at: Millis,
@@ -148,23 +112,19 @@ pub struct Context<'a> {
     pub parent_stays: bool,
     /// For a container: how many of the things in it can be the run's own. `None` if that is unknown.
     pub own_contents: Option<usize>,
-    /// What the last call stored for this one.
     pub callback_context: &'a CallbackContext,
     /// To be checked before every mutating call of a loop.
     pub fence: &'a dyn Fence,
-    /// Time.
     pub clock: &'a dyn Clock,
     /// When the call should stop and return `InProgress`.
     pub soft_deadline: Millis,
 }
 
 impl Context<'_> {
-    /// How long the delete has been in progress.
-    pub fn elapsed(&self) -> Duration {
-        Duration::from_millis(self.clock.now().saturating_sub(self.started_at))
+    pub fn since(&self, at: Millis) -> Duration {
+        Duration::from_millis(self.clock.now().saturating_sub(at))
     }
 
-    /// Whether there is time left for one more call to AWS.
     pub fn has_time(&self) -> bool {
         self.clock.now() < self.soft_deadline
     }
@@ -175,11 +135,8 @@ impl Context<'_> {
     }
 }
 
-/// See [`Context::token`].
 fn token(run: &Run, stack: &str, logical_id: &str, purpose: &str) -> String {
-    use sha2::{Digest, Sha256};
-    let text = format!("{}\n{stack}\n{logical_id}\n{purpose}", run.execution);
-    Sha256::digest(text.as_bytes()).iter().take(16).map(|b| format!("{b:02x}")).collect()
+    text::digest(format!("{}\n{stack}\n{logical_id}\n{purpose}", run.execution).as_bytes())[..32].to_owned()
 }
 
 /// How often Ebb calls the handler of a custom resource: once, and twice more if the handler did not have its rights yet.

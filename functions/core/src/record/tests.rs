@@ -41,7 +41,7 @@ fn full() -> RunRecord {
     record.drain_until = 9;
     record.warnings = vec!["w".into()];
     record.absent = true;
-    record.run_error = Some(RunError::new(RunResult::Refused, "guards"));
+    record.run_error = Some(RunResult::Refused.because("guards"));
     record.ended = Some(Ended { result: RunResult::Partial, at: 11, message: Some("m".into()) });
     record
 }

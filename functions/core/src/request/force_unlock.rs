@@ -5,9 +5,8 @@ use serde_json::Value;
 
 use super::names::check_stack;
 use crate::input::Input;
-use crate::{RunError, Target};
+use crate::{Result, Target};
 
-/// The smallest valid input.
 const EXAMPLE: &str = r#"{"action": "force-unlock", "stack": "OrdersApi", "region": "us-west-2"}"#;
 
 /// Removes the lock of a stack, even if another holder has it.
@@ -28,8 +27,7 @@ pub struct ForceUnlockRequest {
 }
 
 impl ForceUnlockRequest {
-    /// Reads the payload of an invocation.
-    pub fn parse(payload: &Value) -> Result<Self, RunError> {
+    pub fn parse(payload: &Value) -> Result<Self> {
         let json = payload.to_string();
         let mut input = Input::parse(&json, EXAMPLE)?;
         input.take("action");

@@ -1,57 +1,47 @@
 //! The names in an input. Ebb checks each name before it uses it in a key, an endpoint or a call.
 
-use crate::RunError;
 use crate::input::require;
-use crate::run::Target;
+use crate::{Result, Target};
 
-/// Checks which stack an input means, and where its state is.
 pub(crate) fn check_stack(
     stack: &str,
     region: Option<&str>,
     bucket: Option<&str>,
     prefix: Option<&str>,
     target: Option<&Target>,
-) -> Result<(), RunError> {
+) -> Result<()> {
     let in_aws = stack.replace('/', "-");
     if stack.contains('/') && is_stack_name(&in_aws) {
         require(false, "stack", format_args!("is a path in a CDK app; the stack's name is {in_aws}"))?;
     }
-    require(
-        is_stack_name(stack),
-        "stack",
-        "is not a stack's name: a letter, then letters, digits and hyphens, 512 characters at most; nested stacks are joined by ~",
-    )?;
+    let rule = "a letter, then letters, digits and hyphens, 512 characters at most; nested stacks are joined by ~";
+    require(is_stack_name(stack), "stack", format_args!("is not a stack's name: {rule}"))?;
     require(region.is_none_or(is_region), "region", "is not a region's name such as us-west-2")?;
     check_location("", bucket, prefix)?;
     target.map_or(Ok(()), |target| check_target("target.", target))
 }
 
 /// Checks where states are. `of` is the path of the object that has the fields, such as `accounts[0].`.
-pub(crate) fn check_location(of: &str, bucket: Option<&str>, prefix: Option<&str>) -> Result<(), RunError> {
+pub(crate) fn check_location(of: &str, bucket: Option<&str>, prefix: Option<&str>) -> Result<()> {
     let bucket_field = format_args!("{of}bucket");
     require(bucket.is_none_or(is_bucket_name), bucket_field, "is not a bucket's name; leave it out for the app's default")?;
     prefix.map_or(Ok(()), |prefix| check_prefix(prefix).or_else(|what| require(false, format_args!("{of}prefix"), what)))
 }
 
 /// Checks a role. `of` is the path of the object that has the fields.
-pub(crate) fn check_target(of: &str, target: &Target) -> Result<(), RunError> {
+pub(crate) fn check_target(of: &str, target: &Target) -> Result<()> {
     let role = "is not a role's ARN such as arn:aws:iam::123456789012:role/ebb-target";
     require(is_role_arn(&target.role_arn), format_args!("{of}roleArn"), role)?;
     let allowed = |c: char| c.is_ascii_alphanumeric() || "_+=,.@:/-".contains(c);
     let is_external_id = |id: &str| (2..=1224).contains(&id.len()) && id.chars().all(allowed);
-    require(
-        target.external_id.as_deref().is_none_or(is_external_id),
-        format_args!("{of}externalId"),
-        "must be 2 to 1224 of the characters A-Z a-z 0-9 _ + = , . @ : / -",
-    )
+    let rule = "must be 2 to 1224 of the characters A-Z a-z 0-9 _ + = , . @ : / -";
+    require(target.external_id.as_deref().is_none_or(is_external_id), format_args!("{of}externalId"), rule)
 }
 
-/// An AWS account's id.
 pub fn is_account(id: &str) -> bool {
     id.len() == 12 && id.chars().all(|c| c.is_ascii_digit())
 }
 
-/// The account of a role's ARN.
 pub fn account_of_role(arn: &str) -> &str {
     arn.split(':').nth(4).unwrap_or_default()
 }
@@ -68,20 +58,9 @@ pub fn is_stack_name(name: &str) -> bool {
 
 /// `us-west-2`, `us-gov-east-1`: tested before it becomes part of an endpoint or a key.
 pub fn is_region(name: &str) -> bool {
-    let parts: Vec<&str> = name.split('-').collect();
-    let words = |parts: &[&str]| parts.iter().all(|p| !p.is_empty() && p.chars().all(|c| c.is_ascii_lowercase()));
-    match parts.as_slice() {
-        [first, middle @ .., last] => {
-            first.len() == 2
-                && words(&[first])
-                && !middle.is_empty()
-                && words(middle)
-                && last.len() == 1
-                && last.chars().all(|c| c.is_ascii_digit())
-                && name.len() <= 32
-        }
-        _ => false,
-    }
+    let [words @ .., number] = &name.split('-').collect::<Vec<_>>()[..] else { return false };
+    let are_words = words.iter().all(|word| !word.is_empty() && word.chars().all(|c| c.is_ascii_lowercase()));
+    name.len() <= 32 && words.len() >= 2 && words[0].len() == 2 && are_words && matches!(number.as_bytes(), [b'0'..=b'9'])
 }
 
 /// S3's general rule for names.
@@ -103,7 +82,6 @@ pub fn check_prefix(prefix: &str) -> Result<(), &'static str> {
     }
 }
 
-/// The ARN of an IAM role.
 pub fn is_role_arn(arn: &str) -> bool {
     let name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "_+=,.@-/".contains(c));
     match arn.split(':').collect::<Vec<_>>()[..] {

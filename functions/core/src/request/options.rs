@@ -1,8 +1,9 @@
 //! What a request allows. To add an option, add a field here and use it: names, errors, schemas and the README follow.
 
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
-use crate::RunError;
+use crate::Result;
 use crate::input::require;
 
 /// The longest `lockWait`, in seconds: a day.
@@ -36,7 +37,12 @@ pub struct Options {
 }
 
 impl Options {
-    pub(crate) fn check(&self) -> Result<(), RunError> {
+    pub(crate) fn check(&self) -> Result<()> {
         require(self.lock_wait <= MAX_LOCK_WAIT, "lockWait", format_args!("must be at most {MAX_LOCK_WAIT} seconds"))
+    }
+
+    /// The options that are not off, by their names in a request.
+    pub fn given(&self) -> impl Iterator<Item = (String, Value)> {
+        json!(self).as_object().cloned().into_iter().flatten().filter(|(_, value)| *value != false && *value != 0)
     }
 }

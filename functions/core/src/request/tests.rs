@@ -1,7 +1,5 @@
 use proptest::prelude::*;
-use serde_json::json;
-
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::*;
 use crate::RunResult;
@@ -147,7 +145,7 @@ fn a_wrong_type_names_the_field_and_what_it_must_be() {
 #[test]
 fn invalid_names_are_refused_and_not_repeated_in_the_error() {
     let long = "a".repeat(600);
-    for stack in ["", ".", "..", "a//b", "a\nb", "1a", "a_b", "~a", "a~", "a~~b", "a~b-c", "é", long.as_str()] {
+    for stack in ["", ".", "..", "a/_b", "a\nb", "1a", "a_b", "~a", "a~", "a~~b", "a~b-c", "é", long.as_str()] {
         assert!(!is_stack_name(stack), "{stack}");
         let message = run_error(&json!({"stack": stack, "confirm": stack}).to_string());
         assert!(
@@ -223,7 +221,10 @@ fn no_error_shows_a_value() {
 
 #[test]
 fn a_teardown_needs_the_stacks_name_a_second_time() {
-    assert!(run_error(r#"{"stack": "A"}"#).contains(r#"`confirm` is missing. It must be the stack's name. To delete, add "confirm": "A""#));
+    assert!(
+        run_error(r#"{"stack": "A"}"#)
+            .contains(r#"`confirm` is missing. It must be the stack's name. To delete, add "confirm": "A""#)
+    );
     for confirm in ["B", "a", "A ", ""] {
         let message = run_error(&json!({"stack": "A", "confirm": confirm}).to_string());
         assert!(message.contains("`confirm` is not the stack's name"), "{message}");
@@ -246,9 +247,7 @@ fn an_event_is_read_with_the_account_that_it_came_from() {
     }
     let mut forged = valid.clone();
     forged["requestedBy"] = "123456789012".into();
-    assert!(
-        parse_event(json!("210987654321"), forged.clone()).unwrap_err().message.starts_with("`requestedBy` is not a field")
-    );
+    assert!(parse_event(json!("210987654321"), forged.clone()).unwrap_err().message.starts_with("`requestedBy` is not a field"));
     assert!(run_error(&forged.to_string()).starts_with("`requestedBy` is not a field"));
     let beside = json!({"requestedBy": "210987654321", "request": valid, "stack": "B"});
     assert!(run_error(&beside.to_string()).starts_with("`stack` is not a field"));
@@ -284,4 +283,10 @@ proptest! {
 fn a_deep_input_does_not_exhaust_the_stack() {
     let bomb = format!(r#"{{"stack":{}{}}}"#, "[".repeat(200_000), "]".repeat(200_000));
     assert_eq!(run_error(&bomb), "`stack` must be a string");
+}
+
+#[test]
+fn the_error_for_a_path_in_a_cdk_app_has_the_name_of_the_stack() {
+    let message = run_error(r#"{"stack": "Dev/Api", "dryRun": true}"#);
+    assert_eq!(message, "`stack` is a path in a CDK app; the stack's name is Dev-Api");
 }

@@ -16,25 +16,22 @@ pub(crate) mod samples;
 mod tests;
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::ops::Range;
 
 use indexmap::IndexMap;
+pub use members::Members;
+pub(crate) use parse::reads;
+pub use parse::{MAX_BYTES, MAX_DEPTH, MAX_INDENTED, NEWEST_VERSION, imports_of, peek_region};
+pub use region::{Belonging, BodyRegion, RegionNote};
+pub use row::{NoAddress, Policy, Row};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-pub use members::Members;
-pub use parse::{MAX_BYTES, MAX_DEPTH, MAX_INDENTED, NEWEST_VERSION, imports_of, peek_region};
-pub use region::{Belonging, BodyRegion, RegionNote};
-pub use row::{NoAddress, Policy, Row};
+use crate::{Result, RunResult, text};
 
-use crate::{RunError, RunResult, text};
-
-/// The member with the resources of [`StateDoc::given_up`].
 const GIVEN_UP: &str = "ebbGivenUp";
 
-/// The two layouts of keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Layout {
     /// `{prefix}/{stack}/{region}/state.json`.
@@ -44,33 +41,27 @@ pub enum Layout {
 }
 
 /// A valid state: its version is known, and every resource can be read.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("StateDoc({layout:?}, version {version:?}, {} resources)", resources.len())]
 pub struct StateDoc {
-    layout: Layout,
-    version: Option<u64>,
-    region: BodyRegion,
+    pub layout: Layout,
+    /// The schema version; absent in the oldest files.
+    pub version: Option<u64>,
+    pub region: BodyRegion,
     /// Members of the root in order. `resources` has its place here, but its value is in the next field.
     top: IndexMap<String, Box<RawValue>>,
     resources: IndexMap<String, Box<RawValue>>,
     /// The position of each resource in the body, with its name.
     spans: Vec<Range<usize>>,
-    orphans: Vec<String>,
-}
-
-impl fmt::Debug for StateDoc {
-    /// Never contents.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "StateDoc({:?}, version {:?}, {} resources)", self.layout, self.version, self.resources.len())
-    }
+    /// Logical ids of resources that an earlier rollback left in AWS. A teardown lists them and does not delete them.
+    pub orphans: Vec<String>,
 }
 
 /// A read of another stack's value: a strong one (`imports`) or a weak one (`outputReads`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Import {
-    /// The stack that is read.
     pub source_stack: String,
-    /// Its region, as recorded.
     pub source_region: String,
     /// The export's or output's name; may be a mask, never to be resolved.
     pub name: String,
@@ -87,51 +78,28 @@ impl Import {
 /// The parent of a nested stack, as the nested stack's state names it. Display-safe.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parent {
-    /// The parent's name.
     pub stack: String,
-    /// The nested stack's logical id in the parent.
     pub logical_id: String,
-    /// The parent's region; empty when not recorded.
-    pub region: String,
 }
 
 impl StateDoc {
-    /// Which layout of key it was read from.
-    pub fn layout(&self) -> Layout {
-        self.layout
-    }
-
-    /// The schema version; absent in the oldest files.
-    pub fn version(&self) -> Option<u64> {
-        self.version
-    }
-
-    /// The region in the body.
-    pub fn region(&self) -> &BodyRegion {
-        &self.region
-    }
-
     /// When it was last written, in milliseconds. `None` when it has no time.
     pub fn last_modified(&self) -> Option<crate::Millis> {
         self.top.get("lastModified").and_then(|raw| serde_json::from_str(raw.get()).ok())
     }
 
-    /// How many resources it records.
     pub fn resource_count(&self) -> usize {
         self.resources.len()
     }
 
-    /// Whether it has neither resources nor orphans.
     pub fn is_empty(&self) -> bool {
         self.resources.is_empty() && self.orphans.is_empty()
     }
 
-    /// The logical ids, in the file's order.
     pub fn ids(&self) -> impl ExactSizeIterator<Item = &str> {
         self.resources.keys().map(String::as_str)
     }
 
-    /// Whether it records this resource.
     pub fn contains(&self, logical_id: &str) -> bool {
         self.resources.contains_key(logical_id)
     }
@@ -153,14 +121,9 @@ impl StateDoc {
         self.resources.iter().filter_map(|(id, text)| row::read(id, text).ok())
     }
 
-    /// Logical ids of resources that an earlier rollback left in AWS. A teardown lists them and does not delete them.
-    pub fn orphans(&self) -> &[String] {
-        &self.orphans
-    }
-
     /// Names of the outputs. If there are any, other stacks may import from this one.
     pub fn output_names(&self) -> Vec<String> {
-        self.top.get("outputs").and_then(|o| Members::parse(o.get()).ok()).map(|m| m.names()).unwrap_or_default()
+        self.top.get("outputs").and_then(|o| Members::parse(o.get()).ok()).map_or(Vec::new(), |m| m.entries.into_keys().collect())
     }
 
     /// The values of the outputs that other stacks may import.
@@ -172,8 +135,7 @@ impl StateDoc {
         outputs.filter_map(|(_, value)| serde_json::from_str(value.get()).ok())
     }
 
-    /// Resources that this stack gives up, because another one records them, too. Ebb adds this member; see
-    /// [`crate::plan::share`].
+    /// Resources that this stack gives up, because another one records them, too. See [`crate::plan::share`].
     pub fn given_up(&self) -> BTreeSet<String> {
         self.top.get(GIVEN_UP).and_then(|rows| serde_json::from_str(rows.get()).ok()).unwrap_or_default()
     }
@@ -195,17 +157,12 @@ impl StateDoc {
         parse::reads(self.top.get("outputReads").map(Box::as_ref), "outputName")
     }
 
-    /// The parent, if this is the state of a nested stack.
     pub fn parent(&self) -> Option<Parent> {
         let stack = self.member("parentStack").filter(|v| !v.is_null() && v.as_str() != Some(""))?;
-        Some(Parent {
-            stack: text::display_value(Some(&stack)),
-            logical_id: text::display_value(self.member("parentLogicalId").as_ref()),
-            region: text::display_value(self.member("parentRegion").as_ref()),
-        })
+        let logical_id = text::display_value(self.member("parentLogicalId").as_ref());
+        Some(Parent { stack: text::display_value(Some(&stack)), logical_id })
     }
 
-    /// The value of a member of the root.
     pub(crate) fn member(&self, name: &str) -> Option<Value> {
         self.top.get(name).and_then(|raw| serde_json::from_str(raw.get()).ok())
     }
@@ -215,33 +172,23 @@ impl StateDoc {
         self.member("terminationProtection") == Some(Value::Bool(true))
     }
 
-    /// Refuses a stack with termination protection, unless the request removes protection.
-    pub fn refuse_protected(&self, remove_protection: bool) -> Result<(), RunError> {
+    pub fn refuse_protected(&self, remove_protection: bool) -> Result<()> {
         if remove_protection || !self.has_termination_protection() {
             return Ok(());
         }
         let message = "the stack was last deployed with terminationProtection: true. Switch it off in the CDK app and deploy it, or \
                        set removeProtection";
-        Err(RunError::new(RunResult::Refused, message))
+        Err(RunResult::Refused.because(message))
     }
 
     /// Refuses to tear a nested stack down by itself, unless the request allows it.
-    pub fn refuse_nested(&self, allowed: bool) -> Result<(), RunError> {
-        match self.parent() {
-            Some(parent) if !allowed => Err(RunError::new(
-                RunResult::NestedChild,
-                format!(
-                    "NESTED_STACK_CHILD_DIRECT_DESTROY: this is the nested stack {} of {}; tear {} down, or set allowNestedChild",
-                    text::cut(&parent.logical_id, 255),
-                    text::cut(&parent.stack, 255),
-                    text::cut(&parent.stack, 255),
-                ),
-            )),
-            _ => Ok(()),
-        }
+    pub fn refuse_nested(&self, allowed: bool) -> Result<()> {
+        let Some(parent) = self.parent().filter(|_| !allowed) else { return Ok(()) };
+        let (id, parent) = (text::cut(&parent.logical_id, 255), text::cut(&parent.stack, 255));
+        let why = format!("this is the nested stack {id} of {parent}; tear {parent} down, or set allowNestedChild");
+        Err(RunResult::NestedChild.because(format!("NESTED_STACK_CHILD_DIRECT_DESTROY: {why}")))
     }
 
-    /// The first resource with the tag `tag`, which protects the stack from a teardown.
     pub fn protected_by(&self, tag: &str) -> Option<String> {
         self.rows().find(|row| row.protected_by(tag)).map(|row| row.logical_id)
     }

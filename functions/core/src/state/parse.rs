@@ -4,18 +4,16 @@
 //! A duplicate name at stack level, in `resources` or in a resource is an error: the value that Ebb would ignore could be
 //! another resource, or its `Retain`. Deeper down the last value counts, as in cdkd.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 
 use serde_json::value::RawValue;
 
-use super::defects::{Defects, name, unreadable};
-use super::members::{Members, kind, kind_of_text};
+use super::defects::{name, unreadable};
+use super::members::Members;
 use super::{BodyRegion, Import, Layout, StateDoc, row};
 use crate::json_indent::measure;
-use crate::{RunError, RunResult, text};
+use crate::{Result, RunResult, text};
 
-/// The newest schema version that Ebb knows.
 pub const NEWEST_VERSION: u64 = 18;
 /// The largest state, in bytes. In memory it takes fifteen times as much, and the planner and the finalizer have 1,024 MB.
 pub const MAX_BYTES: usize = 56 << 20;
@@ -25,47 +23,25 @@ pub const MAX_INDENTED: usize = 2 * MAX_BYTES;
 pub const MAX_DEPTH: usize = 120;
 
 impl StateDoc {
-    /// Reads and checks the body of a state.
-    pub fn parse(body: &[u8], layout: Layout) -> Result<Self, RunError> {
+    pub fn parse(body: &[u8], layout: Layout) -> Result<Self> {
         let root = root(body)?;
         let version = version(root.get("version"))?;
         if let Some(twice) = &root.duplicate {
             return Err(unreadable(format!("the state names its field {} twice", name(twice))));
         }
-        let mut defects = Defects::default();
-        let resources = match root.get("resources") {
-            None => {
-                defects.add("`resources` is missing");
-                None
-            }
-            Some(raw) if kind(raw) != "an object" => {
-                defects.add(format!("`resources` is {}, not an object", kind(raw)));
-                None
-            }
-            Some(raw) => {
-                Some(Members::parse(raw.get()).map_err(|_| unreadable("`resources` has a name that is not valid text"))?)
-            }
-        };
-        for (id, raw) in resources.iter().flat_map(|rows| &rows.entries) {
-            if let Err(what) = row::check(id, raw) {
-                defects.row(id, &what);
-            }
+        let mut defects = Vec::from_iter(root.get("resources").is_none().then(|| "`resources` is missing".to_owned()));
+        let resources = object(&root, "resources", &mut defects);
+        if let Some(rows) = &resources {
+            defects.extend(
+                rows.entries.iter().filter_map(|(id, raw)| row::check(id, raw).err().map(|what| format!("{}: {what}", name(id)))),
+            );
+            defects.extend(rows.duplicate.iter().map(|twice| format!("{}: is recorded twice", name(twice))));
         }
-        if let Some(twice) = resources.as_ref().and_then(|rows| rows.duplicate.as_ref()) {
-            defects.row(twice, "is recorded twice");
-        }
-        match root.get("outputs") {
-            Some(raw) if kind(raw) != "an object" => defects.add(format!("`outputs` is {}, not an object", kind(raw))),
-            Some(raw) if Members::parse(raw.get()).is_err() => defects.add("`outputs` has a name that is not valid text"),
-            _ => {}
-        }
+        object(&root, "outputs", &mut defects);
         let orphans = orphans(root.get("orphans"), &mut defects);
-        defects.refuse()?;
+        super::defects::refuse(&defects)?;
 
-        let spans = match (root.get("resources"), &resources) {
-            (Some(raw), Some(rows)) => spans(body, raw, rows),
-            _ => Vec::new(),
-        };
+        let spans = root.get("resources").zip(resources.as_ref()).map(|(raw, rows)| spans(body, raw, rows)).unwrap_or_default();
         let mut top = root.to_owned();
         top.insert("resources".to_owned(), Box::default());
         let resources = resources.map(|rows| rows.to_owned()).unwrap_or_default();
@@ -75,19 +51,18 @@ impl StateDoc {
 
 /// The region in a body, without any other check: a state without a region in its key may belong to another region, and then
 /// its defects do not matter.
-pub fn peek_region(body: &[u8]) -> Result<BodyRegion, RunError> {
+pub fn peek_region(body: &[u8]) -> Result<BodyRegion> {
     Ok(BodyRegion::read(root(body)?.get("region")))
 }
 
 /// The imports of a state that may have defects. Its resources are not checked, so that no import is missed.
-pub fn imports_of(body: &[u8]) -> Result<Vec<Import>, RunError> {
+pub fn imports_of(body: &[u8]) -> Result<Vec<Import>> {
     let root = root(body)?;
     version(root.get("version"))?;
     Ok(reads(root.get("imports"), "exportName"))
 }
 
-/// The root object's members.
-fn root(body: &[u8]) -> Result<Members<'_>, RunError> {
+fn root(body: &[u8]) -> Result<Members<'_>> {
     if body.len() > MAX_BYTES {
         return Err(unreadable(format!("the state is {} bytes; at most {MAX_BYTES} are read", body.len())));
     }
@@ -96,7 +71,7 @@ fn root(body: &[u8]) -> Result<Members<'_>, RunError> {
     }
     let json = std::str::from_utf8(body)
         .map_err(|e| unreadable(format!("the state is not UTF-8: byte {} is no character", e.valid_up_to())))?;
-    let members = Members::parse(json).map_err(|e| match kind_of_text(json) {
+    let members = Members::parse(json).map_err(|e| match text::kind(json) {
         // The parser's message may contain a value.
         "an object" | "no JSON" => unreadable(format!("the state is not JSON: line {}, column {}", e.line(), e.column())),
         kind => unreadable(format!("the state is {kind}, not an object")),
@@ -111,51 +86,53 @@ fn root(body: &[u8]) -> Result<Members<'_>, RunError> {
     Ok(members)
 }
 
+/// The members of a field that must be an object.
+fn object<'a>(root: &Members<'a>, field: &str, defects: &mut Vec<String>) -> Option<Members<'a>> {
+    let raw = root.get(field)?;
+    let defect = |_| match text::kind(raw.get()) {
+        "an object" => defects.push(format!("`{field}` has a name that is not valid text")),
+        other => defects.push(format!("`{field}` is {other}, not an object")),
+    };
+    Members::parse(raw.get()).map_err(defect).ok()
+}
+
 /// A known version, or none in the oldest files.
-fn version(raw: Option<&RawValue>) -> Result<Option<u64>, RunError> {
+fn version(raw: Option<&RawValue>) -> Result<Option<u64>> {
     let Some(raw) = raw else { return Ok(None) };
     // Parsed from the text: 8.0 and 8e0 are no integers here.
     if let Ok(version @ 1..=NEWEST_VERSION) = raw.get().parse::<u64>() {
         return Ok(Some(version));
     }
-    let found = match kind(raw) {
-        "a number" | "a string" => text::cut(&text::display(raw.get()), 40),
+    let found = match text::kind(raw.get()) {
+        "a number" | "a string" => text::brief(raw.get(), 40),
         kind => kind.to_owned(),
     };
-    Err(RunError::new(
-        RunResult::UnsupportedVersion,
-        format!(
-            "Unsupported state schema version: {found}. Known are the whole numbers 1 to {NEWEST_VERSION}; \
-             upgrade Ebb when a newer cdkd wrote this state"
-        ),
-    ))
+    let fix = format!("Known are the whole numbers 1 to {NEWEST_VERSION}; upgrade Ebb when a newer cdkd wrote this state");
+    Err(RunResult::UnsupportedVersion.because(format!("Unsupported state schema version: {found}. {fix}")))
 }
 
-/// The logical ids of the orphans.
-fn orphans(raw: Option<&RawValue>, defects: &mut Defects) -> Vec<String> {
+fn orphans(raw: Option<&RawValue>, defects: &mut Vec<String>) -> Vec<String> {
     let Some(raw) = raw else { return Vec::new() };
-    if kind(raw) != "an array" {
-        defects.add(format!("`orphans` is {}, not an array", kind(raw)));
+    if text::kind(raw.get()) != "an array" {
+        defects.push(format!("`orphans` is {}, not an array", text::kind(raw.get())));
         return Vec::new();
     }
-    let mut ids: BTreeSet<String> = BTreeSet::new();
-    let mut in_order = Vec::new();
+    let mut ids = indexmap::IndexSet::new();
     for (i, entry) in elements(raw).into_iter().enumerate() {
         let entry = Members::parse(entry.get()).ok();
         let Some(id) = entry.as_ref().and_then(|e| e.string("logicalId")) else {
-            defects.add(format!("`orphans`, entry {i}: has no `logicalId`"));
+            defects.push(format!("`orphans`, entry {i}: has no `logicalId`"));
             continue;
         };
         let state = entry.as_ref().and_then(|e| e.get("state")).and_then(|s| Members::parse(s.get()).ok());
         if state.and_then(|s| s.string("physicalId")).is_none_or(|p| p.is_empty()) {
-            defects.add(format!("`orphans`, {}: has no `state` with a `physicalId`", name(&id)));
+            defects.push(format!("`orphans`, {}: has no `state` with a `physicalId`", name(&id)));
         }
         if !ids.insert(id.clone()) {
-            defects.add(format!("`orphans`, {}: is listed twice", name(&id)));
+            defects.push(format!("`orphans`, {}: is listed twice", name(&id)));
         }
-        in_order.push(id);
     }
-    in_order
+    ids.into_iter().collect()
 }
 
 /// The position of each resource in `body`, from its name to the end of its value. No name occurs twice, so they are in order.
@@ -178,15 +155,12 @@ pub(super) fn elements(raw: &RawValue) -> Vec<&RawValue> {
 }
 
 /// Reads of other stacks. Invalid entries are ignored.
-pub(super) fn reads(raw: Option<&RawValue>, name: &str) -> Vec<Import> {
+pub(crate) fn reads(raw: Option<&RawValue>, name: &str) -> Vec<Import> {
     let entries = raw.map(elements).unwrap_or_default();
     let read = |entry: &RawValue| {
         let entry = Members::parse(entry.get()).ok()?;
-        Some(Import {
-            source_stack: entry.string("sourceStack")?,
-            source_region: entry.string("sourceRegion")?,
-            name: entry.string(name).unwrap_or_default(),
-        })
+        let (source_stack, source_region) = (entry.string("sourceStack")?, entry.string("sourceRegion")?);
+        Some(Import { source_stack, source_region, name: entry.string(name).unwrap_or_default() })
     };
     entries.into_iter().filter_map(read).collect()
 }

@@ -69,7 +69,7 @@ fn check_trim(doc: &StateDoc) -> Result<(), TestCaseError> {
     let body = doc.trim(&half, &BTreeSet::new(), AT, &key());
     let again = StateDoc::parse(&body, Layout::Regional).map_err(|e| TestCaseError::fail(e.to_string()))?;
     prop_assert_eq!(again.resource_count(), doc.resource_count() - half.len());
-    prop_assert_eq!(again.orphans(), doc.orphans());
+    prop_assert_eq!(&again.orphans, &doc.orphans);
     prop_assert_eq!(again.trim(&half, &BTreeSet::new(), AT, &key()), body, "a repeated trim writes the same bytes");
     Ok(())
 }

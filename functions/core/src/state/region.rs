@@ -3,30 +3,22 @@
 
 use serde_json::value::RawValue;
 
-use super::members::kind;
 use super::{Layout, StateDoc};
-use crate::{RunError, RunResult, text};
+use crate::{Result, RunResult, text};
 
-/// The `region` in a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BodyRegion {
-    /// It is missing.
     Absent,
-    /// A string, possibly empty.
     Text(String),
-    /// A value of another type.
+    /// A value of another `kind`, such as `null`. It is `falsy` if JavaScript takes it for false.
     Other {
-        /// `null`, `a number` …
         kind: &'static str,
-        /// Whether the value is false in JavaScript.
         falsy: bool,
     },
 }
 
-/// How the region of a state was found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RegionNote {
-    /// The state has the same region as its key.
     Same,
     /// The state has no region, so the key's region counts.
     Adopted,
@@ -50,16 +42,10 @@ pub enum Belonging {
 impl BodyRegion {
     pub(super) fn read(raw: Option<&RawValue>) -> Self {
         let Some(raw) = raw else { return BodyRegion::Absent };
-        match serde_json::from_str::<String>(raw.get()) {
-            Ok(text) => BodyRegion::Text(text),
-            Err(_) => {
-                let zero = raw.get().parse::<f64>().is_ok_and(|n| n == 0.0);
-                BodyRegion::Other { kind: kind(raw), falsy: zero || matches!(raw.get(), "null" | "false") }
-            }
-        }
+        let falsy = matches!(raw.get(), "null" | "false") || raw.get().parse() == Ok(0.0);
+        serde_json::from_str(raw.get()).map_or(BodyRegion::Other { kind: text::kind(raw.get()), falsy }, BodyRegion::Text)
     }
 
-    /// The region when it is a text that is not empty.
     pub fn text(&self) -> Option<&str> {
         match self {
             BodyRegion::Text(text) if !text.is_empty() => Some(text),
@@ -67,7 +53,6 @@ impl BodyRegion {
         }
     }
 
-    /// Whether a state without a region in its key belongs to `region`.
     pub fn belongs_to(&self, region: &str) -> Belonging {
         match self {
             BodyRegion::Absent | BodyRegion::Other { falsy: true, .. } => Belonging::Ours,
@@ -89,8 +74,8 @@ impl BodyRegion {
 
 impl StateDoc {
     /// Checks whether this state may be torn down in `key_region`, the region of its key or, if the key has none, of the request.
-    pub fn check_region(&self, key_region: &str) -> Result<RegionNote, RunError> {
-        let refuse = |what: String| Err(RunError::new(RunResult::RegionMismatch, what));
+    pub fn check_region(&self, key_region: &str) -> Result<RegionNote> {
+        let refuse = |what: String| Err(RunResult::RegionMismatch.because(what));
         let shown = text::display(key_region);
         match (self.layout, &self.region) {
             (_, BodyRegion::Text(text)) if text == key_region => Ok(RegionNote::Same),

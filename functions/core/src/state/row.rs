@@ -1,20 +1,19 @@
 //! One resource of a state, as a teardown reads it. Ebb writes back its original text, not this.
 
-use std::fmt;
+use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
 
-use super::members::{Members, Pairs, kind};
-use crate::ports::provider::{ProvisionedBy, Resource, is_custom_resource, is_masked, names_cluster};
-use crate::{Code, StackKey, text};
+use super::members::{Members, Name};
+use crate::ports::provider::names_cluster;
+use crate::{Code, ProvisionedBy, Resource, StackKey, is_custom_resource, is_masked, text};
 
 /// A recorded resource. `Debug` never shows its properties.
-#[derive(Clone, PartialEq)]
+#[derive(Clone, PartialEq, derive_more::Debug)]
+#[debug("{logical_id} ({resource_type})")]
 pub struct Row {
-    /// Its key in `resources`.
     pub logical_id: String,
-    /// Its type.
     pub resource_type: String,
     /// Its physical id. `None` when it is missing, empty or not a string. Then only this resource fails.
     pub physical_id: Option<String>,
@@ -24,22 +23,13 @@ pub struct Row {
     pub attributes: Map<String, Value>,
     /// Logical ids of what it needs. Some of them may not be in the stack any more.
     pub dependencies: Vec<String>,
-    /// `deletionPolicy` as recorded.
     pub deletion_policy: Option<Value>,
     /// How it was created: `cc-api` means Cloud Control, anything else the service's own API.
     pub provisioned_by: ProvisionedBy,
 }
 
-impl fmt::Debug for Row {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} ({})", self.logical_id, self.resource_type)
-    }
-}
-
-/// The effective deletion policy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Policy {
-    /// Delete it.
     Delete,
     /// Make no call. The state records it until everything else is deleted.
     Retain,
@@ -49,43 +39,26 @@ pub enum Policy {
     Unknown(String),
 }
 
-/// Why a provider cannot address a resource.
+/// Why a provider cannot address a resource. The state keeps it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NoAddress {
-    /// It has no physical id, or one that is not a text.
-    Missing,
-    /// The physical id is a mask.
-    Masked,
+pub struct NoAddress {
+    pub code: Code,
+    pub reason: &'static str,
+    /// If not, it has failed.
+    pub is_skipped: bool,
 }
 
 impl NoAddress {
-    /// Whether the resource is skipped. If not, it has failed. The state keeps it in both cases.
-    pub fn is_skipped(self) -> bool {
-        self == NoAddress::Masked
-    }
-
-    /// The code for the resource.
-    pub fn code(self) -> Code {
-        match self {
-            NoAddress::Missing => Code::MalformedPhysicalId,
-            NoAddress::Masked => Code::MaskedAddress,
-        }
-    }
-
-    /// The text for people.
-    pub fn reason(self) -> &'static str {
-        match self {
-            NoAddress::Missing => "the state records no physical id for it",
-            NoAddress::Masked => "the recorded physical id is masked",
-        }
-    }
+    pub const MISSING: Self =
+        Self { code: Code::MalformedPhysicalId, reason: "the state records no physical id for it", is_skipped: false };
+    pub const MASKED: Self = Self { code: Code::MaskedAddress, reason: "the recorded physical id is masked", is_skipped: true };
 }
 
 /// Checks a resource. The error names fields, but no values. Properties that JavaScript cannot have written (a number beyond a
 /// float's range, half a surrogate pair) are an error.
 pub(super) fn check(logical_id: &str, raw: &RawValue) -> Result<(), String> {
-    if kind(raw) != "an object" {
-        return Err(format!("is {}, not an object", kind(raw)));
+    if text::kind(raw.get()) != "an object" {
+        return Err(format!("is {}, not an object", text::kind(raw.get())));
     }
     let row = Members::parse(raw.get()).map_err(|_| NO_TEXT)?;
     if let Some(twice) = &row.duplicate {
@@ -96,8 +69,8 @@ pub(super) fn check(logical_id: &str, raw: &RawValue) -> Result<(), String> {
 
 /// Reads a resource that has passed the check.
 pub(super) fn read(logical_id: &str, raw: &RawValue) -> Result<Row, String> {
-    let row: Pairs<'_> = serde_json::from_str(raw.get()).map_err(|_| NO_TEXT)?;
-    of_fields(logical_id, |field| row.get(field))
+    let row: BTreeMap<Name<'_>, &RawValue> = serde_json::from_str(raw.get()).map_err(|_| NO_TEXT)?;
+    of_fields(logical_id, |field| row.get(&Name(field.into())).copied())
 }
 
 const NO_TEXT: &str = "has a name that is not valid text";
@@ -134,17 +107,12 @@ impl Row {
     pub fn alone(bytes: &[u8], logical_id: &str) -> Option<Row> {
         let object = format!("{{{}}}", std::str::from_utf8(bytes).ok()?);
         let members = Members::parse(&object).ok()?;
-        match members.entries.first() {
-            Some((name, raw)) if name == logical_id && members.entries.len() == 1 && members.duplicate.is_none() => {
-                read(name, raw).ok()
-            }
-            _ => None,
-        }
+        read(logical_id, members.get(logical_id).filter(|_| members.entries.len() == 1 && members.duplicate.is_none())?).ok()
     }
 
     /// Its type for run records and tasks: display-safe, at most 256 bytes.
     pub fn shown_type(&self) -> String {
-        text::cut(&text::display(&self.resource_type), 256)
+        text::brief(&self.resource_type, 256)
     }
 
     /// The effective policy. Databases without one take a snapshot by default, as CloudFormation and newer cdkd do.
@@ -156,9 +124,9 @@ impl Row {
                 "Delete" => Policy::Delete,
                 "Retain" | "RetainExceptOnCreate" => Policy::Retain,
                 "Snapshot" => Policy::Snapshot,
-                other => Policy::Unknown(text::cut(&text::display(other), 64)),
+                other => Policy::Unknown(text::brief(other, 64)),
             },
-            Some(other) => Policy::Unknown(text::kind(other).to_owned()),
+            Some(other) => Policy::Unknown(text::kind(&other.to_string()).to_owned()),
         }
     }
 
@@ -168,12 +136,11 @@ impl Row {
         ebb_types::find(&self.resource_type).snapshot_by_default && !member
     }
 
-    /// The physical id, if a provider can use it.
     pub fn address(&self) -> Result<&str, NoAddress> {
         match self.physical_id.as_deref() {
-            None => Err(NoAddress::Missing),
+            None => Err(NoAddress::MISSING),
             // A handler can choose an id that only looks masked.
-            Some(id) if id == "***" || is_masked(id) && !is_custom_resource(&self.resource_type) => Err(NoAddress::Masked),
+            Some(id) if id == "***" || is_masked(id) && !is_custom_resource(&self.resource_type) => Err(NoAddress::MASKED),
             Some(id) => Ok(id),
         }
     }
@@ -194,7 +161,6 @@ impl Row {
         })
     }
 
-    /// Whether it is a nested stack.
     pub fn is_nested_stack(&self) -> bool {
         self.resource_type == "AWS::CloudFormation::Stack"
     }

@@ -6,8 +6,7 @@ use serde_json::{Value, json};
 
 use super::samples::{self, ALL, changed, doc, edit};
 use super::*;
-use crate::StackKey;
-use crate::ports::provider::ProvisionedBy;
+use crate::{ProvisionedBy, RunError, StackKey};
 
 const SECRET: &str = "hunter2";
 
@@ -29,7 +28,7 @@ fn remove(state: &mut Value, pointer: &str, field: &str) {
 
 #[test]
 fn every_sample_is_valid() {
-    let found: Vec<_> = ALL.iter().map(|(text, layout)| doc(text, *layout)).map(|d| (d.version(), d.resource_count())).collect();
+    let found: Vec<_> = ALL.iter().map(|(text, layout)| doc(text, *layout)).map(|d| (d.version, d.resource_count())).collect();
     let expected = [(1, 6), (2, 10), (5, 11), (8, 26), (11, 15), (10, 4), (10, 4), (9, 3), (9, 2)];
     assert_eq!(found, expected.map(|(version, rows)| (Some(version), rows)));
     for (text, layout) in ALL {
@@ -40,9 +39,9 @@ fn every_sample_is_valid() {
 #[test]
 fn only_known_schema_versions_are_accepted() {
     for version in 1..=18 {
-        assert_eq!(changed(samples::NETWORK, |s| s["version"] = json!(version)).version(), Some(version));
+        assert_eq!(changed(samples::NETWORK, |s| s["version"] = json!(version)).version, Some(version));
     }
-    assert_eq!(changed(samples::NETWORK, |s| remove(s, "", "version")).version(), None);
+    assert_eq!(changed(samples::NETWORK, |s| remove(s, "", "version")).version, None);
     for (version, shown) in [
         (json!(19), "19"),
         (json!(0), "0"),
@@ -121,7 +120,7 @@ fn many_invalid_resources_are_counted_and_hostile_names_are_shown_safely() {
         }
         s["resources"]["\u{1b}[2J\u{202e}"] = json!(SECRET);
     });
-    malformed(&text, "; and 21 more");
+    malformed(&text, " and 21 more");
     malformed(r#"{"resources": {"\u001b[2J\u202e\n": "hunter2"}}"#, "`[2J`: is a string");
     let long = format!(r#"{{"resources": {{"{}": 1}}}}"#, "x".repeat(100_000));
     assert!(run_error(&long).message.len() < 300);
@@ -136,14 +135,14 @@ fn only_the_resource_without_a_physical_id_fails() {
             Some(value) => s["resources"]["Tick23"]["physicalId"] = value,
         });
         let error = doc.row("Tick23").unwrap().to_resource(&key, false).unwrap_err();
-        assert_eq!((error.is_skipped(), error.code()), (false, crate::Code::MalformedPhysicalId));
+        assert_eq!((error.is_skipped, error.code), (false, crate::Code::MalformedPhysicalId));
         assert_eq!(doc.rows().filter(|row| row.to_resource(&key, false).is_err()).count(), 1);
     }
     // An id can be masked in part.
     for id in ["***", "/app/***", "arn:aws:sns:us-east-1:1:***", "****", "{{resolve:secretsmanager:Db:SecretString:name}}"] {
         let masked = changed(samples::NETWORK, |s| s["resources"]["Tick23"]["physicalId"] = json!(id));
         let error = masked.row("Tick23").unwrap().to_resource(&key, false).unwrap_err();
-        assert_eq!((error.is_skipped(), error.code()), (true, crate::Code::MaskedAddress), "{id}");
+        assert_eq!((error.is_skipped, error.code), (true, crate::Code::MaskedAddress), "{id}");
     }
     let chosen = changed(samples::NETWORK, |s| {
         s["resources"]["Tick23"]["resourceType"] = json!("Custom::Seed");
@@ -280,7 +279,7 @@ fn outputs_imports_and_orphans_are_read() {
     assert_eq!(imports_of(broken.as_bytes()).unwrap(), importer.imports());
     assert_eq!(imports_of(br#"{"version": 19}"#).unwrap_err().run_result, RunResult::UnsupportedVersion);
 
-    assert_eq!(doc(samples::LATEST, Layout::Regional).orphans(), ["OldBucketF9"]);
+    assert_eq!(doc(samples::LATEST, Layout::Regional).orphans, ["OldBucketF9"]);
     let orphans_only = changed(samples::LATEST, |s| s["resources"] = json!({}));
     assert!(!orphans_only.is_empty() && orphans_only.resource_count() == 0, "orphans have to be reported");
 }
@@ -289,10 +288,7 @@ fn outputs_imports_and_orphans_are_read() {
 fn a_nested_stack_names_its_parent() {
     let child = doc(samples::NESTED_CHILD, Layout::Regional);
     let parent = child.parent().unwrap();
-    assert_eq!(
-        (parent.stack.as_str(), parent.logical_id.as_str(), parent.region.as_str()),
-        ("Storefront", "SearchNested1B", "us-east-1")
-    );
+    assert_eq!((parent.stack.as_str(), parent.logical_id.as_str()), ("Storefront", "SearchNested1B"));
     let run_error = child.refuse_nested(false).unwrap_err();
     assert_eq!(run_error.run_result, RunResult::NestedChild);
     assert!(

@@ -4,12 +4,11 @@
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
-use crate::Millis;
-use crate::state_summary::{StateSummary, TagSummary};
+use crate::state_summary::TagSummary;
+use crate::{Millis, StateSummary};
 
 const DAY: Millis = 86_400_000;
 
-/// When a resource, a stack or a tree of stacks is due.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Due {
     /// It has no tags and needs none.
@@ -22,7 +21,6 @@ pub enum Due {
 }
 
 impl Due {
-    /// When everything in a state is due.
     pub fn of(state: &StateSummary, tag: &str) -> Due {
         let (found, none) = (state.tags.get(tag), TagSummary::default());
         let found = found.unwrap_or(&none);
@@ -35,7 +33,6 @@ impl Due {
         }
     }
 
-    /// When both are due.
     pub fn and(self, other: Due) -> Due {
         match (self, other) {
             (Due::Never(why), _) | (_, Due::Never(why)) => Due::Never(why),

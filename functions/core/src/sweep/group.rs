@@ -9,8 +9,10 @@ use serde_json::{Value, json};
 use super::payload::{Item, StackResult};
 use super::select::Selection;
 use super::{RECORD_VERSION, Sweep};
+use crate::input::STARTED_BY;
 use crate::run::deployed_again;
-use crate::{Millis, RunError, RunResult, text};
+use crate::sweep::Chosen;
+use crate::{Millis, Result, RunResult, text};
 
 /// How many teardowns one wave starts: as many as the state machine runs at the same time. A stack that had to wait there
 /// could be deployed again after the check of its state.
@@ -18,13 +20,10 @@ pub const MOST_ITEMS: usize = 5;
 /// An execution's name has at most 80 characters.
 const MOST_NAME: usize = 80;
 
-/// The record of a group.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Group {
-    /// [`RECORD_VERSION`] of the release that wrote it.
     pub record_version: u64,
-    /// ARN of the sweep's execution, which the record belongs to.
     pub execution: String,
     /// The number of the last wave. It shows whether a request comes a second time.
     pub step: u64,
@@ -32,57 +31,40 @@ pub struct Group {
     pub stacks: Vec<Row>,
 }
 
-/// A stack of a group.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Row {
-    /// Its number in the selection.
     pub n: usize,
-    /// The stack.
     pub stack: String,
-    /// Its region.
     pub region: String,
     /// Numbers of its consumers.
     pub after: Vec<usize>,
     /// `lastModified` of its state, and of its nested stacks' states, when the stack was chosen.
     pub written: BTreeMap<String, Option<Millis>>,
-    /// Its status.
     pub status: Status,
     /// The consumer that stays, so that this stack has to stay, too.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub blocked_by: Option<String>,
-    /// How its teardown ended.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub result: Option<StackResult>,
 }
 
-/// The status of a stack in a sweep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Status {
     /// It waits for its consumers or for a place in a wave.
     Waiting,
-    /// Its teardown was started.
     Running,
-    /// Its teardown has ended.
     Ended,
     /// A consumer stays, so its teardown does not start.
     Blocked,
 }
 
 impl Group {
-    /// The record of a group before the first teardown.
     pub fn begin(selection: &Selection, group: usize) -> Group {
         let members = selection.chosen.iter().enumerate().filter(|(_, chosen)| chosen.group == group);
-        let row = |(n, chosen): (usize, &super::select::Chosen)| Row {
-            n,
-            stack: chosen.stack.clone(),
-            region: chosen.region.clone(),
-            after: chosen.after.clone(),
-            written: chosen.written.clone(),
-            status: Status::Waiting,
-            blocked_by: None,
-            result: None,
+        let row = |(n, chosen): (usize, &Chosen)| {
+            let Chosen { stack, region, after, written, .. } = chosen.clone();
+            Row { n, stack, region, after, written, status: Status::Waiting, blocked_by: None, result: None }
         };
         let stacks = members.map(row).collect();
         Group { record_version: RECORD_VERSION, execution: selection.execution.clone(), step: 0, stacks }
@@ -119,7 +101,7 @@ impl Group {
     }
 
     /// Starts the stacks of [`Group::free`] that passed the check of their state. The others stay and block their producers.
-    pub fn start(mut self, checks: Vec<(usize, Result<(), RunError>)>, dry_run: bool) -> Group {
+    pub fn start(mut self, checks: Vec<(usize, Result<()>)>, dry_run: bool) -> Group {
         let step = self.step;
         for (n, check) in checks {
             let Some(row) = self.stacks.iter_mut().find(|row| row.n == n && row.status == Status::Waiting) else { continue };
@@ -166,7 +148,7 @@ impl Group {
 impl Row {
     /// Refuses a stack if `state`, its own or a nested stack's, has changed since the stack was chosen. No other teardown of
     /// the sweep writes these states.
-    pub fn unchanged(&self, state: &str, last_modified: Option<Millis>) -> Result<(), RunError> {
+    pub fn unchanged(&self, state: &str, last_modified: Option<Millis>) -> Result<()> {
         if self.written.get(state).is_some_and(|then| *then == last_modified) {
             return Ok(());
         }
@@ -175,9 +157,7 @@ impl Row {
 
     /// The input for the teardown of the stack. It has the time of the chosen state, because the stack may be deployed again.
     fn request(&self, sweep: &Sweep, location: usize) -> Value {
-        let mut request = json!({
-            "stack": self.stack, "region": self.region, "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID": sweep.execution,
-        });
+        let mut request = json!({"stack": self.stack, "region": self.region, STARTED_BY: sweep.execution});
         if sweep.dry_run {
             request["dryRun"] = true.into();
         } else {
@@ -195,11 +175,7 @@ impl Row {
                 request["target"] = json!(target);
             }
         }
-        let options = json!(sweep.options);
-        let given = options.as_object().into_iter().flatten().filter(|(_, value)| **value != Value::Bool(false) && **value != 0);
-        for (name, value) in given {
-            request[name.as_str()] = value.clone();
-        }
+        sweep.options.given().for_each(|(name, value)| request[name] = value);
         request
     }
 

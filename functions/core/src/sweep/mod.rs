@@ -15,13 +15,14 @@ pub mod tree;
 #[cfg(test)]
 mod testing;
 
+pub use group::Group;
+pub use request::SweepRequest;
+pub use select::{Chosen, Selection};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+pub use tree::{Tree, trees};
 
-use crate::request::account_of_role;
-use crate::run::{ExecutionArn, run_id};
-use crate::{Millis, Options, RunError, Target};
-use request::SweepRequest;
+use crate::{ExecutionArn, Millis, Options, Result, Target, account_of_role, run_id};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
 pub const RECORD_VERSION: u64 = 1;
@@ -32,9 +33,7 @@ pub const RECORD_VERSION: u64 = 1;
 pub struct Sweep {
     /// The start time, `-`, eight hex digits of the execution's hash.
     pub sweep_id: String,
-    /// ARN of the sweep's execution.
     pub execution: String,
-    /// The sweep's name.
     pub name: String,
     /// When the execution started. Ages and due dates are compared with this time.
     pub timestamp: Millis,
@@ -43,41 +42,31 @@ pub struct Sweep {
     /// The sweep announces what it will delete, and waits until then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice_until: Option<Millis>,
-    /// What is allowed beyond plain teardowns.
     #[serde(default)]
     pub options: Options,
-    /// Where the sweep looks for stacks.
     pub locations: Vec<Location>,
 }
 
 /// A bucket and prefix in which a sweep looks for stacks, and which stacks it wants.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Location {
     /// The role that Ebb assumes; none for the app's own account.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub target: Option<Target>,
     /// The state bucket that the request names.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bucket: Option<String>,
-    /// The state prefix.
     pub prefix: String,
-    /// Which stacks.
     pub select: Select,
     /// The bucket, after it was found.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bucket_location: Option<BucketLocation>,
 }
 
-/// A state bucket that was found.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BucketLocation {
-    /// The account that owns the stacks and the bucket.
     pub account: String,
-    /// The bucket.
     pub bucket: String,
-    /// Its region.
     pub bucket_region: String,
 }
 
@@ -133,7 +122,7 @@ impl Location {
 
 impl Sweep {
     /// The sweep of an execution. `default_prefix` is the app's.
-    pub fn begin(request: SweepRequest, execution: &str, started_at: Millis, default_prefix: &str) -> Result<Self, RunError> {
+    pub fn begin(request: SweepRequest, execution: &str, started_at: Millis, default_prefix: &str) -> Result<Self> {
         let notice = request.notice_hours * 3_600_000;
         Ok(Sweep {
             sweep_id: run_id(execution, started_at),
@@ -155,8 +144,7 @@ impl Sweep {
     /// The account of a location: that of its bucket if it was found, otherwise the role's, otherwise the app's own.
     pub fn account(&self, location: usize) -> String {
         let of = self.locations.get(location);
-        let bucket_location =
-            of.and_then(|location| location.bucket_location.as_ref()).map(|bucket_location| bucket_location.account.as_str());
+        let bucket_location = of.and_then(|location| Some(location.bucket_location.as_ref()?.account.as_str()));
         let role = of.and_then(|location| location.target.as_ref()).map(|target| account_of_role(&target.role_arn));
         let home = ExecutionArn::parse(&self.execution).map(|arn| arn.account);
         bucket_location.or(role).or(home).unwrap_or_default().to_owned()
@@ -173,17 +161,14 @@ impl Sweep {
         format!("{}selection.json", self.folder(location))
     }
 
-    /// The progress of a group of connected stacks.
     pub fn group_key(&self, location: usize, group: usize) -> String {
         format!("{}group-{group}.json", self.folder(location))
     }
 
-    /// The report of a location.
     pub fn report_key(&self, location: usize) -> String {
         format!("{}report.json", self.folder(location))
     }
 
-    /// The report as a page for people.
     pub fn report_page_key(&self, location: usize) -> String {
         format!("{}report.html", self.folder(location))
     }

@@ -22,24 +22,16 @@ pub fn cycles(edges: &[Edge]) -> Vec<Vec<usize>> {
 /// cycle are left out, so callers must break cycles first.
 pub fn sorted<K: Ord>(nodes: &[usize], edges: &[Edge], key: impl Fn(usize) -> K) -> Vec<usize> {
     let mut before: BTreeMap<usize, usize> = nodes.iter().map(|n| (*n, 0)).collect();
-    let mut next: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-    for (a, b) in edges {
-        if let Some(count) = before.get_mut(b) {
-            *count += 1;
-            next.entry(*a).or_default().push(*b);
-        }
-    }
+    let graph = DiGraphMap::<usize, ()>::from_edges(edges);
+    before.iter_mut().for_each(|(node, count)| *count = graph.neighbors_directed(*node, petgraph::Incoming).count());
     let mut ready: BTreeSet<(K, usize)> = before.iter().filter(|(_, count)| **count == 0).map(|(n, _)| (key(*n), *n)).collect();
     let mut sorted = Vec::with_capacity(nodes.len());
     while let Some((_, node)) = ready.pop_first() {
         sorted.push(node);
-        for source in next.get(&node).into_iter().flatten() {
-            if let Some(count) = before.get_mut(source) {
-                *count -= 1;
-                if *count == 0 {
-                    ready.insert((key(*source), *source));
-                }
-            }
+        for next in graph.neighbors(node) {
+            let Some(count) = before.get_mut(&next) else { continue };
+            *count -= 1;
+            ready.extend((*count == 0).then(|| (key(next), next)));
         }
     }
     sorted

@@ -7,72 +7,51 @@ use super::{BucketLocation, Sweep};
 use crate::crash::Crash;
 use crate::fit::fit;
 use crate::record::Counts;
-use crate::run_result::FailState;
-use crate::{RunError, RunResult, text};
+use crate::{FailState, RunError, RunResult, text};
 
 /// The longest message without an input to copy, in bytes. One payload has all results of a wave.
 const MOST_MESSAGE: usize = 300;
 /// The largest result in bytes of JSON.
 const MOST_RESULT: usize = 2048;
 
-/// The answer to `sweep`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SweepAnswer {
-    /// `select` or `refuse`.
     pub next: SweepNext,
-    /// The sweep, unless refused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sweep: Option<Sweep>,
-    /// Numbers of its locations.
     pub locations: Vec<usize>,
-    /// The error, if the machine has to fail.
     #[serde(flatten)]
     pub fail: FailState,
 }
 
-/// What a sweep does next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum SweepNext {
-    /// Choose the stacks of each location.
     Select,
     /// Announce what will be deleted, wait, and then tear the groups down.
     Announce,
-    /// Tear the groups down.
     Sweep,
-    /// Fail with the error.
     Refuse,
 }
 
-/// Asks for the stacks of a location.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SelectRequest {
-    /// The sweep.
     pub sweep: Sweep,
-    /// The number of the location.
     pub location: usize,
 }
 
 /// The result for a location: how many stacks were chosen, or why it could not be read. The bucket has the whole selection.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Selected {
-    /// The number of the location.
     pub location: usize,
-    /// Its bucket.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub bucket_location: Option<BucketLocation>,
-    /// How many stacks were chosen.
     pub chosen: usize,
-    /// How many were not chosen.
     pub excluded: usize,
-    /// How many groups the chosen stacks form.
     pub groups: usize,
     /// The name of the error, if the location could not be read.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
-    /// The message of the error.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
 }
 
@@ -104,39 +83,29 @@ impl Selected {
 /// Asks for the result for a location for which the planner failed.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct MarkUnreadableRequest {
-    /// The number of the location.
     pub location: usize,
-    /// The error, as Step Functions reports it.
     pub crash: Crash,
 }
 
-/// Asks whether the chosen stacks may be swept.
+/// A sweep after `Select`, with the result for each location.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct AuthorizeRequest {
-    /// The sweep.
+pub struct SelectedSweep {
     pub sweep: Sweep,
-    /// The results for the locations.
     pub selected: Vec<Selected>,
 }
 
-/// The answer to `authorize`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AuthorizeAnswer {
-    /// `sweep` or `refuse`.
     pub next: SweepNext,
     /// The sweep, now with its buckets.
     pub sweep: Sweep,
-    /// All groups of all locations.
     pub groups: Vec<GroupRef>,
-    /// What to announce, and how long to wait.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<Notice>,
-    /// The error, if the machine has to fail.
     #[serde(flatten)]
     pub fail: FailState,
 }
 
-/// The announcement of a sweep.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Notice {
     /// When the sweep goes on, as a time that Step Functions can read.
@@ -145,111 +114,78 @@ pub struct Notice {
     pub notification: Value,
 }
 
-/// A group of connected stacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GroupRef {
-    /// The number of its location.
     pub location: usize,
-    /// Its number in the location.
     pub group: usize,
 }
 
 /// Asks which stacks of a group can be torn down now.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct WaveRequest {
-    /// The sweep.
     pub sweep: Sweep,
-    /// Which group.
     #[serde(flatten)]
     pub group: GroupRef,
     /// The step that the machine knows, 0 at first.
     pub step: u64,
-    /// The results of the last wave.
     #[serde(default)]
     pub results: Vec<StackResult>,
 }
 
-/// The answer to `wave`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct WaveAnswer {
-    /// `wave` or `done`.
     pub next: WaveNext,
     /// The group's step; the next request carries it back.
     pub step: u64,
-    /// Teardowns to start.
     pub items: Vec<Item>,
 }
 
-/// What a group does next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum WaveNext {
-    /// Start the teardowns.
     Wave,
-    /// Nothing of the group is left to start.
     Done,
 }
 
-/// One teardown to start.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Item {
     /// Number of the stack in the selection of its location.
     pub n: usize,
-    /// The group's step.
     pub step: u64,
-    /// Name of the execution.
     pub name: String,
-    /// Its input.
     pub request: Value,
 }
 
 /// How the execution of a teardown ended, as the state machine reports it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ReadResultRequest {
-    /// Number of the stack.
     pub n: usize,
-    /// The item's step.
     pub step: u64,
-    /// The output of a teardown that succeeded.
-    #[serde(default)]
     pub output: Option<Value>,
     /// The error that Step Functions gives a failed one, or a start that failed.
-    #[serde(default)]
     pub error: Option<String>,
-    /// Its Cause.
-    #[serde(default)]
     pub cause: Option<String>,
 }
 
 /// The result for a stack. At most 2 KiB.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StackResult {
-    /// Number of the stack.
     pub n: usize,
-    /// The item's step.
     pub step: u64,
-    /// Result or error name.
     pub result: RunResult,
-    /// The run's id, if a run began.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run_id: Option<String>,
-    /// The number of its resources by result.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counts: Option<Counts>,
     /// Its report, `s3://bucket/key`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub report: Option<String>,
     /// What happened, if something went wrong. Display-safe.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// How many resources a dry run found that would make the teardown refuse.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub guarded: Option<usize>,
 }
 
 impl StackResult {
-    /// A result with nothing but a name and a message.
     pub fn of(n: usize, step: u64, result: RunResult, message: &str) -> Self {
         let message = Some(text::display(message)).filter(|m| !m.is_empty());
         StackResult { n, step, result, run_id: None, counts: None, report: None, message, guarded: None }.fitted()
@@ -295,7 +231,6 @@ impl StackResult {
         }
     }
 
-    /// Reads the output of a run, or the Cause of a failed one.
     fn of_output(n: usize, step: u64, output: &Value, error: Option<&str>) -> Self {
         let text = |value: &Value| value.as_str().map(text::display);
         let name = error.or(output["result"].as_str());
@@ -311,19 +246,11 @@ impl StackResult {
                 Ok(crash) if run_result == RunResult::Error => format!("{message}: {crash}"),
                 _ => message,
             }),
-            None => Some(format!("its teardown ended with {}", text::cut(&text::display(name.unwrap_or("no result")), 64))),
+            None => Some(format!("its teardown ended with {}", text::brief(name.unwrap_or("no result"), 64))),
         };
-        StackResult {
-            n,
-            step,
-            result: known.unwrap_or(RunResult::Error),
-            run_id: text(&output["runId"]).map(|id| text::cut(&id, 64)),
-            counts,
-            report: output["report"]["html"].as_str().filter(|key| key.len() <= 400).map(str::to_owned),
-            message,
-            guarded,
-        }
-        .fitted()
+        let run_id = text(&output["runId"]).map(|id| text::cut(&id, 64));
+        let report = output["report"]["html"].as_str().filter(|key| key.len() <= 400).map(str::to_owned);
+        StackResult { n, step, result: known.unwrap_or(RunResult::Error), run_id, counts, report, message, guarded }.fitted()
     }
 
     /// Whether the stack is deleted, so that it does not block other stacks.
@@ -332,19 +259,11 @@ impl StackResult {
     }
 }
 
-/// Asks for the summary.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct SummarizeRequest {
-    /// The sweep.
-    pub sweep: Sweep,
-    /// The results for the locations.
-    pub selected: Vec<Selected>,
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     fn ended(output: Option<Value>, error: Option<&str>, cause: Option<Value>) -> StackResult {
         let cause = cause.map(|cause| cause.as_str().map_or_else(|| cause.to_string(), str::to_owned));

@@ -1,22 +1,18 @@
 //! The input of the sweep machine, read as strictly as a teardown's.
 
-use std::fmt;
-
 use serde::Deserialize;
 
 use super::{Location, Select};
 use crate::input::{Input, invalid, require};
-use crate::request::{account_of_role, check_confirm, check_location, check_target, is_account, is_region, is_stack_name};
-use crate::{Options, RunError, Target};
+use crate::request::{check_confirm, check_location, check_target};
+use crate::{Options, Result, Target, account_of_role, is_account, is_region, is_stack_name};
 
-/// The smallest sweep that deletes something.
 pub const EXAMPLE: &str =
     r#"{"name": "old-previews", "select": {"names": ["Preview-*"], "olderThan": "72h"}, "confirm": "old-previews"}"#;
 /// The most names, patterns, accounts or regions in one list.
 pub(super) const MAX_LIST: usize = 100;
 /// The largest `limit`, and the most stacks of any sweep. The history of an execution has room for the events of so many.
 pub const MAX_STACKS: usize = 500;
-/// The longest notice: a week.
 const MAX_NOTICE_HOURS: u64 = 168;
 /// The largest size of all locations, in bytes of JSON. The state machine passes them on twice, and a payload has 256 KiB.
 const MAX_BYTES: usize = 64 * 1024;
@@ -61,9 +57,10 @@ struct Notice {
 }
 
 /// An account to sweep.
-#[derive(Clone, Deserialize)]
+#[derive(Clone, Deserialize, derive_more::Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[debug("{account}")] // Without the external ID.
 struct Account {
     /// The account's id, in quotes.
     account: String,
@@ -83,16 +80,9 @@ struct Account {
     prefix: Option<String>,
 }
 
-impl fmt::Debug for Account {
-    /// Without the external ID.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.account)
-    }
-}
-
 impl SweepRequest {
     /// Reads an execution's input: a request, or `{noticeHours, request}`.
-    pub fn parse(json: &str) -> Result<Self, RunError> {
+    pub fn parse(json: &str) -> Result<Self> {
         let mut input = Input::parse(json, EXAMPLE)?;
         let Some(request) = input.take("request") else { return Self::read(input) };
         let Notice { notice_hours } = input.rest()?;
@@ -100,28 +90,22 @@ impl SweepRequest {
         Ok(SweepRequest { notice_hours, ..Self::read(Input::parse(request, EXAMPLE)?)? })
     }
 
-    fn read(mut input: Input<'_>) -> Result<Self, RunError> {
+    fn read(mut input: Input<'_>) -> Result<Self> {
         let options: Options = input.part()?;
         let request = SweepRequest { options, ..input.rest()? };
-        require(
-            is_sweep_name(&request.name),
-            "name",
-            "must be 1 to 64 letters, digits, dots, hyphens and underscores, and begin with a letter or digit",
-        )?;
+        let rule = "must be 1 to 64 letters, digits, dots, hyphens and underscores, and begin with a letter or digit";
+        require(is_sweep_name(&request.name), "name", rule)?;
         check_confirm(request.confirm.as_deref(), request.dry_run, &request.name, "sweep")?;
         request.options.check()?;
-        require(
-            !request.options.allow_nested_child,
-            "allowNestedChild",
-            "is not possible in a sweep, which tears down whole stacks only",
-        )?;
+        let rule = "is not possible in a sweep, which tears down whole stacks only";
+        require(!request.options.allow_nested_child, "allowNestedChild", rule)?;
         check_location("", request.bucket.as_deref(), request.prefix.as_deref())?;
         request.target.as_ref().map_or(Ok(()), |target| check_target("target.", target))?;
         Ok(request)
     }
 
     /// The locations with the stacks to look for. `default_prefix` is the app's.
-    pub fn locations(&self, default_prefix: &str) -> Result<Vec<Location>, RunError> {
+    pub fn locations(&self, default_prefix: &str) -> Result<Vec<Location>> {
         let default_prefix = self.prefix.as_deref().unwrap_or(default_prefix);
         if let Some(select) = &self.select {
             select.check("select.")?;
@@ -133,42 +117,35 @@ impl SweepRequest {
             let (target, bucket, prefix) = (self.target.clone(), self.bucket.clone(), default_prefix.to_owned());
             vec![Location { target, bucket, prefix, select, bucket_location: None }]
         } else {
-            let both = [("target", self.target.is_some()), ("bucket", self.bucket.is_some())];
-            if let Some((field, _)) = both.iter().find(|(_, is_given)| *is_given) {
-                return Err(invalid(format!("`{field}` cannot be combined with `accounts`: each account has its own")));
-            }
+            let rule = "cannot be combined with `accounts`: each account has its own";
+            require(self.target.is_none(), "target", rule).and(require(self.bucket.is_none(), "bucket", rule))?;
             require(self.accounts.len() <= MAX_LIST, "accounts", format_args!("must be at most {MAX_LIST}"))?;
             let location = |(n, account): (usize, &Account)| {
                 account.location(&format!("accounts[{n}]."), self.select.as_ref(), default_prefix)
             };
-            self.accounts.iter().enumerate().map(location).collect::<Result<Vec<Location>, RunError>>()?
+            self.accounts.iter().enumerate().map(location).collect::<Result<Vec<Location>>>()?
         };
         refuse_overlap(&locations)?;
         let bytes = serde_json::to_string(&locations).map_or(usize::MAX, |text| text.len());
-        match bytes > MAX_BYTES {
-            true => Err(invalid(format!(
-                "`select` and `accounts` have {bytes} bytes, with a `select` for each account, but {MAX_BYTES} is the most: \
-                 split the sweep"
-            ))),
-            false => Ok(locations),
-        }
+        let size = format!("have {bytes} bytes, with a `select` for each account, but {MAX_BYTES} is the most");
+        if bytes > MAX_BYTES { Err(invalid(format!("`select` and `accounts` {size}: split the sweep"))) } else { Ok(locations) }
     }
 }
 
 /// Refuses accounts of which two could choose the same stack.
-pub fn refuse_overlap(locations: &[Location]) -> Result<(), RunError> {
+pub fn refuse_overlap(locations: &[Location]) -> Result<()> {
     let pairs = locations.iter().enumerate().flat_map(|(n, location)| (0..n).map(move |earlier| (earlier, n, location)));
-    match pairs.into_iter().find(|(earlier, _, location)| locations[*earlier].overlaps(location)) {
-        None => Ok(()),
-        Some((earlier, n, _)) => Err(invalid(format!(
-            "`accounts[{earlier}]` and `accounts[{n}]` have the same bucket and prefix of one account, and a region in common: make one entry of them, or give them different `regions`"
-        ))),
-    }
+    let Some((earlier, n, _)) = pairs.into_iter().find(|(earlier, _, location)| locations[*earlier].overlaps(location)) else {
+        return Ok(());
+    };
+    let why = "have the same bucket and prefix of one account, and a region in common";
+    Err(invalid(format!(
+        "`accounts[{earlier}]` and `accounts[{n}]` {why}: make one entry of them, or give them different `regions`"
+    )))
 }
 
 impl Account {
-    /// `common` is the sweep's `select`.
-    fn location(&self, of: &str, common: Option<&Select>, default_prefix: &str) -> Result<Location, RunError> {
+    fn location(&self, of: &str, common: Option<&Select>, default_prefix: &str) -> Result<Location> {
         let target = Target { role_arn: self.role_arn.clone(), external_id: self.external_id.clone() };
         require(is_account(&self.account), format_args!("{of}account"), "is not an account's id of 12 digits, in quotes")?;
         check_target(of, &target)?;
@@ -184,10 +161,7 @@ impl Account {
                 let excluded = common.into_iter().flat_map(|common| common.exclude.iter().cloned());
                 Select { exclude: own.exclude.iter().cloned().chain(excluded).collect(), ..own.clone() }
             }
-            (None, Some(common)) => {
-                common.check_conditions("select")?;
-                common.clone()
-            }
+            (None, Some(common)) => common.check_conditions("select").map(|()| common.clone())?,
             (None, None) => {
                 return Err(invalid(format!("`{of}select` is missing, and the sweep has no `select` for all accounts")));
             }
@@ -195,58 +169,41 @@ impl Account {
         if !self.regions.is_empty() {
             select.regions.clone_from(&self.regions);
         }
-        Ok(Location {
-            target: Some(target),
-            bucket: self.bucket.clone(),
-            prefix: self.prefix.as_deref().unwrap_or(default_prefix).to_owned(),
-            select,
-            bucket_location: None,
-        })
+        let prefix = self.prefix.as_deref().unwrap_or(default_prefix).to_owned();
+        Ok(Location { target: Some(target), bucket: self.bucket.clone(), prefix, select, bucket_location: None })
     }
 }
 
 impl Select {
     /// `of` is the path of the object, such as `select.`.
-    fn check(&self, of: &str) -> Result<(), RunError> {
-        let list = |field: &str, list: &[String], max: usize| {
-            require(list.len() <= max, format_args!("{of}{field}"), format_args!("must be a list of at most {max}"))
-        };
-        list("stacks", &self.stacks, MAX_STACKS)?;
-        let are_names = self.stacks.iter().all(|stack| is_stack_name(stack));
-        require(are_names, format_args!("{of}stacks"), "has an element that is not a stack's name; patterns go into `names`")?;
-        for (field, globs) in [("names", &self.names), ("exclude", &self.exclude)] {
-            list(field, globs, MAX_LIST)?;
-            require(
-                globs.iter().all(|glob| is_glob(glob)),
-                format_args!("{of}{field}"),
-                "has an element that is not a pattern: letters, digits, hyphens and ~, with * and ?",
-            )?;
-        }
+    fn check(&self, of: &str) -> Result<()> {
+        const PATTERN: &str = "a pattern: letters, digits, hyphens and ~, with * and ?";
+        check_list(of, "stacks", &self.stacks, MAX_STACKS, is_stack_name, "a stack's name; patterns go into `names`")?;
+        check_list(of, "names", &self.names, MAX_LIST, is_glob, PATTERN)?;
+        check_list(of, "exclude", &self.exclude, MAX_LIST, is_glob, PATTERN)?;
         check_regions(of, &self.regions)?;
-        require(
-            self.due_tag.as_deref().is_none_or(is_tag_key),
-            format_args!("{of}dueTag"),
-            "is not a tag's key such as teardown-after",
-        )?;
+        let due_tag = self.due_tag.as_deref().is_none_or(is_tag_key);
+        require(due_tag, format_args!("{of}dueTag"), "is not a tag's key such as teardown-after")?;
         let limit = self.limit.is_none_or(|limit| (1..=MAX_STACKS).contains(&limit));
         require(limit, format_args!("{of}limit"), format_args!("must be from 1 to {MAX_STACKS}"))
     }
 
     /// Without this check, a forgotten condition would choose every stack. `field` is where the conditions are.
-    fn check_conditions(&self, field: &str) -> Result<(), RunError> {
+    fn check_conditions(&self, field: &str) -> Result<()> {
         let has_any = !self.stacks.is_empty() || !self.names.is_empty() || self.older_than.is_some() || self.due_tag.is_some();
-        require(
-            has_any,
-            field,
-            r#"chooses every stack. Add `stacks`, `names`, `olderThan` or `dueTag`; all stacks are "names": ["*"]"#,
-        )
+        let fix = r#"chooses every stack. Add `stacks`, `names`, `olderThan` or `dueTag`; all stacks are "names": ["*"]"#;
+        require(has_any, field, fix)
     }
 }
 
-fn check_regions(of: &str, regions: &[String]) -> Result<(), RunError> {
-    let field = format_args!("{of}regions");
-    require(regions.len() <= MAX_LIST, field, format_args!("must be a list of at most {MAX_LIST}"))?;
-    require(regions.iter().all(|region| is_region(region)), field, "has an element that is not a region's name such as us-west-2")
+fn check_regions(of: &str, regions: &[String]) -> Result<()> {
+    check_list(of, "regions", regions, MAX_LIST, is_region, "a region's name such as us-west-2")
+}
+
+fn check_list(of: &str, field: &str, list: &[String], max: usize, is_one: fn(&str) -> bool, one: &str) -> Result<()> {
+    let field = format_args!("{of}{field}");
+    require(list.len() <= max, field, format_args!("must be a list of at most {max}"))?;
+    require(list.iter().all(|element| is_one(element)), field, format_args!("has an element that is not {one}"))
 }
 
 fn is_glob(glob: &str) -> bool {

@@ -11,10 +11,8 @@ use super::due::Due;
 use super::order::{self, Edge};
 use super::tree::{Facts, Reads, Tree, normal};
 use super::{RECORD_VERSION, Select, Sweep};
-use crate::keys::root_of;
 use crate::page::day_and_time;
-use crate::request::{is_region, is_stack_name};
-use crate::{Millis, RunError, RunResult, glob, importers, text};
+use crate::{Millis, Result, RunError, RunResult, glob, importers, is_region, is_stack_name, root_of, text};
 
 /// The forecast for the teardown of a chosen stack.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,25 +30,20 @@ pub struct Forecast {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Selection {
-    /// [`RECORD_VERSION`] of the release that wrote it.
     pub record_version: u64,
     /// ARN of the sweep's execution, which the selection belongs to.
     pub execution: String,
     /// The chosen stacks, with consumers before their producers.
     pub chosen: Vec<Chosen>,
-    /// All other stacks.
     pub excluded: Vec<Excluded>,
     /// Warnings for the report, about cycles of reads and about states that could not be read.
     pub warnings: Vec<String>,
 }
 
-/// A chosen stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Chosen {
-    /// The stack.
     pub stack: String,
-    /// Its region.
     pub region: String,
     /// The group of stacks that are connected by reads.
     pub group: usize,
@@ -60,7 +53,6 @@ pub struct Chosen {
     pub after: Vec<usize>,
     /// When each of its states was last written, by stack. If a state is written later, the stack is not torn down.
     pub written: BTreeMap<String, Option<Millis>>,
-    /// The forecast for its teardown.
     pub forecast: Forecast,
 }
 
@@ -80,30 +72,19 @@ pub struct Excluded {
 
 /// Why a stack was not chosen, besides the errors of a teardown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub enum ExclusionReason {
-    /// Neither `stacks` nor `names` names it.
+enum ExclusionReason {
     NotNamed,
-    /// `exclude` matches it.
     Excluded,
-    /// The request does not name its region.
     OtherRegion,
-    /// Its state was written too recently, or has no time.
     TooYoung,
-    /// It is not due, or it has no due date that can be read.
     NotDue,
-    /// More were chosen than `limit`.
     OverLimit,
 }
 
 impl Excluded {
     fn new(tree: &Tree, code: &str, reason: &str) -> Excluded {
-        Excluded {
-            stack: text::display(&tree.stack),
-            region: text::display(&tree.region),
-            code: code.to_owned(),
-            reason: text::cut(reason, 400),
-        }
+        let (stack, region) = (text::display(&tree.stack), text::display(&tree.region));
+        Excluded { stack, region, code: code.to_owned(), reason: text::cut(reason, 400) }
     }
 
     fn why(tree: &Tree, why: ExclusionReason, reason: &str) -> Excluded {
@@ -149,7 +130,7 @@ fn check_conditions(tree: &Tree, select: &Select, named: bool, excluded: bool, n
     if !is_region(&tree.region) || !is_stack_name(&tree.stack) {
         let message = "its key has no valid stack name or no valid region. If the state names no region, tear the stack down by \
                        itself, with `region`";
-        return Err(Excluded::refused(tree, &RunError::new(RunResult::InvalidRequest, message)));
+        return Err(Excluded::refused(tree, &RunResult::InvalidRequest.because(message)));
     }
     if !select.regions.is_empty() && !select.regions.contains(&tree.region) {
         return why(ExclusionReason::OtherRegion, "`regions` does not list its region");
@@ -159,19 +140,16 @@ fn check_conditions(tree: &Tree, select: &Select, named: bool, excluded: bool, n
         return Err(Excluded::refused(tree, why));
     }
     if facts.nested || tree.stack.contains('~') {
-        let run_error = RunError::new(RunResult::NestedChild, "it is nested in another stack, whose state does not exist");
+        let run_error = RunResult::NestedChild.because("it is nested in another stack, whose state does not exist");
         return Err(Excluded::refused(tree, &run_error));
     }
     if let Some(age) = select.older_than {
-        match facts.last_modified {
-            None => return why(ExclusionReason::TooYoung, "its state does not say when it was written"),
-            Some(at) if now.saturating_sub(at) < age.saturating_mul(1000) => {
-                return why(
-                    ExclusionReason::TooYoung,
-                    &format!("it was deployed on {} UTC, which is not long enough ago", day_and_time(at)),
-                );
-            }
-            Some(_) => {}
+        let Some(at) = facts.last_modified else {
+            return why(ExclusionReason::TooYoung, "its state does not say when it was written");
+        };
+        if now.saturating_sub(at) < age.saturating_mul(1000) {
+            let reason = format!("it was deployed on {} UTC, which is not long enough ago", day_and_time(at));
+            return why(ExclusionReason::TooYoung, &reason);
         }
     }
     if let Some(tag) = &select.due_tag {
@@ -191,7 +169,7 @@ pub fn settle(
     sweep: &Sweep,
     select: &Select,
     trees: &[Tree],
-    judged: Vec<(usize, Result<Forecast, RunError>)>,
+    judged: Vec<(usize, Result<Forecast>)>,
     mut excluded: Vec<Excluded>,
 ) -> Selection {
     let mut forecasts: BTreeMap<usize, Forecast> = BTreeMap::new();
@@ -210,7 +188,7 @@ pub fn settle(
         let shown = names(trees, &cycle);
         for n in cycle {
             forecasts.remove(&n);
-            let run_error = RunError::new(RunResult::CircularDependency, format!("these import from one another: {shown}"));
+            let run_error = RunResult::CircularDependency.because(format!("these import from one another: {shown}"));
             excluded.push(Excluded::refused(&trees[n], &run_error));
         }
     }
@@ -226,18 +204,15 @@ pub fn settle(
     while let Some((importer, n)) = strong.iter().find(|(a, b)| !forecasts.contains_key(a) && forecasts.contains_key(b)) {
         forecasts.remove(n);
         let message = format!("{} in {} imports from it and stays", trees[*importer].stack, trees[*importer].region);
-        excluded.push(Excluded::refused(&trees[*n], &RunError::new(RunResult::ActiveImports, message)));
+        excluded.push(Excluded::refused(&trees[*n], &RunResult::ActiveImports.because(message)));
     }
 
     // A weak read sets the order, unless it closes a cycle.
     let all: Vec<Edge> = edges.iter().map(|(edge, _)| *edge).collect();
     let all = among(&all, &forecasts);
     let cycles = order::cycles(&all);
-    warnings.extend(
-        cycles
-            .iter()
-            .map(|cycle| format!("these read from one another, so weak reads do not order them: {}", names(trees, cycle))),
-    );
+    let unordered = "these read from one another, so weak reads do not order them";
+    warnings.extend(cycles.iter().map(|cycle| format!("{unordered}: {}", names(trees, cycle))));
     let in_one = |(a, b): &Edge| cycles.iter().any(|cycle| cycle.contains(a) && cycle.contains(b));
     let strong: BTreeSet<Edge> = strong.into_iter().collect();
     let kept: Vec<Edge> = all.into_iter().filter(|edge| strong.contains(edge) || !in_one(edge)).collect();
@@ -272,7 +247,6 @@ pub fn settle(
 }
 
 impl Selection {
-    /// How many groups of connected stacks there are.
     pub fn groups(&self) -> usize {
         self.chosen.iter().map(|chosen| chosen.group + 1).max().unwrap_or(0)
     }
@@ -315,20 +289,13 @@ fn withheld(trees: &[Tree]) -> Option<RunError> {
 /// Warnings about stacks that stay and whose imports are unknown.
 fn unreadable(trees: &[Tree], chosen: &BTreeMap<usize, Forecast>) -> Vec<String> {
     let unreadable = trees.iter().enumerate().filter(|(n, tree)| tree.reads.odd && !chosen.contains_key(n));
-    let says = |tree: &Tree| {
-        format!(
-            "{} in {} could not be read, so Ebb does not know what it imports",
-            text::display(&tree.stack),
-            text::display(&tree.region)
-        )
-    };
-    unreadable.take(20).map(|(_, tree)| says(tree)).collect()
+    let says = |(n, _)| format!("{} could not be read, so Ebb does not know what it imports", names(trees, &[n]));
+    unreadable.take(20).map(says).collect()
 }
 
 fn names(trees: &[Tree], of: &[usize]) -> String {
-    let shown: Vec<String> =
-        of.iter().take(12).map(|n| format!("{} in {}", text::display(&trees[*n].stack), trees[*n].region)).collect();
-    shown.join(", ")
+    let name = |&n: &usize| text::display(&format!("{} in {}", trees[n].stack, trees[n].region));
+    of.iter().take(12).map(name).collect::<Vec<_>>().join(", ")
 }
 
 #[cfg(test)]

@@ -1,12 +1,9 @@
 //! The summary of a sweep: one output for the execution, and a report for each location.
 
-use std::ops::AddAssign;
-
 use serde::{Deserialize, Serialize};
 
-use self::stack::left_first;
 use super::Sweep;
-use super::group::{Row, Status};
+use super::group::Status;
 use super::payload::Selected;
 use super::select::Excluded;
 use crate::RunResult;
@@ -24,7 +21,8 @@ pub use stack::{NoResult, StackEnd, StackPlan, StackReport};
 const MAX_OUTPUT: usize = 16 * 1024;
 
 /// The output of a sweep's execution, which is also the Cause of a failed one.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SweepOutput {
@@ -34,10 +32,8 @@ pub struct SweepOutput {
     #[serde(default)]
     pub exit_code: u8,
     /// The sweep's id. `None` when Ebb refused the request before it made a sweep.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sweep_id: Option<String>,
     /// Its name.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Whether it was a dry run.
     #[serde(default)]
@@ -59,9 +55,9 @@ pub struct SweepOutput {
     pub message: String,
     /// What to do next.
     #[serde(default)]
+    #[serialize_always]
     pub next_step: Option<String>,
     /// How long the sweep would take, according to a dry run.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub estimate: Option<Estimate>,
     /// The locations, those that could not be read first.
     #[serde(default)]
@@ -79,12 +75,11 @@ pub struct SweepOutput {
     #[serde(default, skip_serializing_if = "More::is_empty")]
     pub more: More,
     /// The error of a function or a state machine that crashed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub crash: Option<crate::crash::Crash>,
 }
 
 /// How many stacks ended how.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, derive_more::AddAssign)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default)]
 pub struct Counts {
@@ -119,38 +114,25 @@ pub struct Estimate {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SweepReport {
-    /// The format.
     pub record_version: u64,
-    /// The sweep.
     pub sweep_id: String,
-    /// Its name.
     pub name: String,
-    /// ARN of its execution.
     pub execution: String,
-    /// Whether it was a dry run.
     pub dry_run: bool,
-    /// How the location ended.
     pub result: RunResult,
-    /// What happened.
     pub message: String,
-    /// What to do next.
     pub next_step: String,
-    /// The account of the stacks.
     pub account: String,
-    /// How many stacks ended how.
     pub counts: Counts,
     /// The chosen stacks, in the order of their teardowns.
     pub stacks: Vec<StackReport>,
-    /// The stacks that were not chosen.
     pub excluded: Vec<Excluded>,
-    /// Warnings.
     pub warnings: Vec<String>,
     #[serde(skip)]
     started_at: crate::Millis,
 }
 
 impl SweepOutput {
-    /// The output of a sweep that has ended.
     pub fn of(sweep: &Sweep, locations: &[LocationOutcome]) -> Self {
         let mut counts = Counts::default();
         locations.iter().for_each(|location| counts += Counts::of(location));
@@ -158,7 +140,8 @@ impl SweepOutput {
         let unreadable = unread.len();
         let locations_first_unread = unread.into_iter().chain(read);
         let reports: Vec<LocationReport> = locations_first_unread.map(|location| LocationReport::of(sweep, location)).collect();
-        let stacks = left_first(locations.iter().flat_map(|location| StackReport::all(sweep, location)).collect());
+        let mut stacks: Vec<StackReport> = locations.iter().flat_map(|location| StackReport::all(sweep, location)).collect();
+        stacks.sort_by_key(StackReport::is_done);
         let plans = Plans::of(sweep, &stacks);
         let result = match sweep.dry_run {
             // If stacks were chosen and only the report is missing, something may have been deleted.
@@ -166,7 +149,6 @@ impl SweepOutput {
             dry_run => result(dry_run, &counts, unreadable),
         };
         let mut output = SweepOutput {
-            exit_code: result.exit_code(),
             sweep_id: Some(sweep.sweep_id.clone()),
             name: Some(sweep.name.clone()),
             dry_run: sweep.dry_run,
@@ -188,33 +170,12 @@ impl SweepOutput {
         output
     }
 
-    /// An output with nothing but a result and a message.
     pub fn new(result: RunResult, message: impl Into<String>) -> Self {
-        SweepOutput {
-            result,
-            exit_code: result.exit_code(),
-            sweep_id: None,
-            name: None,
-            dry_run: false,
-            counts: Counts::default(),
-            unreadable: 0,
-            guarded: 0,
-            partly: 0,
-            message: message.into(),
-            next_step: None,
-            estimate: None,
-            locations: Vec::new(),
-            stacks: Vec::new(),
-            excluded: Vec::new(),
-            selections: Vec::new(),
-            more: More::new(),
-            crash: None,
-        }
+        SweepOutput { result, exit_code: result.exit_code(), message: message.into(), ..SweepOutput::default() }
     }
 }
 
 impl SweepReport {
-    /// The report of a location whose objects could be read.
     pub fn of(sweep: &Sweep, location: &LocationOutcome) -> Option<Self> {
         let (selection, _) = location.read.as_ref()?;
         let counts = Counts::of(location);
@@ -239,7 +200,6 @@ impl SweepReport {
         })
     }
 
-    /// The report as a page for people.
     pub fn page(&self) -> String {
         page::page(self)
     }
@@ -250,32 +210,18 @@ impl Counts {
         let Selected { chosen, excluded, .. } = location.selected;
         let mut counts = Counts { chosen, excluded, ..Counts::default() };
         let rows = location.read.iter().flat_map(|(_, groups)| groups).flat_map(|group| &group.stacks);
-        let known = rows.map(|row| counts.add(row)).count();
-        // A group without a record was not started, or its record is lost. A person has to check this.
-        counts.waiting += chosen.saturating_sub(known);
-        counts
-    }
-
-    fn add(&mut self, row: &Row) {
-        match (&row.status, &row.result) {
-            (Status::Blocked, _) => self.blocked += 1,
-            (Status::Ended, Some(result)) if result.result == RunResult::DryRun => self.planned += 1,
-            (Status::Ended, Some(result)) if result.is_gone() => self.deleted += 1,
-            (Status::Ended, _) => self.failed += 1,
-            (Status::Waiting | Status::Running, _) => self.waiting += 1,
+        for row in rows {
+            match (&row.status, &row.result) {
+                (Status::Blocked, _) => counts.blocked += 1,
+                (Status::Ended, Some(result)) if result.result == RunResult::DryRun => counts.planned += 1,
+                (Status::Ended, Some(result)) if result.is_gone() => counts.deleted += 1,
+                (Status::Ended, _) => counts.failed += 1,
+                (Status::Waiting | Status::Running, _) => {}
+            }
         }
-    }
-}
-
-impl AddAssign for Counts {
-    fn add_assign(&mut self, other: Counts) {
-        self.chosen += other.chosen;
-        self.deleted += other.deleted;
-        self.planned += other.planned;
-        self.failed += other.failed;
-        self.blocked += other.blocked;
-        self.waiting += other.waiting;
-        self.excluded += other.excluded;
+        // These include the stacks of a group without a record. It was not started, or its record is lost.
+        counts.waiting = chosen.saturating_sub(counts.blocked + counts.planned + counts.deleted + counts.failed);
+        counts
     }
 }
 
@@ -331,8 +277,8 @@ impl Estimate {
 /// Stacks that the request does not name come last, because they are the least important.
 fn excluded(locations: &[LocationOutcome]) -> Vec<Excluded> {
     let all = locations.iter().filter_map(|location| location.read.as_ref()).flat_map(|(selection, _)| &selection.excluded);
-    let (unnamed, mut list): (Vec<Excluded>, Vec<Excluded>) = all.cloned().partition(|excluded| excluded.code == "NotNamed");
-    list.extend(unnamed);
+    let mut list: Vec<Excluded> = all.cloned().collect();
+    list.sort_by_key(|excluded| excluded.code == "NotNamed");
     list
 }
 

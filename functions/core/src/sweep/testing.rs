@@ -8,8 +8,7 @@ use super::group::Group;
 use super::select::{Forecast, Selection, pick, settle};
 use super::tree::{ListedState, Tree, trees};
 use super::{BucketLocation, Location, Select, Sweep};
-use crate::state::Layout;
-use crate::{RunError, RunResult};
+use crate::{Layout, RunError, RunResult};
 
 pub(super) const NOW: u64 = 1_786_786_212_123;
 pub(super) const REGION: &str = "us-east-1";
@@ -55,7 +54,7 @@ impl Stack {
     /// With a state that cannot be read from the bucket.
     pub(super) fn withheld(mut self, run_result: RunResult) -> Stack {
         let key = format!("cdkd/{}/{}/state.json", self.name, self.region);
-        self.withheld = Some(RunError::new(run_result, format!("GetObject of {key}: no")));
+        self.withheld = Some(run_result.because(format!("GetObject of {key}: no")));
         self
     }
 

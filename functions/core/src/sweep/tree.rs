@@ -3,42 +3,32 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::due::Due;
-use crate::keys::root_of;
-use crate::state::{Import, Layout, StateDoc, imports_of};
-use crate::{Millis, RunError, StateSummary, text};
+use crate::state::{Import, imports_of};
+use crate::{Layout, Millis, Result, RunError, StateDoc, StateSummary, root_of, text};
 
-/// A state as the listing found it.
 #[derive(Clone, Debug)]
 pub struct ListedState {
     /// The stack, `{parent}~{logicalId}` for a nested one.
     pub stack: String,
     /// Its region. `None` when neither the key nor the state has it.
     pub region: Option<String>,
-    /// The facts in its state, or why it cannot be read.
-    pub facts: Result<Facts, RunError>,
-    /// Its reads of other stacks.
+    pub facts: Result<Facts>,
     pub reads: Reads,
 }
 
 /// What a selection needs to know about a state. It has no property values except a due date.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
-    /// Whether the state names a parent.
     pub nested: bool,
-    /// Whether the CDK app sets `terminationProtection`.
     pub termination_protection: bool,
-    /// When the state was last written.
     pub last_modified: Option<Millis>,
-    /// When it is due, by the tag that the sweep names.
     pub due: Due,
     /// Whether it has outputs, which other stacks may import.
     pub exports: bool,
 }
 
-/// The reads of other stacks, as far as they are known.
 #[derive(Clone, Debug, Default)]
 pub struct Reads {
-    /// The known reads.
     pub known: BTreeSet<Read>,
     /// Why one of the states could not be read from the bucket. It may import from any stack.
     pub withheld: Option<RunError>,
@@ -46,20 +36,8 @@ pub struct Reads {
     pub odd: bool,
 }
 
-impl Reads {
-    fn and(self, other: Reads) -> Reads {
-        Reads {
-            known: self.known.into_iter().chain(other.known).collect(),
-            withheld: self.withheld.or(other.withheld),
-            odd: self.odd || other.odd,
-        }
-    }
-}
-
-/// A read of another stack's value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Read {
-    /// The stack that is read.
     pub stack: String,
     /// Its region, trimmed and in lower case.
     pub region: String,
@@ -86,7 +64,6 @@ impl ListedState {
         }
     }
 
-    /// The same from the summary of a state.
     pub fn new(stack: String, region: Option<String>, summary: &StateSummary, due_tag: Option<&str>) -> ListedState {
         let strong = Read::all(summary.imports.iter().cloned(), true);
         let known = strong.chain(Read::all(summary.output_reads.iter().cloned(), false)).collect();
@@ -104,7 +81,6 @@ impl ListedState {
         self.facts.as_ref().ok().and_then(|facts| facts.last_modified)
     }
 
-    /// A state that could not be read from the bucket.
     pub fn unreadable(stack: String, region: Option<String>, why: RunError) -> ListedState {
         ListedState { stack, region, facts: Err(why.clone()), reads: Reads { withheld: Some(why), ..Reads::default() } }
     }
@@ -124,50 +100,42 @@ impl Read {
 /// A stack with all its nested stacks.
 #[derive(Clone, Debug)]
 pub struct Tree {
-    /// The root stack.
     pub stack: String,
     /// Its region; empty when it is not known.
     pub region: String,
     /// The facts in all its states together, or why the root's state cannot be read.
-    pub facts: Result<Facts, RunError>,
-    /// Their reads of other stacks.
+    pub facts: Result<Facts>,
     pub reads: Reads,
     /// When each of its states was last written, by stack. `None` when a state has no time or cannot be read.
     pub written: BTreeMap<String, Option<Millis>>,
 }
 
 /// The trees of a listing, by name and region. A nested stack without a root becomes a tree, too.
-pub fn trees(listed: Vec<ListedState>) -> Vec<Tree> {
-    let roots: BTreeSet<(String, String)> = listed
-        .iter()
-        .filter(|s| !s.stack.contains('~'))
-        .map(|s| (s.stack.clone(), s.region.clone().unwrap_or_default()))
-        .collect();
+pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {
+    // The roots are first, so that their nested stacks find them.
+    listed.sort_by_key(|state| state.stack.contains('~'));
     let mut trees: BTreeMap<(String, String), Tree> = BTreeMap::new();
-    let mut children = Vec::new();
-    for listed in listed {
-        let region = listed.region.clone().unwrap_or_default();
-        let root = (root_of(&listed.stack).to_owned(), region.clone());
-        if listed.stack.contains('~') && roots.contains(&root) {
-            children.push((root, listed));
-        } else {
-            let key = (listed.stack.clone(), region.clone());
-            let written = BTreeMap::from([(listed.stack.clone(), listed.last_modified())]);
-            trees.insert(key, Tree { stack: listed.stack, region, facts: listed.facts, reads: listed.reads, written });
-        }
-    }
-    for (root, child) in children {
-        let Some(tree) = trees.get_mut(&root) else { continue };
-        tree.written.insert(child.stack.clone(), child.last_modified());
-        tree.reads = std::mem::take(&mut tree.reads).and(child.reads);
-        match (&mut tree.facts, child.facts) {
+    for state in listed {
+        let region = state.region.clone().unwrap_or_default();
+        let root = (root_of(&state.stack).to_owned(), region.clone());
+        let Some(tree) = trees.get_mut(&root).filter(|_| state.stack.contains('~')) else {
+            let written = BTreeMap::from([(state.stack.clone(), state.last_modified())]);
+            let ListedState { stack, facts, reads, .. } = state;
+            trees.insert((stack.clone(), region.clone()), Tree { stack, region, facts, reads, written });
+            continue;
+        };
+        tree.written.insert(state.stack.clone(), state.last_modified());
+        tree.reads.known.extend(state.reads.known);
+        tree.reads.withheld = tree.reads.withheld.take().or(state.reads.withheld);
+        tree.reads.odd |= state.reads.odd;
+        match (&mut tree.facts, state.facts) {
             (Ok(tree), Ok(facts)) => {
                 tree.last_modified = tree.last_modified.max(facts.last_modified);
                 tree.due = std::mem::take(&mut tree.due).and(facts.due);
                 tree.exports |= facts.exports;
             }
             // A nested stack that cannot be read does not exclude the tree, but its tags are unknown.
-            (Ok(tree), Err(_)) => tree.due = Due::Never(format!("the state of {} cannot be read", text::display(&child.stack))),
+            (Ok(tree), Err(_)) => tree.due = Due::Never(format!("the state of {} cannot be read", text::display(&state.stack))),
             (Err(_), _) => {}
         }
     }

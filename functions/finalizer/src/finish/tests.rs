@@ -6,11 +6,10 @@ use std::collections::BTreeMap;
 
 use ebb_core::ports::provider::response_keys;
 use ebb_core::progress::Protection;
-use ebb_core::record::{ResourceRecord, StateDigests};
-use ebb_core::state::Layout;
-use ebb_core::{Code, StackKey, StateDoc, Status, TaskOutcome, TaskResult};
+use ebb_core::record::StateDigests;
+use ebb_core::text::digest;
+use ebb_core::{Code, Layout, ResourceRecord, StackKey, StateDoc, Status, TaskOutcome, TaskResult};
 use ebb_store::reconcile::trimmed;
-use ebb_store::state_file::digest;
 use serde_json::{Value, json};
 
 use super::*;

@@ -1,12 +1,9 @@
 //! What to do next: for the run, with the exact input to start with; for a resource, by its code.
 
-use ebb_core::ports::provider::is_custom_resource;
-use ebb_core::record::{ResourceRecord, RunRecord};
-use ebb_core::{Code, Run, RunResult, Status, text};
+use ebb_core::{Code, ResourceRecord, Run, RunRecord, RunResult, Status, is_custom_resource, text};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-/// What a person does after a run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Advice {
     /// What to do, the most important first.
@@ -15,17 +12,13 @@ pub(crate) struct Advice {
     pub(crate) inputs: Vec<NextInput>,
 }
 
-/// An input to start a teardown with, ready to paste.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct NextInput {
-    /// What it does.
     pub effect: &'static str,
-    /// The input.
     pub input: Value,
 }
 
 impl Advice {
-    /// What to do after a run with this result.
     pub(crate) fn of(record: &RunRecord, result: RunResult) -> Self {
         let run = &record.run;
         let input = |effect, more: &[&str]| Some(NextInput { effect, input: next_input(run, more)? });
@@ -46,14 +39,7 @@ impl Advice {
                 advice.steps = vec!["start the teardown".to_owned()];
                 advice.inputs.extend(input("To delete the stack", &[]));
             }
-            RunResult::Partial
-            | RunResult::Interrupted
-            | RunResult::LockLost
-            | RunResult::StateConflict
-            | RunResult::RunRecordLost
-            | RunResult::LedgerNotDeletable
-            | RunResult::LockError
-            | RunResult::Error => advice.inputs.extend(input("To continue", &[])),
+            _ if result.outcome() != "refused" => advice.inputs.extend(input("To continue", &[])),
             _ => {}
         }
         let open = record.resources.values().filter(|row| row.is_being_deleted()).count();
@@ -89,10 +75,7 @@ fn next_input(run: &Run, more: &[&str]) -> Option<Value> {
     if let Some(target) = &run.target {
         input["target"] = json!(target.without_external_id());
     }
-    if let Value::Object(options) = json!(run.options) {
-        let set = options.into_iter().filter(|(_, value)| *value != false && *value != 0);
-        set.for_each(|(name, value)| input[name] = value);
-    }
+    run.options.given().for_each(|(name, value)| input[name] = value);
     more.iter().for_each(|name| input[*name] = true.into());
     let plain =
         [&run.stack, &run.region, &run.bucket, &run.prefix].iter().all(|name| name.is_empty() || text::ascii(name) == **name);

@@ -1,33 +1,26 @@
 //! What is still in AWS although nothing failed. After a complete teardown, the state is deleted, so only the report names it.
 
-use ebb_core::record::RunRecord;
-use ebb_core::{Code, RunResult, Status, text};
+use ebb_core::{Code, RunRecord, RunResult, Status, text};
 use serde::Serialize;
 
 use crate::unprotected::{WHAT, is_unprotected};
 
-/// Something that is still in AWS.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub struct Leftover {
     /// `retained`, `shared`, `orphan`, `pendingDeletion`, `deregistered`, `underWay`, `unprotected` or `note`.
     pub kind: &'static str,
     /// `stack/LogicalId`.
     pub id: String,
-    /// Its type, when it is known.
     #[serde(rename = "type", skip_serializing_if = "String::is_empty")]
     pub resource_type: String,
-    /// Its physical id, when it is known.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub physical_id: String,
-    /// What a person should know about it.
     pub what: String,
-    /// The command that cancels its deletion.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
 }
 
-/// Everything that is still in AWS after the run.
 pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
     if record.run.dry_run {
         return Vec::new();
@@ -37,14 +30,8 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
     let mut left = Vec::new();
     for (id, row) in &record.resources {
         let mut add = |kind, what: String, command| {
-            left.push(Leftover {
-                kind,
-                id: text::display(id),
-                resource_type: text::display(&row.resource_type),
-                physical_id: text::display(&row.physical_id),
-                what,
-                command,
-            });
+            let [id, resource_type, physical_id] = [id, &row.resource_type, &row.physical_id].map(|name| text::display(name));
+            left.push(Leftover { kind, id, resource_type, physical_id, what, command });
         };
         let message = || row.message.as_deref().map(text::display).unwrap_or_default();
         match (row.status, row.resource_type.as_str()) {
@@ -73,14 +60,9 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
             add("note", text::display(note), None);
         }
     }
-    left.extend(record.orphans.iter().map(|id| Leftover {
-        kind: "orphan",
-        id: text::display(id),
-        resource_type: String::new(),
-        physical_id: String::new(),
-        what: format!("an earlier rollback left it in AWS, and this run did not delete it; {state}"),
-        command: None,
-    }));
+    let what = format!("an earlier rollback left it in AWS, and this run did not delete it; {state}");
+    let orphan = Leftover { kind: "orphan", what, ..Leftover::default() };
+    left.extend(record.orphans.iter().map(|id| Leftover { id: text::display(id), ..orphan.clone() }));
     left
 }
 

@@ -1,7 +1,6 @@
 //! Tests reports and events with long texts, unusual names and many resources.
 
-use ebb_core::record::{ResourceRecord, RunRecord};
-use ebb_core::{Reason, Status};
+use ebb_core::{Reason, ResourceRecord, RunRecord, Status};
 use ebb_store::event_log::write_stream;
 
 use super::Report;

@@ -9,119 +9,87 @@ mod page;
 mod resource;
 mod timeline;
 
-use ebb_core::output::ReportFiles;
-use ebb_core::ports::{Bucket, BucketErrorKind, Put, When};
-use ebb_core::record::{Counts, RunRecord};
-use ebb_core::{Millis, Options, RunResult, links, text};
+pub(crate) use advice::Advice;
+pub use advice::NextInput;
+use ebb_core::record::Counts;
+use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, ReportFiles, RunRecord, RunResult, When, links, text};
+pub use leftovers::Leftover;
+pub use resource::ResourceReport;
 use serde::{Serialize, Serializer};
 
 pub use crate::forecast::Forecast;
-pub(crate) use advice::Advice;
-pub use advice::NextInput;
-pub use leftovers::Leftover;
-pub use resource::ResourceReport;
-pub(crate) use resource::name_in;
+use crate::verdict::end_of;
 
-/// The report's format.
 const REPORT_VERSION: u32 = 1;
 
-/// What a run did.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
-    /// The report's format.
     pub report_version: u32,
-    /// How the run ended.
     pub result: RunResult,
     /// cdkd's exit code: 0 complete, 1 refused, 2 not complete, 130 interrupted.
     pub exit_code: u8,
-    /// What happened.
     pub message: String,
     /// What to do next, the most important first.
     pub next_steps: Vec<String>,
     /// Inputs to start the next teardown with.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub next_inputs: Vec<NextInput>,
-    /// The number of resources by result.
     pub counts: Counts,
-    /// The run and its stack.
     pub run: RunInfo,
     /// When the first step was planned.
     #[serde(serialize_with = "iso")]
     pub started_at: Millis,
-    /// When the result was written.
     #[serde(serialize_with = "iso")]
     pub ended_at: Millis,
     /// How long that took, in milliseconds.
     pub duration_ms: u64,
-    /// The number of waves.
     pub waves: u64,
-    /// The number of executions of `ebb-drive`.
     pub drives: u32,
     /// What is still in AWS on purpose, or for some time.
     pub leftovers: Vec<Leftover>,
-    /// Warnings.
     pub warnings: Vec<String>,
-    /// The state files, and whether they were removed.
     pub states: Vec<StateReport>,
-    /// The plan of a dry run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub plan: Option<Forecast>,
     /// Every resource, in the order in which their deletes began.
     pub resources: Vec<ResourceReport>,
 }
 
-/// The run and its stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RunInfo {
-    /// The run's id.
     pub run_id: String,
-    /// The execution's ARN.
     pub execution: String,
-    /// The owner in the run's locks.
     pub lock_owner: String,
-    /// The stack.
     pub stack: String,
-    /// Its region.
     pub region: String,
-    /// Its account.
     pub account: String,
-    /// The state bucket.
     pub bucket: String,
-    /// The state prefix.
     pub prefix: String,
-    /// The target role of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub role: Option<String>,
-    /// Whether it was a dry run.
     pub dry_run: bool,
-    /// The options of the request.
     pub options: Options,
 }
 
-/// A state file of the run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct StateReport {
-    /// Its stack.
     pub stack: String,
-    /// Whether it was deleted, with the other files of the stack.
     pub removed: bool,
 }
 
 impl Report {
     /// The report of a run. Its texts are safe to display.
     pub fn of(record: &RunRecord, forecast: Option<&Forecast>) -> Report {
-        let ended = record.ended.as_ref();
-        let result = ended.map_or(RunResult::Error, |ended| ended.result);
-        let ended_at = ended.map_or(record.at, |ended| ended.at);
+        let (result, ended_at, message) = end_of(record);
         let run = &record.run;
         let advice = Advice::of(record, result);
         Report {
             report_version: REPORT_VERSION,
             result,
             exit_code: result.exit_code(),
-            message: ended.and_then(|ended| ended.message.as_deref()).map_or(result.meaning().into(), text::display),
+            message: text::display(message),
             next_steps: advice.steps,
             next_inputs: advice.inputs,
             counts: record.counts(),
@@ -151,12 +119,10 @@ impl Report {
         }
     }
 
-    /// The HTML page.
     pub fn page(&self) -> String {
         page::page(self)
     }
 
-    /// The JSON file.
     fn json(&self) -> Vec<u8> {
         // A report holds texts and numbers only, so it can always be written as JSON.
         let mut body = serde_json::to_vec_pretty(self).unwrap_or_default();
@@ -178,15 +144,13 @@ pub(crate) async fn write(bucket: &dyn Bucket, record: &RunRecord, forecast: Opt
 
 async fn put(bucket: &dyn Bucket, key: String, put: Put) -> Option<String> {
     match bucket.put(&key, put, When::Absent).await {
-        Ok(_) => {}
-        // An earlier finish has written it.
-        Err(error) if error.kind == BucketErrorKind::Precondition => {}
-        Err(error) => {
+        Err(error) if error.kind != BucketErrorKind::Precondition => {
             tracing::warn!(%error, "could not write the report");
-            return None;
+            None
         }
+        // This finish or an earlier one has written it.
+        _ => Some(format!("s3://{}/{key}", bucket.name())),
     }
-    Some(format!("s3://{}/{key}", bucket.name()))
 }
 
 fn iso<S: Serializer>(at: &Millis, serializer: S) -> Result<S::Ok, S::Error> {

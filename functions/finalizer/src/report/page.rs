@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::iter::successors;
 
-use ebb_core::page::{Tone, count, duration, headline, page as whole_page, period, sentence};
-use ebb_core::{Outcome, RunResult, links};
+use ebb_core::page::{Tone, bullets, count, duration, headline, page as whole_page, period, sentence};
+use ebb_core::{RunResult, Status, links};
 use maud::{Markup, html};
 
 use super::resource::short_type;
-use super::{Leftover, Report, ResourceReport, name_in, timeline};
+use super::{Leftover, Report, ResourceReport, timeline};
+use crate::reason::name_in;
 
 /// How many problems, and how many names in one of them, the page shows before it refers to the table of all resources.
 const MAX_PROBLEMS: usize = 40;
@@ -79,7 +80,7 @@ fn problems(report: &Report) -> Vec<Problem<'_>> {
         report.resources.iter().filter(|row| row.is_left()).map(|row| (row.id.as_str(), row)).collect();
     // A blocked resource and a nested stack are left because of another resource.
     let cause = |row: &ResourceReport| {
-        let follows = row.outcome == Some(Outcome::Blocked) || row.resource_type == "AWS::CloudFormation::Stack";
+        let follows = row.outcome == Some(Status::Blocked) || row.resource_type == "AWS::CloudFormation::Stack";
         row.waited_for.as_deref().filter(|by| follows && *by != row.id).and_then(|by| left.get(by).copied())
     };
     let mut problems: Vec<Problem<'_>> = Vec::new();
@@ -113,7 +114,7 @@ fn card(problem: &Problem<'_>, stack: &str, tone: Tone) -> Markup {
             @if let [row] = problem.resources[..] { h3 { (named(row, stack)) } }
             @else {
                 h3 { (count(problem.resources.len(), "resource")) }
-                (list(&problem.resources, stack))
+                (bullets(&problem.resources, MAX_NAMES, |row| named(row, stack)))
             }
             @if let Some(reason) = &first.reason { p { (sentence(reason)) @if let Some(code) = &first.code { " " span.soft { "(" (code) ")" } } } }
             @else if let Some(code) = &first.code { p { (code) } }
@@ -134,21 +135,11 @@ fn named(row: &ResourceReport, stack: &str) -> Markup {
     labelled(row.name(stack), &row.resource_type, &row.physical_id)
 }
 
-/// A resource with its type and physical id, as far as they are known.
 fn labelled(name: &str, resource_type: &str, physical_id: &str) -> Markup {
     html! {
         (name)
         @if !resource_type.is_empty() { " " span.soft { (short_type(resource_type)) } }
         @if !physical_id.is_empty() { " " code.soft { (physical_id) } }
-    }
-}
-
-fn list(rows: &[&ResourceReport], stack: &str) -> Markup {
-    html! {
-        ul {
-            @for row in rows.iter().take(MAX_NAMES) { li { (named(row, stack)) } }
-            @if rows.len() > MAX_NAMES { li { "and " (rows.len() - MAX_NAMES) " more" } }
-        }
     }
 }
 
@@ -169,7 +160,6 @@ fn next(report: &Report) -> Markup {
     }
 }
 
-/// What is still in AWS, grouped by reason.
 fn leftovers(report: &Report) -> Markup {
     let mut groups: BTreeMap<(&str, &str), Vec<&Leftover>> = BTreeMap::new();
     for left in &report.leftovers {
@@ -182,10 +172,7 @@ fn leftovers(report: &Report) -> Markup {
             div.card.note {
                 @if let [left] = group[..] { h3 { (named(left)) } }
                 @else {
-                    ul {
-                        @for left in group.iter().take(MAX_NAMES) { li { (named(left)) } }
-                        @if group.len() > MAX_NAMES { li { "and " (group.len() - MAX_NAMES) " more" } }
-                    }
+                    (bullets(group, MAX_NAMES, |left| named(left)))
                 }
                 p { (sentence(what)) }
                 @for command in group.iter().take(MAX_NAMES).filter_map(|left| left.command.as_ref()) { pre { (command) } }
@@ -233,13 +220,13 @@ fn resources(report: &Report) -> Markup {
 
 fn outcome(row: &ResourceReport) -> &'static str {
     match row.outcome {
-        Some(Outcome::Deleted) if row.already => "did not exist any more",
-        Some(Outcome::Deleted) => "deleted",
-        Some(Outcome::InProgress) => "delete in progress",
-        Some(Outcome::Retained) => "retained",
-        Some(Outcome::Skipped) => "skipped",
-        Some(Outcome::Failed) => "failed",
-        Some(Outcome::Blocked) => "blocked",
+        Some(Status::Deleted) if row.already => "did not exist any more",
+        Some(Status::Deleted) => "deleted",
+        Some(Status::InProgress | Status::InFlight) => "delete in progress",
+        Some(Status::Retained) => "retained",
+        Some(Status::Skipped) => "skipped",
+        Some(Status::Failed) => "failed",
+        Some(Status::Blocked | Status::Waiting) => "blocked",
         None if row.is_left() => "stops the teardown",
         None => "would be deleted",
     }
@@ -247,10 +234,8 @@ fn outcome(row: &ResourceReport) -> &'static str {
 
 fn about(report: &Report) -> Markup {
     let run = &report.run;
-    let options = serde_json::to_value(&run.options).unwrap_or_default();
-    let set = options.as_object().into_iter().flatten().filter(|(_, value)| **value != false && **value != 0);
     let set: Vec<String> =
-        set.map(|(name, value)| if *value == true { name.clone() } else { format!("{name} {value}") }).collect();
+        run.options.given().map(|(name, value)| if value == true { name } else { format!("{name} {value}") }).collect();
     let states = report
         .states
         .iter()

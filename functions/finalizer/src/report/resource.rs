@@ -1,49 +1,35 @@
 //! One resource of a report.
 
-use ebb_core::record::{ResourceRecord, RunRecord};
-use ebb_core::{Millis, Outcome, Status, text};
+use ebb_core::{Millis, ResourceRecord, RunRecord, Status, text};
 use serde::{Serialize, Serializer};
 
-use crate::reason::{advice, reason};
+use crate::reason::{advice, name_in, reason};
 
-/// The result of a resource.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ResourceReport {
     /// `stack/LogicalId`.
     pub id: String,
-    /// Its type.
     #[serde(rename = "type")]
     pub resource_type: String,
-    /// Its physical id, as recorded.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub physical_id: String,
     /// Its result. `None` if it is a dry run that would delete it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub outcome: Option<Outcome>,
-    /// It did not exist any more.
+    pub outcome: Option<Status>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub already: bool,
-    /// Ebb's code, or the error code of AWS.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub code: Option<String>,
     /// The reason. For a blocked resource, what blocks it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// What to do about it.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub next_step: Option<&'static str>,
     /// The last resource that it had to wait for. For a blocked resource, the one that is the cause.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub waited_for: Option<String>,
-    /// When its delete was planned.
-    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "iso")]
+    #[serde(serialize_with = "iso")]
     pub started_at: Option<Millis>,
-    /// When its delete ended.
-    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "iso")]
+    #[serde(serialize_with = "iso")]
     pub ended_at: Option<Millis>,
     /// The time between the two, in milliseconds.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub duration_ms: Option<u64>,
 }
 
@@ -57,8 +43,8 @@ pub(super) fn all(record: &RunRecord) -> Vec<ResourceReport> {
 
 fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
     let planned = record.run.dry_run && row.status == Status::Waiting;
-    let why = reason(row);
-    let message = why.message.map(text::display).or_else(|| match row.status {
+    let (code, message) = reason(row);
+    let message = message.map(text::display).or_else(|| match row.status {
         _ if planned => None,
         Status::Waiting => Some("its delete had not started when the run ended".into()),
         Status::InFlight | Status::InProgress => {
@@ -74,7 +60,7 @@ fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
         physical_id: text::display(&row.physical_id),
         outcome: (!planned).then_some(row.status.outcome()),
         already: row.already,
-        code: why.code.map(text::display),
+        code: code.map(text::display),
         reason: message,
         next_step: advice(row).filter(|_| row.status != Status::Deleted),
         waited_for: row.waited_for.as_deref().map(text::display),
@@ -88,25 +74,18 @@ impl ResourceReport {
     /// Whether a person has something to do about it.
     pub(super) fn is_left(&self) -> bool {
         match self.outcome {
-            Some(outcome) => !matches!(outcome, Outcome::Deleted | Outcome::Retained),
+            Some(outcome) => !matches!(outcome, Status::Deleted | Status::Retained),
             None => self.code.is_some(),
         }
     }
 
-    /// Its name within the stack.
     pub(super) fn name(&self, stack: &str) -> &str {
         name_in(stack, &self.id)
     }
 }
 
-/// A type without the part that all types of AWS have.
 pub(super) fn short_type(resource_type: &str) -> &str {
     resource_type.strip_prefix("AWS::").unwrap_or(resource_type)
-}
-
-/// The name of a resource within the stack: `Queue`, or `Child/Role` in a nested one.
-pub(crate) fn name_in<'a>(stack: &str, id: &'a str) -> &'a str {
-    id.strip_prefix(stack).and_then(|name| name.strip_prefix(['/', '~'])).unwrap_or(id)
 }
 
 fn iso<S: Serializer>(at: &Option<Millis>, serializer: S) -> Result<S::Ok, S::Error> {

@@ -1,5 +1,4 @@
-use ebb_core::Status;
-use ebb_core::record::ResourceRecord;
+use ebb_core::{ResourceRecord, Status};
 use serde_json::{Value, json};
 
 use super::*;

@@ -9,7 +9,6 @@ use maud::{Markup, html};
 use super::resource::short_type;
 use super::{Report, ResourceReport};
 
-/// The most bars.
 const MAX_BARS: usize = 40;
 /// The shortest bar, in percent of the whole time. Resources that are left or that decided the time may have shorter ones.
 const MIN_SHARE: f64 = 1.0;

@@ -1,16 +1,12 @@
 //! Checks the request of a sweep, and later the number of chosen stacks.
 
 use ebb_core::notification::announcement;
-use ebb_core::payload::FailState;
-use ebb_core::ports::Execution;
-use ebb_core::run::ExecutionArn;
-use ebb_core::sweep::Sweep;
-use ebb_core::sweep::payload::{AuthorizeAnswer, AuthorizeRequest, GroupRef, Notice, Selected, SweepAnswer, SweepNext};
-use ebb_core::sweep::request::{SweepRequest, refuse_overlap};
-use ebb_core::sweep::select::Selection;
-use ebb_core::{Millis, RunError, RunResult, text};
-use ebb_runtime::lambda::Failure;
-use ebb_runtime::runs::EXECUTION_NOT_FOUND;
+use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
+use ebb_core::sweep::request::refuse_overlap;
+use ebb_core::sweep::{Selection, Sweep, SweepRequest};
+use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, text};
+use ebb_runtime::Failure;
+use ebb_runtime::runs::{parse_arn, started};
 use serde_json::{Value, json};
 
 use super::{bucket_of, read};
@@ -21,15 +17,10 @@ const MOST_SELECTIONS: usize = 20;
 
 /// The sweep of an execution, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution_arn: &str, deps: &Deps) -> Result<SweepAnswer, Failure> {
-    let message = "`execution` is not the ARN of an execution";
-    if ExecutionArn::parse(execution_arn).is_none() {
-        return Ok(refuse(&RunError::new(RunResult::InvalidRequest, message)));
+    if let Err(run_error) = parse_arn(execution_arn) {
+        return Ok(refuse(&run_error));
     }
-    let execution = deps.services.executions.describe(execution_arn).await;
-    let execution = execution.map_err(|error| Failure::new(RunResult::Error.name(), &error.to_string()))?;
-    let Some(Execution { input, started_at, .. }) = execution else {
-        return Err(Failure::new(EXECUTION_NOT_FOUND, "DescribeExecution does not know the execution yet"));
-    };
+    let Execution { input, started_at, .. } = started(&deps.services, execution_arn).await?;
     match authorized(&input, execution_arn, started_at, deps) {
         Err(run_error) => Ok(refuse(&run_error)),
         Ok(sweep) => {
@@ -40,7 +31,7 @@ pub(crate) async fn check(execution_arn: &str, deps: &Deps) -> Result<SweepAnswe
     }
 }
 
-fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &Deps) -> Result<Sweep, RunError> {
+fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &Deps) -> Result<Sweep> {
     let sweep = Sweep::begin(SweepRequest::parse(input)?, execution_arn, started_at, &deps.guardrails.default_prefix)?;
     deps.guardrails.check_start()?;
     for location in &sweep.locations {
@@ -56,7 +47,7 @@ fn refuse(run_error: &RunError) -> SweepAnswer {
 }
 
 /// Checks the chosen stacks against the guardrails. The returned sweep contains the buckets that were found.
-pub(crate) async fn authorize(request: &AuthorizeRequest, deps: &Deps) -> Result<AuthorizeAnswer, Failure> {
+pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<AuthorizeAnswer, Failure> {
     let mut sweep = request.sweep.clone();
     let mut groups = Vec::new();
     for selected in &request.selected {
@@ -67,31 +58,25 @@ pub(crate) async fn authorize(request: &AuthorizeRequest, deps: &Deps) -> Result
     }
     let chosen = request.selected.iter().map(|selected| selected.chosen).sum();
     // Two entries of the request may have found the same bucket.
-    let fail = FailState::default();
-    Ok(match refuse_overlap(&sweep.locations).and_then(|()| deps.guardrails.check_sweep(chosen)) {
-        Ok(()) => match sweep.notice_until.filter(|_| chosen > 0) {
-            None => AuthorizeAnswer { next: SweepNext::Sweep, sweep, groups, notice: None, fail },
-            Some(until) => {
-                let notice = Some(announce(&sweep, until, &request.selected, deps).await?);
-                AuthorizeAnswer { next: SweepNext::Announce, sweep, groups, notice, fail }
-            }
-        },
-        Err(run_error) => {
-            tracing::warn!(sweep = %sweep.sweep_id, cause = %run_error.message, "sweep refused");
-            let fail = FailState::new(&run_error, with_selections(&sweep));
-            AuthorizeAnswer { next: SweepNext::Refuse, sweep, groups: Vec::new(), notice: None, fail }
-        }
-    })
+    if let Err(run_error) = refuse_overlap(&sweep.locations).and_then(|()| deps.guardrails.check_sweep(chosen)) {
+        tracing::warn!(sweep = %sweep.sweep_id, cause = %run_error.message, "sweep refused");
+        let fail = FailState::new(&run_error, with_selections(&sweep));
+        return Ok(AuthorizeAnswer { next: SweepNext::Refuse, sweep, groups: Vec::new(), notice: None, fail });
+    }
+    let (next, notice) = match sweep.notice_until.filter(|_| chosen > 0) {
+        None => (SweepNext::Sweep, None),
+        Some(until) => (SweepNext::Announce, Some(announce(&sweep, until, &request.selected, deps).await?)),
+    };
+    Ok(AuthorizeAnswer { next, sweep, groups, notice, fail: FailState::default() })
 }
 
-/// The announcement of the chosen stacks.
-async fn announce(sweep: &Sweep, until: Millis, selected: &[Selected], deps: &Deps) -> Result<Notice, RunError> {
+async fn announce(sweep: &Sweep, until: Millis, selected: &[Selected], deps: &Deps) -> Result<Notice> {
     let mut stacks = Vec::new();
     for selected in selected.iter().filter(|selected| selected.chosen > 0) {
         let bucket = bucket_of(deps, sweep, selected.location).await?;
         let key = sweep.selection_key(selected.location);
         let selection = read::<Selection>(&*bucket, sweep, &key).await?;
-        let (selection, _) = selection.ok_or_else(|| RunError::new(RunResult::RunRecordLost, format!("{key} was deleted")))?;
+        let (selection, _) = selection.ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} was deleted")))?;
         stacks.extend(selection.chosen.into_iter().map(|chosen| (sweep.account(selected.location), chosen)));
     }
     let notification = announcement(sweep, &deps.guardrails.app, until, &stacks);

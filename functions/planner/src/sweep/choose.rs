@@ -3,14 +3,11 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use ebb_core::plan::CriticalPath;
-use ebb_core::ports::Bucket;
 use ebb_core::sweep::payload::{SelectRequest, Selected};
-use ebb_core::sweep::select::{Forecast, Selection, pick, settle};
-use ebb_core::sweep::tree::{Tree, trees};
-use ebb_core::sweep::{BucketLocation, Location, Sweep};
-use ebb_core::{RunError, RunResult};
-use ebb_runtime::lambda::Failure;
+use ebb_core::sweep::select::{Forecast, pick, settle};
+use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, trees};
+use ebb_core::{Bucket, Caller, CriticalPath, Result, Run, RunResult};
+use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::listed_states;
 use ebb_store::{Content, IndexedState, at_once};
@@ -28,15 +25,8 @@ pub(crate) async fn choose(request: &SelectRequest, deps: &Deps) -> Result<Selec
         Ok((bucket_location, selection)) => {
             let (chosen, excluded) = (selection.chosen.len(), selection.excluded.len());
             tracing::info!(sweep = %sweep.sweep_id, location, account = %bucket_location.account, chosen, excluded, "stacks chosen");
-            Ok(Selected {
-                location: *location,
-                bucket_location: Some(bucket_location),
-                chosen,
-                excluded,
-                groups: selection.groups(),
-                error: None,
-                message: None,
-            })
+            let (location, bucket_location, groups) = (*location, Some(bucket_location), selection.groups());
+            Ok(Selected { location, bucket_location, chosen, excluded, groups, ..Selected::default() })
         }
         Err(run_error) if run_error.run_result == RunResult::Error => Err(run_error.into()),
         Err(run_error) => {
@@ -46,7 +36,7 @@ pub(crate) async fn choose(request: &SelectRequest, deps: &Deps) -> Result<Selec
     }
 }
 
-async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation, Selection), RunError> {
+async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation, Selection)> {
     let location = location_of(sweep, n)?;
     let bucket_location = find(sweep, location, deps).await?;
     let bucket = open(deps, sweep, location, &bucket_location).await?;
@@ -60,44 +50,45 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation,
         // Another call has written its selection first. Use that one, because the stacks may have changed in between.
         Err(ChangeError::Changed) => match read(&*bucket, sweep, &key).await? {
             Some((selection, _)) => Ok((bucket_location, selection)),
-            None => Err(RunError::new(RunResult::Error, format!("{key} was deleted"))),
+            None => Err(RunResult::Error.because(format!("{key} was deleted"))),
         },
-        Err(ChangeError::Failed(error)) => Err(error.run_error()),
+        Err(ChangeError::Failed(error)) => Err(error.into()),
     }
 }
 
-async fn find(sweep: &Sweep, location: &Location, deps: &Deps) -> Result<BucketLocation, RunError> {
+async fn find(sweep: &Sweep, location: &Location, deps: &Deps) -> Result<BucketLocation> {
     let (accounts, target) = (&deps.services.accounts, location.target.as_ref());
     let account = accounts.account(target, &sweep.sweep_id).await?;
     let name = deps.guardrails.bucket(location.bucket.as_deref(), target);
     let region = location.select.regions.first().map(String::as_str);
-    let bucket = accounts.find_bucket(target, &sweep.sweep_id, &account, name, region).await?;
+    let bucket = accounts.find_bucket(Caller { target, run_id: &sweep.sweep_id, account: &account }, name, region).await?;
     Ok(BucketLocation { account, bucket: bucket.name, bucket_region: bucket.region })
 }
 
 async fn select(
     sweep: &Sweep,
     location: &Location,
-    bucket_location: &BucketLocation,
+    found: &BucketLocation,
     bucket: &dyn Bucket,
     deps: &Deps,
-) -> Result<Selection, RunError> {
+) -> Result<Selection> {
     let states = states(bucket, &location.prefix, deps).await?;
     let trees = trees(listed_states(states, location.select.due_tag.as_deref()));
     let (picked, excluded) = pick(&trees, &location.select, sweep.timestamp);
     let judge = |n: usize| {
         let candidate = &trees[n];
-        async move { (n, judged(sweep, location, bucket_location, bucket, candidate, deps).await) }
+        let run = run_of(sweep, location, found, &candidate.stack, &candidate.region);
+        async move { (n, judged(&run, bucket, deps).await) }
     };
     let judged = at_once(picked.into_iter().map(judge)).await;
     Ok(settle(sweep, &location.select, &trees, judged, excluded))
 }
 
 /// All states of a location. Tries again if the bucket cannot return some of them for the moment.
-async fn states(bucket: &dyn Bucket, prefix: &str, deps: &Deps) -> Result<Vec<IndexedState>, RunError> {
+async fn states(bucket: &dyn Bucket, prefix: &str, deps: &Deps) -> Result<Vec<IndexedState>> {
     let last = Mutex::new(None);
     let list = || async {
-        let states = deps.index.states(bucket, prefix, |_| false).await.map_err(|error| error.run_error())?;
+        let states = deps.index.states(bucket, prefix, |_| false).await?;
         let busy = states.iter().find_map(|state| match &state.content {
             Content::Withheld(why) if why.run_result == RunResult::Error => Some(why.clone()),
             _ => None,
@@ -109,25 +100,17 @@ async fn states(bucket: &dyn Bucket, prefix: &str, deps: &Deps) -> Result<Vec<In
     // A stack whose state still cannot be read is left for another sweep.
     last.into_inner()
         .unwrap_or_else(PoisonError::into_inner)
-        .ok_or_else(|| result.err().unwrap_or_else(|| RunError::new(RunResult::Error, "nothing was listed")))
+        .ok_or_else(|| result.err().unwrap_or_else(|| RunResult::Error.because("nothing was listed")))
 }
 
 /// Checks a stack and its nested stacks. Returns a forecast of the teardown.
-async fn judged(
-    sweep: &Sweep,
-    location: &Location,
-    bucket_location: &BucketLocation,
-    bucket: &dyn Bucket,
-    candidate: &Tree,
-    deps: &Deps,
-) -> Result<Forecast, RunError> {
-    let run = run_of(sweep, location, bucket_location, &candidate.stack, &candidate.region);
+async fn judged(run: &Run, bucket: &dyn Bucket, deps: &Deps) -> Result<Forecast> {
     let clock = &*deps.services.clock;
-    let survey = retry_transient(clock, || tree(bucket, clock, &run, &deps.guardrails, false)).await?;
-    let survey = survey.ok_or_else(|| RunError::new(RunResult::StackNotFound, "it was deleted while the stacks were chosen"))?;
+    let survey = retry_transient(clock, || tree(deps.neighbourhood(bucket, run), &deps.guardrails, false)).await?;
+    let survey = survey.ok_or_else(|| RunResult::StackNotFound.because("it was deleted while the stacks were chosen"))?;
     Ok(Forecast {
         resources: survey.files.values().map(|file| file.doc.resource_count()).sum(),
-        waves: survey.graph.levels().len(),
+        waves: survey.graph.waves(|_| true).len(),
         seconds: CriticalPath::of(&survey.graph).longest().ceil() as u64,
     })
 }

@@ -1,15 +1,12 @@
 //! Reports the results of a sweep: in a report for each location, and in the execution's output.
 
-use ebb_core::payload::{FailState, FinishAnswer, FinishNext};
-use ebb_core::ports::{Put, When};
-use ebb_core::sweep::Sweep;
-use ebb_core::sweep::group::Group;
-use ebb_core::sweep::payload::{Selected, SummarizeRequest};
-use ebb_core::sweep::select::Selection;
+use ebb_core::payload::FinishAnswer;
+use ebb_core::sweep::payload::{Selected, SelectedSweep};
 use ebb_core::sweep::summary::{LocationOutcome, SweepOutput, SweepReport};
-use ebb_core::{RunError, RunResult};
-use ebb_runtime::lambda::Failure;
-use ebb_store::at_once;
+use ebb_core::sweep::{Group, Selection, Sweep};
+use ebb_core::{Put, Result, RunError, RunResult, When};
+use ebb_runtime::Failure;
+use ebb_store::{at_once, try_at_once};
 use serde_json::json;
 
 use super::{bucket_of, read};
@@ -17,53 +14,42 @@ use crate::Deps;
 use crate::retry::retry_transient;
 
 /// Summarizes all locations. One whose objects cannot be read is reported as unreadable.
-pub(crate) async fn summarize(request: &SummarizeRequest, deps: &Deps) -> Result<FinishAnswer, Failure> {
-    let SummarizeRequest { sweep, selected } = request;
+pub(crate) async fn summarize(request: &SelectedSweep, deps: &Deps) -> Result<FinishAnswer, Failure> {
+    let SelectedSweep { sweep, selected } = request;
     let locations = at_once(selected.iter().map(|selected| outcome(sweep, selected, deps))).await;
     let output = SweepOutput::of(sweep, &locations);
     tracing::info!(sweep = %sweep.sweep_id, name = %sweep.name, outcome = %output.result, counts = ?output.counts, "sweep finished");
-    let (result, output) = (output.result, json!(output));
-    Ok(match result.succeeds() {
-        true => FinishAnswer { next: FinishNext::Succeed, output, fail: FailState::default() },
-        false => {
-            let fail = FailState { error: Some(result.name().into()), cause: Some(output.to_string()) };
-            FinishAnswer { next: FinishNext::Fail, output, fail }
-        }
-    })
+    Ok(FinishAnswer::new(output.result, output.result.succeeds(), json!(output)))
 }
 
 async fn outcome(sweep: &Sweep, selected: &Selected, deps: &Deps) -> LocationOutcome {
-    let selected = selected.clone();
+    let mut outcome = LocationOutcome { selected: selected.clone(), read: None, reported: false };
     if selected.error.is_some() {
-        return LocationOutcome { selected, read: None, reported: false };
+        return outcome;
     }
-    match gathered(sweep, &selected, deps).await {
-        Ok(read) => {
-            let outcome = LocationOutcome { selected, read: Some(read), reported: false };
-            let reported = write_reports(sweep, &outcome, deps).await;
-            LocationOutcome { reported, ..outcome }
-        }
-        Err(run_error) => {
-            tracing::warn!(sweep = %sweep.sweep_id, location = selected.location, error = %run_error.run_result, cause = %run_error.message, "location not read");
-            let selected = selected.not_read(run_error.run_result.name(), &run_error.message);
-            LocationOutcome { selected, read: None, reported: false }
+    match gathered(sweep, selected, deps).await {
+        Ok(read) => outcome.read = Some(read),
+        Err(RunError { run_result, message }) => {
+            tracing::warn!(sweep = %sweep.sweep_id, location = selected.location, error = %run_result, cause = %message, "location not read");
+            outcome.selected = outcome.selected.not_read(run_result.name(), &message);
         }
     }
+    LocationOutcome { reported: outcome.read.is_some() && write_reports(sweep, &outcome, deps).await, ..outcome }
 }
 
-async fn gathered(sweep: &Sweep, selected: &Selected, deps: &Deps) -> Result<(Selection, Vec<Group>), RunError> {
+async fn gathered(sweep: &Sweep, selected: &Selected, deps: &Deps) -> Result<(Selection, Vec<Group>)> {
     let location = selected.location;
     let bucket = bucket_of(deps, sweep, location).await?;
     let (bucket, clock) = (&*bucket, &*deps.services.clock);
     let key = sweep.selection_key(location);
     let selection = retry_transient(clock, || read::<Selection>(bucket, sweep, &key)).await?;
-    let (selection, _) = selection.ok_or_else(|| RunError::new(RunResult::RunRecordLost, format!("{key} was deleted")))?;
+    let (selection, _) = selection.ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} was deleted")))?;
     let one = |group| async move {
         let key = sweep.group_key(location, group);
         retry_transient(clock, || read::<Group>(bucket, sweep, &key)).await
     };
     // If a group's record cannot be read, the location's result is unknown. A group without a record has not started.
-    let groups = at_once((0..selected.groups).map(one)).await.into_iter().collect::<Result<Vec<_>, RunError>>()?;
+    let groups = try_at_once((0..selected.groups).map(one)).await?;
     Ok((selection, groups.into_iter().flatten().map(|(group, _)| group).collect()))
 }
 
@@ -76,7 +62,7 @@ async fn write_reports(sweep: &Sweep, outcome: &LocationOutcome, deps: &Deps) ->
     let page = Put { content_type: "text/html; charset=utf-8", ..Put::json(report.page()) };
     let files = [(sweep.report_key(location), Put::json(json!(report).to_string())), (sweep.report_page_key(location), page)];
     for (key, file) in files {
-        let put = || async { bucket.put(&key, file.clone(), When::Always).await.map_err(|error| error.run_error()) };
+        let put = || async { bucket.put(&key, file.clone(), When::Always).await.map_err(RunError::from) };
         if let Err(run_error) = retry_transient(&*deps.services.clock, put).await {
             tracing::warn!(sweep = %sweep.sweep_id, location, error = %run_error.run_result, cause = %run_error.message, "report not written");
             return false;

@@ -1,13 +1,11 @@
 //! Finds the stacks of a group that can be torn down now. If this is called twice for one step, the first call writes the group's
 //! record, and the second returns the same stacks. A stack may have changed since it was chosen, so its states are read again.
 
-use ebb_core::ports::Bucket;
-use ebb_core::sweep::Sweep;
-use ebb_core::sweep::group::{Group, Row};
+use ebb_core::sweep::group::Row;
 use ebb_core::sweep::payload::{WaveAnswer, WaveNext, WaveRequest};
-use ebb_core::sweep::select::Selection;
-use ebb_core::{Clock, RunError, RunResult, StackKey};
-use ebb_runtime::lambda::Failure;
+use ebb_core::sweep::{Group, Selection, Sweep};
+use ebb_core::{Bucket, Clock, Result, RunResult, StackKey};
+use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::kept_file::check_kept;
 use ebb_store::{at_once, state_file};
@@ -17,12 +15,11 @@ use crate::Deps;
 use crate::retry::retry_transient;
 use crate::survey::is_invalid_state;
 
-/// Returns the next stacks of a group.
 pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswer, Failure> {
     let WaveRequest { sweep, group, step, results } = request;
     let bucket = bucket_of(deps, sweep, group.location).await?;
     let key = sweep.group_key(group.location, group.group);
-    let lost = |why: &str| RunError::new(RunResult::RunRecordLost, format!("{key} {why}"));
+    let lost = |why: &str| RunResult::RunRecordLost.because(format!("{key} {why}"));
     let (record, etag) = match read::<Group>(&*bucket, sweep, &key).await? {
         Some((record, etag)) => (record, Some(etag)),
         None if *step == 0 => {
@@ -46,7 +43,7 @@ pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswe
                     Some((taken, _)) if taken.step > *step => taken,
                     _ => return Err(lost("was changed by someone else").into()),
                 },
-                Err(ChangeError::Failed(error)) => return Err(error.run_error().into()),
+                Err(ChangeError::Failed(error)) => return Err(error.into()),
             }
         }
     };
@@ -62,14 +59,7 @@ async fn start_unchanged(mut group: Group, sweep: &Sweep, prefix: &str, bucket: 
     loop {
         let check = |row: &Row| {
             let row = row.clone();
-            async move {
-                let key = StackKey::new(prefix, &row.stack, &row.region);
-                let check = match retry_transient(clock, || check_kept(bucket, clock, &key)).await {
-                    Ok(()) => check_unchanged(&row, prefix, bucket, clock).await,
-                    kept => kept,
-                };
-                (row.n, check)
-            }
+            async move { (row.n, check_unchanged(&row, prefix, bucket, clock).await) }
         };
         let checks = at_once(group.free(sweep.dry_run).into_iter().map(check)).await;
         if checks.is_empty() {
@@ -82,9 +72,11 @@ async fn start_unchanged(mut group: Group, sweep: &Sweep, prefix: &str, bucket: 
     }
 }
 
-/// Checks that the states of a stack and its nested stacks have not changed since the stack was chosen. A missing state is no
-/// error, and neither is a nested one that could not be used before: the teardown handles both.
-async fn check_unchanged(row: &Row, prefix: &str, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<(), RunError> {
+/// Checks that a stack is not kept, and that its states have not changed since it was chosen. A missing state is no error, and
+/// neither is a nested one that could not be used before: the teardown handles both.
+async fn check_unchanged(row: &Row, prefix: &str, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<()> {
+    let root = StackKey::new(prefix, &row.stack, &row.region);
+    retry_transient(clock, || check_kept(bucket, clock, &root)).await?;
     for (state, then) in &row.written {
         let key = StackKey::new(prefix, state, &row.region);
         match retry_transient(clock, || state_file::read(bucket, &key)).await {

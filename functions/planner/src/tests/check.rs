@@ -1,8 +1,6 @@
 use ebb_core::kept::Kept;
 use ebb_core::payload::{CheckAnswer, CheckNext};
-use ebb_core::ports::{BucketErrorKind, Execution, ExecutionsError};
-use ebb_core::run::run_id;
-use ebb_core::{RunError, RunResult};
+use ebb_core::{BucketErrorKind, Execution, RunResult, run_id};
 use serde_json::{Value, json};
 
 use crate::testing::*;
@@ -70,7 +68,7 @@ async fn an_execution_that_describe_execution_does_not_know_yet_is_not_refused()
     let fixture = Fixture::new();
     let ask = |arn: &str| PlannerRequest::Check { execution: arn.into() };
     assert_eq!(handle(ask(ARN), &fixture.deps).await.unwrap_err().name, "ExecutionNotFound");
-    fixture.executes(Err(ExecutionsError("throttled".into())));
+    fixture.executes(Err(RunResult::Error.because("throttled")));
     assert_eq!(handle(ask(ARN), &fixture.deps).await.unwrap_err().name, "Error");
     let answer = handle(ask("arn:aws:states:us-east-1:1:stateMachine:m"), &fixture.deps).await.unwrap();
     refused(&serde_json::from_value(answer).unwrap(), RunResult::InvalidRequest);
@@ -377,7 +375,7 @@ async fn a_refused_dry_run_succeeds_and_says_why_but_an_error_fails() {
     let answer = fixture.check(dry_run.clone()).await;
     assert_eq!((answer.next, &answer.output.unwrap()["result"]), (CheckNext::Answer, &json!("StackNotFound")));
     assert_eq!(fixture.check(teardown("Gone", "us-east-1")).await.next, CheckNext::Refuse);
-    fixture.refuses(Some(RunError::new(RunResult::Error, "S3 does not answer")));
+    fixture.refuses(Some(RunResult::Error.because("S3 does not answer")));
     let answer = fixture.check(dry_run).await;
     assert_eq!((answer.next, answer.output), (CheckNext::Refuse, None));
 }
@@ -416,7 +414,7 @@ async fn a_denied_read_is_not_a_missing_stack() {
     let fixture = Fixture::new();
     fixture.fail(format!("GET {NETWORK_KEY}"), 1, BucketErrorKind::Denied);
     refused(&fixture.check(teardown("EdgeNetwork", "us-east-1")).await, RunResult::AccessDenied);
-    fixture.refuses(Some(RunError::new(RunResult::BucketNotFound, "there is no bucket")));
+    fixture.refuses(Some(RunResult::BucketNotFound.because("there is no bucket")));
     refused(&fixture.check(teardown("EdgeNetwork", "us-east-1")).await, RunResult::BucketNotFound);
 }
 

@@ -3,8 +3,7 @@
 use ebb_core::kept::Kept;
 use ebb_core::keys::needed_key;
 use ebb_core::payload::{CheckNext, PlanNext, PlanRequest};
-use ebb_core::ports::BucketErrorKind;
-use ebb_core::{Code, Preflight, Run, RunRecord, RunResult, Status, TaskOutcome};
+use ebb_core::{BucketErrorKind, Code, Preflight, Run, RunRecord, RunResult, Status, TaskOutcome};
 use serde_json::{Value, json};
 
 use crate::testing::*;

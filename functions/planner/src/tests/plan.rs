@@ -1,7 +1,6 @@
 use ebb_core::lock::{Identity, LockBody};
 use ebb_core::payload::{PlanAnswer, PlanNext};
-use ebb_core::ports::BucketErrorKind;
-use ebb_core::{Preflight, Run, RunError, RunResult, Status, TaskOutcome};
+use ebb_core::{BucketErrorKind, Preflight, Run, RunResult, Status, TaskOutcome};
 use serde_json::{Value, json};
 
 use crate::testing::*;
@@ -341,7 +340,7 @@ async fn after_a_temporary_error_the_same_step_is_tried_again() {
         assert_eq!((answer.next, answer.step, answer.seconds), (PlanNext::Wait, 0, Some(15)), "{call}");
         assert!(fixture.object(&record).is_none());
     }
-    fixture.refuses(Some(RunError::new(RunResult::Error, "the role could not be assumed")));
+    fixture.refuses(Some(RunResult::Error.because("the role could not be assumed")));
     assert_eq!(drive.plan().await.next, PlanNext::Wait);
     fixture.refuses(None);
     assert_eq!(drive.plan().await.next, PlanNext::Wave);

@@ -1,10 +1,9 @@
 //! Tests the planner's part of a sweep.
 
 use ebb_core::kept::Kept;
-use ebb_core::ports::{BucketErrorKind, Execution};
 use ebb_core::sweep::Sweep;
 use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, SweepNext, WaveAnswer, WaveNext};
-use ebb_core::{RunResult, StackKey};
+use ebb_core::{BucketErrorKind, Execution, RunResult, StackKey};
 use serde_json::{Value, json};
 
 use crate::handle;

@@ -1,6 +1,5 @@
 use ebb_core::payload::{PlanNext, PlanRequest};
-use ebb_core::state::{Layout, Row};
-use ebb_core::{StateDoc, TaskOutcome};
+use ebb_core::{Layout, Row, StateDoc, TaskOutcome};
 use serde_json::{Value, json};
 
 use crate::testing::*;

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use ebb_core::ErrorKind;
-
 use ebb_types::Type;
 
 use super::{FAULTS, PASSING_TEXTS, THROTTLES, classify};

@@ -2,12 +2,9 @@
 //! AWS deletes the parts of an API with the API, so a missing part counts as deleted even if its API is missing.
 
 use aws_sdk_apigateway::types::{Op, PatchOperation};
-use ebb_core::{Progress, Resource};
 
-use crate::Cx;
-use crate::call::{DeleteResult, ProviderError};
-
-use crate::ids::{Parent, child, fits_path, parts, physical_id};
+use crate::ids::{Parent, child, parts};
+use crate::prelude::*;
 
 /// The role that API Gateway uses for logs is one setting for the account and region, shared by all stacks. Ebb clears it
 /// only while it is the role that this stack set.
@@ -18,53 +15,44 @@ pub(crate) async fn account(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         return Ok(Progress::AlreadyGone);
     }
     let clear = PatchOperation::builder().op(Op::Replace).path("/cloudwatchRoleArn").value("").build();
-    apigateway.update_account().patch_operations(clear).send().await?;
-    Ok(Progress::DELETED)
+    apigateway.update_account().patch_operations(clear).send().await.deleted()
 }
 
 pub(crate) async fn rest_api(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let api = physical_id(r, "a REST API id")?;
-    cx.aws.apigateway().delete_rest_api().rest_api_id(api).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigateway().delete_rest_api().rest_api_id(api).send().await.deleted()
 }
 
 pub(crate) async fn authorizer(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (api, authorizer) = child(r, "RestApiId", Parent::First)?;
-    cx.aws.apigateway().delete_authorizer().rest_api_id(api).authorizer_id(authorizer).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigateway().delete_authorizer().rest_api_id(api).authorizer_id(authorizer).send().await.deleted()
 }
 
 /// In the id of a deployment, Cloud Control puts the deployment before the API. For all other parts the API comes first.
 pub(crate) async fn deployment(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (api, deployment) = child(r, "RestApiId", Parent::Last)?;
-    cx.aws.apigateway().delete_deployment().rest_api_id(api).deployment_id(deployment).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigateway().delete_deployment().rest_api_id(api).deployment_id(deployment).send().await.deleted()
 }
 
 /// AWS also deletes all paths below it and their methods.
 pub(crate) async fn resource(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (api, resource) = child(r, "RestApiId", Parent::First)?;
-    cx.aws.apigateway().delete_resource().rest_api_id(api).resource_id(resource).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigateway().delete_resource().rest_api_id(api).resource_id(resource).send().await.deleted()
 }
 
 pub(crate) async fn stage(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (api, stage) = child(r, "RestApiId", Parent::First)?;
-    cx.aws.apigateway().delete_stage().rest_api_id(api).stage_name(stage).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigateway().delete_stage().rest_api_id(api).stage_name(stage).send().await.deleted()
 }
 
 /// The id is `restApiId|resourceId|httpMethod`. Otherwise the three recorded properties are used.
 pub(crate) async fn method(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let [api, resource, method] = match parts(physical_id(r, "restApiId|resourceId|httpMethod")?) {
-        Some(parts) => parts,
-        None => recorded_method(r)?,
-    };
-    cx.aws.apigateway().delete_method().rest_api_id(api).resource_id(resource).http_method(method).send().await?;
-    Ok(Progress::DELETED)
+    let [api, resource, method] =
+        parts(physical_id(r, "restApiId|resourceId|httpMethod")?).map_or_else(|| recorded_method(r), Ok)?;
+    cx.aws.apigateway().delete_method().rest_api_id(api).resource_id(resource).http_method(method).send().await.deleted()
 }
 
-fn recorded_method(r: &Resource) -> Result<[&str; 3], ProviderError> {
+fn recorded_method(r: &Resource) -> Result<[&str; 3]> {
     match (r.address("RestApiId")?, r.address("ResourceId")?, r.address("HttpMethod")?) {
         (Some(api), Some(resource), Some(method)) if [api, resource, method].into_iter().all(fits_path) => {
             Ok([api, resource, method])

@@ -1,44 +1,35 @@
 //! API Gateway, HTTP and WebSocket APIs. An API accepts one change at a time, and AWS deletes its parts with it.
 
-use ebb_core::{Progress, Resource};
-
-use crate::Cx;
-use crate::call::{DeleteResult, ProviderError};
-
-use crate::ids::{Parent, child, physical_id};
+use crate::ids::{Parent, child};
+use crate::prelude::*;
 
 /// The API and the id of its part. Composite ids exist in both orders, so the API must be in the recorded properties.
-fn part(r: &Resource) -> Result<(&str, &str), ProviderError> {
+fn part(r: &Resource) -> Result<(&str, &str)> {
     child(r, "ApiId", Parent::Unknown)
 }
 
 pub(crate) async fn api(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.apigatewayv2().delete_api().api_id(physical_id(r, "an API id")?).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigatewayv2().delete_api().api_id(physical_id(r, "an API id")?).send().await.deleted()
 }
 
 pub(crate) async fn authorizer(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (api, authorizer) = part(r)?;
-    cx.aws.apigatewayv2().delete_authorizer().api_id(api).authorizer_id(authorizer).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigatewayv2().delete_authorizer().api_id(api).authorizer_id(authorizer).send().await.deleted()
 }
 
 pub(crate) async fn integration(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (api, integration) = part(r)?;
-    cx.aws.apigatewayv2().delete_integration().api_id(api).integration_id(integration).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigatewayv2().delete_integration().api_id(api).integration_id(integration).send().await.deleted()
 }
 
 pub(crate) async fn route(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (api, route) = part(r)?;
-    cx.aws.apigatewayv2().delete_route().api_id(api).route_id(route).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigatewayv2().delete_route().api_id(api).route_id(route).send().await.deleted()
 }
 
 pub(crate) async fn stage(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (api, stage) = part(r)?;
-    cx.aws.apigatewayv2().delete_stage().api_id(api).stage_name(stage).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.apigatewayv2().delete_stage().api_id(api).stage_name(stage).send().await.deleted()
 }
 
 #[cfg(test)]

@@ -1,12 +1,6 @@
 //! AppSync. An API accepts one change at a time, and AWS deletes its schema, data sources, resolvers and keys with it.
 
-use ebb_core::{Progress, Resource};
-
-use crate::Cx;
-use crate::arn::{Arn, same_region};
-use crate::call::{DeleteResult, ProviderError};
-
-use crate::ids::{fits_path, physical_id};
+use crate::prelude::*;
 
 /// The parts of the id `a|b|…` or of the ARN `apis/A/kind/B/…`, or the recorded properties, in the order of the id.
 /// Additional parts are ignored, as in cdkd.
@@ -16,7 +10,7 @@ fn parts<'r, const N: usize>(
     expected: &str,
     kinds: &[&[&str]; N],
     properties: [&str; N],
-) -> Result<[&'r str; N], ProviderError> {
+) -> Result<[&'r str; N]> {
     let id = physical_id(r, expected)?;
     same_region(id, cx)?;
     let found: Vec<&str> = match Arn::parse(id) {
@@ -43,36 +37,27 @@ fn in_arn<'a>(resource: &'a str, kinds: &[&[&str]]) -> Option<Vec<&'a str>> {
 }
 
 pub(crate) async fn graphql_api(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let id = physical_id(r, "an API id or ARN")?;
-    same_region(id, cx)?;
-    let api = match Arn::parse(id) {
-        Some(arn) => arn.resource.strip_prefix("apis/").filter(|api| fits_path(api) && !api.contains('/')),
-        None => Some(id),
-    };
+    let api = Some(name_of(r, "apis/", cx)?).filter(|api| !api.contains('/'));
     let api = api.ok_or_else(|| ProviderError::malformed_id("an API id or ARN"))?;
-    cx.aws.appsync().delete_graphql_api().api_id(api).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.appsync().delete_graphql_api().api_id(api).send().await.deleted()
 }
 
 /// AWS removes expired keys by itself.
 pub(crate) async fn api_key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let kinds: &[&[&str]; 2] = &[&["apis"], &["apikeys", "apikey"]];
     let [api, key] = parts(r, cx, "apiId|apiKeyId", kinds, ["ApiId", "ApiKeyId"])?;
-    cx.aws.appsync().delete_api_key().api_id(api).id(key).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.appsync().delete_api_key().api_id(api).id(key).send().await.deleted()
 }
 
 pub(crate) async fn data_source(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let [api, name] = parts(r, cx, "apiId|name", &[&["apis"], &["datasources"]], ["ApiId", "Name"])?;
-    cx.aws.appsync().delete_data_source().api_id(api).name(name).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.appsync().delete_data_source().api_id(api).name(name).send().await.deleted()
 }
 
 pub(crate) async fn resolver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let kinds: &[&[&str]; 3] = &[&["apis"], &["types"], &["resolvers"]];
     let [api, on, field] = parts(r, cx, "apiId|typeName|fieldName", kinds, ["ApiId", "TypeName", "FieldName"])?;
-    cx.aws.appsync().delete_resolver().api_id(api).type_name(on).field_name(field).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.appsync().delete_resolver().api_id(api).type_name(on).field_name(field).send().await.deleted()
 }
 
 #[cfg(test)]

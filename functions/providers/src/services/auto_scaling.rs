@@ -1,21 +1,16 @@
 //! Auto Scaling groups. Cloud Control can neither remove the protection of a group nor force its delete, so with
 //! `removeProtection` this provider also deletes the groups that Cloud Control created.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
-use std::time::Duration;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use aws_sdk_autoscaling::types::{AutoScalingGroup, DeletionProtection};
 use aws_sdk_ec2::types::AttributeBooleanValue;
-use ebb_core::{Current, Progress, Resource};
-use serde_json::json;
 
-use crate::arn::name_of;
-use crate::call::{CallError, CallResult, DeleteResult, ProviderError, millis};
-use crate::{Cx, callback_context};
+use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(15);
 
-fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str, ProviderError> {
+fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
     name_of(r, "autoScalingGroupName/", cx)
 }
 
@@ -40,13 +35,12 @@ pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(cx.requested(CALLBACK_DELAY, "the group's instances are being terminated"))
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(name(r, cx)?, cx).await?;
     Ok(Current::created(found.and_then(|group| millis(group.created_time()?))))
 }
 
-/// The protection that would refuse this group's delete.
-pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let found = describe(name(r, cx)?, cx).await?.filter(|group| group.status().is_none());
     let effective = found.as_ref().and_then(|group| {
         level(group).filter(|level| **level != DeletionProtection::PreventForceDeletion || !group.instances().is_empty())
@@ -54,7 +48,7 @@ pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<Strin
     Ok(effective.map(|level| level.as_str().to_owned()))
 }
 
-pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<(), ProviderError> {
+pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let level = to.map_or(DeletionProtection::None, DeletionProtection::from);
     let update = cx.aws.autoscaling().update_auto_scaling_group().auto_scaling_group_name(name(r, cx)?);
     update.deletion_protection(level).send().await?;
@@ -67,28 +61,19 @@ async fn describe(name: &str, cx: &Cx<'_>) -> Result<Option<AutoScalingGroup>, C
     Ok(groups.into_iter().find(|g| g.auto_scaling_group_name() == Some(name)))
 }
 
-/// What the group is protected against, if anything.
 fn level(found: &AutoScalingGroup) -> Option<&DeletionProtection> {
     found.deletion_protection().filter(|level| **level != DeletionProtection::None)
 }
 
-/// The last instance whose termination protection an earlier call switched off. The instances are processed in the order of
-/// their ids.
+/// The last instance whose termination protection an earlier call switched off. Ebb goes through their ids in order.
 const RELEASED: &str = "released";
 /// A hash of the instance ids at that time. If the group has other instances now, Ebb starts again with the first one.
 const AMONG: &str = "among";
 
-/// A short hash of a list of ids, the same in every call.
-fn hash_of(ids: &[&str]) -> String {
-    let mut hasher = DefaultHasher::new();
-    ids.hash(&mut hasher);
-    format!("{:016x}", hasher.finish())
-}
-
-async fn unprotect_instances(found: &AutoScalingGroup, cx: &Cx<'_>) -> Result<Option<Progress>, ProviderError> {
+async fn unprotect_instances(found: &AutoScalingGroup, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let mut ids: Vec<&str> = found.instances().iter().filter_map(|i| i.instance_id()).collect();
     ids.sort_unstable();
-    let among = hash_of(&ids);
+    let among = format!("{:016x}", BuildHasherDefault::<DefaultHasher>::new().hash_one(&ids));
     let released = callback_context::text(cx, RELEASED).filter(|_| callback_context::text(cx, AMONG) == Some(&among));
     let done = released.map_or(0, |last| ids.partition_point(|id| *id <= last));
     for (n, id) in ids.iter().enumerate().skip(done) {

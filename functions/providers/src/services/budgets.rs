@@ -1,14 +1,10 @@
 //! Budgets. AWS deletes the notifications and subscribers of a budget with it.
 
-use ebb_core::{Progress, Resource};
-
-use crate::Cx;
-use crate::call::DeleteResult;
+use crate::prelude::*;
 
 /// The call needs the account id: it is the account of the run.
 pub(crate) async fn budget(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.budgets().delete_budget().account_id(&cx.run.account).budget_name(&r.physical_id).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.budgets().delete_budget().account_id(&cx.run.account).budget_name(&r.physical_id).send().await.deleted()
 }
 
 #[cfg(test)]

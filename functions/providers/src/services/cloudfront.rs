@@ -2,30 +2,22 @@
 //! distribution is deleted in three phases: Ebb disables it, CloudFront needs minutes to disable it at all edge locations,
 //! and then Ebb deletes it.
 
-use std::time::Duration;
-
 use aws_sdk_cloudfront::types::{DistributionConfig, Origin};
-use ebb_core::{Progress, Resource};
-use serde_json::json;
 
-use crate::arn::Arn;
-use crate::call::{CallError, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
-use crate::dependents::named;
-use crate::ids::{fits_path, physical_id};
-use crate::{Cx, callback_context};
+use crate::prelude::*;
 
 /// The time between two polls while CloudFront disables a distribution.
 const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 /// How long after a change CloudFront may still return the old configuration.
 const STALE_FOR: Duration = Duration::from_secs(60);
+const DISABLING: &str = "CloudFront is disabling the distribution at its edge locations";
 
-fn etag(found: Option<String>) -> Result<String, ProviderError> {
+fn etag(found: Option<String>) -> Result<String> {
     found.ok_or_else(|| ProviderError::invalid_response("CloudFront answered without an ETag"))
 }
 
 pub(crate) async fn distribution(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let id = distribution_id(r)?;
+    let id = name_of(r, "distribution/", cx)?;
     let cloudfront = cx.aws.cloudfront();
     let found = cloudfront.get_distribution_config().id(id).send().await?;
     let etag = etag(found.e_tag)?;
@@ -39,38 +31,21 @@ pub(crate) async fn distribution(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let deployed = cloudfront.get_distribution().id(id).send().await?.distribution;
     let is_off = deployed.is_some_and(|d| d.status == "Deployed" && d.distribution_config.is_some_and(|c| !c.enabled));
     if !is_off {
-        return Ok(Progress::in_progress(CALLBACK_DELAY, "CloudFront is disabling the distribution at its edge locations"));
+        return Ok(Progress::in_progress(CALLBACK_DELAY, DISABLING));
     }
     cx.fence.check().await?;
-    cloudfront.delete_distribution().id(id).if_match(etag).send().await?;
-    Ok(Progress::DELETED)
-}
-
-fn distribution_id(r: &Resource) -> Result<&str, ProviderError> {
-    let id = physical_id(r, "a distribution's id or ARN")?;
-    let id = match Arn::parse(id) {
-        Some(arn) => arn.resource.strip_prefix("distribution/").filter(|id| fits_path(id)),
-        None => Some(id),
-    };
-    id.ok_or_else(|| ProviderError::malformed_id("a distribution's id or ARN"))
+    cloudfront.delete_distribution().id(id).if_match(etag).send().await.deleted()
 }
 
 /// UpdateDistribution replaces the whole configuration, so Ebb sends all other settings back unchanged.
 async fn switch_off(id: &str, mut config: DistributionConfig, etag: String, cx: &Cx<'_>) -> DeleteResult {
-    let now = cx.clock.now();
-    let off_at = callback_context::get(cx, "switchedOffAt").and_then(serde_json::Value::as_u64);
-    if off_at.is_some_and(|at| Duration::from_millis(now.saturating_sub(at)) < STALE_FOR) {
+    if cx.is_recent("switchedOffAt", STALE_FOR) {
         return Ok(Progress::in_progress(CALLBACK_DELAY, "Ebb disabled the distribution, but CloudFront does not show it yet"));
     }
     config.enabled = false;
     cx.fence.check().await?;
     cx.aws.cloudfront().update_distribution().id(id).if_match(etag).distribution_config(config).send().await?;
-    let callback_context = json!({ "switchedOffAt": now });
-    Ok(Progress::in_progress_with(
-        CALLBACK_DELAY,
-        "CloudFront is disabling the distribution at its edge locations",
-        callback_context,
-    ))
+    Ok(Progress::in_progress_with(CALLBACK_DELAY, DISABLING, json!({ "switchedOffAt": cx.clock.now() })))
 }
 
 pub(crate) async fn identity(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
@@ -79,15 +54,10 @@ pub(crate) async fn identity(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let found = cloudfront.get_cloud_front_origin_access_identity().id(id).send().await?;
     let etag = etag(found.e_tag)?;
     let delete = cloudfront.delete_cloud_front_origin_access_identity().id(id).if_match(etag);
-    match delete.send().await.map_err(CallError::from) {
-        Ok(_) => Ok(Progress::DELETED),
-        Err(call) if is_in_use(&call, cx.known) => {
-            let path = format!("origin-access-identity/cloudfront/{id}");
-            let uses = |origin: &Origin| origin.s3_origin_config().is_some_and(|s3| s3.origin_access_identity() == path);
-            Err(call.in_use_by(named("distributions", distributions(uses, cx).await)).into())
-        }
-        Err(call) => Err(call.into()),
-    }
+    let Some(call) = delete.send().await.in_use(cx)? else { return Ok(Progress::DELETED) };
+    let path = format!("origin-access-identity/cloudfront/{id}");
+    let uses = |origin: &Origin| origin.s3_origin_config().is_some_and(|s3| s3.origin_access_identity() == path);
+    Err(call.in_use_by(named("distributions", distributions(uses, cx).await)).into())
 }
 
 pub(crate) async fn control(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
@@ -95,19 +65,14 @@ pub(crate) async fn control(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let cloudfront = cx.aws.cloudfront();
     let found = cloudfront.get_origin_access_control().id(id).send().await?;
     let etag = etag(found.e_tag)?;
-    match cloudfront.delete_origin_access_control().id(id).if_match(etag).send().await.map_err(CallError::from) {
-        Ok(_) => Ok(Progress::DELETED),
-        Err(call) if is_in_use(&call, cx.known) => {
-            let uses = |origin: &Origin| origin.origin_access_control_id() == Some(id);
-            Err(call.in_use_by(named("distributions", distributions(uses, cx).await)).into())
-        }
-        Err(call) => Err(call.into()),
-    }
+    let answer = cloudfront.delete_origin_access_control().id(id).if_match(etag).send().await;
+    let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
+    let uses = |origin: &Origin| origin.origin_access_control_id() == Some(id);
+    Err(call.in_use_by(named("distributions", distributions(uses, cx).await)).into())
 }
 
-/// The distributions with an origin that uses the resource, as far as the time of this call allows. Only the list of
-/// distributions tells.
-async fn distributions(uses: impl Fn(&Origin) -> bool, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
+/// The distributions with an origin that uses the resource, as far as the time of this call allows.
+async fn distributions(uses: impl Fn(&Origin) -> bool, cx: &Cx<'_>) -> Result<Vec<String>> {
     let mut found = Vec::new();
     let mut pages = cx.aws.cloudfront().list_distributions().into_paginator().items().send();
     while let Some(distribution) = pages.try_next().await? {

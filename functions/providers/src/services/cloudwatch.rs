@@ -2,62 +2,37 @@
 //! say which name is unknown, and a batch may contain only one composite alarm.
 
 use aws_sdk_cloudwatch::types::{Dimension, SingleMetricAnomalyDetector};
-use ebb_core::{Code, Progress, Resource};
-use serde_json::{Map, Value};
 
-use crate::Cx;
-use crate::arn::{Arn, same_region};
-use crate::call::{DeleteResult, ProviderError};
-
-/// The name in a recorded id that is a name, or an ARN whose resource starts with `prefix`.
-fn name<'r>(r: &'r Resource, prefix: &str, cx: &Cx<'_>) -> Result<&'r str, ProviderError> {
-    let id = r.physical_id.as_str();
-    same_region(id, cx)?;
-    let name = match Arn::parse(id) {
-        Some(arn) => arn.resource.strip_prefix(prefix),
-        None => Some(id),
-    };
-    name.filter(|name| !name.is_empty()).ok_or_else(|| ProviderError::malformed_id("a name or its ARN"))
-}
+use crate::prelude::*;
 
 pub(crate) async fn alarm(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.cloudwatch().delete_alarms().alarm_names(name(r, "alarm:", cx)?).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.cloudwatch().delete_alarms().alarm_names(name_of(r, "alarm:", cx)?).send().await.deleted()
 }
 
 pub(crate) async fn dashboard(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.cloudwatch().delete_dashboards().dashboard_names(name(r, "dashboard/", cx)?).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.cloudwatch().delete_dashboards().dashboard_names(name_of(r, "dashboard/", cx)?).send().await.deleted()
 }
 
 /// A detector has no name. Its address is the metric with all dimensions. Without one of these parts, Ebb would delete
 /// another detector, so it skips a detector that is not recorded completely.
 pub(crate) async fn anomaly_detector(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if r.properties.contains_key("MetricMathAnomalyDetector") {
-        return Err(ProviderError::Skip {
-            reason: Code::NoProvider,
-            message: "Ebb cannot delete an anomaly detector that uses metric math: no delete issued".into(),
-        });
+        return Err(ProviderError::skip(Code::NoProvider, "Ebb cannot delete an anomaly detector that uses metric math"));
     }
     let metric = match r.properties.get("SingleMetricAnomalyDetector") {
         None => Some(&r.properties),
         Some(metric) => metric.as_object(),
     };
-    let detector = metric.and_then(detector).ok_or_else(|| ProviderError::Skip {
-        reason: Code::MissingAddress,
-        message: "the state does not record the detector's whole metric: no delete issued".into(),
-    })?;
-    cx.aws.cloudwatch().delete_anomaly_detector().single_metric_anomaly_detector(detector).send().await?;
-    Ok(Progress::DELETED)
+    let detector = metric
+        .and_then(detector)
+        .ok_or_else(|| ProviderError::skip(Code::MissingAddress, "the state does not record the detector's whole metric"))?;
+    cx.aws.cloudwatch().delete_anomaly_detector().single_metric_anomaly_detector(detector).send().await.deleted()
 }
 
 /// `None` if namespace, metric, statistic or a dimension is missing, masked or not a text.
 fn detector(metric: &Map<String, Value>) -> Option<SingleMetricAnomalyDetector> {
     let text = |map: &Map<String, Value>, key: &str| {
-        map.get(key)
-            .and_then(Value::as_str)
-            .filter(|t| !t.is_empty() && !ebb_core::ports::provider::is_masked(t))
-            .map(str::to_owned)
+        map.get(key).and_then(Value::as_str).filter(|t| !t.is_empty() && !is_masked(t)).map(str::to_owned)
     };
     let dimension = |entry: &Value| {
         let entry = entry.as_object()?;
@@ -71,15 +46,8 @@ fn detector(metric: &Map<String, Value>) -> Option<SingleMetricAnomalyDetector> 
         None | Some(Value::Null) => None,
         Some(_) => Some(text(metric, "AccountId")?),
     };
-    Some(
-        SingleMetricAnomalyDetector::builder()
-            .namespace(text(metric, "Namespace")?)
-            .metric_name(text(metric, "MetricName")?)
-            .stat(text(metric, "Stat")?)
-            .set_dimensions(dimensions)
-            .set_account_id(account)
-            .build(),
-    )
+    let detector = SingleMetricAnomalyDetector::builder().set_account_id(account).namespace(text(metric, "Namespace")?);
+    Some(detector.metric_name(text(metric, "MetricName")?).stat(text(metric, "Stat")?).set_dimensions(dimensions).build())
 }
 
 #[cfg(test)]

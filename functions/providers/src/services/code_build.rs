@@ -1,17 +1,12 @@
 //! CodeBuild. The delete of a missing project succeeds too. Running builds continue.
 
-use ebb_core::{Current, Progress, Resource};
-
-use crate::Cx;
-use crate::arn::name_of;
-use crate::call::{DeleteResult, ProviderError, millis};
+use crate::prelude::*;
 
 pub(crate) async fn project(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.codebuild().delete_project().name(name_of(r, "project/", cx)?).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.codebuild().delete_project().name(name_of(r, "project/", cx)?).send().await.deleted()
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.codebuild().batch_get_projects().names(name_of(r, "project/", cx)?).send().await?;
     Ok(Current::created(found.projects().first().and_then(|project| project.created()).and_then(millis)))
 }

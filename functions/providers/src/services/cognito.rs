@@ -1,17 +1,9 @@
 //! Cognito: user pools. UpdateUserPool resets every setting that the request leaves out, so Ebb changes the protection of a
 //! pool together with all other settings. AWS keeps a deleted pool for 14 days, and only AWS Support can restore it.
 
-use std::time::Duration;
-
 use aws_sdk_cognitoidentityprovider::types::{DeletionProtectionType, UserPoolType};
-use ebb_core::{Millis, Progress, Resource};
-use serde_json::{Value, json};
 
-use crate::call::{CallError, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
-use crate::ids::physical_id;
-use crate::services::on;
-use crate::{Cx, callback_context};
+use crate::prelude::*;
 
 const DOMAIN_REQUESTED_AT: &str = "domainAskedAt";
 /// Behind a custom domain is a CloudFront distribution, which AWS deletes within minutes.
@@ -21,11 +13,9 @@ const CALLBACK_DELAY: Duration = Duration::from_secs(15);
 /// If the request sets `deleteData`, Ebb first deletes a domain that the pool still has.
 pub(crate) async fn user_pool(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let pool = physical_id(r, "a user pool id")?;
-    match cx.aws.cognito().delete_user_pool().user_pool_id(pool).send().await.map_err(CallError::from) {
-        Ok(_) => Ok(Progress::DELETED),
-        Err(call) if is_in_use(&call, cx.known) => delete_domains(pool, call, cx).await,
-        Err(call) => Err(call.into()),
-    }
+    let answer = cx.aws.cognito().delete_user_pool().user_pool_id(pool).send().await;
+    let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
+    delete_domains(pool, call, cx).await
 }
 
 async fn describe(pool: &str, cx: &Cx<'_>) -> Result<UserPoolType, CallError> {
@@ -33,20 +23,16 @@ async fn describe(pool: &str, cx: &Cx<'_>) -> Result<UserPoolType, CallError> {
     Ok(answer.user_pool.unwrap_or_else(|| UserPoolType::builder().build()))
 }
 
-pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let found = describe(physical_id(r, "a user pool id")?, cx).await?;
     Ok(on(found.deletion_protection == Some(DeletionProtectionType::Active)))
 }
 
-pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<(), ProviderError> {
+pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let pool = physical_id(r, "a user pool id")?;
     let found = describe(pool, cx).await?;
     let to = if to.is_some() { DeletionProtectionType::Active } else { DeletionProtectionType::Inactive };
-    Ok(protect(pool, found, to, cx).await?)
-}
-
-/// Sends all settings back unchanged, except the protection.
-async fn protect(pool: &str, found: UserPoolType, to: DeletionProtectionType, cx: &Cx<'_>) -> Result<(), CallError> {
+    // All other settings go back unchanged.
     let days = found.policies().and_then(|p| p.password_policy()).map_or(0, |p| p.temporary_password_validity_days);
     let admin = found.admin_create_user_config.map(|mut admin| {
         // DescribeUserPool returns this setting next to the one that replaced it, but UpdateUserPool refuses both together.
@@ -84,26 +70,20 @@ async fn protect(pool: &str, found: UserPoolType, to: DeletionProtectionType, cx
     Ok(())
 }
 
-/// The pool has a domain. If the plan contains the domain, its delete is already running. Ebb deletes another domain only
-/// with `deleteData`.
+/// If the plan contains the pool's domain, its delete is already running. Ebb deletes another domain only with `deleteData`.
 async fn delete_domains(pool: &str, call: CallError, cx: &Cx<'_>) -> DeleteResult {
-    let asked_at: Option<Millis> = callback_context::get(cx, DOMAIN_REQUESTED_AT).and_then(Value::as_u64);
-    if asked_at.is_some_and(|at| Duration::from_millis(cx.clock.now().saturating_sub(at)) < DOMAIN_MAX_WAIT) {
+    if cx.is_recent(DOMAIN_REQUESTED_AT, DOMAIN_MAX_WAIT) {
         return Ok(Progress::in_progress(CALLBACK_DELAY, "the user pool's domain is being deleted"));
     }
     let Ok(found) = describe(pool, cx).await else { return Err(call.into()) };
     let domains: Vec<String> = [found.domain, found.custom_domain].into_iter().flatten().collect();
-    if !cx.run.options.delete_data || asked_at.is_some() || domains.is_empty() {
+    if !cx.run.options.delete_data || callback_context::number(cx, DOMAIN_REQUESTED_AT).is_some() || domains.is_empty() {
         return Err(call.in_use_by(domains.iter().map(|domain| format!("the domain {domain}")).collect()).into());
     }
     for domain in &domains {
         cx.fence.check().await?;
         let delete = cx.aws.cognito().delete_user_pool_domain().user_pool_id(pool).domain(domain);
-        match delete.send().await.map_err(CallError::from) {
-            Ok(_) => {}
-            Err(call) if call.is(cx.known.gone) => {}
-            Err(call) => return Err(CallError { of_another_resource: true, ..call }.into()),
-        }
+        unless_gone(delete.send().await.of_another_resource(), cx)?;
     }
     let asked = json!({ DOMAIN_REQUESTED_AT: cx.clock.now() });
     Ok(Progress::in_progress_with(Duration::from_secs(5), "the user pool's domain is being deleted", asked))

@@ -3,27 +3,14 @@
 
 pub(super) mod global_table;
 
-use std::time::Duration;
-
 use aws_sdk_dynamodb::types::{IndexStatus, TableDescription, TableStatus};
-use ebb_core::{Current, DeleteError, ErrorKind, Progress, Resource};
 
-use crate::arn::{Arn, same_region};
-use crate::call::{CallError, DeleteResult, ProviderError, millis};
-use crate::classify::classify;
-use crate::services::on;
-use crate::{Clients, Cx};
+use crate::prelude::*;
 
 const INDEX_BUSY: &str = "cannot delete table while indexes are being";
 
-/// The name in a recorded id that is a name or an ARN.
-fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str, ProviderError> {
-    let id = r.physical_id.as_str();
-    same_region(id, cx)?;
-    match Arn::parse(id) {
-        Some(arn) => arn.resource.strip_prefix("table/").ok_or_else(|| ProviderError::malformed_id("a table name or ARN")),
-        None => Ok(id),
-    }
+fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
+    name_of(r, "table/", cx)
 }
 
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
@@ -42,13 +29,13 @@ async fn describe(table: &str, aws: &Clients) -> Result<TableDescription, CallEr
     Ok(answer.table.unwrap_or_else(|| TableDescription::builder().build()))
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(name(r, cx)?, cx.aws).await?;
     let created_at = found.creation_date_time().and_then(millis);
     Ok(found.table_id().map_or(Current::created(created_at), |id| Current::unique(created_at, "TableId", id)))
 }
 
-pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     Ok(on(is_protected(&describe(name(r, cx)?, cx.aws).await?)))
 }
 
@@ -57,12 +44,12 @@ fn is_protected(found: &TableDescription) -> bool {
     found.deletion_protection_enabled == Some(true) && found.table_status != Some(TableStatus::Deleting)
 }
 
-pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<(), ProviderError> {
+pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     protect(name(r, cx)?, to.is_some(), cx.aws, cx).await
 }
 
 /// Switches the protection of the table in the region of `aws`. A table accepts only one change at a time.
-async fn protect(table: &str, on: bool, aws: &Clients, cx: &Cx<'_>) -> Result<(), ProviderError> {
+async fn protect(table: &str, on: bool, aws: &Clients, cx: &Cx<'_>) -> Result<()> {
     let update = aws.dynamodb().update_table().table_name(table).deletion_protection_enabled(on);
     match update.send().await.map_err(CallError::from) {
         Ok(_) => Ok(()),

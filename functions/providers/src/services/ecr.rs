@@ -1,12 +1,7 @@
 //! Elastic Container Registry. Ebb deletes a repository with images only if the stack or the request allows it: the forced
 //! delete removes all images in one call.
 
-use ebb_core::ports::provider::is_true;
-use ebb_core::{Code, Current, DeleteError, Preflight, Progress, Resource};
-
-use crate::Cx;
-use crate::arn::name_of;
-use crate::call::{CallError, DeleteResult, ProviderError, millis};
+use crate::prelude::*;
 
 const NOT_EMPTY: &str = "the repository still contains images: Ebb deletes them only if it was deployed with EmptyOnDelete or \
                          the tag aws-cdk:auto-delete-images = true, or if the request sets deleteData";
@@ -16,7 +11,7 @@ const ALLOWED: &str = "aws-cdk:auto-delete-images";
 
 /// Whether the request, the recorded properties or the tag allow the delete of the images. The state must record the tag, and the
 /// repository must still have it: a person may have removed it to keep the images. A masked value allows nothing.
-async fn may_empty(r: &Resource, cx: &Cx<'_>) -> Result<bool, ProviderError> {
+async fn may_empty(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let allowed = cx.run.options.delete_data || r.flag("EmptyOnDelete");
     if allowed || !is_true(r.tag(ALLOWED)) {
         return Ok(allowed);
@@ -27,15 +22,14 @@ async fn may_empty(r: &Resource, cx: &Cx<'_>) -> Result<bool, ProviderError> {
     Ok(tags.tags().iter().any(|tag| tag.key() == ALLOWED && tag.value() == "true"))
 }
 
-/// The name in a recorded id that is a name, an ARN or a URI. A name may contain slashes too; only a URI starts with the
-/// registry.
-fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str, ProviderError> {
+/// The recorded id is a name, an ARN or a URI. A name may contain slashes too; only a URI starts with the registry.
+fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
     let id = name_of(r, "repository/", cx)?;
     let Some((registry, name)) = id.split_once('/').filter(|(host, _)| host.contains(".dkr.ecr")) else { return Ok(id) };
     let in_region = format!(".{}.", cx.aws.region());
     if !registry.contains(&in_region) {
         let message = format!("the recorded URI is not in {}: no delete issued", cx.aws.region());
-        return Err(DeleteError::fatal(Code::WrongRegion, message).into());
+        return Err(ProviderError::refuse(Code::WrongRegion, message));
     }
     Some(name).filter(|name| !name.is_empty()).ok_or_else(|| ProviderError::malformed_id("a repository's name, ARN or URI"))
 }
@@ -44,21 +38,16 @@ pub(crate) async fn repository(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let may_empty = may_empty(r, cx).await?;
     cx.fence.check().await?;
     let delete = cx.aws.ecr().delete_repository().repository_name(name(r, cx)?).force(may_empty);
-    match delete.send().await.map_err(CallError::from) {
-        Ok(_) => Ok(Progress::DELETED),
-        Err(call) if call.is(&["RepositoryNotEmptyException"]) && !may_empty => {
-            Err(DeleteError::fatal(Code::DataGuard, NOT_EMPTY).into())
-        }
-        Err(call) => Err(call.into()),
-    }
+    let deleted = delete.send().await.ignore(if may_empty { &[] } else { &["RepositoryNotEmptyException"] })?;
+    deleted.map(|_| Progress::DELETED).ok_or_else(|| ProviderError::refuse(Code::DataGuard, NOT_EMPTY))
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.ecr().describe_repositories().repository_names(name(r, cx)?).send().await?;
     Ok(Current::created(found.repositories().first().and_then(|repository| repository.created_at()).and_then(millis)))
 }
 
-pub(crate) async fn preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight, ProviderError> {
+pub(crate) async fn preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     if may_empty(r, cx).await? {
         return Ok(Preflight::Clear);
     }

@@ -3,15 +3,7 @@
 
 pub(super) mod service;
 
-use std::time::Duration;
-
-use ebb_core::{Progress, Resource};
-
-use crate::Cx;
-use crate::arn::name_of;
-use crate::call::{CallError, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
-use crate::dependents::named;
+use crate::prelude::*;
 
 pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     name_of(r, "cluster/", cx)?;
@@ -31,27 +23,21 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::DELETED)
 }
 
-/// The first page of what is still in the cluster.
-async fn contents(cluster: &str, error: &CallError, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
+async fn contents(cluster: &str, error: &CallError, cx: &Cx<'_>) -> Result<Vec<String>> {
     let ecs = cx.aws.ecs();
     let (what, found) = match error.code.as_str() {
-        "ClusterContainsServicesException" => {
-            ("service", ecs.list_services().cluster(cluster).send().await?.service_arns.unwrap_or_default())
-        }
-        "ClusterContainsTasksException" => {
-            ("task", ecs.list_tasks().cluster(cluster).send().await?.task_arns.unwrap_or_default())
-        }
+        "ClusterContainsServicesException" => ("service", ecs.list_services().cluster(cluster).send().await?.service_arns),
+        "ClusterContainsTasksException" => ("task", ecs.list_tasks().cluster(cluster).send().await?.task_arns),
         "ClusterContainsContainerInstancesException" => {
             let answer = ecs.list_container_instances().cluster(cluster).send().await?;
-            ("container instance", answer.container_instance_arns.unwrap_or_default())
+            ("container instance", answer.container_instance_arns)
         }
         _ => {
             let answer = ecs.describe_clusters().clusters(cluster).send().await?;
-            let clusters = answer.clusters.unwrap_or_default().into_iter();
-            ("capacity provider", clusters.flat_map(|c| c.capacity_providers.unwrap_or_default()).collect())
+            ("capacity provider", answer.clusters.into_iter().flatten().find_map(|cluster| cluster.capacity_providers))
         }
     };
-    Ok(found.iter().map(|arn| format!("{} ({what})", last_part(arn))).collect())
+    Ok(found.iter().flatten().map(|arn| format!("{} ({what})", last_part(arn))).collect())
 }
 
 /// The name at the end of an ARN, or the name itself.
@@ -63,11 +49,8 @@ fn last_part(id: &str) -> &str {
 /// would address another revision than the recorded one.
 pub(crate) async fn task_definition(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let revision = name_of(r, "task-definition/", cx)?.rsplit_once(':').map(|(_, revision)| revision);
-    if !revision.is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit())) {
-        return Err(ProviderError::malformed_id("family:revision"));
-    }
-    cx.aws.ecs().deregister_task_definition().task_definition(&r.physical_id).send().await?;
-    Ok(Progress::DELETED)
+    check_id(revision.is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit())), "family:revision")?;
+    cx.aws.ecs().deregister_task_definition().task_definition(&r.physical_id).send().await.deleted()
 }
 
 #[cfg(test)]

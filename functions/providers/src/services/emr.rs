@@ -1,19 +1,13 @@
 //! EMR: clusters, which take minutes to terminate, and their task groups and fleets, which AWS only deletes with the cluster.
 
-use std::time::Duration;
-
 use aws_sdk_emr::types::{Cluster, ClusterState, InstanceFleetModifyConfig, InstanceGroupModifyConfig};
-use ebb_core::{Progress, Resource};
-use serde_json::Value;
 
-use crate::Cx;
-use crate::call::{CallResult, DeleteResult, ProviderError};
-use crate::services::on;
+use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 
 /// EMR returns the same message for a malformed id as for an unknown one, which would count as deleted.
-fn id(r: &Resource) -> Result<&str, ProviderError> {
+fn id(r: &Resource) -> Result<&str> {
     let id = r.physical_id.as_str();
     let is_id = id.strip_prefix("j-").is_some_and(|rest| !rest.is_empty() && rest.bytes().all(|b| b.is_ascii_alphanumeric()));
     if is_id { Ok(id) } else { Err(ProviderError::malformed_id("a cluster id, j-…")) }
@@ -33,7 +27,7 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 /// The cluster. `None` if it does not exist.
-async fn describe(id: &str, cx: &Cx<'_>) -> Result<Option<Cluster>, ProviderError> {
+async fn describe(id: &str, cx: &Cx<'_>) -> Result<Option<Cluster>> {
     let answer = cx.aws.emr().describe_cluster().cluster_id(id).send().await.ignore(cx.known.gone)?;
     Ok(answer.map(|answer| answer.cluster.unwrap_or_else(|| Cluster::builder().build())))
 }
@@ -43,14 +37,14 @@ fn state(cluster: &Cluster) -> Option<&ClusterState> {
 }
 
 /// A terminated cluster keeps its protection flag, but the flag has no effect any more.
-pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let ends = [ClusterState::Terminating, ClusterState::Terminated, ClusterState::TerminatedWithErrors];
     let found = describe(id(r)?, cx).await?;
     let runs = found.filter(|c| state(c).is_none_or(|state| !ends.contains(state)));
     Ok(on(runs.is_some_and(|c| c.termination_protected() == Some(true))))
 }
 
-pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<(), ProviderError> {
+pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     cx.aws.emr().set_termination_protection().job_flow_ids(id(r)?).termination_protected(to.is_some()).send().await?;
     Ok(())
 }

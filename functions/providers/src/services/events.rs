@@ -2,17 +2,9 @@
 //! that an AWS service manages. DeleteRule and DeleteEventBus succeed for a missing resource, so Ebb first lists the targets
 //! or rules.
 
-use std::time::Duration;
-
-use aws_sdk_eventbridge::operation::list_rules::ListRulesOutput;
-use aws_sdk_eventbridge::operation::list_targets_by_rule::ListTargetsByRuleOutput;
 use aws_sdk_eventbridge::types::Rule;
-use ebb_core::ports::provider::is_masked;
-use ebb_core::{Code, Current, DeleteError, Preflight, Progress, Resource};
 
-use crate::arn::{Arn, same_region};
-use crate::call::{CallError, DeleteResult, ProviderError, millis, unless_gone};
-use crate::{Cx, contents};
+use crate::prelude::*;
 
 /// The number of targets that one RemoveTargets call accepts.
 const TARGETS: usize = 100;
@@ -26,7 +18,7 @@ struct Address<'a> {
 
 /// Reads the id: an ARN with `rule/[bus/]name`, `bus|name`, or only the name with the bus in the properties. The names of
 /// partner buses contain slashes; the names of rules do not.
-fn address(r: &Resource) -> Result<Address<'_>, ProviderError> {
+fn address(r: &Resource) -> Result<Address<'_>> {
     let malformed = || ProviderError::malformed_id("a rule ARN, bus|rule or a rule name");
     let id = r.physical_id.as_str();
     let (bus, rule) = if let Some(arn) = Arn::parse(id) {
@@ -44,7 +36,6 @@ fn address(r: &Resource) -> Result<Address<'_>, ProviderError> {
     Ok(Address { rule, bus: bus.filter(|bus| *bus != "default") })
 }
 
-/// The name in a recorded name or ARN of a bus.
 fn bus_name(text: &str) -> &str {
     Arn::parse(text).and_then(|arn| arn.resource.strip_prefix("event-bus/")).unwrap_or(text)
 }
@@ -58,12 +49,12 @@ pub(crate) async fn rule(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 /// The ids of all targets of a rule. The recorded targets may be out of date.
-async fn targets(address: &Address<'_>, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
+async fn targets(address: &Address<'_>, cx: &Cx<'_>) -> Result<Vec<String>> {
     let mut ids = Vec::new();
     let mut token = None;
     loop {
         let list = cx.aws.events().list_targets_by_rule().rule(address.rule).set_event_bus_name(address.bus.map(str::to_owned));
-        let page: ListTargetsByRuleOutput = list.set_next_token(token).send().await?;
+        let page = list.set_next_token(token).send().await?;
         ids.extend(page.targets().iter().map(|target| target.id().to_owned()));
         token = page.next_token;
         if token.is_none() {
@@ -72,9 +63,8 @@ async fn targets(address: &Address<'_>, cx: &Cx<'_>) -> Result<Vec<String>, Prov
     }
 }
 
-/// Removes the targets, a hundred per call, and then deletes the rule. A successful answer may contain errors: the first one
-/// decides.
-async fn delete_rule(address: &Address<'_>, targets: &[String], cx: &Cx<'_>) -> Result<(), ProviderError> {
+/// Removes the targets and then deletes the rule. A successful answer may contain errors: the first one decides.
+async fn delete_rule(address: &Address<'_>, targets: &[String], cx: &Cx<'_>) -> Result<()> {
     let bus = address.bus.map(str::to_owned);
     for ids in targets.chunks(TARGETS) {
         cx.fence.check().await?;
@@ -85,7 +75,7 @@ async fn delete_rule(address: &Address<'_>, targets: &[String], cx: &Cx<'_>) -> 
         if let Some(entry) = failed {
             let code = entry.error_code().unwrap_or("FailedEntry");
             let error = CallError::inside(code, entry.error_message().unwrap_or("a target was not removed"));
-            return Err(CallError { of_another_resource: true, ..error }.into());
+            return Err(error.of_another_resource().into());
         }
     }
     cx.fence.check().await?;
@@ -93,7 +83,7 @@ async fn delete_rule(address: &Address<'_>, targets: &[String], cx: &Cx<'_>) -> 
     Ok(())
 }
 
-pub(crate) async fn current_bus(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current_bus(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.events().describe_event_bus().name(bus_name(&r.physical_id)).send().await?;
     Ok(Current::created(found.creation_time().and_then(millis)))
 }
@@ -103,21 +93,18 @@ pub(crate) async fn current_bus(r: &Resource, cx: &Cx<'_>) -> Result<Current, Pr
 pub(crate) async fn event_bus(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
     let bus = bus_name(&r.physical_id);
-    if bus.is_empty() || is_masked(bus) {
-        return Err(ProviderError::malformed_id("a bus name"));
-    }
+    check_id(!bus.is_empty() && !is_masked(bus), "a bus name")?;
     if bus == "default" {
-        return Err(DeleteError::fatal(Code::Guarded, "the default event bus cannot be deleted").into());
+        return Err(ProviderError::refuse(Code::Guarded, "the default event bus cannot be deleted"));
     }
     let rules = rules(bus, cx).await?;
     // The stack's own rules are deleted by now, and AWS deletes the managed rule of an archive with the archive.
     if let Some(managed) = rules.iter().find(|rule| rule.managed_by().is_some_and(|by| !by.is_empty())) {
-        let message = format!(
-            "the rule {} on the bus is managed by {}: remove it there",
-            managed.name().unwrap_or_default(),
-            managed.managed_by().unwrap_or_default()
-        );
-        return Err(contents::not_empty(Code::Guarded, message));
+        let (rule, by) = (managed.name().unwrap_or_default(), managed.managed_by().unwrap_or_default());
+        return Err(contents::not_empty(
+            Code::Guarded,
+            format!("the rule {rule} on the bus is managed by {by}: remove it there"),
+        ));
     }
     if let Some(rule) = rules.iter().find_map(Rule::name).filter(|_| !cx.run.options.delete_data) {
         let message = format!("the bus has rules that this stack does not record, for example {rule}");
@@ -133,22 +120,21 @@ pub(crate) async fn event_bus(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         }
     }
     cx.fence.check().await?;
-    cx.aws.events().delete_event_bus().name(bus).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.events().delete_event_bus().name(bus).send().await.deleted()
 }
 
-pub(crate) async fn bus_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight, ProviderError> {
+pub(crate) async fn bus_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     let Some(limit) = contents::limit(cx) else { return Ok(Preflight::Clear) };
     let rules = rules(bus_name(&r.physical_id), cx).await?;
     Ok(contents::preflight(rules.iter().filter(|rule| rule.managed_by().is_none()).count(), limit, "rules"))
 }
 
 /// The rules of this bus. The answer may contain rules of another one.
-async fn rules(bus: &str, cx: &Cx<'_>) -> Result<Vec<Rule>, ProviderError> {
+async fn rules(bus: &str, cx: &Cx<'_>) -> Result<Vec<Rule>> {
     let mut rules = Vec::new();
     let mut token = None;
     loop {
-        let page: ListRulesOutput = cx.aws.events().list_rules().event_bus_name(bus).set_next_token(token).send().await?;
+        let page = cx.aws.events().list_rules().event_bus_name(bus).set_next_token(token).send().await?;
         token = page.next_token;
         rules.extend(page.rules.unwrap_or_default().into_iter().filter(|rule| rule.event_bus_name().map(bus_name) == Some(bus)));
         if token.is_none() {

@@ -1,19 +1,11 @@
-//! Data Firehose: delivery streams. A stream stays DELETING for minutes. If its KMS key is no longer usable, only a forced
-//! delete works.
-
-use std::time::Duration;
+//! Data Firehose. A stream stays DELETING for minutes. If its KMS key is no longer usable, only a forced delete works.
 
 use aws_sdk_firehose::types::{DeliveryStreamDescription, DeliveryStreamFailureType as Failure, DeliveryStreamStatus};
-use ebb_core::{Current, DeleteError, Progress, Reason, Resource};
-use serde_json::{Value, json};
 
-use crate::arn::name_of;
-use crate::call::{CallResult, DeleteResult, ProviderError, millis};
-use crate::{Cx, callback_context};
+use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(5);
 
-/// Whether the delete is forced.
 const FORCED: &str = "forced";
 
 pub(crate) async fn delivery_stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
@@ -38,13 +30,14 @@ pub(crate) async fn delivery_stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
                 let note = "the stream's KMS key is not usable any more: Ebb deletes the stream by force";
                 return Ok(Progress::in_progress_with(Duration::ZERO, note, json!({ FORCED: null })));
             }
-            Err(deleting_failed(&found).into())
+            let why = found.failure_description().map_or("no reason given", |failure| failure.r#type().as_str());
+            Err(ProviderError::fatal("DELETING_FAILED", format!("Firehose could not delete the stream: {why}")))
         }
         Some(_) => Ok(Progress::in_progress(CALLBACK_DELAY, "the stream is being deleted")),
     }
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let name = name_of(r, "deliverystream/", cx)?;
     let found = cx.aws.firehose().describe_delivery_stream().delivery_stream_name(name).send().await?;
     Ok(Current::created(found.delivery_stream_description().and_then(|stream| stream.create_timestamp()).and_then(millis)))
@@ -52,23 +45,9 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, Provid
 
 /// Without the key, Firehose cannot retire its grant on it. A forced delete does not need that.
 fn is_key_error(found: &DeliveryStreamDescription) -> bool {
-    let failure = found.failure_description().map(|failure| failure.r#type());
-    matches!(
-        failure,
-        Some(
-            Failure::DisabledKmsKey
-                | Failure::InvalidKmsKey
-                | Failure::KmsAccessDenied
-                | Failure::KmsKeyNotFound
-                | Failure::KmsOptInRequired
-                | Failure::RetireKmsGrantFailed
-        )
-    )
-}
-
-fn deleting_failed(found: &DeliveryStreamDescription) -> DeleteError {
-    let why = found.failure_description().map_or("no reason given", |failure| failure.r#type().as_str());
-    DeleteError::fatal(Reason::aws("DELETING_FAILED"), format!("Firehose could not delete the stream: {why}"))
+    use Failure::{DisabledKmsKey, InvalidKmsKey, KmsAccessDenied, KmsKeyNotFound, KmsOptInRequired, RetireKmsGrantFailed};
+    let of_key = [DisabledKmsKey, InvalidKmsKey, KmsAccessDenied, KmsKeyNotFound, KmsOptInRequired, RetireKmsGrantFailed];
+    found.failure_description().is_some_and(|failure| of_key.contains(failure.r#type()))
 }
 
 #[cfg(test)]

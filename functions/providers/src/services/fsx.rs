@@ -1,14 +1,10 @@
 //! FSx. By default, AWS takes a final backup of a Windows or OpenZFS file system, but not of a Lustre one.
 
-use std::time::Duration;
-
 use aws_sdk_fsx::types::{
     DeleteFileSystemOpenZfsConfiguration, DeleteFileSystemWindowsConfiguration, FileSystem, FileSystemLifecycle, FileSystemType,
 };
-use ebb_core::{CallbackContext, Progress, Resource};
 
-use crate::Cx;
-use crate::call::{CallResult, DeleteResult, ProviderError};
+use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 const DELETING: &str = "the file system is being deleted";
@@ -48,7 +44,7 @@ async fn delete(live: &FileSystem, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::in_progress_with(CALLBACK_DELAY, DELETING, context))
 }
 
-async fn find(id: &str, cx: &Cx<'_>) -> Result<Option<FileSystem>, ProviderError> {
+async fn find(id: &str, cx: &Cx<'_>) -> Result<Option<FileSystem>> {
     let answer = cx.aws.fsx().describe_file_systems().file_system_ids(id).send().await.ignore(cx.known.gone)?;
     let found = answer.and_then(|a| a.file_systems).unwrap_or_default();
     Ok(found.into_iter().find(|f| f.file_system_id() == Some(id)))

@@ -1,13 +1,7 @@
 //! Kinesis: streams and their consumers. AWS deletes the consumers with their stream. The stream stays DELETING for some
 //! seconds, and no other stream can have its name.
 
-use std::time::Duration;
-
-use ebb_core::{Current, Progress, Resource};
-
-use crate::Cx;
-use crate::arn::{name_of, same_region};
-use crate::call::{CallResult, DeleteResult, ProviderError, millis};
+use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(2);
 
@@ -17,25 +11,20 @@ pub(crate) async fn stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         cx.aws.kinesis().delete_stream().stream_name(name).enforce_consumer_deletion(true).send().await?;
         return Ok(cx.requested(CALLBACK_DELAY, "the stream is being deleted"));
     }
-    match cx.aws.kinesis().describe_stream_summary().stream_name(name).send().await.ignore(cx.known.gone)? {
-        Some(_) => Ok(Progress::in_progress(CALLBACK_DELAY, "the stream is being deleted")),
-        None => Ok(Progress::DELETED),
-    }
+    cx.aws.kinesis().describe_stream_summary().stream_name(name).send().await?;
+    Ok(Progress::in_progress(CALLBACK_DELAY, "the stream is being deleted"))
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.kinesis().describe_stream_summary().stream_name(name_of(r, "stream/", cx)?).send().await?;
     Ok(Current::created(found.stream_description_summary().and_then(|stream| millis(stream.stream_creation_timestamp()))))
 }
 
 /// AWS may have deleted the consumer with its stream.
 pub(crate) async fn consumer(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    if !r.physical_id.starts_with("arn:") {
-        return Err(ProviderError::malformed_id("a consumer's ARN"));
-    }
+    check_id(r.physical_id.starts_with("arn:"), "a consumer's ARN")?;
     same_region(&r.physical_id, cx)?;
-    cx.aws.kinesis().deregister_stream_consumer().consumer_arn(&r.physical_id).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.kinesis().deregister_stream_consumer().consumer_arn(&r.physical_id).send().await.deleted()
 }
 
 #[cfg(test)]

@@ -1,14 +1,7 @@
 //! KMS: keys and aliases. Ebb schedules the deletion of a key, because KMS never deletes one at once. Until then, a person
 //! can cancel the deletion. A scheduled key counts as deleted.
 
-use std::time::Duration;
-
-use ebb_core::{Code, DeleteError, ErrorKind, Progress, Resource};
-use serde_json::Value;
-
-use crate::Cx;
-use crate::arn::{Arn, same_region};
-use crate::call::{DeleteResult, ProviderError};
+use crate::prelude::*;
 
 /// How long the grants of the stack's own roles may outlive them.
 const GRANTS_END: Duration = Duration::from_secs(300);
@@ -21,13 +14,12 @@ pub(crate) async fn key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.fence.check().await?;
     refuse_grants(&r.physical_id, cx).await?;
     let schedule = cx.aws.kms().schedule_key_deletion().key_id(&r.physical_id).pending_window_in_days(waiting_period(r));
-    schedule.send().await?;
-    Ok(Progress::DELETED)
+    schedule.send().await.deleted()
 }
 
 /// Refuses a key that a role or a user may use by a grant: the stack does not record what they encrypted. AWS services retire
 /// their own grants, some of them only days later, so these hold nothing.
-async fn refuse_grants(key: &str, cx: &Cx<'_>) -> Result<(), ProviderError> {
+async fn refuse_grants(key: &str, cx: &Cx<'_>) -> Result<()> {
     let grants = cx.aws.kms().list_grants().key_id(key).into_paginator().items().send().try_collect().await?;
     let is_own = |grantee: &&str| {
         grantee.contains(":iam::")
@@ -44,27 +36,16 @@ async fn refuse_grants(key: &str, cx: &Cx<'_>) -> Result<(), ProviderError> {
 
 /// The recorded waiting period, as a number or a text. If it is masked or KMS would refuse it, the default is used.
 fn waiting_period(r: &Resource) -> i32 {
-    let days = match r.properties.get("PendingWindowInDays") {
-        Some(Value::Number(days)) => days.as_i64().and_then(|days| i32::try_from(days).ok()),
-        Some(Value::String(days)) => days.parse().ok(),
-        _ => None,
-    };
-    days.filter(|days| (7..=30).contains(days)).unwrap_or(DEFAULT_WAITING_PERIOD)
+    integer(r, "PendingWindowInDays").filter(|days| (7..=30).contains(days)).unwrap_or(DEFAULT_WAITING_PERIOD)
 }
 
 /// KMS does not delete an alias when its key is scheduled for deletion.
 pub(crate) async fn alias(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
-    let recorded = match Arn::parse(&r.physical_id) {
-        Some(arn) => arn.resource,
-        None => &r.physical_id,
-    };
-    let name = match recorded.strip_prefix("alias/").unwrap_or(recorded) {
-        "" => return Err(ProviderError::malformed_id("an alias name")),
-        name => format!("alias/{name}"),
-    };
-    cx.aws.kms().delete_alias().alias_name(name).send().await?;
-    Ok(Progress::DELETED)
+    let recorded = Arn::parse(&r.physical_id).map_or(&*r.physical_id, |arn| arn.resource);
+    let name = recorded.strip_prefix("alias/").unwrap_or(recorded);
+    check_id(!name.is_empty(), "an alias name")?;
+    cx.aws.kms().delete_alias().alias_name(format!("alias/{name}")).send().await.deleted()
 }
 
 #[cfg(test)]

@@ -1,34 +1,20 @@
 //! CloudWatch Logs: log groups, metric filters, subscription filters.
 
 use aws_sdk_cloudwatchlogs::types::LogGroup;
-use ebb_core::{Current, Progress, Resource};
 
-use crate::Cx;
-use crate::arn::{Arn, same_region};
-use crate::call::{DeleteResult, ProviderError};
-use crate::services::on;
+use crate::prelude::*;
 
 /// The name in a recorded id that is a name, or an ARN with or without `:*`.
-fn group_name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str, ProviderError> {
-    let id = r.physical_id.as_str();
-    same_region(id, cx)?;
-    match Arn::parse(id) {
-        Some(arn) => arn
-            .resource
-            .strip_prefix("log-group:")
-            .map(|name| name.strip_suffix(":*").unwrap_or(name))
-            .ok_or_else(|| ProviderError::malformed_id("a log group's name or ARN")),
-        None => Ok(id),
-    }
+fn group_name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
+    name_of(r, "log-group:", cx).map(|name| name.strip_suffix(":*").unwrap_or(name))
 }
 
 pub(crate) async fn log_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.logs().delete_log_group().log_group_name(group_name(r, cx)?).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.logs().delete_log_group().log_group_name(group_name(r, cx)?).send().await.deleted()
 }
 
 /// The call lists all groups whose name starts with this one.
-async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<LogGroup>, ProviderError> {
+async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<LogGroup>> {
     let group = group_name(r, cx)?;
     let mut pages = cx.aws.logs().describe_log_groups().log_group_name_prefix(group).into_paginator().items().send();
     while let Some(found) = pages.try_next().await? {
@@ -40,7 +26,7 @@ async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<LogGroup>, ProviderErr
 }
 
 /// AWS services create their groups again when someone has deleted them.
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     if group_name(r, cx)?.starts_with("/aws/") {
         return Ok(Current::default());
     }
@@ -48,23 +34,21 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, Provid
 }
 
 /// A missing group has no protection.
-pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     Ok(on(find(r, cx).await?.is_some_and(|group| group.deletion_protection_enabled() == Some(true))))
 }
 
-pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<(), ProviderError> {
+pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let call = cx.aws.logs().put_log_group_deletion_protection().log_group_identifier(group_name(r, cx)?);
     call.deletion_protection_enabled(to.is_some()).send().await?;
     Ok(())
 }
 
 /// The group and the filter, from an id `group|filter`, or from a filter name and the recorded group.
-fn filter(r: &Resource) -> Result<(&str, &str), ProviderError> {
+fn filter(r: &Resource) -> Result<(&str, &str)> {
     match r.physical_id.split_once('|') {
         Some((group, filter)) if !group.is_empty() && !filter.is_empty() => Ok((group, filter)),
-        None if !r.physical_id.is_empty() => {
-            Ok((r.address("LogGroupName")?.ok_or_else(|| ProviderError::missing("LogGroupName"))?, &r.physical_id))
-        }
+        None if !r.physical_id.is_empty() => Ok((required(r, "LogGroupName")?, &r.physical_id)),
         _ => Err(ProviderError::malformed_id("logGroup|filter")),
     }
 }
@@ -72,14 +56,12 @@ fn filter(r: &Resource) -> Result<(&str, &str), ProviderError> {
 /// The code is the same whether the filter or its group is missing.
 pub(crate) async fn metric_filter(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (group, filter) = filter(r)?;
-    cx.aws.logs().delete_metric_filter().log_group_name(group).filter_name(filter).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.logs().delete_metric_filter().log_group_name(group).filter_name(filter).send().await.deleted()
 }
 
 pub(crate) async fn subscription_filter(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (group, filter) = filter(r)?;
-    cx.aws.logs().delete_subscription_filter().log_group_name(group).filter_name(filter).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.logs().delete_subscription_filter().log_group_name(group).filter_name(filter).send().await.deleted()
 }
 
 #[cfg(test)]

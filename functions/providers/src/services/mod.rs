@@ -40,7 +40,6 @@ cfg_if::cfg_if! {
         mod rds;
         mod redshift;
         mod route53;
-        mod s3_express;
         mod s3_tables;
         mod s3_vectors;
         mod scheduler;
@@ -48,287 +47,208 @@ cfg_if::cfg_if! {
     }
 }
 
-use ebb_core::{Current, Preflight, Resource};
 use futures::future::BoxFuture;
 
-use crate::Cx;
-use crate::call::{DeleteResult, ProviderError};
+use crate::prelude::*;
 
-/// Functions by resource type. Those in `all_services` are only built with the feature of that name.
+/// `None` if the type has no such function.
+type Call<'a, T> = Option<BoxFuture<'a, Result<T>>>;
+
+/// Each list of types is built only under its condition. `protection` names a module with `protection` and `set_protection`.
 macro_rules! functions {
-    (
-        $(#[$doc:meta])*
-        fn $table:ident($r:ident: $resource:ty, $($argument:ident: $type:ty),*) -> $answer:ty = $arguments:tt;
-        always { $($name:literal => $function:path,)* }
-        all_services { $($more:literal => $more_function:path,)* }
-    ) => {
-        $(#[$doc])*
-        pub(crate) fn $table<'a>($r: $resource, $($argument: $type),*) -> Option<BoxFuture<'a, $answer>> {
-            Some(match $r.resource_type.as_str() {
-                $($name => Box::pin($function $arguments),)*
-                $(#[cfg(feature = "all-services")] $more => Box::pin($more_function $arguments),)*
-                _ => return None,
-            })
+    ($(#[$built:meta] { $(
+        $name:literal => $(delete($delete:path))? $(current($current:path))? $(preflight($preflight:path))?
+            $(protection($($module:ident)::+))?;
+    )* })*) => {
+        /// Makes the next change on the way to the deletion of a resource. `ebb-types` has everything else about the type.
+        pub(crate) fn delete<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Call<'a, Progress> {
+            match r.resource_type.as_str() {
+                $($($(#[$built] $name => Some(Box::pin($delete(r, cx))),)?)*)*
+                _ => None,
+            }
+        }
+
+        /// Reads when AWS created a resource whose name another one can get later, or the value of a setting.
+        pub(crate) fn current<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Call<'a, Current> {
+            match r.resource_type.as_str() {
+                $($($(#[$built] $name => Some(Box::pin($current(r, cx))),)?)*)*
+                _ => None,
+            }
+        }
+
+        /// Checks whether the data in a resource would prevent its delete. Only reads.
+        pub(crate) fn preflight<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Call<'a, Preflight> {
+            match r.resource_type.as_str() {
+                $($($(#[$built] $name => Some(Box::pin($preflight(r, cx))),)?)*)*
+                _ => None,
+            }
+        }
+
+        /// Reads the value of the deletion protection, if it is on. For other types, Cloud Control may know it.
+        pub(crate) fn protection<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Call<'a, Option<String>> {
+            match r.resource_type.as_str() {
+                $($($(#[$built] $name => Some(Box::pin($($module)::+::protection(r, cx))),)?)*)*
+                _ => None,
+            }
+        }
+
+        /// Sets the deletion protection, or switches it off.
+        pub(crate) fn set_protection<'a>(r: &'a Resource, cx: &'a Cx<'a>, to: Option<&'a str>) -> Call<'a, ()> {
+            match r.resource_type.as_str() {
+                $($($(#[$built] $name => Some(Box::pin($($module)::+::set_protection(r, cx, to))),)?)*)*
+                _ => None,
+            }
         }
     };
 }
 
 functions! {
-    /// Makes the next change on the way to the deletion of a resource. `ebb-types` has everything else about the type.
-    fn delete(r: &'a Resource, cx: &'a Cx<'a>) -> DeleteResult = (r, cx);
-    always {
-        "AWS::CloudWatch::Alarm" => cloudwatch::alarm,
-        "AWS::CloudWatch::AnomalyDetector" => cloudwatch::anomaly_detector,
-        "AWS::CloudWatch::CompositeAlarm" => cloudwatch::alarm,
-        "AWS::CloudWatch::Dashboard" => cloudwatch::dashboard,
-        "AWS::DynamoDB::GlobalTable" => dynamodb::global_table::global_table,
-        "AWS::DynamoDB::Table" => dynamodb::table,
-        "AWS::EC2::EIP" => ec2::address::eip,
-        "AWS::EC2::FlowLog" => ec2::flow_log::flow_log,
-        "AWS::EC2::Instance" => ec2::instance::instance,
-        "AWS::EC2::InternetGateway" => ec2::gateway::internet_gateway,
-        "AWS::EC2::NatGateway" => ec2::nat_gateway::nat_gateway,
-        "AWS::EC2::NetworkAcl" => ec2::network_acl::network_acl,
-        "AWS::EC2::NetworkAclEntry" => ec2::network_acl::entry,
-        "AWS::EC2::Route" => ec2::route_table::route,
-        "AWS::EC2::RouteTable" => ec2::route_table::route_table,
-        "AWS::EC2::SecurityGroup" => ec2::security_group::security_group,
-        "AWS::EC2::SecurityGroupEgress" => ec2::security_group_rule::egress,
-        "AWS::EC2::SecurityGroupIngress" => ec2::security_group_rule::ingress,
-        "AWS::EC2::Subnet" => ec2::subnet::subnet,
-        "AWS::EC2::SubnetNetworkAclAssociation" => ec2::network_acl::association,
-        "AWS::EC2::SubnetRouteTableAssociation" => ec2::route_table::association,
-        "AWS::EC2::VPC" => ec2::vpc::vpc,
-        "AWS::EC2::VPCEndpoint" => ec2::endpoint::endpoint,
-        "AWS::EC2::VPCGatewayAttachment" => ec2::gateway::attachment,
-        "AWS::EC2::Volume" => ec2::volume::volume,
-        "AWS::Events::EventBus" => events::event_bus,
-        "AWS::Events::Rule" => events::rule,
-        "AWS::IAM::AccessKey" => iam::access_key::access_key,
-        "AWS::IAM::Group" => iam::group::group,
-        "AWS::IAM::InstanceProfile" => iam::role::instance_profile,
-        "AWS::IAM::ManagedPolicy" => iam::policy::managed_policy,
-        "AWS::IAM::Policy" => iam::policy::policy,
-        "AWS::IAM::Role" => iam::role::role,
-        "AWS::IAM::User" => iam::user::user,
-        "AWS::IAM::UserToGroupAddition" => iam::group::user_to_group_addition,
-        "AWS::KMS::Alias" => kms::alias,
-        "AWS::KMS::Key" => kms::key,
-        "AWS::Lambda::Alias" => lambda::parts::alias,
-        "AWS::Lambda::EventInvokeConfig" => lambda::parts::event_invoke_config,
-        "AWS::Lambda::EventSourceMapping" => lambda::event_source_mapping::delete,
-        "AWS::Lambda::Function" => lambda::function::delete,
-        "AWS::Lambda::LayerVersion" => lambda::parts::layer_version,
-        "AWS::Lambda::Permission" => lambda::parts::permission,
-        "AWS::Lambda::Url" => lambda::parts::url,
-        "AWS::Lambda::Version" => lambda::parts::version,
-        "AWS::Logs::LogGroup" => logs::log_group,
-        "AWS::Logs::MetricFilter" => logs::metric_filter,
-        "AWS::Logs::SubscriptionFilter" => logs::subscription_filter,
-        "AWS::S3::Bucket" => s3::bucket,
-        "AWS::S3::BucketPolicy" => s3::bucket_policy,
-        "AWS::SNS::Subscription" => sns::subscription,
-        "AWS::SNS::Topic" => sns::topic,
-        "AWS::SNS::TopicPolicy" => sns::topic_policy,
-        "AWS::SQS::Queue" => sqs::queue,
-        "AWS::SQS::QueuePolicy" => sqs::queue_policy,
-        "AWS::SSM::Parameter" => ssm::parameter,
-        "AWS::SecretsManager::Secret" => secrets::secret,
-        "AWS::StepFunctions::Activity" => sfn::activity,
-        "AWS::StepFunctions::StateMachine" => sfn::state_machine,
+    #[cfg(true)] {
+        "AWS::CloudWatch::Alarm" => delete(cloudwatch::alarm);
+        "AWS::CloudWatch::AnomalyDetector" => delete(cloudwatch::anomaly_detector);
+        "AWS::CloudWatch::CompositeAlarm" => delete(cloudwatch::alarm);
+        "AWS::CloudWatch::Dashboard" => delete(cloudwatch::dashboard);
+        "AWS::DynamoDB::GlobalTable" =>
+            delete(dynamodb::global_table::delete) current(dynamodb::current) protection(dynamodb::global_table);
+        "AWS::DynamoDB::Table" => delete(dynamodb::table) current(dynamodb::current) protection(dynamodb);
+        "AWS::EC2::EIP" => delete(ec2::address::eip);
+        "AWS::EC2::FlowLog" => delete(ec2::vpc::flow_log);
+        "AWS::EC2::Instance" => delete(ec2::instance::instance) protection(ec2::instance);
+        "AWS::EC2::InternetGateway" => delete(ec2::gateway::internet_gateway);
+        "AWS::EC2::NatGateway" => delete(ec2::nat_gateway::nat_gateway);
+        "AWS::EC2::NetworkAcl" => delete(ec2::network_acl::network_acl);
+        "AWS::EC2::NetworkAclEntry" => delete(ec2::network_acl::entry);
+        "AWS::EC2::Route" => delete(ec2::route_table::route) current(ec2::route_table::current_route);
+        "AWS::EC2::RouteTable" => delete(ec2::route_table::route_table);
+        "AWS::EC2::SecurityGroup" => delete(ec2::security_group::security_group);
+        "AWS::EC2::SecurityGroupEgress" => delete(ec2::security_group_rule::egress);
+        "AWS::EC2::SecurityGroupIngress" => delete(ec2::security_group_rule::ingress);
+        "AWS::EC2::Subnet" => delete(ec2::vpc::subnet);
+        "AWS::EC2::SubnetNetworkAclAssociation" => delete(ec2::network_acl::association);
+        "AWS::EC2::SubnetRouteTableAssociation" => delete(ec2::route_table::association);
+        "AWS::EC2::VPC" => delete(ec2::vpc::vpc);
+        "AWS::EC2::VPCEndpoint" => delete(ec2::endpoint::endpoint);
+        "AWS::EC2::VPCGatewayAttachment" => delete(ec2::gateway::attachment);
+        "AWS::EC2::Volume" => delete(ec2::volume::volume);
+        "AWS::Events::EventBus" => delete(events::event_bus) current(events::current_bus) preflight(events::bus_preflight);
+        "AWS::Events::Rule" => delete(events::rule);
+        "AWS::IAM::AccessKey" => delete(iam::user::access_key);
+        "AWS::IAM::Group" => delete(iam::group::group) current(iam::current::group);
+        "AWS::IAM::InstanceProfile" => delete(iam::role::instance_profile) current(iam::current::instance_profile);
+        "AWS::IAM::ManagedPolicy" => delete(iam::policy::managed_policy) current(iam::current::managed_policy);
+        "AWS::IAM::Policy" => delete(iam::policy::policy) current(iam::current::policy);
+        "AWS::IAM::Role" => delete(iam::role::role) current(iam::current::role);
+        "AWS::IAM::User" => delete(iam::user::user) current(iam::current::user);
+        "AWS::IAM::UserToGroupAddition" => delete(iam::group::user_to_group_addition);
+        "AWS::KMS::Alias" => delete(kms::alias);
+        "AWS::KMS::Key" => delete(kms::key);
+        "AWS::Lambda::Alias" => delete(lambda::parts::alias);
+        "AWS::Lambda::EventInvokeConfig" => delete(lambda::parts::event_invoke_config);
+        "AWS::Lambda::EventSourceMapping" => delete(lambda::parts::event_source_mapping);
+        "AWS::Lambda::Function" => delete(lambda::function::delete);
+        "AWS::Lambda::LayerVersion" => delete(lambda::parts::layer_version);
+        "AWS::Lambda::Permission" => delete(lambda::parts::permission);
+        "AWS::Lambda::Url" => delete(lambda::parts::url);
+        "AWS::Lambda::Version" => delete(lambda::parts::version);
+        "AWS::Logs::LogGroup" => delete(logs::log_group) current(logs::current) protection(logs);
+        "AWS::Logs::MetricFilter" => delete(logs::metric_filter);
+        "AWS::Logs::SubscriptionFilter" => delete(logs::subscription_filter);
+        "AWS::S3::Bucket" => delete(s3::emptying::delete) preflight(s3::emptying::preflight);
+        "AWS::S3::BucketPolicy" => delete(s3::bucket_policy) current(s3::current_policy);
+        "AWS::SNS::Subscription" => delete(sns::subscription);
+        "AWS::SNS::Topic" => delete(sns::topic);
+        "AWS::SNS::TopicPolicy" => delete(sns::topic_policy) current(sns::current_policy);
+        "AWS::SQS::Queue" => delete(sqs::queue) current(sqs::current);
+        "AWS::SQS::QueuePolicy" => delete(sqs::queue_policy) current(sqs::current_policy);
+        "AWS::SSM::Parameter" => delete(ssm::parameter);
+        "AWS::SecretsManager::Secret" => delete(secrets::secret);
+        "AWS::StepFunctions::Activity" => delete(sfn::activity) current(sfn::current_activity);
+        "AWS::StepFunctions::StateMachine" => delete(sfn::state_machine) current(sfn::current);
     }
-    all_services {
-        "AWS::ApiGateway::Account" => api_gateway::account,
-        "AWS::ApiGateway::Authorizer" => api_gateway::authorizer,
-        "AWS::ApiGateway::Deployment" => api_gateway::deployment,
-        "AWS::ApiGateway::Method" => api_gateway::method,
-        "AWS::ApiGateway::Resource" => api_gateway::resource,
-        "AWS::ApiGateway::RestApi" => api_gateway::rest_api,
-        "AWS::ApiGateway::Stage" => api_gateway::stage,
-        "AWS::ApiGatewayV2::Api" => api_gateway_v2::api,
-        "AWS::ApiGatewayV2::Authorizer" => api_gateway_v2::authorizer,
-        "AWS::ApiGatewayV2::Integration" => api_gateway_v2::integration,
-        "AWS::ApiGatewayV2::Route" => api_gateway_v2::route,
-        "AWS::ApiGatewayV2::Stage" => api_gateway_v2::stage,
-        "AWS::AppSync::ApiKey" => app_sync::api_key,
-        "AWS::AppSync::DataSource" => app_sync::data_source,
-        "AWS::AppSync::GraphQLApi" => app_sync::graphql_api,
-        "AWS::AppSync::Resolver" => app_sync::resolver,
-        "AWS::AutoScaling::AutoScalingGroup" => auto_scaling::group,
-        "AWS::Budgets::Budget" => budgets::budget,
-        "AWS::CertificateManager::Certificate" => acm::certificate,
-        "AWS::CloudFront::CloudFrontOriginAccessIdentity" => cloudfront::identity,
-        "AWS::CloudFront::Distribution" => cloudfront::distribution,
-        "AWS::CloudFront::OriginAccessControl" => cloudfront::control,
-        "AWS::CodeBuild::Project" => code_build::project,
-        "AWS::Cognito::UserPool" => cognito::user_pool,
-        "AWS::DocDB::DBCluster" => rds::database,
-        "AWS::DocDB::DBInstance" => rds::database,
-        "AWS::DocDB::DBSubnetGroup" => rds::subnet_group::subnet_group,
-        "AWS::ECR::Repository" => ecr::repository,
-        "AWS::ECS::Cluster" => ecs::cluster,
-        "AWS::ECS::Service" => ecs::service::service,
-        "AWS::ECS::TaskDefinition" => ecs::task_definition,
-        "AWS::EMR::Cluster" => emr::cluster,
-        "AWS::EMR::InstanceFleetConfig" => emr::instance_fleet,
-        "AWS::EMR::InstanceGroupConfig" => emr::instance_group,
-        "AWS::ElastiCache::CacheCluster" => elasticache::cache_cluster::cache_cluster,
-        "AWS::ElastiCache::ReplicationGroup" => elasticache::replication_group::replication_group,
-        "AWS::ElastiCache::SubnetGroup" => elasticache::subnet_group::subnet_group,
-        "AWS::ElasticLoadBalancingV2::Listener" => elb::listener,
-        "AWS::ElasticLoadBalancingV2::LoadBalancer" => elb::load_balancer,
-        "AWS::ElasticLoadBalancingV2::TargetGroup" => elb::target_group,
-        "AWS::FSx::FileSystem" => fsx::file_system,
-        "AWS::Glue::Connection" => glue::catalog::connection,
-        "AWS::Glue::Crawler" => glue::running::crawler,
-        "AWS::Glue::Database" => glue::catalog::database,
-        "AWS::Glue::Job" => glue::job,
-        "AWS::Glue::SecurityConfiguration" => glue::security_configuration,
-        "AWS::Glue::Table" => glue::catalog::table,
-        "AWS::Glue::Trigger" => glue::running::trigger,
-        "AWS::Glue::Workflow" => glue::workflow,
-        "AWS::Kinesis::Stream" => kinesis::stream,
-        "AWS::Kinesis::StreamConsumer" => kinesis::consumer,
-        "AWS::KinesisFirehose::DeliveryStream" => firehose::delivery_stream,
-        "AWS::Neptune::DBCluster" => rds::database,
-        "AWS::Neptune::DBInstance" => rds::database,
-        "AWS::Neptune::DBSubnetGroup" => rds::subnet_group::subnet_group,
-        "AWS::RDS::DBCluster" => rds::database,
-        "AWS::RDS::DBInstance" => rds::database,
-        "AWS::RDS::DBProxy" => rds::proxy::proxy,
-        "AWS::RDS::DBProxyEndpoint" => rds::proxy::endpoint,
-        "AWS::RDS::DBProxyTargetGroup" => rds::target_group::target_group,
-        "AWS::RDS::DBSubnetGroup" => rds::subnet_group::subnet_group,
-        "AWS::Redshift::Cluster" => redshift::cluster,
-        "AWS::Route53::HostedZone" => route53::hosted_zone::delete,
-        "AWS::Route53::RecordSet" => route53::record_set::delete,
-        "AWS::S3Express::DirectoryBucket" => s3_express::directory_bucket,
-        "AWS::S3Tables::Namespace" => s3_tables::namespace,
-        "AWS::S3Tables::Table" => s3_tables::table,
-        "AWS::S3Tables::TableBucket" => s3_tables::table_bucket,
-        "AWS::S3Vectors::VectorBucket" => s3_vectors::vector_bucket,
-        "AWS::Scheduler::Schedule" => scheduler::schedule,
-        "AWS::ServiceDiscovery::HttpNamespace" => service_discovery::namespace::namespace,
-        "AWS::ServiceDiscovery::PrivateDnsNamespace" => service_discovery::namespace::namespace,
-        "AWS::ServiceDiscovery::PublicDnsNamespace" => service_discovery::namespace::namespace,
-        "AWS::ServiceDiscovery::Service" => service_discovery::service,
+    #[cfg(feature = "all-services")] {
+        "AWS::ApiGateway::Account" => delete(api_gateway::account);
+        "AWS::ApiGateway::Authorizer" => delete(api_gateway::authorizer);
+        "AWS::ApiGateway::Deployment" => delete(api_gateway::deployment);
+        "AWS::ApiGateway::Method" => delete(api_gateway::method);
+        "AWS::ApiGateway::Resource" => delete(api_gateway::resource);
+        "AWS::ApiGateway::RestApi" => delete(api_gateway::rest_api);
+        "AWS::ApiGateway::Stage" => delete(api_gateway::stage);
+        "AWS::ApiGatewayV2::Api" => delete(api_gateway_v2::api);
+        "AWS::ApiGatewayV2::Authorizer" => delete(api_gateway_v2::authorizer);
+        "AWS::ApiGatewayV2::Integration" => delete(api_gateway_v2::integration);
+        "AWS::ApiGatewayV2::Route" => delete(api_gateway_v2::route);
+        "AWS::ApiGatewayV2::Stage" => delete(api_gateway_v2::stage);
+        "AWS::AppSync::ApiKey" => delete(app_sync::api_key);
+        "AWS::AppSync::DataSource" => delete(app_sync::data_source);
+        "AWS::AppSync::GraphQLApi" => delete(app_sync::graphql_api);
+        "AWS::AppSync::Resolver" => delete(app_sync::resolver);
+        "AWS::AutoScaling::AutoScalingGroup" =>
+            delete(auto_scaling::group) current(auto_scaling::current) protection(auto_scaling);
+        "AWS::Budgets::Budget" => delete(budgets::budget);
+        "AWS::CertificateManager::Certificate" => delete(acm::certificate);
+        "AWS::CloudFront::CloudFrontOriginAccessIdentity" => delete(cloudfront::identity);
+        "AWS::CloudFront::Distribution" => delete(cloudfront::distribution);
+        "AWS::CloudFront::OriginAccessControl" => delete(cloudfront::control);
+        "AWS::CodeBuild::Project" => delete(code_build::project) current(code_build::current);
+        "AWS::Cognito::UserPool" => delete(cognito::user_pool) protection(cognito);
+        "AWS::DocDB::DBCluster" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
+        "AWS::DocDB::DBInstance" => delete(rds::database::delete) current(rds::database::current);
+        "AWS::DocDB::DBSubnetGroup" => delete(rds::subnet_group::subnet_group);
+        "AWS::ECR::Repository" => delete(ecr::repository) current(ecr::current) preflight(ecr::preflight);
+        "AWS::ECS::Cluster" => delete(ecs::cluster);
+        "AWS::ECS::Service" => delete(ecs::service::service) current(ecs::service::current);
+        "AWS::ECS::TaskDefinition" => delete(ecs::task_definition);
+        "AWS::EMR::Cluster" => delete(emr::cluster) protection(emr);
+        "AWS::EMR::InstanceFleetConfig" => delete(emr::instance_fleet);
+        "AWS::EMR::InstanceGroupConfig" => delete(emr::instance_group);
+        "AWS::ElastiCache::CacheCluster" =>
+            delete(elasticache::cache_cluster::cache_cluster) current(elasticache::cache_cluster::current);
+        "AWS::ElastiCache::ReplicationGroup" =>
+            delete(elasticache::replication_group::replication_group) current(elasticache::replication_group::current);
+        "AWS::ElastiCache::SubnetGroup" => delete(elasticache::subnet_group);
+        "AWS::ElasticLoadBalancingV2::Listener" => delete(elb::listener);
+        "AWS::ElasticLoadBalancingV2::LoadBalancer" => delete(elb::load_balancer) protection(elb);
+        "AWS::ElasticLoadBalancingV2::TargetGroup" => delete(elb::target_group);
+        "AWS::FSx::FileSystem" => delete(fsx::file_system);
+        "AWS::Glue::Connection" => delete(glue::catalog::connection);
+        "AWS::Glue::Crawler" => delete(glue::running::crawler);
+        "AWS::Glue::Database" =>
+            delete(glue::catalog::database) current(glue::catalog::current_database) preflight(glue::catalog::database_preflight);
+        "AWS::Glue::Job" => delete(glue::job) current(glue::current_job);
+        "AWS::Glue::Registry" => preflight(glue::catalog::registry_preflight);
+        "AWS::Glue::SecurityConfiguration" => delete(glue::security_configuration);
+        "AWS::Glue::Table" => delete(glue::catalog::table);
+        "AWS::Glue::Trigger" => delete(glue::running::trigger);
+        "AWS::Glue::Workflow" => delete(glue::workflow);
+        "AWS::Kinesis::Stream" => delete(kinesis::stream) current(kinesis::current);
+        "AWS::Kinesis::StreamConsumer" => delete(kinesis::consumer);
+        "AWS::KinesisFirehose::DeliveryStream" => delete(firehose::delivery_stream) current(firehose::current);
+        "AWS::Neptune::DBCluster" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
+        "AWS::Neptune::DBInstance" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
+        "AWS::Neptune::DBSubnetGroup" => delete(rds::subnet_group::subnet_group);
+        "AWS::RDS::DBCluster" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
+        "AWS::RDS::DBInstance" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
+        "AWS::RDS::DBProxy" => delete(rds::proxy::proxy);
+        "AWS::RDS::DBProxyEndpoint" => delete(rds::proxy::endpoint);
+        "AWS::RDS::DBProxyTargetGroup" => delete(rds::proxy::target_group);
+        "AWS::RDS::DBSubnetGroup" => delete(rds::subnet_group::subnet_group);
+        "AWS::Redshift::Cluster" => delete(redshift::cluster) current(redshift::current);
+        "AWS::Route53::HostedZone" => delete(route53::hosted_zone::delete) preflight(route53::hosted_zone::preflight);
+        "AWS::Route53::RecordSet" => delete(route53::record_set::delete);
+        "AWS::S3Express::DirectoryBucket" => delete(s3::emptying::delete) preflight(s3::emptying::preflight);
+        "AWS::S3Tables::Namespace" => delete(s3_tables::namespace);
+        "AWS::S3Tables::Table" => delete(s3_tables::table);
+        "AWS::S3Tables::TableBucket" =>
+            delete(s3_tables::table_bucket) current(s3_tables::current) preflight(s3_tables::table_bucket_preflight);
+        "AWS::S3Vectors::VectorBucket" =>
+            delete(s3_vectors::vector_bucket) current(s3_vectors::current) preflight(s3_vectors::bucket_preflight);
+        "AWS::Scheduler::Schedule" => delete(scheduler::schedule) current(scheduler::current);
+        "AWS::Scheduler::ScheduleGroup" => preflight(scheduler::group_preflight);
+        "AWS::ServiceDiscovery::HttpNamespace" => delete(service_discovery::namespace::namespace);
+        "AWS::ServiceDiscovery::PrivateDnsNamespace" => delete(service_discovery::namespace::namespace);
+        "AWS::ServiceDiscovery::PublicDnsNamespace" => delete(service_discovery::namespace::namespace);
+        "AWS::ServiceDiscovery::Service" => delete(service_discovery::service);
     }
-}
-
-functions! {
-    /// Reads when AWS created a resource whose name another one can get later, or the value of a setting. For other types,
-    /// Cloud Control may know it.
-    fn current(r: &'a Resource, cx: &'a Cx<'a>) -> Result<Current, ProviderError> = (r, cx);
-    always {
-        "AWS::DynamoDB::GlobalTable" => dynamodb::current,
-        "AWS::DynamoDB::Table" => dynamodb::current,
-        "AWS::EC2::Route" => ec2::route_table::current_route,
-        "AWS::Events::EventBus" => events::current_bus,
-        "AWS::IAM::Group" => iam::current::group,
-        "AWS::IAM::InstanceProfile" => iam::current::instance_profile,
-        "AWS::IAM::ManagedPolicy" => iam::current::managed_policy,
-        "AWS::IAM::Policy" => iam::current::policy,
-        "AWS::IAM::Role" => iam::current::role,
-        "AWS::IAM::User" => iam::current::user,
-        "AWS::Logs::LogGroup" => logs::current,
-        "AWS::S3::BucketPolicy" => s3::current_policy,
-        "AWS::SNS::TopicPolicy" => sns::current_policy,
-        "AWS::SQS::Queue" => sqs::current,
-        "AWS::SQS::QueuePolicy" => sqs::current_policy,
-        "AWS::StepFunctions::Activity" => sfn::current_activity,
-        "AWS::StepFunctions::StateMachine" => sfn::current,
-    }
-    all_services {
-        "AWS::AutoScaling::AutoScalingGroup" => auto_scaling::current,
-        "AWS::CodeBuild::Project" => code_build::current,
-        "AWS::DocDB::DBCluster" => rds::current,
-        "AWS::DocDB::DBInstance" => rds::current,
-        "AWS::ECR::Repository" => ecr::current,
-        "AWS::ECS::Service" => ecs::service::current,
-        "AWS::ElastiCache::CacheCluster" => elasticache::cache_cluster::current,
-        "AWS::ElastiCache::ReplicationGroup" => elasticache::replication_group::current,
-        "AWS::Glue::Database" => glue::catalog::current_database,
-        "AWS::Glue::Job" => glue::current_job,
-        "AWS::Kinesis::Stream" => kinesis::current,
-        "AWS::KinesisFirehose::DeliveryStream" => firehose::current,
-        "AWS::Neptune::DBCluster" => rds::current,
-        "AWS::Neptune::DBInstance" => rds::current,
-        "AWS::RDS::DBCluster" => rds::current,
-        "AWS::RDS::DBInstance" => rds::current,
-        "AWS::Redshift::Cluster" => redshift::current,
-        "AWS::S3Tables::TableBucket" => s3_tables::current,
-        "AWS::S3Vectors::VectorBucket" => s3_vectors::current,
-        "AWS::Scheduler::Schedule" => scheduler::current,
-    }
-}
-
-functions! {
-    /// Checks whether the data in a resource would prevent its delete. Only reads.
-    fn preflight(r: &'a Resource, cx: &'a Cx<'a>) -> Result<Preflight, ProviderError> = (r, cx);
-    always {
-        "AWS::Events::EventBus" => events::bus_preflight,
-        "AWS::S3::Bucket" => s3::bucket_preflight,
-    }
-    all_services {
-        "AWS::ECR::Repository" => ecr::preflight,
-        "AWS::Glue::Database" => glue::catalog::database_preflight,
-        "AWS::Glue::Registry" => glue::catalog::registry_preflight,
-        "AWS::Route53::HostedZone" => route53::hosted_zone::preflight,
-        "AWS::S3Express::DirectoryBucket" => s3_express::directory_bucket_preflight,
-        "AWS::S3Tables::TableBucket" => s3_tables::table_bucket_preflight,
-        "AWS::S3Vectors::VectorBucket" => s3_vectors::bucket_preflight,
-        "AWS::Scheduler::ScheduleGroup" => scheduler::group_preflight,
-    }
-}
-
-functions! {
-    /// The value of the resource's deletion protection; `None` if nothing protects it. Only reads. For types that are not
-    /// listed here, Cloud Control switches the protection, or there is none.
-    fn protection(r: &'a Resource, cx: &'a Cx<'a>) -> Result<Option<String>, ProviderError> = (r, cx);
-    always {
-        "AWS::DynamoDB::GlobalTable" => dynamodb::global_table::protection,
-        "AWS::DynamoDB::Table" => dynamodb::protection,
-        "AWS::EC2::Instance" => ec2::instance::protection,
-        "AWS::Logs::LogGroup" => logs::protection,
-    }
-    all_services {
-        "AWS::AutoScaling::AutoScalingGroup" => auto_scaling::protection,
-        "AWS::Cognito::UserPool" => cognito::protection,
-        "AWS::DocDB::DBCluster" => rds::protection,
-        "AWS::EMR::Cluster" => emr::protection,
-        "AWS::ElasticLoadBalancingV2::LoadBalancer" => elb::protection,
-        "AWS::Neptune::DBCluster" => rds::protection,
-        "AWS::Neptune::DBInstance" => rds::protection,
-        "AWS::RDS::DBCluster" => rds::protection,
-        "AWS::RDS::DBInstance" => rds::protection,
-    }
-}
-
-functions! {
-    /// Sets the deletion protection of the same types, or switches it off.
-    fn set_protection(r: &'a Resource, cx: &'a Cx<'a>, to: Option<&'a str>) -> Result<(), ProviderError> = (r, cx, to);
-    always {
-        "AWS::DynamoDB::GlobalTable" => dynamodb::global_table::set_protection,
-        "AWS::DynamoDB::Table" => dynamodb::set_protection,
-        "AWS::EC2::Instance" => ec2::instance::set_protection,
-        "AWS::Logs::LogGroup" => logs::set_protection,
-    }
-    all_services {
-        "AWS::AutoScaling::AutoScalingGroup" => auto_scaling::set_protection,
-        "AWS::Cognito::UserPool" => cognito::set_protection,
-        "AWS::DocDB::DBCluster" => rds::set_protection,
-        "AWS::EMR::Cluster" => emr::set_protection,
-        "AWS::ElasticLoadBalancingV2::LoadBalancer" => elb::set_protection,
-        "AWS::Neptune::DBCluster" => rds::set_protection,
-        "AWS::Neptune::DBInstance" => rds::set_protection,
-        "AWS::RDS::DBCluster" => rds::set_protection,
-        "AWS::RDS::DBInstance" => rds::set_protection,
-    }
-}
-
-/// A deletion protection that is only on or off.
-pub(crate) fn on(is_on: bool) -> Option<String> {
-    is_on.then(|| "on".to_owned())
 }
 
 #[cfg(test)]

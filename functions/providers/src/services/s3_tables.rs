@@ -1,31 +1,21 @@
 //! S3 Tables: table buckets, namespaces, tables. The stack's own tables are deleted before their bucket. Ebb deletes others only if
 //! the request sets `deleteData`.
 
-use std::time::Duration;
+use crate::prelude::*;
 
-use ebb_core::{Code, Current, DeleteError, Preflight, Progress, Resource};
-
-use crate::arn::{Arn, same_region};
-use crate::call::{CallResult, DeleteResult, ProviderError, millis};
-use crate::{Cx, contents};
-
-/// The parts of `bucketARN|…`. The first one must be the ARN of a table bucket in this region. Parts after the `N`th are
-/// ignored.
-fn parts<'r, const N: usize>(r: &'r Resource, expected: &str, cx: &Cx<'_>) -> Result<[&'r str; N], ProviderError> {
+/// The parts of `bucketARN|…`. The first one must be the ARN of a table bucket in this region. Parts after the `N`th are ignored.
+fn parts<'r, const N: usize>(r: &'r Resource, expected: &str, cx: &Cx<'_>) -> Result<[&'r str; N]> {
     let mut split = r.physical_id.split('|');
     let parts: [&str; N] = std::array::from_fn(|_| split.next().unwrap_or_default());
     let is_bucket = Arn::parse(parts[0]).is_some_and(|arn| arn.resource.starts_with("bucket/"));
-    if !is_bucket || parts.iter().any(|part| part.is_empty()) {
-        return Err(ProviderError::malformed_id(expected));
-    }
+    check_id(is_bucket && !parts.contains(&""), expected)?;
     same_region(parts[0], cx)?;
     Ok(parts)
 }
 
 pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let [bucket, namespace] = parts(r, "tableBucketARN|namespace", cx)?;
-    cx.aws.s3tables().delete_namespace().table_bucket_arn(bucket).namespace(namespace).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.s3tables().delete_namespace().table_bucket_arn(bucket).namespace(namespace).send().await.deleted()
 }
 
 /// A table's ARN does not contain the namespace, so Ebb reads it from the table.
@@ -43,25 +33,20 @@ pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         (bucket, namespace.to_owned(), name.to_owned())
     };
     cx.fence.check().await?;
-    cx.aws.s3tables().delete_table().table_bucket_arn(bucket).namespace(namespace).name(name).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.s3tables().delete_table().table_bucket_arn(bucket).namespace(namespace).name(name).send().await.deleted()
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let [bucket] = parts(r, "a table bucket's ARN", cx)?;
     let found = cx.aws.s3tables().get_table_bucket().table_bucket_arn(bucket).send().await?;
     Ok(Current::created(millis(found.created_at())))
 }
 
-pub(crate) async fn table_bucket_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight, ProviderError> {
+pub(crate) async fn table_bucket_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     let Some(limit) = contents::limit(cx) else { return Ok(Preflight::Clear) };
     let [bucket] = parts(r, "a table bucket's ARN", cx)?;
-    let mut tables = cx.aws.s3tables().list_tables().table_bucket_arn(bucket).into_paginator().items().send();
-    let mut count = 0;
-    while count <= limit && tables.try_next().await?.is_some() {
-        count += 1;
-    }
-    Ok(contents::preflight(count, limit, "tables"))
+    let tables = cx.aws.s3tables().list_tables().table_bucket_arn(bucket).into_paginator().items().send();
+    Ok(contents::preflight(contents::count(tables, limit).await?, limit, "tables"))
 }
 
 /// Deletes the tables, then the namespaces, then the bucket. Every call starts at the beginning of the list.
@@ -74,17 +59,15 @@ pub(crate) async fn table_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         if !empty(bucket, namespace, cx).await? {
             return Ok(Progress::in_progress(Duration::ZERO, "Ebb is deleting the bucket's tables"));
         }
-        cx.fence.check().await?;
         let delete = cx.aws.s3tables().delete_namespace().table_bucket_arn(bucket).namespace(namespace);
-        delete.send().await.ignore(cx.known.gone)?;
+        cx.remove(delete.send()).await?;
     }
     cx.fence.check().await?;
-    cx.aws.s3tables().delete_table_bucket().table_bucket_arn(bucket).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.s3tables().delete_table_bucket().table_bucket_arn(bucket).send().await.deleted()
 }
 
 /// Deletes the tables of a namespace, and returns whether the time was enough for all of them.
-async fn empty(bucket: &str, namespace: &str, cx: &Cx<'_>) -> Result<bool, ProviderError> {
+async fn empty(bucket: &str, namespace: &str, cx: &Cx<'_>) -> Result<bool> {
     let mut pages = cx.aws.s3tables().list_tables().table_bucket_arn(bucket).namespace(namespace).into_paginator().items().send();
     while let Some(table) = pages.next().await {
         // If the namespace is missing, the bucket may still exist.
@@ -92,19 +75,12 @@ async fn empty(bucket: &str, namespace: &str, cx: &Cx<'_>) -> Result<bool, Provi
         if table.namespace().first().map(String::as_str) != Some(namespace) {
             continue;
         }
-        if !cx.run.options.delete_data {
-            let message = format!(
-                "the table bucket has tables that the stack does not record, for example {}: Ebb deletes them only if the request sets deleteData",
-                table.name()
-            );
-            return Err(DeleteError::fatal(Code::DataGuard, message).into());
-        }
+        contents::may_delete("the table bucket has tables", table.name(), cx)?;
         if !cx.has_time() {
             return Ok(false);
         }
-        cx.fence.check().await?;
         let delete = cx.aws.s3tables().delete_table().table_bucket_arn(bucket).namespace(namespace).name(table.name());
-        delete.send().await.ignore(cx.known.gone)?;
+        cx.remove(delete.send()).await?;
     }
     Ok(true)
 }

@@ -1,11 +1,7 @@
 //! S3 Vectors: vector buckets. The stack's own indexes are deleted before their bucket. Ebb deletes others only if the request
 //! sets `deleteData`.
 
-use ebb_core::{Code, Current, DeleteError, Preflight, Progress, Resource};
-
-use crate::arn::name_of;
-use crate::call::{CallResult, DeleteResult, ProviderError, millis};
-use crate::{Cx, contents};
+use crate::prelude::*;
 
 /// Every call starts at the beginning of the list, because the earlier indexes are already deleted.
 pub(crate) async fn vector_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
@@ -15,37 +11,26 @@ pub(crate) async fn vector_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         if index.vector_bucket_name() != bucket {
             continue;
         }
-        if !cx.run.options.delete_data {
-            let message = format!(
-                "the bucket has indexes that the stack does not record, for example {}: Ebb deletes them only if the request sets deleteData",
-                index.index_name()
-            );
-            return Err(DeleteError::fatal(Code::DataGuard, message).into());
-        }
+        contents::may_delete("the bucket has indexes", index.index_name(), cx)?;
         if !cx.has_time() {
-            return Ok(Progress::in_progress(std::time::Duration::ZERO, "Ebb is deleting the bucket's indexes"));
+            return Ok(Progress::in_progress(Duration::ZERO, "Ebb is deleting the bucket's indexes"));
         }
         cx.fence.check().await?;
         let delete = cx.aws.s3vectors().delete_index().vector_bucket_name(bucket).index_name(index.index_name());
         delete.send().await.ignore(&["NotFoundException"])?;
     }
     cx.fence.check().await?;
-    cx.aws.s3vectors().delete_vector_bucket().vector_bucket_name(bucket).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.s3vectors().delete_vector_bucket().vector_bucket_name(bucket).send().await.deleted()
 }
 
-pub(crate) async fn bucket_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight, ProviderError> {
+pub(crate) async fn bucket_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     let Some(limit) = contents::limit(cx) else { return Ok(Preflight::Clear) };
     let bucket = name_of(r, "bucket/", cx)?;
-    let mut indexes = cx.aws.s3vectors().list_indexes().vector_bucket_name(bucket).into_paginator().items().send();
-    let mut count = 0;
-    while count <= limit && indexes.try_next().await?.is_some() {
-        count += 1;
-    }
-    Ok(contents::preflight(count, limit, "indexes"))
+    let indexes = cx.aws.s3vectors().list_indexes().vector_bucket_name(bucket).into_paginator().items().send();
+    Ok(contents::preflight(contents::count(indexes, limit).await?, limit, "indexes"))
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.s3vectors().get_vector_bucket().vector_bucket_name(name_of(r, "bucket/", cx)?).send().await?;
     Ok(Current::created(found.vector_bucket().and_then(|bucket| millis(bucket.creation_time()))))
 }

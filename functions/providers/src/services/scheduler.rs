@@ -1,36 +1,26 @@
 //! EventBridge Scheduler. Every schedule is in a group. Without a group, a call uses the default one, and its not-found error
 //! says nothing about a schedule in another group.
 
-use ebb_core::ports::provider::{Masked, is_masked};
-use ebb_core::{Code, Current, Preflight, Progress, Resource};
-
-use crate::arn::{Arn, name_of, same_region};
-use crate::call::{DeleteResult, ProviderError, millis};
-use crate::{Cx, contents};
+use crate::prelude::*;
 
 pub(crate) async fn schedule(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (recorded, name) = name(r, cx)?;
-    let mut group = match recorded {
-        Some(group) => Some(group.to_owned()),
-        None => group_name(r)?.map(str::to_owned),
-    };
+    let mut group = if recorded.is_some() { recorded } else { group_name(r)? }.map(str::to_owned);
     if group.is_none() && r.properties.is_empty() {
         let mut groups = groups_of(name, cx).await?;
         if groups.len() > 1 {
-            let reason =
-                "several groups have a schedule with this name, and the state does not record the group: no delete issued";
-            return Ok(Progress::skipped(Code::MissingAddress, reason));
+            let why = "several groups have a schedule with this name, and the state does not record the group";
+            return Err(ProviderError::skip(Code::MissingAddress, why));
         }
         group = groups.pop();
         if group.is_none() {
             return Ok(Progress::AlreadyGone);
         }
     }
-    cx.aws.scheduler().delete_schedule().name(name).set_group_name(group).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.scheduler().delete_schedule().name(name).set_group_name(group).send().await.deleted()
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let (group, name) = name(r, cx)?;
     let group = group.or(group_name(r)?).map(str::to_owned);
     if group.is_none() && r.properties.is_empty() {
@@ -41,28 +31,16 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, Provid
 }
 
 /// The group and the name in a recorded id: a name, `group/name`, or an ARN that ends with `schedule/group/name`.
-fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<(Option<&'r str>, &'r str), ProviderError> {
-    let id = r.physical_id.as_str();
-    let malformed = || ProviderError::malformed_id("a schedule's name, group/name or ARN");
-    if is_masked(id) {
-        return Err(Masked { property: "physicalId".into() }.into());
-    }
-    same_region(id, cx)?;
-    let path = match Arn::parse(id) {
-        Some(arn) => arn.resource.strip_prefix("schedule/").filter(|path| path.contains('/')).ok_or_else(malformed)?,
-        None => id,
-    };
-    // In the path of a call, a dot segment would address the parent.
-    let usable = |part: &str| !matches!(part, "" | "." | "..");
-    match path.split('/').collect::<Vec<_>>()[..] {
-        [name] if usable(name) => Ok((None, name)),
-        [group, name] if usable(group) && usable(name) => Ok((Some(group), name)),
-        _ => Err(malformed()),
+fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<(Option<&'r str>, &'r str)> {
+    match name_of(r, "schedule/", cx)?.split('/').collect::<Vec<_>>()[..] {
+        [name] if name == r.physical_id => Ok((None, name)),
+        [group, name] if fits_path(group) && fits_path(name) => Ok((Some(group), name)),
+        _ => Err(ProviderError::malformed_id("a schedule's name, group/name or ARN")),
     }
 }
 
 /// The recorded group. An unusable value must not mean the default group.
-fn group_name(r: &Resource) -> Result<Option<&str>, ProviderError> {
+fn group_name(r: &Resource) -> Result<Option<&str>> {
     match (r.address("GroupName")?, r.properties.get("GroupName")) {
         (None, Some(recorded)) if !recorded.is_null() => Err(ProviderError::missing("usable GroupName")),
         (group, _) => Ok(group),
@@ -70,19 +48,19 @@ fn group_name(r: &Resource) -> Result<Option<&str>, ProviderError> {
 }
 
 /// The groups with a schedule of exactly this name. The call only filters by the beginning of the name.
-async fn groups_of(name: &str, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
+async fn groups_of(name: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let found = cx.aws.scheduler().list_schedules().name_prefix(name).into_paginator().items().send().try_collect().await?;
     Ok(found.into_iter().filter(|s| s.name() == Some(name)).filter_map(|s| s.group_name).collect())
 }
 
 /// AWS deletes all schedules in a group with it. Applications and other stacks can have created some of them.
-pub(crate) async fn group_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight, ProviderError> {
+pub(crate) async fn group_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     let Some(limit) = contents::limit(cx) else { return Ok(Preflight::Clear) };
     Ok(contents::preflight(schedules_in(r, limit, cx).await?, limit, "schedules"))
 }
 
 /// Refuses the delete of a group that still has schedules. The stack's own schedules are deleted by now.
-pub(crate) async fn no_other_schedules(r: &Resource, cx: &Cx<'_>) -> Result<(), ProviderError> {
+pub(crate) async fn no_other_schedules(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     if cx.run.options.delete_data || schedules_in(r, 0, cx).await? == 0 {
         return Ok(());
     }
@@ -91,7 +69,7 @@ pub(crate) async fn no_other_schedules(r: &Resource, cx: &Cx<'_>) -> Result<(), 
 }
 
 /// Counts the schedules of a group until there are more than `limit`.
-async fn schedules_in(r: &Resource, limit: usize, cx: &Cx<'_>) -> Result<usize, ProviderError> {
+async fn schedules_in(r: &Resource, limit: usize, cx: &Cx<'_>) -> Result<usize> {
     let group = name_of(r, "schedule-group/", cx)?;
     let mut schedules = cx.aws.scheduler().list_schedules().group_name(group).into_paginator().items().send();
     let mut count = 0;

@@ -1,13 +1,7 @@
 //! Secrets Manager: secrets. Ebb deletes a secret at once, without a recovery window, and its replicas first. Such a delete
 //! also succeeds for a missing secret, so Ebb checks the region before the call.
 
-use std::time::Duration;
-
-use ebb_core::{Progress, Resource};
-
-use crate::Cx;
-use crate::arn::same_region;
-use crate::call::{CallError, DeleteResult, ProviderError};
+use crate::prelude::*;
 
 pub(crate) async fn secret(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = r.physical_id.as_str();

@@ -3,15 +3,7 @@
 
 pub(super) mod namespace;
 
-use std::time::Duration;
-
-use ebb_core::{Progress, Resource};
-
-use crate::Cx;
-use crate::arn::name_of;
-use crate::call::{CallError, CallResult, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
-use crate::dependents::named;
+use crate::prelude::*;
 
 /// After this time, a registered instance does not belong to an ECS task that is stopping.
 const ECS_MAX_WAIT: Duration = Duration::from_secs(300);
@@ -20,13 +12,10 @@ const ECS_MAX_WAIT: Duration = Duration::from_secs(300);
 /// only if the request sets `deleteData`.
 pub(crate) async fn service(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = name_of(r, "service/", cx)?;
-    let call = match cx.aws.servicediscovery().delete_service().id(id).send().await.map_err(CallError::from) {
-        Ok(_) => return Ok(Progress::DELETED),
-        Err(call) if is_in_use(&call, cx.known) => call,
-        Err(call) => return Err(call.into()),
-    };
+    let answer = cx.aws.servicediscovery().delete_service().id(id).send().await;
+    let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
     let found = instances(id, cx).await;
-    if cx.run.options.delete_data && cx.elapsed() >= ECS_MAX_WAIT {
+    if cx.run.options.delete_data && cx.since(cx.started_at) >= ECS_MAX_WAIT {
         for instance in found.iter().flatten() {
             if !cx.has_time() {
                 break;
@@ -39,7 +28,7 @@ pub(crate) async fn service(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Err(call.in_use_by(named("instances", names)).into())
 }
 
-async fn instances(service: &str, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
+async fn instances(service: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let call = cx.aws.servicediscovery().list_instances().service_id(service);
     let pages = call.into_paginator().send().try_collect().await?;
     Ok(pages.iter().flat_map(|page| page.instances()).filter_map(|i| i.id().map(str::to_owned)).collect())

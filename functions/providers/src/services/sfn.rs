@@ -1,15 +1,10 @@
 //! Step Functions: state machines and activities. A state machine is DELETING until its executions end, and needs its role
 //! until then, so Ebb polls until it does not exist.
 
-use std::time::Duration;
-
 use aws_sdk_sfn::operation::describe_state_machine::builders::DescribeStateMachineFluentBuilder;
 use aws_sdk_sfn::types::{IncludedData, StateMachineStatus};
-use ebb_core::{Current, Progress, Resource};
 
-use crate::Cx;
-use crate::arn::same_region;
-use crate::call::{DeleteResult, ProviderError, millis};
+use crate::prelude::*;
 
 /// Reads a state machine without its definition, which can be encrypted with a key that Ebb may not use.
 fn describe(arn: &str, cx: &Cx<'_>) -> DescribeStateMachineFluentBuilder {
@@ -20,12 +15,7 @@ fn describe(arn: &str, cx: &Cx<'_>) -> DescribeStateMachineFluentBuilder {
 pub(crate) async fn state_machine(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let arn = r.physical_id.as_str();
     same_region(arn, cx)?;
-    let found = match describe(arn, cx).send().await {
-        Err(error) if cx.is_requested() && error.as_service_error().is_some_and(|e| e.is_state_machine_does_not_exist()) => {
-            return Ok(Progress::DELETED);
-        }
-        answer => answer?,
-    };
+    let found = describe(arn, cx).send().await?;
     if found.status() != Some(&StateMachineStatus::Deleting) {
         cx.fence.check().await?;
         cx.aws.sfn().delete_state_machine().state_machine_arn(arn).send().await?;
@@ -35,20 +25,19 @@ pub(crate) async fn state_machine(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(cx.requested(callback_delay, "the state machine is DELETING: its executions end first"))
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(&r.physical_id, cx).send().await?;
     Ok(Current::created(millis(found.creation_date())))
 }
 
-pub(crate) async fn current_activity(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current_activity(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.sfn().describe_activity().activity_arn(&r.physical_id).send().await?;
     Ok(Current::created(millis(found.creation_date())))
 }
 
 pub(crate) async fn activity(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
-    cx.aws.sfn().delete_activity().activity_arn(&r.physical_id).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.sfn().delete_activity().activity_arn(&r.physical_id).send().await.deleted()
 }
 
 #[cfg(test)]

@@ -1,29 +1,25 @@
 //! SQS: queues and queue policies.
 
 use aws_sdk_sqs::types::QueueAttributeName;
-use ebb_core::{Current, Progress, Resource};
-use serde_json::{Value, json};
 
-use crate::Cx;
-use crate::call::{CallResult, DeleteResult, ProviderError, unless_gone};
+use crate::prelude::*;
 
 /// DeleteQueue also succeeds for the name of a queue in another region. Ebb's client always calls the recorded region.
 pub(crate) async fn queue(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.sqs().delete_queue().queue_url(&r.physical_id).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.sqs().delete_queue().queue_url(&r.physical_id).send().await.deleted()
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let created = attribute(&r.physical_id, QueueAttributeName::CreatedTimestamp, cx).await?;
     Ok(Current::created(created.and_then(|seconds| seconds.parse::<u64>().ok()).map(|seconds| seconds * 1000)))
 }
 
-async fn attribute(url: &str, name: QueueAttributeName, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+async fn attribute(url: &str, name: QueueAttributeName, cx: &Cx<'_>) -> Result<Option<String>> {
     let found = cx.aws.sqs().get_queue_attributes().queue_url(url).attribute_names(name.clone()).send().await?;
     Ok(found.attributes.and_then(|mut attributes| attributes.remove(&name)))
 }
 
-fn queues(r: &Resource) -> Result<Vec<&str>, ProviderError> {
+fn queues(r: &Resource) -> Result<Vec<&str>> {
     match r.properties.get("Queues") {
         Some(Value::Array(urls)) => {
             urls.iter().map(Value::as_str).collect::<Option<_>>().ok_or_else(|| ProviderError::missing("usable Queues"))
@@ -32,7 +28,7 @@ fn queues(r: &Resource) -> Result<Vec<&str>, ProviderError> {
     }
 }
 
-pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let mut found = Vec::new();
     for url in queues(r)? {
         // The delete finds out whether the queue exists.

@@ -1,20 +1,15 @@
 //! Systems Manager: parameters.
 
-use ebb_core::{Progress, Resource};
-
-use crate::Cx;
-use crate::arn::{Arn, same_region};
-use crate::call::{DeleteResult, ProviderError};
+use crate::prelude::*;
 
 pub(crate) async fn parameter(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
-    cx.aws.ssm().delete_parameter().name(name(r)?).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.ssm().delete_parameter().name(name(r)?).send().await.deleted()
 }
 
 /// The name in a recorded id that is a name or an ARN. An ARN has one slash after `parameter`, whether or not the name starts
 /// with a slash. A name with more slashes must start with one; for the others, the recorded name tells.
-fn name(r: &Resource) -> Result<&str, ProviderError> {
+fn name(r: &Resource) -> Result<&str> {
     let Some(arn) = Arn::parse(&r.physical_id) else { return Ok(&r.physical_id) };
     let with_slash = arn.resource.strip_prefix("parameter").filter(|name| name.len() > 1 && name.starts_with('/'));
     let with_slash = with_slash.ok_or_else(|| ProviderError::malformed_id("a parameter's name or ARN"))?;

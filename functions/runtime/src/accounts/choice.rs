@@ -1,8 +1,7 @@
 //! Chooses the state bucket by cdkd's rules if the request names none. Makes no calls.
 
-use ebb_core::{RunError, RunResult};
+use ebb_core::{Result, RunError, RunResult};
 
-/// The result of HeadBucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Probe {
     Exists,
@@ -32,39 +31,6 @@ pub(super) struct Candidates {
     pub(super) legacy: String,
 }
 
-/// Which of the default buckets to use, or why none.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Choice {
-    Current,
-    /// The current one. The legacy one exists, but access is denied.
-    CurrentBesideDenied,
-    Legacy,
-    /// The legacy one, because the current one is empty.
-    LegacyBesideEmpty,
-    /// Both exist: their content decides.
-    ByContent,
-    DeniedCurrent,
-    DeniedLegacy,
-    Neither,
-}
-
-pub(super) fn by_existence(current: Probe, legacy: Probe) -> Choice {
-    match (current, legacy) {
-        (Probe::Exists, Probe::Exists) => Choice::ByContent,
-        (Probe::Exists, Probe::Denied) => Choice::CurrentBesideDenied,
-        (Probe::Exists, Probe::Absent) => Choice::Current,
-        // Even if the legacy bucket can be read: the stack may be in the denied one.
-        (Probe::Denied, _) => Choice::DeniedCurrent,
-        (Probe::Absent, Probe::Exists) => Choice::Legacy,
-        (Probe::Absent, Probe::Denied) => Choice::DeniedLegacy,
-        (Probe::Absent, Probe::Absent) => Choice::Neither,
-    }
-}
-
-pub(super) fn by_content(current_is_used: bool, legacy_is_used: bool) -> Choice {
-    if !current_is_used && legacy_is_used { Choice::LegacyBesideEmpty } else { Choice::Current }
-}
-
 /// The region for HeadBucket when the bucket's region is unknown. The oldest region of a partition answers for all of them.
 pub(super) fn probing_region(home: &str) -> &'static str {
     match home {
@@ -80,30 +46,27 @@ impl Candidates {
     }
 
     /// The bucket's name with warnings, or why there is none.
-    pub(super) fn settle(self, choice: Choice, account: &str) -> Result<(String, Vec<String>), RunError> {
+    pub(super) fn choose(&self, found: (Probe, Probe), only_legacy_is_used: bool, account: &str) -> Result<(&str, Vec<String>)> {
+        use Probe::{Absent, Denied, Exists};
         let Candidates { current, legacy } = self;
-        let with = |name, warning| Ok((name, vec![warning]));
-        match choice {
-            Choice::Current | Choice::ByContent => Ok((current, Vec::new())),
-            Choice::CurrentBesideDenied => {
-                let warning = format!("access to the legacy default bucket {legacy} is denied, so Ebb uses {current}");
-                with(current, warning)
+        let (name, warning) = match found {
+            (Exists, Exists) if only_legacy_is_used => {
+                (legacy, format!("{current} contains no state, so Ebb uses {legacy}, the deprecated legacy default bucket"))
             }
-            Choice::Legacy => {
-                let warning = format!("the legacy default bucket {legacy} is deprecated: name it in `bucket`");
-                with(legacy, warning)
+            (Exists, Exists | Absent) => return Ok((current, Vec::new())),
+            (Exists, Denied) => {
+                (current, format!("access to the legacy default bucket {legacy} is denied, so Ebb uses {current}"))
             }
-            Choice::LegacyBesideEmpty => {
-                let warning = format!("{current} contains no state, so Ebb uses {legacy}, the deprecated legacy default bucket");
-                with(legacy, warning)
-            }
-            Choice::DeniedCurrent => Err(denied(&current, account)),
-            Choice::DeniedLegacy => Err(denied(&legacy, account)),
-            Choice::Neither => {
+            (Absent, Exists) => (legacy, format!("the legacy default bucket {legacy} is deprecated: name it in `bucket`")),
+            // Even if the legacy bucket can be read: the stack may be in the denied one.
+            (Denied, _) => return Err(denied(current, account)),
+            (Absent, Denied) => return Err(denied(legacy, account)),
+            (Absent, Absent) => {
                 let why = format!("neither {current} nor {legacy} exists: run `cdkd bootstrap`, or name the bucket in `bucket`");
-                Err(RunError::new(RunResult::BucketNotFound, why))
+                return Err(RunResult::BucketNotFound.because(why));
             }
-        }
+        };
+        Ok((name, vec![warning]))
     }
 }
 
@@ -112,18 +75,18 @@ pub(super) fn denied(bucket: &str, account: &str) -> RunError {
     let why = format!(
         "access to bucket {bucket} is denied: it does not belong to account {account}, or s3:GetBucketLocation and s3:ListBucket are not granted"
     );
-    RunError::new(RunResult::AccessDenied, why)
+    RunResult::AccessDenied.because(why)
 }
 
-/// The named bucket does not exist.
 pub(super) fn missing(bucket: &str) -> RunError {
-    RunError::new(RunResult::BucketNotFound, format!("bucket {bucket} does not exist: check its name, or run `cdkd bootstrap`"))
+    RunResult::BucketNotFound.because(format!("bucket {bucket} does not exist: check its name, or run `cdkd bootstrap`"))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use Probe::*;
+
+    use super::*;
 
     #[test]
     fn the_status_of_head_bucket_is_translated() {
@@ -133,50 +96,32 @@ mod tests {
     }
 
     #[test]
-    fn every_pair_of_results_has_one_choice() {
-        for (current, legacy, choice) in [
-            (Exists, Absent, Choice::Current),
-            (Exists, Exists, Choice::ByContent),
-            (Exists, Denied, Choice::CurrentBesideDenied),
-            (Absent, Exists, Choice::Legacy),
-            (Absent, Denied, Choice::DeniedLegacy),
-            (Absent, Absent, Choice::Neither),
-            (Denied, Exists, Choice::DeniedCurrent),
-            (Denied, Denied, Choice::DeniedCurrent),
-            (Denied, Absent, Choice::DeniedCurrent),
+    fn the_legacy_bucket_is_chosen_only_if_the_current_one_is_missing_or_empty() {
+        let both = Candidates::of("1", "r");
+        for (found, only_legacy_is_used, bucket, warning) in [
+            ((Exists, Absent), false, "cdkd-state-1", ""),
+            ((Exists, Exists), false, "cdkd-state-1", ""),
+            ((Exists, Exists), true, "cdkd-state-1-r", "deprecated"),
+            ((Exists, Denied), false, "cdkd-state-1", "is denied"),
+            ((Absent, Exists), false, "cdkd-state-1-r", "deprecated"),
         ] {
-            assert_eq!(by_existence(current, legacy), choice, "{current:?} {legacy:?}");
+            let (name, warnings) = both.choose(found, only_legacy_is_used, "1").unwrap();
+            assert_eq!((name, warnings.is_empty()), (bucket, warning.is_empty()), "{found:?}");
+            assert!(warnings.concat().contains(warning), "{warnings:?}");
         }
     }
 
     #[test]
-    fn of_two_buckets_the_legacy_one_is_chosen_only_if_the_current_one_is_empty() {
-        assert_eq!(by_content(true, true), Choice::Current);
-        assert_eq!(by_content(true, false), Choice::Current);
-        assert_eq!(by_content(false, false), Choice::Current);
-        assert_eq!(by_content(false, true), Choice::LegacyBesideEmpty);
-    }
-
-    #[test]
-    fn each_choice_has_a_bucket_with_warnings_or_an_error() {
-        let settle = |choice| Candidates::of("123456789012", "eu-west-1").settle(choice, "123456789012");
-        assert_eq!(settle(Choice::Current).unwrap(), ("cdkd-state-123456789012".into(), vec![]));
-        for legacy in [Choice::Legacy, Choice::LegacyBesideEmpty] {
-            let (name, warnings) = settle(legacy).unwrap();
-            assert_eq!(name, "cdkd-state-123456789012-eu-west-1");
-            assert!(warnings[0].contains("deprecated"), "{warnings:?}");
-        }
-        assert_eq!(settle(Choice::CurrentBesideDenied).unwrap().1.len(), 1);
-        let neither = settle(Choice::Neither).unwrap_err();
-        assert_eq!(neither.run_result, RunResult::BucketNotFound);
-        assert!(neither.message.contains("cdkd bootstrap"));
-        for (choice, name) in [
-            (Choice::DeniedCurrent, "bucket cdkd-state-123456789012 is denied"),
-            (Choice::DeniedLegacy, "bucket cdkd-state-123456789012-eu-west-1 is denied"),
+    fn a_denied_or_missing_bucket_is_an_error() {
+        for (found, result, message) in [
+            ((Absent, Absent), RunResult::BucketNotFound, "cdkd bootstrap"),
+            ((Absent, Denied), RunResult::AccessDenied, "bucket cdkd-state-1-r is denied"),
+            ((Denied, Exists), RunResult::AccessDenied, "bucket cdkd-state-1 is denied"),
+            ((Denied, Denied), RunResult::AccessDenied, "bucket cdkd-state-1 is denied"),
+            ((Denied, Absent), RunResult::AccessDenied, "bucket cdkd-state-1 is denied"),
         ] {
-            let denied = settle(choice).unwrap_err();
-            assert_eq!(denied.run_result, RunResult::AccessDenied);
-            assert!(denied.message.contains(name), "{denied}");
+            let error = Candidates::of("1", "r").choose(found, false, "1").unwrap_err();
+            assert!(error.run_result == result && error.message.contains(message), "{found:?}: {error}");
         }
     }
 

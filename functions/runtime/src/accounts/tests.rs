@@ -1,4 +1,4 @@
-use ebb_core::Run;
+use ebb_core::{Run, RunError};
 use ebb_testing::{Answer, Replay, VirtualClock, answer};
 
 use super::*;
@@ -25,7 +25,7 @@ fn accounts(answers: impl IntoIterator<Item = Answer>) -> (AwsAccounts, Replay) 
 
 async fn find(answers: impl IntoIterator<Item = Answer>, name: Option<&str>) -> (Result<StateBucket, RunError>, Replay) {
     let (accounts, replay) = accounts(answers);
-    (accounts.find_bucket(None, "run", ACCOUNT, name, Some("eu-central-1")).await, replay)
+    (accounts.find_bucket(Caller { target: None, run_id: "run", account: ACCOUNT }, name, Some("eu-central-1")).await, replay)
 }
 
 #[tokio::test(start_paused = true)]
@@ -67,7 +67,7 @@ async fn an_empty_location_is_us_east_1_and_eu_is_eu_west_1() {
 async fn a_region_is_cached_but_a_failure_is_not() {
     let unavailable = || answer(503, "<Error><Code>SlowDown</Code></Error>");
     let (accounts, replay) = accounts([unavailable(), unavailable(), unavailable(), located("us-west-2")]);
-    let find = || accounts.find_bucket(None, "run", ACCOUNT, Some("b"), None);
+    let find = || accounts.find_bucket(Caller { target: None, run_id: "run", account: ACCOUNT }, Some("b"), None);
     let fallback = find().await.unwrap();
     assert_eq!((fallback.region.as_str(), fallback.warnings.len()), ("us-east-1", 1));
     for _ in 0..2 {

@@ -2,12 +2,10 @@
 //! delete them afterwards. Set `AWS_ENDPOINT_URL` to check a bucket in an emulator.
 
 use std::process::ExitCode;
-use std::sync::Arc;
 
-use ebb_core::Clock;
-use ebb_core::ports::Accounts;
-use ebb_runtime::{AwsAccounts, Sessions, SystemClock};
-use ebb_store::{S3Bucket, conformance};
+use ebb_core::Caller;
+use ebb_core::ports::Services;
+use ebb_store::conformance;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
@@ -27,29 +25,20 @@ async fn main() -> ExitCode {
 }
 
 /// Prints the result of every check. Returns how many failed.
-async fn run(name: &str, region: Option<String>) -> Result<usize, String> {
-    let clock = Arc::new(SystemClock);
-    let sessions = Arc::new(Sessions::load(clock.clone()).await);
-    let accounts = AwsAccounts::new(sessions.clone());
-    let account = accounts.account(None, "selftest").await.map_err(|run_error| run_error.to_string())?;
+async fn run(name: &str, region: Option<String>) -> Result<usize, Box<dyn std::error::Error + Send + Sync>> {
+    let (Services { accounts, clock, .. }, _) = ebb_runtime::aws::services().await;
+    let at = Caller { target: None, run_id: "selftest", account: &accounts.account(None, "selftest").await? };
     let region = match region {
         Some(region) => region,
-        None => {
-            let state_bucket = accounts.find_bucket(None, "selftest", &account, Some(name), None).await;
-            state_bucket.map_err(|run_error| run_error.to_string())?.region
-        }
+        None => accounts.find_bucket(at, Some(name), None).await?.region,
     };
-    let config = sessions.config(None, "selftest", &region).await.map_err(|run_error| run_error.to_string())?;
-    let bucket = S3Bucket::new(&config, name, &account);
-    let outcomes = conformance::checks(&bucket, &format!("ebb/selftest/{}", clock.now())).await?;
-    let mut failed = 0;
+    let bucket = accounts.open_bucket(at, name, &region).await?;
+    let outcomes = conformance::checks(&*bucket, &format!("ebb/selftest/{}", clock.now())).await?;
+    let failed = outcomes.iter().filter(|(_, outcome)| outcome.is_err()).count();
     for (check, outcome) in &outcomes {
         match outcome {
             Ok(()) => println!("ok      {check}"),
-            Err(why) => {
-                failed += 1;
-                println!("FAILED  {check}: {why}");
-            }
+            Err(why) => println!("FAILED  {check}: {why}"),
         }
     }
     println!("{} passed, {failed} failed", outcomes.len() - failed);

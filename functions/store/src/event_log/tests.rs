@@ -18,7 +18,7 @@ fn memory() -> MemoryBucket {
 
 fn run(id: &str) -> RunEvents {
     let stage = |at, event_type| Event::resource(at, event_type, "OrdersApi", "StageProd8800", "AWS::ApiGateway::Stage");
-    let error = EventError::new("DataGuard", "the bucket\nis not empty", Some("BucketNotEmpty"), Some("REQ1"));
+    let error = EventError::new("DataGuard", "the bucket\nis not empty", Some("BucketNotEmpty"));
     RunEvents {
         run_id: id.into(),
         started_at: START,
@@ -26,7 +26,7 @@ fn run(id: &str) -> RunEvents {
         result: EventResult::Failed,
         events: vec![
             Event::run_started(START, &key()),
-            stage(START + 6000, EventType::ResourceStarted).provisioned_by("sdk"),
+            stage(START + 6000, EventType::ResourceStarted),
             stage(START + 6881, EventType::ResourceSucceeded).physical_id("prod").took(812),
             Event::resource(START + 7000, EventType::ResourceFailed, "OrdersApi", "Data", "AWS::S3::Bucket")
                 .took(9)
@@ -34,21 +34,24 @@ fn run(id: &str) -> RunEvents {
             Event::resource(START + 7001, EventType::ResourceSkipped, "OrdersApi", "Odd", "Custom::Odd")
                 .reason("no ServiceToken"),
             Event::resource(START + 7002, EventType::ResourceRetained, "OrdersApi~Child", "Logs", "AWS::Logs::LogGroup"),
-            Event::resource(START + 7003, EventType::ResourceGuardIndeterminate, "OrdersApi", "Data", "AWS::S3::Bucket")
-                .guard("s3-not-empty")
-                .reason("denied"),
-            Event::run_finished(START + 50_537, "OrdersApi", EventResult::Failed, Counts::of(8, 1, 1), 50_537, None),
+            Event::run_finished(
+                START + 50_537,
+                "OrdersApi",
+                EventResult::Failed,
+                Counts { deleted: 8, failed: 1, skipped: 1, ..Counts::default() },
+                None,
+            )
+            .took(50_537),
         ],
     }
 }
 
 const STREAM: &str = r#"{"timestamp":"2026-08-15T09:30:12.123Z","eventType":"RUN_STARTED","stackName":"OrdersApi","command":"destroy","region":"us-west-2","cdkdVersion":"VERSION"}
-{"timestamp":"2026-08-15T09:30:18.123Z","eventType":"RESOURCE_STARTED","stackName":"OrdersApi","operation":"DELETE","logicalId":"StageProd8800","resourceType":"AWS::ApiGateway::Stage","provisionedBy":"sdk"}
+{"timestamp":"2026-08-15T09:30:18.123Z","eventType":"RESOURCE_STARTED","stackName":"OrdersApi","operation":"DELETE","logicalId":"StageProd8800","resourceType":"AWS::ApiGateway::Stage"}
 {"timestamp":"2026-08-15T09:30:19.004Z","eventType":"RESOURCE_SUCCEEDED","stackName":"OrdersApi","operation":"DELETE","logicalId":"StageProd8800","resourceType":"AWS::ApiGateway::Stage","physicalId":"prod","durationMs":812}
-{"timestamp":"2026-08-15T09:30:19.123Z","eventType":"RESOURCE_FAILED","stackName":"OrdersApi","operation":"DELETE","logicalId":"Data","resourceType":"AWS::S3::Bucket","durationMs":9,"error":{"name":"DataGuard","message":"the bucket is not empty","awsErrorCode":"BucketNotEmpty","requestId":"REQ1"}}
+{"timestamp":"2026-08-15T09:30:19.123Z","eventType":"RESOURCE_FAILED","stackName":"OrdersApi","operation":"DELETE","logicalId":"Data","resourceType":"AWS::S3::Bucket","durationMs":9,"error":{"name":"DataGuard","message":"the bucket is not empty","awsErrorCode":"BucketNotEmpty"}}
 {"timestamp":"2026-08-15T09:30:19.124Z","eventType":"RESOURCE_SKIPPED","stackName":"OrdersApi","operation":"DELETE","logicalId":"Odd","resourceType":"Custom::Odd","reason":"no ServiceToken"}
 {"timestamp":"2026-08-15T09:30:19.125Z","eventType":"RESOURCE_RETAINED","stackName":"OrdersApi~Child","operation":"DELETE","logicalId":"Logs","resourceType":"AWS::Logs::LogGroup"}
-{"timestamp":"2026-08-15T09:30:19.126Z","eventType":"RESOURCE_GUARD_INDETERMINATE","stackName":"OrdersApi","operation":"DELETE","logicalId":"Data","resourceType":"AWS::S3::Bucket","reason":"denied","guard":"s3-not-empty"}
 {"timestamp":"2026-08-15T09:31:02.660Z","eventType":"RUN_FINISHED","stackName":"OrdersApi","result":"FAILED","counts":{"created":0,"updated":0,"deleted":8,"failed":1,"skipped":1},"durationMs":50537}
 "#;
 
@@ -64,7 +67,7 @@ const INDEX: &str = r#"{
       "startedAt": "2026-08-15T09:30:12.123Z",
       "finishedAt": "2026-08-15T09:31:02.660Z",
       "result": "FAILED",
-      "eventCount": 8
+      "eventCount": 7
     }
   ],
   "lastModified": 1786786262660
@@ -99,10 +102,17 @@ async fn stream_and_index_are_written_as_cdkd_writes_them() {
 
 #[test]
 fn zero_failures_are_left_out_and_long_messages_cut() {
-    let clean = Event::run_finished(0, "S", EventResult::Succeeded, Counts::of(3, 0, 0), 1, None);
+    let clean = Event::run_finished(
+        0,
+        "S",
+        EventResult::Succeeded,
+        Counts { deleted: 3, failed: 0, skipped: 0, ..Counts::default() },
+        None,
+    )
+    .took(1);
     let text = serde_json::to_string(&clean).unwrap();
     assert!(text.contains(r#""counts":{"created":0,"updated":0,"deleted":3}"#), "{text}");
-    assert!(EventError::new("E", &"x".repeat(9000), None, None).message.len() <= text::MAX_TEXT);
+    assert!(EventError::new("E", &"x".repeat(9000), None).message.len() <= text::MAX_TEXT);
 }
 
 #[tokio::test(start_paused = true)]
@@ -141,7 +151,7 @@ async fn the_entries_of_other_runs_stay_as_they_are() {
     bucket.raw_put(&key().events_index(), format!(r#"{{"indexVersion":1,"runs":[{theirs}]}}"#));
     write_run(&bucket, &key(), &run(RUN)).await;
     assert_eq!(ids(&bucket), [RUN, "20260101T000000000Z-00000000"]);
-    assert!(body(&bucket, &key().events_index()).contains(theirs));
+    assert!(body(&bucket, &key().events_index()).replace([' ', '\n'], "").contains(theirs));
 }
 
 #[tokio::test(start_paused = true)]

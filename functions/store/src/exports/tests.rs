@@ -135,7 +135,9 @@ async fn the_entries_are_also_removed_from_the_index_of_another_region() {
 
 async fn remove_from_one(replay: &Replay) -> Vec<String> {
     let bucket = S3Bucket::new(&replay.config(), "b", "123456789012");
-    remove_from(&bucket, &key().exports_index(), &key(), &VirtualClock::starting_at(NOW)).await
+    Indexes { keys: vec![key().exports_index()], warning: None }
+        .remove_exports(&bucket, &key(), &VirtualClock::starting_at(NOW))
+        .await
 }
 
 /// Answers each write with the next of `writes`. Each read before a write returns a new ETag.

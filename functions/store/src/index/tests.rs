@@ -1,7 +1,6 @@
 use std::sync::{Arc, Mutex};
 
-use ebb_core::RunResult;
-use ebb_core::ports::BucketErrorKind;
+use ebb_core::{BucketErrorKind, RunResult};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
 use super::*;

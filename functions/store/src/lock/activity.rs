@@ -2,13 +2,10 @@
 
 use std::collections::HashMap;
 
-use ebb_core::keys::root_of;
-use ebb_core::ports::{Bucket, BucketError};
-use ebb_core::{Clock, Millis, StackKey, text};
+use ebb_core::{Bucket, BucketError, Clock, Millis, StackKey, root_of, text};
 use serde::Deserialize;
 
-use crate::at_once;
-use crate::stacks::keys_under;
+use crate::{keys_under, try_at_once};
 
 /// The longest time that cdkd waits for one resource.
 const LONGEST_WAIT: Millis = 60 * 60_000;
@@ -30,7 +27,7 @@ pub(super) async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &s
     // Every stream counts: the newest one can be that of a command which did not get the lock.
     keys.retain(|key| ["/state.json", "/rollback-journal.json", ".jsonl"].iter().any(|end| key.ends_with(end)));
     let reads: Vec<_> = keys.iter().map(|key| shows_work(bucket, clock, key)).collect();
-    Ok(at_once(reads).await.into_iter().collect::<Result<Vec<_>, _>>()?.contains(&true))
+    Ok(try_at_once(reads).await?.contains(&true))
 }
 
 async fn shows_work(bucket: &dyn Bucket, clock: &dyn Clock, key: &str) -> Result<bool, BucketError> {
@@ -42,7 +39,6 @@ async fn shows_work(bucket: &dyn Bucket, clock: &dyn Clock, key: &str) -> Result
     })
 }
 
-/// The parts of an event that matter here.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Event {

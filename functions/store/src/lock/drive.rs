@@ -1,10 +1,9 @@
 //! Sends the requests of a lock's state machine and passes the replies to it.
 
-use ebb_core::Clock;
 use ebb_core::lock::{LockRequest, Machine, Reply, Transition};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Put, When};
 
 use super::activity::is_active;
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Put, When};
 
 /// Runs `machine` on the lock at `path` until it ends. Returns its verdict, and the error of the last request for messages.
 pub(super) async fn drive<M: Machine>(
@@ -14,10 +13,8 @@ pub(super) async fn drive<M: Machine>(
     mut machine: M,
 ) -> (M::Verdict, Option<BucketError>) {
     loop {
-        let (reply, error) = match send(bucket, clock, path, machine.next_request()).await {
-            Ok(reply) => (reply, None),
-            Err(error) => (meaning(&error), Some(error)),
-        };
+        let answer = send(bucket, clock, path, machine.next_request()).await;
+        let (reply, error) = answer.map_or_else(|error| (meaning(&error), Some(error)), |reply| (reply, None));
         match machine.on_reply(reply, clock.now()) {
             Transition::Next(next) => machine = next,
             Transition::Done(verdict) => return (verdict, error),

@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 
 use ebb_core::keys::{StateKey, parse_state_key};
-use ebb_core::ports::{Bucket, BucketError};
-use ebb_core::{Run, StackKey};
+use ebb_core::{Bucket, BucketError, Run, StackKey};
 
-use crate::stacks::keys_under;
+use crate::keys_under;
 
 /// The run's stack and every stack nested in it that has state in the run's region, in the order of their locks' keys
 /// (a parent before its children).

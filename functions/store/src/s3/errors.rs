@@ -2,11 +2,8 @@
 
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
-use ebb_core::text;
+use ebb_core::{BucketError, BucketErrorKind, text};
 
-use ebb_core::ports::{BucketError, BucketErrorKind};
-
-/// Translates the error of `operation` on `key`.
 pub fn error_of<E>(operation: &'static str, key: &str, error: &SdkError<E, HttpResponse>) -> BucketError
 where
     E: ProvideErrorMetadata + std::error::Error + 'static,
@@ -30,15 +27,17 @@ where
 /// The texts of an error and its causes, without repetitions. The SDK's own long form would show whole responses.
 pub fn text_of(error: &dyn std::error::Error) -> String {
     let mut message = error.to_string();
-    let mut cause = error.source();
-    while let Some(error) = cause {
-        let next = error.to_string();
+    for next in std::iter::successors(error.source(), |cause| cause.source()).map(ToString::to_string) {
         if !message.contains(&next) {
             message = format!("{message}: {next}");
         }
-        cause = error.source();
     }
     text::display(&message)
+}
+
+/// What an AWS service has answered, or why it has not.
+pub fn code_and_message(error: &(impl ProvideErrorMetadata + std::error::Error)) -> String {
+    error.code().map_or_else(|| text_of(error), |code| text::display(&format!("{code} {}", error.message().unwrap_or_default())))
 }
 
 /// The kind of an error. A 404 without a code is `Other`: it does not say whether the key or the bucket is missing.
@@ -61,8 +60,9 @@ fn kind_of(status: u16, code: &str) -> BucketErrorKind {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use BucketErrorKind::*;
+
+    use super::*;
 
     #[test]
     fn errors_are_translated_by_status_and_code() {

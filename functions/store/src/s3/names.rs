@@ -1,9 +1,8 @@
 use ebb_core::keys::{StateKey, parse_state_key};
 use ebb_core::{StackKey, StackRef};
+use ebb_testing::{Replay, answer};
 
 use super::*;
-
-use ebb_testing::{Replay, answer};
 
 /// Names of stacks and prefixes with all characters that S3 allows and that have a special meaning in a URL, in XML or in an
 /// encoded listing.

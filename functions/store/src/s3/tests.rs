@@ -276,7 +276,7 @@ async fn a_presigned_url_signs_the_host_only() {
 async fn a_presigned_url_is_signed_with_its_own_session() {
     let credentials = aws_credential_types::Credentials::new("ASIAFRESH", "s", Some("tok".into()), None, "test");
     let (bucket, _) = bucket([]);
-    let bucket = bucket.presigning_with(SharedCredentialsProvider::new(credentials));
+    let bucket = bucket.presigning_with(Some(SharedCredentialsProvider::new(credentials)));
     let url = bucket.presign_put("k", Duration::from_secs(60)).await.unwrap();
     assert!(url.contains("ASIAFRESH") && url.contains("X-Amz-Security-Token=tok"), "the session's key and token");
     assert!(bucket.presign_put("k", Duration::from_secs(8 * 24 * 3600)).await.is_err(), "S3 allows a week at most");

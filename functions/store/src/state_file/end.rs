@@ -1,13 +1,13 @@
 //! Deletes the files of a stack without resources: the ledgers, then the state, then the rollback journal.
 
-use ebb_core::ports::{Bucket, BucketErrorKind};
-use ebb_core::state::{Belonging, Layout, peek_region};
-use ebb_core::{Clock, RunError, RunResult, StackKey, text};
+use ebb_core::state::{Belonging, peek_region};
+use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Result, RunError, RunResult, StackKey, text};
 use futures::future::join;
 
 use super::StateFile;
 use crate::if_unchanged::{self, ChangeError};
-use crate::versions::{purge, purge_listed};
+use crate::purge;
+use crate::versions::purge_listed;
 
 /// What cdkd needs to make the tokens and the names of a stack's resources. These files must not outlive the state: a later
 /// deployment could reuse a token or a name, and take a deleted resource for an existing one.
@@ -16,7 +16,7 @@ pub fn ledgers(key: &StackKey) -> [String; 2] {
 }
 
 /// The ETag of a ledger. `None` if there is none.
-pub async fn read_ledger(bucket: &dyn Bucket, ledger: &str) -> Result<Option<String>, RunError> {
+pub async fn read_ledger(bucket: &dyn Bucket, ledger: &str) -> Result<Option<String>> {
     match bucket.get(ledger).await {
         Ok(object) => Ok(object.map(|object| object.etag)),
         Err(error) if error.kind == BucketErrorKind::Denied => {
@@ -27,7 +27,7 @@ pub async fn read_ledger(bucket: &dyn Bucket, ledger: &str) -> Result<Option<Str
 }
 
 /// Deletes the ledger that was read. If this fails, the state must stay, too.
-pub async fn delete_ledger(bucket: &dyn Bucket, clock: &dyn Clock, ledger: &str, etag: &str) -> Result<(), RunError> {
+pub async fn delete_ledger(bucket: &dyn Bucket, clock: &dyn Clock, ledger: &str, etag: &str) -> Result<()> {
     if_unchanged::delete(bucket, clock, ledger, etag).await.map_err(|error| match error {
         // Someone writes here without holding the lock, so nothing more is deleted.
         ChangeError::Changed => error.run_error(ledger),
@@ -36,19 +36,21 @@ pub async fn delete_ledger(bucket: &dyn Bucket, clock: &dyn Clock, ledger: &str,
 }
 
 fn not_deletable(ledger: &str, why: &str) -> RunError {
-    RunError::new(RunResult::LedgerNotDeletable, format!("{ledger} could not be deleted: {why}"))
+    RunResult::LedgerNotDeletable.because(format!("{ledger} could not be deleted: {why}"))
 }
 
 /// Deletes the state that was read, and a legacy state of the same region. The old versions stay, so that the user can restore
 /// them. Returns warnings.
-pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFile) -> Result<Vec<String>, RunError> {
+pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFile) -> Result<Vec<String>> {
     let (state, legacy) = (file.object_key(), file.key.legacy_state());
+    let delete = async |key: &str, etag: &str| {
+        if_unchanged::delete(bucket, clock, key, etag).await.map(|()| Vec::new()).map_err(|error| error.run_error(key))
+    };
     if file.layout == Layout::Legacy {
-        let deleted = if_unchanged::delete(bucket, clock, &state, &file.etag).await;
-        return deleted.map(|()| Vec::new()).map_err(|error| error.run_error(&state));
+        return delete(&state, &file.etag).await;
     }
-    let (deleted, object) = join(if_unchanged::delete(bucket, clock, &state, &file.etag), bucket.get(&legacy)).await;
-    deleted.map_err(|error| error.run_error(&state))?;
+    let (deleted, object) = join(delete(&state, &file.etag), bucket.get(&legacy)).await;
+    deleted?;
     let object = match object {
         Ok(None) => return Ok(Vec::new()),
         Ok(Some(object)) => object,
@@ -56,10 +58,7 @@ pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFi
     };
     match peek_region(&object.body).map(|region| region.belongs_to(&file.key.region)) {
         // Otherwise cdkd would take it for the state of an existing stack.
-        Ok(Belonging::Ours) => {
-            let deleted = if_unchanged::delete(bucket, clock, &legacy, &object.etag).await;
-            deleted.map(|()| Vec::new()).map_err(|error| error.run_error(&legacy))
-        }
+        Ok(Belonging::Ours) => delete(&legacy, &object.etag).await,
         Ok(Belonging::Elsewhere) => Ok(Vec::new()),
         Ok(Belonging::Unclear) | Err(_) => {
             Ok(vec![text::display(&format!("the legacy state {legacy} was not deleted: its region cannot be read"))])

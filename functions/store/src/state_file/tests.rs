@@ -1,6 +1,7 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex};
 
+use ebb_core::text::digest;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
 use super::*;
@@ -115,7 +116,7 @@ async fn read_prefers_the_regional_key_and_keeps_body_and_etag() {
     let object = fixture.bucket.get(&fixture.key.state()).await.unwrap().unwrap();
     fixture.bucket.memory.raw_put(&fixture.key.legacy_state(), "no JSON");
     let file = fixture.file().await;
-    assert_eq!((file.layout, &file.etag, &file.body.0), (Layout::Regional, &object.etag, &object.body));
+    assert_eq!((file.layout, &file.etag, &file.body), (Layout::Regional, &object.etag, &object.body));
     assert_eq!(file.doc.resource_count(), 3);
     assert!(!format!("{file:?}").contains("shared-bus"), "Debug shows no contents");
     assert_eq!(digest(b""), "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
@@ -155,7 +156,7 @@ async fn a_write_replaces_the_state_that_was_read() {
     let file = fixture.file().await;
     let written = fixture.write(&file).await.unwrap();
     let now = fixture.file().await;
-    assert_eq!((&now.etag, now.doc.resource_count(), now.body.0.as_ref()), (&written.etag, 2, fixture.trimmed(&file).as_slice()));
+    assert_eq!((&now.etag, now.doc.resource_count(), now.body.as_ref()), (&written.etag, 2, fixture.trimmed(&file).as_slice()));
     // The same write again succeeds, because a planner may be called twice.
     assert_eq!(fixture.write(&file).await.unwrap(), written);
 }
@@ -169,7 +170,7 @@ async fn a_trimmed_state_keeps_the_date_of_the_deployment() {
     fixture.write(&file).await.unwrap();
     fixture.bucket.memory.written_at(9_000);
     assert_eq!((file.deployed_at, fixture.file().await.deployed_at), (Some(1_000), Some(1_000)));
-    fixture.bucket.memory.raw_put(&fixture.key.state(), file.body.0.clone());
+    fixture.bucket.memory.raw_put(&fixture.key.state(), file.body.clone());
     assert_eq!(fixture.file().await.deployed_at, Some(9_000), "cdkd has written it again");
 }
 
@@ -226,7 +227,7 @@ async fn the_first_write_moves_a_legacy_state_to_the_regional_key() {
         assert_eq!(fixture.keys(), [fixture.key.state()]);
         let now = fixture.file().await;
         assert_eq!(
-            (now.layout, now.doc.version(), now.doc.resource_count(), now.etag),
+            (now.layout, now.doc.version, now.doc.resource_count(), now.etag),
             (Layout::Regional, Some(2), 5, written.etag)
         );
     }

@@ -1,4 +1,4 @@
-use crate::{HOUR, MINUTE, Match, Retry, Type};
+use crate::{HOUR, MINUTE, Match, PhysicalId, Retry, Type};
 
 const ACTIONS: &[&str] = &["apigateway:DELETE"];
 const GONE: &[Match] = &["NotFoundException"];
@@ -6,6 +6,8 @@ const BUSY: &[Retry] = &[("ConflictException", 2, 2 * MINUTE)];
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::ApiGateway::Account")
+        // A region has only one for each account. The stack owns the role that it sets there.
+        .physical_id(PhysicalId::UniqueWith(&["CloudWatchRoleArn"]))
         .provider(&["apigateway:GET", "apigateway:PATCH"])
         .duration(1, 20)
         .retry(&[("TooManyRequestsException", 20, 5 * MINUTE), ("BadRequestException", 5, MINUTE)])

@@ -1,4 +1,4 @@
-use crate::{MINUTE, Match, Retry, Type};
+use crate::{MINUTE, Match, PhysicalId, Retry, Type};
 
 const ACTIONS: &[&str] = &["apigateway:DELETE"];
 const GONE: &[Match] = &["NotFoundException"];
@@ -14,6 +14,11 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::ApiGatewayV2::DomainName").duration(5, 30).rate_limit("DeleteDomainName", 1, 30),
     Type::new("AWS::ApiGatewayV2::Integration").provider(ACTIONS).duration(1, 3).gone(GONE).retry(BUSY),
     Type::new("AWS::ApiGatewayV2::Route").provider(ACTIONS).duration(1, 3).gone(GONE).retry(BUSY),
-    Type::new("AWS::ApiGatewayV2::Stage").provider(ACTIONS).duration(1, 3).gone(GONE).retry(BUSY),
+    Type::new("AWS::ApiGatewayV2::Stage")
+        .physical_id(PhysicalId::UniqueWith(&["ApiId"]))
+        .provider(ACTIONS)
+        .duration(1, 3)
+        .gone(GONE)
+        .retry(BUSY),
     Type::new("AWS::ApiGatewayV2::VpcLink").duration(MINUTE, 4 * MINUTE).rate_limit("DeleteVpcLink", 1, 30),
 ];

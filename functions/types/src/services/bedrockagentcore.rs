@@ -1,7 +1,10 @@
-use crate::{MINUTE, Method, Type};
+use crate::{MINUTE, Method, PhysicalId, Type};
 
 pub(super) const TYPES: &[Type] = &[
-    Type::new("AWS::BedrockAgentCore::Browser").method(Method::RecordOnly).note("AWS owns it"),
-    Type::new("AWS::BedrockAgentCore::CodeInterpreter").method(Method::RecordOnly).note("AWS owns it"),
+    Type::new("AWS::BedrockAgentCore::Browser").physical_id(PhysicalId::Nothing).method(Method::RecordOnly).note("AWS owns it"),
+    Type::new("AWS::BedrockAgentCore::CodeInterpreter")
+        .physical_id(PhysicalId::Nothing)
+        .method(Method::RecordOnly)
+        .note("AWS owns it"),
     Type::new("AWS::BedrockAgentCore::Runtime").duration(15, MINUTE),
 ];

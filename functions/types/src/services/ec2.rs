@@ -1,4 +1,4 @@
-use crate::{By, Guard, MINUTE, Match, Retry, Snapshot, Type};
+use crate::{By, Guard, MINUTE, Match, PhysicalId, Retry, Snapshot, Type};
 
 const IN_USE: &[Retry] = &[("DependencyViolation", 10, 10 * MINUTE)];
 const GONE: &[Match] = &[
@@ -85,11 +85,13 @@ pub(super) const TYPES: &[Type] = &[
         .before(&[("AWS::EC2::VPC", &[By::Property("VpcId")])])
         .note("network interfaces that Lambda left in it are deleted first"),
     Type::new("AWS::EC2::SecurityGroupEgress")
+        .physical_id(PhysicalId::UniqueWith(&["CidrIp", "CidrIpv6", "DestinationPrefixListId", "DestinationSecurityGroupId"]))
         .provider(&["ec2:RevokeSecurityGroupEgress"])
         .duration(3, 6)
         .gone(GONE)
         .before(&[("AWS::EC2::SecurityGroup", &[By::Property("GroupId"), By::OptionalProperty("DestinationSecurityGroupId")])]),
     Type::new("AWS::EC2::SecurityGroupIngress")
+        .physical_id(PhysicalId::UniqueWith(&["CidrIp", "CidrIpv6", "SourcePrefixListId", "SourceSecurityGroupId"]))
         .provider(&["ec2:RevokeSecurityGroupIngress"])
         .gone(GONE)
         .before(&[("AWS::EC2::SecurityGroup", &[By::Property("GroupId"), By::OptionalProperty("SourceSecurityGroupId")])]),

@@ -1,4 +1,4 @@
-use crate::{By, Guard, MINUTE, Type};
+use crate::{By, Guard, MINUTE, PhysicalId, Type};
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Events::Connection").duration(5, 30),
@@ -24,6 +24,7 @@ pub(super) const TYPES: &[Type] = &[
         .contains(&["AWS::Events::Rule"])
         .note("rules on it that the stack does not record are deleted only with `deleteData`"),
     Type::new("AWS::Events::Rule")
+        .physical_id(PhysicalId::UniqueWith(&["EventBusName"]))
         .provider(&["events:DeleteRule", "events:ListTargetsByRule", "events:RemoveTargets"])
         .duration(2, 4)
         .gone(&["ResourceNotFoundException"])

@@ -1,4 +1,4 @@
-use crate::{MINUTE, Match, Retry, Type};
+use crate::{MINUTE, Match, PhysicalId, Retry, Type};
 
 const GONE: &[Match] = &["NoSuchEntity"];
 const FATAL: &[Match] = &["UnmodifiableEntity", "LimitExceeded"];
@@ -64,6 +64,7 @@ pub(super) const TYPES: &[Type] = &[
             "iam:GetUserPolicy",
         ],
     )
+    .physical_id(PhysicalId::PolicyName)
     .compared()
     .always()
     .note("removed from each role, group and user that it names"),
@@ -84,6 +85,9 @@ pub(super) const TYPES: &[Type] = &[
     .duration(2, 6)
     .always()
     .note("what is attached to it is detached first"),
+    Type::new("AWS::IAM::GroupPolicy").physical_id(PhysicalId::PolicyName),
+    Type::new("AWS::IAM::RolePolicy").physical_id(PhysicalId::PolicyName),
+    Type::new("AWS::IAM::UserPolicy").physical_id(PhysicalId::PolicyName),
     Type::new("AWS::IAM::ServiceLinkedRole").duration(10, 60),
     entry(
         "AWS::IAM::User",
@@ -116,5 +120,7 @@ pub(super) const TYPES: &[Type] = &[
     .duration(3, 8)
     .always()
     .note("what is attached to it is detached first"),
-    entry("AWS::IAM::UserToGroupAddition", &["iam:RemoveUserFromGroup"]).note("its users leave the group"),
+    entry("AWS::IAM::UserToGroupAddition", &["iam:RemoveUserFromGroup"])
+        .physical_id(PhysicalId::Nothing)
+        .note("its users leave the group"),
 ];

@@ -1,7 +1,8 @@
 use crate::{MINUTE, Type};
 
 pub(super) const TYPES: &[Type] = &[
-    Type::new("AWS::Kinesis::Stream").holds_data()
+    Type::new("AWS::Kinesis::Stream")
+        .holds_data()
         .provider(&["kinesis:DeleteStream", "kinesis:DescribeStreamSummary"])
         .compared()
         .duration(6, 30)

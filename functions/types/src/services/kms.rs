@@ -2,7 +2,8 @@ use crate::{MINUTE, Type};
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::KMS::Alias").provider(&["kms:DeleteAlias"]).gone(&["NotFoundException"]).needed_while_used(),
-    Type::new("AWS::KMS::Key").holds_data()
+    Type::new("AWS::KMS::Key")
+        .holds_data()
         .provider(&["kms:ListGrants", "kms:ScheduleKeyDeletion"])
         .gone(&[
             "NotFoundException",

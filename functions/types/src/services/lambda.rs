@@ -1,4 +1,4 @@
-use crate::{By, HOUR, MINUTE, Match, Retry, Type};
+use crate::{By, HOUR, MINUTE, Match, PhysicalId, Retry, Type};
 
 const GONE: &[Match] = &["ResourceNotFoundException"];
 const BUSY: &[Retry] = &[("ResourceConflictException", 2, MINUTE), ("PreconditionFailedException", 1, 30)];
@@ -32,7 +32,11 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Lambda::LayerVersion").provider(&["lambda:DeleteLayerVersion"]).always().gone(GONE).retry(BUSY),
     Type::new("AWS::Lambda::MicrovmImage").duration(MINUTE, 5 * MINUTE),
     Type::new("AWS::Lambda::Permission").provider(&["lambda:RemovePermission"]).gone(GONE).retry(BUSY),
-    Type::new("AWS::Lambda::Url").provider(&["lambda:DeleteFunctionUrlConfig"]).gone(GONE).retry(BUSY),
+    Type::new("AWS::Lambda::Url")
+        .physical_id(PhysicalId::OfParent)
+        .provider(&["lambda:DeleteFunctionUrlConfig"])
+        .gone(GONE)
+        .retry(BUSY),
     Type::new("AWS::Lambda::Version")
         .provider(&["lambda:DeleteFunction"])
         .duration(3, 6)

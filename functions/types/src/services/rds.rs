@@ -29,7 +29,6 @@ pub(super) const fn cluster(name: &'static str) -> Type {
         .protected(PROTECTED)
 }
 
-/// An instance of the same services.
 pub(super) const fn instance(name: &'static str, actions: &'static [&'static str]) -> Type {
     Type::new(name)
         .provider(actions)
@@ -43,7 +42,6 @@ pub(super) const fn instance(name: &'static str, actions: &'static [&'static str
         .protected(PROTECTED)
 }
 
-/// A subnet group of the same services.
 pub(super) const fn subnet_group(name: &'static str) -> Type {
     Type::new(name)
         .provider(&["rds:DeleteDBSubnetGroup", "rds:DescribeDBClusters", "rds:DescribeDBInstances"])

@@ -1,4 +1,4 @@
-use crate::{Guard, MINUTE, Type};
+use crate::{Guard, MINUTE, PhysicalId, Type};
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Route53::HostedZone")
@@ -23,6 +23,8 @@ pub(super) const TYPES: &[Type] = &[
             ("HostedZoneNotEmpty", 5, 2 * MINUTE),
         ]),
     Type::new("AWS::Route53::RecordSet")
+        // `cdkd import` may record only the name, as CloudFormation does.
+        .physical_id(PhysicalId::UniqueWith(&["HostedZoneId", "SetIdentifier", "Type"]))
         .provider(&["route53:ChangeResourceRecordSets", "route53:ListHostedZonesByName", "route53:ListResourceRecordSets"])
         .compared()
         .duration(2, 8)

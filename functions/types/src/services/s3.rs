@@ -1,4 +1,4 @@
-use crate::{Guard, MINUTE, Match, Type};
+use crate::{Guard, MINUTE, Match, PhysicalId, Type};
 
 const FATAL: &[Match] =
     &["PermanentRedirect", "AuthorizationHeaderMalformed", "IllegalLocationConstraintException", "MovedPermanently"];
@@ -18,6 +18,7 @@ pub(super) const TYPES: &[Type] = &[
         .retry(&[("OperationAborted", 5, 2 * MINUTE)])
         .fatal(FATAL),
     Type::new("AWS::S3::BucketPolicy")
+        .physical_id(PhysicalId::PolicyHolder)
         .provider(&["s3:DeleteBucketPolicy", "s3:GetBucketPolicy"])
         .compared()
         .always()

@@ -1,7 +1,8 @@
-use crate::{Guard, MINUTE, Type};
+use crate::{Guard, MINUTE, PhysicalId, Type};
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Scheduler::Schedule")
+        .physical_id(PhysicalId::UniqueWith(&["GroupName"]))
         .provider(&["scheduler:DeleteSchedule", "scheduler:GetSchedule", "scheduler:ListSchedules"])
         .compared()
         .always()

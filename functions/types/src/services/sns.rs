@@ -1,16 +1,17 @@
-use crate::{MINUTE, Type};
+use crate::{MINUTE, PhysicalId, Type};
 
 pub(super) const TYPES: &[Type] = &[
-    Type::new("AWS::SNS::Subscription").provider(&["sns:ListSubscriptionsByTopic", "sns:Unsubscribe"]).gone(&[
-        "NotFound",
-        "NotFoundException",
-        "InvalidParameter~pending confirmation",
-    ]),
+    Type::new("AWS::SNS::Subscription")
+        // Until someone confirms it, the id can be `PendingConfirmation`.
+        .physical_id(PhysicalId::UniqueWith(&["Endpoint", "TopicArn"]))
+        .provider(&["sns:ListSubscriptionsByTopic", "sns:Unsubscribe"])
+        .gone(&["NotFound", "NotFoundException", "InvalidParameter~pending confirmation"]),
     Type::new("AWS::SNS::Topic")
         .provider(&["sns:DeleteTopic", "sns:SetTopicAttributes"])
         .gone(&["NotFound", "NotFoundException"])
         .retry(&[("ConcurrentAccess", 2, MINUTE), ("StaleTag", 2, MINUTE)]),
     Type::new("AWS::SNS::TopicPolicy")
+        .physical_id(PhysicalId::PolicyHolder)
         .provider(&["sns:GetTopicAttributes", "sns:SetTopicAttributes"])
         .compared()
         .gone(&["NotFound", "NotFoundException"])

@@ -6,13 +6,11 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::guardrails::Guardrails;
 use ebb_core::lock::{Identity, LockBody};
 use ebb_core::payload::DeleteRequest;
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind};
 use ebb_core::{
-    CallbackContext, Clock, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError, Task,
-    TaskMode, TaskResult,
+    Bucket, BucketError, BucketErrorKind, CallbackContext, Clock, Context, Current, DeleteError, Guardrails, Millis, Preflight,
+    Progress, Provider, Resource, Run, RunError, Task, TaskMode, TaskResult,
 };
 use ebb_runtime::Failure;
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};

@@ -4,8 +4,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use ebb_core::lock::{FENCE_MARGIN, LockBody};
-use ebb_core::ports::BucketErrorKind;
-use ebb_core::{Clock, Code, Fence, Progress, TaskOutcome};
+use ebb_core::{BucketErrorKind, Clock, Code, Fence, Progress, TaskOutcome};
 
 use super::bench::{Fixture, T, fixture};
 use crate::LockFence;

@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use ebb_core::ports::provider::is_masked;
-use ebb_core::{DeleteError, ErrorKind, Progress, Reason, TaskOutcome, TaskResult};
+use ebb_core::{DeleteError, ErrorKind, Progress, Reason, TaskOutcome, TaskResult, is_masked};
 use serde_json::json;
 
 use super::bench::{fixture, row};

@@ -2,8 +2,7 @@
 
 use std::sync::atomic::Ordering;
 
-use ebb_core::ports::BucketErrorKind;
-use ebb_core::{Code, DeleteError, Preflight, Progress, Reason, RunError, RunResult, TaskMode, TaskOutcome};
+use ebb_core::{BucketErrorKind, Code, DeleteError, Preflight, Progress, Reason, RunResult, TaskMode, TaskOutcome};
 use serde_json::json;
 
 use super::bench::{fixture, row};
@@ -57,7 +56,7 @@ async fn if_the_state_is_missing_or_cannot_be_used_the_resource_does_not_count_a
     let denied = fixture();
     *denied.store.rules.fails.lock().unwrap() = Some(("/state.json", BucketErrorKind::Denied));
     let no_bucket = fixture();
-    no_bucket.refuse(RunError::new(RunResult::AccessDenied, "sts:AssumeRole is denied"));
+    no_bucket.refuse(RunResult::AccessDenied.because("sts:AssumeRole is denied"));
     for (fixture, code) in [
         (missing, "StateNotFound"),
         (broken, "Unavailable"),

@@ -2,8 +2,7 @@
 
 use std::sync::atomic::Ordering;
 
-use ebb_core::ports::BucketErrorKind;
-use ebb_core::{Code, Progress, Resource, Span, TaskOutcome};
+use ebb_core::{BucketErrorKind, Code, Progress, Resource, Span, TaskOutcome};
 use ebb_store::state_file;
 use serde_json::{Value, json};
 

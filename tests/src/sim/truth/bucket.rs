@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ebb_core::record::RunRecord;
-use ebb_core::{Millis, RunResult, Status};
+use ebb_core::{Millis, RunRecord, RunResult, Status};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 

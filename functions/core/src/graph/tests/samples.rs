@@ -1,7 +1,6 @@
 use super::super::testing::nodes;
-use crate::Graph;
-use crate::state::Layout;
 use crate::state::samples::{self, doc};
+use crate::{Graph, Layout};
 
 fn graph(stack: &str, sample: &str, layout: Layout) -> Graph {
     Graph::build(nodes(stack, &doc(sample, layout))).unwrap()

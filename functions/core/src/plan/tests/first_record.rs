@@ -3,10 +3,9 @@ use serde_json::{Value, json};
 use super::super::begin;
 use super::{QUEUE, T, run};
 use crate::graph::testing::nodes;
-use crate::record::{RECORD_VERSION, RecordError, RunRecord};
+use crate::record::{RECORD_VERSION, RecordError};
 use crate::state::samples::{LATEST, NESTED_PARENT, POLICIES, changed, doc};
-use crate::state::{Layout, StateDoc};
-use crate::{Code, Graph, Status};
+use crate::{Code, Graph, Layout, RunRecord, StateDoc, Status};
 
 fn record(doc: &StateDoc) -> RunRecord {
     let graph = Graph::build(nodes("S", doc)).unwrap();

@@ -7,9 +7,8 @@ use serde_json::{Value, json};
 use super::{Bench, CLEAR, run};
 use crate::graph::testing::nodes;
 use crate::payload::PlanNext;
-use crate::state::Layout;
 use crate::state::samples::{self, doc};
-use crate::{Graph, TaskOutcome};
+use crate::{Graph, Layout, TaskOutcome};
 
 /// Waves, warnings, and what was decided without a call.
 fn planned(states: &[(&str, &str, Layout)]) -> Value {

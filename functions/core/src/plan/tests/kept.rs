@@ -5,9 +5,8 @@ use serde_json::json;
 use super::{Bench, QUEUE, TOKEN, run};
 use crate::graph::testing::{nodes, rows, rows_in};
 use crate::payload::PlanNext;
-use crate::state::Layout;
 use crate::state::samples::{LATEST, NETWORK, doc};
-use crate::{Code, Graph, Reason, Status, TaskOutcome, graph::Node};
+use crate::{Code, Graph, Layout, Node, Reason, Status, TaskOutcome};
 
 /// Deletes everything except `failed`, which gets `outcome`. Returns the blocked resources.
 fn blocked(nodes: Vec<Node>, failed: &str, outcome: TaskOutcome, reason: impl Into<Reason>) -> Vec<String> {

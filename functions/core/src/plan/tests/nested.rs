@@ -3,9 +3,8 @@ use serde_json::{Value, json};
 use super::{Bench, CLEAR, QUEUE, TABLE, run};
 use crate::graph::testing::rows_in;
 use crate::payload::PlanNext;
-use crate::state::Layout;
 use crate::state::samples::{NESTED_CHILD, NESTED_PARENT, doc};
-use crate::{Code, Graph, Preflight, Reason, Status, TaskOutcome};
+use crate::{Code, Graph, Layout, Preflight, Reason, Status, TaskOutcome};
 
 const NESTED: &str = "AWS::CloudFormation::Stack";
 

@@ -229,7 +229,7 @@ fn a_run_with_an_error_also_waits_for_crashed_calls() {
     bench.plan(&[]);
     let results = [crashed(&bench, "A"), bench.result("B", TaskOutcome::Deleted)];
     bench.plan(&results);
-    bench.record.run_error = Some(crate::RunError::new(crate::RunResult::Error, "an illegal change"));
+    bench.record.run_error = Some(crate::RunResult::Error.because("an illegal change"));
     assert_eq!(bench.plan(&[]), PlanNext::Wait);
     bench.now += DRAIN.as_millis() as u64;
     assert_eq!(bench.plan(&[]), PlanNext::Finish);

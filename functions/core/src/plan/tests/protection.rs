@@ -4,7 +4,7 @@ use serde_json::json;
 use super::{Bench, T, TABLE};
 use crate::payload::PlanNext;
 use crate::progress::{PassingError, Protection};
-use crate::{CallbackContext, Code, Reason, RunError, RunResult, Status, TaskOutcome, TaskResult};
+use crate::{CallbackContext, Code, Reason, RunResult, Status, TaskOutcome, TaskResult};
 
 /// The callback context of a resource whose deletion protection the run has switched off.
 fn unprotected() -> CallbackContext {
@@ -17,7 +17,7 @@ fn a_protection_is_switched_on_again_before_a_run_ends_with_an_error() {
     let mut bench = Bench::with(json!([["Table", TABLE]]), json!({"deleteData": true, "removeProtection": true}));
     bench.plan(&[]);
     let result = bench.result("Table", TaskOutcome::InProgress).because(Reason::aws("Busy"), "wait");
-    bench.record.run_error = Some(RunError::new(RunResult::ActiveImports, "Billing imports a value"));
+    bench.record.run_error = Some(RunResult::ActiveImports.because("Billing imports a value"));
     assert_eq!(bench.plan(&[TaskResult { callback_context: Some(unprotected()), ..result }]), PlanNext::Wave);
     assert!(bench.tasks()[0].callback_context.failure.is_some(), "the worker does not delete the table");
     let result = bench.result("Table", TaskOutcome::Failed);

@@ -50,8 +50,8 @@ fn a_state_without_a_region_in_its_key_can_belong_to_another_region() {
             Some(value) => s["region"] = value,
         });
         let doc = doc(&text, Layout::Legacy);
-        assert_eq!(doc.region().belongs_to("ap-northeast-1"), expected, "{value:?}");
-        assert_eq!(&peek_region(text.as_bytes()).unwrap(), doc.region());
+        assert_eq!(doc.region.belongs_to("ap-northeast-1"), expected, "{value:?}");
+        assert_eq!(peek_region(text.as_bytes()).unwrap(), doc.region);
         let note = doc.check_region("ap-northeast-1");
         match expected {
             Belonging::Ours if value == Some(json!("ap-northeast-1")) => assert_eq!(note, Ok(RegionNote::Same)),

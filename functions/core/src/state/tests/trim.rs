@@ -57,13 +57,10 @@ fn a_state_without_a_region_gets_its_region_at_the_first_write() {
     let text = trimmed(&doc(&regionless, Layout::Legacy), &["BounceQueue55D0"], &key);
     assert!(text.starts_with("{\n  \"version\": 2,\n  \"stackName\": \"LegacyMailer\","), "{text}");
     let again = doc(&text, Layout::Regional);
-    assert_eq!(
-        (again.version(), again.check_region("ap-northeast-1"), again.resource_count()),
-        (Some(2), Ok(RegionNote::Same), 5)
-    );
+    assert_eq!((again.version, again.check_region("ap-northeast-1"), again.resource_count()), (Some(2), Ok(RegionNote::Same), 5));
     // A newer version number is not replaced by an older one.
     let later = edit(samples::LEGACY, |s| s["version"] = json!(5));
-    assert_eq!(doc(&trimmed(&doc(&later, Layout::Legacy), &[], &key), Layout::Regional).version(), Some(5));
+    assert_eq!(doc(&trimmed(&doc(&later, Layout::Legacy), &[], &key), Layout::Regional).version, Some(5));
 }
 
 /// If there was no version, none is written.
@@ -71,10 +68,10 @@ fn a_state_without_a_region_gets_its_region_at_the_first_write() {
 fn the_version_stays_as_it_was_read() {
     let key = StackKey::new("cdkd", "EdgeNetwork", "us-east-1");
     let oldest = changed(samples::NETWORK, |s| remove(s, "", "version"));
-    assert_eq!(doc(&trimmed(&oldest, &[], &key), Layout::Regional).version(), None);
+    assert_eq!(doc(&trimmed(&oldest, &[], &key), Layout::Regional).version, None);
     for version in 1..=11 {
         let doc_of = changed(samples::NETWORK, |s| s["version"] = json!(version));
-        assert_eq!(doc(&trimmed(&doc_of, &["Tick23"], &key), Layout::Regional).version(), Some(version));
+        assert_eq!(doc(&trimmed(&doc_of, &["Tick23"], &key), Layout::Regional).version, Some(version));
     }
 }
 

@@ -1,7 +1,7 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::RunResult;
+use crate::{RunError, RunResult};
 
 fn parse(input: &Value) -> Result<Vec<Location>, RunError> {
     SweepRequest::parse(&input.to_string())?.locations("cdkd")

@@ -190,7 +190,7 @@ fn a_stack_that_stays_keeps_the_stacks_that_it_imports_from() {
 #[test]
 fn a_stack_that_a_guardrail_refuses_has_the_guardrails_reason() {
     let selected = selection_by(&[stack("A"), stack("B").imports(&["A"])], &everything(), |name| match name {
-        "B" => Err(RunError::new(RunResult::Refused, "ProtectTag: Queue carries the tag")),
+        "B" => Err(RunResult::Refused.because("ProtectTag: Queue carries the tag")),
         _ => Ok(Forecast::default()),
     });
     assert_eq!(excluded(&selected), [("A", "ActiveImports"), ("B", "Refused")]);
@@ -332,7 +332,7 @@ proptest! {
         }).collect();
         let select = Select { limit, ..everything() };
         let selected = selection_by(&stacks, &select, |stack| match refused.iter().any(|n| name(*n) == stack) {
-            true => Err(RunError::new(RunResult::Refused, "no")),
+            true => Err(RunResult::Refused.because("no")),
             false => Ok(Forecast::default()),
         });
         prop_assert_eq!(selected.chosen.len() + selected.excluded.len(), 12);

@@ -2,26 +2,19 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::output::ReportFiles;
-use crate::sweep::Sweep;
-use crate::sweep::group::Group;
 use crate::sweep::payload::Selected;
-use crate::sweep::select::Selection;
-use crate::{links, text};
+use crate::sweep::{Group, Selection, Sweep};
+use crate::{ReportFiles, links, text};
 
-/// Everything that is known about a location at the end.
 #[derive(Clone, Debug)]
 pub struct LocationOutcome {
-    /// The result of its selection.
     pub selected: Selected,
     /// The selection itself and the groups, unless the location or its objects could not be read.
     pub read: Option<(Selection, Vec<Group>)>,
-    /// Whether its reports are in its bucket.
     pub reported: bool,
 }
 
 impl LocationOutcome {
-    /// Its account.
     pub(super) fn account(&self, sweep: &Sweep) -> String {
         let found = self.selected.bucket_location.as_ref();
         found.map_or_else(|| sweep.account(self.selected.location), |found| found.account.clone())

@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 
 use super::{StackReport, SweepReport};
-use crate::page::{Tone, count, duration, headline, page as whole_page, period, sentence};
+use crate::page::{Tone, count, day_and_time, duration, headline, page as whole_page, sentence};
 use crate::{RunResult, links};
 
 pub(super) fn page(report: &SweepReport) -> String {
@@ -14,8 +14,7 @@ pub(super) fn page(report: &SweepReport) -> String {
         (false, 0) => (report.result.name().to_owned(), Tone::Good),
         (false, n) => (format!("{n} left"), Tone::Bad),
     };
-    let day = period(report.started_at, report.started_at);
-    let started = day.split(" to ").next().unwrap_or_default();
+    let started = day_and_time(report.started_at);
     let body = html! {
         (headline(&format!("Sweep {}", report.name), &badge, tone, &report.message, &format!("account {} · started {started} UTC", report.account)))
         @for stack in &left { (card(stack, tone)) }
@@ -56,7 +55,6 @@ pub(super) fn page(report: &SweepReport) -> String {
     whole_page(&format!("Sweep {}: {badge}", report.name), &body)
 }
 
-/// A stack that is not deleted, or would not be.
 fn card(stack: &StackReport, tone: Tone) -> Markup {
     html! {
         div.card.(tone.class()) {

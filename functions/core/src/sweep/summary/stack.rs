@@ -1,16 +1,16 @@
 //! How a chosen stack of a sweep ended.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 
 use super::location::LocationOutcome;
-use crate::sweep::Sweep;
 use crate::sweep::group::{Row, Status};
-use crate::sweep::select::{Chosen, Forecast, Selection};
+use crate::sweep::payload::StackResult;
+use crate::sweep::select::Forecast;
+use crate::sweep::{Chosen, Selection, Sweep};
 use crate::{RunResult, links, text};
 
 /// A chosen stack and its result.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -34,20 +34,17 @@ pub struct StackReport {
     /// How it ended.
     pub result: StackEnd,
     /// What happened, if something went wrong.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// Its run.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub run_id: Option<String>,
     /// The page of its run: `s3://bucket/key`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub report: Option<String>,
     /// The same page in the S3 console.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
 }
 
 /// The forecast of a stack's teardown, and what a dry run found.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default)]
@@ -56,15 +53,13 @@ pub struct StackPlan {
     #[serde(flatten)]
     pub forecast: Forecast,
     /// How many resources would make the teardown refuse.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub guarded: Option<usize>,
     /// How many resources would stay.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub left: Option<usize>,
 }
 
 /// How a stack of a sweep ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(untagged)]
 pub enum StackEnd {
@@ -75,7 +70,7 @@ pub enum StackEnd {
 }
 
 /// Why a stack has no result of a teardown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub enum NoResult {
     /// A stack that imports from it is not deleted.
@@ -84,16 +79,6 @@ pub enum NoResult {
     ResultUnknown,
     /// The sweep ended before this teardown.
     NotStarted,
-}
-
-impl fmt::Display for StackEnd {
-    /// The name in the documentation.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            StackEnd::Teardown(result) => result.fmt(f),
-            StackEnd::NoResult(why) => write!(f, "{why:?}"),
-        }
-    }
 }
 
 impl StackReport {
@@ -107,7 +92,6 @@ impl StackReport {
         }
     }
 
-    /// All of a location, in the order of the teardowns.
     pub(super) fn all(sweep: &Sweep, location: &LocationOutcome) -> Vec<Self> {
         let Some((selection, groups)) = &location.read else { return Vec::new() };
         let account = location.account(sweep);
@@ -140,18 +124,11 @@ impl StackReport {
             |why, message: String| StackReport { result: StackEnd::NoResult(why), message: Some(message), ..stack.clone() };
         let Some(row) = row else { return stack };
         match (row.status, &row.result) {
-            (Status::Ended, Some(result)) => StackReport {
-                result: StackEnd::Teardown(result.result),
-                message: result.message.clone(),
-                run_id: result.run_id.clone(),
-                report: result.report.clone(),
-                plan: StackPlan {
-                    guarded: result.guarded,
-                    left: result.guarded.map(|_| result.counts.map_or(0, |counts| counts.left())),
-                    ..stack.plan
-                },
-                ..stack
-            },
+            (Status::Ended, Some(ended)) => {
+                let StackResult { result, message, run_id, report, guarded, counts, .. } = ended.clone();
+                let plan = StackPlan { guarded, left: guarded.map(|_| counts.map_or(0, |counts| counts.left())), ..stack.plan };
+                StackReport { result: StackEnd::Teardown(result), message, run_id, report, plan, ..stack }
+            }
             (Status::Blocked, _) => {
                 let importer = row.blocked_by.as_deref().unwrap_or("another stack");
                 without(NoResult::Blocked, format!("{importer} imports from it and is not deleted"))
@@ -163,11 +140,4 @@ impl StackReport {
             (Status::Waiting | Status::Ended, _) => stack,
         }
     }
-}
-
-/// Puts the stacks that are not deleted first, and keeps the order otherwise.
-pub(super) fn left_first(stacks: Vec<StackReport>) -> Vec<StackReport> {
-    let (done, mut all): (Vec<StackReport>, Vec<StackReport>) = stacks.into_iter().partition(StackReport::is_done);
-    all.extend(done);
-    all
 }

@@ -1,10 +1,9 @@
 use serde_json::{Value, json};
 
 use super::*;
-use crate::sweep::Select;
-use crate::sweep::group::Group;
 use crate::sweep::payload::StackResult;
 use crate::sweep::testing::{Stack, begun, deployed_again, everything, selection, stack, sweep};
+use crate::sweep::{Group, Select};
 use crate::text;
 
 fn swept(stacks: &[Stack], ends: impl Fn(&str) -> RunResult, dry_run: bool) -> LocationOutcome {
@@ -41,7 +40,7 @@ fn swept_by(stacks: &[Stack], select: &Select, ends: impl Fn(&str) -> StackResul
 }
 
 fn unreadable(error: RunResult) -> LocationOutcome {
-    LocationOutcome { selected: Selected::failed(1, &crate::RunError::new(error, "no")), read: None, reported: false }
+    LocationOutcome { selected: Selected::failed(1, &error.because("no")), read: None, reported: false }
 }
 
 fn pair() -> [Stack; 3] {

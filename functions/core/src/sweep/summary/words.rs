@@ -43,7 +43,6 @@ pub(super) fn message(counts: &Counts, result: RunResult, plans: Plans, unreadab
     }
 }
 
-/// The next step for a person.
 pub(super) fn next_step(sweep: &Sweep, result: RunResult, unreadable: usize, plans: Plans) -> String {
     let again = format!(r#"start the sweep again with "confirm": "{}" instead of "dryRun": true"#, sweep.name);
     match result {

@@ -1,5 +1,4 @@
-use ebb_core::ports::provider::ProvisionedBy;
-use ebb_core::{Code, Progress};
+use ebb_core::{Code, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, assert_not_addressed};

@@ -1,5 +1,4 @@
-use ebb_core::ports::provider::ProvisionedBy;
-use ebb_core::{Code, ErrorKind, Preflight, Progress};
+use ebb_core::{Code, ErrorKind, Preflight, Progress, ProvisionedBy};
 use serde_json::json;
 
 use crate::testing::{Bench, Script, assert_not_addressed, assert_protection};

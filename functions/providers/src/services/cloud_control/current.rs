@@ -2,26 +2,26 @@
 
 use aws_smithy_types::DateTime;
 use aws_smithy_types::date_time::Format;
-use ebb_core::{Current, Millis, Resource};
 use ebb_types::registry;
-use serde_json::Value;
 
 use super::identifier;
-use crate::Cx;
-use crate::call::{ProviderError, millis};
+use crate::prelude::*;
 
 /// Reads the creation time or the setting, if the registry says that the type has one.
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let Some(known) = registry::find(&r.resource_type) else { return Ok(Current::default()) };
     if known.created.is_none() && known.setting.is_none() {
         return Ok(Current::default());
     }
-    let get = cx.aws.cloudcontrol().get_resource().type_name(&r.resource_type).identifier(identifier::of(r)?.sent());
-    let answer = get.set_role_arn(cx.delete_role(&r.resource_type)).send().await?;
-    let model = answer.resource_description().and_then(|found| found.properties()).unwrap_or("{}");
-    let model: Value = serde_json::from_str(model).unwrap_or_default();
+    let model = model(r, cx).await?;
     let created_at = known.created.and_then(|property| time(&model[property]));
     Ok(Current { created_at, ..Current::setting(known.setting.map(|_| model)) })
+}
+
+pub(super) async fn model(r: &Resource, cx: &Cx<'_>) -> Result<Value> {
+    let get = cx.aws.cloudcontrol().get_resource().type_name(&r.resource_type).identifier(identifier::of(r)?.sent());
+    let answer = get.set_role_arn(cx.delete_role(&r.resource_type)).send().await?;
+    Ok(answer.resource_description().and_then(|found| serde_json::from_str(found.properties()?).ok()).unwrap_or_default())
 }
 
 /// A time as text, or in seconds or milliseconds. Other forms prove nothing.

@@ -1,30 +1,23 @@
 //! What a failed request means: first by its error code, then by its message. Ebb retries a passing failure with a new client
 //! token, up to the limit of its code.
 
-use std::time::Duration;
-
-use ebb_core::{DeleteError, ErrorKind, Reason};
 use ebb_types::{MINUTE, Type};
 
-use super::Target;
+use super::identifier::Identifier;
 use super::request_state::{Failing, RequestState};
-use crate::Cx;
-use crate::call::CallError;
-use crate::classify::{classify, matches};
+use crate::classify::matches;
+use crate::prelude::*;
 
-/// When a passing failure becomes final.
 #[derive(Clone, Copy)]
 enum Until {
     /// After this number of failed requests.
     Times(u32),
     /// This number of seconds after the first failure.
     Seconds(u64),
-    /// At the deadline of the resource.
     Deadline,
 }
 
-/// A passing failure: its code, the seconds until the first retry, the longest time between two retries, and when it is
-/// final.
+/// A passing failure: its code, the seconds until the first retry, the longest time between two retries, and when it is final.
 type Passing = (&'static str, u64, u64, Until);
 
 /// Handler error codes of a progress event, and exceptions that need a new client token.
@@ -54,25 +47,14 @@ const TEXTS: Type = Type::new("")
     ])
     .protected(&["~deletion protection", "~deletionprotection", "~termination protection", "~may not be terminated"]);
 
-/// What Ebb does after a failure.
-pub(super) enum Verdict {
-    /// The resource does not exist.
-    Gone,
-    /// Send the request again with a new client token.
-    Retry(RequestState, Duration),
-    /// The failure is final.
-    Final(DeleteError),
-}
-
-/// Decides what a failed request means, from its `code` and `message`.
-pub(super) fn decide(code: &str, message: &str, target: &Target<'_>, state: RequestState, cx: &Cx<'_>) -> Verdict {
+pub(super) fn decide(code: &str, message: &str, id: &Identifier, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
     if code == "NotFound" {
-        return Verdict::Gone;
+        return Ok(Progress::AlreadyGone);
     }
     if let Some(passing) = PASSING.iter().find(|(name, ..)| *name == code) {
         return retry_or_fail(code, message, passing, state, cx);
     }
-    let call = CallError::inside(code, target.id.without_names(message));
+    let call = CallError::inside(code, id.without_names(message));
     if let Some(((error, wait, budget), _)) = cx.known.retries().find(|((error, ..), _)| matches(&call, error)) {
         return retry_or_fail(code, message, &(error, wait.into(), wait.into(), Until::Seconds(budget.into())), state, cx);
     }
@@ -85,11 +67,12 @@ pub(super) fn decide(code: &str, message: &str, target: &Target<'_>, state: Requ
     }
     match error.kind {
         ErrorKind::Retry { .. } | ErrorKind::InUse { .. } => retry_or_fail(code, message, &IN_USE, state, cx),
-        _ => Verdict::Final(error),
+        _ => Err(error.into()),
     }
 }
 
-fn retry_or_fail(code: &str, message: &str, &(_, first, most, until): &Passing, state: RequestState, cx: &Cx<'_>) -> Verdict {
+fn retry_or_fail(code: &str, message: &str, passing: &Passing, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
+    let &(_, first, most, until) = passing;
     let now = cx.clock.now();
     let failing = state.failing.clone().filter(|f| f.code == code);
     let failing = failing.unwrap_or(Failing { code: code.to_owned(), since: now, times: 0 });
@@ -101,11 +84,11 @@ fn retry_or_fail(code: &str, message: &str, &(_, first, most, until): &Passing, 
         Until::Deadline => false,
     };
     if ended {
-        let message = format!("{message} ({} times in {waited} s)", failing.times);
-        return Verdict::Final(DeleteError::fatal(Reason::aws(code), message));
+        return Err(ProviderError::fatal(code, format!("{message} ({} times in {waited} s)", failing.times)));
     }
     let wait = first.saturating_mul(u64::from(failing.times)).clamp(first, most);
-    Verdict::Retry(RequestState { failing: Some(failing), ..state }.without_request(), Duration::from_secs(wait))
+    let state = RequestState { failing: Some(failing), ..state }.without_request();
+    Ok(state.in_progress(Duration::from_secs(wait), format!("{message}: Ebb tries again")).after_error(Reason::aws(code), now))
 }
 
 /// The service that refused the handler's own call. Such a message ends with `(Service: X, Status Code: 403, …)`. A refusal

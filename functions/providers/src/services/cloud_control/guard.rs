@@ -1,17 +1,12 @@
 //! The checks before a delete through Cloud Control: the bucket or the ARN must be in the region that Ebb calls, and the data
 //! guard of the type's provider must not refuse the delete.
 
-use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Resource};
-
 use super::ERRORS;
-use crate::Cx;
-use crate::arn::same_region;
-use crate::call::{CallError, ProviderError};
-use crate::classify::classify;
+use crate::prelude::*;
 use crate::services;
 
 /// Refuses a resource of another region: Cloud Control would delete a resource with the same name in this region.
-pub(super) async fn region(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<(), ProviderError> {
+pub(super) async fn region(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<()> {
     // Not every identifier contains the region of the recorded ARN.
     same_region(&r.physical_id, cx)?;
     same_region(id, cx)?;
@@ -28,26 +23,22 @@ pub(super) async fn region(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<(), Pr
         },
         Err(call) if call.is(&["NoSuchBucket"]) => return Ok(()),
         Err(call) if call.is(&["PermanentRedirect", "AuthorizationHeaderMalformed"]) => "another region".to_owned(),
+        Err(call) if matches!(classify(&call, &ERRORS).kind, ErrorKind::Retry { .. }) => return Err(call.into()),
+        // Without the permission to read the bucket's region, Ebb trusts the recorded one.
         Err(call) => {
-            return match classify(&call, &ERRORS).kind {
-                ErrorKind::Retry { .. } => Err(call.into()),
-                // Without the permission to read the bucket's region, Ebb trusts the recorded one.
-                _ => {
-                    tracing::warn!(resource = %r.logical_id, code = call.code, "the bucket's region could not be verified");
-                    Ok(())
-                }
-            };
+            tracing::warn!(resource = %r.logical_id, code = call.code, "the bucket's region could not be verified");
+            return Ok(());
         }
     };
     if found == cx.aws.region() {
         return Ok(());
     }
     let message = format!("the bucket is in {found}, but the resource is recorded in {}: no delete issued", cx.aws.region());
-    Err(DeleteError::fatal(Code::WrongRegion, message).into())
+    Err(ProviderError::refuse(Code::WrongRegion, message))
 }
 
 /// Refuses what the type's provider would refuse, because Cloud Control's handler does not know the request's options.
-pub(super) async fn data(r: &Resource, cx: &Cx<'_>) -> Result<(), ProviderError> {
+pub(super) async fn data(r: &Resource, cx: &Cx<'_>) -> Result<()> {
     // AWS deletes these together with what is in them.
     #[cfg(feature = "all-services")]
     match r.resource_type.as_str() {

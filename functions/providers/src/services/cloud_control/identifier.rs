@@ -1,13 +1,10 @@
 //! The registry identifier of a resource. For a resource that Cloud Control created, it is the recorded physical id.
 //! Otherwise it is built from the physical id, the properties and the attributes, as the registry says.
 
-use ebb_core::Resource;
-use ebb_core::ports::provider::{Masked, ProvisionedBy, is_masked};
+use ebb_core::ProvisionedBy;
 use ebb_types::registry::{self, Registered};
-use serde_json::{Map, Value};
 
-use crate::arn::Arn;
-use crate::call::ProviderError;
+use crate::prelude::*;
 
 /// The fields and their values, in the registry's order. A single field has no name.
 #[derive(Clone, Debug, PartialEq)]
@@ -18,15 +15,11 @@ impl Identifier {
         Identifier(vec![("", id.into())])
     }
 
-    /// The form for requests to Cloud Control: a JSON object if there are several fields, so that their order does not
-    /// matter.
+    /// The form for requests to Cloud Control: a JSON object if there are several fields, so that their order does not matter.
     pub(crate) fn sent(&self) -> String {
         match &self.0[..] {
             [("", id)] => id.clone(),
-            fields => {
-                let object: Map<String, Value> = fields.iter().map(|(f, v)| ((*f).to_owned(), Value::from(v.as_str()))).collect();
-                Value::Object(object).to_string()
-            }
+            fields => Value::from_iter(fields.iter().cloned()).to_string(),
         }
     }
 
@@ -44,21 +37,15 @@ impl Identifier {
     }
 }
 
-/// The identifier of a resource, or why the resource cannot be addressed.
-pub(super) fn of(r: &Resource) -> Result<Identifier, ProviderError> {
-    if is_masked(&r.physical_id) {
-        return Err(Masked { property: "physicalId".into() }.into());
-    }
-    if r.physical_id.trim_matches(['|', ' ']).is_empty() {
-        return Err(ProviderError::malformed_id("the registry's identifier"));
-    }
+pub(super) fn of(r: &Resource) -> Result<Identifier> {
+    check_id(!unmasked_id(r)?.trim_matches(['|', ' ']).is_empty(), "the registry's identifier")?;
     if r.provisioned_by == ProvisionedBy::CloudControl {
         return Ok(Identifier::plain(&r.physical_id));
     }
     match r.resource_type.as_str() {
         "AWS::CloudTrail::Trail" => trail(r),
         // The recorded physical id is the name, which another repository can get later.
-        "AWS::CodeCommit::Repository" => attribute(r, "RepositoryId").map(Identifier::plain),
+        "AWS::CodeCommit::Repository" => recorded(&r.attributes, "RepositoryId").map(Identifier::plain),
         "AWS::WAFv2::IPSet" | "AWS::WAFv2::RegexPatternSet" | "AWS::WAFv2::RuleGroup" | "AWS::WAFv2::WebACL" => firewall(r),
         name => match registry::find(name) {
             Some(registered) if registered.identifier.len() > 1 => composite(r, &registered),
@@ -66,21 +53,20 @@ pub(super) fn of(r: &Resource) -> Result<Identifier, ProviderError> {
             Some(Registered { identifier, .. })
                 if identifier.iter().any(|field| is_arn(field)) && !r.physical_id.starts_with("arn:") =>
             {
-                attribute(r, identifier[0]).map(Identifier::plain)
+                recorded(&r.attributes, identifier[0]).map(Identifier::plain)
             }
             _ => Ok(Identifier::plain(&r.physical_id)),
         },
     }
 }
 
-/// Whether this field of the registry holds an ARN.
 fn is_arn(field: &str) -> bool {
     field.to_lowercase().ends_with("arn")
 }
 
 /// If the physical id is the whole identifier and matches the recorded properties, it is split. Otherwise each field comes
 /// from its recorded property or attribute.
-fn composite(r: &Resource, registered: &Registered) -> Result<Identifier, ProviderError> {
+fn composite(r: &Resource, registered: &Registered) -> Result<Identifier> {
     let fields = &registered.identifier;
     let split: Vec<&str> = r.physical_id.split('|').collect();
     let whole = split.len() == fields.len() && split.iter().all(|part| !part.is_empty());
@@ -93,10 +79,10 @@ fn composite(r: &Resource, registered: &Registered) -> Result<Identifier, Provid
     let value = |field: &'static str| match registered.physical_id == Some(field) {
         true if split.len() == 1 && is_arn(field) == r.physical_id.starts_with("arn:") => Ok(r.physical_id.clone()),
         true => Err(ProviderError::malformed_id("a bare id or the registry's identifier")),
-        false if registered.attributes.contains(&field) => attribute(r, field),
-        false => property(r, field),
+        false if registered.attributes.contains(&field) => recorded(&r.attributes, field),
+        false => recorded(&r.properties, field),
     };
-    Ok(Identifier(fields.iter().map(|&field| Ok((field, value(field)?))).collect::<Result<_, ProviderError>>()?))
+    Ok(Identifier(fields.iter().map(|&field| Ok((field, value(field)?))).collect::<Result<_>>()?))
 }
 
 /// Only a text or a number can be part of an identifier.
@@ -108,7 +94,7 @@ fn text(value: &Value) -> Option<String> {
     }
 }
 
-fn recorded(from: &Map<String, Value>, name: &str) -> Result<String, ProviderError> {
+fn recorded(from: &Map<String, Value>, name: &str) -> Result<String> {
     match from.get(name).and_then(text) {
         Some(value) if is_masked(&value) => Err(Masked { property: name.to_owned() }.into()),
         Some(value) => Ok(value),
@@ -116,27 +102,15 @@ fn recorded(from: &Map<String, Value>, name: &str) -> Result<String, ProviderErr
     }
 }
 
-fn property(r: &Resource, name: &str) -> Result<String, ProviderError> {
-    recorded(&r.properties, name)
-}
-
-fn attribute(r: &Resource, name: &str) -> Result<String, ProviderError> {
-    recorded(&r.attributes, name)
-}
-
-/// The name at the end of a trail's ARN.
-fn trail(r: &Resource) -> Result<Identifier, ProviderError> {
-    match Arn::parse(&r.physical_id) {
-        None => Ok(Identifier::plain(&r.physical_id)),
-        Some(arn) => match arn.resource.strip_prefix("trail/") {
-            Some(name) if !name.is_empty() => Ok(Identifier::plain(name)),
-            _ => Err(ProviderError::malformed_id("a trail's name or ARN")),
-        },
-    }
+fn trail(r: &Resource) -> Result<Identifier> {
+    let name = Arn::parse(&r.physical_id).map_or(Some(&*r.physical_id), |arn| arn.resource.strip_prefix("trail/"));
+    name.filter(|name| !name.is_empty())
+        .map(Identifier::plain)
+        .ok_or_else(|| ProviderError::malformed_id("a trail's name or ARN"))
 }
 
 /// From `…:regional/webacl/NAME/ID`, or already `NAME|ID|SCOPE`.
-fn firewall(r: &Resource) -> Result<Identifier, ProviderError> {
+fn firewall(r: &Resource) -> Result<Identifier> {
     let parts = match Arn::parse(&r.physical_id) {
         None => r.physical_id.split('|').collect::<Vec<_>>(),
         Some(arn) => match arn.resource.split('/').collect::<Vec<_>>()[..] {

@@ -2,15 +2,11 @@
 //! its token and polls it.
 
 use aws_sdk_cloudcontrol::types::{OperationStatus, ProgressEvent};
-use ebb_core::{Progress, Resource};
 use ebb_types::registry::{self, Protection};
-use serde_json::{Value, json};
 
 use super::request_state::{Patch, RequestState};
-use super::{identifier, poll_delay};
-use crate::Cx;
-use crate::call::{CallResult, ProviderError};
-use crate::services::on;
+use super::{answered, identifier, poll_delay};
+use crate::prelude::*;
 
 fn is_on(protection: &Protection, model: &Value) -> bool {
     let value = &model[protection.property];
@@ -20,22 +16,14 @@ fn is_on(protection: &Protection, model: &Value) -> bool {
     }
 }
 
-fn patch_document(protection: &Protection, on: bool) -> String {
-    let value = if on { &protection.on } else { &protection.off };
-    json!([{ "op": "add", "path": format!("/{}", protection.property), "value": value }]).to_string()
-}
-
 /// The resource's deletion protection. `None` if it is off or the type has none that Cloud Control can switch.
-pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let Some(protection) = registry::find(&r.resource_type).and_then(|found| found.protection) else { return Ok(None) };
-    let get = cx.aws.cloudcontrol().get_resource().type_name(&r.resource_type).identifier(identifier::of(r)?.sent());
-    let answer = get.set_role_arn(cx.delete_role(&r.resource_type)).send().await?;
-    let model = answer.resource_description().and_then(|d| d.properties()).unwrap_or("{}");
-    Ok(on(serde_json::from_str::<Value>(model).is_ok_and(|model| is_on(&protection, &model))))
+    Ok(on(is_on(&protection, &super::current::model(r, cx).await?)))
 }
 
 /// Sends the change or polls its request. `None` when the change is complete.
-pub(crate) async fn set(r: &Resource, cx: &Cx<'_>, to: bool) -> Result<Option<Progress>, ProviderError> {
+pub(crate) async fn set(r: &Resource, cx: &Cx<'_>, to: bool) -> Result<Option<Progress>> {
     let Some(protection) = registry::find(&r.resource_type).and_then(|found| found.protection) else { return Ok(None) };
     let state = RequestState::of(cx);
     let (event, polls) = match state.patch.as_ref().filter(|patch| patch.on == to) {
@@ -46,20 +34,19 @@ pub(crate) async fn set(r: &Resource, cx: &Cx<'_>, to: bool) -> Result<Option<Pr
         None => {
             let update = cx.aws.cloudcontrol().update_resource().type_name(&r.resource_type);
             let update = update.identifier(identifier::of(r)?.sent()).set_role_arn(cx.delete_role(&r.resource_type));
-            let update = update.patch_document(patch_document(&protection, to));
+            let (path, value) = (format!("/{}", protection.property), if to { &protection.on } else { &protection.off });
+            let update = update.patch_document(json!([{ "op": "add", "path": path, "value": value }]).to_string());
             let update = update.client_token(cx.token(r, &format!("protection {to} {}", state.generation)));
             (update.send().await.of_another_resource()?.progress_event, 0)
         }
     };
-    let event = event.ok_or_else(|| ProviderError::invalid_response("Cloud Control answered without a progress event"))?;
+    let event = answered(event, "a progress event")?;
     match &event.operation_status {
         Some(OperationStatus::Success) => Ok(None),
         Some(OperationStatus::Failed | OperationStatus::CancelComplete) => Err(failed(&event)),
         _ => {
-            let token =
-                event.request_token.ok_or_else(|| ProviderError::invalid_response("Cloud Control answered without a token"))?;
-            let state =
-                RequestState { patch: Some(Patch { token, on: to }), polls, token: None, asked_at: None, failing: None, ..state };
+            let patch = Some(Patch { token: answered(event.request_token, "a request token")?, on: to });
+            let state = RequestState { patch, polls, token: None, asked_at: None, failing: None, ..state };
             Ok(Some(state.in_progress(poll_delay(polls), "Cloud Control is changing the deletion protection")))
         }
     }

@@ -1,8 +1,7 @@
 //! Reads a handler's answer from its payload or from its response object.
 
-use serde_json::{Map, Value};
+use crate::prelude::*;
 
-/// The result of a handler.
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(test, derive(Debug))]
 pub(super) enum Answer {
@@ -17,7 +16,6 @@ pub(super) enum Answer {
     Incomplete,
 }
 
-/// What an invocation returned.
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(test, derive(Debug))]
 pub(super) enum Payload {
@@ -47,10 +45,7 @@ impl Payload {
 impl Answer {
     /// The answer in a response object. `None` if it contains no answer yet: it is empty, not JSON, or has no known status.
     pub(super) fn of_response(body: &[u8]) -> Option<Self> {
-        match serde_json::from_slice(body).ok()? {
-            Value::Object(object) => Answer::of_object(&object),
-            _ => None,
-        }
+        Answer::of_object(&serde_json::from_slice(body).ok()?)
     }
 
     fn of_object(object: &Map<String, Value>) -> Option<Self> {

@@ -5,30 +5,26 @@
 
 mod answer;
 mod handler;
-mod js;
 mod request;
 mod response;
 mod send;
 #[cfg(test)]
 mod tests;
 
-use std::time::Duration;
-
+use answer::{Answer, Payload};
 use ebb_core::ports::provider::{DELIVERIES, holds_mask, request_id};
-use ebb_core::{Code, Millis, Progress, Reason, Resource, keys, text};
-use serde::{Deserialize, Serialize};
-
-use crate::call::{DeleteResult, ProviderError};
-use crate::{Cx, callback_context};
-
-use answer::Answer;
+use ebb_core::{keys, text};
 use handler::Handler;
 use response::{Found, Mark};
+use send::Sent;
+use serde::{Deserialize, Serialize};
+
+use crate::prelude::*;
 
 /// How long a handler can write to its response URL.
-const URL_LIFETIME: Duration = Duration::from_secs(3600);
+const URL_LIFETIME: Millis = 3_600_000;
 /// How long Ebb polls the response object after the handler returned something that is not an answer.
-const SHORT_POLL: Duration = Duration::from_secs(30);
+const SHORT_POLL: Millis = 30_000;
 /// How long Ebb retries an invocation that AWS refuses, because of a throttle or because permissions are not effective yet.
 const REFUSALS: Millis = 40_000;
 /// How long a function may take to become ready.
@@ -37,34 +33,25 @@ const READINESS: Millis = 600_000;
 const HANDLER_FAILED: &str = "Delete handler reported FAILED — resource unproven";
 const DID_NOT_COMPLETE: &str = "Delete request to the handler did not complete — resource unproven";
 
-/// What is stored from call to call.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 struct HandlerState {
     /// The number of this request, from 0.
     delivery: u32,
     /// When the handler was invoked. Ebb never invokes it again under the same request id.
-    #[serde(skip_serializing_if = "Option::is_none")]
     delivered: Option<Millis>,
     /// When to stop polling.
-    #[serde(skip_serializing_if = "Option::is_none")]
     until: Option<Millis>,
     /// Since when the function is not ready.
-    #[serde(skip_serializing_if = "Option::is_none")]
     waiting: Option<Millis>,
     /// Since when AWS refuses the invocation.
-    #[serde(skip_serializing_if = "Option::is_none")]
     refused: Option<Millis>,
 }
 
 impl HandlerState {
-    fn of(cx: &Cx<'_>) -> Self {
-        callback_context::read(cx).unwrap_or_default()
-    }
-
     fn in_progress(self, callback_delay: Duration, note: &'static str) -> DeleteResult {
-        let state = serde_json::to_value(self).unwrap_or_default();
-        Ok(Progress::in_progress_with(callback_delay, note, state))
+        Ok(Progress::in_progress_with(callback_delay, note, json!(self)))
     }
 }
 
@@ -74,7 +61,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         let reason = "a property is masked or dynamic, and the handler would take the mask for data: Delete handler not invoked";
         return Err(ProviderError::Skip { reason: Code::MaskedAddress, message: reason.into() });
     }
-    let state = HandlerState::of(cx);
+    let state: HandlerState = callback_context::read(cx).unwrap_or_default();
     let id = request_id(cx.run, &r.stack, &r.logical_id, state.delivery);
     let key = keys::custom_resource_response(&id);
     match response::find(cx.bucket, &key).await {
@@ -92,8 +79,8 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 /// Writes the mark, then invokes the handler. Without its own mark, Ebb never invokes it.
 async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: HandlerState, id: &str, key: &str) -> DeleteResult {
-    let url = cx.bucket.presign_put(key, URL_LIFETIME).await.map_err(response::error)?;
-    let body = request::body(r, cx.run, id, &url)?;
+    let url = cx.bucket.presign_put(key, Duration::from_millis(URL_LIFETIME)).await.map_err(response::error)?;
+    let body = request::body(r, cx.run, id, &url).to_string();
     handler.check_size(body.len())?;
     if !cx.has_time() {
         return state.in_progress(Duration::ZERO, "Ebb invokes the handler in its next call");
@@ -105,29 +92,23 @@ async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: Handle
         response::Marked::Foreign(found) => return poll(cx, state, found.map(|mark| mark.at)),
         response::Marked::Unclear => return state.in_progress(Duration::from_secs(2), "Ebb could not write the response object"),
     };
-    let sent = match cx.fence.check().await {
-        Ok(()) => handler.send_request(cx, body).await,
-        Err(closed) => {
-            response::remove_mark(cx.bucket, key, &etag).await;
-            return Err(closed.into());
-        }
-    };
+    if let Err(closed) = cx.fence.check().await {
+        response::remove_mark(cx.bucket, key, &etag).await;
+        return Err(closed.into());
+    }
+    let sent = handler.send_request(cx, body).await;
     let state = HandlerState { delivery: state.delivery, delivered: Some(mark.at), until: None, waiting: None, ..state };
-    let until = |wait: Duration| Some(cx.clock.now() + millis(wait));
+    let until = matches!(sent, Sent::Returned(Payload::Other)).then(|| cx.clock.now() + SHORT_POLL);
     match sent {
-        send::Sent::Answered(answer) => match response::put_answer(cx.bucket, key, &etag, &mark, answer).await {
+        Sent::Returned(Payload::Answered(answer)) => match response::put_answer(cx.bucket, key, &etag, &mark, answer).await {
             Some(answer) => conclude(r, cx, state, answer),
             None => poll(cx, state, state.delivered),
         },
-        send::Sent::Pending | send::Sent::Unknown => match response::find(cx.bucket, key).await {
+        Sent::Returned(_) | Sent::Unknown => match response::find(cx.bucket, key).await {
             Ok(Some(Found { answer: Some(answer), .. })) => conclude(r, cx, state, answer),
-            _ => poll(cx, state, state.delivered),
+            _ => poll(cx, HandlerState { until, ..state }, state.delivered),
         },
-        send::Sent::NoAnswer => match response::find(cx.bucket, key).await {
-            Ok(Some(Found { answer: Some(answer), .. })) => conclude(r, cx, state, answer),
-            _ => poll(cx, HandlerState { until: until(SHORT_POLL), ..state }, state.delivered),
-        },
-        send::Sent::Refused(error) => {
+        Sent::Refused(error) => {
             response::remove_mark(cx.bucket, key, &etag).await;
             if error.fence_closed {
                 return Err(error.into());
@@ -146,23 +127,16 @@ async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: Handle
     }
 }
 
-fn millis(duration: Duration) -> Millis {
-    Millis::try_from(duration.as_millis()).unwrap_or(Millis::MAX)
-}
-
 fn did_not_complete(code: Option<&str>) -> ProviderError {
-    let reason = match code.filter(|code| !code.is_empty()) {
-        Some(code) => format!("{DID_NOT_COMPLETE} ({code})"),
-        None => DID_NOT_COMPLETE.to_owned(),
-    };
-    ProviderError::Skip { reason: Code::HandlerDidNotComplete, message: reason }
+    let code = code.filter(|code| !code.is_empty()).map(|code| format!(" ({code})")).unwrap_or_default();
+    ProviderError::Skip { reason: Code::HandlerDidNotComplete, message: format!("{DID_NOT_COMPLETE}{code}") }
 }
 
 /// Polls again later: 2 seconds after the invocation, then half as long again each time, at most 30 seconds.
 fn poll(cx: &Cx<'_>, state: HandlerState, delivered: Option<Millis>) -> DeleteResult {
     let now = cx.clock.now();
     let delivered = delivered.unwrap_or(now);
-    let last = delivered.saturating_add(millis(URL_LIFETIME));
+    let last = delivered.saturating_add(URL_LIFETIME);
     let until = state.until.unwrap_or(last).min(last);
     let left = until.saturating_sub(now);
     if left == 0 {

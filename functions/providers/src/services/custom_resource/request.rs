@@ -1,41 +1,20 @@
 //! The Delete event in CloudFormation's form.
 
-use ebb_core::run::ExecutionArn;
-use ebb_core::{Code, DeleteError, Resource, Run};
-use serde::Serialize;
-use serde_json::{Map, Value};
+use ebb_core::{ExecutionArn, Run};
 
-use super::js;
-use crate::call::ProviderError;
-
-#[derive(Serialize)]
-#[serde(rename_all = "PascalCase")]
-struct Event<'a> {
-    request_type: &'a str,
-    request_id: &'a str,
-    #[serde(rename = "ResponseURL")]
-    response_url: &'a str,
-    resource_type: &'a str,
-    logical_resource_id: &'a str,
-    physical_resource_id: &'a str,
-    stack_id: String,
-    resource_properties: Map<String, Value>,
-}
+use crate::prelude::*;
 
 /// The event as JSON. It may contain secrets, so Ebb sends it only to the handler.
-pub(super) fn body(r: &Resource, run: &Run, request_id: &str, response_url: &str) -> Result<String, ProviderError> {
-    let event = Event {
-        request_type: "Delete",
-        request_id,
-        response_url,
-        resource_type: &r.resource_type,
-        logical_resource_id: &r.logical_id,
-        physical_resource_id: &r.physical_id,
-        stack_id: stack_id(r, run),
-        resource_properties: js::texts_in(&r.properties),
-    };
-    serde_json::to_string(&event).map_err(|_| {
-        DeleteError::fatal(Code::HandlerDidNotComplete, "the request to the handler cannot be written as JSON").into()
+pub(super) fn body(r: &Resource, run: &Run, request_id: &str, response_url: &str) -> Value {
+    json!({
+        "RequestType": "Delete",
+        "RequestId": request_id,
+        "ResponseURL": response_url,
+        "ResourceType": r.resource_type,
+        "LogicalResourceId": r.logical_id,
+        "PhysicalResourceId": r.physical_id,
+        "StackId": stack_id(r, run),
+        "ResourceProperties": texts_in(&r.properties),
     })
 }
 
@@ -44,4 +23,62 @@ fn stack_id(r: &Resource, run: &Run) -> String {
     let partition = ExecutionArn::parse(&run.execution).map_or("aws", |arn| arn.partition);
     let account = if run.account.is_empty() { "000000000000" } else { run.account.as_str() };
     format!("arn:{partition}:cloudformation:{}:{account}:stack/cdkd-{}/cdkd", r.region, r.logical_id)
+}
+
+/// A handler may compare the values with those that it got from cdkd, so Ebb writes them as JavaScript does.
+/// Turns booleans and numbers into texts, also inside objects. Arrays stay unchanged.
+pub(super) fn texts_in(properties: &Map<String, Value>) -> Map<String, Value> {
+    properties.iter().map(|(name, value)| (name.clone(), text_in(value))).collect()
+}
+
+fn text_in(value: &Value) -> Value {
+    match value {
+        Value::Bool(value) => Value::String(value.to_string()),
+        Value::Number(number) => ryu_js::Buffer::new().format(number.as_f64().unwrap_or_default()).into(),
+        Value::Object(object) => Value::Object(texts_in(object)),
+        other => other.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_are_written_as_in_javascript() {
+        for (json, text) in [
+            ("0", "0"),
+            ("-0.0", "0"),
+            ("7", "7"),
+            ("-7", "-7"),
+            ("2.50", "2.5"),
+            ("100", "100"),
+            ("0.1", "0.1"),
+            ("1e3", "1000"),
+            ("9007199254740991", "9007199254740991"),
+            ("12345678901234567890", "12345678901234567000"),
+            ("1e20", "100000000000000000000"),
+            ("1e21", "1e+21"),
+            ("1.5e300", "1.5e+300"),
+            ("0.000001", "0.000001"),
+            ("0.0000001", "1e-7"),
+            ("-1.25e-9", "-1.25e-9"),
+            ("123.456", "123.456"),
+        ] {
+            assert_eq!(text_in(&serde_json::from_str(json).unwrap()), text, "{json}");
+        }
+    }
+
+    #[test]
+    fn booleans_and_numbers_become_texts_through_objects_only() {
+        let properties = serde_json::json!({
+            "Flag": true, "Count": 3, "Text": "x", "Nothing": null,
+            "Nested": { "Off": false, "Deep": { "Half": 0.50 } }, "List": [true, 1, { "Inner": false }]
+        });
+        let texts = serde_json::json!({
+            "Flag": "true", "Count": "3", "Text": "x", "Nothing": null,
+            "Nested": { "Off": "false", "Deep": { "Half": "0.5" } }, "List": [true, 1, { "Inner": false }]
+        });
+        assert_eq!(Value::Object(texts_in(properties.as_object().unwrap())), texts);
+    }
 }

@@ -4,17 +4,15 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher, RandomState};
 
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Object, Put, When};
-use ebb_core::{Code, DeleteError, ErrorKind, Millis, Reason};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Object, Put, When};
 
 use super::answer::Answer;
-use crate::call::ProviderError;
+use crate::prelude::*;
 
 const INVOCATION: &str = "ebb-invocation";
 const AT: &str = "ebb-delivered";
 const VERDICT: &str = "ebb-verdict";
 
-/// Who wrote the mark, and when.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Mark {
     /// Identifies one call of the worker.
@@ -39,11 +37,9 @@ impl Mark {
     }
 }
 
-/// The content of the response object.
 pub(super) struct Found {
     /// The mark, until the handler overwrites the object.
     pub(super) mark: Option<Mark>,
-    /// The result, from the handler's response or from its payload.
     pub(super) answer: Option<Answer>,
 }
 
@@ -64,7 +60,6 @@ pub(super) async fn find(bucket: &dyn Bucket, key: &str) -> Result<Option<Found>
     Ok(bucket.get(key).await?.map(Found::from))
 }
 
-/// Who wrote the mark.
 pub(super) enum Marked {
     /// This call, with this ETag: it may invoke the handler.
     Ours(String),
@@ -84,13 +79,9 @@ pub(super) async fn put_mark(bucket: &dyn Bucket, key: &str, mark: &Mark) -> Res
         Err(error) => return Err(error),
     }
     // The reply to an earlier write may have been lost.
-    match bucket.get(key).await {
-        Ok(Some(object)) => match Mark::read(&object.metadata) {
-            Some(found) if found == *mark => Ok(Marked::Ours(object.etag)),
-            found => Ok(Marked::Foreign(found)),
-        },
-        Ok(None) | Err(_) => Ok(Marked::Unclear),
-    }
+    let Ok(Some(object)) = bucket.get(key).await else { return Ok(Marked::Unclear) };
+    let found = Mark::read(&object.metadata);
+    Ok(if found.as_ref() == Some(mark) { Marked::Ours(object.etag) } else { Marked::Foreign(found) })
 }
 
 /// Deletes the mark, because the handler was not invoked. If that fails, Ebb polls in vain and then skips the resource.
@@ -127,7 +118,7 @@ pub(super) fn error(error: BucketError) -> ProviderError {
     let kind = match error.kind {
         BucketErrorKind::Denied => ErrorKind::Denied,
         BucketErrorKind::NoSuchBucket | BucketErrorKind::NotImplemented | BucketErrorKind::Other => ErrorKind::Fatal,
-        _ => ErrorKind::Retry { after: std::time::Duration::from_secs(3), give_up: None },
+        _ => ErrorKind::Retry { after: Duration::from_secs(3), give_up: None },
     };
     let reason = if error.code.is_empty() { Code::NoAnswer.into() } else { Reason::aws(&error.code) };
     ProviderError::Ours(DeleteError { reason, kind, message: error.to_string() })

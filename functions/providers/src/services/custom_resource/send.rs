@@ -1,7 +1,5 @@
 //! The one call that invokes a handler. The SDK must not retry it: the handler may have run although its answer was lost.
 
-use std::time::Duration;
-
 use aws_sdk_lambda::config::StalledStreamProtectionConfig;
 use aws_sdk_lambda::types::InvocationType;
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
@@ -11,8 +9,7 @@ use aws_smithy_types::retry::RetryConfig;
 use aws_smithy_types::timeout::TimeoutConfig;
 
 use super::answer::{Answer, Payload};
-use crate::Clients;
-use crate::call::CallError;
+use crate::prelude::*;
 
 /// How long Ebb waits for an invocation. With the other calls, the total stays below the worker's timeout of one minute.
 const MAX_WAIT: Duration = Duration::from_secs(45);
@@ -43,14 +40,8 @@ const BEFORE_ANY_CODE: &[&str] = &[
     "SubnetIPAddressLimitReachedException",
 ];
 
-/// The result of an invocation.
 pub(super) enum Sent {
-    /// The handler answered.
-    Answered(Answer),
-    /// The handler will write its answer to the response URL.
-    Pending,
-    /// The handler returned something that is not an answer.
-    NoAnswer,
+    Returned(Payload),
     /// AWS did not run the handler.
     Refused(CallError),
     /// AWS may have run the handler.
@@ -68,29 +59,21 @@ pub(super) async fn invoke(clients: &Clients, function: &str, body: String) -> S
         .stalled_stream_protection(StalledStreamProtectionConfig::disabled());
     let call = clients.lambda().invoke().function_name(function).invocation_type(InvocationType::RequestResponse);
     match call.payload(body.into_bytes().into()).customize().config_override(once).send().await {
-        Ok(answer) if answer.function_error().is_some() => Sent::Answered(Answer::Incomplete),
-        Ok(answer) => match Payload::of(answer.payload().map(|payload| payload.as_ref()).unwrap_or_default()) {
-            Payload::Answered(answer) => Sent::Answered(answer),
-            Payload::Empty => Sent::Pending,
-            Payload::Other => Sent::NoAnswer,
-        },
+        Ok(answer) if answer.function_error().is_some() => Sent::Returned(Payload::Answered(Answer::Incomplete)),
+        Ok(answer) => Sent::Returned(Payload::of(answer.payload().map(|payload| payload.as_ref()).unwrap_or_default())),
         Err(error) => not_answered(error),
     }
 }
 
-/// Publishes to a topic.
 pub(super) async fn publish(clients: &Clients, topic: &str, body: String) -> Sent {
     let once = aws_sdk_sns::config::Builder::new().retry_config(RetryConfig::disabled());
     match clients.sns().publish().topic_arn(topic).message(body).customize().config_override(once).send().await {
-        Ok(_) => Sent::Pending,
+        Ok(_) => Sent::Returned(Payload::Empty),
         Err(error) => not_answered(error),
     }
 }
 
-fn not_answered<E>(error: SdkError<E, HttpResponse>) -> Sent
-where
-    E: ProvideErrorMetadata + std::error::Error + 'static,
-{
+fn not_answered<E: ProvideErrorMetadata + std::error::Error + 'static>(error: SdkError<E, HttpResponse>) -> Sent {
     let not_sent = matches!(error, SdkError::ConstructionFailure(_));
     let answered = matches!(error, SdkError::ServiceError(_));
     let error = CallError::from(error);

@@ -1,25 +1,20 @@
 //! Global tables: Ebb deletes the scaling targets, then one replica after the other, then the table, and polls until the
 //! table is deleted. AWS refuses DeleteTable while a replica exists.
 
-use std::time::Duration;
-
 use aws_sdk_dynamodb::types::{
     BillingMode, DeleteReplicationGroupMemberAction, IndexStatus, ReplicaStatus, ReplicationGroupUpdate, TableDescription,
     TableStatus,
 };
-use ebb_core::{Progress, Resource};
-use serde_json::{Value, json};
 
 use super::{describe, is_protected, name, protect};
-use crate::call::{CallError, DeleteResult, ProviderError, unless_gone};
-use crate::{Cx, callback_context};
+use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(5);
 const DELETING: &str = "the table is DELETING";
 /// The number of scaling targets that Ebb has already deleted.
 const SCALING: &str = "scaling";
 
-pub(crate) async fn global_table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let table = name(r, cx)?;
     let found = describe(table, cx.aws).await?;
     if found.table_status == Some(TableStatus::Deleting) {
@@ -43,7 +38,7 @@ pub(crate) async fn global_table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 /// The regions of the table and its replicas, and whether the table there is protected. AWS shows that only in the same region.
-async fn regions(table: &str, cx: &Cx<'_>) -> Result<Vec<(String, bool)>, ProviderError> {
+async fn regions(table: &str, cx: &Cx<'_>) -> Result<Vec<(String, bool)>> {
     let here = cx.aws.region();
     let found = describe(table, cx.aws).await?;
     let mut regions = vec![(here.to_owned(), is_protected(&found))];
@@ -57,7 +52,7 @@ async fn regions(table: &str, cx: &Cx<'_>) -> Result<Vec<(String, bool)>, Provid
 }
 
 /// The regions in which the table is protected, separated by spaces.
-pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let regions = regions(name(r, cx)?, cx).await?;
     let protected: Vec<String> = regions.into_iter().filter_map(|(region, is_on)| is_on.then_some(region)).collect();
     Ok((!protected.is_empty()).then(|| protected.join(" ")))
@@ -65,7 +60,7 @@ pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<Strin
 
 /// Switches the protection off in every region, or on again in the regions `to`. A missing replica does not mean that the table
 /// is deleted.
-pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<(), ProviderError> {
+pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let table = name(r, cx)?;
     let mut found = regions(table, cx).await?;
     // The table itself is the last to lose its protection, and the first to get it back: a change in another region may fail.
@@ -83,7 +78,7 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
 }
 
 /// Removes one replica per call, after the previous one is deleted. The replica of this region is the table itself.
-async fn remove_replicas(table: &str, found: &TableDescription, cx: &Cx<'_>) -> Result<Option<Progress>, ProviderError> {
+async fn remove_replicas(table: &str, found: &TableDescription, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let wait = |note: &'static str| Ok(Some(Progress::in_progress(Duration::from_secs(15), note)));
     let changing = |status: Option<&ReplicaStatus>| matches!(status, Some(ReplicaStatus::Deleting | ReplicaStatus::Creating));
     let mut first = None;
@@ -105,18 +100,13 @@ async fn remove_replicas(table: &str, found: &TableDescription, cx: &Cx<'_>) -> 
 
 /// Scaling targets outlive the table, and a later table with the same name would get them. Cloud Control deletes them with
 /// their policies. Ebb only logs an error, because it says nothing about the table.
-async fn delete_scaling_targets(
-    r: &Resource,
-    table: &str,
-    found: &TableDescription,
-    cx: &Cx<'_>,
-) -> Result<Option<Progress>, ProviderError> {
+async fn delete_scaling_targets(r: &Resource, table: &str, found: &TableDescription, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let mode = found.billing_mode_summary().and_then(|summary| summary.billing_mode());
     if mode == Some(&BillingMode::PayPerRequest) {
         return Ok(None);
     }
     let targets = targets(table, found, cx.aws.region());
-    let done = callback_context::get(cx, SCALING).and_then(Value::as_u64).and_then(|n| usize::try_from(n).ok()).unwrap_or(0);
+    let done = callback_context::number(cx, SCALING).and_then(|n| usize::try_from(n).ok()).unwrap_or(0);
     if done >= targets.len() {
         return Ok(None);
     }
@@ -128,13 +118,7 @@ async fn delete_scaling_targets(
             cloudcontrol.delete_resource().type_name("AWS::ApplicationAutoScaling::ScalableTarget").identifier(identifier);
         let delete = delete.set_role_arn(cx.delete_role("AWS::ApplicationAutoScaling::ScalableTarget"));
         let delete = delete.client_token(cx.ctx.token(r, &format!("{region} {identifier}")));
-        match delete.send().await.map_err(CallError::from) {
-            Err(call) if call.fence_closed => return Err(ProviderError::Call(call)),
-            Err(call) if !call.is(cx.known.gone) => {
-                tracing::warn!(code = call.code, "a scaling target of the table could not be deleted")
-            }
-            _ => {}
-        }
+        delete.send().await.best_effort()?;
         if !cx.has_time() {
             let callback_context = callback_context::with(cx, [(SCALING, json!(n + 1))]);
             return Ok(Some(Progress::in_progress_with(Duration::ZERO, "scaling targets are being removed", callback_context)));
@@ -156,11 +140,7 @@ fn targets(table: &str, found: &TableDescription, here: &str) -> Vec<(String, St
             |(id, kind): &(String, &str)| (region.to_owned(), format!("{id}|dynamodb:{kind}:{units}CapacityUnits|dynamodb"));
         scaled.iter().map(target).collect::<Vec<_>>()
     };
-    let mut targets = [of(here, "Read"), of(here, "Write")].concat();
-    for region in regions {
-        targets.extend([of(region, "Read"), of(region, "Write")].concat());
-    }
-    targets
+    [here].into_iter().chain(regions).flat_map(|region| [of(region, "Read"), of(region, "Write")]).flatten().collect()
 }
 
 #[cfg(test)]

@@ -5,37 +5,30 @@ use aws_sdk_ec2::types::{IpPermission, SecurityGroup};
 
 use super::interfaces::{self, InterfaceFilter};
 use super::{endpoint, filter};
-use crate::Cx;
-use crate::call::ProviderError;
-pub(super) use crate::dependents::named;
+use crate::prelude::*;
 
 /// What keeps a VPC from being deleted: interfaces, endpoints, and security groups except the default one. Many of them do
 /// not belong to the stack, such as GuardDuty's endpoints or load balancers that a person created.
 pub(super) async fn in_vpc(cx: &Cx<'_>, vpc: &str) -> Vec<String> {
-    let mut by = named("interfaces", interfaces_in(cx, vpc).await);
-    by.extend(named("endpoints", endpoints_in(cx, vpc).await));
-    by.extend(named("security groups", groups_in(cx, vpc).await));
-    by
-}
-
-async fn interfaces_in(cx: &Cx<'_>, vpc: &str) -> Result<Vec<String>, ProviderError> {
-    Ok(interfaces::find(cx, &InterfaceFilter::vpc(vpc)).await?.iter().map(interfaces::name).collect())
+    let found = interfaces::find(cx, InterfaceFilter::Vpc(vpc)).await;
+    let interfaces = named("interfaces", found.map(|found| found.iter().map(interfaces::name).collect()));
+    [interfaces, named("endpoints", endpoints_in(cx, vpc).await), named("security groups", groups_in(cx, vpc).await)].concat()
 }
 
 /// The interfaces with a public address in a VPC: they keep the internet gateway attached.
-pub(super) async fn public_interfaces_in(cx: &Cx<'_>, vpc: &str) -> Result<Vec<String>, ProviderError> {
-    let found = interfaces::find(cx, &InterfaceFilter::vpc(vpc)).await?;
+pub(super) async fn public_interfaces_in(cx: &Cx<'_>, vpc: &str) -> Result<Vec<String>> {
+    let found = interfaces::find(cx, InterfaceFilter::Vpc(vpc)).await?;
     Ok(found.iter().filter(|i| i.association().is_some_and(|a| a.public_ip().is_some())).map(interfaces::name).collect())
 }
 
-async fn endpoints_in(cx: &Cx<'_>, vpc: &str) -> Result<Vec<String>, ProviderError> {
+async fn endpoints_in(cx: &Cx<'_>, vpc: &str) -> Result<Vec<String>> {
     let call = cx.aws.ec2().describe_vpc_endpoints().filters(filter("vpc-id", [vpc]));
     let found = call.into_paginator().items().send().try_collect().await?;
     let there = found.iter().filter(|e| e.vpc_id() == Some(vpc) && endpoint::state(e) != "deleted");
     Ok(there.filter_map(|e| Some(format!("{} (endpoint of {})", e.vpc_endpoint_id()?, e.service_name()?))).collect())
 }
 
-async fn groups_in(cx: &Cx<'_>, vpc: &str) -> Result<Vec<String>, ProviderError> {
+async fn groups_in(cx: &Cx<'_>, vpc: &str) -> Result<Vec<String>> {
     let call = cx.aws.ec2().describe_security_groups().filters(filter("vpc-id", [vpc]));
     let found = call.into_paginator().items().send().try_collect().await?;
     let kept = found.iter().filter(|g| g.vpc_id() == Some(vpc) && g.group_name() != Some("default"));

@@ -1,27 +1,16 @@
 //! VPC endpoints. A gateway endpoint is deleted at once; an interface endpoint first deletes its network interfaces.
 
 use aws_sdk_ec2::types::{State, VpcEndpoint};
-use ebb_core::{Progress, Resource};
 
 use super::unsuccessful;
-use crate::Cx;
-use crate::call::{CallError, CallResult, DeleteResult, ProviderError};
-use crate::callback_context::DeleteState;
+use crate::prelude::*;
 
 pub(crate) async fn endpoint(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let found = if cx.is_requested() { true } else { delete(r, cx).await? };
-    match delete_state(r, cx).await? {
-        DeleteState::Deleted => Ok(Progress::gone(!found)),
-        DeleteState::Exists if cx.is_requested() => {
-            delete(r, cx).await?;
-            Ok(cx.deleting("AWS was not deleting the endpoint: Ebb sent the delete again"))
-        }
-        DeleteState::Deleting | DeleteState::Exists => Ok(cx.deleting("the endpoint is being deleted")),
-    }
+    Ok(delete_and_poll(delete(r, cx), delete_state(r, cx), cx).await?.unwrap_or(cx.deleting("the endpoint is being deleted")))
 }
 
 /// Whether the endpoint existed. The call succeeds for a missing endpoint too, and its answer contains the error.
-async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool, ProviderError> {
+async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     cx.fence.check().await?;
     let answer = cx.aws.ec2().delete_vpc_endpoints().vpc_endpoint_ids(&r.physical_id).send().await;
     match answer.map_err(CallError::from).and_then(|a| unsuccessful(a.unsuccessful(), &r.physical_id)) {
@@ -31,7 +20,7 @@ async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool, ProviderError> {
     }
 }
 
-async fn delete_state(r: &Resource, cx: &Cx<'_>) -> Result<DeleteState, ProviderError> {
+async fn delete_state(r: &Resource, cx: &Cx<'_>) -> Result<DeleteState> {
     let answer = cx.aws.ec2().describe_vpc_endpoints().vpc_endpoint_ids(&r.physical_id).send().await.ignore(cx.known.gone)?;
     let endpoints = answer.and_then(|a| a.vpc_endpoints).unwrap_or_default();
     let ours = endpoints.iter().find(|e| e.vpc_endpoint_id() == Some(&r.physical_id));

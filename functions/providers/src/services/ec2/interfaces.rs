@@ -1,59 +1,19 @@
 //! Network interfaces, which keep a subnet, a security group or a VPC from being deleted. Lambda deletes its own interfaces
 //! only some minutes after the last function that used them. Ebb deletes Lambda's detached interfaces and no others.
 
-use std::time::Duration;
-
-use aws_sdk_ec2::types::{Filter, NetworkInterface, NetworkInterfaceStatus};
-use ebb_core::{Progress, Reason};
+use aws_sdk_ec2::types::{NetworkInterface, NetworkInterfaceStatus};
 
 use super::filter;
-use crate::Cx;
-use crate::call::{CallError, CallResult, ProviderError};
+use crate::prelude::*;
 
 /// The beginning of the description of every interface that Lambda created.
 const LAMBDAS: &str = "AWS Lambda VPC ENI-";
 
-/// Selects interfaces. An interface must match every field that is set; an empty filter selects none.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct InterfaceFilter {
-    /// In one of these subnets.
-    pub(crate) subnets: Vec<String>,
-    /// In at least one of these security groups.
-    pub(crate) groups: Vec<String>,
-    /// In one of these VPCs.
-    pub(crate) vpcs: Vec<String>,
-}
-
-impl InterfaceFilter {
-    /// All interfaces in a subnet.
-    pub(crate) fn subnet(id: &str) -> Self {
-        InterfaceFilter { subnets: vec![id.to_owned()], ..Self::default() }
-    }
-
-    /// All interfaces in a security group.
-    pub(crate) fn group(id: &str) -> Self {
-        InterfaceFilter { groups: vec![id.to_owned()], ..Self::default() }
-    }
-
-    /// All interfaces in a VPC.
-    pub(crate) fn vpc(id: &str) -> Self {
-        InterfaceFilter { vpcs: vec![id.to_owned()], ..Self::default() }
-    }
-
-    fn to_api_filters(&self) -> Vec<Filter> {
-        [("subnet-id", &self.subnets), ("group-id", &self.groups), ("vpc-id", &self.vpcs)]
-            .into_iter()
-            .filter(|(_, values)| !values.is_empty())
-            .map(|(name, values)| filter(name, values))
-            .collect()
-    }
-
-    fn matches(&self, interface: &NetworkInterface) -> bool {
-        let among = |wanted: &[String], id: Option<&str>| id.is_some_and(|id| wanted.iter().any(|w| w == id));
-        (self.subnets.is_empty() || among(&self.subnets, interface.subnet_id()))
-            && (self.groups.is_empty() || interface.groups().iter().any(|g| among(&self.groups, g.group_id())))
-            && (self.vpcs.is_empty() || among(&self.vpcs, interface.vpc_id()))
-    }
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum InterfaceFilter<'a> {
+    Subnet(&'a str),
+    Group(&'a str),
+    Vpc(&'a str),
 }
 
 /// The interfaces that are left after [`release_lambda_interfaces`].
@@ -86,7 +46,7 @@ impl Leftover {
 
 /// Deletes Lambda's detached interfaces (`available`) that match `filter`, and names all that are left. An interface that
 /// cannot be deleted is no error: the next call tries again.
-pub(crate) async fn release_lambda_interfaces(cx: &Cx<'_>, filter: &InterfaceFilter) -> Result<Leftover, ProviderError> {
+pub(crate) async fn release_lambda_interfaces(cx: &Cx<'_>, filter: InterfaceFilter<'_>) -> Result<Leftover> {
     let mut left = Leftover::default();
     for interface in find(cx, filter).await? {
         let Some(id) = interface.network_interface_id() else { continue };
@@ -110,25 +70,25 @@ pub(crate) async fn release_lambda_interfaces(cx: &Cx<'_>, filter: &InterfaceFil
 }
 
 /// The interfaces that match a filter. Ebb checks each of them again, because an endpoint may ignore the filter.
-pub(super) async fn find(cx: &Cx<'_>, filter: &InterfaceFilter) -> Result<Vec<NetworkInterface>, ProviderError> {
-    let filters = filter.to_api_filters();
-    if filters.is_empty() {
-        return Ok(Vec::new());
-    }
-    let call = cx.aws.ec2().describe_network_interfaces().set_filters(Some(filters));
-    let mut found: Vec<NetworkInterface> = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
-    found.retain(|interface| filter.matches(interface));
+pub(super) async fn find(cx: &Cx<'_>, wanted: InterfaceFilter<'_>) -> Result<Vec<NetworkInterface>> {
+    let call = cx.aws.ec2().describe_network_interfaces().filters(match wanted {
+        InterfaceFilter::Subnet(id) => filter("subnet-id", [id]),
+        InterfaceFilter::Group(id) => filter("group-id", [id]),
+        InterfaceFilter::Vpc(id) => filter("vpc-id", [id]),
+    });
+    let mut found = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
+    found.retain(|interface| match wanted {
+        InterfaceFilter::Subnet(id) => interface.subnet_id() == Some(id),
+        InterfaceFilter::Group(id) => interface.groups().iter().any(|group| group.group_id() == Some(id)),
+        InterfaceFilter::Vpc(id) => interface.vpc_id() == Some(id),
+    });
     Ok(found)
 }
 
 /// The interface with its purpose, its owner and its status, for people.
 pub(super) fn name(interface: &NetworkInterface) -> String {
-    let owner = interface
-        .attachment()
-        .and_then(|a| a.instance_id())
-        .or_else(|| interface.requester_id())
-        .or_else(|| interface.owner_id())
-        .unwrap_or("unknown");
+    let instance = interface.attachment().and_then(|a| a.instance_id());
+    let owner = instance.or(interface.requester_id()).or(interface.owner_id()).unwrap_or("unknown");
     let what = interface.description().filter(|d| !d.is_empty()).unwrap_or("no description");
     let status = interface.status().map_or("unknown", NetworkInterfaceStatus::as_str);
     format!("{} ({what}; owner {owner}; {status})", interface.network_interface_id().unwrap_or("an interface"))

@@ -5,7 +5,6 @@
 pub(super) mod address;
 pub(crate) mod dependents;
 pub(super) mod endpoint;
-pub(super) mod flow_log;
 pub(super) mod gateway;
 pub(super) mod instance;
 pub(crate) mod interfaces;
@@ -15,23 +14,18 @@ pub(super) mod route_table;
 pub(super) mod security_group;
 pub(super) mod security_group_rule;
 mod snapshot;
-pub(super) mod subnet;
 #[cfg(test)]
 mod tests;
 pub(super) mod volume;
 pub(super) mod vpc;
 
-use crate::call::{CallError, ProviderError};
 use aws_sdk_ec2::types::Filter;
+
+use crate::prelude::*;
 
 /// One filter of a Describe call. An endpoint may ignore it, so the caller must check every returned item again.
 fn filter(name: &str, values: impl IntoIterator<Item = impl Into<String>>) -> Filter {
     Filter::builder().name(name).set_values(Some(values.into_iter().map(Into::into).collect())).build()
-}
-
-/// The recorded id cannot be parsed, and its type is one for which cdkd reports a failure.
-fn malformed(expected: &str) -> ProviderError {
-    ProviderError::unreadable_id(expected)
 }
 
 /// The first error about `id` in the answer of a batch call. An item without an id counts too, because Ebb sent only one id.

@@ -2,33 +2,17 @@
 //! polls until it is deleted.
 
 use aws_sdk_ec2::types::NatGatewayState;
-use ebb_core::{Progress, Resource};
 
-use crate::Cx;
-use crate::call::{CallResult, DeleteResult, ProviderError};
-
-use crate::callback_context::DeleteState;
+use crate::prelude::*;
 
 pub(crate) async fn nat_gateway(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let found = if cx.is_requested() { true } else { delete(r, cx).await? };
-    match delete_state(r, cx).await? {
-        DeleteState::Deleted => Ok(Progress::gone(!found)),
-        DeleteState::Exists if cx.is_requested() => {
-            delete(r, cx).await?;
-            Ok(cx.deleting("AWS was not deleting the NAT gateway: Ebb sent the delete again"))
-        }
-        DeleteState::Deleting | DeleteState::Exists => Ok(cx.deleting("the NAT gateway is being deleted")),
-    }
-}
-
-/// Whether the gateway existed. AWS may answer "not found" for a gateway that is being deleted, so `delete_state` decides.
-async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool, ProviderError> {
-    cx.fence.check().await?;
-    Ok(cx.aws.ec2().delete_nat_gateway().nat_gateway_id(&r.physical_id).send().await.ignore(cx.known.gone)?.is_some())
+    // AWS may answer "not found" for a gateway that is being deleted, so `delete_state` decides.
+    let delete = cx.remove(cx.aws.ec2().delete_nat_gateway().nat_gateway_id(&r.physical_id).send());
+    Ok(delete_and_poll(delete, delete_state(r, cx), cx).await?.unwrap_or(cx.deleting("the NAT gateway is being deleted")))
 }
 
 /// AWS still lists a deleted gateway for about an hour. A failed gateway never worked, and AWS deletes it by itself.
-async fn delete_state(r: &Resource, cx: &Cx<'_>) -> Result<DeleteState, ProviderError> {
+async fn delete_state(r: &Resource, cx: &Cx<'_>) -> Result<DeleteState> {
     let answer = cx.aws.ec2().describe_nat_gateways().nat_gateway_ids(&r.physical_id).send().await.ignore(cx.known.gone)?;
     let gateways = answer.and_then(|a| a.nat_gateways).unwrap_or_default();
     let ours = gateways.iter().find(|g| g.nat_gateway_id() == Some(&r.physical_id));

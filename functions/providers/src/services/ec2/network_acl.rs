@@ -1,26 +1,17 @@
 //! Network ACLs, their entries and their associations with subnets.
 
 use aws_sdk_ec2::types::{Filter, NetworkAcl, NetworkAclAssociation};
-use ebb_core::{Code, Progress, Resource};
-use serde_json::Value;
 
-use super::{dependents, filter};
-use crate::Cx;
-use crate::call::{CallError, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
+use super::filter;
+use crate::prelude::*;
 
 pub(crate) async fn network_acl(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    match cx.aws.ec2().delete_network_acl().network_acl_id(&r.physical_id).send().await.map_err(CallError::from) {
-        Ok(_) => Ok(Progress::DELETED),
-        Err(call) if is_in_use(&call, cx.known) => {
-            let by = dependents::named("associations", subnets(cx, &r.physical_id).await);
-            Err(call.in_use_by(by).into())
-        }
-        Err(call) => Err(call.into()),
-    }
+    let answer = cx.aws.ec2().delete_network_acl().network_acl_id(&r.physical_id).send().await;
+    let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
+    Err(call.in_use_by(named("associations", subnets(cx, &r.physical_id).await)).into())
 }
 
-async fn subnets(cx: &Cx<'_>, acl: &str) -> Result<Vec<String>, ProviderError> {
+async fn subnets(cx: &Cx<'_>, acl: &str) -> Result<Vec<String>> {
     let answer = cx.aws.ec2().describe_network_acls().network_acl_ids(acl).send().await?;
     let ours = answer.network_acls().iter().filter(|a| a.network_acl_id() == Some(acl));
     Ok(ours.flat_map(|a| a.associations()).filter_map(|a| Some(format!("{} (associated)", a.subnet_id()?))).collect())
@@ -61,36 +52,29 @@ pub(crate) async fn association(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     };
     cx.fence.check().await?;
     let replace = cx.aws.ec2().replace_network_acl_association().network_acl_id(default);
-    replace.set_association_id(current_association.network_acl_association_id().map(str::to_owned)).send().await?;
-    Ok(Progress::DELETED)
+    replace.set_association_id(current_association.network_acl_association_id().map(str::to_owned)).send().await.deleted()
 }
 
-async fn acls(cx: &Cx<'_>, filters: Vec<Filter>) -> Result<Vec<NetworkAcl>, ProviderError> {
+async fn acls(cx: &Cx<'_>, filters: Vec<Filter>) -> Result<Vec<NetworkAcl>> {
     let call = cx.aws.ec2().describe_network_acls().set_filters(Some(filters));
     Ok(call.into_paginator().items().send().try_collect().await?)
 }
 
 pub(crate) async fn entry(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (acl, number, egress) = address(r)?;
-    cx.aws.ec2().delete_network_acl_entry().network_acl_id(acl).rule_number(number).egress(egress).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.ec2().delete_network_acl_entry().network_acl_id(acl).rule_number(number).egress(egress).send().await.deleted()
 }
 
 /// ACL, rule number and direction, from the id or from the properties. Ingress and egress have separate numbers, so the
 /// direction must be `true` or `false`: a guess could delete another rule.
-fn address(r: &Resource) -> Result<(&str, i32, bool), ProviderError> {
+fn address(r: &Resource) -> Result<(&str, i32, bool)> {
     if let [acl, number, egress, ..] = r.physical_id.split('|').collect::<Vec<_>>().as_slice()
         && !acl.is_empty()
         && let (Ok(number), Ok(egress)) = (number.parse(), egress.parse())
     {
         return Ok((acl, number, egress));
     }
-    let number = match r.properties.get("RuleNumber") {
-        Some(Value::Number(number)) => number.as_i64().and_then(|n| i32::try_from(n).ok()),
-        Some(Value::String(number)) => number.parse().ok(),
-        _ => None,
-    };
-    match (r.address("NetworkAclId")?, number) {
+    match (r.address("NetworkAclId")?, integer(r, "RuleNumber")) {
         (Some(acl), Some(number)) => Ok((acl, number, r.flag("Egress"))),
         _ => Err(ProviderError::malformed_id("network ACL id|rule number|egress")),
     }

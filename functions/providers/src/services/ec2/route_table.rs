@@ -1,25 +1,15 @@
 //! Route tables, their routes and their associations with subnets.
 
-use ebb_core::{Current, Progress, Resource};
-use serde_json::json;
-
-use super::{dependents, malformed};
-use crate::Cx;
-use crate::call::{CallError, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
+use crate::ids::parts;
+use crate::prelude::*;
 
 pub(crate) async fn route_table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    match cx.aws.ec2().delete_route_table().route_table_id(&r.physical_id).send().await.map_err(CallError::from) {
-        Ok(_) => Ok(Progress::DELETED),
-        Err(call) if is_in_use(&call, cx.known) => {
-            let by = dependents::named("associations", associations(cx, &r.physical_id).await);
-            Err(call.in_use_by(by).into())
-        }
-        Err(call) => Err(call.into()),
-    }
+    let answer = cx.aws.ec2().delete_route_table().route_table_id(&r.physical_id).send().await;
+    let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
+    Err(call.in_use_by(named("associations", associations(cx, &r.physical_id).await)).into())
 }
 
-async fn associations(cx: &Cx<'_>, table: &str) -> Result<Vec<String>, ProviderError> {
+async fn associations(cx: &Cx<'_>, table: &str) -> Result<Vec<String>> {
     let answer = cx.aws.ec2().describe_route_tables().route_table_ids(table).send().await?;
     let ours = answer.route_tables().iter().filter(|t| t.route_table_id() == Some(table));
     let named = ours.flat_map(|t| t.associations()).map(|a| match (a.main(), a.subnet_id().or(a.gateway_id())) {
@@ -30,8 +20,7 @@ async fn associations(cx: &Cx<'_>, table: &str) -> Result<Vec<String>, ProviderE
     Ok(named.collect())
 }
 
-/// What the route leads to.
-pub(crate) async fn current_route(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current_route(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let (table, destination) = address(r)?;
     let answer = cx.aws.ec2().describe_route_tables().route_table_ids(table).send().await?;
     let ours = answer.route_tables().iter().filter(|t| t.route_table_id() == Some(table)).flat_map(|t| t.routes());
@@ -69,16 +58,11 @@ pub(crate) async fn route(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     } else {
         delete.destination_cidr_block(destination)
     };
-    delete.send().await?;
-    Ok(Progress::DELETED)
+    delete.send().await.deleted()
 }
 
-/// Table and destination, from the id or from the properties.
-fn address(r: &Resource) -> Result<(&str, &str), ProviderError> {
-    if let [table, destination] = r.physical_id.split('|').collect::<Vec<_>>().as_slice()
-        && !table.is_empty()
-        && !destination.is_empty()
-    {
+fn address(r: &Resource) -> Result<(&str, &str)> {
+    if let Some([table, destination]) = parts(&r.physical_id) {
         return Ok((table, destination));
     }
     let mut destination = None;
@@ -87,13 +71,12 @@ fn address(r: &Resource) -> Result<(&str, &str), ProviderError> {
     }
     match (r.address("RouteTableId")?, destination) {
         (Some(table), Some(destination)) => Ok((table, destination)),
-        _ => Err(malformed("route table id|destination")),
+        _ => Err(ProviderError::unreadable_id("route table id|destination")),
     }
 }
 
 /// Every replacement gives the association a new id. For an old id, AWS answers "not found" although the table still has the
 /// subnet. Then the message of the table's delete names the subnet.
 pub(crate) async fn association(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.ec2().disassociate_route_table().association_id(&r.physical_id).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.ec2().disassociate_route_table().association_id(&r.physical_id).send().await.deleted()
 }

@@ -1,24 +1,18 @@
 //! Security groups. Standalone rules are separate resources; see `security_group_rule.rs`.
 
 use aws_sdk_ec2::types::SecurityGroupRule;
-use ebb_core::{Progress, Resource};
 
 use super::interfaces::{InterfaceFilter, release_lambda_interfaces};
 use super::{dependents, filter};
-use crate::Cx;
-use crate::call::{CallError, CallResult, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
+use crate::prelude::*;
 
 /// For rules of other groups that refer to this one, Ebb names their groups and does not change them. If two groups of a stack
 /// refer to each other, each one removes its own rules.
 pub(crate) async fn security_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some(id) = group_id(r, cx).await? else { return Ok(Progress::AlreadyGone) };
-    let call = match cx.aws.ec2().delete_security_group().group_id(&id).send().await.map_err(CallError::from) {
-        Ok(_) => return Ok(Progress::DELETED),
-        Err(call) if is_in_use(&call, cx.known) => call,
-        Err(call) => return Err(call.into()),
-    };
-    let left = release_lambda_interfaces(cx, &InterfaceFilter::group(&id)).await?;
+    let answer = cx.aws.ec2().delete_security_group().group_id(&id).send().await;
+    let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
+    let left = release_lambda_interfaces(cx, InterfaceFilter::Group(&id)).await?;
     if let Some(progress) = left.lambda_only(cx) {
         return Ok(progress);
     }
@@ -31,33 +25,30 @@ pub(crate) async fn security_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 /// Removes the group's own rules that refer to other groups, which AWS would refuse to delete. Nothing uses the group any more,
 /// so the rules have no effect.
-async fn revoke_references(id: &str, cx: &Cx<'_>) -> Result<(), ProviderError> {
+async fn revoke_references(id: &str, cx: &Cx<'_>) -> Result<()> {
     let rules = cx.aws.ec2().describe_security_group_rules().filters(filter("group-id", [id])).into_paginator().items().send();
     let rules = rules.try_collect().await.of_another_resource()?;
     let refers = |rule: &&SecurityGroupRule| {
         let other = rule.referenced_group_info().and_then(|group| group.group_id());
         rule.group_id() == Some(id) && other.is_some_and(|other| other != id)
     };
-    let (egress, ingress): (Vec<_>, Vec<_>) = rules.iter().filter(refers).partition(|rule| rule.is_egress() == Some(true));
-    let ids = |rules: Vec<&SecurityGroupRule>| {
-        Some(rules.into_iter().filter_map(|rule| rule.security_group_rule_id.clone()).collect::<Vec<_>>())
-            .filter(|ids| !ids.is_empty())
+    let ids = |is_egress: bool| {
+        let rules = rules.iter().filter(refers).filter(|rule| rule.is_egress().unwrap_or(false) == is_egress);
+        Some(Vec::from_iter(rules.filter_map(|rule| rule.security_group_rule_id.clone()))).filter(|ids| !ids.is_empty())
     };
-    if let Some(ids) = ids(ingress) {
-        cx.fence.check().await?;
+    if let Some(ids) = ids(false) {
         let revoke = cx.aws.ec2().revoke_security_group_ingress().group_id(id).set_security_group_rule_ids(Some(ids));
-        revoke.send().await.ignore(cx.known.gone)?;
+        cx.remove(revoke.send()).await?;
     }
-    if let Some(ids) = ids(egress) {
-        cx.fence.check().await?;
+    if let Some(ids) = ids(true) {
         let revoke = cx.aws.ec2().revoke_security_group_egress().group_id(id).set_security_group_rule_ids(Some(ids));
-        revoke.send().await.ignore(cx.known.gone)?;
+        cx.remove(revoke.send()).await?;
     }
     Ok(())
 }
 
 /// The recorded id. Some states record the group's name, which is only unique in its VPC.
-async fn group_id(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+async fn group_id(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     if r.physical_id.starts_with("sg-") {
         return Ok(Some(r.physical_id.clone()));
     }

@@ -2,72 +2,31 @@
 //! their source or destination. Ebb revokes a rule by its own id if it is known, otherwise exactly as it was recorded.
 
 use aws_sdk_ec2::types::{IpPermission, IpRange, Ipv6Range, PrefixListId, UserIdGroupPair};
-use ebb_core::ports::provider::is_masked;
-use ebb_core::{Progress, Resource};
-use serde_json::Value;
 
-use super::malformed;
-use crate::Cx;
-use crate::call::{DeleteResult, ProviderError};
+use crate::prelude::*;
 
 /// In a default VPC, a missing rule is no error: the answer lists it as unknown.
 pub(crate) async fn ingress(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let rule = Rule::of(r, &INGRESS_PEERS)?;
+    let rule = Rule::of(r, "Source")?;
     let revoke = cx.aws.ec2().revoke_security_group_ingress().group_id(rule.group);
-    let answer = match rule.identity {
-        Identity::Id(id) => revoke.security_group_rule_ids(id),
-        Identity::Permission(permission) => revoke.ip_permissions(permission),
-    };
-    let answer = answer.send().await?;
+    let answer = revoke.set_security_group_rule_ids(rule.id).set_ip_permissions(rule.permission).send().await?;
     Ok(Progress::gone(!answer.unknown_ip_permissions().is_empty()))
 }
 
 pub(crate) async fn egress(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let rule = Rule::of(r, &EGRESS_PEERS)?;
+    let rule = Rule::of(r, "Destination")?;
     let revoke = cx.aws.ec2().revoke_security_group_egress().group_id(rule.group);
-    let answer = match rule.identity {
-        Identity::Id(id) => revoke.security_group_rule_ids(id),
-        Identity::Permission(permission) => revoke.ip_permissions(permission),
-    };
-    let answer = answer.send().await?;
+    let answer = revoke.set_security_group_rule_ids(rule.id).set_ip_permissions(rule.permission).send().await?;
     Ok(Progress::gone(!answer.unknown_ip_permissions().is_empty()))
 }
 
-/// The names of the properties with the source or destination of a rule, in addition to `CidrIp` and `CidrIpv6`.
-struct Peers {
-    prefix_list: &'static str,
-    group: &'static str,
-    group_name: &'static str,
-    group_owner: &'static str,
-}
-
-const INGRESS_PEERS: Peers = Peers {
-    prefix_list: "SourcePrefixListId",
-    group: "SourceSecurityGroupId",
-    group_name: "SourceSecurityGroupName",
-    group_owner: "SourceSecurityGroupOwnerId",
-};
-
-const EGRESS_PEERS: Peers = Peers {
-    prefix_list: "DestinationPrefixListId",
-    group: "DestinationSecurityGroupId",
-    group_name: "DestinationSecurityGroupName",
-    group_owner: "DestinationSecurityGroupOwnerId",
-};
-
-/// A rule of a group.
+/// A rule of a group. The call gets its id, or else its permission.
 struct Rule<'r> {
     group: &'r str,
-    identity: Identity<'r>,
+    id: Option<Vec<String>>,
+    permission: Option<Vec<IpPermission>>,
 }
 
-/// How the call identifies the rule.
-enum Identity<'r> {
-    Id(&'r str),
-    Permission(IpPermission),
-}
-
-/// Protocol and ports from the recorded id.
 #[derive(Default)]
 struct Segments<'r> {
     protocol: Option<&'r str>,
@@ -76,39 +35,34 @@ struct Segments<'r> {
 }
 
 impl<'r> Rule<'r> {
-    fn of(r: &'r Resource, peers: &Peers) -> Result<Self, ProviderError> {
+    /// `peer` begins the names of the properties with the rule's source or destination.
+    fn of(r: &'r Resource, peer: &str) -> Result<Self> {
         let (group, segments) = match r.physical_id.split('|').collect::<Vec<_>>().as_slice() {
-            [id] if id.starts_with("sgr-") => (None, Segments::default()),
+            [id] if id.starts_with("sgr-") => (required(r, "GroupId")?, Segments::default()),
             [group, protocol, from, to] if !group.is_empty() && !protocol.is_empty() => {
-                (Some(*group), Segments { protocol: Some(protocol), from: port(from)?, to: port(to)? })
+                (*group, Segments { protocol: Some(protocol), from: port(from)?, to: port(to)? })
             }
-            _ => return Err(malformed("group id|protocol|from port|to port, or a rule id")),
-        };
-        let group = match group {
-            Some(group) => group,
-            None => r.address("GroupId")?.ok_or_else(|| ProviderError::missing("GroupId"))?,
+            _ => return Err(ProviderError::unreadable_id("group id|protocol|from port|to port, or a rule id")),
         };
         let attribute = r.attributes.get("Id").and_then(Value::as_str);
-        let identity = match [Some(r.physical_id.as_str()), attribute].into_iter().flatten().find(|id| id.starts_with("sgr-")) {
-            Some(id) => Identity::Id(id),
-            None => Identity::Permission(permission(r, peers, &segments)?),
-        };
-        Ok(Rule { group, identity })
+        let id = [Some(r.physical_id.as_str()), attribute].into_iter().flatten().find(|id| id.starts_with("sgr-"));
+        let permission = if id.is_none() { Some(vec![permission(r, peer, &segments)?]) } else { None };
+        Ok(Rule { group, id: id.map(|id| vec![id.to_owned()]), permission })
     }
 }
 
 /// A port in the id; `-1` means none.
-fn port(segment: &str) -> Result<Option<i32>, ProviderError> {
+fn port(segment: &str) -> Result<Option<i32>> {
     match segment.parse() {
         Ok(-1) => Ok(None),
         Ok(port) => Ok(Some(port)),
-        Err(_) => Err(malformed("group id|protocol|from port|to port")),
+        Err(_) => Err(ProviderError::unreadable_id("group id|protocol|from port|to port")),
     }
 }
 
 /// The rule as it was created. Protocol and ports may come from the id. The source or destination is only in the properties;
 /// without it, Ebb revokes nothing.
-fn permission(r: &Resource, peers: &Peers, segments: &Segments<'_>) -> Result<IpPermission, ProviderError> {
+fn permission(r: &Resource, peer: &str, segments: &Segments<'_>) -> Result<IpPermission> {
     let protocol = match r.properties.get("IpProtocol") {
         Some(Value::String(protocol)) if !protocol.is_empty() && !is_masked(protocol) => protocol.clone(),
         Some(Value::Number(protocol)) => protocol.to_string(),
@@ -119,16 +73,15 @@ fn permission(r: &Resource, peers: &Peers, segments: &Segments<'_>) -> Result<Ip
         Some(Value::String(port)) if !is_masked(port) => port.parse().ok(),
         _ => recorded,
     };
-    let (from, to) = match protocol.as_str() {
-        "-1" => (None, None),
-        _ => (ports("FromPort", segments.from), ports("ToPort", segments.to)),
-    };
+    let ports = |property, recorded| ports(property, recorded).filter(|_| protocol != "-1");
+    let (from, to) = (ports("FromPort", segments.from), ports("ToPort", segments.to));
 
+    let of_peer = |name: &str| r.address(&format!("{peer}{name}"));
     let cidr = r.address("CidrIp")?.map(|cidr| IpRange::builder().cidr_ip(cidr).build());
     let cidr6 = r.address("CidrIpv6")?.map(|cidr| Ipv6Range::builder().cidr_ipv6(cidr).build());
-    let list = r.address(peers.prefix_list)?.map(|list| PrefixListId::builder().prefix_list_id(list).build());
-    let owner = r.address(peers.group_owner)?.map(str::to_owned);
-    let group = match (r.address(peers.group)?, r.address(peers.group_name)?) {
+    let list = of_peer("PrefixListId")?.map(|list| PrefixListId::builder().prefix_list_id(list).build());
+    let owner = of_peer("SecurityGroupOwnerId")?.map(str::to_owned);
+    let group = match (of_peer("SecurityGroupId")?, of_peer("SecurityGroupName")?) {
         (Some(id), _) => Some(UserIdGroupPair::builder().group_id(id).set_user_id(owner).build()),
         (None, Some(name)) => Some(UserIdGroupPair::builder().group_name(name).set_user_id(owner).build()),
         (None, None) => None,

@@ -2,36 +2,27 @@
 //! fails, Ebb keeps the volume.
 
 use aws_sdk_ec2::types::{ResourceType, Snapshot, SnapshotState, Tag, TagSpecification};
-use ebb_core::Resource;
 
 use super::filter;
-use crate::Cx;
-use crate::call::{CallResult, ProviderError, millis};
 use crate::final_snapshot::{Saved, SnapshotInProgress, State, failed};
+use crate::prelude::*;
 
 /// cdkd's tag with the volume's id. AWS never uses an id twice, so a snapshot with this tag is of this volume.
 const TAG: &str = "cdkd:final-snapshot-of";
 
 /// Whether the volume is saved. One call creates and tags the snapshot, so that a repeated call finds it again.
-pub(super) async fn final_snapshot(r: &Resource, cx: &Cx<'_>) -> Result<Saved, ProviderError> {
-    let (under_way, found) = match SnapshotInProgress::of(cx) {
-        Some(under_way) => {
-            let found = by_id(cx, &under_way.snapshot).await?;
-            (under_way, found)
-        }
-        None => {
-            let found = match by_tag(cx, &r.physical_id).await? {
-                Some(found) => found,
-                None => match create(r, cx).await? {
-                    Some(created) => created,
-                    None => return Ok(Saved::Nothing),
-                },
-            };
-            let id = found.snapshot_id().ok_or_else(|| failed("EC2 returned a final snapshot without an id"))?;
-            (SnapshotInProgress::begun(id, cx), Some(found))
-        }
+pub(super) async fn final_snapshot(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
+    if let Some(under_way) = SnapshotInProgress::of(cx) {
+        let found = by_id(cx, &under_way.snapshot).await?;
+        return under_way.seen(found.as_ref().map_or(State::Missing, state), cx);
+    }
+    let found = match by_tag(cx, &r.physical_id).await? {
+        None => create(r, cx).await?,
+        found => found,
     };
-    under_way.seen(found.map_or(State::Missing, |s| state(&s)), cx)
+    let Some(found) = found else { return Ok(Saved::Nothing) };
+    let id = found.snapshot_id().ok_or_else(|| failed("EC2 returned a final snapshot without an id"))?;
+    SnapshotInProgress::begun(id, cx).seen(state(&found), cx)
 }
 
 fn state(snapshot: &Snapshot) -> State {
@@ -42,7 +33,7 @@ fn state(snapshot: &Snapshot) -> State {
     }
 }
 
-async fn by_id(cx: &Cx<'_>, id: &str) -> Result<Option<Snapshot>, ProviderError> {
+async fn by_id(cx: &Cx<'_>, id: &str) -> Result<Option<Snapshot>> {
     let answer = cx.aws.ec2().describe_snapshots().snapshot_ids(id).send().await.ignore(&["InvalidSnapshot.NotFound"])?;
     let snapshots = answer.and_then(|a| a.snapshots).unwrap_or_default();
     Ok(snapshots.into_iter().find(|s| s.snapshot_id() == Some(id)))
@@ -50,7 +41,7 @@ async fn by_id(cx: &Cx<'_>, id: &str) -> Result<Option<Snapshot>, ProviderError>
 
 /// The snapshot that an earlier call of this delete created. A complete one comes first. One of an earlier run does not count: it
 /// lacks what was written to the volume since then.
-async fn by_tag(cx: &Cx<'_>, volume: &str) -> Result<Option<Snapshot>, ProviderError> {
+async fn by_tag(cx: &Cx<'_>, volume: &str) -> Result<Option<Snapshot>> {
     let call = cx.aws.ec2().describe_snapshots().owner_ids("self").filters(filter(&format!("tag:{TAG}"), [volume]));
     let call = call.filters(filter("status", ["pending", "completed"]));
     let found: Vec<Snapshot> = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
@@ -64,7 +55,7 @@ async fn by_tag(cx: &Cx<'_>, volume: &str) -> Result<Option<Snapshot>, ProviderE
 }
 
 /// `None` if the volume does not exist any more.
-async fn create(r: &Resource, cx: &Cx<'_>) -> Result<Option<Snapshot>, ProviderError> {
+async fn create(r: &Resource, cx: &Cx<'_>) -> Result<Option<Snapshot>> {
     cx.fence.check().await?;
     let tag = Tag::builder().key(TAG).value(&r.physical_id).build();
     let tags = TagSpecification::builder().resource_type(ResourceType::Snapshot).tags(tag).build();

@@ -1,17 +1,27 @@
-//! VPCs.
-
-use ebb_core::{Progress, Resource};
-
-use super::dependents;
-use crate::Cx;
-use crate::call::{CallError, DeleteResult};
-use crate::classify::is_in_use;
+//! VPCs, their subnets and their flow logs. The log group or the bucket of a flow log keeps the data.
+use super::interfaces::{InterfaceFilter, release_lambda_interfaces};
+use super::{dependents, unsuccessful};
+use crate::prelude::*;
 
 /// A VPC may contain resources from outside the stack. The message names them, and Ebb does not delete them.
 pub(crate) async fn vpc(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    match cx.aws.ec2().delete_vpc().vpc_id(&r.physical_id).send().await.map_err(CallError::from) {
-        Ok(_) => Ok(Progress::DELETED),
-        Err(call) if is_in_use(&call, cx.known) => Err(call.in_use_by(dependents::in_vpc(cx, &r.physical_id).await).into()),
-        Err(call) => Err(call.into()),
-    }
+    let answer = cx.aws.ec2().delete_vpc().vpc_id(&r.physical_id).send().await;
+    let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
+    Err(call.in_use_by(dependents::in_vpc(cx, &r.physical_id).await).into())
+}
+
+/// Lambda deletes its interfaces minutes after its functions, and they belong to no resource of the stack, so the delete of
+/// the subnet also deletes them.
+pub(crate) async fn subnet(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    let answer = cx.aws.ec2().delete_subnet().subnet_id(&r.physical_id).send().await;
+    let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
+    let left = release_lambda_interfaces(cx, InterfaceFilter::Subnet(&r.physical_id)).await?;
+    left.lambda_only(cx).ok_or_else(|| call.in_use_by([left.lambdas, left.others].concat()).into())
+}
+
+/// The call also succeeds if an item fails, and its answer contains the error.
+pub(crate) async fn flow_log(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    let answer = cx.aws.ec2().delete_flow_logs().flow_log_ids(&r.physical_id).send().await?;
+    unsuccessful(answer.unsuccessful(), &r.physical_id)?;
+    Ok(Progress::DELETED)
 }

@@ -1,17 +1,9 @@
 //! ECS services. After an accepted delete, a service drains for minutes. Until then it uses network interfaces, targets and
 //! its cluster, so Ebb polls until it is INACTIVE.
 
-use std::time::Duration;
-
-use ebb_core::ports::provider::{Masked, is_masked};
-use ebb_core::{Current, Progress, Resource};
-
 use super::last_part;
-use crate::Cx;
-use crate::arn::{Arn, same_region};
-use crate::call::{CallError, CallResult, DeleteResult, ProviderError, millis};
-use crate::callback_context::DeleteState;
 use crate::classify::matches;
+use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(15);
 
@@ -20,19 +12,12 @@ const NOT_ACTIVE: &[&str] = &["ServiceNotActiveException"];
 
 pub(crate) async fn service(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let at = Address::of(r, cx)?;
-    let found = if cx.is_requested() { true } else { delete(&at, cx).await? };
-    match delete_state(&at, cx).await? {
-        DeleteState::Deleted => Ok(Progress::gone(!found)),
-        DeleteState::Exists if cx.is_requested() => {
-            delete(&at, cx).await?;
-            Ok(cx.requested(CALLBACK_DELAY, "AWS was not deleting the service: Ebb sent the delete again"))
-        }
-        DeleteState::Deleting | DeleteState::Exists => Ok(cx.requested(CALLBACK_DELAY, "the service is DRAINING")),
-    }
+    let deleted = delete_and_poll(delete(&at, cx), delete_state(&at, cx), cx).await?;
+    Ok(deleted.unwrap_or(cx.requested(CALLBACK_DELAY, "the service is DRAINING")))
 }
 
 /// The ARN of a service only contains its name, which another service can get after its delete.
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let at = Address::of(r, cx)?;
     let answer = cx.aws.ecs().describe_services().cluster(at.cluster).services(at.service).send().await?;
     let found = answer.services().iter().find(|s| s.service_name() == Some(last_part(at.service)));
@@ -48,12 +33,9 @@ struct Address<'r> {
 }
 
 impl<'r> Address<'r> {
-    fn of(r: &'r Resource, cx: &Cx<'_>) -> Result<Self, ProviderError> {
+    fn of(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
         let malformed = || ProviderError::unreadable_id("a service's ARN or name, alone or with its cluster");
-        if is_masked(&r.physical_id) {
-            return Err(Masked { property: "physicalId".into() }.into());
-        }
-        let (service, recorded) = match r.physical_id.split('|').collect::<Vec<_>>()[..] {
+        let (service, recorded) = match unmasked_id(r)?.split('|').collect::<Vec<_>>()[..] {
             [service] => (service, None),
             [a, b] if a.contains(":service/") || b.contains(":cluster/") => (a, Some(b)),
             [a, b] if b.contains(":service/") || a.contains(":cluster/") => (b, Some(a)),
@@ -81,7 +63,7 @@ impl<'r> Address<'r> {
 }
 
 /// Whether an active service existed. The delete is forced, because scaling may raise the task count again.
-async fn delete(at: &Address<'_>, cx: &Cx<'_>) -> Result<bool, ProviderError> {
+async fn delete(at: &Address<'_>, cx: &Cx<'_>) -> Result<bool> {
     cx.fence.check().await?;
     let ecs = cx.aws.ecs();
     let update = ecs.update_service().cluster(at.cluster).service(at.service).desired_count(0);
@@ -97,7 +79,7 @@ async fn delete(at: &Address<'_>, cx: &Cx<'_>) -> Result<bool, ProviderError> {
     Ok(delete.send().await.ignore(NOT_ACTIVE)?.is_some())
 }
 
-async fn delete_state(at: &Address<'_>, cx: &Cx<'_>) -> Result<DeleteState, ProviderError> {
+async fn delete_state(at: &Address<'_>, cx: &Cx<'_>) -> Result<DeleteState> {
     let call = cx.aws.ecs().describe_services().cluster(at.cluster).services(at.service);
     let Some(answer) = call.send().await.ignore(&["ClusterNotFoundException"])? else { return Ok(DeleteState::Deleted) };
     let ours = answer.services().iter().find(|s| s.service_name() == Some(last_part(at.service)));

@@ -1,15 +1,9 @@
 //! A cache cluster that belongs to no replication group. Its delete also takes the final snapshot.
 
-use std::time::Duration;
-
 use aws_sdk_elasticache::types::CacheCluster;
-use ebb_core::{Current, Progress, Resource};
-
-use crate::Cx;
-use crate::arn::{Arn, same_region};
-use crate::call::{CallError, CallResult, DeleteResult, ProviderError, millis};
 
 use crate::final_snapshot::{self, LONGEST_OF_CACHE};
+use crate::prelude::*;
 
 const SNAPSHOT_EXISTS: &str = "SnapshotAlreadyExistsFault";
 
@@ -17,18 +11,15 @@ const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 const DELETING: &str = "the cache cluster is being deleted";
 
 pub(crate) async fn cache_cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let id = id(r, cx)?;
+    let id = name_of(r, "cluster:", cx)?;
     let Some(live) = find(id, cx).await? else { return Ok(Progress::AlreadyGone) };
     if live.cache_cluster_status() == Some("deleting") {
         return Ok(cx.seen_deleting(CALLBACK_DELAY, DELETING));
     }
     if let Some(group) = live.replication_group_id().filter(|group| !group.is_empty()) {
-        return Err(ProviderError::fatal(
-            "InvalidParameterCombination",
-            format!(
-                "the cache cluster is a member of the replication group {group}: AWS deletes it only together with the group"
-            ),
-        ));
+        let message =
+            format!("the cache cluster is a member of the replication group {group}: AWS deletes it only with the group");
+        return Err(ProviderError::fatal("InvalidParameterCombination", message));
     }
     let name = match (r.snapshot, final_snapshot::planned(cx)) {
         (false, _) => None,
@@ -49,23 +40,13 @@ pub(crate) async fn cache_cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
-pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
-    let found = find(id(r, cx)?, cx).await?;
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
+    let found = find(name_of(r, "cluster:", cx)?, cx).await?;
     Ok(Current::created(found.and_then(|cluster| millis(cluster.cache_cluster_create_time()?))))
 }
 
-/// The identifier in a recorded id that may be an ARN.
-fn id<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str, ProviderError> {
-    same_region(&r.physical_id, cx)?;
-    let id = match Arn::parse(&r.physical_id) {
-        Some(arn) => arn.resource.strip_prefix("cluster:").unwrap_or_default(),
-        None => &r.physical_id,
-    };
-    if id.is_empty() { Err(ProviderError::malformed_id("a cache cluster id or its ARN")) } else { Ok(id) }
-}
-
-async fn find(id: &str, cx: &Cx<'_>) -> Result<Option<CacheCluster>, ProviderError> {
+async fn find(id: &str, cx: &Cx<'_>) -> Result<Option<CacheCluster>> {
     let answer = cx.aws.elasticache().describe_cache_clusters().cache_cluster_id(id).send().await.ignore(cx.known.gone)?;
     let found = answer.and_then(|a| a.cache_clusters).unwrap_or_default();
-    Ok(found.into_iter().find(|c| c.cache_cluster_id().is_some_and(|theirs| theirs.eq_ignore_ascii_case(id))))
+    Ok(found.into_iter().find(|c| is_same(c.cache_cluster_id(), id)))
 }

@@ -1,7 +1,6 @@
 //! Tests of FSx. Every list also contains another file system.
 
-use ebb_core::ports::provider::ProvisionedBy;
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_core::{Code, ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, in_progress};

@@ -2,15 +2,11 @@
 //! not-found error says nothing about another catalog.
 
 use aws_sdk_glue::types::RegistryId;
-use ebb_core::ports::provider::{Masked, is_masked};
-use ebb_core::{Code, Current, DeleteError, Preflight, Progress, Resource};
-use serde_json::Value;
 
-use crate::call::{CallResult, DeleteResult, ProviderError, millis};
-use crate::{Cx, contents};
+use crate::prelude::*;
 
 /// The recorded catalog id. `None` means the account's own catalog.
-fn catalog(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+fn catalog(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let id = match r.properties.get("CatalogId") {
         None | Some(Value::Null) => return Ok(None),
         Some(Value::String(id)) if is_masked(id) => return Err(Masked { property: "CatalogId".into() }.into()),
@@ -22,7 +18,7 @@ fn catalog(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
 }
 
 /// Counts the tables of a database until there are more than `limit`.
-async fn tables(r: &Resource, limit: usize, cx: &Cx<'_>) -> Result<usize, ProviderError> {
+async fn tables(r: &Resource, limit: usize, cx: &Cx<'_>) -> Result<usize> {
     let list = cx.aws.glue().get_tables().database_name(&r.physical_id).set_catalog_id(catalog(r, cx)?).max_results(100);
     let (mut pages, mut count) = (list.into_paginator().send(), 0);
     while count <= limit
@@ -35,19 +31,16 @@ async fn tables(r: &Resource, limit: usize, cx: &Cx<'_>) -> Result<usize, Provid
 
 /// Refuses the delete of a database that still has tables. Ebb has already deleted the stack's own tables, so these belong to
 /// someone else, and the delete would drop them.
-pub(crate) async fn no_other_tables(r: &Resource, cx: &Cx<'_>) -> Result<(), ProviderError> {
-    if cx.run.options.delete_data {
-        return Ok(());
-    }
-    if tables(r, 0, cx).await? == 0 {
+pub(crate) async fn no_other_tables(r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    if cx.run.options.delete_data || tables(r, 0, cx).await? == 0 {
         return Ok(());
     }
     let message =
         "the database still has tables that the stack does not own: Ebb deletes them only if the request sets deleteData";
-    Err(DeleteError::fatal(Code::DataGuard, message).into())
+    Err(ProviderError::refuse(Code::DataGuard, message))
 }
 
-pub(crate) async fn database_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight, ProviderError> {
+pub(crate) async fn database_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     let Some(limit) = contents::limit(cx) else { return Ok(Preflight::Clear) };
     Ok(contents::preflight(tables(r, limit, cx).await?, limit, "tables"))
 }
@@ -55,26 +48,21 @@ pub(crate) async fn database_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Pref
 pub(crate) async fn database(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     no_other_tables(r, cx).await?;
     cx.fence.check().await?;
-    cx.aws.glue().delete_database().name(&r.physical_id).set_catalog_id(catalog(r, cx)?).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.glue().delete_database().name(&r.physical_id).set_catalog_id(catalog(r, cx)?).send().await.deleted()
 }
 
-pub(crate) async fn current_database(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current_database(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.glue().get_database().name(&r.physical_id).set_catalog_id(catalog(r, cx)?).send().await?;
     Ok(Current::created(found.database().and_then(|database| database.create_time()).and_then(millis)))
 }
 
 /// AWS deletes all schemas in a registry with it. Applications can have registered some of them, and no one can read a message
 /// without its schema.
-pub(crate) async fn registry_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight, ProviderError> {
+pub(crate) async fn registry_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     let Some(limit) = contents::limit(cx) else { return Ok(Preflight::Clear) };
     let registry = RegistryId::builder().registry_arn(&r.physical_id).build();
-    let mut schemas = cx.aws.glue().list_schemas().registry_id(registry).into_paginator().items().send();
-    let mut count = 0;
-    while count <= limit && schemas.try_next().await?.is_some() {
-        count += 1;
-    }
-    Ok(contents::preflight(count, limit, "schemas"))
+    let schemas = cx.aws.glue().list_schemas().registry_id(registry).into_paginator().items().send();
+    Ok(contents::preflight(contents::count(schemas, limit).await?, limit, "schemas"))
 }
 
 /// The id is `database|table`. A table's name may contain `|`.
@@ -90,12 +78,10 @@ pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         .filter(usable)
         .ok_or_else(|| ProviderError::malformed_id("database|table"))?;
     let delete = cx.aws.glue().delete_table().database_name(database).name(table);
-    delete.set_catalog_id(catalog(r, cx)?).send().await?;
-    Ok(Progress::DELETED)
+    delete.set_catalog_id(catalog(r, cx)?).send().await.deleted()
 }
 
 pub(crate) async fn connection(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let delete = cx.aws.glue().delete_connection().connection_name(&r.physical_id);
-    delete.set_catalog_id(catalog(r, cx)?).send().await?;
-    Ok(Progress::DELETED)
+    delete.set_catalog_id(catalog(r, cx)?).send().await.deleted()
 }

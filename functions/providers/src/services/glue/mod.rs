@@ -1,34 +1,27 @@
-//! Glue: the data catalog (`catalog.rs`), crawlers and triggers, which must stop first (`running.rs`), and types that one
-//! call deletes.
+//! Glue: the data catalog (`catalog.rs`), crawlers and triggers, which must stop first (`running.rs`), and the other types.
 
 pub(super) mod catalog;
 pub(super) mod running;
 
-use ebb_core::{Current, Progress, Resource};
-
-use crate::Cx;
-use crate::call::{DeleteResult, ProviderError, millis};
+use crate::prelude::*;
 
 /// The delete of an unknown name succeeds too. Running jobs continue until they end.
 pub(crate) async fn job(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.glue().delete_job().job_name(&r.physical_id).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.glue().delete_job().job_name(&r.physical_id).send().await.deleted()
 }
 
-pub(crate) async fn current_job(r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current_job(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.glue().get_job().job_name(&r.physical_id).send().await?;
     Ok(Current::created(found.job().and_then(|job| job.created_on()).and_then(millis)))
 }
 
 pub(crate) async fn security_configuration(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.glue().delete_security_configuration().name(&r.physical_id).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.glue().delete_security_configuration().name(&r.physical_id).send().await.deleted()
 }
 
 /// The delete of an unknown name succeeds too.
 pub(crate) async fn workflow(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.glue().delete_workflow().name(&r.physical_id).send().await?;
-    Ok(Progress::DELETED)
+    cx.aws.glue().delete_workflow().name(&r.physical_id).send().await.deleted()
 }
 
 #[cfg(test)]

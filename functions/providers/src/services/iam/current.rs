@@ -1,15 +1,12 @@
 //! What tells IAM's resources from others with the same name: their unique ids, and the documents of inline policies.
 
-use ebb_core::{Current, Resource};
 use percent_encoding::percent_decode_str;
-use serde_json::{Value, json};
 
 use super::policy::{Inline, managed_arn};
 use super::recorded_name;
-use crate::Cx;
-use crate::call::{CallResult, ProviderError, millis};
+use crate::prelude::*;
 
-type Answer = Result<Current, ProviderError>;
+type Answer = Result<Current>;
 
 pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> Answer {
     let answer = cx.aws.iam().get_role().role_name(recorded_name(r)?).send().await?;

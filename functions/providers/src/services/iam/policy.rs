@@ -1,17 +1,8 @@
 //! Inline and managed policies.
 
-use ebb_core::ports::provider::{Masked, is_masked};
-use ebb_core::{Code, Progress, Resource};
-use serde_json::Value;
-
 use super::principals;
-use crate::Cx;
-use crate::arn::Arn;
-use crate::call::{CallError, CallResult, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
-use crate::dependents::named;
+use crate::prelude::*;
 
-/// An inline policy, and the roles, groups and users that have it.
 pub(super) struct Inline<'r> {
     pub(super) name: &'r str,
     pub(super) roles: Vec<&'r str>,
@@ -21,24 +12,18 @@ pub(super) struct Inline<'r> {
 
 impl<'r> Inline<'r> {
     /// If the state names none of them, Ebb cannot delete the policy, and must not report a success.
-    pub(super) fn of(r: &'r Resource) -> Result<Self, ProviderError> {
-        let (recorded, legacy_role) = match r.physical_id.split_once(':') {
-            Some((name, role)) => (name, Some(role)),
-            None => (r.physical_id.as_str(), None),
-        };
+    pub(super) fn of(r: &'r Resource) -> Result<Self> {
+        let (recorded, legacy_role) = r.physical_id.split_once(':').unwrap_or((&r.physical_id, ""));
         let name = match recorded {
             "" => r.address("PolicyName")?.ok_or_else(|| ProviderError::malformed_id("a policy name"))?,
             name => name,
         };
-        let legacy_role = legacy_role.filter(|role| !role.is_empty());
+        let legacy_role = Some(legacy_role).filter(|role| !role.is_empty());
         let (mut roles, groups, users) = (roles(r, legacy_role)?, principals(r, "Groups")?, principals(r, "Users")?);
         if roles.is_none() && groups.is_none() && users.is_none() {
             roles = legacy_role.map(|role| vec![role]);
             if roles.is_none() {
-                return Err(ProviderError::Skip {
-                    reason: Code::MissingAddress,
-                    message: "the policy names no role, group or user in state: no delete issued".into(),
-                });
+                return Err(ProviderError::skip(Code::MissingAddress, "the policy names no role, group or user in state"));
             }
         }
         let of = Option::unwrap_or_default;
@@ -52,22 +37,19 @@ pub(crate) async fn policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let iam = cx.aws.iam();
     let mut already = true;
     for role in roles {
-        cx.fence.check().await?;
-        already &= iam.delete_role_policy().role_name(role).policy_name(policy).send().await.ignore(cx.known.gone)?.is_none();
+        already &= !cx.remove(iam.delete_role_policy().role_name(role).policy_name(policy).send()).await?;
     }
     for group in groups {
-        cx.fence.check().await?;
-        already &= iam.delete_group_policy().group_name(group).policy_name(policy).send().await.ignore(cx.known.gone)?.is_none();
+        already &= !cx.remove(iam.delete_group_policy().group_name(group).policy_name(policy).send()).await?;
     }
     for user in users {
-        cx.fence.check().await?;
-        already &= iam.delete_user_policy().user_name(user).policy_name(policy).send().await.ignore(cx.known.gone)?.is_none();
+        already &= !cx.remove(iam.delete_user_policy().user_name(user).policy_name(policy).send()).await?;
     }
     Ok(Progress::gone(already))
 }
 
 /// An old id contains a role. It replaces the recorded role if that is masked and the only one.
-fn roles<'r>(r: &'r Resource, legacy_role: Option<&'r str>) -> Result<Option<Vec<&'r str>>, ProviderError> {
+fn roles<'r>(r: &'r Resource, legacy_role: Option<&'r str>) -> Result<Option<Vec<&'r str>>> {
     let masked = match r.properties.get("Roles") {
         Some(Value::Array(roles)) if roles.len() == 1 => roles.first().and_then(Value::as_str),
         recorded => recorded.and_then(Value::as_str),
@@ -79,11 +61,8 @@ fn roles<'r>(r: &'r Resource, legacy_role: Option<&'r str>) -> Result<Option<Vec
 }
 
 /// The ARN of a customer managed policy. AWS's own policies belong to all accounts.
-pub(super) fn managed_arn(r: &Resource) -> Result<&str, ProviderError> {
-    let id = r.physical_id.as_str();
-    if is_masked(id) {
-        return Err(Masked { property: "physicalId".into() }.into());
-    }
+pub(super) fn managed_arn(r: &Resource) -> Result<&str> {
+    let id = unmasked_id(r)?;
     let customers = Arn::parse(id).is_some_and(|arn| {
         !matches!(arn.account, "" | "aws") && arn.resource.strip_prefix("policy/").is_some_and(|p| !p.is_empty())
     });
@@ -95,7 +74,7 @@ pub(super) fn managed_arn(r: &Resource) -> Result<&str, ProviderError> {
 pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let iam = cx.aws.iam();
     let arn = managed_arn(r)?;
-    let attached = Attached::of(arn, cx).await?;
+    let attached = Attached::of(arn, "PermissionsPolicy", cx).await?;
     let others = [bounded_by(arn, cx).await?, attached.unrecorded(r)].concat();
     if !others.is_empty() {
         return Err(CallError::inside("DeleteConflict", "the stack does not own all users of the policy")
@@ -103,34 +82,24 @@ pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
             .into());
     }
     for group in &attached.groups {
-        cx.fence.check().await?;
-        iam.detach_group_policy().group_name(group).policy_arn(arn).send().await.ignore(cx.known.gone)?;
+        cx.remove(iam.detach_group_policy().group_name(group).policy_arn(arn).send()).await?;
     }
     for role in &attached.roles {
-        cx.fence.check().await?;
-        iam.detach_role_policy().role_name(role).policy_arn(arn).send().await.ignore(cx.known.gone)?;
+        cx.remove(iam.detach_role_policy().role_name(role).policy_arn(arn).send()).await?;
     }
     for user in &attached.users {
-        cx.fence.check().await?;
-        iam.detach_user_policy().user_name(user).policy_arn(arn).send().await.ignore(cx.known.gone)?;
+        cx.remove(iam.detach_user_policy().user_name(user).policy_arn(arn).send()).await?;
     }
     let versions = iam.list_policy_versions().policy_arn(arn).into_paginator().items().send().try_collect().await?;
     for version in versions.iter().filter(|v| !v.is_default_version()).filter_map(|v| v.version_id()) {
-        cx.fence.check().await?;
-        iam.delete_policy_version().policy_arn(arn).version_id(version).send().await.ignore(cx.known.gone)?;
+        cx.remove(iam.delete_policy_version().policy_arn(arn).version_id(version).send()).await?;
     }
     cx.fence.check().await?;
-    match iam.delete_policy().policy_arn(arn).send().await.map_err(CallError::from) {
-        Ok(_) => Ok(Progress::DELETED),
-        Err(call) if is_in_use(&call, cx.known) => {
-            let by = named("entities", bounded_by(arn, cx).await);
-            Err(call.in_use_by(by).into())
-        }
-        Err(call) => Err(call.into()),
-    }
+    let answer = iam.delete_policy().policy_arn(arn).send().await;
+    let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
+    Err(call.in_use_by(named("entities", bounded_by(arn, cx).await)).into())
 }
 
-/// What has a managed policy.
 #[derive(Default)]
 struct Attached {
     groups: Vec<String>,
@@ -139,8 +108,8 @@ struct Attached {
 }
 
 impl Attached {
-    async fn of(arn: &str, cx: &Cx<'_>) -> Result<Self, ProviderError> {
-        let list = cx.aws.iam().list_entities_for_policy().policy_arn(arn).policy_usage_filter("PermissionsPolicy".into());
+    async fn of(arn: &str, usage: &str, cx: &Cx<'_>) -> Result<Self> {
+        let list = cx.aws.iam().list_entities_for_policy().policy_arn(arn).policy_usage_filter(usage.into());
         let mut pages = list.into_paginator().send();
         let mut found = Attached::default();
         while let Some(page) = pages.next().await.transpose()? {
@@ -162,16 +131,9 @@ impl Attached {
     }
 }
 
-/// The roles and users that have the policy as their permissions boundary. They keep it, because they could do more without
-/// it.
-async fn bounded_by(arn: &str, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
-    let list = cx.aws.iam().list_entities_for_policy().policy_arn(arn).policy_usage_filter("PermissionsBoundary".into());
-    let mut pages = list.into_paginator().send();
-    let mut bounded = Vec::new();
-    while let Some(page) = pages.next().await.transpose()? {
-        let roles = page.policy_roles().iter().filter_map(|r| Some(format!("role {} (as its boundary)", r.role_name()?)));
-        let users = page.policy_users().iter().filter_map(|u| Some(format!("user {} (as its boundary)", u.user_name()?)));
-        bounded.extend(roles.chain(users));
-    }
-    Ok(bounded)
+/// The roles and users that have the policy as their permissions boundary. They keep it, because they could do more without it.
+async fn bounded_by(arn: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
+    let Attached { roles, users, .. } = Attached::of(arn, "PermissionsBoundary", cx).await?;
+    let roles = roles.iter().map(|role| format!("role {role} (as its boundary)"));
+    Ok(roles.chain(users.iter().map(|user| format!("user {user} (as its boundary)"))).collect())
 }

@@ -1,10 +1,7 @@
 //! Roles and instance profiles.
 
-use ebb_core::Resource;
-
-use super::{attached_policy, deleted, inline_policy, name};
-use crate::Cx;
-use crate::call::{CallError, CallResult, DeleteResult};
+use super::{deleted, name};
+use crate::prelude::*;
 
 /// Removes the role's policies, and then deletes it. A permissions boundary does not block the delete. The stack's own instance
 /// profiles are deleted before. Ebb does not take the role out of others, because their instances would lose their permissions.
@@ -19,35 +16,27 @@ pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let mut attachments = Vec::new();
     let attached = iam.list_attached_role_policies().role_name(role).into_paginator().items().send().try_collect().await?;
     for arn in attached.iter().filter_map(|policy| policy.policy_arn()) {
-        cx.fence.check().await?;
-        iam.detach_role_policy().role_name(role).policy_arn(arn).send().await.ignore(cx.known.gone)?;
-        attachments.push(attached_policy(arn));
+        cx.remove(iam.detach_role_policy().role_name(role).policy_arn(arn).send()).await?;
+        attachments.push(format!("policy {arn} (attached)"));
     }
     let inline = iam.list_role_policies().role_name(role).into_paginator().items().send().try_collect().await?;
     for policy in &inline {
-        cx.fence.check().await?;
-        iam.delete_role_policy().role_name(role).policy_name(policy).send().await.ignore(cx.known.gone)?;
-        attachments.push(inline_policy(policy));
+        cx.remove(iam.delete_role_policy().role_name(role).policy_name(policy).send()).await?;
+        attachments.push(format!("policy {policy} (inline)"));
     }
     cx.fence.check().await?;
     deleted(iam.delete_role().role_name(role).send().await, attachments)
 }
 
-/// Removes the roles first. IAM would take the credentials from a running instance, but the plan deletes the instances
-/// before.
+/// Removes the roles first. IAM would take the credentials from a running instance, but the plan deletes the instances before.
 pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let iam = cx.aws.iam();
     let profile = name(&r.physical_id);
     let found = iam.get_instance_profile().instance_profile_name(profile).send().await?;
     let mut attachments = Vec::new();
     for role in found.instance_profile().map(|p| p.roles()).unwrap_or_default() {
-        cx.fence.check().await?;
-        iam.remove_role_from_instance_profile()
-            .instance_profile_name(profile)
-            .role_name(role.role_name())
-            .send()
-            .await
-            .ignore(cx.known.gone)?;
+        let remove = iam.remove_role_from_instance_profile().instance_profile_name(profile).role_name(role.role_name());
+        cx.remove(remove.send()).await?;
         attachments.push(format!("role {}", role.role_name()));
     }
     cx.fence.check().await?;

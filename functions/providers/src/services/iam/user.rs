@@ -1,13 +1,8 @@
 //! Users. Ebb first removes every membership, policy, password, key, device and certificate, because each of them blocks the
 //! delete.
 
-use std::time::Duration;
-
-use ebb_core::{Progress, Resource};
-
-use super::{attached_policy, deleted, inline_policy, recorded_name};
-use crate::Cx;
-use crate::call::{CallResult, DeleteResult, ProviderError};
+use super::{deleted, name, recorded_name};
+use crate::prelude::*;
 
 pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let user = recorded_name(r)?;
@@ -19,58 +14,50 @@ pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
     attachments.extend(credentials(user, cx).await?);
     let iam = cx.aws.iam();
-    cx.fence.check().await?;
-    iam.delete_user_permissions_boundary().user_name(user).send().await.ignore(cx.known.gone)?;
+    cx.remove(iam.delete_user_permissions_boundary().user_name(user).send()).await?;
     cx.fence.check().await?;
     deleted(iam.delete_user().user_name(user).send().await, attachments)
 }
 
 /// Removes memberships and policies.
-async fn grants(user: &str, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
+async fn grants(user: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let iam = cx.aws.iam();
     let mut attachments = Vec::new();
     let groups = iam.list_groups_for_user().user_name(user).into_paginator().items().send().try_collect().await?;
     for group in groups.iter().map(|group| group.group_name()) {
-        cx.fence.check().await?;
-        iam.remove_user_from_group().group_name(group).user_name(user).send().await.ignore(cx.known.gone)?;
+        cx.remove(iam.remove_user_from_group().group_name(group).user_name(user).send()).await?;
         attachments.push(format!("group {group}"));
     }
     let attached = iam.list_attached_user_policies().user_name(user).into_paginator().items().send().try_collect().await?;
     for arn in attached.iter().filter_map(|policy| policy.policy_arn()) {
-        cx.fence.check().await?;
-        iam.detach_user_policy().user_name(user).policy_arn(arn).send().await.ignore(cx.known.gone)?;
-        attachments.push(attached_policy(arn));
+        cx.remove(iam.detach_user_policy().user_name(user).policy_arn(arn).send()).await?;
+        attachments.push(format!("policy {arn} (attached)"));
     }
     let inline = iam.list_user_policies().user_name(user).into_paginator().items().send().try_collect().await?;
     for policy in &inline {
-        cx.fence.check().await?;
-        iam.delete_user_policy().user_name(user).policy_name(policy).send().await.ignore(cx.known.gone)?;
-        attachments.push(inline_policy(policy));
+        cx.remove(iam.delete_user_policy().user_name(user).policy_name(policy).send()).await?;
+        attachments.push(format!("policy {policy} (inline)"));
     }
     Ok(attachments)
 }
 
 /// Removes the password, access keys and MFA devices. A virtual device is a separate resource, so Ebb also deletes it.
-async fn sign_in(user: &str, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
+async fn sign_in(user: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let iam = cx.aws.iam();
     let mut attachments = Vec::new();
-    cx.fence.check().await?;
-    if iam.delete_login_profile().user_name(user).send().await.ignore(cx.known.gone)?.is_some() {
+    if cx.remove(iam.delete_login_profile().user_name(user).send()).await? {
         attachments.push("a password".to_owned());
     }
     let keys = iam.list_access_keys().user_name(user).into_paginator().items().send().try_collect().await?;
     for key in keys.iter().filter_map(|key| key.access_key_id()) {
-        cx.fence.check().await?;
-        iam.delete_access_key().user_name(user).access_key_id(key).send().await.ignore(cx.known.gone)?;
+        cx.remove(iam.delete_access_key().user_name(user).access_key_id(key).send()).await?;
         attachments.push(format!("access key {key}"));
     }
     let devices = iam.list_mfa_devices().user_name(user).into_paginator().items().send().try_collect().await?;
     for serial in devices.iter().map(|device| device.serial_number()) {
-        cx.fence.check().await?;
-        iam.deactivate_mfa_device().user_name(user).serial_number(serial).send().await.ignore(cx.known.gone)?;
+        cx.remove(iam.deactivate_mfa_device().user_name(user).serial_number(serial).send()).await?;
         if serial.starts_with("arn:") && serial.contains(":mfa/") {
-            cx.fence.check().await?;
-            iam.delete_virtual_mfa_device().serial_number(serial).send().await.ignore(cx.known.gone)?;
+            cx.remove(iam.delete_virtual_mfa_device().serial_number(serial).send()).await?;
         }
         attachments.push(format!("MFA device {serial}"));
     }
@@ -78,22 +65,20 @@ async fn sign_in(user: &str, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> 
 }
 
 /// Removes SSH keys, service-specific credentials and signing certificates.
-async fn credentials(user: &str, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
+async fn credentials(user: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let iam = cx.aws.iam();
     let mut attachments = Vec::new();
     let keys = iam.list_ssh_public_keys().user_name(user).into_paginator().items().send().try_collect().await?;
     for key in keys.iter().map(|key| key.ssh_public_key_id()) {
-        cx.fence.check().await?;
-        iam.delete_ssh_public_key().user_name(user).ssh_public_key_id(key).send().await.ignore(cx.known.gone)?;
+        cx.remove(iam.delete_ssh_public_key().user_name(user).ssh_public_key_id(key).send()).await?;
         attachments.push(format!("SSH key {key}"));
     }
     let mut marker = None;
     loop {
         let page = iam.list_service_specific_credentials().user_name(user).set_marker(marker).send().await?;
         for id in page.service_specific_credentials().iter().map(|credential| credential.service_specific_credential_id()) {
-            cx.fence.check().await?;
             let delete = iam.delete_service_specific_credential().user_name(user).service_specific_credential_id(id);
-            delete.send().await.ignore(cx.known.gone)?;
+            cx.remove(delete.send()).await?;
             attachments.push(format!("service credential {id}"));
         }
         marker = page.marker().map(str::to_owned);
@@ -103,9 +88,24 @@ async fn credentials(user: &str, cx: &Cx<'_>) -> Result<Vec<String>, ProviderErr
     }
     let certificates = iam.list_signing_certificates().user_name(user).into_paginator().items().send().try_collect().await?;
     for id in certificates.iter().map(|certificate| certificate.certificate_id()) {
-        cx.fence.check().await?;
-        iam.delete_signing_certificate().user_name(user).certificate_id(id).send().await.ignore(cx.known.gone)?;
+        cx.remove(iam.delete_signing_certificate().user_name(user).certificate_id(id).send()).await?;
         attachments.push(format!("signing certificate {id}"));
     }
     Ok(attachments)
+}
+
+/// Without a user name, IAM searches the keys of the caller, and its not-found error would hide a key that still exists. If
+/// the state does not record the user, Ebb asks IAM.
+pub(crate) async fn access_key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    let iam = cx.aws.iam();
+    let key = r.physical_id.as_str();
+    check_id(!key.is_empty() && key.bytes().all(|b| b.is_ascii_alphanumeric()), "an access key id")?;
+    let user = match r.address("UserName") {
+        Ok(Some(user)) => name(user).to_owned(),
+        Ok(None) | Err(_) => iam.get_access_key_last_used().access_key_id(key).send().await?.user_name.unwrap_or_default(),
+    };
+    if user.is_empty() {
+        return Err(ProviderError::skip(Code::MissingAddress, "neither the state nor IAM knows the access key's user"));
+    }
+    iam.delete_access_key().user_name(user).access_key_id(key).send().await.deleted()
 }

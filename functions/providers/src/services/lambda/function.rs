@@ -1,32 +1,25 @@
 //! Functions. Ebb first removes a function from its VPC, so that Lambda starts to delete the function's network interfaces.
 //! The deletes of subnets and security groups wait for the rest of them.
 
-use std::time::Duration;
-
 use aws_sdk_lambda::types::{LastUpdateStatus, VpcConfig};
-use ebb_core::{Millis, Progress, Resource};
-use serde_json::{Value, json};
 
 use super::{FunctionName, not_deleted};
-use crate::call::{CallError, DeleteResult, ProviderError};
-use crate::{Cx, callback_context};
+use crate::prelude::*;
 
 const FIRST_POLL: Duration = Duration::from_secs(2);
 const CALLBACK_DELAY: Duration = Duration::from_secs(10);
 /// After this time Ebb deletes the function anyway. The worst result is that Lambda's interfaces stay longer.
 const MAX_DETACH_TIME: Millis = 600_000;
+const DETACHED_AT: &str = "detached";
 
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     // With a qualifier, AWS would only delete that version and keep the function.
     let name = FunctionName::parse(&r.physical_id, cx.aws.region())?.function;
     if is_in_vpc(r) && !is_detached(name, cx).await? {
-        let callback_delay = if detached_at(cx).is_none() { FIRST_POLL } else { CALLBACK_DELAY };
-        let since = detached_at(cx).unwrap_or_else(|| cx.clock.now());
-        return Ok(Progress::in_progress_with(
-            callback_delay,
-            "Lambda is removing the function from its VPC",
-            json!({ "detached": since }),
-        ));
+        let since = callback_context::number(cx, DETACHED_AT);
+        let callback_delay = if since.is_none() { FIRST_POLL } else { CALLBACK_DELAY };
+        let context = json!({ DETACHED_AT: since.unwrap_or(cx.clock.now()) });
+        return Ok(Progress::in_progress_with(callback_delay, "Lambda is removing the function from its VPC", context));
     }
     cx.fence.check().await?;
     cx.aws.lambda().delete_function().function_name(name).send().await.map_err(|error| not_deleted(error, cx))?;
@@ -38,15 +31,11 @@ fn is_in_vpc(r: &Resource) -> bool {
     subnets.is_some_and(|subnets| !subnets.is_empty())
 }
 
-fn detached_at(cx: &Cx<'_>) -> Option<Millis> {
-    callback_context::get(cx, "detached")?.as_u64()
-}
-
 /// Whether Ebb can delete the function now. A delete during the update would stop the removal from the VPC.
-async fn is_detached(name: &str, cx: &Cx<'_>) -> Result<bool, ProviderError> {
+async fn is_detached(name: &str, cx: &Cx<'_>) -> Result<bool> {
     let lambda = cx.aws.lambda();
     let in_progress = |status: Option<&LastUpdateStatus>| status == Some(&LastUpdateStatus::InProgress);
-    if let Some(since) = detached_at(cx) {
+    if let Some(since) = callback_context::number(cx, DETACHED_AT) {
         if cx.clock.now().saturating_sub(since) >= MAX_DETACH_TIME {
             return Ok(true);
         }

@@ -1,18 +1,15 @@
 //! Lambda: functions and their parts. The state identifies a function by its name, a partial ARN or a whole ARN, with or
 //! without a qualifier. Without the right qualifier, a delete would remove the whole function.
 
-pub(super) mod event_source_mapping;
 pub(super) mod function;
 mod name;
 pub(super) mod parts;
 #[cfg(test)]
 mod tests;
 
-use crate::Cx;
-use crate::call::CallError;
-use crate::classify::is_in_use;
-
 use name::FunctionName;
+
+use crate::prelude::*;
 
 /// What uses a function with replicas, and what to do if the replicas stay too long.
 const REPLICAS: &str = "its replicas at CloudFront's edge locations, which AWS deletes some hours after the function's last \

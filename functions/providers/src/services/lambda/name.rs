@@ -1,28 +1,24 @@
 //! The forms in which a state identifies a function.
 
-use ebb_core::{Code, DeleteError};
-
-use crate::call::ProviderError;
+use crate::arn::check_region;
+use crate::prelude::*;
 
 /// A function's name for the API, and the version or alias that the recorded name contained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct FunctionName<'a> {
     /// The name, partial ARN or ARN, without a qualifier.
     pub(super) function: &'a str,
-    /// The version or alias.
     pub(super) qualifier: Option<&'a str>,
 }
 
 impl<'a> FunctionName<'a> {
     /// Reads `text` for calls in `region`. A function of another region is an error: this region would answer "not found",
     /// which would count as deleted.
-    pub(super) fn parse(text: &'a str, region: &str) -> Result<Self, ProviderError> {
+    pub(super) fn parse(text: &'a str, region: &str) -> Result<Self> {
         let malformed = || ProviderError::malformed_id("a function's name or ARN");
         let parts: Vec<&str> = text.split(':').collect();
-        if parts.iter().any(|part| part.is_empty()) {
-            return Err(malformed());
-        }
         let qualifier = match parts[..] {
+            _ if parts.contains(&"") => return Err(malformed()),
             ["arn", _, "lambda", arn_region, _, "function", _, ref rest @ ..] if rest.len() < 2 => {
                 check_region(arn_region, region)?;
                 rest.first().copied()
@@ -31,24 +27,9 @@ impl<'a> FunctionName<'a> {
             [name, ref rest @ ..] if name != "arn" && rest.len() < 2 => rest.first().copied(),
             _ => return Err(malformed()),
         };
-        let function = match qualifier {
-            Some(qualifier) => &text[..text.len() - qualifier.len() - 1],
-            None => text,
-        };
+        let function = qualifier.map_or(text, |qualifier| &text[..text.len() - qualifier.len() - 1]);
         Ok(FunctionName { function, qualifier })
     }
-}
-
-/// Refuses an ARN of another region.
-pub(super) fn check_region(arn_region: &str, region: &str) -> Result<(), ProviderError> {
-    if arn_region == region {
-        return Ok(());
-    }
-    Err(DeleteError::fatal(
-        Code::WrongRegion,
-        format!("the recorded ARN is in {}, but the stack is in {region}", ebb_core::text::ascii(arn_region)),
-    )
-    .into())
 }
 
 #[cfg(test)]

@@ -1,18 +1,10 @@
 //! How Ebb deletes a database: it removes the database from its global cluster, deletes it with a final snapshot, and polls
 //! until it does not exist. Every call reads the database first, so that Ebb sends no second delete.
 
-use std::time::Duration;
-
-use ebb_core::{CallbackContext, Code, Current, DeleteError, ErrorKind, Progress, Resource};
-use serde_json::json;
-
 use super::global;
 use super::kind::{Database, Kind, SNAPSHOT_EXISTS};
-use crate::call::{CallError, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
 use crate::final_snapshot::{self, LONGEST};
-use crate::services::on;
-use crate::{Cx, callback_context};
+use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(30);
 const DELETING: &str = "the database is being deleted";
@@ -21,7 +13,8 @@ const REPLICA: &str = "replica";
 const NO_SNAPSHOT: &str =
     "the database was a read replica: AWS takes no final snapshot of a replica, and its source has the data";
 
-pub(super) async fn delete(kind: &'static Kind, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    let kind = Kind::of(r);
     let id = kind.id(r, cx)?;
     let Some(database) = kind.find(id, cx).await? else {
         return Ok(match callback_context::get(cx, REPLICA) {
@@ -50,14 +43,11 @@ pub(super) async fn delete(kind: &'static Kind, r: &Resource, cx: &Cx<'_>) -> De
     // The data of a member belongs to its cluster, and AWS rejects a snapshot of a member or a read replica. AWS decides
     // whether an instance is a member, because the state may be out of date.
     if !r.snapshot || database.member || database.replica {
-        let progress = send_delete(kind, r, None, &database, cx).await?;
-        return Ok(match progress {
-            Progress::InProgress { callback_delay, message, context } if r.snapshot && database.replica => {
-                let context = CallbackContext { provider: Some(json!({ REPLICA: true })), ..context };
-                Progress::InProgress { callback_delay, message, context }
-            }
-            progress => progress,
-        });
+        let mut progress = send_delete(kind, r, None, &database, cx).await?;
+        if let Progress::InProgress { context, .. } = &mut progress {
+            context.provider = (r.snapshot && database.replica).then(|| json!({ REPLICA: true }));
+        }
+        return Ok(progress);
     }
     match final_snapshot::planned(cx) {
         None => Ok(final_snapshot::plan(id, LONGEST, cx)),
@@ -65,13 +55,7 @@ pub(super) async fn delete(kind: &'static Kind, r: &Resource, cx: &Cx<'_>) -> De
     }
 }
 
-async fn send_delete(
-    kind: &'static Kind,
-    r: &Resource,
-    snapshot: Option<&str>,
-    database: &Database,
-    cx: &Cx<'_>,
-) -> DeleteResult {
+async fn send_delete(kind: &Kind, r: &Resource, snapshot: Option<&str>, database: &Database, cx: &Cx<'_>) -> DeleteResult {
     let id = kind.id(r, cx)?;
     cx.fence.check().await?;
     match kind.delete(id, snapshot, r, cx).await {
@@ -86,12 +70,19 @@ async fn send_delete(
     }
 }
 
-pub(super) async fn current(kind: &'static Kind, r: &Resource, cx: &Cx<'_>) -> Result<Current, ProviderError> {
+pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
+    let kind = Kind::of(r);
     Ok(Current::created(kind.find(kind.id(r, cx)?, cx).await?.and_then(|database| database.created_at)))
 }
 
 /// Nothing protects a database that is being deleted.
-pub(super) async fn protection(kind: &'static Kind, r: &Resource, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
+    let kind = Kind::of(r);
     let database = kind.find(kind.id(r, cx)?, cx).await?;
     Ok(on(database.is_some_and(|database| database.protected && !database.deleting)))
+}
+
+pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
+    let kind = Kind::of(r);
+    Ok(kind.protect(kind.id(r, cx)?, to.is_some(), cx).await?)
 }

@@ -2,46 +2,30 @@
 
 use aws_sdk_rds::types::{DbCluster, DbInstance, Filter};
 use ebb_core::final_snapshot::keeps_backups;
-use ebb_core::{Millis, Resource};
 
-use crate::Cx;
-use crate::arn::{Arn, same_region};
-use crate::call::{CallError, CallResult, ProviderError, millis};
+use crate::prelude::*;
 
-/// One type of database.
 pub(super) struct Kind {
-    /// Whether it is a cluster or an instance.
     pub(super) cluster: bool,
     /// The engine of all databases of this family. The families share their names, so a database with the same name and
     /// another engine is another database.
     engine: Option<&'static str>,
     /// Whether Ebb removes the cluster from its global cluster first.
     pub(super) global: bool,
-    /// Whether the delete has parameters for a final snapshot.
     snapshot_parameters: bool,
 }
 
 const CLUSTER: Kind = Kind { cluster: true, engine: None, global: false, snapshot_parameters: true };
 const INSTANCE: Kind = Kind { cluster: false, ..CLUSTER };
 
-const RDS_CLUSTER: Kind = Kind { global: true, ..CLUSTER };
-const RDS_INSTANCE: Kind = INSTANCE;
-const DOCDB_CLUSTER: Kind = Kind { engine: Some("docdb"), ..CLUSTER };
-const DOCDB_INSTANCE: Kind = Kind { engine: Some("docdb"), snapshot_parameters: false, ..INSTANCE };
-const NEPTUNE_CLUSTER: Kind = Kind { engine: Some("neptune"), ..CLUSTER };
-const NEPTUNE_INSTANCE: Kind = Kind { engine: Some("neptune"), ..INSTANCE };
-
-/// The errors that say that a snapshot with this name exists.
 pub(super) const SNAPSHOT_EXISTS: [&str; 2] = ["DBClusterSnapshotAlreadyExistsFault", "DBSnapshotAlreadyExists"];
 
-/// A database as AWS describes it.
 pub(super) struct Database {
     pub(super) created_at: Option<Millis>,
     pub(super) deleting: bool,
     pub(super) protected: bool,
     /// What may use the database: the members of a cluster, or the read replicas of an instance.
     pub(super) dependents: Vec<String>,
-    /// The cluster's global cluster.
     pub(super) global: Option<String>,
     /// The instance is a member of a cluster, which has its data.
     pub(super) member: bool,
@@ -52,27 +36,18 @@ pub(super) struct Database {
 impl Kind {
     pub(super) fn of(r: &Resource) -> &'static Kind {
         match r.resource_type.as_str() {
-            "AWS::DocDB::DBCluster" => &DOCDB_CLUSTER,
-            "AWS::DocDB::DBInstance" => &DOCDB_INSTANCE,
-            "AWS::Neptune::DBCluster" => &NEPTUNE_CLUSTER,
-            "AWS::Neptune::DBInstance" => &NEPTUNE_INSTANCE,
-            "AWS::RDS::DBCluster" => &RDS_CLUSTER,
-            _ => &RDS_INSTANCE,
+            "AWS::DocDB::DBCluster" => &Kind { engine: Some("docdb"), ..CLUSTER },
+            "AWS::DocDB::DBInstance" => &Kind { engine: Some("docdb"), snapshot_parameters: false, ..INSTANCE },
+            "AWS::Neptune::DBCluster" => &Kind { engine: Some("neptune"), ..CLUSTER },
+            "AWS::Neptune::DBInstance" => &Kind { engine: Some("neptune"), ..INSTANCE },
+            "AWS::RDS::DBCluster" => &Kind { global: true, ..CLUSTER },
+            _ => &INSTANCE,
         }
     }
 
-    /// The identifier in a recorded id that may be an ARN.
-    pub(super) fn id<'r>(&self, r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str, ProviderError> {
-        let (kind, expected) = match self.cluster {
-            true => ("cluster:", "a cluster identifier or its ARN"),
-            false => ("db:", "an instance identifier or its ARN"),
-        };
-        same_region(&r.physical_id, cx)?;
-        let id = match Arn::parse(&r.physical_id) {
-            Some(arn) => arn.resource.strip_prefix(kind).unwrap_or_default(),
-            None => &r.physical_id,
-        };
-        if id.is_empty() || id.contains(':') { Err(ProviderError::malformed_id(expected)) } else { Ok(id) }
+    pub(super) fn id<'r>(&self, r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
+        let id = name_of(r, if self.cluster { "cluster:" } else { "db:" }, cx)?;
+        if id.contains(':') { Err(ProviderError::malformed_id("an identifier or its ARN")) } else { Ok(id) }
     }
 
     fn has_engine(&self, engine: Option<&str>) -> bool {
@@ -83,8 +58,7 @@ impl Kind {
         self.engine.map(|engine| vec![Filter::builder().name("engine").values(engine).build()])
     }
 
-    /// The database of this family with this identifier, if it exists.
-    pub(super) async fn find(&self, id: &str, cx: &Cx<'_>) -> Result<Option<Database>, ProviderError> {
+    pub(super) async fn find(&self, id: &str, cx: &Cx<'_>) -> Result<Option<Database>> {
         let gone = cx.known.gone;
         if self.cluster {
             let call = cx.aws.rds().describe_db_clusters().db_cluster_identifier(id).set_filters(self.filters());
@@ -125,11 +99,6 @@ impl Kind {
         }
         Ok(())
     }
-}
-
-/// Identifiers are not case-sensitive.
-pub(super) fn is_same(theirs: Option<&str>, ours: &str) -> bool {
-    theirs.is_some_and(|theirs| theirs.eq_ignore_ascii_case(ours))
 }
 
 fn cluster(c: &DbCluster) -> Database {

@@ -1,17 +1,8 @@
 //! Proxies and their endpoints. AWS deletes the endpoints and the target group of a proxy with it.
 
-use std::time::Duration;
-
 use aws_sdk_rds::types::{DbProxy, DbProxyEndpoint, DbProxyEndpointStatus, DbProxyStatus};
-use ebb_core::{Progress, Resource};
 
-use super::kind::is_same;
-use crate::Cx;
-use crate::arn::{Arn, same_region};
-use crate::call::{CallResult, DeleteResult, ProviderError};
-
-const NO_PROXY: &[&str] = &["DBProxyNotFoundFault"];
-const NO_ENDPOINT: &[&str] = &["DBProxyEndpointNotFoundFault", "DBProxyNotFoundFault"];
+use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(15);
 
@@ -26,17 +17,15 @@ pub(crate) async fn proxy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 /// Finds the proxy by its name. An ARN contains another id, so Ebb searches it in the list of all proxies.
-async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<DbProxy>, ProviderError> {
+async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<DbProxy>> {
     let id = r.physical_id.as_str();
     same_region(id, cx)?;
     let Some(arn) = Arn::parse(id) else {
-        let answer = cx.aws.rds().describe_db_proxies().db_proxy_name(id).send().await.ignore(NO_PROXY)?;
+        let answer = cx.aws.rds().describe_db_proxies().db_proxy_name(id).send().await.ignore(cx.known.gone)?;
         let found = answer.and_then(|a| a.db_proxies).unwrap_or_default();
         return Ok(found.into_iter().find(|p| is_same(p.db_proxy_name(), id)));
     };
-    if !arn.resource.starts_with("db-proxy:") {
-        return Err(ProviderError::malformed_id("a proxy name or its ARN"));
-    }
+    check_id(arn.resource.starts_with("db-proxy:"), "a proxy name or its ARN")?;
     let all = cx.aws.rds().describe_db_proxies().into_paginator().items().send().try_collect().await?;
     Ok(all.into_iter().find(|p| p.db_proxy_arn() == Some(id)))
 }
@@ -44,7 +33,7 @@ async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<DbProxy>, ProviderErro
 pub(crate) async fn endpoint(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = r.physical_id.as_str();
     let call = cx.aws.rds().describe_db_proxy_endpoints().db_proxy_endpoint_name(id);
-    let found = call.send().await.ignore(NO_ENDPOINT)?.and_then(|a| a.db_proxy_endpoints).unwrap_or_default();
+    let found = call.send().await.ignore(cx.known.gone)?.and_then(|a| a.db_proxy_endpoints).unwrap_or_default();
     let ours = |e: &&DbProxyEndpoint| is_same(e.db_proxy_endpoint_name(), id);
     let Some(found_proxy) = found.iter().find(ours) else { return Ok(Progress::AlreadyGone) };
     if found_proxy.status() != Some(&DbProxyEndpointStatus::Deleting) {
@@ -58,4 +47,54 @@ pub(crate) async fn endpoint(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         cx.aws.rds().delete_db_proxy_endpoint().db_proxy_endpoint_name(id).send().await?;
     }
     Ok(cx.requested(CALLBACK_DELAY, "the endpoint is being deleted"))
+}
+
+const NO_TARGET: &str = "DBProxyTargetNotFoundFault";
+
+/// A target group is part of its proxy, so Ebb only deregisters the targets.
+pub(crate) async fn target_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    let proxy = required(r, "DBProxyName")?;
+    let group = r.address("TargetGroupName")?.unwrap_or("default");
+    let clusters = targets(r, "DBClusterIdentifiers")?;
+    let instances = targets(r, "DBInstanceIdentifiers")?;
+    if clusters.is_empty() && instances.is_empty() {
+        return Ok(Progress::DELETED);
+    }
+    let deregister = || cx.aws.rds().deregister_db_proxy_targets().db_proxy_name(proxy).target_group_name(group);
+    let all = deregister().set_db_cluster_identifiers(list(&clusters)).set_db_instance_identifiers(list(&instances));
+    match all.send().await.map_err(CallError::from) {
+        Ok(_) => return Ok(Progress::DELETED),
+        // If one target is missing, the call fails for all of them.
+        Err(call) if call.is(&[NO_TARGET]) && clusters.len() + instances.len() > 1 => {}
+        Err(call) => return Err(call.into()),
+    }
+    let mut found = false;
+    let each = clusters.iter().map(|c| deregister().db_cluster_identifiers(c));
+    for one in each.chain(instances.iter().map(|i| deregister().db_instance_identifiers(i))) {
+        if !cx.has_time() {
+            return Ok(Progress::in_progress(Duration::ZERO, "Ebb is deregistering the targets one by one"));
+        }
+        cx.fence.check().await?;
+        found |= one.send().await.ignore(&[NO_TARGET])?.is_some();
+    }
+    Ok(Progress::gone(!found))
+}
+
+/// `None` if there are no targets: AWS treats an empty list as a parameter.
+fn list(targets: &[String]) -> Option<Vec<String>> {
+    (!targets.is_empty()).then(|| targets.to_vec())
+}
+
+fn targets(r: &Resource, property: &str) -> Result<Vec<String>> {
+    let recorded = match r.properties.get(property) {
+        None | Some(Value::Null) => return Ok(Vec::new()),
+        Some(Value::Array(targets)) => targets,
+        Some(_) => return Err(ProviderError::missing(property)),
+    };
+    let one = |target: &Value| match target.as_str() {
+        Some(id) if is_masked(id) => Err(Masked { property: property.to_owned() }.into()),
+        Some(id) if !id.is_empty() => Ok(id.to_owned()),
+        _ => Err(ProviderError::missing(property)),
+    };
+    recorded.iter().map(one).collect()
 }

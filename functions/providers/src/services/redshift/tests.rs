@@ -1,7 +1,6 @@
 //! Ebb takes the snapshot first and waits until the cluster is available again. Then Cloud Control deletes it.
 
-use ebb_core::ports::provider::ProvisionedBy;
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_core::{Code, ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, in_progress};

@@ -2,23 +2,19 @@
 //! stack does not own only if the request sets `deleteData`. Without it, Ebb changes nothing in the zone. Records that validate a
 //! certificate hold nothing: AWS adds them and leaves them behind.
 
-use std::time::Duration;
-
 use aws_sdk_route53::types::{AcceleratedRecoveryStatus, HostedZone, ResourceRecordSet, RrType};
-use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Progress, Reason, Resource};
+use ebb_core::text;
 
 use super::{bare, batches, delete_sets, name, zone_id};
-use crate::call::{CallError, DeleteResult, ProviderError};
-use crate::{Cx, contents};
+use crate::prelude::*;
 
-/// The number of records that a refusal names.
 const NAMED: usize = 5;
 
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = zone_id(r)?;
     let zone = get(id, cx).await?;
     if let Some(reason) = managed(&zone) {
-        return Err(DeleteError::fatal(Code::DataGuard, reason).into());
+        return Err(ProviderError::refuse(Code::DataGuard, reason));
     }
     let mut foreign = foreign(id, &zone, cx).await?;
     refuse_data(&foreign, cx)?;
@@ -45,7 +41,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
-async fn get(id: &str, cx: &Cx<'_>) -> Result<HostedZone, ProviderError> {
+async fn get(id: &str, cx: &Cx<'_>) -> Result<HostedZone> {
     let found = cx.aws.route53().get_hosted_zone().id(id).send().await?.hosted_zone;
     found.ok_or_else(|| ProviderError::invalid_response("Route 53 answered without a hosted zone"))
 }
@@ -57,7 +53,7 @@ fn managed(zone: &HostedZone) -> Option<String> {
 }
 
 /// The first page of the zone's records, without its own NS and SOA records.
-async fn foreign(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<Vec<ResourceRecordSet>, ProviderError> {
+async fn foreign(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<Vec<ResourceRecordSet>> {
     let page = cx.aws.route53().list_resource_record_sets().hosted_zone_id(id).send().await?;
     Ok(page.resource_record_sets.into_iter().filter(|set| !is_apex(set, zone)).collect())
 }
@@ -66,32 +62,29 @@ fn is_apex(set: &ResourceRecordSet, zone: &HostedZone) -> bool {
     matches!(set.r#type, RrType::Ns | RrType::Soa) && name::same(&set.name, &zone.name)
 }
 
-/// Refuses records that belong to someone else, and names them.
-fn refuse_data(foreign: &[ResourceRecordSet], cx: &Cx<'_>) -> Result<(), ProviderError> {
+fn refuse_data(foreign: &[ResourceRecordSet], cx: &Cx<'_>) -> Result<()> {
     let data: Vec<String> =
         foreign.iter().filter(|set| !validates(set)).map(|set| format!("{} {}", set.r#type.as_str(), set.name)).collect();
     if data.is_empty() || cx.run.options.delete_data {
         return Ok(());
     }
-    let more = data.len().saturating_sub(NAMED);
-    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+    let data = text::first(&data, NAMED, ", ");
     let message = format!(
-        "the hosted zone has records that the stack does not own ({}{more}): delete them, or set deleteData in the request",
-        data[..data.len().min(NAMED)].join(", ")
+        "the hosted zone has records that the stack does not own ({data}): delete them, or set deleteData in the request"
     );
-    Err(DeleteError::fatal(Code::DataGuard, message).into())
+    Err(ProviderError::refuse(Code::DataGuard, message))
 }
 
 /// Accelerated recovery must be off, and switching it takes minutes. Until then this is an error that passes. Its time limit
 /// counts from the first error.
-async fn disable_recovery(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<(), ProviderError> {
+async fn disable_recovery(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<()> {
     use AcceleratedRecoveryStatus as S;
     match zone.features().and_then(|features| features.accelerated_recovery_status()) {
         None | Some(S::Disabled) => return Ok(()),
         Some(status @ (S::EnableFailed | S::DisableFailed)) => {
             let message =
                 format!("accelerated recovery of the hosted zone is {}: switch it off in Route 53 first", status.as_str());
-            return Err(DeleteError::fatal(Code::Guarded, message).into());
+            return Err(ProviderError::refuse(Code::Guarded, message));
         }
         Some(S::Enabled) => {
             cx.fence.check().await?;
@@ -108,22 +101,12 @@ async fn disable_recovery(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<()
 }
 
 /// An error of the query logs does not stop the delete, because AWS can delete a zone that still has them.
-async fn stop_query_logs(id: &str, cx: &Cx<'_>) -> Result<(), ProviderError> {
+async fn stop_query_logs(id: &str, cx: &Cx<'_>) -> Result<()> {
     let list = cx.aws.route53().list_query_logging_configs().hosted_zone_id(id).into_paginator().items();
-    let configs = match list.send().try_collect().await {
-        Ok(configs) => configs,
-        Err(error) => {
-            tracing::warn!(code = CallError::from(error).code, "the hosted zone's query logs could not be listed");
-            return Ok(());
-        }
-    };
+    let configs = list.send().try_collect().await.best_effort()?.unwrap_or_default();
     for config in configs.iter().filter(|config| bare(&config.hosted_zone_id) == id) {
         cx.fence.check().await?;
-        match cx.aws.route53().delete_query_logging_config().id(&config.id).send().await.map_err(CallError::from) {
-            Ok(_) => {}
-            Err(call) if call.fence_closed => return Err(call.into()),
-            Err(call) => tracing::warn!(code = call.code, "the hosted zone's query logs could not be stopped"),
-        }
+        cx.aws.route53().delete_query_logging_config().id(&config.id).send().await.best_effort()?;
     }
     Ok(())
 }
@@ -137,11 +120,11 @@ async fn is_signing(id: &str, cx: &Cx<'_>) -> bool {
 /// Refuses a signed zone before Ebb deletes its records, because AWS would keep the zone.
 fn signed() -> ProviderError {
     let message = "DNSSEC signing of the hosted zone is on: switch it off and delete its key-signing keys, then tear down again";
-    DeleteError::fatal(Code::DataGuard, message).into()
+    ProviderError::refuse(Code::DataGuard, message)
 }
 
 /// The stack's own records are still in the zone, so the check only counts them.
-pub(crate) async fn preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight, ProviderError> {
+pub(crate) async fn preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     let id = zone_id(r)?;
     let zone = get(id, cx).await?;
     if let Some(message) = managed(&zone) {

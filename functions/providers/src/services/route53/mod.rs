@@ -11,20 +11,15 @@ use aws_sdk_route53::error::SdkError;
 use aws_sdk_route53::operation::change_resource_record_sets::ChangeResourceRecordSetsError;
 use aws_sdk_route53::types::{Change, ChangeAction, ChangeBatch, ResourceRecordSet};
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
-use ebb_core::Resource;
 
-use crate::Cx;
-use crate::call::{CallError, ProviderError};
-
-use crate::ids::{fits_path, physical_id};
+use crate::prelude::*;
 
 /// A zone's id without Route 53's path before it.
 fn bare(zone: &str) -> &str {
     zone.strip_prefix("/hostedzone/").unwrap_or(zone)
 }
 
-/// The recorded id of a hosted zone.
-fn zone_id(r: &Resource) -> Result<&str, ProviderError> {
+fn zone_id(r: &Resource) -> Result<&str> {
     let zone = bare(physical_id(r, "a hosted zone id")?);
     if fits_path(zone) { Ok(zone) } else { Err(ProviderError::malformed_id("a hosted zone id")) }
 }
@@ -53,7 +48,7 @@ fn batches(sets: Vec<ResourceRecordSet>) -> Vec<Vec<ResourceRecordSet>> {
 }
 
 /// Deletes `sets` in one batch: all of them or none.
-async fn delete_sets(zone: &str, sets: Vec<ResourceRecordSet>, cx: &Cx<'_>) -> Result<(), ProviderError> {
+async fn delete_sets(zone: &str, sets: Vec<ResourceRecordSet>, cx: &Cx<'_>) -> Result<()> {
     let odd = |_| ProviderError::invalid_response("Route 53 listed a record that cannot be sent back");
     let change = |set| Change::builder().action(ChangeAction::Delete).resource_record_set(set).build();
     let changes = sets.into_iter().map(change).collect::<Result<_, _>>().map_err(odd)?;

@@ -7,10 +7,7 @@ pub(super) fn plain(name: &str) -> Vec<u8> {
     let mut plain = Vec::with_capacity(bytes.len());
     let mut at = 0;
     while at < bytes.len() {
-        let (byte, length) = match octal(&bytes[at..]) {
-            Some(byte) => (byte, 4),
-            None => (bytes[at], 1),
-        };
+        let (byte, length) = octal(&bytes[at..]).map_or((bytes[at], 1), |byte| (byte, 4));
         plain.push(byte.to_ascii_lowercase());
         at += length;
     }
@@ -24,7 +21,6 @@ fn octal(bytes: &[u8]) -> Option<u8> {
     u8::from_str_radix(digits, 8).ok()
 }
 
-/// Whether two texts are the same name.
 pub(super) fn same(a: &str, b: &str) -> bool {
     plain(a) == plain(b)
 }

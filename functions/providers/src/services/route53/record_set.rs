@@ -2,16 +2,10 @@
 //! stays, Ebb leaves a record that someone has pointed elsewhere.
 
 use aws_sdk_route53::types::{ResourceRecordSet, RrType};
-use ebb_core::ports::provider::{Masked, is_masked};
-use ebb_core::{Code, Current, DeleteError, Progress, Resource};
-use serde_json::{Value, json};
 
 use super::{bare, delete_sets, name};
-use crate::Cx;
-use crate::call::{DeleteResult, ProviderError};
-use crate::ids::fits_path;
+use crate::prelude::*;
 
-/// A record from its properties, and its zone by id or by name.
 struct Address<'r> {
     zone: Zone<'r>,
     name: &'r str,
@@ -28,19 +22,16 @@ enum Zone<'r> {
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let record = address(r)?;
     let zone = match record.zone {
-        Zone::Id(id) => id.to_owned(),
-        Zone::Name(name) => match zone_named(name, cx).await? {
-            Some(id) => id,
-            None => return Ok(Progress::AlreadyGone),
-        },
+        Zone::Id(id) => Some(id.to_owned()),
+        Zone::Name(name) => zone_named(name, cx).await?,
     };
+    let Some(zone) = zone else { return Ok(Progress::AlreadyGone) };
     let Some(set) = current_set(&zone, &record, cx).await? else { return Ok(Progress::AlreadyGone) };
     current(&set).check(r, cx.ctx)?;
     delete_sets(&zone, vec![set], cx).await?;
     Ok(Progress::DELETED)
 }
 
-/// What the record points to.
 fn current(set: &ResourceRecordSet) -> Current {
     let alias = set.alias_target().map(|target| {
         json!({
@@ -55,14 +46,12 @@ fn current(set: &ResourceRecordSet) -> Current {
 
 /// In an id `zone|name|type`, the zone is before the first `|` if the rest matches the properties, because a name may contain
 /// `|`. Otherwise the zone comes from the properties.
-fn address(r: &Resource) -> Result<Address<'_>, ProviderError> {
-    if is_masked(&r.physical_id) {
-        return Err(Masked { property: "physicalId".into() }.into());
-    }
+fn address(r: &Resource) -> Result<Address<'_>> {
+    let id = unmasked_id(r)?;
     let malformed = || ProviderError::unreadable_id("hostedZoneId|name|type, with Name and Type recorded");
     let (Some(name), Some(kind)) = (r.address("Name")?, r.address("Type")?) else { return Err(malformed()) };
     let identifier = identifier(r)?;
-    let in_id = r.physical_id.split_once('|').and_then(|(zone, rest)| {
+    let in_id = id.split_once('|').and_then(|(zone, rest)| {
         let (named, typed) = rest.rsplit_once('|')?;
         (name::same(named, name) && typed.eq_ignore_ascii_case(kind)).then_some(zone)
     });
@@ -81,19 +70,19 @@ fn address(r: &Resource) -> Result<Address<'_>, ProviderError> {
 }
 
 /// An unusable SetIdentifier must not mean the record set without one.
-fn identifier(r: &Resource) -> Result<Option<&str>, ProviderError> {
+fn identifier(r: &Resource) -> Result<Option<&str>> {
     match r.properties.get("SetIdentifier") {
         None | Some(Value::Null | Value::String(_)) => Ok(r.address("SetIdentifier")?),
         Some(_) => {
             let message = "the recorded SetIdentifier is not a string: no delete issued";
-            Err(DeleteError::fatal(Code::MalformedPhysicalId, message).into())
+            Err(ProviderError::refuse(Code::MalformedPhysicalId, message))
         }
     }
 }
 
 /// The id of the only zone with this name; `None` if there is none. The name in the call is the start of the list, not a
 /// filter, so Ebb reads until a later name appears.
-async fn zone_named(wanted: &str, cx: &Cx<'_>) -> Result<Option<String>, ProviderError> {
+async fn zone_named(wanted: &str, cx: &Cx<'_>) -> Result<Option<String>> {
     let list = || cx.aws.route53().list_hosted_zones_by_name().max_items(5);
     let mut call = list().dns_name(name::written(wanted));
     let mut found = Vec::new();
@@ -103,7 +92,7 @@ async fn zone_named(wanted: &str, cx: &Cx<'_>) -> Result<Option<String>, Provide
         found.extend(page.hosted_zones.into_iter().filter(|zone| name::same(&zone.name, wanted)).map(|zone| zone.id));
         if found.len() > 1 {
             let message = "several hosted zones have the recorded HostedZoneName: Ebb does not guess, so no delete issued";
-            return Err(DeleteError::fatal(Code::MissingAddress, message).into());
+            return Err(ProviderError::refuse(Code::MissingAddress, message));
         }
         match (page.next_dns_name, page.next_hosted_zone_id) {
             (Some(next), Some(id)) if page.is_truncated && !later => call = list().dns_name(next).hosted_zone_id(id),
@@ -113,7 +102,7 @@ async fn zone_named(wanted: &str, cx: &Cx<'_>) -> Result<Option<String>, Provide
 }
 
 /// The current record set. `None` if the list continues after its position.
-async fn current_set(zone: &str, record: &Address<'_>, cx: &Cx<'_>) -> Result<Option<ResourceRecordSet>, ProviderError> {
+async fn current_set(zone: &str, record: &Address<'_>, cx: &Cx<'_>) -> Result<Option<ResourceRecordSet>> {
     let list = || cx.aws.route53().list_resource_record_sets().hosted_zone_id(zone).max_items(100);
     let mut call = list().start_record_name(name::written(record.name)).start_record_type(RrType::from(record.kind));
     loop {
@@ -126,14 +115,9 @@ async fn current_set(zone: &str, record: &Address<'_>, cx: &Cx<'_>) -> Result<Op
         if let Some(set) = page.resource_record_sets.into_iter().find(matches) {
             return Ok(Some(set));
         }
-        match page.next_record_name.filter(|next| page.is_truncated && name::order(next) <= name::order(record.name)) {
-            Some(next) => {
-                call = list()
-                    .start_record_name(next)
-                    .set_start_record_type(page.next_record_type)
-                    .set_start_record_identifier(page.next_record_identifier);
-            }
-            None => return Ok(None),
-        }
+        let next = page.next_record_name.filter(|next| page.is_truncated && name::order(next) <= name::order(record.name));
+        let Some(next) = next else { return Ok(None) };
+        call = list().start_record_name(next).set_start_record_type(page.next_record_type);
+        call = call.set_start_record_identifier(page.next_record_identifier);
     }
 }

@@ -1,27 +1,25 @@
 //! Empties a bucket. Ebb deletes a bucket with data only if the bucket's tag or the request allows it. Every call starts at
 //! the beginning of the list, so a killed call loses nothing.
 
-use std::time::Duration;
-
 use aws_sdk_s3::types::{Delete, ObjectIdentifier};
-use ebb_core::ports::provider::is_true;
-use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Progress, Resource};
 use ebb_types::Type;
 use serde::{Deserialize, Serialize};
 
-use crate::call::{CallError, CallResult, DeleteResult, ProviderError};
-use crate::classify::classify;
-use crate::{Cx, callback_context};
+use crate::prelude::*;
 
-/// A general purpose bucket or a directory bucket.
 #[derive(Clone, Copy)]
-pub(crate) struct Bucket<'a> {
-    pub name: &'a str,
+struct Bucket<'a> {
+    name: &'a str,
     /// A directory bucket has no versions, but unfinished uploads keep it from being deleted.
-    pub directory: bool,
+    directory: bool,
 }
 
-impl Bucket<'_> {
+impl<'a> Bucket<'a> {
+    fn of(r: &'a Resource) -> Self {
+        let directory = r.resource_type == "AWS::S3Express::DirectoryBucket";
+        Bucket { name: if directory { &r.physical_id } else { super::name(&r.physical_id) }, directory }
+    }
+
     /// The expected owner of the bucket. Directory buckets answer this header with 501 (S3 API reference, DeleteBucket).
     fn owner(self, cx: &Cx<'_>) -> Option<String> {
         (!self.directory).then(|| cx.run.account.clone())
@@ -33,8 +31,8 @@ const MAX_ROUNDS: u32 = 3;
 
 const NOT_EMPTY: &str = "the bucket is not empty: Ebb deletes its objects only if the stack's bucket has the tag \
                          aws-cdk:auto-delete-objects = true, or if the request sets deleteData";
+const STILL_WRITTEN: &str = "the bucket is not empty: Ebb emptied it, but someone still writes to it";
 
-/// The progress of the emptying.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct Emptying {
     /// DeleteBucket answered that the bucket is not empty.
@@ -43,12 +41,11 @@ struct Emptying {
     rounds: u32,
 }
 
-/// The tag with which CDK allows the emptying.
 const ALLOWED: &str = "aws-cdk:auto-delete-objects";
 
 /// Whether the request or the tag allows it. The state must record the tag, and the bucket must still have it: someone may have
 /// removed it to keep the objects. A masked value does not allow it.
-async fn may_empty(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> Result<bool, ProviderError> {
+async fn may_empty(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     if cx.run.options.delete_data || !is_true(r.tag(ALLOWED)) || bucket.directory {
         return Ok(cx.run.options.delete_data || is_true(r.tag(ALLOWED)));
     }
@@ -58,16 +55,17 @@ async fn may_empty(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> Result<bool
 }
 
 /// Tries the delete first, because most buckets are empty. If it is allowed, empties the bucket and tries again.
-pub(crate) async fn delete(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let mut emptying_state: Emptying = callback_context::read(cx).unwrap_or_default();
-    if !emptying_state.emptying && deleted(bucket, cx).await? {
+pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    let bucket = Bucket::of(r);
+    let mut state: Emptying = callback_context::read(cx).unwrap_or_default();
+    if !state.emptying && deleted(bucket, cx).await? {
         return Ok(Progress::DELETED);
     }
     cx.fence.check().await?;
     if !may_empty(bucket, r, cx).await? {
-        return Err(DeleteError::fatal(Code::DataGuard, NOT_EMPTY).into());
+        return Err(ProviderError::refuse(Code::DataGuard, NOT_EMPTY));
     }
-    emptying_state.emptying = true;
+    state.emptying = true;
     let mut emptied = 0;
     loop {
         cx.fence.check().await?;
@@ -77,7 +75,7 @@ pub(crate) async fn delete(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> Del
             let failures = delete_page(bucket, objects, cx).await?;
             emptied += all.saturating_sub(failures.len());
             if let Some(error) = deciding_error(&failures, cx.known) {
-                return after_errors(error, emptied, emptying_state);
+                return after_errors(error, emptied, state);
             }
         } else if bucket.directory && abort_uploads(bucket.name, cx).await? {
             // The next list shows what is left, whether or not the uploads were aborted.
@@ -86,34 +84,26 @@ pub(crate) async fn delete(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> Del
             if deleted(bucket, cx).await? {
                 return Ok(Progress::DELETED);
             }
-            if emptying_state.rounds >= MAX_ROUNDS {
-                return Err(still_written());
+            if state.rounds >= MAX_ROUNDS {
+                return Err(ProviderError::fatal("BucketNotEmpty", STILL_WRITTEN));
             }
-            emptying_state.rounds += 1;
-            return in_progress(
-                Duration::from_secs(1),
-                "someone wrote to the emptied bucket: Ebb empties it again",
-                emptying_state,
-            );
+            state.rounds += 1;
+            return in_progress(Duration::from_secs(1), "someone wrote to the emptied bucket: Ebb empties it again", state);
         }
         if !cx.has_time() {
-            return in_progress(Duration::ZERO, "Ebb is emptying the bucket", emptying_state);
+            return in_progress(Duration::ZERO, "Ebb is emptying the bucket", state);
         }
     }
 }
 
 /// Whether S3 deleted the bucket; `false` if it is not empty.
-async fn deleted(bucket: Bucket<'_>, cx: &Cx<'_>) -> Result<bool, ProviderError> {
+async fn deleted(bucket: Bucket<'_>, cx: &Cx<'_>) -> Result<bool> {
     let delete = cx.aws.s3().delete_bucket().bucket(bucket.name).set_expected_bucket_owner(bucket.owner(cx));
-    match delete.send().await.map_err(CallError::from) {
-        Ok(_) => Ok(true),
-        Err(call) if call.is(&["BucketNotEmpty"]) => Ok(false),
-        Err(call) => Err(ProviderError::Call(call)),
-    }
+    Ok(delete.send().await.ignore(&["BucketNotEmpty"])?.is_some())
 }
 
 /// The first page of what is in the bucket: versions and delete markers, or the objects of a directory bucket.
-async fn list(bucket: Bucket<'_>, at_most: i32, cx: &Cx<'_>) -> Result<Vec<ObjectIdentifier>, ProviderError> {
+async fn list(bucket: Bucket<'_>, at_most: i32, cx: &Cx<'_>) -> Result<Vec<ObjectIdentifier>> {
     let (listed, objects): (_, Vec<(Option<String>, Option<String>)>) = if bucket.directory {
         let page = cx.aws.s3().list_objects_v2().bucket(bucket.name).max_keys(at_most).send().await?;
         (page.name, page.contents.unwrap_or_default().into_iter().map(|object| (object.key, None)).collect())
@@ -126,18 +116,15 @@ async fn list(bucket: Bucket<'_>, at_most: i32, cx: &Cx<'_>) -> Result<Vec<Objec
     };
     if listed.is_some_and(|listed| listed != bucket.name) {
         let message = "S3 listed the objects of another bucket: Ebb deleted nothing";
-        return Err(DeleteError::fatal(Code::DataGuard, message).into());
+        return Err(ProviderError::refuse(Code::DataGuard, message));
     }
-    objects
-        .into_iter()
-        .map(|(key, version)| ObjectIdentifier::builder().set_key(key).set_version_id(version).build())
-        .collect::<Result<_, _>>()
-        .map_err(|_| DeleteError::fatal(Code::DataGuard, "S3 listed an object without a key").into())
+    let objects =
+        objects.into_iter().map(|(key, version)| ObjectIdentifier::builder().set_key(key).set_version_id(version).build());
+    objects.collect::<Result<_, _>>().map_err(|_| ProviderError::refuse(Code::DataGuard, "S3 listed an object without a key"))
 }
 
-/// Unfinished uploads keep a directory bucket from being deleted. Aborts the first page of them and returns whether there
-/// were any.
-async fn abort_uploads(bucket: &str, cx: &Cx<'_>) -> Result<bool, ProviderError> {
+/// Unfinished uploads keep a directory bucket from being deleted. Aborts one page of them and returns whether there were any.
+async fn abort_uploads(bucket: &str, cx: &Cx<'_>) -> Result<bool> {
     let page = cx.aws.s3().list_multipart_uploads().bucket(bucket).send().await?;
     for upload in page.uploads() {
         cx.fence.check().await?;
@@ -153,7 +140,7 @@ async fn abort_uploads(bucket: &str, cx: &Cx<'_>) -> Result<bool, ProviderError>
 
 /// Deletes one page and returns the errors: a successful answer may contain an error for each key. XML cannot carry some
 /// keys, so Ebb deletes these with separate calls.
-async fn delete_page(bucket: Bucket<'_>, objects: Vec<ObjectIdentifier>, cx: &Cx<'_>) -> Result<Vec<CallError>, ProviderError> {
+async fn delete_page(bucket: Bucket<'_>, objects: Vec<ObjectIdentifier>, cx: &Cx<'_>) -> Result<Vec<CallError>> {
     let (objects, odd): (Vec<_>, Vec<_>) = objects.into_iter().partition(|object| fits_xml(object.key()));
     let mut failures = Vec::new();
     if !objects.is_empty() {
@@ -173,7 +160,7 @@ async fn delete_page(bucket: Bucket<'_>, objects: Vec<ObjectIdentifier>, cx: &Cx
         match delete.set_expected_bucket_owner(bucket.owner(cx)).send().await.map_err(CallError::from) {
             Ok(_) => {}
             Err(call) if call.fence_closed => return Err(call.into()),
-            Err(call) => failures.push(CallError { of_another_resource: true, ..call }),
+            Err(call) => failures.push(call.of_another_resource()),
         }
         if !cx.has_time() {
             break;
@@ -190,38 +177,30 @@ fn fits_xml(key: &str) -> bool {
 /// The error that decides: a final error comes before a passing one.
 fn deciding_error(failures: &[CallError], known: &Type) -> Option<DeleteError> {
     let passes = |error: &DeleteError| matches!(error.kind, ErrorKind::Retry { .. });
-    let mut errors: Vec<DeleteError> = failures.iter().map(|call| classify(call, known)).collect();
-    errors.sort_by_key(passes);
-    errors.into_iter().next()
+    failures.iter().map(|call| classify(call, known)).min_by_key(passes)
 }
 
 /// If an object cannot be deleted now, the next call lists it again. If it can never be deleted, the delete ends.
-fn after_errors(error: DeleteError, emptied: usize, emptying_state: Emptying) -> DeleteResult {
+fn after_errors(error: DeleteError, emptied: usize, state: Emptying) -> DeleteResult {
     match error.kind {
         ErrorKind::Retry { .. } if emptied > 0 => {
-            in_progress(Duration::from_secs(2), "S3 could not delete all objects yet: Ebb tries again", emptying_state)
+            in_progress(Duration::from_secs(2), "S3 could not delete all objects yet: Ebb tries again", state)
         }
         ErrorKind::Retry { .. } => Err(ProviderError::Ours(error)),
-        _ => Err(ProviderError::Ours(DeleteError {
-            message: format!(
-                "an object cannot be deleted (an object lock, MFA delete or the bucket's policy?): {}",
-                error.message
-            ),
-            ..error
-        })),
+        _ => {
+            let why = "an object cannot be deleted (an object lock, MFA delete or the bucket's policy?)";
+            Err(DeleteError { message: format!("{why}: {}", error.message), ..error }.into())
+        }
     }
 }
 
-fn still_written() -> ProviderError {
-    ProviderError::fatal("BucketNotEmpty", "the bucket is not empty: Ebb emptied it, but someone still writes to it")
-}
-
-fn in_progress(callback_delay: Duration, note: &'static str, emptying_state: Emptying) -> DeleteResult {
-    Ok(Progress::in_progress_with(callback_delay, note, serde_json::json!(emptying_state)))
+fn in_progress(callback_delay: Duration, note: &'static str, state: Emptying) -> DeleteResult {
+    Ok(Progress::in_progress_with(callback_delay, note, json!(state)))
 }
 
 /// Refuses under the same conditions as the delete.
-pub(crate) async fn preflight(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> Result<Preflight, ProviderError> {
+pub(crate) async fn preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
+    let bucket = Bucket::of(r);
     if may_empty(bucket, r, cx).await? {
         return Ok(Preflight::Clear);
     }
@@ -229,8 +208,5 @@ pub(crate) async fn preflight(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> 
     if empty && bucket.directory {
         empty = cx.aws.s3().list_multipart_uploads().bucket(bucket.name).max_uploads(1).send().await?.uploads().is_empty();
     }
-    if empty {
-        return Ok(Preflight::Clear);
-    }
-    Ok(Preflight::Refuses { reason: Code::DataGuard, message: NOT_EMPTY.into() })
+    Ok(if empty { Preflight::Clear } else { Preflight::Refuses { reason: Code::DataGuard, message: NOT_EMPTY.into() } })
 }

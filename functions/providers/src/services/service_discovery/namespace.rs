@@ -1,19 +1,11 @@
 //! Namespaces of all three kinds: one call starts an operation, which Ebb polls.
 
-use std::time::Duration;
-
 use aws_sdk_servicediscovery::operation::delete_namespace::DeleteNamespaceError;
 use aws_sdk_servicediscovery::types::{
     FilterCondition, Operation, OperationStatus, OperationType, ServiceFilter, ServiceFilterName,
 };
-use ebb_core::{Progress, Resource};
-use serde_json::json;
 
-use crate::arn::name_of;
-use crate::call::{CallError, CallResult, DeleteResult, ProviderError};
-use crate::classify::is_in_use;
-use crate::dependents::named;
-use crate::{Cx, callback_context};
+use crate::prelude::*;
 
 const OPERATION: &str = "operation";
 
@@ -23,7 +15,7 @@ pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         && let Some(found) = operation_of(operation, cx).await?
     {
         match (&found.status, &found.r#type) {
-            (Some(OperationStatus::Submitted | OperationStatus::Pending), _) => return Ok(in_progress(r, operation, cx)),
+            (Some(OperationStatus::Submitted | OperationStatus::Pending), _) => return Ok(in_progress(r, operation)),
             (Some(OperationStatus::Success), Some(OperationType::DeleteNamespace)) => return Ok(Progress::DELETED),
             (Some(OperationStatus::Fail), Some(OperationType::DeleteNamespace)) => return Err(failed(found)),
             // The operation was another change of the namespace, for which the delete had to wait.
@@ -31,46 +23,33 @@ pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         }
     }
     cx.fence.check().await?;
-    match cx.aws.servicediscovery().delete_namespace().id(id).send().await {
-        Ok(answer) => match answer.operation_id() {
-            Some(operation) => Ok(in_progress(r, operation, cx)),
-            None => Ok(Progress::in_progress(
-                Duration::from_secs(5),
-                "DeleteNamespace answered without an operation: Ebb sends it again",
-            )),
-        },
-        Err(error) => {
-            let running = match error.as_service_error() {
-                Some(DeleteNamespaceError::DuplicateRequest(duplicate)) => duplicate.duplicate_operation_id().map(str::to_owned),
-                _ => None,
-            };
-            if let Some(operation) = running {
-                return Ok(in_progress(r, &operation, cx));
-            }
-            let call = CallError::from(error);
-            if is_in_use(&call, cx.known) {
-                let by = named("services", services_in(id, cx).await);
-                return Err(call.in_use_by(by).into());
-            }
-            Err(call.into())
+    let answer = cx.aws.servicediscovery().delete_namespace().id(id).send().await;
+    let running = match answer.as_ref().map_err(|error| error.as_service_error()) {
+        Ok(answer) => answer.operation_id(),
+        Err(Some(DeleteNamespaceError::DuplicateRequest(duplicate))) => duplicate.duplicate_operation_id(),
+        Err(_) => None,
+    };
+    if let Some(operation) = running {
+        return Ok(in_progress(r, operation));
+    }
+    match answer.in_use(cx)? {
+        Some(call) => Err(call.in_use_by(named("services", services_in(id, cx).await)).into()),
+        None => {
+            Ok(Progress::in_progress(Duration::from_secs(5), "AWS answered without an operation: Ebb sends the delete again"))
         }
     }
 }
 
 /// The operation; `None` if AWS does not know it any more.
-async fn operation_of(operation: &str, cx: &Cx<'_>) -> Result<Option<Operation>, ProviderError> {
+async fn operation_of(operation: &str, cx: &Cx<'_>) -> Result<Option<Operation>> {
     let answer = cx.aws.servicediscovery().get_operation().operation_id(operation).send().await;
     Ok(answer.ignore(&["OperationNotFound"])?.and_then(|answer| answer.operation))
 }
 
 /// With a DNS namespace, AWS also deletes a hosted zone, which takes longer.
-fn in_progress(r: &Resource, operation: &str, cx: &Cx<'_>) -> Progress {
+fn in_progress(r: &Resource, operation: &str) -> Progress {
     let seconds = if r.resource_type == "AWS::ServiceDiscovery::HttpNamespace" { 5 } else { 15 };
-    Progress::in_progress_with(
-        Duration::from_secs(seconds),
-        "the namespace is being deleted",
-        callback_context::with(cx, [(OPERATION, json!(operation))]),
-    )
+    Progress::in_progress_with(Duration::from_secs(seconds), "the namespace is being deleted", json!({ OPERATION: operation }))
 }
 
 fn failed(operation: Operation) -> ProviderError {
@@ -78,13 +57,10 @@ fn failed(operation: Operation) -> ProviderError {
     ProviderError::fatal(operation.error_code.as_deref().unwrap_or("OperationFailed"), message)
 }
 
-async fn services_in(namespace: &str, cx: &Cx<'_>) -> Result<Vec<String>, ProviderError> {
+async fn services_in(namespace: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let filter = ServiceFilter::builder().name(ServiceFilterName::NamespaceId).condition(FilterCondition::Eq).values(namespace);
     let call = cx.aws.servicediscovery().list_services().set_filters(filter.build().ok().map(|filter| vec![filter]));
     let pages = call.into_paginator().send().try_collect().await?;
-    Ok(pages
-        .iter()
-        .flat_map(|page| page.services())
-        .filter_map(|s| Some(format!("{} (service {})", s.id()?, s.name()?)))
-        .collect())
+    let services = pages.iter().flat_map(|page| page.services());
+    Ok(services.filter_map(|s| Some(format!("{} (service {})", s.id()?, s.name()?))).collect())
 }

@@ -1,7 +1,6 @@
 //! Identifiers of resources that Cloud Control did not create but deletes.
 
-use ebb_core::Code;
-use ebb_core::ports::provider::ProvisionedBy;
+use ebb_core::{Code, ProvisionedBy};
 use serde_json::{Value, json};
 
 use super::{Identifier, of};

@@ -1,7 +1,6 @@
 //! The checks before a delete through Cloud Control: regions, buckets, data guards and protections.
 
-use ebb_core::ports::provider::ProvisionedBy;
-use ebb_core::{Code, ErrorKind, Preflight, Progress};
+use ebb_core::{Code, ErrorKind, Preflight, Progress, ProvisionedBy};
 use serde_json::json;
 
 use super::event;

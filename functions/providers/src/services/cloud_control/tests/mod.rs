@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::ports::provider::ProvisionedBy;
-use ebb_core::{Code, DeleteError, ErrorKind, Progress};
+use ebb_core::{Code, DeleteError, ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};

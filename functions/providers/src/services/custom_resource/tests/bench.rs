@@ -5,8 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use ebb_core::ports::provider::request_id;
-use ebb_core::ports::{Bucket, BucketError, BucketErrorKind, Put, When};
-use ebb_core::{Code, DeleteError, Progress, keys};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Code, DeleteError, Progress, Put, When, keys};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
 use serde_json::{Value, json};
 

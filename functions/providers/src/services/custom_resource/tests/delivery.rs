@@ -3,8 +3,7 @@
 
 use std::sync::atomic::Ordering;
 
-use ebb_core::ports::{BucketErrorKind, Put};
-use ebb_core::{CallbackContext, Code, ErrorKind, Progress};
+use ebb_core::{BucketErrorKind, CallbackContext, Code, ErrorKind, Progress, Put};
 use serde_json::json;
 
 use super::super::send::{self, Sent};

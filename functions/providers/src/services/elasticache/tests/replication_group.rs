@@ -1,7 +1,6 @@
 //! Ebb takes the snapshot first, then Cloud Control deletes the group.
 
-use ebb_core::ports::provider::ProvisionedBy;
-use ebb_core::{Code, ErrorKind, Progress};
+use ebb_core::{Code, ErrorKind, Progress, ProvisionedBy};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script, in_progress};

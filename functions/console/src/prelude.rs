@@ -1,0 +1,11 @@
+//! What most widgets need.
+
+pub(crate) use ebb_core::page::{Tone, bullets, count, duration, roughly, sentence};
+pub(crate) use ebb_core::{Millis, Result, RunError, RunResult, StackRef, text};
+pub(crate) use ebb_store::try_at_once;
+pub(crate) use maud::{Markup, html};
+
+pub(crate) use crate::Deps;
+pub(crate) use crate::action::{Action, Context};
+pub(crate) use crate::machines::{Listed, Machine};
+pub(crate) use crate::widget::{Display, Widget};

@@ -1,0 +1,49 @@
+//! The tasks for the workers: those of a wave, and after a stop those that look for resources without a result.
+
+use super::{CriticalPath, contents, frontier, parents};
+use crate::{Graph, ResourceRecord, RunRecord, Status, Task, TaskMode};
+
+/// The most tasks: as many as can run at the same time, because the closed lock expires after five minutes. Other resources stay
+/// in the state.
+const MOST: usize = 40;
+
+/// The deletes that have begun and not ended, as tasks that read whether the resources still exist.
+pub fn looks(record: &RunRecord) -> Vec<Task> {
+    let look = |(id, row): (&String, &ResourceRecord)| Task {
+        // For some settings, Ebb then reads the value first, which shows whether they still exist.
+        parent_stays: true,
+        mode: TaskMode::Look,
+        ..task(record, id, row)
+    };
+    record.resources.iter().filter(|(_, row)| row.is_being_deleted()).map(look).take(MOST).collect()
+}
+
+/// The tasks of the wave that is in flight, the longest remaining path first. A repeated request gets the same ones.
+pub fn tasks(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) -> Vec<Task> {
+    let rows = graph.by_node(&record.resources);
+    let in_flight = |&n: &usize| rows[n].is_some_and(|row| row.status == Status::InFlight);
+    let mut wave: Vec<usize> = (0..rows.len()).filter(in_flight).collect();
+    critical_path.sort(&mut wave);
+    let tasks = wave.into_iter().filter_map(|n| {
+        let row = rows[n]?;
+        Some(Task {
+            parent_stays: parents::parent_stays(graph, &rows, n),
+            mode: match row.preflight {
+                true => TaskMode::Check,
+                false if frontier::needs_check(record, row) => TaskMode::CheckAndDelete,
+                false => TaskMode::Delete,
+            },
+            // Later, the graph lacks what is deleted, and the delete itself finds what others have put into the container.
+            own_contents: if row.preflight { contents::own_contents(graph, n) } else { None },
+            max_wait_ms: row.max_wait_ms,
+            ..task(record, &graph.nodes()[n].id, row)
+        })
+    });
+    tasks.collect()
+}
+
+fn task(record: &RunRecord, id: &str, row: &ResourceRecord) -> Task {
+    let ResourceRecord { resource_type, started_at, callback_context, .. } = row.clone();
+    let &RunRecord { step, deployed_at, .. } = record;
+    Task { id: id.to_owned(), resource_type, step, started_at, deployed_at, callback_context, ..Task::default() }
+}

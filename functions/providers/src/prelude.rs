@@ -1,0 +1,22 @@
+//! What the functions of most services need.
+
+pub(crate) use std::time::Duration;
+
+pub(crate) use ebb_core::ports::provider::{Masked, is_masked, is_true};
+pub(crate) use ebb_core::{
+    Arn, CallbackContext, Code, Current, DeleteError, ErrorKind, Millis, Preflight, Progress, Reason, Resource,
+};
+pub(crate) use serde_json::{Map, Value, json};
+
+pub(crate) use crate::arn::{name_of, same_region};
+pub(crate) use crate::call::{CallError, DeleteResult, ProviderError, Result, millis, named};
+pub(crate) use crate::call_result::{CallResult, unless_gone};
+pub(crate) use crate::callback_context::{self, DeleteState, delete_and_poll};
+pub(crate) use crate::classify::{classify, is_in_use};
+pub(crate) use crate::ids::{check_id, fits_path, integer, is_same, physical_id, required, unmasked_id};
+pub(crate) use crate::{Clients, Cx, contents};
+
+/// A deletion protection that is only on or off.
+pub(crate) fn on(is_on: bool) -> Option<String> {
+    is_on.then(|| "on".to_owned())
+}
