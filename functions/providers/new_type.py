@@ -29,8 +29,8 @@ def main(name: str, client: str) -> None:
     known = json.loads((ROOT / "functions/types/registry.json").read_text()).get(name)
     if not match or known is None:
         sys.exit(f"{name!r} is not in functions/types/registry.json. Usage: make type NAME=AWS::Service::Type")
-    if re.search(rf'"{name}" =>\s+delete', FUNCTIONS.read_text()):
-        sys.exit(f"{name} has a native delete already: see {FUNCTIONS.relative_to(ROOT)}")
+    if f'"{name}" =>' in FUNCTIONS.read_text():
+        sys.exit(f"{name} has native functions already: see {FUNCTIONS.relative_to(ROOT)}")
     service, resource = match.groups()
     action = delete_action(name, resource, known.get("actions", []))
     prefix, call = action.split(":")
@@ -105,17 +105,16 @@ def add_entry(name: str, service: str, action: str, prefix: str, poll: Operation
     entry += f".retry(&[{', '.join(f'({chr(34)}{e}{chr(34)}, {time})' for e, time in retry)}])" if retry else ""
     file = TYPES / f"{service.lower()}.rs"
     if not file.exists():
-        file.write_text("use crate::Type;\n\npub(super) const TYPES: &[Type] = &[\n];\n")
+        file.write_text("pub(super) const TYPES: &[Type] = &[\n];\n")
         insert(TYPES / "mod.rs", f"    {service.lower()}", r"    [a-z0-9]+$")
-    # An entry without a provider keeps its facts.
+    # An entry without a provider keeps its facts and its comment. They replace the first guess.
+    calls = r"(?:\s*\.\w+\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\))*"
     for known in (TYPES / "others.rs", file):
-        if old := re.search(rf'\s*Type::new\("{name}"\)((?:\s*\.\w+\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\))*),?', known.read_text()):
-            entry += old[1]
+        if old := re.search(rf'((?: *//.*\n)*) *Type::new\("{name}"\)({calls}),?\n?', known.read_text()):
+            guess = re.sub(r"\.(gone|retry)\(&\[.*?\]\)", lambda call: "" if f".{call[1]}(" in old[2] else call[0], entry)
+            entry = old[1] + guess + old[2]
             known.write_text(old.string.replace(old[0], ""))
-    text = re.sub(r"(TYPES: &\[Type\] =\s*&\[)", lambda start: f"{start[0]}\n{entry},", file.read_text())
-    used = set(re.findall(r"\b(By|Guard|HOUR|MINUTE|PhysicalId|Snapshot)\b", entry))
-    imports = lambda old: f"use crate::{{{', '.join(used.union(old[1].split(', ')))}}};"  # noqa: E731
-    file.write_text(re.sub(r"use crate::\{?([^;}]*)\}?;", imports, text, count=1))
+    file.write_text(re.sub(r"TYPES: &\[Type\] =\s*&\[", lambda start: f"{start[0]}\n{entry},", file.read_text()))
 
 
 def add_function(
@@ -138,24 +137,25 @@ def add_function(
     if poll:
         body = f"""    if !cx.is_requested() {{
         {request(operation)}?;
-        return Ok(cx.requested(CALLBACK_DELAY, "the {noun} is being deleted"));
+        return Ok(cx.deleting("the {noun} is being deleted"));
     }}
     match {request(poll)}.ignore(cx.known.gone)? {{
-        Some(_) => Ok(Progress::in_progress(CALLBACK_DELAY, "the {noun} is being deleted")),
+        Some(_) => Ok(cx.deleting("the {noun} is being deleted")),
         None => Ok(Progress::DELETED),
     }}
 """
     code = f"\npub(crate) async fn {function}(r: &Resource, cx: &Cx<'_>) -> DeleteResult {{\n{''.join(lines)}{body}}}\n"
-    file = PROVIDERS / f"services/{module}.rs"
+    file = PROVIDERS / f"services/{module}/mod.rs"
     if not file.exists():
-        constant = "\nconst CALLBACK_DELAY: Duration = Duration::from_secs(2);\n" if poll else ""
-        head = f"//! {service}.\n\nuse crate::prelude::*;\n{constant}"
+        file = file.parent.with_suffix(".rs")
+    if not file.exists():
+        head = f"//! {service}.\n\nuse crate::prelude::*;\n"
         file.write_text(head + code + test(name, function, parents, operation, poll))
         insert(FUNCTIONS, f"        mod {module};", r"        (pub\(crate\) )?mod \w+;")
     else:
         text = file.read_text()
         before, tests, after = text.partition("\n#[cfg(test)]\n")
-        file.write_text(before + code + tests + after)
+        file.write_text(before + ("" if "prelude::*" in before else "\nuse crate::prelude::*;\n") + code + tests + after)
         print(f"add a test to {file.relative_to(ROOT)}")
     insert(FUNCTIONS, f'        "{name}" => delete({module}::{function});', r'        "AWS::[\w:]+" =>', ALL_SERVICES)
 
@@ -207,6 +207,7 @@ def insert(file: Path, line: str, kind: str, after: str = "") -> None:
     place = next((n for n in listed if key(lines[n]) > key(line)), listed[-1] + 1)
     while place in listed and lines[place - 1].lstrip().startswith("//"):
         place -= 1
+    place += lines[place - 1].endswith("=>")
     lines[place:place] = [line]
     file.write_text("\n".join(lines))
 

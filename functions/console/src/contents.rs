@@ -26,6 +26,7 @@ pub(crate) struct Contents {
     retained: Vec<(String, String)>,
     /// The stacks that have to be deleted before it.
     used_by: Vec<String>,
+    /// The typical time of a teardown.
     time: Result<Millis>,
 }
 

@@ -26,6 +26,7 @@ pub struct Listed {
     pub started_at: Millis,
     /// When it ended. `None` while it runs.
     pub ended_at: Option<Millis>,
+    /// Also if it timed out or was stopped.
     pub failed: bool,
 }
 

@@ -394,4 +394,11 @@ mod tests {
         assert!(!contains_name("orders-x, my_orders", "orders"));
         assert!(!contains_name("x", ""));
     }
+
+    #[test]
+    fn the_policies_of_one_bucket_are_the_same_whatever_their_ids_are() {
+        let policy = |id, bucket: &str| ("AWS::S3::BucketPolicy", id, json!({"Bucket": bucket}));
+        assert!(are_same(policy("photos", "photos"), policy("Imported-Policy", "photos")));
+        assert!(!are_same(policy("photos", "photos"), policy("videos", "videos")));
+    }
 }

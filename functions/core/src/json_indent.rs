@@ -19,6 +19,12 @@ pub fn indent(json: &str) -> Vec<u8> {
     out
 }
 
+/// A file of cdkd, indented. A text that is nested too deeply stays as it is, because it could fill the memory.
+pub fn file(document: &impl serde::Serialize) -> Result<Vec<u8>, String> {
+    let json = serde_json::to_string(document).map_err(|error| error.to_string())?;
+    Ok(if measure(&json).depth > 16 { json.into_bytes() } else { indent(&json) })
+}
+
 /// Measures `json` without indenting it: a short, deep text could fill the memory.
 pub fn measure(json: &str) -> Shape {
     let mut len = 0_usize;
@@ -64,6 +70,13 @@ fn string_end(json: &[u8]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_file_that_is_nested_very_deeply_does_not_grow() {
+        let deep = serde_json::value::RawValue::from_string("[".repeat(1000) + &"]".repeat(1000)).unwrap();
+        assert_eq!(file(&deep).unwrap().len(), 2000);
+        assert_eq!(file(&[1]).unwrap(), b"[\n  1\n]");
+    }
 
     fn text(json: &str) -> String {
         String::from_utf8(indent(json)).unwrap()

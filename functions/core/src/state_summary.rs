@@ -20,7 +20,8 @@ const MAX_OWNER: usize = 64;
 /// A hash of the code and the facts that make a summary of a state. If they change, the stored summaries are not used any more.
 pub static RULES: LazyLock<Hash> = LazyLock::new(|| {
     let code = [include_str!("arn.rs"), include_str!("identity.rs"), include_str!("json.rs"), include_str!("state/row.rs")];
-    let entries = format!("{:?}", Vec::from_iter(ebb_types::all()));
+    let facts = |of: &ebb_types::Type| (of.name, of.physical_id, ebb_types::can_hold_data(of.name), ebb_types::part_of(of.name));
+    let entries = format!("{:?}", Vec::from_iter(ebb_types::all().map(facts)));
     hash(code.into_iter().chain([include_str!("state_summary.rs"), ebb_types::registry::TEXT, &entries]))
 });
 

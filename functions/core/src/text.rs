@@ -38,6 +38,7 @@ pub fn first(names: &[String], max: usize, separator: &str) -> String {
     if names.len() > max { format!("{shown} and {} more", names.len() - max) } else { shown }
 }
 
+/// The SHA-256 in hexadecimal digits. Run ids, tokens and run records depend on it.
 pub fn digest(bytes: &[u8]) -> String {
     Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
 }

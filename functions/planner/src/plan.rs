@@ -344,6 +344,7 @@ impl Planner<'_> {
             let graph = self.graph(files)?;
             (answer.wave, answer.tasks) = (Some(record.wave), plan::tasks(record, &graph, &CriticalPath::of(&graph)));
         }
+        // The positions are right only if `files` match the record.
         for task in &mut answer.tasks {
             task.span = task.id.split_once('/').and_then(|(stack, logical_id)| files.get(stack)?.span(logical_id));
         }

@@ -5,7 +5,7 @@ use ebb_core::{Arn, Code, DeleteError, Resource, is_account, is_custom_resource}
 
 use crate::Cx;
 use crate::call::{ProviderError, Result};
-use crate::ids::{fits_path, unmasked_id};
+use crate::ids::{check_id, fits_path, unmasked_id};
 
 /// Refuses an ARN of another region than the one that Ebb calls. An id that is not an ARN passes.
 pub(crate) fn same_region(id: &str, cx: &Cx<'_>) -> Result<()> {
@@ -37,22 +37,23 @@ fn queue_owner(url: &str) -> Option<&str> {
     url.strip_prefix("https://sqs.").or_else(|| url.strip_prefix("http://sqs."))?.split('/').nth(1)
 }
 
-/// The name in a recorded id. The id is a name, or an ARN of this region that ends with `kind` and the name (`project/web`).
-/// Empty and masked ids, dot segments and other ARNs are refused.
-pub(crate) fn name_of<'r>(r: &'r Resource, kind: &str, cx: &Cx<'_>) -> Result<&'r str> {
+/// The name in a recorded id. The id is a name, or an ARN of this region with `kind` and the name (`project/web`).
+pub(crate) fn any_name_of<'r>(r: &'r Resource, kind: &str, cx: &Cx<'_>) -> Result<&'r str> {
     let id = unmasked_id(r)?;
     same_region(id, cx)?;
-    let name = match Arn::parse(id) {
-        Some(arn) => named(arn.resource, kind),
-        None if id.starts_with("arn:") => None,
-        None => Some(id),
-    };
-    name.filter(|name| fits_path(name)).ok_or_else(|| ProviderError::malformed_id(&format!("a name, or an ARN with {kind}")))
+    let name = Arn::parse(id).map_or(Some(id), |arn| named(arn.resource, kind));
+    name.filter(|name| !name.is_empty()).ok_or_else(|| ProviderError::malformed_id(&format!("a name, or an ARN with {kind}")))
 }
 
-/// The text after `kind`, if `kind` is at the start of an ARN's resource or after a colon.
+/// The same for the services whose names cannot look like a dot segment or a broken ARN.
+pub(crate) fn name_of<'r>(r: &'r Resource, kind: &str, cx: &Cx<'_>) -> Result<&'r str> {
+    let name = any_name_of(r, kind, cx)?;
+    check_id(fits_path(name) && !name.starts_with("arn:"), &format!("a name, or an ARN with {kind}")).map(|()| name)
+}
+
+/// The text after `kind` in an ARN's resource. Only a `kind` that begins with a colon can follow other parts.
 fn named<'a>(resource: &'a str, kind: &str) -> Option<&'a str> {
-    resource.split_once(kind).filter(|(before, _)| before.is_empty() || before.ends_with(':')).map(|(_, name)| name)
+    resource.split_once(kind).filter(|(before, _)| before.is_empty() || kind.starts_with(':')).map(|(_, name)| name)
 }
 
 #[cfg(test)]
@@ -72,7 +73,8 @@ mod tests {
     #[test]
     fn the_name_is_the_text_after_the_kind() {
         assert_eq!(named("repository/team/repository/web", "repository/"), Some("team/repository/web"));
-        assert_eq!(named("autoScalingGroup:6a1f:autoScalingGroupName/web", "autoScalingGroupName/"), Some("web"));
+        assert_eq!(named("autoScalingGroup:6a1f:autoScalingGroupName/web", ":autoScalingGroupName/"), Some("web"));
+        assert_eq!(named("snapshot:db:orders", "db:"), None);
         assert_eq!(named("fleet-project/web", "project/"), None);
         assert_eq!(named("project", "project/"), None);
     }

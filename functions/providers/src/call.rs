@@ -1,4 +1,4 @@
-//! In a delete function, `?` on an SDK call returns such an error; `classify` decides afterwards what it means.
+//! In a delete function, `?` on an SDK call returns a [`CallError`]; `classify` decides afterwards what it means.
 
 use std::error::Error;
 use std::time::Duration;

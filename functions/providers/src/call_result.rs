@@ -33,10 +33,11 @@ pub(crate) trait CallResult<T> {
     /// `Ok(None)` when the call failed with one of `codes`, which mean success for this call.
     fn ignore(self, codes: &[&str]) -> Result<Option<T>>;
 
+    /// For a call about another resource: a not-found error does not mean that the one that Ebb deletes is gone.
     fn of_another_resource(self) -> Result<T>;
 
     /// `Ok(None)` when the call failed: the delete continues without it. A closed fence is still an error.
-    fn best_effort(self) -> Result<Option<T>>;
+    fn best_effort(self, purpose: &str) -> Result<Option<T>>;
 
     /// `Ok(None)` when the call succeeded, and `Ok(Some(error))` when it failed because other resources use this one.
     fn in_use(self, cx: &Cx<'_>) -> Result<Option<CallError>>;
@@ -55,15 +56,15 @@ impl<T, E: ProvideErrorMetadata + Error + 'static> CallResult<T> for Result<T, S
     }
 
     fn of_another_resource(self) -> Result<T> {
-        self.map_err(|error| ProviderError::Call(CallError { of_another_resource: true, ..error.into() }))
+        self.map_err(|error| ProviderError::from(error).of_another_resource())
     }
 
-    fn best_effort(self) -> Result<Option<T>> {
+    fn best_effort(self, purpose: &str) -> Result<Option<T>> {
         match self.map_err(CallError::from) {
             Ok(answer) => Ok(Some(answer)),
             Err(call) if call.fence_closed => Err(call.into()),
             Err(call) => {
-                tracing::warn!(code = call.code, "a call before the delete failed: the delete continues without it");
+                tracing::warn!(code = call.code, purpose, "a call before the delete failed: the delete continues without it");
                 Ok(None)
             }
         }

@@ -53,7 +53,7 @@ pub(crate) enum DeleteState {
 }
 
 /// Sends `delete` in the first call, and again if AWS is not deleting the resource. `delete` returns whether the resource existed.
-/// Returns `None` while `state` shows the resource.
+/// Returns `None` while the delete is in progress as expected.
 pub(crate) async fn delete_and_poll(
     delete: impl Future<Output = Result<bool>>,
     state: impl Future<Output = Result<DeleteState>>,
@@ -66,7 +66,7 @@ pub(crate) async fn delete_and_poll(
     match state.await? {
         DeleteState::Deleted => Ok(Some(Progress::DELETED)),
         DeleteState::Deleting => Ok(None),
-        DeleteState::Exists => delete.await.map(|_| None),
+        DeleteState::Exists => delete.await.map(|_| Some(cx.deleting("AWS was not deleting it: Ebb sent the call again"))),
     }
 }
 

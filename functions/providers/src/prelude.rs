@@ -8,7 +8,7 @@ pub(crate) use ebb_core::{
 };
 pub(crate) use serde_json::{Map, Value, json};
 
-pub(crate) use crate::arn::{name_of, same_region};
+pub(crate) use crate::arn::{any_name_of, name_of, same_region};
 pub(crate) use crate::call::{CallError, DeleteResult, ProviderError, Result, millis, named};
 pub(crate) use crate::call_result::{CallResult, unless_gone};
 pub(crate) use crate::callback_context::{self, DeleteState, delete_and_poll};

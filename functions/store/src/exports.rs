@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use ebb_core::json_indent::indent;
 use ebb_core::{Bucket, Clock, Millis, Put, StackKey, When, text};
 use indexmap::IndexMap;
 use serde_json::Value;
@@ -88,7 +87,7 @@ fn without_stack(body: &[u8], key: &StackKey, now: Millis) -> Result<Option<Vec<
     let raw = |error: serde_json::Error| error.to_string();
     index.insert("exports".to_owned(), to_raw_value(&exports).map_err(raw)?);
     index.insert("lastModified".to_owned(), to_raw_value(&now).map_err(raw)?);
-    Ok(Some(indent(&serde_json::to_string(&index).map_err(raw)?)))
+    ebb_core::json_indent::file(&index).map(Some)
 }
 
 /// Whether an entry belongs to the stack. An entry that is not an object never does.

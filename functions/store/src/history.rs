@@ -9,7 +9,7 @@ use ebb_core::{Bucket, BucketError, Clock, Millis, Put, StackKey, Version, When,
 use serde_json::json;
 
 use crate::event_log::is_run_id;
-use crate::{at_once, objects_under, purge};
+use crate::{at_once, objects_under, purge, try_at_once};
 
 const DAY: Millis = 24 * 3_600_000;
 /// A function ends after a minute. What is left is deleted on the next day.
@@ -81,7 +81,7 @@ impl Old<'_> {
                 .into_iter()
                 .map(|run| async { self.delete_versions(&self.bucket.versions_under(run).await?).await })
                 .collect();
-            at_once(deletes).await.into_iter().collect::<Result<(), _>>()?;
+            try_at_once(deletes).await?;
             next = page.next;
             if next.is_none() {
                 return Ok(());

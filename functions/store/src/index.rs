@@ -31,8 +31,9 @@ pub struct IndexedState {
 #[derive(Clone, derive_more::Debug)]
 pub enum Content {
     Summary(#[debug(skip)] Arc<Entry>),
-    /// The body  of a state that is malformed or has a newer version.
+    /// The body of a state that is malformed or has a newer version.
     Unparsed(#[debug(skip)] Bytes),
+    /// The state could not be read.
     Withheld(RunError),
 }
 

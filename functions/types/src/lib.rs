@@ -287,7 +287,7 @@ pub fn is_cdk_helper(name: &str) -> bool {
 pub fn part_of(name: &str) -> Option<Vec<&'static str>> {
     match find(name).physical_id {
         PhysicalId::PolicyName | PhysicalId::PolicyHolder => Some(registry::setting(name)?.of),
-        _ => is_cdk_helper(name).then(|| vec!["BucketName"]),
+        _ => (is_cdk_helper(name) && name.starts_with("Custom::S3")).then(|| vec!["BucketName"]),
     }
 }
 

@@ -98,3 +98,22 @@ fn a_type_can_hold_data_even_if_nothing_is_checked_before_its_delete() {
         assert!(!can_hold_data(name), "{name}");
     }
 }
+
+#[test]
+fn a_policy_and_a_helper_of_a_bucket_name_what_they_belong_to() {
+    for (name, properties) in [
+        ("AWS::IAM::GroupPolicy", "GroupName"),
+        ("AWS::IAM::Policy", "Groups Roles Users"),
+        ("AWS::IAM::RolePolicy", "RoleName"),
+        ("AWS::IAM::UserPolicy", "UserName"),
+        ("AWS::S3::BucketPolicy", "Bucket"),
+        ("AWS::SNS::TopicPolicy", "Topics"),
+        ("AWS::SQS::QueuePolicy", "Queues"),
+        ("Custom::S3AutoDeleteObjects", "BucketName"),
+        ("Custom::S3BucketNotifications", "BucketName"),
+        ("Custom::LogRetention", ""),
+        ("AWS::SQS::Queue", ""),
+    ] {
+        assert_eq!(crate::part_of(name).unwrap_or_default().join(" "), properties, "{name}");
+    }
+}

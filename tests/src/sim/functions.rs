@@ -70,7 +70,7 @@ impl SimServices {
 #[async_trait]
 impl Executions for SimServices {
     async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, RunError> {
-        let sim = self.sim().map_err(|error| RunResult::Error.because(error.message))?;
+        let sim = self.sim()?;
         let (rates, rng) = (&sim.scenario.rates, &sim.rng.machines);
         sim.sleep(rng.millis(10, 120)).await;
         if rng.chance(sim.fault_rate(rates.describe_error)) {

@@ -91,7 +91,7 @@ pub(super) fn intrinsics(properties: &Map<String, Value>) -> Vec<String> {
 
 fn named_in(value: &Value) -> Vec<String> {
     let Value::Object(map) = value else { return value.as_array().into_iter().flatten().flat_map(named_in).collect() };
-    let template = map.get("Fn::Sub").and_then(|sub| json::items(sub).first()?.as_str());
+    let template = map.iter().find(|(name, _)| *name == "Fn::Sub").and_then(|(_, sub)| json::items(sub).first()?.as_str());
     let in_template = template.into_iter().flat_map(placeholders).map(str::to_owned);
     (map.len() == 1).then(|| target(map)).flatten().into_iter().chain(in_template).chain(intrinsics(map)).collect()
 }

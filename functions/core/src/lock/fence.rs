@@ -9,6 +9,7 @@ pub struct ReadAt {
     pub asked: Millis,
     /// Local time when the answer came.
     pub now: Millis,
+    /// The answer's `Date`: the time by the clock of S3.
     pub date: Option<Millis>,
 }
 

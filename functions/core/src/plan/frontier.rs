@@ -194,9 +194,11 @@ fn guard(state: &mut PlanState<'_>, has_begun: bool) {
         return;
     }
     let name = |(node, _, message): &(usize, Code, String)| format!("{} ({message})", text::display(state.id(*node)));
-    let named = text::cut(&text::first(&Vec::from_iter(guarded.iter().map(name)), 8, "; "), 800);
+    let named = text::cut(&guarded.iter().take(8).map(name).collect::<Vec<_>>().join("; "), 800);
+    let more = if guarded.len() > 8 { format!(" and {} more", guarded.len() - 8) } else { String::new() };
     let reasons: Vec<Code> = guarded.iter().map(|(_, reason, _)| *reason).collect();
-    let message = format!("nothing was deleted, because the preflight checks found problems: {named}. {}", what_helps(&reasons));
+    let message =
+        format!("nothing was deleted, because the preflight checks found problems: {named}{more}. {}", what_helps(&reasons));
     state.record.run_error = Some(RunResult::Refused.because(message));
 }
 

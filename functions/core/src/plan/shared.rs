@@ -109,14 +109,12 @@ fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
 fn keep_part(state: &mut PlanState<'_>, node: usize, shared: &[usize]) {
     let nodes = state.graph.nodes();
     let row = &nodes[node].row;
-    let Some(properties) = ebb_types::part_of(&row.resource_type) else { return };
     if state.status(node) != Some(Status::Waiting) || is_shared(state, node) {
         return;
     }
-    let is_part_of = |whole: &&usize| {
-        let id = nodes[**whole].row.physical_id.as_deref().unwrap_or_default();
-        properties.iter().filter_map(|property| row.properties.get(*property)).any(|value| names(value, id))
-    };
+    let Some(properties) = ebb_types::part_of(&row.resource_type) else { return };
+    let named: Vec<&str> = properties.iter().filter_map(|name| row.properties.get(*name)).flat_map(json::texts).collect();
+    let is_part_of = |whole: &&usize| nodes[**whole].row.physical_id.iter().any(|id| named.iter().any(|text| is_id(text, id)));
     let Some(&whole) = shared.iter().find(is_part_of) else { return };
     let Some(with) = state.row(whole).and_then(|resource| resource.shared.as_ref()).map(|shared| shared.with.clone()) else {
         return;
@@ -144,7 +142,11 @@ fn uses(state: &PlanState<'_>, node: usize, other: usize) -> bool {
     ids.any(|id| row.properties.values().any(|value| names(value, id)))
 }
 
-/// Whether a text in the value is the id. A long id may also be a part of a text.
 pub(super) fn names(value: &Value, id: &str) -> bool {
-    !id.is_empty() && json::texts(value).into_iter().any(|text| text == id || id.len() >= 10 && text.contains(id))
+    json::texts(value).into_iter().any(|text| is_id(text, id))
+}
+
+/// A long id may also be a part of the text.
+fn is_id(text: &str, id: &str) -> bool {
+    !id.is_empty() && (text == id || id.len() >= 10 && text.contains(id))
 }

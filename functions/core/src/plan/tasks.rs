@@ -3,9 +3,8 @@
 use super::{CriticalPath, contents, frontier, parents};
 use crate::{Graph, ResourceRecord, RunRecord, Status, Task, TaskMode};
 
-/// The most tasks: as many as can run at the same time, because the closed lock expires after five minutes. Other resources stay
-/// in the state.
-const MOST: usize = 40;
+/// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
+const MOST_LOOKS: usize = 40;
 
 /// The deletes that have begun and not ended, as tasks that read whether the resources still exist.
 pub fn looks(record: &RunRecord) -> Vec<Task> {
@@ -15,7 +14,7 @@ pub fn looks(record: &RunRecord) -> Vec<Task> {
         mode: TaskMode::Look,
         ..task(record, id, row)
     };
-    record.resources.iter().filter(|(_, row)| row.is_being_deleted()).map(look).take(MOST).collect()
+    record.resources.iter().filter(|(_, row)| row.is_being_deleted()).map(look).take(MOST_LOOKS).collect()
 }
 
 /// The tasks of the wave that is in flight, the longest remaining path first. A repeated request gets the same ones.

@@ -25,6 +25,7 @@ pub struct Object {
     pub body: Bytes,
     /// The ETag, quotes included. An answer without one is an error.
     pub etag: String,
+    /// The answer's `Date`: the time by the clock of S3.
     pub date: Option<Millis>,
     /// User metadata (`x-amz-meta-…`, lower case, without the prefix).
     pub metadata: BTreeMap<String, String>,

@@ -11,7 +11,7 @@ pub(crate) fn check_stack(
     target: Option<&Target>,
 ) -> Result<()> {
     let in_aws = stack.replace('/', "-");
-    if stack.contains('/') && is_stack_name(&in_aws) {
+    if stack.contains('/') && !stack.split('/').any(str::is_empty) && is_stack_name(&in_aws) {
         require(false, "stack", format_args!("is a path in a CDK app; the stack's name is {in_aws}"))?;
     }
     let rule = "a letter, then letters, digits and hyphens, 512 characters at most; nested stacks are joined by ~";

@@ -145,7 +145,7 @@ fn a_wrong_type_names_the_field_and_what_it_must_be() {
 #[test]
 fn invalid_names_are_refused_and_not_repeated_in_the_error() {
     let long = "a".repeat(600);
-    for stack in ["", ".", "..", "a/_b", "a\nb", "1a", "a_b", "~a", "a~", "a~~b", "a~b-c", "é", long.as_str()] {
+    for stack in ["", ".", "..", "a//b", "a\nb", "1a", "a_b", "~a", "a~", "a~~b", "a~b-c", "é", long.as_str()] {
         assert!(!is_stack_name(stack), "{stack}");
         let message = run_error(&json!({"stack": stack, "confirm": stack}).to_string());
         assert!(

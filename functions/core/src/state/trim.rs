@@ -79,6 +79,7 @@ fn retained(row: &RawValue) -> Result<Box<RawValue>, serde_json::Error> {
 
 /// The text of an object, from names and the JSON texts of their values.
 fn object<'a>(members: impl Iterator<Item = (&'a str, &'a str)>) -> String {
-    let members: Vec<String> = members.map(|(name, value)| [&json!(name).to_string(), ":", value].concat()).collect();
-    ["{", &members.join(","), "}"].concat()
+    let mut text = String::from("{");
+    members.for_each(|(name, value)| text.extend([if text.len() > 1 { "," } else { "" }, &json!(name).to_string(), ":", value]));
+    text + "}"
 }

@@ -159,6 +159,7 @@ pub struct Item {
 /// How the execution of a teardown ended, as the state machine reports it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ReadResultRequest {
+    /// The number of the stack, as in its [`Item`].
     pub n: usize,
     pub step: u64,
     pub output: Option<Value>,
@@ -172,6 +173,7 @@ pub struct ReadResultRequest {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct StackResult {
+    /// The number of the stack, as in its [`Item`].
     pub n: usize,
     pub step: u64,
     pub result: RunResult,

@@ -11,7 +11,7 @@ use crate::prelude::*;
 const CALLBACK_DELAY: Duration = Duration::from_secs(15);
 
 fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
-    name_of(r, "autoScalingGroupName/", cx)
+    name_of(r, ":autoScalingGroupName/", cx)
 }
 
 /// Deletes the group with its instances. Later calls poll until AWS no longer lists the group.
@@ -73,13 +73,15 @@ const AMONG: &str = "among";
 async fn unprotect_instances(found: &AutoScalingGroup, cx: &Cx<'_>) -> Result<Option<Progress>> {
     let mut ids: Vec<&str> = found.instances().iter().filter_map(|i| i.instance_id()).collect();
     ids.sort_unstable();
+    // This hasher gives the same value in every call.
     let among = format!("{:016x}", BuildHasherDefault::<DefaultHasher>::new().hash_one(&ids));
     let released = callback_context::text(cx, RELEASED).filter(|_| callback_context::text(cx, AMONG) == Some(&among));
     let done = released.map_or(0, |last| ids.partition_point(|id| *id <= last));
     for (n, id) in ids.iter().enumerate().skip(done) {
         cx.fence.check().await?;
         let off = AttributeBooleanValue::builder().value(false).build();
-        cx.aws.ec2().modify_instance_attribute().instance_id(*id).disable_api_termination(off).send().await.best_effort()?;
+        let modify = cx.aws.ec2().modify_instance_attribute().instance_id(*id).disable_api_termination(off);
+        modify.send().await.best_effort("switch off an instance's protection")?;
         if n + 1 < ids.len() && !cx.has_time() {
             let note = "switching off the termination protection of the group's instances";
             let callback_context = callback_context::with(cx, [(RELEASED, json!(id)), (AMONG, json!(among))]);

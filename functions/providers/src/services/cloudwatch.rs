@@ -6,11 +6,11 @@ use aws_sdk_cloudwatch::types::{Dimension, SingleMetricAnomalyDetector};
 use crate::prelude::*;
 
 pub(crate) async fn alarm(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.cloudwatch().delete_alarms().alarm_names(name_of(r, "alarm:", cx)?).send().await.deleted()
+    cx.aws.cloudwatch().delete_alarms().alarm_names(any_name_of(r, "alarm:", cx)?).send().await.deleted()
 }
 
 pub(crate) async fn dashboard(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    cx.aws.cloudwatch().delete_dashboards().dashboard_names(name_of(r, "dashboard/", cx)?).send().await.deleted()
+    cx.aws.cloudwatch().delete_dashboards().dashboard_names(any_name_of(r, "dashboard/", cx)?).send().await.deleted()
 }
 
 /// A detector has no name. Its address is the metric with all dimensions. Without one of these parts, Ebb would delete

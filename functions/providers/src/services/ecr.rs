@@ -38,8 +38,10 @@ pub(crate) async fn repository(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let may_empty = may_empty(r, cx).await?;
     cx.fence.check().await?;
     let delete = cx.aws.ecr().delete_repository().repository_name(name(r, cx)?).force(may_empty);
-    let deleted = delete.send().await.ignore(if may_empty { &[] } else { &["RepositoryNotEmptyException"] })?;
-    deleted.map(|_| Progress::DELETED).ok_or_else(|| ProviderError::refuse(Code::DataGuard, NOT_EMPTY))
+    delete.send().await.deleted().map_err(|error| match error.aws_code() {
+        Some("RepositoryNotEmptyException") if !may_empty => ProviderError::refuse(Code::DataGuard, NOT_EMPTY),
+        _ => error,
+    })
 }
 
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

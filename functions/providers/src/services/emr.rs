@@ -61,7 +61,7 @@ fn shrinkable<'r>(r: &'r Resource, role: &str, cluster: &str) -> Option<&'r str>
 pub(crate) async fn instance_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if let Some(cluster) = shrinkable(r, "InstanceRole", "JobFlowId") {
         let none = InstanceGroupModifyConfig::builder().instance_group_id(&r.physical_id).instance_count(0).build();
-        cx.aws.emr().modify_instance_groups().cluster_id(cluster).instance_groups(none).send().await.best_effort()?;
+        cx.aws.emr().modify_instance_groups().cluster_id(cluster).instance_groups(none).send().await.best_effort("shrink")?;
     }
     Ok(Progress::DELETED)
 }
@@ -73,7 +73,7 @@ pub(crate) async fn instance_fleet(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
             .target_on_demand_capacity(0)
             .target_spot_capacity(0)
             .build();
-        cx.aws.emr().modify_instance_fleet().cluster_id(cluster).instance_fleet(none).send().await.best_effort()?;
+        cx.aws.emr().modify_instance_fleet().cluster_id(cluster).instance_fleet(none).send().await.best_effort("shrink")?;
     }
     Ok(Progress::DELETED)
 }

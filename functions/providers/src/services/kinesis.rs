@@ -11,6 +11,7 @@ pub(crate) async fn stream(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         cx.aws.kinesis().delete_stream().stream_name(name).enforce_consumer_deletion(true).send().await?;
         return Ok(cx.requested(CALLBACK_DELAY, "the stream is being deleted"));
     }
+    // The error "not found" ends the poll.
     cx.aws.kinesis().describe_stream_summary().stream_name(name).send().await?;
     Ok(Progress::in_progress(CALLBACK_DELAY, "the stream is being deleted"))
 }

@@ -6,7 +6,7 @@ use crate::prelude::*;
 
 /// The name in a recorded id that is a name, or an ARN with or without `:*`.
 fn group_name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
-    name_of(r, "log-group:", cx).map(|name| name.strip_suffix(":*").unwrap_or(name))
+    any_name_of(r, "log-group:", cx).map(|name| name.strip_suffix(":*").unwrap_or(name))
 }
 
 pub(crate) async fn log_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {

@@ -1,4 +1,4 @@
-//! Ebb takes the final snapshot of a Redshift cluster and waits until it is available again. Then Cloud Control deletes it.
+//! Redshift. Ebb takes the final snapshot and waits until the cluster is available again. Then Cloud Control deletes it.
 
 use aws_sdk_redshift::types::Snapshot;
 

@@ -15,9 +15,7 @@ pub(crate) async fn vector_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         if !cx.has_time() {
             return Ok(Progress::in_progress(Duration::ZERO, "Ebb is deleting the bucket's indexes"));
         }
-        cx.fence.check().await?;
-        let delete = cx.aws.s3vectors().delete_index().vector_bucket_name(bucket).index_name(index.index_name());
-        delete.send().await.ignore(&["NotFoundException"])?;
+        cx.remove(cx.aws.s3vectors().delete_index().vector_bucket_name(bucket).index_name(index.index_name()).send()).await?;
     }
     cx.fence.check().await?;
     cx.aws.s3vectors().delete_vector_bucket().vector_bucket_name(bucket).send().await.deleted()

@@ -5,7 +5,7 @@ use crate::prelude::*;
 
 pub(crate) async fn schedule(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let (recorded, name) = name(r, cx)?;
-    let mut group = if recorded.is_some() { recorded } else { group_name(r)? }.map(str::to_owned);
+    let mut group = recorded.map_or_else(|| group_name(r), |group| Ok(Some(group)))?.map(str::to_owned);
     if group.is_none() && r.properties.is_empty() {
         let mut groups = groups_of(name, cx).await?;
         if groups.len() > 1 {
@@ -33,7 +33,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 /// The group and the name in a recorded id: a name, `group/name`, or an ARN that ends with `schedule/group/name`.
 fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<(Option<&'r str>, &'r str)> {
     match name_of(r, "schedule/", cx)?.split('/').collect::<Vec<_>>()[..] {
-        [name] if name == r.physical_id => Ok((None, name)),
+        [name] if Arn::parse(&r.physical_id).is_none() => Ok((None, name)),
         [group, name] if fits_path(group) && fits_path(name) => Ok((Some(group), name)),
         _ => Err(ProviderError::malformed_id("a schedule's name, group/name or ARN")),
     }

@@ -21,7 +21,8 @@ pub(crate) async fn service(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
                 break;
             }
             cx.fence.check().await?;
-            cx.aws.servicediscovery().deregister_instance().service_id(id).instance_id(instance).send().await.best_effort()?;
+            let deregister = cx.aws.servicediscovery().deregister_instance().service_id(id).instance_id(instance);
+            deregister.send().await.best_effort("deregister an instance")?;
         }
     }
     let names = found.map(|ids| ids.iter().map(|id| format!("{id} (registered instance)")).collect());

@@ -11,7 +11,7 @@ fn describe(arn: &str, cx: &Cx<'_>) -> DescribeStateMachineFluentBuilder {
     cx.aws.sfn().describe_state_machine().state_machine_arn(arn).included_data(IncludedData::MetadataOnly)
 }
 
-/// Reads the state machine first, because DeleteStateMachine also succeeds for a missing one.
+/// Reads the state machine first, because DeleteStateMachine also succeeds for a missing one. "Not found" ends the poll.
 pub(crate) async fn state_machine(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let arn = r.physical_id.as_str();
     same_region(arn, cx)?;

@@ -36,6 +36,7 @@ pub struct Counts {
     pub updated: u32,
     /// Deleted by this run, or already before it.
     pub deleted: u32,
+    /// With the blocked ones.
     #[serde(skip_serializing_if = "is_default")]
     pub failed: u32,
     #[serde(skip_serializing_if = "is_default")]

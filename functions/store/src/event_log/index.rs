@@ -1,7 +1,6 @@
 //! The index of a stack's event streams: the newest 20 runs. It has no lock; the last write wins.
 
 use ebb_core::json::member;
-use ebb_core::json_indent::indent;
 use ebb_core::{Bucket, Millis, Put, StackKey, When, text};
 use serde::Serialize;
 use serde_json::json;
@@ -46,7 +45,7 @@ pub(super) async fn add(bucket: &dyn Bucket, key: &StackKey, run: &RunEvents) ->
         runs: runs.into_iter().map(|(_, raw)| raw).collect(),
         last_modified: run.finished_at,
     };
-    let body = indent(&serde_json::to_string(&file).map_err(|error| error.to_string())?);
+    let body = ebb_core::json_indent::file(&file)?;
     bucket.put(&index, Put::json(body), When::Always).await.map(|_| oldest).map_err(failed)
 }
 

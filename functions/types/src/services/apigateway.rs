@@ -1,5 +1,3 @@
-use crate::{HOUR, MINUTE, Match, PhysicalId, Retry, Type};
-
 const ACTIONS: &[&str] = &["apigateway:DELETE"];
 const GONE: &[Match] = &["NotFoundException"];
 const BUSY: &[Retry] = &[("ConflictException", 2, 2 * MINUTE)];

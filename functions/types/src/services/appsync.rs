@@ -1,5 +1,3 @@
-use crate::{MINUTE, Match, Method, Retry, Type};
-
 const GONE: &[Match] = &["NotFoundException"];
 const BUSY: &[Retry] = &[("ConcurrentModificationException", 2, 2 * MINUTE)];
 

@@ -1,5 +1,3 @@
-use crate::{Guard, MINUTE, Type};
-
 pub(super) const TYPES: &[Type] = &[Type::new("AWS::AutoScaling::AutoScalingGroup")
     .provider(&[
         "autoscaling:DeleteAutoScalingGroup",

@@ -1,5 +1,3 @@
-use crate::{MINUTE, Method, PhysicalId, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::BedrockAgentCore::Browser").physical_id(PhysicalId::Nothing).method(Method::RecordOnly).note("AWS owns it"),
     Type::new("AWS::BedrockAgentCore::CodeInterpreter")

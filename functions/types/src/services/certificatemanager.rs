@@ -1,5 +1,3 @@
-use crate::{MINUTE, Type};
-
 pub(super) const TYPES: &[Type] = &[Type::new("AWS::CertificateManager::Certificate")
     .provider(&["acm:DeleteCertificate", "acm:DescribeCertificate"])
     .duration(1, 2 * MINUTE)

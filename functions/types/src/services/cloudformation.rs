@@ -1,5 +1,3 @@
-use crate::{HOUR, Method, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::CloudFormation::Stack")
         .method(Method::NestedStack)

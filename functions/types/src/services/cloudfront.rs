@@ -1,5 +1,3 @@
-use crate::{By, MINUTE, Retry, Type};
-
 const BUSY: &[Retry] = &[("PreconditionFailed", 1, MINUTE), ("InvalidIfMatchVersion", 1, MINUTE)];
 
 pub(super) const TYPES: &[Type] = &[

@@ -1,5 +1,3 @@
-use crate::{MINUTE, Match, Retry, Type};
-
 const GONE: &[Match] = &["ResourceNotFound", "ResourceNotFoundException"];
 const IN_USE: &[Retry] = &[("ResourceConflict", 3, 2 * MINUTE), ("~composite alarm", 3, 2 * MINUTE)];
 

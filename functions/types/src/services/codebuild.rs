@@ -1,5 +1,3 @@
-use crate::Type;
-
 pub(super) const TYPES: &[Type] = &[Type::new("AWS::CodeBuild::Project")
     .provider(&["codebuild:BatchGetProjects", "codebuild:DeleteProject"])
     .compared()

@@ -1,5 +1,4 @@
 use super::rds::{cluster, instance, subnet_group};
-use crate::{MINUTE, Type};
 
 pub(super) const TYPES: &[Type] = &[
     cluster("AWS::DocDB::DBCluster").members(&["AWS::DocDB::DBInstance"]),

@@ -1,5 +1,3 @@
-use crate::{Guard, MINUTE, Match, Type};
-
 const PROTECTED: &[Match] = &["ValidationException~protected against deletion", "ValidationException~deletion protection"];
 
 pub(super) const TYPES: &[Type] = &[

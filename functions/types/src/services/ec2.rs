@@ -1,5 +1,3 @@
-use crate::{By, Guard, MINUTE, Match, PhysicalId, Retry, Snapshot, Type};
-
 const IN_USE: &[Retry] = &[("DependencyViolation", 10, 10 * MINUTE)];
 const GONE: &[Match] = &[
     "InvalidGroup.NotFound",

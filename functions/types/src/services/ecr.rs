@@ -1,5 +1,3 @@
-use crate::{Guard, Type};
-
 pub(super) const TYPES: &[Type] = &[Type::new("AWS::ECR::Repository")
     .provider(&["ecr:DeleteRepository", "ecr:DescribeRepositories", "ecr:ListImages", "ecr:ListTagsForResource"])
     .compared()

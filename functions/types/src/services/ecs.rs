@@ -1,5 +1,3 @@
-use crate::{MINUTE, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::ECS::CapacityProvider").duration(15, 90),
     Type::new("AWS::ECS::Cluster")

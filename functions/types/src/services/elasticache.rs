@@ -1,5 +1,3 @@
-use crate::{HOUR, MINUTE, Snapshot, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::ElastiCache::CacheCluster")
         .provider(&["elasticache:CreateSnapshot", "elasticache:DeleteCacheCluster", "elasticache:DescribeCacheClusters"])

@@ -1,5 +1,3 @@
-use crate::{Guard, HOUR, MINUTE, Match, Type};
-
 const GONE: &[Match] = &["InvalidRequestException"];
 
 pub(super) const TYPES: &[Type] = &[

@@ -1,5 +1,3 @@
-use crate::{By, Guard, MINUTE, PhysicalId, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Events::Connection").duration(5, 30),
     Type::new("AWS::Events::EventBus")

@@ -1,5 +1,3 @@
-use crate::{HOUR, MINUTE, Type};
-
 pub(super) const TYPES: &[Type] = &[Type::new("AWS::FSx::FileSystem")
     .provider(&["fsx:CreateBackup", "fsx:DeleteFileSystem", "fsx:DescribeFileSystems", "fsx:TagResource"])
     .always()

@@ -1,5 +1,3 @@
-use crate::{By, Guard, MINUTE, Match, Retry, Type};
-
 const GONE: &[Match] = &["EntityNotFoundException"];
 const CHANGED: Retry = ("ConcurrentModificationException", 2, MINUTE);
 const TIMED_OUT: Retry = ("OperationTimeoutException", 5, 2 * MINUTE);

@@ -1,5 +1,3 @@
-use crate::{MINUTE, Match, PhysicalId, Retry, Type};
-
 const GONE: &[Match] = &["NoSuchEntity"];
 const FATAL: &[Match] = &["UnmodifiableEntity", "LimitExceeded"];
 const BUSY: &[Retry] = &[("EntityTemporarilyUnmodifiable", 5, MINUTE), ("ConcurrentModification", 3, MINUTE)];

@@ -1,5 +1,3 @@
-use crate::{MINUTE, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Kinesis::Stream")
         .holds_data()

@@ -1,5 +1,3 @@
-use crate::{MINUTE, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::KMS::Alias").provider(&["kms:DeleteAlias"]).gone(&["NotFoundException"]).needed_while_used(),
     Type::new("AWS::KMS::Key")

@@ -1,5 +1,3 @@
-use crate::{By, HOUR, MINUTE, Match, PhysicalId, Retry, Type};
-
 const GONE: &[Match] = &["ResourceNotFoundException"];
 const BUSY: &[Retry] = &[("ResourceConflictException", 2, MINUTE), ("PreconditionFailedException", 1, 30)];
 const IN_USE: &[Retry] = &[("InvalidParameterValueException~replicated function", 30 * MINUTE, 12 * HOUR)];

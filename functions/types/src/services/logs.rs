@@ -1,5 +1,3 @@
-use crate::{By, Guard, MINUTE, Match, Retry, Type};
-
 const GONE: &[Match] = &["ResourceNotFoundException"];
 const BUSY: &[Retry] = &[("OperationAbortedException", 2, MINUTE)];
 const PROTECTED: &[Match] = &["ValidationException~deletion protection", "InvalidParameterException~deletion protection"];

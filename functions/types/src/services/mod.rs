@@ -1,10 +1,13 @@
-//! One file per AWS service with a provider, named as in `AWS::Service::Type`.
+//! One file per AWS service, named as in `AWS::Service::Type`. The files have only data, and can use all names of the crate.
 
 use crate::Type;
 
 macro_rules! services {
     ($($service:ident)*) => {
-        $(mod $service;)*
+        $(mod $service {
+            use crate::*;
+            include!(concat!(stringify!($service), ".rs"));
+        })*
 
         pub(crate) const ALL: &[&[Type]] = &[$($service::TYPES),*];
     };

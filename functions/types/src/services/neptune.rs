@@ -1,5 +1,4 @@
 use super::rds::{cluster, instance, subnet_group};
-use crate::{Guard, Type};
 
 pub(super) const TYPES: &[Type] = &[
     cluster("AWS::Neptune::DBCluster").members(&["AWS::Neptune::DBInstance"]),

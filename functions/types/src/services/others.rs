@@ -1,10 +1,4 @@
-//! The services without a provider. Cloud Control deletes all their types.
-
-use crate::By;
-use crate::HOUR;
-use crate::MINUTE;
-use crate::Type;
-
+/// The services that need no file of their own, because Cloud Control deletes all their types.
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::AmazonMQ::Broker").holds_data().duration(4 * MINUTE, 10 * MINUTE).timeout(HOUR),
     Type::new("AWS::Athena::NamedQuery")

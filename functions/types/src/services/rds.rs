@@ -1,5 +1,3 @@
-use crate::{Guard, HOUR, MINUTE, Match, Snapshot, Type};
-
 const PROTECTED: &[Match] = &["InvalidParameterCombination~deletion protection"];
 
 /// A cluster of RDS, DocumentDB or Neptune: they have one API.

@@ -1,5 +1,3 @@
-use crate::{MINUTE, Snapshot, Type};
-
 pub(super) const TYPES: &[Type] = &[Type::new("AWS::Redshift::Cluster")
     .provider(&[
         "cloudformation:DeleteResource",

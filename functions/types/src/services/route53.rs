@@ -1,5 +1,3 @@
-use crate::{Guard, MINUTE, PhysicalId, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Route53::HostedZone")
         .provider(&[

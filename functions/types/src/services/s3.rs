@@ -1,5 +1,3 @@
-use crate::{Guard, MINUTE, Match, PhysicalId, Type};
-
 const FATAL: &[Match] =
     &["PermanentRedirect", "AuthorizationHeaderMalformed", "IllegalLocationConstraintException", "MovedPermanently"];
 

@@ -1,5 +1,3 @@
-use crate::{Guard, MINUTE, Type};
-
 pub(super) const TYPES: &[Type] = &[Type::new("AWS::S3Express::DirectoryBucket")
     .provider(&["s3express:CreateSession", "s3express:DeleteBucket"])
     .duration(2, 15)

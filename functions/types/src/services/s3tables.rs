@@ -1,5 +1,3 @@
-use crate::{By, Guard, MINUTE, Match, Type};
-
 const GONE: &[Match] = &["NotFoundException"];
 
 pub(super) const TYPES: &[Type] = &[

@@ -1,5 +1,3 @@
-use crate::{By, Guard, MINUTE, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::S3Vectors::Index").before(&[(
         "AWS::S3Vectors::VectorBucket",

@@ -1,5 +1,3 @@
-use crate::{MINUTE, Method, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::SecretsManager::Secret")
         .provider(&[

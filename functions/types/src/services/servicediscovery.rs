@@ -1,5 +1,3 @@
-use crate::{MINUTE, Match, Retry, Type};
-
 const ACTIONS: &[&str] = &["servicediscovery:DeleteNamespace", "servicediscovery:GetOperation", "servicediscovery:ListServices"];
 const GONE: &[Match] = &["NamespaceNotFound"];
 const BUSY: &[Retry] = &[("DuplicateRequest", 5, 5 * MINUTE)];

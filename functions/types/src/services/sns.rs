@@ -1,5 +1,3 @@
-use crate::{MINUTE, PhysicalId, Type};
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::SNS::Subscription")
         // Until someone confirms it, the id can be `PendingConfirmation`.

@@ -1,5 +1,3 @@
-use crate::{Match, PhysicalId, Type};
-
 const GONE: &[Match] = &["AWS.SimpleQueueService.NonExistentQueue", "QueueDoesNotExist"];
 
 pub(super) const TYPES: &[Type] = &[

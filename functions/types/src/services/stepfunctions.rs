@@ -1,5 +1,3 @@
-use crate::Type;
-
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::StepFunctions::Activity")
         .provider(&["states:DeleteActivity", "states:DescribeActivity"])

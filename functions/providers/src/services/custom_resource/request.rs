@@ -27,7 +27,7 @@ fn stack_id(r: &Resource, run: &Run) -> String {
 
 /// A handler may compare the values with those that it got from cdkd, so Ebb writes them as JavaScript does.
 /// Turns booleans and numbers into texts, also inside objects. Arrays stay unchanged.
-pub(super) fn texts_in(properties: &Map<String, Value>) -> Map<String, Value> {
+fn texts_in(properties: &Map<String, Value>) -> Map<String, Value> {
     properties.iter().map(|(name, value)| (name.clone(), text_in(value))).collect()
 }
 

@@ -26,6 +26,7 @@ async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     final_snapshot(r, cx).await
 }
 
+/// Whether the volume existed.
 async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     cx.fence.check().await?;
     match cx.aws.ec2().delete_volume().volume_id(&r.physical_id).send().await.map_err(CallError::from) {

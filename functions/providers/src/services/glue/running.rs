@@ -28,7 +28,7 @@ pub(crate) async fn crawler(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         Ok(_) => Ok(Progress::DELETED),
         Err(call) if call.is(&["CrawlerRunningException"]) => {
             cx.fence.check().await?;
-            cx.aws.glue().stop_crawler().name(name).send().await.best_effort()?;
+            cx.aws.glue().stop_crawler().name(name).send().await.best_effort("stop it first")?;
             if callback_context::get(cx, STOPPED_AT).is_some() {
                 return Err(call.into());
             }
@@ -46,6 +46,7 @@ pub(crate) async fn trigger(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let name = r.physical_id.as_str();
     let found = cx.aws.glue().get_trigger().name(name).send().await.map_err(CallError::from);
     if cx.is_requested() {
+        // The error "not found" ends the poll.
         found?;
         return Ok(Progress::in_progress(CALLBACK_DELAY, DELETING));
     }
@@ -59,7 +60,7 @@ pub(crate) async fn trigger(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         Some(TriggerState::Deleting) => return Ok(cx.requested(CALLBACK_DELAY, DELETING)),
         Some(TriggerState::Activated) if callback_context::get(cx, STOPPED_AT).is_none() => {
             cx.fence.check().await?;
-            cx.aws.glue().stop_trigger().name(name).send().await.best_effort()?;
+            cx.aws.glue().stop_trigger().name(name).send().await.best_effort("stop it first")?;
             return Ok(stop_requested(POLL, "the trigger is activated: Ebb stops it first", cx));
         }
         Some(TriggerState::Activated | TriggerState::Activating) if cx.is_recent(STOPPED_AT, MAX_WAIT) => {

@@ -37,9 +37,7 @@ pub(crate) async fn user_to_group_addition(r: &Resource, cx: &Cx<'_>) -> DeleteR
     let users = principals(r, "Users")?.ok_or_else(|| ProviderError::missing("Users"))?;
     let mut already = true;
     for user in users {
-        cx.fence.check().await?;
-        let removed = cx.aws.iam().remove_user_from_group().group_name(group).user_name(user).send().await;
-        already &= removed.ignore(cx.known.gone)?.is_none();
+        already &= !cx.remove(cx.aws.iam().remove_user_from_group().group_name(group).user_name(user).send()).await?;
     }
     Ok(Progress::gone(already))
 }

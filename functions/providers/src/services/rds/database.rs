@@ -44,8 +44,11 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     // whether an instance is a member, because the state may be out of date.
     if !r.snapshot || database.member || database.replica {
         let mut progress = send_delete(kind, r, None, &database, cx).await?;
-        if let Progress::InProgress { context, .. } = &mut progress {
-            context.provider = (r.snapshot && database.replica).then(|| json!({ REPLICA: true }));
+        if let Progress::InProgress { context, .. } = &mut progress
+            && r.snapshot
+            && database.replica
+        {
+            context.provider = Some(json!({ REPLICA: true }));
         }
         return Ok(progress);
     }

@@ -103,10 +103,10 @@ async fn disable_recovery(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<()
 /// An error of the query logs does not stop the delete, because AWS can delete a zone that still has them.
 async fn stop_query_logs(id: &str, cx: &Cx<'_>) -> Result<()> {
     let list = cx.aws.route53().list_query_logging_configs().hosted_zone_id(id).into_paginator().items();
-    let configs = list.send().try_collect().await.best_effort()?.unwrap_or_default();
+    let configs = list.send().try_collect().await.best_effort("stop the query logs")?.unwrap_or_default();
     for config in configs.iter().filter(|config| bare(&config.hosted_zone_id) == id) {
         cx.fence.check().await?;
-        cx.aws.route53().delete_query_logging_config().id(&config.id).send().await.best_effort()?;
+        cx.aws.route53().delete_query_logging_config().id(&config.id).send().await.best_effort("stop the query logs")?;
     }
     Ok(())
 }
