@@ -11,8 +11,13 @@ pub struct Shape {
 }
 
 pub fn indent(json: &str) -> Vec<u8> {
-    let mut out = Vec::with_capacity(json.len());
-    lay_out(json.as_bytes(), |token, spaces| {
+    indent_parts(&[json])
+}
+
+/// Indents a text that is split between tokens. A large document then needs no copy in one piece.
+pub(crate) fn indent_parts(parts: &[impl AsRef<str>]) -> Vec<u8> {
+    let mut out = Vec::with_capacity(parts.iter().map(|part| part.as_ref().len()).sum());
+    lay_out(parts.iter().flat_map(|part| tokens(part.as_ref())), |token, spaces| {
         out.extend_from_slice(token);
         out.resize(out.len() + spaces, b' ');
     });
@@ -28,20 +33,15 @@ pub fn file(document: &impl serde::Serialize) -> Result<Vec<u8>, String> {
 /// Measures `json` without indenting it: a short, deep text could fill the memory.
 pub fn measure(json: &str) -> Shape {
     let mut len = 0_usize;
-    let depth = lay_out(json.as_bytes(), |token, spaces| len = len.saturating_add(token.len() + spaces));
+    let depth = lay_out(tokens(json), |token, spaces| len = len.saturating_add(token.len() + spaces));
     Shape { depth, len }
 }
 
 /// Calls `write` with each token and the number of spaces after it. Returns the deepest nesting.
-fn lay_out(json: &[u8], mut write: impl FnMut(&[u8], usize)) -> usize {
-    let (mut rest, mut last, mut depth, mut deepest) = (json.trim_ascii_start(), 0, 0_usize, 0);
-    while let Some(&first) = rest.first() {
-        let (token, after) = rest.split_at(match first {
-            b'"' => string_end(rest),
-            _ => {
-                rest.iter().position(|byte| byte.is_ascii_whitespace() || b"{}[],:\"".contains(byte)).unwrap_or(rest.len()).max(1)
-            }
-        });
+fn lay_out<'a>(tokens: impl Iterator<Item = &'a [u8]>, mut write: impl FnMut(&[u8], usize)) -> usize {
+    let (mut last, mut depth, mut deepest) = (0, 0_usize, 0);
+    for token in tokens {
+        let first = token[0];
         let (has_opened, closes) = (matches!(last, b'{' | b'['), matches!(first, b'}' | b']'));
         depth = depth.saturating_sub(closes.into());
         // Empty brackets stay on one line.
@@ -50,9 +50,23 @@ fn lay_out(json: &[u8], mut write: impl FnMut(&[u8], usize)) -> usize {
         }
         write(token, usize::from(first == b':'));
         depth += usize::from(matches!(first, b'{' | b'['));
-        (rest, last, deepest) = (after.trim_ascii_start(), first, deepest.max(depth));
+        (last, deepest) = (first, deepest.max(depth));
     }
     deepest
+}
+
+/// No token is empty.
+fn tokens(json: &str) -> impl Iterator<Item = &[u8]> {
+    let ends_token = |byte: &u8| byte.is_ascii_whitespace() || b"{}[],:\"".contains(byte);
+    let mut rest = json.as_bytes();
+    std::iter::from_fn(move || {
+        rest = rest.trim_ascii_start();
+        let len = match rest.first()? {
+            b'"' => string_end(rest),
+            _ => rest.iter().position(ends_token).unwrap_or(rest.len()).max(1),
+        };
+        rest.split_off(..len)
+    })
 }
 
 fn string_end(json: &[u8]) -> usize {

@@ -9,7 +9,7 @@ use serde_json::json;
 use serde_json::value::{RawValue, to_raw_value};
 
 use super::{GIVEN_UP, Layout, Members, StateDoc};
-use crate::json_indent::indent;
+use crate::json_indent::indent_parts;
 use crate::{Millis, StackKey};
 
 /// For each deleted resource, the number of the last name that cdkd has made for it, from 0.
@@ -43,13 +43,14 @@ impl StateDoc {
             let version = self.version.unwrap_or_default().max(REGIONAL_VERSION);
             top.shift_insert(top.get_index_of("version").unwrap_or(0), "version", version.to_string());
         }
-        let left = self.resources.iter().map(|(id, row)| (id.as_str(), row.get())).filter(|(id, _)| !deleted.contains(id));
-        top.insert("resources", object(left));
         top.extend([("stackName", json!(key.stack).to_string()), ("region", json!(key.region).to_string())]);
         top.extend([("outputs", "{}".to_owned()), ("exportNames", "[]".to_owned()), ("lastModified", at.to_string())]);
         top.extend(self.retired_names(deleted).map(|retired| (RETIRED, retired)));
         top.extend((!given_up.is_empty()).then(|| (GIVEN_UP, json!(given_up).to_string())));
-        indent(&object(top.iter().map(|(name, value)| (*name, value.as_str()))))
+        let mut top: IndexMap<_, _> = top.into_iter().map(|(name, value)| (name, vec![value.into()])).collect();
+        let rows = self.resources.iter().map(|(id, row)| (id.as_str(), vec![row.get().into()]));
+        top.insert("resources", object(rows.filter(|(id, _)| !deleted.contains(id))));
+        indent_parts(&object(top.into_iter()))
     }
 
     /// The new value of [`RETIRED`]. With it, a later deployment asks for another name, because AWS can keep the old one blocked. A
@@ -77,9 +78,13 @@ fn retained(row: &RawValue) -> Result<Box<RawValue>, serde_json::Error> {
     to_raw_value(&members)
 }
 
-/// The text of an object, from names and the JSON texts of their values.
-fn object<'a>(members: impl Iterator<Item = (&'a str, &'a str)>) -> String {
-    let mut text = String::from("{");
-    members.for_each(|(name, value)| text.extend([if text.len() > 1 { "," } else { "" }, &json!(name).to_string(), ":", value]));
-    text + "}"
+/// The text of an object, from names and the JSON texts of their values. Each text is a list of parts.
+fn object<'a>(members: impl Iterator<Item = (&'a str, Vec<Cow<'a, str>>)>) -> Vec<Cow<'a, str>> {
+    let mut parts = vec!["{".into()];
+    for (n, (name, value)) in members.enumerate() {
+        parts.push(format!("{}{}:", if n > 0 { "," } else { "" }, json!(name)).into());
+        parts.extend(value);
+    }
+    parts.push("}".into());
+    parts
 }

@@ -126,7 +126,7 @@ async fn a_service_that_is_active_again_is_deleted_again() {
         .json(UPDATE, 200, json!({}))
         .json(DELETE, 200, json!({}))
         .json(DESCRIBE, 200, missing());
-    assert_eq!(seconds(&bench.delete(&script).await), Some(15));
+    assert_eq!(seconds(&bench.delete(&script).await), Some(10));
     assert_eq!(bench.delete(&script).await, Ok(Progress::DELETED));
     script.assert_done();
 }
