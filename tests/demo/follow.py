@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import time
 from datetime import datetime, timezone
 from typing import Any
@@ -111,6 +112,8 @@ def ending(stage: Stage, found: dict[str, Any], record: dict[str, Any] | None) -
         stage.screen.line(f"  {output['message']}")
     if output.get("nextStep"):
         stage.screen.line(f"  what to do: {output['nextStep']}")
+    for choice in output.get("nextInputs", []):
+        stage.screen.line(f"  {choice['effect']}: {json.dumps(choice['input'], separators=(',', ':'))}")
     counts = output.get("counts") or {}
     seconds = (found["stopDate"] - found["startDate"]).total_seconds()
     stage.runs.append((found["name"], str(output.get("result")), *(str(counts.get(name, 0)) for name in COUNTED),

@@ -25,17 +25,6 @@ pub struct Identity {
     names: BTreeSet<String>,
 }
 
-/// Services whose resources belong to no region. The names of buckets are unique in all regions.
-const GLOBAL: &[&str] = &[
-    "AWS::Budgets::",
-    "AWS::CloudFront::",
-    "AWS::GlobalAccelerator::",
-    "AWS::IAM::",
-    "AWS::Organizations::",
-    "AWS::Route53::",
-    "AWS::S3::",
-];
-
 /// The resources that a record means: mostly one. It is none for a nested stack, for an unknown id, and for a custom resource,
 /// whose handler can choose any id.
 pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
@@ -46,8 +35,8 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
     }
     let Some(id) = row.physical_id.as_deref().filter(|id| !is_masked(id)) else { return Vec::new() };
     let identity = |names: BTreeSet<String>, of: &str| Identity {
-        resource_type: family(resource_type).to_owned(),
-        region: match GLOBAL.iter().any(|service| resource_type.starts_with(service)) {
+        resource_type: ebb_types::find(resource_type).same_as.unwrap_or(resource_type).to_owned(),
+        region: match ebb_types::is_global(resource_type) {
             true => String::new(),
             false => Arn::parse(of).map(|arn| arn.region).filter(|region| !region.is_empty()).unwrap_or(region).to_owned(),
         },
@@ -211,15 +200,6 @@ fn short(id: &str) -> String {
         _ => arn.resource.split_once(['/', ':']).map(|(_, name)| name),
     };
     name.unwrap_or(arn.resource).to_owned()
-}
-
-/// Types that record the same kind of resource.
-fn family(resource_type: &str) -> &str {
-    match resource_type {
-        "AWS::DynamoDB::GlobalTable" => "AWS::DynamoDB::Table",
-        "AWS::IAM::GroupPolicy" | "AWS::IAM::RolePolicy" | "AWS::IAM::UserPolicy" => "AWS::IAM::Policy",
-        other => other,
-    }
 }
 
 /// Whether a text contains a name that is not part of a longer name.

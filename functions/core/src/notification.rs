@@ -5,6 +5,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use crate::output::NextInput;
 use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, links, text};
 
 mod announcement;
@@ -79,6 +80,9 @@ pub struct Detail {
     pub message: String,
     /// What to do next.
     pub next_step: String,
+    /// Inputs for a new start. If there are several, choose one.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub next_inputs: Vec<NextInput>,
     /// When it began.
     pub started_at: String,
     /// Pages in the AWS console.
@@ -123,7 +127,7 @@ pub fn notification(finished: &Finished, app: &str) -> Option<Notification> {
 }
 
 impl Detail {
-    /// Of `end`, only the result, the message, the next step and the crash count. `report` is a link.
+    /// Of `end`, only the result, the message, what to do next and the crash count. `report` is a link.
     fn new(finished: &Finished, app: &str, end: RunOutput, report: Option<String>, subject: Subject) -> Self {
         let result = end.result;
         let mut message = text::display(if end.message.is_empty() { result.meaning() } else { &end.message });
@@ -141,6 +145,7 @@ impl Detail {
             exit_code: result.exit_code(),
             message,
             next_step: end.next_step.map_or_else(|| result.next_step().to_owned(), |step| text::shorten(&step, text::MAX_TEXT)),
+            next_inputs: end.next_inputs,
             started_at: text::iso(finished.started_at),
             links: Links { execution, report, dashboard },
             subject,

@@ -35,8 +35,11 @@ pub struct RunOutput {
     /// What happened.
     #[serde(default)]
     pub message: String,
-    /// What to do next. Ends with the input for a new start, if there is one.
+    /// What to do next.
     pub next_step: Option<String>,
+    /// Inputs for a new start. If there are several, choose one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub next_inputs: Vec<NextInput>,
     /// The first resources that could not be deleted, without those that only wait for them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left: Vec<LeftResource>,
@@ -56,6 +59,16 @@ impl RunOutput {
     pub fn new(result: RunResult, message: impl Into<String>) -> Self {
         RunOutput { result, exit_code: result.exit_code(), message: message.into(), ..RunOutput::default() }
     }
+}
+
+/// An input for the next teardown of the stack.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct NextInput {
+    /// What it does.
+    pub effect: String,
+    /// The request, with a placeholder for an external id.
+    pub input: serde_json::Value,
 }
 
 /// Where a report is. `None` for a file that could not be written.

@@ -22,10 +22,12 @@ const MAX_REASON: usize = 300;
 pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Option<&Forecast>) -> FinishAnswer {
     let (result, _, message) = end_of(record);
     let is_dry_run = result == RunResult::DryRun;
+    let advice = Advice::of(record, result);
     let mut output = RunOutput {
         counts: Some(record.counts()),
         report: Some(report),
-        next_step: Advice::of(record, result).text(),
+        next_step: (!advice.steps.is_empty()).then(|| advice.steps.join(". ")),
+        next_inputs: advice.inputs,
         left: causes(record, if is_dry_run { &[] } else { &[Status::Failed, Status::Skipped] }).into_iter().map(left).collect(),
         warnings: record.warnings.iter().map(|warning| text::brief(warning, MAX_REASON)).collect(),
         plan: is_dry_run.then(|| plan(record, forecast)),
@@ -119,7 +121,7 @@ mod tests {
             "stack": "S", "region": "us-west-2", "account": "123456789012",
             "counts": {"deleted": 0, "retained": 0, "skipped": 0, "failed": 1, "blocked": 0},
             "report": {"json": "s3://state/r.json", "html": null}, "message": "1 failed",
-            "nextStep": format!("{}. To continue: {input}", RunResult::Partial.next_step()),
+            "nextStep": RunResult::Partial.next_step(), "nextInputs": [{"effect": "To continue", "input": input}],
             "left": [{"id": "S/A"}],
         });
         assert_eq!(answer.output, output);
@@ -172,7 +174,7 @@ mod tests {
         assert!(plan.to_string().len() <= MAX_PLAN);
         assert_eq!((&plan["resources"], &plan["waves"], &plan["longestPathSeconds"]), (&json!(1001), &json!(7), &json!(90)));
         assert_eq!(plan["retained"], json!(["S/Kept"]));
-        assert!(answer.output["nextStep"].as_str().unwrap().contains("\"skipGuarded\":true"));
+        assert_eq!(answer.output["nextInputs"][0]["input"]["skipGuarded"], true);
         let shown = plan["guarded"].as_array().unwrap().len();
         assert!(shown > 5);
         assert_eq!(plan["more"]["guarded"], json!(1000 - shown));

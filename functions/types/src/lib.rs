@@ -178,6 +178,8 @@ fields! {
     times: Times = Times { p50: 3, p90: 8, timeout: 30 * MINUTE };
     variant: Option<Variant> = None;
     physical_id: PhysicalId = PhysicalId::Unique, physical_id(meaning: PhysicalId) => meaning;
+    /// Another type that can record the same resource.
+    same_as: Option<&'static str> = None, same_as(name: &'static str) => Some(name);
     /// What is checked before the run deletes anything.
     guard: Option<Guard> = None, guard(guard: Guard) => Some(guard);
     /// It holds data, but has neither a guard nor a snapshot; see [`can_hold_data`].
@@ -271,6 +273,12 @@ pub fn find(name: &str) -> &'static Type {
 
 pub fn is_custom_resource(name: &str) -> bool {
     name.starts_with("Custom::") || name == "AWS::CloudFormation::CustomResource"
+}
+
+/// Whether its resources belong to no region. The names of buckets are unique in all regions.
+pub fn is_global(name: &str) -> bool {
+    let service = name.strip_prefix("AWS::").and_then(|rest| rest.split_once("::"));
+    matches!(service, Some(("Budgets" | "CloudFront" | "GlobalAccelerator" | "IAM" | "Organizations" | "Route53" | "S3", _)))
 }
 
 pub fn is_kms_key(name: &str) -> bool {

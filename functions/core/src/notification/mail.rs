@@ -17,10 +17,11 @@ pub(super) struct Mail {
 impl Mail {
     /// Begins with what to do, then says what happened. The subject has the name and the result.
     pub(super) fn new(what: &str, detail: &Detail) -> Self {
-        let (step, inputs) = without_inputs(&detail.next_step);
+        let inputs =
+            detail.next_inputs.iter().map(|next| format!("{}, start with this input: {}", next.effect, next.input)).collect();
         let step = match detail.next_step == RunResult::Deleted.next_step() {
             true => "You have nothing to do.".to_owned(),
-            false => format!("What to do: {}", sentence(step)),
+            false => format!("What to do: {}", sentence(&detail.next_step)),
         };
         Mail { lines: vec![step, String::new(), format!("{what}: {}", sentence(&detail.message))], inputs }
     }
@@ -59,14 +60,4 @@ impl Mail {
     pub(super) fn end(self) -> String {
         [self.lines.join("\n")].into_iter().chain(self.inputs).collect::<Vec<_>>().join("\n\n")
     }
-}
-
-/// Separates what to do from the inputs after it: `fix it. To continue: {…}. To stop: {…}`.
-fn without_inputs(step: &str) -> (&str, Vec<String>) {
-    const INPUT: &str = ": {\"";
-    let Some(first) = step.find(INPUT) else { return (step, Vec::new()) };
-    let label = step[..first].rfind(". ").map_or(0, |end| end + 2);
-    // Each input ends with the brace before the next label.
-    let inputs = step[label..].replace("}. To ", "}\nTo ").replace(INPUT, ", start with this input: {\"");
-    (step[..label].trim_end(), inputs.lines().map(str::to_owned).collect())
 }

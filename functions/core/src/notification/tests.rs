@@ -69,7 +69,8 @@ fn a_clean_teardown_is_reported_with_its_counts_and_links() {
 fn a_partial_teardown_names_what_is_left() {
     let cause = json!({"result": "Partial", "exitCode": 2, "message": "2 of 9 resources deleted; 7 failed: Group (DependencyViolation) and 6 more",
         "counts": {"deleted": 2, "failed": 7},
-        "nextStep": r#"fix it. To continue: {"stack":"OrdersApi"}. To keep it: {"stack":"Other"}"#, "more": {"left": 6, "warnings": 2},
+        "nextInputs": [{"effect": "To continue", "input": {"stack": "OrdersApi"}}, {"effect": "To keep it", "input": {"stack": "Other"}}],
+        "nextStep": "fix it", "more": {"left": 6, "warnings": 2},
         "left": [{"id": "OrdersApi/Group", "code": "DependencyViolation", "reason": "it has a dependent object"}]});
     let ended = Finished { cause: Some(cause.to_string()), ..finished("teardown", "FAILED", request()) };
     let Notification { subject, text, .. } = notify(&ended);
@@ -80,6 +81,7 @@ fn a_partial_teardown_names_what_is_left() {
     let inputs = "\n\nTo continue, start with this input: {\"stack\":\"OrdersApi\"}\n\nTo keep it, start with this input: {\"stack\":\"Other\"}";
     assert!(text.ends_with(inputs), "{text}");
     let detail = detail(&ended);
+    assert_eq!(detail["nextInputs"], cause["nextInputs"]);
     assert_eq!((&detail["left"][0]["code"], &detail["more"]), (&json!("DependencyViolation"), &json!({"left": 6})));
 }
 

@@ -7,7 +7,7 @@ use super::{BucketLocation, Sweep};
 use crate::crash::Crash;
 use crate::fit::fit;
 use crate::record::Counts;
-use crate::{FailState, RunError, RunResult, text};
+use crate::{FailState, RunError, RunOutput, RunResult, text};
 
 /// The longest message without an input to copy, in bytes. One payload has all results of a wave.
 const MOST_MESSAGE: usize = 300;
@@ -168,6 +168,15 @@ pub struct ReadResultRequest {
     pub cause: Option<String>,
 }
 
+/// How Step Functions describes a failed execution.
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct FailedExecution {
+    status: String,
+    error: Option<String>,
+    cause: Option<String>,
+}
+
 /// The result for a stack. At most 2 KiB.
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -212,47 +221,40 @@ impl StackResult {
     /// put the execution's own error and Cause there.
     pub fn read(ended: &ReadResultRequest) -> Self {
         let (n, step) = (ended.n, ended.step);
+        let error = |message: &str| Self::of(n, step, RunResult::Error, message);
         if let Some(output) = &ended.output {
-            return Self::of_output(n, step, output, None);
+            let output = RunOutput::deserialize(output);
+            return output.map_or(error("the output of its teardown cannot be read"), |output| Self::of_output(n, step, output));
         }
-        let cause: Value = ended.cause.as_deref().and_then(|cause| serde_json::from_str(cause).ok()).unwrap_or_default();
-        let text = |value: &Value, name: &str| value.get(name).and_then(Value::as_str).map(str::to_owned);
-        if cause.get("result").is_some() {
-            return Self::of_output(n, step, &cause, None);
+        let cause = ended.cause.as_deref().unwrap_or_default();
+        if let Ok(output) = serde_json::from_str(cause) {
+            return Self::of_output(n, step, output);
         }
-        match text(&cause, "Status").as_deref() {
-            Some("ABORTED" | "TIMED_OUT") => Self::of(n, step, RunResult::Interrupted, "its execution was stopped or timed out"),
-            Some(_) => {
-                let inner = text(&cause, "Cause").and_then(|inner| serde_json::from_str(&inner).ok()).unwrap_or_default();
-                Self::of_output(n, step, &inner, text(&cause, "Error").as_deref())
-            }
-            None => {
-                let error = ended.error.as_deref().unwrap_or("no answer");
-                Self::of(n, step, RunResult::Error, &format!("its teardown could not be started: {error}"))
-            }
+        let Ok(failed) = serde_json::from_str::<FailedExecution>(cause) else {
+            return error(&format!("its teardown could not be started: {}", ended.error.as_deref().unwrap_or("no answer")));
+        };
+        if matches!(failed.status.as_str(), "ABORTED" | "TIMED_OUT") {
+            return Self::of(n, step, RunResult::Interrupted, "its execution was stopped or timed out");
+        }
+        let name = failed.error.as_deref().unwrap_or("no result");
+        let output = failed.cause.and_then(|cause| serde_json::from_str(&cause).ok()).unwrap_or_default();
+        match RunResult::from_name(name) {
+            Some(result) => Self::of_output(n, step, RunOutput { result, ..output }),
+            None => error(&format!("its teardown ended with {}", text::brief(name, 64))),
         }
     }
 
-    fn of_output(n: usize, step: u64, output: &Value, error: Option<&str>) -> Self {
-        let text = |value: &Value| value.as_str().map(text::display);
-        let name = error.or(output["result"].as_str());
-        let known = name.and_then(RunResult::from_name);
-        let guarded = output["plan"]["guarded"].as_array().map(|list| {
-            list.len() + output["plan"]["more"]["guarded"].as_u64().and_then(|n| usize::try_from(n).ok()).unwrap_or(0)
-        });
-        let counts: Option<Counts> = serde_json::from_value(output["counts"].clone()).ok();
-        let message = match known {
-            // A success needs no message, except for a dry run that found a problem.
-            Some(run_result) if run_result.succeeds() && guarded.unwrap_or(0) == 0 && counts.is_none_or(|c| c.is_clean()) => None,
-            Some(run_result) => text(&output["message"]).map(|message| match Crash::deserialize(&output["crash"]) {
-                Ok(crash) if run_result == RunResult::Error => format!("{message}: {crash}"),
-                _ => message,
-            }),
-            None => Some(format!("its teardown ended with {}", text::brief(name.unwrap_or("no result"), 64))),
-        };
-        let run_id = text(&output["runId"]).map(|id| text::cut(&id, 64));
-        let report = output["report"]["html"].as_str().filter(|key| key.len() <= 400).map(str::to_owned);
-        StackResult { n, step, result: known.unwrap_or(RunResult::Error), run_id, counts, report, message, guarded }.fitted()
+    fn of_output(n: usize, step: u64, output: RunOutput) -> Self {
+        let RunOutput { result, counts, .. } = output;
+        let guarded = output.plan.map(|plan| plan.guarded.len() + plan.more.get("guarded").unwrap_or(&0));
+        let mut message = text::display(&output.message);
+        message.extend(output.crash.filter(|_| result == RunResult::Error).map(|crash| format!(": {crash}")));
+        // A success needs no message, except for a dry run that found a problem.
+        let is_clean = result.succeeds() && guarded.unwrap_or(0) == 0 && counts.is_none_or(|counts| counts.is_clean());
+        let message = (!is_clean && !message.is_empty()).then_some(message);
+        let run_id = output.run_id.map(|id| text::brief(&id, 64));
+        let report = output.report.and_then(|report| report.html).filter(|key| key.len() <= 400);
+        StackResult { n, step, result, run_id, counts, report, message, guarded }.fitted()
     }
 
     /// Whether the stack is deleted, so that it does not block other stacks.
@@ -315,6 +317,13 @@ mod tests {
         let gone = json!({"Status": "FAILED", "Error": "StackNotFound", "Cause": "{}"});
         assert!(ended(None, Some("States.TaskFailed"), Some(gone)).is_gone());
         assert!(!ended(Some(json!({"result": "DryRun"})), None, None).is_gone());
+    }
+
+    #[test]
+    fn an_output_that_cannot_be_read_is_an_error() {
+        for output in [json!({}), json!({"result": "Other"}), json!({"result": "Deleted", "counts": 4})] {
+            assert_eq!(ended(Some(output), None, None).result, RunResult::Error);
+        }
     }
 
     #[test]

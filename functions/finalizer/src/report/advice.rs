@@ -1,7 +1,7 @@
 //! What to do next: for the run, with the exact input to start with; for a resource, by its code.
 
+use ebb_core::output::NextInput;
 use ebb_core::{Code, ResourceRecord, Run, RunRecord, RunResult, Status, is_custom_resource, text};
-use serde::Serialize;
 use serde_json::{Value, json};
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -12,16 +12,10 @@ pub(crate) struct Advice {
     pub(crate) inputs: Vec<NextInput>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct NextInput {
-    pub effect: &'static str,
-    pub input: Value,
-}
-
 impl Advice {
     pub(crate) fn of(record: &RunRecord, result: RunResult) -> Self {
         let run = &record.run;
-        let input = |effect, more: &[&str]| Some(NextInput { effect, input: next_input(run, more)? });
+        let input = |effect: &str, more: &[&str]| Some(NextInput { effect: effect.into(), input: next_input(run, more)? });
         let guarded: Vec<Code> = record.resources.values().filter_map(|row| Some(row.guard()?.0)).collect();
         if matches!(result, RunResult::DryRun | RunResult::Refused) && !guarded.is_empty() && !run.options.skip_guarded {
             let delete: Option<Vec<&str>> = guarded.iter().map(|code| code.option()).collect();
@@ -57,14 +51,6 @@ impl Advice {
         }
         advice
     }
-
-    /// The same as one text, for outputs and mails. `None` if there is nothing to do. The first input is last, because a long
-    /// text is cut before its end.
-    pub(crate) fn text(&self) -> Option<String> {
-        let inputs = self.inputs.iter().rev().map(|next| format!("{}: {}", next.effect, next.input));
-        let parts: Vec<String> = self.steps.iter().cloned().chain(inputs).collect();
-        (!parts.is_empty()).then(|| parts.join(". "))
-    }
 }
 
 /// The input for a teardown of the same stack with the same options and some more. `None` if a name in it is not plain ASCII,
@@ -98,8 +84,7 @@ mod tests {
         assert!(requests[0].options.skip_guarded && !requests[0].options.remove_protection);
         assert!(requests[1].options.remove_protection && !requests[1].options.skip_guarded && !requests[1].options.delete_data);
         assert!(requests.iter().all(|request| !request.dry_run && request.stack == "S"));
-        let text = advice.text().unwrap();
-        assert!(!text.contains("start the teardown") && text.ends_with(&advice.inputs[0].input.to_string()), "{text}");
+        assert!(!advice.steps.concat().contains("start the teardown"), "{advice:?}");
     }
 
     #[test]
@@ -120,8 +105,8 @@ mod tests {
             Some(ebb_core::Target { role_arn: "arn:aws:iam::210987654321:role/t".into(), external_id: Some("hunter2".into()) });
         let advice = Advice::of(&record, RunResult::Partial);
         assert_eq!((&advice.inputs[0].input["deleteData"], &advice.inputs[0].input["confirm"]), (&json!(true), &json!("S")));
-        assert!(!advice.text().unwrap().contains("hunter2"));
-        assert_eq!(Advice::of(&crate::testing::record(), RunResult::Deleted).text(), None);
+        assert!(!format!("{advice:?}").contains("hunter2"));
+        assert_eq!(Advice::of(&crate::testing::record(), RunResult::Deleted), Advice::default());
     }
 
     #[test]

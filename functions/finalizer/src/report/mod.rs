@@ -10,7 +10,7 @@ mod resource;
 mod timeline;
 
 pub(crate) use advice::Advice;
-pub use advice::NextInput;
+use ebb_core::output::NextInput;
 use ebb_core::record::Counts;
 use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, ReportFiles, RunRecord, RunResult, When, links, text};
 pub use leftovers::Leftover;

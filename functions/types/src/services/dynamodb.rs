@@ -2,6 +2,7 @@ const PROTECTED: &[Match] = &["ValidationException~protected against deletion", 
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::DynamoDB::GlobalTable")
+        .same_as("AWS::DynamoDB::Table")
         .provider(&["dynamodb:DeleteTable", "dynamodb:DeleteTableReplica", "dynamodb:DescribeTable", "dynamodb:UpdateTable"])
         .compared()
         .duration(3 * MINUTE, 10 * MINUTE)

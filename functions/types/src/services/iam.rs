@@ -83,9 +83,9 @@ pub(super) const TYPES: &[Type] = &[
     .duration(2, 6)
     .always()
     .note("what is attached to it is detached first"),
-    Type::new("AWS::IAM::GroupPolicy").physical_id(PhysicalId::PolicyName),
-    Type::new("AWS::IAM::RolePolicy").physical_id(PhysicalId::PolicyName),
-    Type::new("AWS::IAM::UserPolicy").physical_id(PhysicalId::PolicyName),
+    Type::new("AWS::IAM::GroupPolicy").same_as("AWS::IAM::Policy").physical_id(PhysicalId::PolicyName),
+    Type::new("AWS::IAM::RolePolicy").same_as("AWS::IAM::Policy").physical_id(PhysicalId::PolicyName),
+    Type::new("AWS::IAM::UserPolicy").same_as("AWS::IAM::Policy").physical_id(PhysicalId::PolicyName),
     Type::new("AWS::IAM::ServiceLinkedRole").duration(10, 60),
     entry(
         "AWS::IAM::User",

@@ -114,6 +114,8 @@ fn the_state_remembers_how_many_names_a_deleted_resource_had() {
         written["retiredNameGenerations"].clone()
     };
     assert_eq!(written(&state), json!({"Old": 3, "Queue": 4, "Topic": 0}));
+    let text = trimmed(&doc(&state.to_string(), Layout::Regional), &[], &key);
+    assert!(text.contains("\n  \"retiredNameGenerations\": {\n    \"Old\": 3,\n    \"Queue\": 1\n  }"), "{text}");
     let mut older = state;
     older.as_object_mut().unwrap().retain(|name, _| name == "resources");
     assert_eq!(written(&older), Value::Null, "its names have no generations");
