@@ -1,9 +1,10 @@
 //! Edges that no dependency records. Ebb computes them from the resources' properties: a composite alarm names other alarms,
 //! and the handler of a custom resource needs the policy of its role. cdkd does not need them, because it deletes level by level.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
 use ebb_types::is_custom_resource;
+use foldhash::{HashMap, HashMapExt};
 use serde_json::Value;
 
 use super::references::{Names, Reference, at, read, walk};
@@ -118,6 +119,9 @@ impl<'a> Scope<'a> {
 
     /// A function is deleted before its log group: a late invocation would create the group again, and no state would record it.
     fn log_groups(&self, edges: &mut Vec<Edge>) {
+        if self.stack.of_type("AWS::Logs::LogGroup").is_empty() {
+            return;
+        }
         let groups = self.names("AWS::Logs::LogGroup");
         for (name, &function) in &self.functions.by_id {
             let own = groups.find(&Reference::Id(&format!("/aws/lambda/{name}")));
@@ -128,6 +132,9 @@ impl<'a> Scope<'a> {
     /// A custom resource is deleted before its handler, the handler's role, policies and permissions, and, when the handler is
     /// in a VPC, before the network of that VPC. If the service token is a topic, its subscriptions name the handlers.
     fn custom_resources(&self, edges: &mut Vec<Edge>) {
+        if !self.stack.by_type.keys().any(|resource_type| is_custom_resource(resource_type)) {
+            return;
+        }
         let topics = self.names("AWS::SNS::Topic");
         let mut permissions: HashMap<usize, Vec<usize>> = HashMap::new();
         for &permission in self.stack.of_type("AWS::Lambda::Permission") {
@@ -206,7 +213,8 @@ impl<'a> Scope<'a> {
 
 /// The name in an ARN (`…:role/path/name`, `…:function:name`, `…:function:name:alias`) or the name itself.
 fn name_in(id: &str) -> &str {
-    id.split_once(":function:").map_or(id.rsplit('/').next(), |(_, function)| function.split(':').next()).unwrap_or(id)
+    let function = id.contains(':').then(|| id.split_once(":function:")).flatten();
+    function.map_or(id.rsplit('/').next(), |(_, function)| function.split(':').next()).unwrap_or(id)
 }
 
 fn alarm_name(text: &str) -> &str {

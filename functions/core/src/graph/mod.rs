@@ -11,9 +11,7 @@ pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{HashMap, HashSet};
-
-use indexmap::IndexSet;
+use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 use petgraph::acyclic::Acyclic;
 use petgraph::algo::astar;
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -34,7 +32,12 @@ impl Node {
     }
 
     pub fn all<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>) -> Vec<Node> {
-        states.into_iter().flat_map(|(stack, state)| state.rows().map(|row| Node::new(stack, row))).collect()
+        let mut nodes = Vec::new();
+        for (stack, state) in states {
+            nodes.reserve(state.resource_count());
+            nodes.extend(state.rows().map(|row| Node::new(stack, row)));
+        }
+        nodes
     }
 }
 
@@ -68,8 +71,9 @@ impl Graph {
         for _ in &nodes {
             recorded.add_node(());
         }
-        let mut known = IndexSet::from_iter(index.recorded(&nodes, &mut warnings));
-        for &(earlier, later) in &known {
+        let edges = index.recorded(&nodes, &mut warnings);
+        let mut known = HashSet::with_capacity(edges.len());
+        for (earlier, later) in edges.into_iter().filter(|&edge| known.insert(edge)) {
             needs[earlier].push(later);
             needed_by[later].push(earlier);
             recorded.add_edge(NodeIndex::new(earlier), NodeIndex::new(later), ());
@@ -93,7 +97,7 @@ impl Graph {
     }
 
     /// Adds edges, sorted by the ids of `later` and `earlier`. Leaves an edge out, with a warning, if it would close a cycle.
-    fn add_implicit(&mut self, mut implicit: Vec<Edge>, known: &mut IndexSet<Edge>, order: &mut Acyclic<DiGraph<(), ()>>) {
+    fn add_implicit(&mut self, mut implicit: Vec<Edge>, known: &mut HashSet<Edge>, order: &mut Acyclic<DiGraph<(), ()>>) {
         let mut rank = vec![0; self.nodes.len()];
         self.by_id.iter().enumerate().for_each(|(place, &node)| rank[node] = place);
         implicit.sort_unstable_by_key(|&(earlier, later)| (rank[later], rank[earlier]));
@@ -203,9 +207,11 @@ impl<'a> Index<'a> {
             }
             let stack = &mut index.stacks[at];
             stack.members.push(i);
-            stack.by_logical.insert(&node.row.logical_id, i);
             stack.by_type.entry(&node.row.resource_type).or_default().push(i);
             index.stack_of.push(at);
+        }
+        for stack in &mut index.stacks {
+            stack.by_logical = stack.members.iter().map(|&i| (nodes[i].row.logical_id.as_str(), i)).collect();
         }
         index
     }

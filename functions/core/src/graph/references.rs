@@ -1,7 +1,6 @@
 //! Reads references to other resources from properties: resolved ids, unresolved intrinsics, and values that cannot be read.
 
-use std::collections::HashMap;
-
+use foldhash::HashMap;
 use serde_json::{Map, Value};
 
 use super::{Node, Stack};
@@ -86,14 +85,20 @@ fn target(map: &Map<String, Value>) -> Option<String> {
 
 /// The logical ids that unresolved intrinsics in `properties` name. They are rare: cdkd records resolved values.
 pub(super) fn intrinsics(properties: &Map<String, Value>) -> Vec<String> {
-    properties.values().flat_map(named_in).collect()
+    let mut found = Vec::new();
+    properties.values().for_each(|value| add_named(value, &mut found));
+    found
 }
 
-fn named_in(value: &Value) -> Vec<String> {
-    let Value::Object(map) = value else { return value.as_array().into_iter().flatten().flat_map(named_in).collect() };
-    let template = map.iter().find(|(name, _)| *name == "Fn::Sub").and_then(|(_, sub)| json::items(sub).first()?.as_str());
-    let in_template = template.into_iter().flat_map(placeholders).map(str::to_owned);
-    (map.len() == 1).then(|| target(map)).flatten().into_iter().chain(in_template).chain(intrinsics(map)).collect()
+fn add_named(value: &Value, found: &mut Vec<String>) {
+    if let Value::Array(items) = value {
+        items.iter().for_each(|item| add_named(item, found));
+    } else if let Value::Object(map) = value {
+        found.extend((map.len() == 1).then(|| target(map)).flatten());
+        let template = map.iter().find(|(name, _)| *name == "Fn::Sub").and_then(|(_, sub)| json::items(sub).first()?.as_str());
+        found.extend(template.into_iter().flat_map(placeholders).map(str::to_owned));
+        map.values().for_each(|inner| add_named(inner, found));
+    }
 }
 
 /// Finds `${Id}` and `${Id.Attribute}`. Ignores `${!Literal}` and `${AWS::…}`.

@@ -1,9 +1,8 @@
 //! Type rules, such as: a route is deleted before its route table. The resource that is deleted later is the key of the rule.
 //! If resolved ids say which resources belong to a key, only those get an edge. If not, all of the type in the stack do.
 
-use std::collections::HashMap;
-
 use ebb_types::By;
+use foldhash::{HashMap, HashMapExt};
 
 use super::references::{Names, Reference, at, read, walk};
 use super::{Edge, Index, Node, Stack};

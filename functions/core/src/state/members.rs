@@ -14,14 +14,20 @@ pub struct Members<'a> {
     pub duplicate: Option<String>,
 }
 
-/// The name of a member. It is copied only when it is written with escapes.
-#[derive(PartialEq, Eq, PartialOrd, Ord, serde::Deserialize)]
-pub(super) struct Name<'a>(#[serde(borrow)] pub(super) Cow<'a, str>);
+/// The members as a list, with duplicates. For the few fields of a resource, a list is faster than a map.
+pub(super) struct Pairs<'a>(pub(super) Vec<(Cow<'a, str>, &'a RawValue)>);
 
 impl<'a> Members<'a> {
     /// Reads one level of an object's text. The error may quote the text: never show it.
     pub fn parse(json: &'a str) -> Result<Self, serde_json::Error> {
-        serde_json::from_str(json)
+        let Pairs(pairs) = serde_json::from_str(json)?;
+        let mut members = Members { entries: IndexMap::with_capacity(pairs.len()), duplicate: None };
+        for (name, value) in pairs {
+            if members.entries.insert(name.as_ref().to_owned(), value).is_some() {
+                members.duplicate.get_or_insert_with(|| name.into_owned());
+            }
+        }
+        Ok(members)
     }
 
     pub fn get(&self, name: &str) -> Option<&'a RawValue> {
@@ -37,25 +43,24 @@ impl<'a> Members<'a> {
     }
 }
 
-impl<'de: 'a, 'a> Deserialize<'de> for Members<'a> {
+impl<'de: 'a, 'a> Deserialize<'de> for Pairs<'a> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        #[derive(serde::Deserialize)]
+        struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
         struct InOrder;
         impl<'de> Visitor<'de> for InOrder {
-            type Value = Members<'de>;
+            type Value = Pairs<'de>;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("an object")
             }
 
             fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Self::Value, A::Error> {
-                let mut members = Members { entries: IndexMap::new(), duplicate: None };
-                while let Some((name, value)) = map.next_entry::<String, &'de RawValue>()? {
-                    if members.entries.contains_key(&name) {
-                        members.duplicate.get_or_insert_with(|| name.clone());
-                    }
-                    members.entries.insert(name, value);
+                let mut pairs = Vec::with_capacity(8);
+                while let Some((Name(name), value)) = map.next_entry()? {
+                    pairs.push((name, value));
                 }
-                Ok(members)
+                Ok(Pairs(pairs))
             }
         }
         deserializer.deserialize_map(InOrder)

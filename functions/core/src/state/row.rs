@@ -1,11 +1,9 @@
 //! One resource of a state, as a teardown reads it. Ebb writes back its original text, not this.
 
-use std::collections::BTreeMap;
-
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
 
-use super::members::{Members, Name};
+use super::members::{Members, Pairs};
 use crate::ports::provider::names_cluster;
 use crate::{Code, ProvisionedBy, Resource, StackKey, is_custom_resource, is_masked, text};
 
@@ -69,8 +67,8 @@ pub(super) fn check(logical_id: &str, raw: &RawValue) -> Result<(), String> {
 
 /// Reads a resource that has passed the check.
 pub(super) fn read(logical_id: &str, raw: &RawValue) -> Result<Row, String> {
-    let row: BTreeMap<Name<'_>, &RawValue> = serde_json::from_str(raw.get()).map_err(|_| NO_TEXT)?;
-    of_fields(logical_id, |field| row.get(&Name(field.into())).copied())
+    let Pairs(row) = serde_json::from_str(raw.get()).map_err(|_| NO_TEXT)?;
+    of_fields(logical_id, |field| row.iter().find(|(name, _)| name == field).map(|&(_, value)| value))
 }
 
 const NO_TEXT: &str = "has a name that is not valid text";
