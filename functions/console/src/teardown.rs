@@ -143,18 +143,11 @@ fn list(rows: &[LeftResource], all: usize) -> Markup {
     html! {
         ul {
             @for row in rows.iter().take(MAX_NAMES) {
-                li { b { (text::display(row.id.split_once('/').map_or(&*row.id, |(_, name)| name))) } @if let Some(reason) = reason(row) { ": " (sentence(&reason)) } }
+                li { b { (text::display(row.id.split_once('/').map_or(&*row.id, |(_, name)| name))) } @if let Some(reason) = &row.reason { ": " (sentence(&text::display(reason))) } }
             }
             @if all > MAX_NAMES { li { "and " (all - MAX_NAMES) " more" } }
         }
     }
-}
-
-/// The reason. What comes after the colon of a guard's reason is about the request, which the form writes.
-fn reason(row: &LeftResource) -> Option<String> {
-    let reason = text::display(row.reason.as_deref()?);
-    let guard = serde_json::from_value::<Code>(json!(row.code)).ok().and_then(Code::option);
-    Some(guard.and_then(|_| reason.split_once(": ")).map_or(reason.clone(), |(reason, _)| reason.to_owned()))
 }
 
 /// Starts the teardown that the plan has shown.

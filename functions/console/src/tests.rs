@@ -209,11 +209,11 @@ async fn a_person_learns_if_a_stack_is_kept_for_longer_or_is_torn_down() {
 async fn a_teardown_needs_a_plan_and_the_typed_name() {
     let fixture = Fixture::new();
     fixture.stack("Shop", &json!([]));
-    let guarded = json!([{"id": "Shop/Photos", "code": "DataGuard", "reason": "it has objects: set deleteData"}]);
+    let guarded = json!([{"id": "Shop/Photos", "code": "DataGuard", "reason": "it has objects: empty it"}]);
     *fixture.machines.plan.lock().unwrap() =
         json!({"result": "DryRun", "message": "", "plan": {"resources": 3, "longestPathSeconds": 60, "guarded": guarded}});
     let page = fixture.call(stack("askTeardown", "Shop"), json!({})).await;
-    for text in ["<b>3</b> <span>resources", "<b>60 s</b> <span>it usually takes", "<b>Photos</b>: It has objects.<"] {
+    for text in ["<b>3</b> <span>resources", "<b>60 s</b> <span>it usually takes", "<b>Photos</b>: It has objects: empty it.<"] {
         assert!(page.contains(text), "{text}: {page}");
     }
     let [teardown] = &actions(&page)[..] else { panic!("{page}") };

@@ -75,19 +75,14 @@ pub fn cut(text: &str, max: usize) -> String {
     format!("{}{ELLIPSIS}", &text[..text.floor_char_boundary(room)])
 }
 
-/// Shortens a message to at most `max` bytes and marks the cut. If the message ends with an input to copy (a JSON object), the
-/// result has the whole input or nothing of it.
+/// Shortens a message to at most `max` bytes and marks the cut.
 pub fn shorten(message: &str, max: usize) -> String {
     const CUT: &str = "… (cut)";
     if message.len() <= max {
         return message.to_owned();
     }
-    let at = message.find("{\"").filter(|_| message.ends_with('}')).unwrap_or(message.len());
-    let (prose, input) = message.split_at(at);
-    let input = Some(format!("{CUT} {input}")).filter(|said| !input.is_empty() && said.len() <= max);
-    let said = input.unwrap_or_else(|| CUT.to_owned());
-    let Some(room) = max.checked_sub(said.len()) else { return String::new() };
-    format!("{}{said}", &prose[..prose.floor_char_boundary(room)])
+    let Some(room) = max.checked_sub(CUT.len()) else { return String::new() };
+    format!("{}{CUT}", &message[..message.floor_char_boundary(room)])
 }
 
 /// A wrong name for an error message: invisible characters, and those that look like others, are escaped (`confirm\u{200b}`).
@@ -137,18 +132,10 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_message_has_a_mark_and_never_a_part_of_an_input() {
+    fn a_cut_message_has_a_mark() {
         assert_eq!(shorten("short", 5), "short");
         assert_eq!(shorten("ééééééééé", 13), "éé… (cut)");
-        let held = r#"held by a user with a name {"action":"force-unlock"}"#;
-        assert_eq!(shorten(held, held.len()), held);
-        assert_eq!(shorten(held, 48), r#"held by a use… (cut) {"action":"force-unlock"}"#);
-        assert_eq!(shorten(held, 20), "held by a u… (cut)", "what does not fit is left out");
-        assert_eq!(shorten(held, 3), "");
-        for max in 0..60 {
-            let said = shorten(held, max);
-            assert!(said.len() <= max && (!said.contains('{') || said.ends_with(r#"{"action":"force-unlock"}"#)), "{said}");
-        }
+        assert_eq!(shorten("too long", 3), "");
     }
 
     #[test]

@@ -202,18 +202,11 @@ impl StackResult {
         StackResult { n, step, result, run_id: None, counts: None, report: None, message, guarded: None }.fitted()
     }
 
-    /// Shortens the message so that the result fits. An input to copy at its end, such as the one that removes a lock, is
-    /// longer than other messages may be.
+    /// Makes the result fit. The message of a held lock stays whole, because it ends with the input that removes the lock.
     fn fitted(mut self) -> Self {
-        let Some(full) = self.message.take() else { return self };
-        let mut most = if full.ends_with('}') { full.len() } else { MOST_MESSAGE };
-        self.message = Some(text::shorten(&full, most));
-        fit(&mut self, MOST_RESULT, |result, excess| {
-            let shortened = most > 0;
-            most = most.saturating_sub(excess);
-            result.message = Some(text::shorten(&full, most));
-            shortened
-        });
+        let most = if self.result == RunResult::LockHeld { text::MAX_TEXT } else { MOST_MESSAGE };
+        self.message = self.message.map(|message| text::shorten(&message, most));
+        fit(&mut self, MOST_RESULT, |result, _| result.report.take().or_else(|| result.message.take()).is_some());
         self
     }
 
@@ -336,6 +329,8 @@ mod tests {
                 assert!(serde_json::to_string(&result).unwrap().len() <= 2048);
                 assert!(result.message.unwrap().contains("… (cut)"), "a cut text says so");
             }
+            let held = ended(Some(json!({"result": "LockHeld", "message": message})), None, None);
+            assert!(serde_json::to_string(&held).unwrap().len() <= 2048);
         }
     }
 
@@ -352,8 +347,7 @@ mod tests {
         let crowded =
             json!({"result": "LockHeld", "message": message, "report": {"html": "\"".repeat(400)}, "counts": Counts::default()});
         let result = ended(Some(crowded), None, None);
-        let said = result.message.unwrap();
-        assert!(said.starts_with("the lock is held by \"\"\"") && said.ends_with(&format!("… (cut) {input}")), "{said}");
+        assert_eq!((result.message, result.report), (Some(message), None));
     }
 
     #[test]
