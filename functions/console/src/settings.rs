@@ -21,7 +21,7 @@ impl Settings {
         Ok(Settings {
             operates: var("EBB_OPERATES").as_deref() == Some("true"),
             // From the ARN, because a call to STS would take a tenth of the time that a person waits for the first answer.
-            account: endpoint.split(':').nth(4).unwrap_or_default().to_owned(),
+            account: ebb_core::Arn::parse(&endpoint).map_or("", |arn| arn.account).to_owned(),
             endpoint,
             teardown_machine: text("EBB_TEARDOWN_MACHINE")?,
             sweep_machine: text("EBB_SWEEP_MACHINE")?,

@@ -3,6 +3,7 @@
 /// `arn:{partition}:{service}:{region}:{account}:{resource}`. Global services have no region, and buckets have no account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Arn<'a> {
+    pub partition: &'a str,
     pub service: &'a str,
     pub region: &'a str,
     pub account: &'a str,
@@ -11,8 +12,7 @@ pub struct Arn<'a> {
 
 impl<'a> Arn<'a> {
     pub fn parse(text: &'a str) -> Option<Self> {
-        let mut parts = text.strip_prefix("arn:")?.splitn(5, ':').skip(1);
-        let arn = Arn { service: parts.next()?, region: parts.next()?, account: parts.next()?, resource: parts.next()? };
-        (!arn.resource.is_empty()).then_some(arn)
+        let ["arn", partition, service, region, account, resource] = Vec::from_iter(text.splitn(6, ':'))[..] else { return None };
+        (!resource.is_empty()).then_some(Arn { partition, service, region, account, resource })
     }
 }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::{Millis, Options, Result, RunError, RunResult, StackKey, text};
+use crate::{Arn, Millis, Options, Result, RunError, RunResult, StackKey, text};
 
 /// The role that Ebb assumes in another account.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
@@ -102,8 +102,8 @@ pub struct ExecutionArn<'a> {
 impl<'a> ExecutionArn<'a> {
     /// `None` when the text is not an execution's ARN.
     pub fn parse(arn: &'a str) -> Option<Self> {
-        let parts: Vec<&str> = arn.split(':').collect();
-        let ["arn", partition, "states", region, account, "execution", machine, name] = parts[..] else { return None };
+        let Arn { partition, service: "states", region, account, resource } = Arn::parse(arn)? else { return None };
+        let ["execution", machine, name] = Vec::from_iter(resource.split(':'))[..] else { return None };
         (!machine.is_empty() && !name.is_empty()).then_some(ExecutionArn { partition, region, account, machine, name })
     }
 

@@ -62,7 +62,13 @@ mod tests {
 
     #[test]
     fn an_arn_is_split_into_its_parts() {
-        let arn = Arn { service: "logs", region: "us-east-1", account: "123456789012", resource: "log-group:/aws/x:*" };
+        let arn = Arn {
+            partition: "aws",
+            service: "logs",
+            region: "us-east-1",
+            account: "123456789012",
+            resource: "log-group:/aws/x:*",
+        };
         assert_eq!(Arn::parse("arn:aws:logs:us-east-1:123456789012:log-group:/aws/x:*"), Some(arn));
         assert_eq!(Arn::parse("arn:aws:s3:::assets").map(|a| a.resource), Some("assets"));
         for no_arn in ["orders", "a:b:c:d:e:f", "arn:aws:sns:us-east-1:123456789012", "arn:aws:sns:us-east-1:123456789012:"] {

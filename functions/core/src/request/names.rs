@@ -1,5 +1,7 @@
 //! The names in an input. Ebb checks each name before it uses it in a key, an endpoint or a call.
 
+use crate::Arn;
+
 use crate::input::require;
 use crate::{Result, Target};
 
@@ -43,7 +45,7 @@ pub fn is_account(id: &str) -> bool {
 }
 
 pub fn account_of_role(arn: &str) -> &str {
-    arn.split(':').nth(4).unwrap_or_default()
+    Arn::parse(arn).map_or("", |arn| arn.account)
 }
 
 /// cdkd's and CDK's stack names, nested ones joined by `~`.
@@ -84,14 +86,10 @@ pub fn check_prefix(prefix: &str) -> Result<(), &'static str> {
 
 pub fn is_role_arn(arn: &str) -> bool {
     let name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "_+=,.@-/".contains(c));
-    match arn.split(':').collect::<Vec<_>>()[..] {
-        ["arn", partition, "iam", "", account, role] => {
-            (partition == "aws" || partition.starts_with("aws-"))
-                && partition.chars().all(|c| c.is_ascii_lowercase() || c == '-')
-                && is_account(account)
-                && role.strip_prefix("role/").is_some_and(|r| name(r) && !r.ends_with('/') && !r.starts_with('/'))
-                && arn.len() <= 640
-        }
-        _ => false,
-    }
+    let Some(Arn { partition, service: "iam", region: "", account, resource }) = Arn::parse(arn) else { return false };
+    (partition == "aws" || partition.starts_with("aws-"))
+        && partition.chars().all(|c| c.is_ascii_lowercase() || c == '-')
+        && is_account(account)
+        && resource.strip_prefix("role/").is_some_and(|r| name(r) && !r.ends_with('/') && !r.starts_with('/'))
+        && arn.len() <= 640
 }
