@@ -132,18 +132,18 @@ def main(rustc: list[str]) -> int:
     command += ["-C", "opt-level=0", "-C", "debug-assertions=off"]
     # Rustc takes part in cargo's job server, whose pipe is an open file of this process.
     with subprocess.Popen(command, stderr=subprocess.PIPE, close_fds=False) as compiler:
-        said = b""
+        output = b""
         for line in compiler.stderr or ():
-            said += line
+            output += line
             if b'"artifact"' in line:
-                sys.stderr.buffer.write(said)
+                sys.stderr.buffer.write(output)
                 sys.stderr.flush()
-                said = b""
+                output = b""
     if compiler.returncode:
-        copy.with_suffix(".log").write_bytes(said)
+        copy.with_suffix(".log").write_bytes(output)
         shutil.rmtree(copy)
         return subprocess.run(rustc, close_fds=False).returncode
-    sys.stderr.buffer.write(said)
+    sys.stderr.buffer.write(output)
     return 0
 
 

@@ -15,7 +15,7 @@ sys.path.insert(0, str(HERE))
 sys.dont_write_bytecode = True
 import render  # noqa: E402  (beside this file)
 
-MACHINES = ("teardown", "drive", "keeper", "sweep", "notify")
+MACHINES = ("teardown", "segment", "keeper", "sweep", "notify")
 TEMPLATES = {name: render.render(name) for name in render.ROLES}
 THROTTLED = "Lambda.TooManyRequestsException"
 # A task fails with these when StartExecution started nothing. AWS uses the first two for the same limit. The last one can
@@ -28,7 +28,7 @@ RETRIED = {
     ("teardown", "Check the request"): {"ExecutionNotFound", "States.ALL"},
     ("teardown", "Start the keeper"): {"States.ALL"},
     ("teardown", "Take the lock"): {"States.ALL"},
-    ("drive", "Plan"): {"States.ALL"},
+    ("segment", "Plan"): {"States.ALL"},
     ("keeper", "Close"): {"States.ALL"},
     ("keeper", "Finish"): {"States.ALL"},
     ("sweep", "Read the sweep"): {"ExecutionNotFound", "States.ALL"},
@@ -47,8 +47,8 @@ SYNC = "states:startExecution.sync:2"
 CONTEXT = {"$$.Execution", "$$.Execution.Id", "$$.Execution.Name", "$$.State.RetryCount", "$$.Map.Item.Value"}
 # The members that a state's data can have: those that the machine keeps, and the errors and answers that states add.
 MEMBERS = {
-    "teardown": {"workers", "run", "drive", "plan", "next", "error", "cause", "output", "lock", "drove", "crash", "report", "closing"},
-    "drive": {"run", "drive", "plan", "results", "task", "crash"},
+    "teardown": {"workers", "run", "segment", "plan", "next", "error", "cause", "output", "lock", "lastSegment", "crash", "report", "closing"},
+    "segment": {"run", "segment", "plan", "results", "task", "crash"},
     "keeper": {"workers", "execution", "run", "answer", "closed", "task", "end"},
     "sweep": {"sweep", "location", "locations", "next", "error", "cause", "selected", "authorized", "at", "wave", "results", "item", "ended", "end", "crash", "wording", "report"},
     "notify": {"execution", "topic", "notification", "crash"},

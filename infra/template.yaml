@@ -391,7 +391,7 @@ Resources:
         PlannerArn: !GetAtt PlannerFunction.Arn
         LockKeeperArn: !GetAtt LockKeeperFunction.Arn
         FinalizerArn: !GetAtt FinalizerFunction.Arn
-        DriveMachineArn: !Ref DriveStateMachine
+        SegmentMachineArn: !Ref SegmentStateMachine
         KeeperMachineArn: !Ref KeeperStateMachine
       RoleArn: !GetAtt TeardownMachineRole.Arn
 
@@ -414,36 +414,36 @@ Resources:
                   - !GetAtt PlannerFunction.Arn
                   - !GetAtt LockKeeperFunction.Arn
                   - !GetAtt FinalizerFunction.Arn
-              - Sid: StartDriveAndKeeper
+              - Sid: StartSegmentAndKeeper
                 Effect: Allow
                 Action: states:StartExecution
                 Resource:
-                  - !Ref DriveStateMachine
+                  - !Ref SegmentStateMachine
                   - !Ref KeeperStateMachine
-              - Sid: FollowDrive
+              - Sid: FollowSegment
                 Effect: Allow
                 Action: [states:DescribeExecution, states:StopExecution]
-                Resource: !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-drive:*"
+                Resource: !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-segment:*"
 
-  DriveStateMachine:
+  SegmentStateMachine:
     Type: AWS::StepFunctions::StateMachine
     Properties:
       <<: *state-machine
-      StateMachineName: !Sub "${AWS::StackName}-drive"
-      DefinitionS3Location: {Bucket: !Ref ArtifactBucket, Key: !Sub "${ArtifactPrefix}drive.asl.json"}
+      StateMachineName: !Sub "${AWS::StackName}-segment"
+      DefinitionS3Location: {Bucket: !Ref ArtifactBucket, Key: !Sub "${ArtifactPrefix}segment.asl.json"}
       DefinitionSubstitutions:
         PlannerArn: !GetAtt PlannerFunction.Arn
         WorkerArn: !GetAtt WorkerFunction.Arn
         MaxConcurrency: !Ref MaxConcurrency
-      RoleArn: !GetAtt DriveMachineRole.Arn
+      RoleArn: !GetAtt SegmentMachineRole.Arn
 
-  DriveMachineRole:
+  SegmentMachineRole:
     Type: AWS::IAM::Role
     Properties:
       <<: *machine-role
-      RoleName: !Sub "${AWS::StackName}-${AWS::Region}-drive-machine"
+      RoleName: !Sub "${AWS::StackName}-${AWS::Region}-segment-machine"
       Policies:
-        - PolicyName: drive-machine
+        - PolicyName: segment-machine
           PolicyDocument:
             Version: "2012-10-17"
             Statement:
@@ -619,7 +619,7 @@ Resources:
           stateMachineArn: [!Ref TeardownStateMachine, !Ref SweepStateMachine]
           status: [SUCCEEDED, FAILED, TIMED_OUT, ABORTED]
           # The dashboard makes a dry run for each plan that it shows.
-          name: [{anything-but: {prefix: look-}}]
+          name: [{anything-but: {prefix: console-plan-}}]
       Targets:
         - <<: *delivery
           Id: notify
@@ -841,9 +841,9 @@ Outputs:
   SweepStateMachineArn:
     Description: Start an execution of this state machine to tear many stacks down
     Value: !Ref SweepStateMachine
-  DriveStateMachineArn:
+  SegmentStateMachineArn:
     Description: Deletes the resources of a teardown, wave after wave. The teardown starts it
-    Value: !Ref DriveStateMachine
+    Value: !Ref SegmentStateMachine
   KeeperStateMachineArn:
     Description: Renews the lock of a teardown and settles its run
     Value: !Ref KeeperStateMachine

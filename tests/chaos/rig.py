@@ -101,9 +101,9 @@ class Rig:
 
     def lost_calls(self, attempt: Attempt) -> Counter[str]:
         """How many calls of each function failed because their process was killed, according to the histories of the executions."""
-        drives = self.app.drives(attempt.record["run"]["runId"]) if attempt.record else []
+        segments = self.app.segments(attempt.record["run"]["runId"]) if attempt.record else []
         lost: Counter[str] = Counter()
-        for execution in [attempt.execution, *(e["executionArn"] for e in (*drives, *attempt.keepers))]:
+        for execution in [attempt.execution, *(e["executionArn"] for e in (*segments, *attempt.keepers))]:
             events = {event["id"]: event for event in self.emulator.history(execution)}
             for event in events.values():
                 if event["type"] == "LambdaFunctionFailed":

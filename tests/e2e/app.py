@@ -80,9 +80,9 @@ class App:
 
         return until(sent)
 
-    def drives(self, run_id: str) -> list[dict[str, Any]]:
-        """The descriptions of a run's drives."""
-        found = self.emulator.executions(self.outputs["DriveStateMachineArn"])
+    def segments(self, run_id: str) -> list[dict[str, Any]]:
+        """The descriptions of a run's segments."""
+        found = self.emulator.executions(self.outputs["SegmentStateMachineArn"])
         return [self.emulator.describe(e["executionArn"]) for e in found if e["name"].startswith(f"{run_id}-")]
 
     # ---- the state bucket, without the proxy

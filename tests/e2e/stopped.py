@@ -44,7 +44,7 @@ def stop_one(app: App, name: str, length: int = 30) -> Stopped:
     for number in range(length):
         seed.parameter(stack, f"Step{number:03}", needs=[f"Step{number - 1:03}"] if number else [])
     stack.write()
-    # The deletes are slow, so that a wave is running at the stop, and the drive would continue for a long time.
+    # The deletes are slow, so that a wave is running at the stop, and the segment would continue for a long time.
     app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "match": f"/{name}/", "agent": "rust", "forever": True, "delay_ms": 1500})
     request = {"stack": name, "region": REGION, "confirm": name}
     execution = app.start(request, f"stop-{name}")
@@ -84,7 +84,7 @@ def settled_by_keeper() -> Stopped:
         events = emulator.client("events")
         for rule in events.list_rules()["Rules"]:
             events.disable_rule(Name=rule["Name"])
-        # The emulator does not stop the drive with the teardown. The drive continues until the lock is closed, and must not finish before.
+        # The emulator does not stop the segment with the teardown. The segment continues until the lock is closed, and must not finish before.
         return settled(stop_one(app, "ByTheKeeper", 110))
 
 

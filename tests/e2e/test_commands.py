@@ -103,8 +103,8 @@ def test_install_run_a_teardown_and_remove() -> None:
     with Emulator(wait_scale=0.05) as emulator:
         run = on(emulator)
         (install,), (remove,) = commands("Install"), commands("Remove")
-        said = succeeded(run("bash", "-c", install))
-        assert f"account {ACCOUNT}, region {REGION}" in said
+        printed = succeeded(run("bash", "-c", install))
+        assert f"account {ACCOUNT}, region {REGION}" in printed
         assert described(emulator)["DenyStacks"] == "Prod*"
         s3, code = emulator.client("s3"), f"ebb-artifacts-{ACCOUNT}-{REGION}"
         assert set(s3.get_public_access_block(Bucket=code)["PublicAccessBlockConfiguration"].values()) == {True}
@@ -120,7 +120,7 @@ def test_install_run_a_teardown_and_remove() -> None:
         shop.write()
 
         # The command that `make deploy` prints, with the name of a stack.
-        dry_run = said.strip().splitlines()[-1].replace("YourStack", "Shop")
+        dry_run = printed.strip().splitlines()[-1].replace("YourStack", "Shop")
         started = json.loads(succeeded(run("bash", "-c", dry_run)))
         assert outcome(emulator.wait(started["executionArn"])) == ("SUCCEEDED", "DryRun")
 
@@ -283,8 +283,8 @@ def test_the_commands_in_the_page_about_teardowns_work(deploy: Run, tmp_path: Pa
 
         succeeded(run("bash", "-c", nightly))
         assert starts(emulator, "ebb-teardown") == json.loads((ROOT / "events/scheduled.json").read_text())
-        said = succeeded(run("bash", "-c", target, AWS_ACCESS_KEY_ID="210987654321"))
-        assert roles in said, "it prints the next command"
+        printed = succeeded(run("bash", "-c", target, AWS_ACCESS_KEY_ID="210987654321"))
+        assert roles in printed, "it prints the next command"
         for way in (roles, accounts):
             succeeded(run("bash", "-c", way))
         planner = emulator.client("lambda").get_function_configuration(FunctionName="ebb-planner")["Environment"]["Variables"]
@@ -353,8 +353,8 @@ def test_selftest_uses_every_way_to_sign_in_that_the_aws_cli_knows(emulator: Emu
         "sts get-caller-identity": "exit 0",
         "configure export-credentials --format env": "printf 'export AWS_ACCESS_KEY_ID=test\\nexport AWS_SECRET_ACCESS_KEY=test\\n'",
     })
-    said = succeeded(on(emulator)("bash", "-c", selftest, **{**SIGNED_OUT, "PATH": path}))
-    assert " 0 failed" in said
+    printed = succeeded(on(emulator)("bash", "-c", selftest, **{**SIGNED_OUT, "PATH": path}))
+    assert " 0 failed" in printed
 
 
 def test_the_error_of_selftest_without_a_bucket_shows_its_usage() -> None:

@@ -54,7 +54,7 @@ def test_a_person_tears_a_stack_down(app: App, operator: Dashboard, small: Calla
     ended = until(lambda: (shown := operator.show("Ended")) and f"{stack.name} {REGION} Deleted." in " ".join(shown.text.split()) and shown)
     assert stack.survivors() == [] and "Time line" in operator.press(ended, "Report").text
     notified = [app.emulator.describe(e["executionArn"])["input"] for e in app.emulator.executions(app.outputs["NotifyStateMachineArn"])]
-    assert not any(":look-" in one["execution"] for one in notified), "no mail about a plan"
+    assert not any(":console-plan-" in one["execution"] for one in notified), "no mail about a plan"
 
 
 def test_a_stack_that_was_deployed_after_the_plan_is_not_deleted(app: App, operator: Dashboard, small: Callable[..., seed.StackBuilder]) -> None:
@@ -63,7 +63,7 @@ def test_a_stack_that_was_deployed_after_the_plan_is_not_deleted(app: App, opera
     stack.write(lastModified=int(time.time() * 1000) + 1)
     operator.press(plan, "Tear down", confirm=stack.name)
     machine = app.outputs["TeardownStateMachineArn"]
-    begun = next(e["executionArn"] for e in app.emulator.executions(machine) if e["name"].startswith("from-look-"))
+    begun = next(e["executionArn"] for e in app.emulator.executions(machine) if e["name"].startswith("from-console-plan-"))
     assert "deployed again" in message(app.emulator.wait(begun))
     assert len(stack.survivors()) == len(stack.rows)
 

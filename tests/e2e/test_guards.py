@@ -32,8 +32,8 @@ def test_a_teardown_names_all_guarded_resources_and_deletes_nothing(app: App, gu
     mark = app.emulator.mark()
     found = app.tear_down(guarded.name)
     assert error(found) == ("FAILED", "Refused"), found
-    said = message(found)
-    assert "Photos" in said and "Accounts" in said and "Scratch" not in said and "Jobs" not in said, said
+    reported = message(found)
+    assert "Photos" in reported and "Accounts" in reported and "Scratch" not in reported and "Jobs" not in reported, reported
     assert app.changes(mark) == [], "nothing was deleted"
     assert guarded.survivors() == list(guarded.rows)
     state = app.state(guarded.name)

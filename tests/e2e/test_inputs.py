@@ -32,8 +32,8 @@ def refused(app: App, request: Any, expected: str, *texts: str) -> None:
     objects, mark = app.versions("cdkd/"), app.emulator.mark()
     found = app.run(request)
     assert error(found) == ("FAILED", expected), found
-    said = message(found)
-    assert [text for text in texts if text not in said] == [], said
+    reported = message(found)
+    assert [text for text in texts if text not in reported] == [], reported
     assert app.versions("cdkd/") == objects, "no other object was written"
     assert app.changes(mark) == [], "nothing was deleted"
     entered = [e["stateEnteredEventDetails"]["name"] for e in app.emulator.history(found["executionArn"]) if "stateEnteredEventDetails" in e]

@@ -35,10 +35,10 @@ def test_a_lock_of_another_process_is_named_and_not_changed(app: App, small: Sma
     found = app.tear_down(stack.name)
 
     assert error(found) == ("FAILED", "LockHeld"), found
-    said = message(found)
+    reported = message(found)
     for text in ("maria@build-7:4242", "operation: deploy", "17 min left"):
-        assert text in said, said
-    unlock = json.loads(said[said.index("{"):said.rindex("}") + 1])
+        assert text in reported, reported
+    unlock = json.loads(reported[reported.index("{"):reported.rindex("}") + 1])
     assert unlock == {"action": "force-unlock", "stack": stack.name, "region": REGION, "bucket": STATE_BUCKET, "prefix": "cdkd"}
     assert app.read(key(stack)) == body
     assert app.versions(f"cdkd/{stack.name}/") == versions
@@ -139,11 +139,11 @@ def test_a_repeated_acquire_recognises_its_lock(app: App, small: Small) -> None:
         run = json.loads(entered[0]["stateEnteredEventDetails"]["input"])["run"]
         assert app.emulator.invoke("ebb-lock-keeper", {"action": "acquire", "run": run})["next"] == "wait"
         app.emulator.invoke("ebb-lock-keeper", {"action": "force-unlock", "stack": stack.name, "region": REGION})
-        assert app.emulator.invoke("ebb-lock-keeper", {"action": "acquire", "run": run}) == {"next": "drive"}
+        assert app.emulator.invoke("ebb-lock-keeper", {"action": "acquire", "run": run}) == {"next": "segment"}
         held = app.lock(stack.name)
         assert held and (held["owner"], held["timestamp"], held["operation"]) == (run["owner"], run["timestamp"], "destroy")
         assert 29 * MINUTE < held["expiresAt"] - time.time() * 1000 <= 30 * MINUTE
-        assert app.emulator.invoke("ebb-lock-keeper", {"action": "acquire", "run": run}) == {"next": "drive"}
+        assert app.emulator.invoke("ebb-lock-keeper", {"action": "acquire", "run": run}) == {"next": "segment"}
         again = app.lock(stack.name)
         assert again and (again["owner"], again["timestamp"]) == (run["owner"], run["timestamp"])
         assert outcome(app.emulator.wait(execution)) == ("SUCCEEDED", "Deleted"), "the run's next acquire recognises the lock, too"

@@ -25,8 +25,8 @@ def test_the_table_of_results_agrees_with_the_code() -> None:
     rows = re.findall(r'^    (?:#\[default\] )?(\w+), (\d+), "\w+", "([^"]+)", "[^"]+";$', source, re.M)
     assert len(rows) > 20
     assert [(name, code) for name, code, _ in rows] == [(name, code) for name, code, _ in table("Results")]
-    for (name, _, meaning), (_, _, said) in zip(rows, table("Results")):
-        assert said.startswith(meaning), name
+    for (name, _, meaning), (_, _, documented) in zip(rows, table("Results")):
+        assert documented.startswith(meaning), name
 
 
 def test_the_table_of_fields_agrees_with_the_schema() -> None:

@@ -45,25 +45,25 @@ def stack_with_secrets(app: App, name: str) -> seed.StackBuilder:
 
 def all_texts(app: App, found: dict[str, Any]) -> dict[str, str]:
     """All texts of the run that people can read, by their place: executions, logs and objects."""
-    said = {}
+    texts = {}
     executions = [found["executionArn"]]
-    for machine in ("DriveStateMachineArn", "KeeperStateMachineArn"):
+    for machine in ("SegmentStateMachineArn", "KeeperStateMachineArn"):
         executions += [e["executionArn"] for e in app.emulator.executions(app.outputs[machine]) if e["startDate"] >= found["startDate"]]
     for arn in executions:
-        said[f"description of {arn}"] = json.dumps(app.emulator.describe(arn), default=str)
-        said[f"history of {arn}"] = json.dumps(app.emulator.history(arn), default=str)
+        texts[f"description of {arn}"] = json.dumps(app.emulator.describe(arn), default=str)
+        texts[f"history of {arn}"] = json.dumps(app.emulator.history(arn), default=str)
     for function in FUNCTIONS:
-        said[f"log of {function}"] = "\n".join(app.emulator.logs(function))
+        texts[f"log of {function}"] = "\n".join(app.emulator.logs(function))
     for key in app.keys("ebb/"):
-        said[key] = (app.read(key) or b"").decode()
+        texts[key] = (app.read(key) or b"").decode()
     for key in app.keys("cdkd/"):
         if "/deployments/" in key or key.endswith("lock.json"):
-            said[key] = (app.read(key) or b"").decode()
-    return said
+            texts[key] = (app.read(key) or b"").decode()
+    return texts
 
 
-def leaks(said: dict[str, str]) -> list[str]:
-    return [f"{where}: {text[max(0, text.index(MARK) - 60):text.index(MARK) + 40]}" for where, text in said.items() if MARK in text]
+def leaks(texts: dict[str, str]) -> list[str]:
+    return [f"{where}: {text[max(0, text.index(MARK) - 60):text.index(MARK) + 40]}" for where, text in texts.items() if MARK in text]
 
 
 def test_a_run_with_all_kinds_of_results_reveals_no_value(app: App) -> None:
@@ -77,9 +77,9 @@ def test_a_run_with_all_kinds_of_results_reveals_no_value(app: App) -> None:
     )
     found = app.tear_down(stack.name)
     assert error(found) == ("FAILED", "Partial"), found
-    said = all_texts(app, found)
-    assert len(said) > 10 and any("Secretive/Carts" in text for text in said.values()), "the search covers the texts"
-    assert leaks(said) == []
+    texts = all_texts(app, found)
+    assert len(texts) > 10 and any("Secretive/Carts" in text for text in texts.values()), "the search covers the texts"
+    assert leaks(texts) == []
     state = app.read(f"cdkd/{stack.name}/{REGION}/state.json") or b""
     assert marked("crash").encode() in state, "the records of the remaining resources are unchanged"
 

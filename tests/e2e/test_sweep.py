@@ -91,9 +91,9 @@ def test_a_stack_that_is_kept_blocks_only_its_producers(app: App, name: Callable
     assert error(found) == ("FAILED", "Partial"), found
     assert fleet.results(found) == {web: "LockHeld", net: "Blocked", other_web: "Deleted", other: "Deleted"}
     assert message(found) == "4 stacks: 2 deleted, 1 failed, 1 blocked by a stack that is not deleted"
-    said = {one["stack"]: one.get("message", "") for one in found["output"]["stacks"]}
-    assert "maria@build-7:1" in said[web] and web in said[net]
-    unlock = json.loads(said[web][said[web].index("{"):])
+    wording = {one["stack"]: one.get("message", "") for one in found["output"]["stacks"]}
+    assert "maria@build-7:1" in wording[web] and web in wording[net]
+    unlock = json.loads(wording[web][wording[web].index("{"):])
     assert unlock == {"action": "force-unlock", "stack": web, "region": REGION, "bucket": STATE_BUCKET, "prefix": "cdkd"}, "whole: it is pasted"
     assert fleet.deleted(stacks) == [other, other_web]
     assert app.read(f"cdkd/{web}/{REGION}/lock.json") == body and app.lock(net) is None
@@ -239,8 +239,8 @@ def test_if_the_planner_fails_for_a_location_the_report_names_the_account_and_th
     assert error(found) == ("FAILED", "Error")
     (place,) = found["output"]["locations"]
     assert (place["account"], place["regions"], place["error"]) == (ACCOUNT, [REGION], "Lambda.KMSDisabledException")
-    said = "the planner failed while it read the location, with Lambda.KMSDisabledException; see the log group /aws/lambda/ebb-planner"
-    assert place["message"] == said and message(found) == f"no stacks could be read in account {ACCOUNT}, region {REGION}, prefix cdkd: {said}"
+    wording = "the planner failed while it read the location, with Lambda.KMSDisabledException; see the log group /aws/lambda/ebb-planner"
+    assert place["message"] == wording and message(found) == f"no stacks could be read in account {ACCOUNT}, region {REGION}, prefix cdkd: {wording}"
     assert f"Could not be read:\n  account {ACCOUNT}, region {REGION}, prefix cdkd: Lambda.KMSDisabledException - " in fast_app.notification(found["executionArn"])["text"]
 
 
@@ -256,10 +256,10 @@ BAD: dict[str, tuple[Any, str]] = {
 
 @pytest.mark.parametrize("case", BAD)
 def test_bad_input_names_the_field_and_changes_nothing(app: App, case: str) -> None:
-    request, said = BAD[case]
+    request, wording = BAD[case]
     objects, mark = app.versions("ebb/sweeps/"), app.emulator.mark()
     found = app.sweep(request)
-    assert error(found) == ("FAILED", "InvalidRequest") and said in message(found), found
+    assert error(found) == ("FAILED", "InvalidRequest") and wording in message(found), found
     assert app.versions("ebb/sweeps/") == objects and app.changes(mark) == []
 
 

@@ -46,7 +46,7 @@ const FAULTS: &[&str] = &[
     "bucket: request late",
     "bucket: request lost",
     "bucket: retry after a lost reply",
-    "drive stopped",
+    "segment stopped",
     "event of an ended teardown late, twice or never",
     "function: caller gave up while it ran",
     "function: delivered again, late",
@@ -76,9 +76,9 @@ fn the_same_seed_gives_the_same_run() {
     }
 }
 
-/// The history of one execution can have 25,000 events, so a large stack needs several drives.
+/// The history of one execution can have 25,000 events, so a large stack needs several segments.
 #[test]
-fn the_largest_stack_is_torn_down_in_several_drives() {
+fn the_largest_stack_is_torn_down_in_several_segments() {
     let shape = shapes::huge(270);
     let request = json!({"stack": shape.stack, "region": shape.region, "confirm": shape.stack, "deleteData": true, "removeProtection": true});
     let scenario = Scenario {
@@ -93,7 +93,7 @@ fn the_largest_stack_is_torn_down_in_several_drives() {
     let outcome = seed::run_scenario(scenario, Trace::Off);
     assert_eq!(outcome.violations(), []);
     assert_eq!(outcome.notes.run_results.get("Deleted"), Some(&1), "{:?}", outcome.notes.run_results);
-    assert!(outcome.notes.done["drives"] > 1, "{:?}", outcome.notes.done);
+    assert!(outcome.notes.done["segments"] > 1, "{:?}", outcome.notes.done);
 }
 
 /// Each sabotage breaks one rule on purpose. The simulation has to notice it.

@@ -29,10 +29,10 @@ pub(crate) enum Action {
     },
     AskTeardown(StackRef),
     ShowPlan {
-        look: String,
+        name: String,
     },
     TearDown {
-        look: String,
+        name: String,
     },
     AskKeep(StackRef),
     Keep(StackRef),

@@ -36,11 +36,11 @@ async fn read(listed: Listed, deps: &Deps) -> Result<Option<Announced>> {
     };
     let now = deps.services.clock.now();
     let Some(until) = sweep.notice_until.filter(|until| *until > now) else { return Ok(None) };
-    let bucket = &*deps.place().await?.bucket;
+    let bucket = &*deps.location().await?.bucket;
     let own = (0..sweep.locations.len()).filter(|n| sweep.account(*n) == deps.settings.account);
     let mut stacks = Vec::new();
-    for location in own {
-        let selection = bucket.get(&sweep.selection_key(location)).await?;
+    for n in own {
+        let selection = bucket.get(&sweep.selection_key(n)).await?;
         let selection = selection.and_then(|object| serde_json::from_slice::<Selection>(&object.body).ok());
         stacks.extend(selection.into_iter().flat_map(|selection| selection.chosen));
     }

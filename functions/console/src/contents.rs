@@ -32,12 +32,12 @@ pub(crate) struct Contents {
 
 impl Contents {
     pub(crate) async fn read(stack: &StackRef, deps: &Deps) -> Result<Contents> {
-        let place = deps.place().await?;
-        let states = deps.index.states(&*place.bucket, &place.prefix, |_| false).await?;
+        let location = deps.location().await?;
+        let states = deps.index.states(&*location.bucket, &location.prefix, |_| false).await?;
         let own = states.iter().filter(|state| root(state) == *stack);
         let own = own.map(|state| StackRef { stack: state.listed.stack.clone(), region: stack.region.clone() });
         let reads = own.map(|own| async move {
-            Ok(state_file::read(&*place.bucket, &place.key(&own)).await?.map(|file| (own.stack, file.doc)))
+            Ok(state_file::read(&*location.bucket, &location.key(&own)).await?.map(|file| (own.stack, file.doc)))
         });
         let docs: Vec<(String, StateDoc)> = try_at_once::<_, RunError>(reads).await?.into_iter().flatten().collect();
         if docs.is_empty() {
@@ -62,7 +62,7 @@ impl Contents {
         })
     }
 
-    pub(crate) fn place(&self, widget: &Widget<'_>) -> Markup {
+    pub(crate) fn location(&self, widget: &Widget<'_>) -> Markup {
         html! {
             p.small.soft {
                 (self.stack.region) @if let Some(owner) = &self.owner { " · owner " (owner) }
@@ -99,7 +99,7 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
     ];
     Ok(html! {
         h2 { (stack.stack) }
-        (contents.place(widget))
+        (contents.location(widget))
         (numbers(&facts.into_iter().flatten().collect::<Vec<_>>()))
         @if let Err(why) = &contents.time { (widget.message(Tone::Bad, &why.message)) }
         @if !contents.used_by.is_empty() {

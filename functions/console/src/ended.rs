@@ -12,7 +12,7 @@ const MAX_READ: usize = 25;
 const MAX_LEFT: usize = 3;
 
 /// The names of the dry runs begin like this. No mail is sent about their end.
-pub(crate) const LOOK: &str = "look-";
+pub(crate) const PLAN_PREFIX: &str = "console-plan-";
 
 pub(crate) struct Ended {
     pub(crate) at: Millis,
@@ -38,7 +38,7 @@ pub(crate) async fn partial(deps: &Deps) -> Result<Vec<Ended>> {
 }
 
 async fn read(listed: impl Iterator<Item = Listed>, deps: &Deps) -> Result<Vec<Ended>> {
-    let ended = listed.filter(|listed| !listed.name.starts_with(LOOK));
+    let ended = listed.filter(|listed| !listed.name.starts_with(PLAN_PREFIX));
     let mut ended: Vec<(Millis, Listed)> = ended.filter_map(|listed| Some((listed.ended_at?, listed))).collect();
     ended.sort_by_key(|(at, _)| Reverse(*at));
     ended.truncate(MAX_READ);

@@ -42,9 +42,9 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     if who.is_empty() || why.is_empty() {
         return again("enter your name and a reason, because others may ask you");
     }
-    let place = deps.place().await?;
-    let (key, until) = (place.key(stack), widget.now + days * DAY);
-    let before = place.bucket.get(&key.kept()).await?;
+    let location = deps.location().await?;
+    let (key, until) = (location.key(stack), widget.now + days * DAY);
+    let before = location.bucket.get(&key.kept()).await?;
     // Another person may have kept the stack since this form was opened.
     if let Some(longer) = before.as_ref().and_then(|object| Kept::parse(&object.body)).filter(|kept| kept.until > until) {
         let (who, until) = (text::display(&longer.who), widget.when(longer.until));
@@ -53,11 +53,11 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     }
     let kept = Kept::new(until, who, why, widget.now);
     let etag = before.map(|object| object.etag);
-    let written = if_unchanged::write_json(&*place.bucket, &*deps.services.clock, &key.kept(), &kept, etag.as_deref()).await;
+    let written = if_unchanged::write_json(&*location.bucket, &*deps.services.clock, &key.kept(), &kept, etag.as_deref()).await;
     written.map_err(|error| error.run_error(&key.kept()))?;
     tracing::info!(stack = %stack.stack, region = %stack.region, days, "kept");
     // A teardown that has the lock may have looked for the object before it was written.
-    let lock = place.lock(stack).await?;
+    let lock = location.lock(stack).await?;
     if lock.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(widget.now, lock.date)) {
         let message = format!("a teardown of {} has already begun. To keep what is left, stop it in the dashboard", stack.stack);
         return Ok(widget.message(Tone::Bad, &message));
@@ -66,8 +66,8 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
 }
 
 pub(crate) async fn release(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let place = deps.place().await?;
-    place.bucket.delete(&place.key(stack).kept(), When::Always).await?;
+    let location = deps.location().await?;
+    location.bucket.delete(&location.key(stack).kept(), When::Always).await?;
     tracing::info!(stack = %stack.stack, region = %stack.region, "released");
     Ok(widget.message(Tone::Good, &format!("{} is not kept any more", stack.stack)))
 }

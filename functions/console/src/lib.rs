@@ -7,10 +7,10 @@ mod announced;
 mod contents;
 mod ended;
 mod keep;
+mod location;
 mod lock;
 mod machines;
 mod next;
-mod place;
 mod prelude;
 mod progress;
 mod report;
@@ -36,9 +36,9 @@ use ebb_core::page::Tone;
 use ebb_core::ports::Services;
 use ebb_core::{Guardrails, Result, Run, RunResult};
 use ebb_store::StateIndex;
+use location::OwnLocation;
 pub use machines::{AwsMachines, Listed, Machine, Machines};
 use maud::Markup;
-use place::Place;
 use serde_json::{Value, json};
 pub use settings::Settings;
 use tokio::sync::OnceCell;
@@ -55,7 +55,7 @@ pub struct Deps {
     machines: Arc<dyn Machines>,
     settings: Settings,
     index: StateIndex,
-    place: OnceCell<Place>,
+    location: OnceCell<OwnLocation>,
     /// The runs of executions. Neither they nor the ends below ever change.
     runs: Mutex<HashMap<String, Arc<Run>>>,
     ends: Mutex<HashMap<String, Arc<Detail>>>,
@@ -63,13 +63,13 @@ pub struct Deps {
 
 impl Deps {
     pub fn new(services: Services, guardrails: Guardrails, machines: Arc<dyn Machines>, settings: Settings) -> Self {
-        let (index, place, runs, ends) = (StateIndex::default(), OnceCell::new(), Mutex::default(), Mutex::default());
-        Deps { services, guardrails, machines, settings, index, place, runs, ends }
+        let (index, location, runs, ends) = (StateIndex::default(), OnceCell::new(), Mutex::default(), Mutex::default());
+        Deps { services, guardrails, machines, settings, index, location, runs, ends }
     }
 
     /// The state bucket. The first call looks for it.
-    async fn place(&self) -> Result<&Place> {
-        self.place.get_or_try_init(|| Place::find(self)).await
+    async fn location(&self) -> Result<&OwnLocation> {
+        self.location.get_or_try_init(|| OwnLocation::find(self)).await
     }
 }
 
@@ -105,8 +105,8 @@ async fn answer(call: &Call, widget: &Widget<'_>, deps: &Deps) -> Result<Markup>
         Action::ShowStack(stack) => contents::show(stack, widget, deps).await,
         Action::ShowReport { execution } => report::show(execution, deps).await,
         Action::AskTeardown(stack) => teardown::ask(stack, widget, deps).await,
-        Action::ShowPlan { look } => teardown::show_plan(look, widget, deps).await,
-        Action::TearDown { look } => teardown::tear_down(look, context, widget, deps).await,
+        Action::ShowPlan { name } => teardown::show_plan(name, widget, deps).await,
+        Action::TearDown { name } => teardown::tear_down(name, context, widget, deps).await,
         Action::AskKeep(stack) => Ok(keep::ask(stack, "", context, widget)),
         Action::Keep(stack) => keep::keep(stack, context, widget, deps).await,
         Action::Release(stack) => keep::release(stack, widget, deps).await,

@@ -7,7 +7,7 @@ use crate::prelude::*;
 
 /// Shows who holds the lock, and the form. `wrong` says what was wrong with the form.
 pub(crate) async fn ask(stack: &StackRef, wrong: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let lock = deps.place().await?.lock(stack).await?;
+    let lock = deps.location().await?.lock(stack).await?;
     let Some(lock) = lock else { return Ok(widget.message(Tone::Good, &format!("{} is not locked any more", stack.stack))) };
     // The keeper can update the state of a stopped teardown only while the lock exists.
     if matches!(Reading::of(&lock.body), Reading::Lock(held) if held.is_held_by_ebb() && !held.expired(widget.now, lock.date)) {
@@ -42,7 +42,7 @@ pub(crate) async fn unlock(stack: &StackRef, seen: &str, context: &Context, widg
     if let Some(wrong) = context.wrong_name(&stack.stack) {
         return ask(stack, &wrong, widget, deps).await;
     }
-    let lock = deps.place().await?.lock(stack).await?;
+    let lock = deps.location().await?.lock(stack).await?;
     // An owner that still runs renews its lock, and someone else may have taken it in the meantime.
     if lock.is_some_and(|lock| lock.etag != seen) {
         return ask(stack, "the lock has changed since you opened this form, so its owner runs", widget, deps).await;

@@ -96,11 +96,11 @@ impl Known {
     pub(crate) async fn read(context: &Context, deps: &Deps) -> Result<Known> {
         let ((states, locks), kept, running, announced, partial) =
             tokio::try_join!(states_and_locks(deps), all_kept(deps), teardowns(deps), announced(deps), partial(deps))?;
-        let (place, schedule) = (deps.place().await?, context.schedule.as_ref());
-        let due_tag = schedule.and_then(|schedule| schedule.select(place, &deps.guardrails)?.due_tag);
+        let (location, schedule) = (deps.location().await?, context.schedule.as_ref());
+        let due_tag = schedule.and_then(|schedule| schedule.select(location, &deps.guardrails)?.due_tag);
         let summaries = summaries(&states, &deps.guardrails.protect_tag);
         let trees = trees(listed_states(states, due_tag.as_deref()));
-        let fates = |schedule: &Schedule| schedule.fates(&trees, place, &deps.guardrails, deps.services.clock.now());
+        let fates = |schedule: &Schedule| schedule.fates(&trees, location, &deps.guardrails, deps.services.clock.now());
         let fates = schedule.map(fates).unwrap_or_default();
         Ok(Known { trees, summaries, locks, kept, running, announced, partial, fates })
     }
@@ -179,15 +179,15 @@ pub(crate) fn summaries(states: &[IndexedState], protect_tag: &str) -> BTreeMap<
 
 /// Reads the states that have changed, and all locks that are not expired. One listing has the keys of both.
 async fn states_and_locks(deps: &Deps) -> Result<(Vec<IndexedState>, BTreeMap<StackRef, LockInfo>)> {
-    let place = deps.place().await?;
-    let (bucket, folder, now) = (&*place.bucket, format!("{}/", place.prefix), deps.services.clock.now());
+    let location = deps.location().await?;
+    let (bucket, folder, now) = (&*location.bucket, format!("{}/", location.prefix), deps.services.clock.now());
     let objects = objects_under(bucket, &folder).await?;
     let of = |key: &str| match key.strip_prefix(&folder)?.split('/').collect::<Vec<_>>()[..] {
         [stack, region, "lock.json"] => Some(StackRef { stack: stack.to_owned(), region: region.to_owned() }),
         _ => None,
     };
     let locks = read_all(bucket, objects.iter().filter_map(|(key, _)| Some((of(key)?, key.clone()))).collect());
-    let states = deps.index.states_among(objects, bucket, &place.prefix, |_| false);
+    let states = deps.index.states_among(objects, bucket, &location.prefix, |_| false);
     let (locks, states) = tokio::join!(locks, states);
     let locks = locks?.into_iter().filter_map(|(stack, body)| match Reading::of(&body) {
         Reading::Lock(lock) if !lock.expired(now, Some(now)) => Some((stack, lock)),
@@ -197,14 +197,14 @@ async fn states_and_locks(deps: &Deps) -> Result<(Vec<IndexedState>, BTreeMap<St
 }
 
 async fn all_kept(deps: &Deps) -> Result<BTreeMap<StackRef, Option<Kept>>> {
-    let place = deps.place().await?;
-    let (folder, now) = (kept_folder(&place.prefix), deps.services.clock.now());
-    let keys = keys_under(&*place.bucket, &folder).await?;
+    let location = deps.location().await?;
+    let (folder, now) = (kept_folder(&location.prefix), deps.services.clock.now());
+    let keys = keys_under(&*location.bucket, &folder).await?;
     let of = |key: &str| {
         let (stack, region) = key.strip_prefix(&folder)?.strip_suffix(".json")?.rsplit_once('/')?;
         Some(StackRef { stack: stack.to_owned(), region: region.to_owned() })
     };
-    let bodies = read_all(&*place.bucket, keys.into_iter().filter_map(|key| Some((of(&key)?, key))).collect()).await?;
+    let bodies = read_all(&*location.bucket, keys.into_iter().filter_map(|key| Some((of(&key)?, key))).collect()).await?;
     let kept = bodies.into_iter().map(|(stack, body)| (stack, Kept::parse(&body)));
     Ok(kept.filter(|(_, kept)| kept.as_ref().is_none_or(|kept| kept.holds(now))).collect())
 }

@@ -62,7 +62,7 @@ pub(crate) async fn teardowns(deps: &Deps) -> Result<Vec<Teardown>> {
     let listed = deps.machines.list(Machine::Teardown, true, MAX_RUNNING).await?;
     let read = listed.into_iter().map(|listed| async move {
         let Some(run) = run_of(&listed, deps).await? else { return Ok(None) };
-        let is_listed = deps.place().await?.lists(run.target.as_ref(), Some(&run.bucket), &run.prefix);
+        let is_listed = deps.location().await?.lists(run.target.as_ref(), Some(&run.bucket), &run.prefix);
         let progress = progress(&run, deps).await?;
         Ok(Some(Teardown { run, started_at: listed.started_at, is_listed, progress }))
     });
@@ -84,7 +84,7 @@ async fn run_of(listed: &Listed, deps: &Deps) -> Result<Option<Arc<Run>>> {
 }
 
 async fn progress(run: &Run, deps: &Deps) -> Result<Option<Progress>> {
-    let bucket = &*deps.place().await?.bucket;
+    let bucket = &*deps.location().await?.bucket;
     if run.bucket != bucket.name() {
         return Ok(None);
     }

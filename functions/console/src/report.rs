@@ -11,13 +11,13 @@ const MAX_PAGE: usize = 2 << 20;
 pub(crate) async fn show(execution: &str, deps: &Deps) -> Result<Markup> {
     let unknown = |what: &str| RunResult::InvalidRequest.because(what);
     let detail = detail(execution, deps).await?.ok_or_else(|| unknown("this execution has no report yet"))?;
-    let place = deps.place().await?;
-    let file = detail.report().and_then(|file| file.strip_prefix(&format!("s3://{}/", place.bucket.name())));
+    let location = deps.location().await?;
+    let file = detail.report().and_then(|file| file.strip_prefix(&format!("s3://{}/", location.bucket.name())));
     // Only reports: the bucket has secrets, too.
     let Some(key) = file.filter(|key| key.starts_with("ebb/") && key.ends_with(".html")) else {
         return Err(unknown("the report is in the bucket of another account. Open it from the execution or the mail"));
     };
-    let object = place.bucket.get(key).await?;
+    let object = location.bucket.get(key).await?;
     let object = object.ok_or_else(|| unknown("the report was deleted"))?;
     let page = std::str::from_utf8(&object.body).unwrap_or_default();
     let body = page.split_once("<body>").and_then(|(_, rest)| rest.rsplit_once("</body>")).map(|(body, _)| body);

@@ -8,7 +8,7 @@ use ebb_core::{Guardrails, Millis, Request, Result, RunResult, StackRef};
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::place::Place;
+use crate::location::OwnLocation;
 
 /// The schedule of the app. The template writes it into the parameters of the widget.
 #[derive(Debug, Deserialize)]
@@ -26,13 +26,19 @@ pub(crate) struct Schedule {
 pub(crate) type Fate = Result<(), String>;
 
 impl Schedule {
-    pub(crate) fn fates(&self, trees: &[Tree], place: &Place, guardrails: &Guardrails, now: Millis) -> BTreeMap<StackRef, Fate> {
+    pub(crate) fn fates(
+        &self,
+        trees: &[Tree],
+        location: &OwnLocation,
+        guardrails: &Guardrails,
+        now: Millis,
+    ) -> BTreeMap<StackRef, Fate> {
         let of = |tree: &Tree| StackRef { stack: tree.stack.clone(), region: tree.region.clone() };
-        let Some(select) = self.select(place, guardrails) else {
+        let Some(select) = self.select(location, guardrails) else {
             // The schedule starts a teardown of one stack.
             let is_here = |request: &Request| {
-                let prefix = request.prefix.as_ref().unwrap_or(&place.prefix);
-                place.lists(request.target.as_ref(), request.bucket.as_deref(), prefix)
+                let prefix = request.prefix.as_ref().unwrap_or(&location.prefix);
+                location.lists(request.target.as_ref(), request.bucket.as_deref(), prefix)
             };
             let Some(request) = Request::parse(&self.input.to_string()).ok().filter(is_here) else { return BTreeMap::new() };
             let is_meant =
@@ -60,9 +66,9 @@ impl Schedule {
     }
 
     /// Which of the listed stacks its sweep chooses. `None` if it starts no sweep of them.
-    pub(crate) fn select(&self, place: &Place, guardrails: &Guardrails) -> Option<Select> {
+    pub(crate) fn select(&self, location: &OwnLocation, guardrails: &Guardrails) -> Option<Select> {
         let request = SweepRequest::parse(&self.input.to_string()).ok()?;
         let mut locations = request.locations(&guardrails.default_prefix).ok()?.into_iter();
-        locations.find(|at| place.lists(at.target.as_ref(), at.bucket.as_deref(), &at.prefix)).map(|location| location.select)
+        locations.find(|at| location.lists(at.target.as_ref(), at.bucket.as_deref(), &at.prefix)).map(|at| at.select)
     }
 }

@@ -10,62 +10,62 @@ use ebb_store::state_file;
 use serde_json::json;
 
 use crate::contents::Contents;
-use crate::ended::LOOK;
+use crate::ended::PLAN_PREFIX;
 use crate::prelude::*;
 use crate::widget::numbers;
 
 /// How long a call waits for the dry run. CloudWatch does not wait for ever.
-const PATIENCE: Millis = 8_000;
+const MAX_WAIT: Millis = 8_000;
 const POLL: Duration = Duration::from_millis(400);
 /// How long a plan can be followed by a teardown.
 const VALID: Millis = 3_600_000;
 const MAX_NAMES: usize = 10;
 
 pub(crate) async fn ask(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let place = deps.place().await?;
-    let state = state_file::read(&*place.bucket, &place.key(stack)).await?;
+    let location = deps.location().await?;
+    let state = state_file::read(&*location.bucket, &location.key(stack)).await?;
     let state = state.ok_or_else(|| RunResult::StackNotFound.because(format!("{} does not exist any more", stack.stack)))?;
     let last_modified = state.doc.last_modified().unwrap_or(0);
     // The name cannot be guessed, so a hidden button in another dashboard cannot refer to it.
-    let look = format!("{LOOK}{:016x}{:016x}", fastrand::u64(..), fastrand::u64(..));
+    let name = format!("{PLAN_PREFIX}{:016x}{:016x}", fastrand::u64(..), fastrand::u64(..));
     let request = json!({"stack": stack.stack, "region": stack.region, "dryRun": true, "expectedLastModified": last_modified});
-    deps.machines.start_teardown(&look, &request).await?;
-    show_plan(&look, widget, deps).await
+    deps.machines.start_teardown(&name, &request).await?;
+    show_plan(&name, widget, deps).await
 }
 
 /// A dry run that has ended.
-struct Look {
+struct DryRun {
     request: Request,
     started_at: Millis,
     output: RunOutput,
 }
 
 /// Shows the plan of a dry run, or says that it needs more time.
-pub(crate) async fn show_plan(look: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+pub(crate) async fn show_plan(name: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let clock = &deps.services.clock;
-    let until = clock.now() + PATIENCE;
+    let until = clock.now() + MAX_WAIT;
     let found = loop {
-        match read(look, deps).await? {
+        match read(name, deps).await? {
             None if clock.now() < until => clock.sleep(POLL).await,
             found => break found,
         }
     };
     match found {
-        Some(found) => plan(look, &found, "", widget, deps).await,
+        Some(found) => plan(name, &found, "", widget, deps).await,
         None => Ok(html! {
             p { "Ebb is still making the plan." }
-            (widget.submit("Show the plan", "", &Action::ShowPlan { look: look.to_owned() }))
+            (widget.submit("Show the plan", "", &Action::ShowPlan { name: name.to_owned() }))
         }),
     }
 }
 
 /// The dry run of that name. `None` while it runs.
-async fn read(look: &str, deps: &Deps) -> Result<Option<Look>> {
+async fn read(name: &str, deps: &Deps) -> Result<Option<DryRun>> {
     let unknown = || RunResult::InvalidRequest.because("nothing was deleted: this plan is not known. Make a new one");
-    if !look.starts_with(LOOK) || !look.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
+    if !name.starts_with(PLAN_PREFIX) || !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
         return Err(unknown());
     }
-    let execution = format!("{}:{look}", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
+    let execution = format!("{}:{name}", deps.settings.teardown_machine.replacen(":stateMachine:", ":execution:", 1));
     let described = deps.services.executions.describe(&execution).await?;
     // DescribeExecution may not know the execution yet.
     let Some(execution) = described else { return Ok(None) };
@@ -76,19 +76,19 @@ async fn read(look: &str, deps: &Deps) -> Result<Option<Look>> {
     }
     let answer = end.output.or(end.cause).and_then(|answer| serde_json::from_str::<RunOutput>(&answer).ok());
     let output = answer.ok_or_else(|| RunResult::Error.because("the plan could not be made. Try again"))?;
-    Ok(Some(Look { request, started_at: execution.started_at, output }))
+    Ok(Some(DryRun { request, started_at: execution.started_at, output }))
 }
 
 /// The plan, with the form that starts the teardown. `wrong` says what was wrong with the form.
-async fn plan(name: &str, look: &Look, wrong: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let (stack, output) = (&look.request.stack, &look.output);
+async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+    let (stack, output) = (&dry_run.request.stack, &dry_run.output);
     let Some(plan) = output.plan.as_ref().filter(|_| output.result == RunResult::DryRun) else {
         return Ok(html! {
             h2 { (stack) " cannot be torn down now" }
             div.card.note { p { (sentence(&output.message)) } @if let Some(next) = &output.next_step { p { (sentence(next)) } } }
         });
     };
-    let region = look.request.region.clone().unwrap_or_default();
+    let region = dry_run.request.region.clone().unwrap_or_default();
     let contents = Contents::read(&StackRef { stack: stack.clone(), region }, deps).await?;
     let guarded = plan.guarded.len() + plan.more.get("guarded").unwrap_or(&0);
     let facts = [
@@ -98,7 +98,7 @@ async fn plan(name: &str, look: &Look, wrong: &str, widget: &Widget<'_>, deps: &
     ];
     Ok(html! {
         h2 { "Tear down " (stack) "?" }
-        (contents.place(widget))
+        (contents.location(widget))
         @if !wrong.is_empty() { (widget.wrong(wrong)) }
         (numbers(&facts.into_iter().flatten().collect::<Vec<_>>()))
         form {
@@ -127,7 +127,7 @@ async fn plan(name: &str, look: &Look, wrong: &str, widget: &Widget<'_>, deps: &
             }
             (contents.lists())
             label { "To delete it, type " (stack) input name="confirm" autocomplete="off"; }
-            (widget.submit("Tear down", "bad", &Action::TearDown { look: name.to_owned() }))
+            (widget.submit("Tear down", "bad", &Action::TearDown { name: name.to_owned() }))
             p.small.soft { "If the stack is deployed before you press the button, nothing is deleted." }
         }
     })
@@ -151,10 +151,10 @@ fn list(rows: &[LeftResource], all: usize) -> Markup {
 }
 
 /// Starts the teardown that the plan has shown.
-pub(crate) async fn tear_down(look: &str, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let refuse = |what: &str| RunResult::Refused.because(format!("nothing was deleted: {what}"));
-    let found = read(look, deps).await?.ok_or_else(|| refuse("the plan is not ready yet"))?;
-    let Look { request, started_at, output } = &found;
+    let found = read(name, deps).await?.ok_or_else(|| refuse("the plan is not ready yet"))?;
+    let DryRun { request, started_at, output } = &found;
     let made = output.plan.as_ref().filter(|_| output.result == RunResult::DryRun);
     let Some(made) = made.filter(|_| widget.now.saturating_sub(*started_at) <= VALID) else {
         return Err(refuse("the plan is too old. Press Tear down in the list again"));
@@ -171,10 +171,10 @@ pub(crate) async fn tear_down(look: &str, context: &Context, widget: &Widget<'_>
         _ => wrong = wrong.or(Some("choose what to do with the resources that are protected or have data".to_owned())),
     }
     if let Some(wrong) = wrong {
-        return plan(look, &found, &wrong, widget, deps).await;
+        return plan(name, &found, &wrong, widget, deps).await;
     }
     // A second press of the button starts nothing, because the name is the same.
-    let execution = deps.machines.start_teardown(&format!("from-{look}"), &teardown).await?;
+    let execution = deps.machines.start_teardown(&format!("from-{name}"), &teardown).await?;
     tracing::info!(stack = %request.stack, execution, "teardown started");
     Ok(html! {
         (widget.message(Tone::Good, &format!("the teardown of {} has started. Close this window to watch it in the dashboard", request.stack)))

@@ -219,9 +219,9 @@ async fn a_teardown_needs_a_plan_and_the_typed_name() {
     let [teardown] = &actions(&page)[..] else { panic!("{page}") };
 
     let started = || fixture.machines.calls.lock().unwrap().clone();
-    for (typed, said) in [(json!({}), "type the stack&#39;s name"), (json!({"confirm": "shop"}), "you typed shop")] {
+    for (typed, expected) in [(json!({}), "type the stack&#39;s name"), (json!({"confirm": "shop"}), "you typed shop")] {
         let page = fixture.call(teardown.clone(), typed).await.replace('\'', "&#39;");
-        assert!(page.contains("Nothing was changed") && page.contains(said), "{page}");
+        assert!(page.contains("Nothing was changed") && page.contains(expected), "{page}");
         assert_eq!(actions(&page), std::slice::from_ref(teardown), "the person can correct the name");
     }
     assert!(fixture.call(teardown.clone(), json!({"confirm": "Shop"})).await.contains("choose what to do with the resources"));
@@ -234,10 +234,10 @@ async fn a_teardown_needs_a_plan_and_the_typed_name() {
     assert_eq!((&started()[2]["deleteData"], started()[2].get("removeProtection")), (&json!(true), None));
 
     // No button starts a teardown without a plan.
-    let look = teardown["look"].as_str().unwrap();
-    fixture.machines.add("teardown", "look-real", &json!({"stack": "Shop", "confirm": "Shop"}), Some(end("{}")));
-    for other in ["look-unknown", "look-real", "nightly-7", &format!("from-{look}"), "look-../x"] {
-        fixture.call(json!({"action": "tearDown", "look": other}), json!({"confirm": "Shop"})).await;
+    let dry_run = teardown["name"].as_str().unwrap();
+    fixture.machines.add("teardown", "console-plan-real", &json!({"stack": "Shop", "confirm": "Shop"}), Some(end("{}")));
+    for other in ["console-plan-unknown", "console-plan-real", "nightly-7", &format!("from-{dry_run}"), "console-plan-../x"] {
+        fixture.call(json!({"action": "tearDown", "name": other}), json!({"confirm": "Shop"})).await;
     }
     fixture.deps.services.clock.sleep(std::time::Duration::from_secs(3601)).await;
     assert!(fixture.call(teardown.clone(), json!({"confirm": "Shop"})).await.contains("too old"));
@@ -249,11 +249,11 @@ async fn a_teardown_needs_a_plan_and_the_typed_name() {
 async fn a_person_learns_if_a_choice_means_that_databases_get_no_final_snapshot() {
     let fixture = Fixture::new();
     fixture.stack("Shop", &json!([]));
-    for (code, is_said) in [("FinalSnapshotUnsupported", true), ("DataGuard", false)] {
+    for (code, is_shown) in [("FinalSnapshotUnsupported", true), ("DataGuard", false)] {
         let guarded = json!([{"id": "Shop/Old", "code": code, "reason": "x"}]);
         *fixture.machines.plan.lock().unwrap() = json!({"result": "DryRun", "plan": {"resources": 3, "guarded": guarded}});
         let page = fixture.call(stack("askTeardown", "Shop"), json!({})).await;
-        assert_eq!(page.contains("no resource of the stack gets a final snapshot"), is_said, "{page}");
+        assert_eq!(page.contains("no resource of the stack gets a final snapshot"), is_shown, "{page}");
     }
 }
 
@@ -356,7 +356,7 @@ async fn the_function_for_viewers_has_no_buttons_and_does_nothing() {
         assert!(actions(&page).iter().all(shows), "{page}");
     }
     let all = ["askTeardown", "askKeep", "keep", "release", "askUnlock", "unlock"].map(|action| stack(action, "Shop"));
-    let others = [json!({"action": "tearDown", "look": "look-1"}), json!({"action": "stop", "execution": "x"})];
+    let others = [json!({"action": "tearDown", "name": "console-plan-1"}), json!({"action": "stop", "execution": "x"})];
     for action in all.into_iter().chain(others) {
         let page = fixture.call(action, json!({"confirm": "Shop", "days": "7", "who": "Ana", "why": "x"})).await;
         assert!(page.contains("this function only shows"), "{page}");
@@ -376,8 +376,8 @@ fn after(action: &Action) -> Option<Action> {
         Action::Ended => Action::ShowStack(stack("Shop")),
         Action::ShowStack(_) => Action::ShowReport { execution: EVIL.to_owned() },
         Action::ShowReport { .. } => Action::AskTeardown(stack("Shop")),
-        Action::AskTeardown(_) => Action::ShowPlan { look: EVIL.to_owned() },
-        Action::ShowPlan { .. } => Action::TearDown { look: "look-1".to_owned() },
+        Action::AskTeardown(_) => Action::ShowPlan { name: EVIL.to_owned() },
+        Action::ShowPlan { .. } => Action::TearDown { name: "console-plan-1".to_owned() },
         Action::TearDown { .. } => Action::AskKeep(stack("Shop")),
         Action::AskKeep(_) => Action::Keep(stack("Shop")),
         Action::Keep(_) => Action::AskUnlock(stack("Locked")),
@@ -407,7 +407,7 @@ async fn no_text_can_break_out_of_an_answer_and_no_answer_has_a_secret() {
     *fixture.machines.plan.lock().unwrap() = plan.clone();
     fixture.machines.add(
         "teardown",
-        "look-1",
+        "console-plan-1",
         &json!({"stack": "Shop", "region": "us-east-1", "dryRun": true}),
         Some(end(&plan.to_string())),
     );

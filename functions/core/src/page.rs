@@ -177,10 +177,10 @@ mod tests {
 
     /// Thu, 17 Dec 2026, 13:31 UTC.
     #[test]
-    fn a_time_is_said_as_seen_from_now_and_from_the_time_zone() {
+    fn a_time_is_shown_as_seen_from_now_and_from_the_time_zone() {
         const HOUR: Millis = 3_600_000;
         let now = 1_797_514_260_000;
-        for (at, offset, said) in [
+        for (at, offset, expected) in [
             (now, 0, "today at 13:31 UTC"),
             (now + 9 * HOUR, 60, "today at 23:31"),
             (now + 10 * HOUR, 60, "tomorrow at 00:31"),
@@ -188,7 +188,7 @@ mod tests {
             (now + 168 * HOUR, 330, "Thu, 24 Dec at 19:01"),
             (now + 480 * HOUR, 0, "6 Jan 2027 at 13:31 UTC"),
         ] {
-            assert_eq!(day_and_hour(at, now, offset), said);
+            assert_eq!(day_and_hour(at, now, offset), expected);
         }
     }
 

@@ -41,9 +41,9 @@ pub enum PlannerRequest {
 #[serde(rename_all = "camelCase")]
 pub struct PlanRequest {
     pub run: Run,
-    /// Number of the drive that asks, from 1.
-    pub drive: u32,
-    /// The step that this drive knows.
+    /// Number of the segment that asks, from 1.
+    pub segment: u32,
+    /// The step that this segment knows.
     pub step: u64,
     pub errors_since: Option<Millis>,
     #[serde(default)]
@@ -55,7 +55,7 @@ pub struct PlanRequest {
 pub struct CheckAnswer {
     pub next: CheckNext,
     pub run: Option<Run>,
-    pub drive: u32,
+    pub segment: u32,
     pub plan: PlanCursor,
     /// An item for each worker to warm up.
     pub workers: Vec<usize>,
@@ -80,7 +80,7 @@ impl CheckAnswer {
     pub fn go(run: Run, workers: usize) -> Self {
         let next = if run.dry_run { CheckNext::DryRun } else { CheckNext::Lock };
         let (workers, fail) = ((0..workers).collect(), FailState::default());
-        CheckAnswer { next, run: Some(run), workers, drive: 1, plan: PlanCursor::default(), output: None, fail }
+        CheckAnswer { next, run: Some(run), workers, segment: 1, plan: PlanCursor::default(), output: None, fail }
     }
 
     /// End the execution: a teardown fails with `run_error`, and a dry run has it as its answer.
@@ -89,7 +89,7 @@ impl CheckAnswer {
         let answers = run_error.run_result.succeeds_in(dry_run);
         let output = fail.cause.as_deref().filter(|_| answers).and_then(|cause| serde_json::from_str(cause).ok());
         let next = if output.is_some() { CheckNext::Answer } else { CheckNext::Refuse };
-        CheckAnswer { next, run: None, workers: Vec::new(), drive: 1, plan: PlanCursor::default(), output, fail }
+        CheckAnswer { next, run: None, workers: Vec::new(), segment: 1, plan: PlanCursor::default(), output, fail }
     }
 }
 
@@ -162,7 +162,7 @@ pub struct ExecutionContext {
 #[serde(tag = "next", rename_all = "camelCase")]
 pub enum AcquireAnswer {
     /// The run holds every lock.
-    Drive,
+    Segment,
     /// Another holder has a lock, and the request allows to wait for it.
     Wait {
         seconds: u64,
@@ -214,7 +214,7 @@ pub struct CloseAnswer {
     /// Stacks whose locks were ours and are closed now.
     pub closed: Vec<String>,
     /// The deletes that have begun and not ended, if the run was stopped.
-    pub looks: Vec<Task>,
+    pub checks: Vec<Task>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -27,9 +27,9 @@ pub struct RunRecord {
     pub at: Millis,
     /// When the first plan was made.
     pub started_at: Millis,
-    /// The current drive, from 1.
-    pub drive: u32,
-    /// Estimated events in that drive's history.
+    /// The current segment, from 1.
+    pub segment: u32,
+    /// Estimated events in that segment's history.
     pub events: u64,
     pub wave: u64,
     /// The answer of this plan, without the tasks.
@@ -103,7 +103,7 @@ pub enum PlanNext {
     Wave,
     #[default]
     Wait,
-    /// Continue in a new drive: the history of this execution is nearly full.
+    /// Continue in a new segment: the history of this execution is nearly full.
     Again,
     /// Nothing was left to do: the run has ended, and its lock is released.
     Finish,

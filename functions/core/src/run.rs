@@ -161,8 +161,8 @@ mod tests {
         let undated = run(Some(0));
         assert_eq!((undated.refuse_fresh(None), undated.refuse_fresh(Some(1))), (Ok(()), Err(deployed_again(Some(1)))));
         let run_error = deployed_again(Some(1_786_786_212_124));
-        let said = "the stack was deployed again, or torn down in part, after it was chosen: its state was written at 2026-08-15T09:30:12.124Z";
-        assert_eq!((run_error.run_result, run_error.message.as_str()), (RunResult::Refused, said));
+        let expected = "the stack was deployed again, or torn down in part, after it was chosen: its state was written at 2026-08-15T09:30:12.124Z";
+        assert_eq!((run_error.run_result, run_error.message.as_str()), (RunResult::Refused, expected));
     }
 
     #[test]

@@ -138,7 +138,7 @@ mod tests {
             ("AWS::IAM::Policy", "p", json!({"Roles": ["other", "ebb-trigger"]})),
             ("AWS::IAM::RolePolicy", "p", json!({"RoleName": "teardown"})),
             ("AWS::IAM::ManagedPolicy", "arn:aws:iam::123456789012:policy/ebb-delete-iam", json!({})),
-            ("AWS::StepFunctions::StateMachine", "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-drive", json!({})),
+            ("AWS::StepFunctions::StateMachine", "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-segment", json!({})),
             ("AWS::Events::Rule", "arn:aws:events:us-east-1:123456789012:rule/ebb-ended-badly", json!({})),
             ("AWS::Scheduler::Schedule", "ebb-nightly", json!({})),
             ("AWS::Events::EventBus", "ebb", json!({})),

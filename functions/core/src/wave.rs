@@ -33,7 +33,7 @@ pub enum TaskMode {
     /// Make the next call that the delete needs.
     Delete,
     /// The run was stopped during the delete: read whether the resource still exists, and change nothing.
-    Look,
+    CheckExists,
 }
 
 #[serde_with::skip_serializing_none]

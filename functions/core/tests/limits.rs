@@ -115,16 +115,16 @@ fn results(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) -> V
     tasks.iter().enumerate().map(result).collect()
 }
 
-/// Several drives are necessary. Each wave and its results fit into a payload.
+/// Several segments are necessary. Each wave and its results fit into a payload.
 #[test]
 fn ten_thousand_resources_are_deleted() {
     let graph = ten_thousand("Large", |n| format!("Queue{n:05}"), "AWS::SQS::Queue");
     let critical_path = CriticalPath::of(&graph);
     let mut record = plan::begin(run("Large"), &graph, BTreeMap::from([("Large".into(), "d".into())]), Vec::new(), T);
-    let (mut now, mut drive, mut plans) = (T, 1, 0);
+    let (mut now, mut segment, mut plans) = (T, 1, 0);
     let mut taken: Vec<TaskResult> = Vec::new();
     loop {
-        record = plan::advance(record, &graph, &critical_path, &taken, PlanContext { now, drive, paused: false });
+        record = plan::advance(record, &graph, &critical_path, &taken, PlanContext { now, segment, paused: false });
         plans += 1;
         assert!(plans < 400, "it ends");
         assert!(record.events <= EVENT_BUDGET);
@@ -133,14 +133,14 @@ fn ten_thousand_resources_are_deleted() {
         match record.answer.next {
             PlanNext::Wave => now += 1_000,
             PlanNext::Wait => now += record.answer.seconds * 1_000,
-            PlanNext::Again => drive += 1,
+            PlanNext::Again => segment += 1,
             PlanNext::Finish => break,
             PlanNext::Stop => panic!("{:?}", record.run_error),
         }
     }
     assert_eq!(record.counts().deleted, 10_000);
-    assert!(drive > 5, "{drive} drives");
-    assert_eq!(record.drive, drive);
+    assert!(segment > 5, "{segment} segments");
+    assert_eq!(record.segment, segment);
     // Every wave reads and writes the whole record.
     let size = serde_json::to_vec(&record).unwrap().len();
     assert!(size < 5_000_000, "{size}");
@@ -155,7 +155,7 @@ fn the_largest_wave_fits_into_a_payload() {
     let critical_path = CriticalPath::of(&graph);
     let mut record = plan::begin(run(&stack), &graph, BTreeMap::new(), Vec::new(), T);
     let callback_context: CallbackContext = json!({"token": "m".repeat(TaskResult::MAX_CONTEXT_BYTES - 25)}).into();
-    let context = PlanContext { now: T, drive: 1, paused: false };
+    let context = PlanContext { now: T, segment: 1, paused: false };
     record = plan::advance(record, &graph, &critical_path, &[], context);
     let large = |task: &ebb_core::Task| {
         let result = TaskResult {
@@ -202,9 +202,9 @@ fn the_largest_wave_fits_into_a_payload() {
         output: None,
         fail: FailState::default(),
     };
-    let request = PlanRequest { run: record.run.clone(), drive: 1, step: record.step, errors_since: None, results };
-    // The payload between the Map state and the Plan state: run, drive, plan with its tasks, results.
-    let between = json!({"run": record.run, "drive": 1, "plan": answer, "results": request.results}).to_string().len();
+    let request = PlanRequest { run: record.run.clone(), segment: 1, step: record.step, errors_since: None, results };
+    // The payload between the Map state and the Plan state: run, segment, plan with its tasks, results.
+    let between = json!({"run": record.run, "segment": 1, "plan": answer, "results": request.results}).to_string().len();
     println!("{between} bytes between two states");
     assert!(between < MAX_PAYLOAD, "{between}");
 }

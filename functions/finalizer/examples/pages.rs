@@ -65,7 +65,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 /// Everything is deleted.
 fn whole() -> Result<RunRecord, serde_json::Error> {
     let mut record: RunRecord = serde_json::from_value(json!({
-        "recordVersion": 1, "step": 90, "at": START + 414_600, "startedAt": START, "drive": 1, "events": 900, "wave": 31,
+        "recordVersion": 1, "step": 90, "at": START + 414_600, "startedAt": START, "segment": 1, "events": 900, "wave": 31,
         "answer": {"next": "finish"}, "stacks": {"Shop": {"before": "", "after": "", "removed": true}}, "resources": {},
         "run": {
             "runId": "20261217T133100000Z-4618e389", "owner": "ebb@123456789012:us-east-1/ebb-teardown/shop-1", "timestamp": START,

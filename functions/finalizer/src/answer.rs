@@ -189,7 +189,7 @@ mod tests {
         let critical_path = CriticalPath::of(&graph);
         let run = Run { dry_run, ..record().run };
         let mut record = plan::begin(run, &graph, BTreeMap::from([("S".into(), "d".into())]), Vec::new(), T);
-        let context = plan::PlanContext { now: T, drive: 1, paused: false };
+        let context = plan::PlanContext { now: T, segment: 1, paused: false };
         record = plan::advance(record, &graph, &critical_path, &[], context);
         while record.answer.next == PlanNext::Wave {
             let done = |task: Task| {

@@ -4,7 +4,7 @@
 
 use ebb_core::Run;
 use ebb_core::payload::CloseAnswer;
-use ebb_core::plan::looks;
+use ebb_core::plan::existence_checks;
 use ebb_runtime::Failure;
 use ebb_store::lock::close_all;
 use ebb_store::record_file;
@@ -17,8 +17,8 @@ pub(crate) async fn close(run: &Run, deps: &Deps) -> Result<CloseAnswer, Failure
     let closed = close_all(bucket.as_ref(), deps.services.clock.as_ref(), run).await?;
     let closed: Vec<String> = closed.into_iter().map(|key| key.stack).collect();
     tracing::info!(run = %run.run_id, stack = %run.stack, region = %run.region, closed = closed.len(), "closed");
-    let looks = match record_file::read(bucket.as_ref(), run).await {
-        Ok(Some(recorded)) if recorded.record.ended.is_none() => looks(&recorded.record),
+    let checks = match record_file::read(bucket.as_ref(), run).await {
+        Ok(Some(recorded)) if recorded.record.ended.is_none() => existence_checks(&recorded.record),
         Ok(_) => Vec::new(),
         // The finish reads the record again, and the state then keeps these resources.
         Err(error) => {
@@ -26,7 +26,7 @@ pub(crate) async fn close(run: &Run, deps: &Deps) -> Result<CloseAnswer, Failure
             Vec::new()
         }
     };
-    Ok(CloseAnswer { closed, looks })
+    Ok(CloseAnswer { closed, checks })
 }
 
 #[cfg(test)]
@@ -46,7 +46,7 @@ mod tests {
         for _ in 0..2 {
             assert_eq!(
                 close(&fixture.run, &fixture.deps).await.unwrap(),
-                CloseAnswer { closed: vec!["S".into(), "S~Child".into()], looks: Vec::new() }
+                CloseAnswer { closed: vec!["S".into(), "S~Child".into()], checks: Vec::new() }
             );
             let closed = LockBody::closed(&Identity::of(&fixture.run), Some(T + CLOSE_LEASE), T).to_json();
             assert_eq!((fixture.lock("S"), fixture.lock("S~Child")), (Some(closed.clone()), Some(closed)));
@@ -64,15 +64,15 @@ mod tests {
             record.resources.insert(id.into(), resource("AWS::SQS::Queue", status));
         }
         record.resources.get_mut("S/C").unwrap().callback_context = json!({"token": "t"}).into();
-        let looks = async |record: &RunRecord| {
+        let checks = async |record: &RunRecord| {
             fixture.store(record);
-            let looks = close(&fixture.run, &fixture.deps).await.unwrap().looks;
-            looks.into_iter().map(|task| (task.id, task.step, task.mode, task.callback_context)).collect::<Vec<_>>()
+            let checks = close(&fixture.run, &fixture.deps).await.unwrap().checks;
+            checks.into_iter().map(|task| (task.id, task.step, task.mode, task.callback_context)).collect::<Vec<_>>()
         };
-        let of = |id: &str, context| (id.to_owned(), record.step, TaskMode::Look, context);
-        assert_eq!(looks(&record).await, [of("S/B", Default::default()), of("S/C", json!({"token": "t"}).into())]);
+        let of = |id: &str, context| (id.to_owned(), record.step, TaskMode::CheckExists, context);
+        assert_eq!(checks(&record).await, [of("S/B", Default::default()), of("S/C", json!({"token": "t"}).into())]);
         record.ended = Some(Ended { result: RunResult::Interrupted, at: T, message: None });
-        assert_eq!(looks(&record).await, []);
+        assert_eq!(checks(&record).await, []);
     }
 
     #[tokio::test(start_paused = true)]

@@ -35,7 +35,7 @@ pub(crate) fn record() -> RunRecord {
         step: 7,
         at: T + 60_000,
         started_at: T + 5_000,
-        drive: 1,
+        segment: 1,
         events: 120,
         wave: 3,
         answer: Answer { next: PlanNext::Finish, seconds: 0 },

@@ -25,7 +25,7 @@ pub(crate) async fn acquire(run: &Run, deps: &Deps) -> Result<AcquireAnswer, Fai
     match acquire_all(bucket.as_ref(), clock, run).await {
         Ok(held) => {
             tracing::info!(run = %run.run_id, stack = %run.stack, region = %run.region, locks = held.len(), "lock held");
-            Ok(AcquireAnswer::Drive)
+            Ok(AcquireAnswer::Segment)
         }
         Err(run_error) => {
             let left = if run_error.run_result == RunResult::LockHeld { wait_left(run, clock.now()) } else { 0 };
@@ -61,9 +61,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_repeated_acquire_succeeds_and_renews_the_lock() {
         let fixture = Fixture::new();
-        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::Drive));
+        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::Segment));
         fixture.wait(1_000).await;
-        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::Drive));
+        assert_eq!(acquire(&run(), &fixture.deps).await, Ok(AcquireAnswer::Segment));
         assert!(fixture.lock("S").unwrap().contains(&(T + 1_000 + TTL).to_string()));
     }
 
@@ -143,7 +143,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_redriven_teardown_takes_no_lock() {
-        for (redrives, next) in [(0, "drive"), (1, "refuse")] {
+        for (redrives, next) in [(0, "segment"), (1, "refuse")] {
             let fixture = Fixture::new();
             let request = json!({"action": "acquire", "run": run(), "execution": {"Name": "a", "RedriveCount": redrives}});
             let answer = crate::handle(crate::read(request).unwrap(), &fixture.deps).await.unwrap();

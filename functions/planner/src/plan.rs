@@ -36,7 +36,7 @@ const NEIGHBOURS_AGE: Millis = 10_000;
 /// How old the reading of the locks may be when the run ends, in milliseconds. After that, they are read again.
 const LOCK_AGE: Millis = 5_000;
 
-/// How long a drive waits before it tries again if the bucket did not answer.
+/// How long a segment waits before it tries again if the bucket did not answer.
 const TRY_AGAIN_SECONDS: u64 = 15;
 /// How long the bucket may fail before the run ends with the error, in milliseconds.
 const LONGEST_ERROR: Millis = 10 * 60_000;
@@ -59,7 +59,7 @@ pub(crate) async fn plan(request: &PlanRequest, deps: &Deps) -> Result<PlanAnswe
             tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, step = answer.step, wave = answer.wave, tasks = answer.tasks.len(), ?next, "planned");
             answer
         }
-        // The bucket did not answer or was busy: the drive tries again with the same results.
+        // The bucket did not answer or was busy: the segment tries again with the same results.
         Err(run_error) if run_error.run_result == RunResult::Error => {
             let now = deps.services.clock.now();
             let since = request.errors_since.unwrap_or(now);
@@ -98,7 +98,7 @@ struct Planner<'a> {
 impl Planner<'_> {
     async fn answer(&self, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
         let clock = &*self.deps.services.clock;
-        let first = request.step == 0 && request.drive == 1;
+        let first = request.step == 0 && request.segment == 1;
         let survey = async { if first { Some(self.survey().await) } else { None } };
         // All at the same time: a decision is written only if the record has not changed, and a worker reads the lock again
         // before it deletes.
@@ -121,7 +121,7 @@ impl Planner<'_> {
             return Err(RunResult::LockLost.because("the run has already ended"));
         }
         if record.step < request.step {
-            return Err(lost("is older than the drive's last step"));
+            return Err(lost("is older than the segment's last step"));
         }
         match self.reconcile(&record, files).await {
             // Another call for this step may have continued in the meantime. Then the record has a later step.
@@ -136,7 +136,7 @@ impl Planner<'_> {
         let graph = self.graph(files)?;
         let critical_path = CriticalPath::of(&graph);
         let (planned_step, had_begun) = (record.step, record.has_begun());
-        let context = PlanContext { now: clock.now(), drive: request.drive, paused: self.deps.guardrails.paused };
+        let context = PlanContext { now: clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
         let mut next = plan::advance(record.clone(), &graph, &critical_path, &request.results, context);
         if self.needs_neighbours(&record, &next) {
             if was_paused(&record, &next) {
@@ -254,7 +254,7 @@ impl Planner<'_> {
         };
         let critical_path = CriticalPath::of(&graph);
         let now = self.deps.services.clock.now();
-        let context = PlanContext { now, drive: request.drive, paused: self.deps.guardrails.paused };
+        let context = PlanContext { now, segment: request.segment, paused: self.deps.guardrails.paused };
         needed_keys::keep(self.bucket, &mut record, &graph).await?;
         record = plan::advance(record, &graph, &critical_path, &[], context);
         needed_keys::write(self.bucket, &record, &graph).await?;
@@ -362,7 +362,7 @@ fn is_ending(record: &RunRecord, request: &PlanRequest) -> bool {
     record.answer.next == PlanNext::Finish && record.step > request.step
 }
 
-/// The last answer of a drive. After an error, the drive tries again.
+/// The last answer of a segment. After an error, the segment tries again.
 fn ended_with(ended: Result<FinishAnswer, Failure>, step: u64) -> Result<PlanAnswer> {
     let FinishAnswer { output, fail, .. } = ended.map_err(|failure| RunResult::Error.because(failure.message))?;
     Ok(PlanAnswer { output: Some(output), fail, ..blank(PlanNext::Finish, step) })

@@ -191,15 +191,19 @@ pub(crate) fn run(stack: &str, region: &str, options: Value) -> Run {
 }
 
 /// Calls the planner as the state machine does, one plan at a time.
-pub(crate) struct Drive<'a> {
+pub(crate) struct Segment<'a> {
     fixture: &'a Fixture,
     pub(crate) request: PlanRequest,
     pub(crate) answer: Option<PlanAnswer>,
 }
 
-impl<'a> Drive<'a> {
+impl<'a> Segment<'a> {
     pub(crate) fn of(fixture: &'a Fixture, run: Run) -> Self {
-        Drive { fixture, request: PlanRequest { run, drive: 1, step: 0, errors_since: None, results: Vec::new() }, answer: None }
+        Segment {
+            fixture,
+            request: PlanRequest { run, segment: 1, step: 0, errors_since: None, results: Vec::new() },
+            answer: None,
+        }
     }
 
     /// Gets the next plan for the current request.

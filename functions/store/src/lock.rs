@@ -104,7 +104,7 @@ pub async fn renew_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Res
     if let Some(((_, root), nested)) = renewed.split_first()
         && is_lost(root)
         && nested.iter().any(|(_, verdict)| matches!(verdict, Renewed::Held { .. }))
-        // A run takes the root's lock first, perhaps after the first look. So another look tells whether it is lost.
+        // A run takes the root's lock first, perhaps after the first read. So another read tells whether it is lost.
         && is_lost(&renew(bucket, clock, &run.key(), run).await.0)
     {
         // If there is nothing to close, an attempt to take the locks has just failed, and has released them.

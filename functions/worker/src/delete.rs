@@ -42,7 +42,7 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
         Ok(bucket) => bucket,
         Err(run_error) => return unavailable(blank, &run_error),
     };
-    let is_read_only = matches!(task.mode, TaskMode::Check | TaskMode::Look);
+    let is_read_only = matches!(task.mode, TaskMode::Check | TaskMode::CheckExists);
     let fence: Arc<dyn Fence> = match is_read_only {
         true => Arc::new(ReadOnly),
         false => Arc::new(LockFence::new(bucket.clone(), clock.clone(), key.clone(), run.clone())),

@@ -39,10 +39,10 @@ class Case:
 
 def made(stack: StackBuilder, kind: str, physical: str, properties: dict[str, Any] | None = None, **fields: Any) -> str:
     """Add a resource with the last word of its type as its logical id. It depends on the resources that its properties name."""
-    logical, said = kind.rpartition("::")[2], json.dumps(properties or {})
+    logical, as_json = kind.rpartition("::")[2], json.dumps(properties or {})
     while logical in stack.rows:
         logical += "X"
-    needs = [other for other, row in stack.rows.items() if row["physicalId"] in said]
+    needs = [other for other, row in stack.rows.items() if row["physicalId"] in as_json]
     return stack.add(logical, kind, physical, properties or {}, needs=needs, **fields)
 
 

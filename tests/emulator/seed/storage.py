@@ -124,8 +124,8 @@ def alarm(stack: StackBuilder, logical: str, needs: Iterable[str] = ()) -> str:
 
 def composite_alarm(stack: StackBuilder, logical: str, *alarm_logicals: str) -> str:
     """An alarm that depends on others. Its record has no dependencies: only the alarm rule names the other alarms."""
-    said = " OR ".join(f'ALARM("{stack.physical(a)}")' for a in alarm_logicals)
-    properties = {"AlarmName": stack.named(logical), "AlarmRule": said}
+    alarm_rule = " OR ".join(f'ALARM("{stack.physical(a)}")' for a in alarm_logicals)
+    properties = {"AlarmName": stack.named(logical), "AlarmRule": alarm_rule}
     stack.client("cloudwatch").put_composite_alarm(**properties)
     return stack.add(logical, "AWS::CloudWatch::CompositeAlarm", stack.named(logical), properties, by="cc-api")
 

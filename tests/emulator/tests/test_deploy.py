@@ -16,9 +16,9 @@ from stand_in import set_answers, write_functions
 TEMPLATE = Path(__file__).resolve().parents[3] / "infra" / "template.yaml"
 RUN = {"runId": "r1", "stack": "Shop", "region": "us-east-1", "account": "000000000000", "dryRun": False}
 SCRIPT: dict[str, Any] = {
-    "check": {"next": "lock", "run": RUN, "drive": 1, "plan": {"step": 0}, "workers": [0]},
+    "check": {"next": "lock", "run": RUN, "segment": 1, "plan": {"step": 0}, "workers": [0]},
     "warmUp": {},
-    "acquire": {"next": "drive"},
+    "acquire": {"next": "segment"},
     "plan": [
         {"next": "wave", "step": 1, "errorsSince": None, "tasks": [{"id": "A", "step": 1}, {"id": "B", "step": 1}]},
         {"next": "finish", "step": 2, "errorsSince": None, "output": {"result": "Deleted"}},
@@ -26,7 +26,7 @@ SCRIPT: dict[str, Any] = {
     "delete": {"outcome": "deleted"},
     "finish": {"next": "succeed", "output": {"result": "Deleted"}},
     "renew": {"next": "over", "run": RUN},
-    "close": {"closed": [], "looks": []},
+    "close": {"closed": [], "checks": []},
 }
 
 
@@ -42,8 +42,8 @@ def test_a_teardown_runs_with_the_apps_state_machines(app: tuple[Emulator, dict[
     execution = emulator.start(outputs["TeardownStateMachineArn"], {"stack": "Orders"}, "first")
     found = emulator.wait(execution)
     assert (found["status"], found["output"]) == ("SUCCEEDED", {"result": "Deleted"}), found
-    [drive] = emulator.executions(outputs["DriveStateMachineArn"])
-    assert drive["name"] == "r1-1"
+    [segment] = emulator.executions(outputs["SegmentStateMachineArn"])
+    assert segment["name"] == "r1-1"
     [keeper] = emulator.executions(outputs["KeeperStateMachineArn"])
     assert keeper["name"] == "first"
     assert emulator.wait(keeper["executionArn"])["status"] == "SUCCEEDED"

@@ -93,9 +93,9 @@ def test_a_map_runs_for_each_item_and_can_catch_a_crash(emulator: Emulator, stac
 def test_a_nested_execution_has_the_given_name_and_returns_its_output(emulator: Emulator, stack: seed.StackBuilder) -> None:
     child = machine(stack, "child", {"StartAt": "End", "States": {"End": {"Type": "Succeed", "OutputPath": "$.plan"}}})
     nested = {"Type": "Task", "Resource": "arn:aws:states:::states:startExecution.sync:2", "ResultPath": "$.answer",
-              "Parameters": {"StateMachineArn": child, "Name.$": "States.Format('{}-{}', $.runId, $.drive)",
-                             "Input": {"drive.$": "States.MathAdd($.drive, 1)", "plan": {"next": "again"}}}}
-    found = run(emulator, machine(stack, "parent", one(nested)), {"runId": "r1", "drive": 1})
+              "Parameters": {"StateMachineArn": child, "Name.$": "States.Format('{}-{}', $.runId, $.segment)",
+                             "Input": {"segment.$": "States.MathAdd($.segment, 1)", "plan": {"next": "again"}}}}
+    found = run(emulator, machine(stack, "parent", one(nested)), {"runId": "r1", "segment": 1})
     assert found["output"]["answer"]["Output"] == {"next": "again"}
     assert [e["name"] for e in emulator.executions(child)] == ["r1-1"]
     kept = {"Type": "Task", "Resource": "arn:aws:states:::states:startExecution",

@@ -64,8 +64,8 @@ fn left(graphs: &[Graph], mut refuses: impl FnMut(Millis) -> Option<(Reason, Opt
     let mut events: BinaryHeap<_> = (0..graphs.len()).map(|n| Reverse((0, n))).collect();
     let mut left = 0;
     while let Some(Reverse((now, n))) = events.pop() {
-        let (record, results, drive) = &mut runs[n];
-        let context = PlanContext { now, drive: *drive, paused: false };
+        let (record, results, segment) = &mut runs[n];
+        let context = PlanContext { now, segment: *segment, paused: false };
         *record = plan::advance(record.clone(), &graphs[n], &paths[n], results, context);
         results.clear();
         match record.answer.next {
@@ -84,7 +84,7 @@ fn left(graphs: &[Graph], mut refuses: impl FnMut(Millis) -> Option<(Reason, Opt
             }
             PlanNext::Wait => events.push(Reverse((now + record.answer.seconds * 1000, n))),
             PlanNext::Again => {
-                *drive += 1;
+                *segment += 1;
                 events.push(Reverse((now, n)));
             }
             PlanNext::Finish | PlanNext::Stop => {

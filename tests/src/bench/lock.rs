@@ -79,7 +79,7 @@ async fn tear_down(lock: &mut Lock, cold: bool) -> Result<(), Failure> {
         if cold {
             warm = setup.planner();
         }
-        let request = PlanRequest { run: run.clone(), drive: 1, step, errors_since: None, results };
+        let request = PlanRequest { run: run.clone(), segment: 1, step, errors_since: None, results };
         let began = services.clock.now();
         let answer: PlanAnswer = read(ebb_planner::handle(PlannerRequest::Plan(Box::new(request)), &warm).await?)?;
         let took = services.clock.now() - began;
@@ -118,7 +118,7 @@ async fn tear_down(lock: &mut Lock, cold: bool) -> Result<(), Failure> {
         match answer.next {
             PlanNext::Wave => {}
             PlanNext::Wait => services.clock.sleep(Duration::from_secs(answer.seconds.unwrap_or(1))).await,
-            _ => return Err(failure(&format!("the drive ended: {answer:?}"))),
+            _ => return Err(failure(&format!("the segment ended: {answer:?}"))),
         }
     }
 }

@@ -10,7 +10,7 @@ use super::latency::{CALL, Latencies};
 /// Memory of worker and planner in gigabytes, as in the template.
 const WORKER_MEMORY: f64 = 0.25;
 const PLANNER_MEMORY: f64 = 1.0;
-/// State transitions of the teardown, without its drive.
+/// State transitions of the teardown, without its segment.
 const TEARDOWN: u64 = 8;
 /// State transitions at the keeper's end and for each renewal, and the milliseconds between two renewals.
 const KEEPER_END: u64 = 6;
@@ -71,9 +71,9 @@ pub struct Teardown {
     /// From the first plan to the finish, in milliseconds.
     pub makespan: Millis,
     pub waves: u64,
-    /// State transitions of the drive and of the warm-up.
+    /// State transitions of the segment and of the warm-up.
     pub transitions: u64,
-    /// Estimated history events of the drive.
+    /// Estimated history events of the segment.
     pub events: u64,
     /// For how long waves waited for their slowest resource after the first one was ready.
     pub drag: Millis,
@@ -89,7 +89,7 @@ pub struct Teardown {
 }
 
 impl Teardown {
-    /// State transitions of the whole run: drive, teardown and keeper.
+    /// State transitions of the whole run: segment, teardown and keeper.
     pub fn all_transitions(&self) -> u64 {
         self.transitions + TEARDOWN + KEEPER_END + KEEPER_TICK * (self.makespan / KEEPER_EVERY + 1)
     }
@@ -114,7 +114,7 @@ pub fn ebb(graph: &Graph, takes: &[Millis], latencies: &Latencies) -> Result<Tea
     let mut began: Vec<Option<Millis>> = vec![None; takes.len()];
     let index: std::collections::HashMap<&str, usize> =
         graph.nodes().iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect();
-    let (mut now, mut done, mut drive) = (0, Teardown::default(), 1);
+    let (mut now, mut done, mut segment) = (0, Teardown::default(), 1);
     let mut results = Vec::new();
     // The keeper starts these while the teardown takes its lock and makes its first plan, which takes longer.
     let mut workers = plan::workers_to_warm_up(graph);
@@ -123,7 +123,7 @@ pub fn ebb(graph: &Graph, takes: &[Millis], latencies: &Latencies) -> Result<Tea
         let plan_ms = if done.plans == 0 { latencies.first_plan } else { latencies.plan };
         now += plan_ms;
         done.planner_ms += plan_ms;
-        record = plan::advance(record, graph, &critical_path, &results, PlanContext { now, drive, paused: false });
+        record = plan::advance(record, graph, &critical_path, &results, PlanContext { now, segment, paused: false });
         results.clear();
         done.transitions += 2;
         done.plans += 1;
@@ -158,7 +158,7 @@ pub fn ebb(graph: &Graph, takes: &[Millis], latencies: &Latencies) -> Result<Tea
                 done.transitions += 1;
                 now += latencies.wait + record.answer.seconds * 1000;
             }
-            PlanNext::Again => drive += 1,
+            PlanNext::Again => segment += 1,
             PlanNext::Finish | PlanNext::Stop => {
                 done.transitions += 1;
                 break;

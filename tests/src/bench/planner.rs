@@ -76,7 +76,7 @@ fn one(shape: &'static str, doc: &StateDoc, resources: usize) -> Result<Row, Run
         let record = plan::begin(makespan::run(), &graph, BTreeMap::new(), Vec::new(), 1);
         let start = Instant::now();
         let critical_path = CriticalPath::of(&graph);
-        let record = plan::advance(record, &graph, &critical_path, &[], PlanContext { now: 1, drive: 1, paused: false });
+        let record = plan::advance(record, &graph, &critical_path, &[], PlanContext { now: 1, segment: 1, paused: false });
         let tasks = plan::tasks(&record, &graph, &critical_path);
         record_bytes = serde_json::to_vec(&record).map_or(0, |body| body.len());
         plan_ms = plan_ms.min(start.elapsed().as_secs_f64() * 1000.0);

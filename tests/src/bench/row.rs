@@ -24,7 +24,7 @@ pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Millis), Fail
     let setup = Setup::of(state)?;
     ebb_lock_keeper::handle(KeeperRequest::Acquire { run: setup.run.clone(), execution: Default::default() }, &setup.keeper())
         .await?;
-    let request = PlanRequest { run: setup.run.clone(), drive: 1, step: 0, errors_since: None, results: Vec::new() };
+    let request = PlanRequest { run: setup.run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
     let answer: PlanAnswer = read(ebb_planner::handle(PlannerRequest::Plan(Box::new(request)), &setup.planner()).await?)?;
     let worker = ebb_worker::Deps {
         services: setup.services.clone(),

@@ -112,7 +112,7 @@ impl App {
         ebb_lock_keeper::handle(KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }, &keeper).await?;
         let (planner, mut step, mut results) = (self.planner(), 0, Vec::new());
         loop {
-            let request = PlanRequest { run: run.clone(), drive: 1, step, errors_since: None, results };
+            let request = PlanRequest { run: run.clone(), segment: 1, step, errors_since: None, results };
             let answer: PlanAnswer = read(ebb_planner::handle(PlannerRequest::Plan(Box::new(request)), &planner).await?)?;
             step = answer.step;
             results = answer.tasks.iter().map(|task| TaskResult::new(&task.id, task.step, TaskOutcome::Deleted)).collect();

@@ -15,7 +15,7 @@ pub struct Ebb {
     /// The running acquire function, and when it times out.
     pub acquire: Option<(Acquire, Millis)>,
     acquires_left: u8,
-    /// Whether the drive runs. It can continue after the teardown was stopped.
+    /// Whether the segment runs. It can continue after the teardown was stopped.
     pub driving: bool,
     /// Until when (local clock) a call may start, according to the worker's last reading of the lock.
     pub open_until: Option<Millis>,

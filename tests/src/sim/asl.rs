@@ -204,7 +204,7 @@ pub struct Fail {
 #[derive(Debug)]
 pub struct Machines {
     pub teardown: Machine,
-    pub drive: Machine,
+    pub segment: Machine,
     pub keeper: Machine,
     pub sweep: Machine,
 }
@@ -218,7 +218,7 @@ pub fn read(definition: &str) -> Result<Machine, String> {
         ("${LockKeeperArn}", "lock-keeper"),
         ("${FinalizerArn}", "finalizer"),
         ("${KeeperMachineArn}", "keeper"),
-        ("${DriveMachineArn}", "drive"),
+        ("${SegmentMachineArn}", "segment"),
         ("${TeardownMachineArn}", "teardown"),
         ("${NotifyMachineArn}", "notify"),
         ("${ResultTopicArn}", ""),
@@ -246,7 +246,7 @@ pub fn machines() -> &'static Machines {
         let one = |name: &str, definition| read(definition).unwrap_or_else(|error| panic!("infra/{name}.asl.json: {error}"));
         Machines {
             teardown: one("teardown", include_str!("../../../infra/teardown.asl.json")),
-            drive: one("drive", include_str!("../../../infra/drive.asl.json")),
+            segment: one("segment", include_str!("../../../infra/segment.asl.json")),
             keeper: one("keeper", include_str!("../../../infra/keeper.asl.json")),
             sweep: one("sweep", include_str!("../../../infra/sweep.asl.json")),
         }
@@ -262,7 +262,7 @@ mod tests {
         let machines = machines();
         assert_eq!(machines.teardown.timeout_seconds, 172_800);
         assert_eq!(machines.keeper.start_at, "Warm up the workers");
-        let State::Map(map) = &machines.drive.states["Delete a wave"] else { panic!("Delete a wave is not a Map") };
+        let State::Map(map) = &machines.segment.states["Delete a wave"] else { panic!("Delete a wave is not a Map") };
         assert_eq!((map.max_concurrency, map.item_processor.start_at.as_str()), (40, "Delete one"));
     }
 

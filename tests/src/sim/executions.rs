@@ -18,7 +18,7 @@ use super::world::{SECRET, Sim};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     Teardown,
-    Drive,
+    Segment,
     Keeper,
     Sweep,
 }
@@ -28,7 +28,7 @@ impl Kind {
     pub fn of(name: &str) -> Result<Kind, String> {
         match name {
             "teardown" => Ok(Kind::Teardown),
-            "drive" => Ok(Kind::Drive),
+            "segment" => Ok(Kind::Segment),
             "keeper" => Ok(Kind::Keeper),
             "sweep" => Ok(Kind::Sweep),
             other => Err(format!("there is no state machine {other}")),
@@ -38,7 +38,7 @@ impl Kind {
     fn name(self) -> &'static str {
         match self {
             Kind::Teardown => "teardown",
-            Kind::Drive => "drive",
+            Kind::Segment => "segment",
             Kind::Keeper => "keeper",
             Kind::Sweep => "sweep",
         }
@@ -47,7 +47,7 @@ impl Kind {
     fn machine(self) -> &'static Machine {
         match self {
             Kind::Teardown => &machines().teardown,
-            Kind::Drive => &machines().drive,
+            Kind::Segment => &machines().segment,
             Kind::Keeper => &machines().keeper,
             Kind::Sweep => &machines().sweep,
         }
@@ -117,7 +117,7 @@ impl Executions {
         sim.check(Invariant::Secrets, !secret, || format!("in the input of {name}"));
         sim.count(match kind {
             Kind::Teardown => "teardowns",
-            Kind::Drive => "drives",
+            Kind::Segment => "segments",
             Kind::Keeper => "keepers",
             Kind::Sweep => "sweeps",
         });

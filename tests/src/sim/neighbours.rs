@@ -20,8 +20,8 @@ pub const HOME: &str = "us-east-1";
 pub async fn intervene(sim: Arc<Sim>, n: usize, intervention: Intervention) {
     sim.event(|| format!("intervention: {intervention:?}"));
     match intervention {
-        Intervention::Stop { drive_too } => stop(&sim, Kind::Teardown, drive_too),
-        Intervention::StopDrive => stop(&sim, Kind::Drive, true),
+        Intervention::Stop { segment_too } => stop(&sim, Kind::Teardown, segment_too),
+        Intervention::StopSegment => stop(&sim, Kind::Segment, true),
         Intervention::StopKeeper => stop(&sim, Kind::Keeper, true),
         Intervention::Redrive => redrive(&sim),
         Intervention::Restart => start(&sim, HOME, &format!("again-{n}")),
@@ -56,7 +56,7 @@ fn stop(sim: &Arc<Sim>, kind: Kind, children_too: bool) {
     if sim.executions.stop(sim, &running[which], children_too) {
         sim.fault(match kind {
             Kind::Teardown => "teardown stopped",
-            Kind::Drive => "drive stopped",
+            Kind::Segment => "segment stopped",
             Kind::Keeper => "keeper stopped",
             Kind::Sweep => "sweep stopped",
         });

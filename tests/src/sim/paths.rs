@@ -138,11 +138,11 @@ mod tests {
 
     #[test]
     fn templates_are_filled_with_paths_and_functions() {
-        let input = json!({"run": {"runId": "r-1"}, "drive": 2, "answer": {"next": "again"}, "defaults": {"error": null}});
+        let input = json!({"run": {"runId": "r-1"}, "segment": 2, "answer": {"next": "again"}, "defaults": {"error": null}});
         let context = json!({"Execution": {"Id": "arn"}});
         let template = json!({
-            "a.$": "$$.Execution.Id", "b": {"c.$": "States.Format('{}-{}', $.run.runId, $.drive)"}, "d": [1],
-            "e.$": "States.MathAdd($.drive, 1)", "f.$": "States.JsonMerge($.defaults, $.answer, false)",
+            "a.$": "$$.Execution.Id", "b": {"c.$": "States.Format('{}-{}', $.run.runId, $.segment)"}, "d": [1],
+            "e.$": "States.MathAdd($.segment, 1)", "f.$": "States.JsonMerge($.defaults, $.answer, false)",
             "g.$": "States.JsonToString($.answer)",
         });
         assert_eq!(

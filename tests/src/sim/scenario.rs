@@ -49,11 +49,11 @@ pub enum EventDelivery {
 /// What a person or cdkd does during the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Intervention {
-    /// StopExecution of the teardown, with or without its drive.
+    /// StopExecution of the teardown, with or without its segment.
     Stop {
-        drive_too: bool,
+        segment_too: bool,
     },
-    StopDrive,
+    StopSegment,
     StopKeeper,
     /// RedriveExecution.
     Redrive,
@@ -266,9 +266,9 @@ fn interventions(rng: &Rng, fault_level: u32) -> Vec<(u64, Intervention)> {
         .map(|_| {
             let at = rng.between(0, *rng.pick(&[10, 120, 900, 3_000]));
             let intervention = *rng.pick(&[
-                Intervention::Stop { drive_too: true },
-                Intervention::Stop { drive_too: false },
-                Intervention::StopDrive,
+                Intervention::Stop { segment_too: true },
+                Intervention::Stop { segment_too: false },
+                Intervention::StopSegment,
                 Intervention::StopKeeper,
                 Intervention::Redrive,
                 Intervention::Restart,

@@ -169,7 +169,7 @@ pub(super) fn check_reports(sim: &Arc<Sim>) {
             _ => continue,
         };
         let Some(record) = records.iter().find(|record| record.run.execution == execution.arn) else { continue };
-        // If the teardown crashed, its drive or its keeper may have ended the run.
+        // If the teardown crashed, its segment or its keeper may have ended the run.
         let crashed = output.get("counts").is_none();
         if let Some(ended) = record.ended.as_ref().filter(|_| !crashed) {
             sim.check(Invariant::Truth, output["result"] == ended.result.name(), || {

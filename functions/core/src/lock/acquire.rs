@@ -90,7 +90,7 @@ pub enum LockError {
     #[error("another process was writing the lock at the same time; start again")]
     Conflict,
     #[error("the lock changes faster than it can be read; start again")]
-    Restless,
+    KeepsChanging,
     #[error("the bucket refused the request for now; start again")]
     Unavailable,
     #[error("the bucket did not answer; start again")]
@@ -107,7 +107,7 @@ impl LockError {
             Reply::Denied => LockError::Denied,
             Reply::NotImplemented => LockError::NotConditional,
             Reply::NoSuchBucket => LockError::NoSuchBucket,
-            Reply::Precondition => LockError::Restless,
+            Reply::Precondition => LockError::KeepsChanging,
             Reply::Conflict => LockError::Conflict,
             Reply::Unavailable => LockError::Unavailable,
             Reply::Unknown => LockError::NoAnswer,
@@ -161,7 +161,7 @@ impl Acquire {
             return match etag {
                 _ if !info.is_open() => Transition::Done(Acquired::Lost),
                 _ if info.is_exactly(&self.sent) => self.held(),
-                _ if self.rewrites > REREADS => failed(LockError::Restless),
+                _ if self.rewrites > REREADS => failed(LockError::KeepsChanging),
                 None => failed(LockError::NoEtag),
                 Some(etag) => {
                     self.rewrites += 1;
@@ -206,7 +206,7 @@ impl Machine for Acquire {
             (At::Read, Reply::Found { body, etag, date }) => self.classify(&body, etag, date, now),
             (At::Read, Reply::Missing) if self.own_seen => Transition::Done(Acquired::Lost),
             (At::Read, Reply::Missing) if self.removed.is_some() => contended(ContentionReason::Raced, self.removed),
-            (At::Read, Reply::Missing) if self.vanished >= VANISHES => contended(ContentionReason::Restless, None),
+            (At::Read, Reply::Missing) if self.vanished >= VANISHES => contended(ContentionReason::KeepsChanging, None),
             (At::Read, Reply::Missing) => Acquire { vanished: self.vanished + 1, ..self }.create(now),
             (At::Rewrite { .. }, Reply::Precondition | Reply::Conflict | Reply::Unknown) => self.go(At::Read),
             (At::Rewrite { .. }, Reply::Missing) => Transition::Done(Acquired::Lost),
@@ -316,7 +316,7 @@ mod tests {
     fn a_lock_that_disappears_is_created_at_most_three_times() {
         expect(vec![Precondition, Missing, Written], "create get create", created(T));
         let replies = [Precondition, Missing].iter().cycle().take(8).cloned().collect();
-        contended_for(replies, "create get create get create get create get", ContentionReason::Restless);
+        contended_for(replies, "create get create get create get create get", ContentionReason::KeepsChanging);
     }
 
     #[test]
@@ -341,9 +341,9 @@ mod tests {
         }
         expect(vec![Precondition, ours(0), Precondition, ours(5), Written], "create get put get put", held.clone());
         expect(vec![Precondition, ours(0), Unknown, ours(T + TTL)], "create get put get", held);
-        let restless = [ours(0), Precondition].into_iter().cycle().take(9);
-        let (_, verdict) = acquire([Precondition].into_iter().chain(restless).collect());
-        assert_eq!(verdict, Failed(LockError::Restless));
+        let changing = [ours(0), Precondition].into_iter().cycle().take(9);
+        let (_, verdict) = acquire([Precondition].into_iter().chain(changing).collect());
+        assert_eq!(verdict, Failed(LockError::KeepsChanging));
     }
 
     #[test]

@@ -123,8 +123,8 @@ mod tests {
         expect(vec![ours(0), Unknown, ours_closed()], "get put get", Closed::Closed);
         expect(vec![ours(0), Precondition, theirs(T, T)], "get put get", Closed::NotOurs);
         expect(vec![ours(0), Conflict, Paused, ours(5), Written], "get put pause get put", Closed::Closed);
-        let restless = [ours(0), Precondition].iter().cycle().take(8).cloned().collect();
-        expect(restless, "get put get put get put get put", Closed::Failed(LockError::Restless));
+        let changing = [ours(0), Precondition].iter().cycle().take(8).cloned().collect();
+        expect(changing, "get put get put get put get put", Closed::Failed(LockError::KeepsChanging));
     }
 
     /// The state machine then tries again.

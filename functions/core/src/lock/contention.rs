@@ -21,7 +21,7 @@ pub enum ContentionReason {
     /// Another process changed or deleted it while Ebb took it over.
     Raced,
     /// It appeared and disappeared several times in a row.
-    Restless,
+    KeepsChanging,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -58,7 +58,7 @@ impl Contention {
                    Then start again";
         }
         message += match self.reason {
-            ContentionReason::Held | ContentionReason::NotAnObject | ContentionReason::Restless => "",
+            ContentionReason::Held | ContentionReason::NotAnObject | ContentionReason::KeepsChanging => "",
             ContentionReason::StillWorking => {
                 "; its lease has ended, but its owner still waits for a resource or has just written the state"
             }

@@ -90,7 +90,11 @@ mod tests {
     fn a_lock_that_changed_is_read_again_once() {
         expect(vec![ours(0), Precondition, ours(5), Deleted], "get delete get delete", Released::Released);
         expect(vec![ours(0), Precondition, theirs(T, T)], "get delete get", Released::NotOurs);
-        expect(vec![ours(0), Precondition, ours(5), Precondition], "get delete get delete", Released::Left(LockError::Restless));
+        expect(
+            vec![ours(0), Precondition, ours(5), Precondition],
+            "get delete get delete",
+            Released::Left(LockError::KeepsChanging),
+        );
         expect(vec![ours(0), Unknown, Missing], "get delete get", Released::Released);
         expect(vec![ours(0), Unknown, ours(0), Unknown], "get delete get delete", Released::Left(LockError::NoAnswer));
     }

@@ -117,8 +117,8 @@ mod tests {
         expect(vec![ours(0), Precondition, theirs(T + 1, T)], "get put get", Renewed::NotOurs);
         expect(vec![ours(0), Unknown, ours(T + TTL)], "get put get", HELD);
         expect(vec![ours(0), Missing], "get put", Renewed::Missing);
-        let restless = [ours(0), Precondition].iter().cycle().take(8).cloned().collect();
-        expect(restless, "get put get put get put get put", Renewed::NotNow(LockError::Restless));
+        let changing = [ours(0), Precondition].iter().cycle().take(8).cloned().collect();
+        expect(changing, "get put get put get put get put", Renewed::NotNow(LockError::KeepsChanging));
     }
 
     #[test]

@@ -114,13 +114,13 @@ fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>,
     answer(PlanNext::Wave, 0)
 }
 
-/// Continues in a new drive before the history is full.
+/// Continues in a new segment before the history is full.
 fn budget(record: &RunRecord, tasks: usize) -> Option<Answer> {
     let next = PLAN_EVENTS + WAIT_EVENTS + WAVE_EVENTS + TASK_EVENTS * tasks as u64;
     (record.events + next > EVENT_BUDGET).then_some(Answer { next: PlanNext::Again, seconds: 0 })
 }
 
-/// How many events the last answer adds to the drive's history.
+/// How many events the last answer adds to the segment's history.
 pub(super) fn events_of(record: &RunRecord) -> u64 {
     let in_flight = || record.resources.values().filter(|r| r.status == Status::InFlight).count() as u64;
     PLAN_EVENTS
@@ -249,7 +249,7 @@ fn idle(state: &PlanState<'_>, next_start: Option<Millis>) -> Answer {
     }
 }
 
-/// A wait of at most [`MAX_WAIT`], so that the planner reads the lock in between. If the history is full, a new drive.
+/// A wait of at most [`MAX_WAIT`], so that the planner reads the lock in between. If the history is full, a new segment.
 pub(super) fn wait_until(record: &RunRecord, until: Millis) -> Answer {
     let wait = until.saturating_sub(record.at).clamp(1, MAX_WAIT);
     budget(record, 0).unwrap_or(Answer { next: PlanNext::Wait, seconds: wait.div_ceil(1000) })

@@ -32,7 +32,7 @@ pub use frontier::MAX_TASKS;
 pub use kms_keys::{keep_key, needed_keys, own_keys};
 use plan_state::PlanState;
 pub use shared::{Neighbour, share};
-pub use tasks::{looks, tasks};
+pub use tasks::{existence_checks, tasks};
 pub use warm_up::workers_to_warm_up;
 
 use crate::record::PlanNext;
@@ -40,13 +40,13 @@ use crate::{Graph, Millis, RunRecord, TaskResult};
 
 /// A Lambda function's timeout plus a margin: how long a call that crashed or was retried may still be running.
 pub const DRAIN: Duration = Duration::from_secs(75);
-/// After this many events (estimated), a new drive continues. Step Functions allows 25,000 in the history of an execution.
+/// After this many events (estimated), a new segment continues. Step Functions allows 25,000 in the history of an execution.
 pub const EVENT_BUDGET: u64 = 15_000;
 
 #[derive(Clone, Copy, Debug)]
 pub struct PlanContext {
     pub now: Millis,
-    pub drive: u32,
+    pub segment: u32,
     /// Whether the app is paused: the run starts nothing, waits, and keeps its lock.
     pub paused: bool,
 }
@@ -69,8 +69,8 @@ pub fn advance(
     for digests in record.stacks.values_mut() {
         digests.before.clone_from(&digests.after);
     }
-    if context.drive != record.drive {
-        record.drive = context.drive;
+    if context.segment != record.segment {
+        record.segment = context.segment;
         record.events = 0;
     }
     let mut resources = std::mem::take(&mut record.resources);

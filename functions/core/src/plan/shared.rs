@@ -67,7 +67,7 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
     let Some(resource) = state.row_mut(node).filter(has_not_begun) else { return };
     let stage = resource.shared.as_ref().map(|shared| shared.stage).unwrap_or_default();
     resource.shared = neighbour.map(|neighbour| Shared { with: neighbour.name.clone(), stage });
-    // The result of its preflight check is not applied yet. The next look at the neighbours decides.
+    // The result of its preflight check is not applied yet. The next check of the neighbours decides.
     let Some(Neighbour { name, is_certain }) = neighbour.filter(|_| !resource.preflight) else { return };
     if !is_certain {
         state.settle(node, Status::Blocked, Code::Shared, format!("{name} may record it, too"));

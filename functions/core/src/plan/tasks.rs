@@ -4,17 +4,17 @@ use super::{CriticalPath, contents, frontier, parents};
 use crate::{Graph, ResourceRecord, RunRecord, Status, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
-const MOST_LOOKS: usize = 40;
+const MAX_CHECKS: usize = 40;
 
 /// The deletes that have begun and not ended, as tasks that read whether the resources still exist.
-pub fn looks(record: &RunRecord) -> Vec<Task> {
-    let look = |(id, row): (&String, &ResourceRecord)| Task {
+pub fn existence_checks(record: &RunRecord) -> Vec<Task> {
+    let check = |(id, row): (&String, &ResourceRecord)| Task {
         // For some settings, Ebb then reads the value first, which shows whether they still exist.
         parent_stays: true,
-        mode: TaskMode::Look,
+        mode: TaskMode::CheckExists,
         ..task(record, id, row)
     };
-    record.resources.iter().filter(|(_, row)| row.is_being_deleted()).map(look).take(MOST_LOOKS).collect()
+    record.resources.iter().filter(|(_, row)| row.is_being_deleted()).map(check).take(MAX_CHECKS).collect()
 }
 
 /// The tasks of the wave that is in flight, the longest remaining path first. A repeated request gets the same ones.

@@ -47,7 +47,7 @@ struct Bench {
     critical_path: CriticalPath,
     record: RunRecord,
     now: Millis,
-    drive: u32,
+    segment: u32,
     paused: bool,
 }
 
@@ -57,7 +57,7 @@ impl Bench {
         let stacks: BTreeMap<String, String> = graph.nodes().iter().map(|n| (n.stack.clone(), "digest".to_owned())).collect();
         let record = begin(run, &graph, stacks, Vec::new(), T);
         let critical_path = CriticalPath::of(&graph);
-        Bench { graph, critical_path, record, now: T, drive: 1, paused: false }
+        Bench { graph, critical_path, record, now: T, segment: 1, paused: false }
     }
 
     /// A run for resources as in [`testing::rows`], without options.
@@ -71,7 +71,7 @@ impl Bench {
 
     /// The next plan.
     fn plan(&mut self, results: &[TaskResult]) -> PlanNext {
-        let context = PlanContext { now: self.now, drive: self.drive, paused: self.paused };
+        let context = PlanContext { now: self.now, segment: self.segment, paused: self.paused };
         self.record = advance(self.record.clone(), &self.graph, &self.critical_path, results, context);
         self.record.answer.next
     }

@@ -1,9 +1,7 @@
 //! The names in an input. Ebb checks each name before it uses it in a key, an endpoint or a call.
 
-use crate::Arn;
-
 use crate::input::require;
-use crate::{Result, Target};
+use crate::{Arn, Result, Target};
 
 pub(crate) fn check_stack(
     stack: &str,

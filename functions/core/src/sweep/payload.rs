@@ -73,7 +73,7 @@ impl Selected {
         let name = crash.name();
         let logs = format!("see the log group /aws/lambda/{app}-planner");
         let message = match (RunResult::from_name(&name), crash.message()) {
-            (Some(_), Some(said)) => format!("{said}; it was tried several times: {logs}"),
+            (Some(_), Some(cause)) => format!("{cause}; it was tried several times: {logs}"),
             _ => format!("the planner failed while it read the location, with {crash}; {logs}"),
         };
         Selected { location: *location, error: Some(name), message: Some(message), ..Selected::default() }
@@ -378,8 +378,8 @@ mod tests {
         let logs = "see the log group /aws/lambda/ebb-planner";
         let (error, message) = unreadable("Sandbox.Timedout", r#"{"errorMessage": "Task timed out after 80.00 seconds"}"#);
         assert_eq!(error, "Sandbox.Timedout");
-        let said = "the planner failed while it read the location, with Sandbox.Timedout: Task timed out after 80.00 seconds";
-        assert_eq!(message, format!("{said}; {logs}"));
+        let expected = "the planner failed while it read the location, with Sandbox.Timedout: Task timed out after 80.00 seconds";
+        assert_eq!(message, format!("{expected}; {logs}"));
         let (error, message) = unreadable("States.Timeout", "");
         assert_eq!(
             (error.as_str(), message),

@@ -391,7 +391,7 @@ async fn a_state_without_resources_is_deleted_with_the_other_files() {
 
 /// The state is settled as usual.
 #[tokio::test(start_paused = true)]
-async fn an_error_of_the_drive_is_the_result() {
+async fn an_error_of_the_segment_is_the_result() {
     let fixture = prepare(|record| set(record, "S/Queue", Status::Waiting, Code::Blocked));
     let answer = fixture.finish_with(Some("ActiveImports"), Some(r#"{"message":"imported by Shop"}"#)).await.unwrap();
     assert_eq!((&answer["error"], &answer["output"]["exitCode"]), (&json!("ActiveImports"), &json!(2)));

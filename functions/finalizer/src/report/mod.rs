@@ -45,7 +45,7 @@ pub struct Report {
     /// How long that took, in milliseconds.
     pub duration_ms: u64,
     pub waves: u64,
-    pub drives: u32,
+    pub segments: u32,
     /// What is still in AWS on purpose, or for some time.
     pub leftovers: Vec<Leftover>,
     pub warnings: Vec<String>,
@@ -110,7 +110,7 @@ impl Report {
             ended_at,
             duration_ms: ended_at.saturating_sub(record.started_at),
             waves: record.wave,
-            drives: record.drive,
+            segments: record.segment,
             leftovers: leftovers::of(record, result),
             warnings: record.warnings.iter().map(|warning| text::display(warning)).collect(),
             states: record.stacks.iter().map(|(s, l)| StateReport { stack: text::display(s), removed: l.removed }).collect(),

@@ -42,7 +42,7 @@ async fn check_returns_the_run_of_the_execution() {
     let answer = fixture.check(teardown("EdgeNetwork", "us-east-1")).await;
     let mut expected = run("EdgeNetwork", "us-east-1", json!({}));
     assert_eq!((answer.next, answer.run.as_ref()), (CheckNext::Lock, Some(&expected)));
-    assert_eq!((answer.drive, answer.plan.step), (1, 0));
+    assert_eq!((answer.segment, answer.plan.step), (1, 0));
     let answer = fixture.check(json!({"stack": "EdgeNetwork", "region": "us-east-1", "dryRun": true})).await;
     expected.dry_run = true;
     assert_eq!((answer.next, answer.run), (CheckNext::DryRun, Some(expected)));
@@ -467,7 +467,7 @@ async fn a_stack_that_a_person_keeps_is_refused_until_the_date() {
         let message = refused(&fixture.check(request).await, RunResult::Refused);
         assert!(message.starts_with("Kept: EdgeNetwork is kept until 2025-12-06T05:46:41.000Z. Ana gave"), "{message}");
     }
-    Drive::of(&fixture, run.clone()).plan().await;
+    Segment::of(&fixture, run.clone()).plan().await;
     let refusal = fixture.record(&run).run_error.unwrap();
     assert!(refusal.run_result == RunResult::Refused && refusal.message.starts_with("Kept: EdgeNetwork"), "{refusal:?}");
 

@@ -21,10 +21,10 @@ async fn a_state_that_was_not_written_is_written_by_the_next_plan() {
         fixture.put(&run.key().state(), NETWORK);
         lock(&fixture, &run, &["EdgeNetwork"]);
         let request = {
-            let mut drive = Drive::of(&fixture, run.clone());
-            drive.plan().await;
-            drive.all(TaskOutcome::Deleted, &[]);
-            drive.request
+            let mut segment = Segment::of(&fixture, run.clone());
+            segment.plan().await;
+            segment.all(TaskOutcome::Deleted, &[]);
+            segment.request
         };
         fixture.fail(format!("PUT {}", run.key().state()), 1, BucketErrorKind::Unavailable);
         let answer = fixture.plan(&request).await;
@@ -53,13 +53,13 @@ async fn a_late_repeated_call_is_no_conflict() {
     fixture.put(&run.key().state(), NETWORK);
     lock(&fixture, &run, &["EdgeNetwork"]);
     let (first, second) = {
-        let mut drive = Drive::of(&fixture, run.clone());
-        drive.plan().await;
-        drive.all(TaskOutcome::Deleted, &[]);
-        let first = drive.request.clone();
-        drive.plan().await;
-        drive.all(TaskOutcome::Deleted, &[]);
-        (first, drive.request)
+        let mut segment = Segment::of(&fixture, run.clone());
+        segment.plan().await;
+        segment.all(TaskOutcome::Deleted, &[]);
+        let first = segment.request.clone();
+        segment.plan().await;
+        segment.all(TaskOutcome::Deleted, &[]);
+        (first, segment.request)
     };
     // The first call is repeated in a new container after the second one.
     fixture.cold();
@@ -81,12 +81,12 @@ async fn of_two_calls_at_the_same_time_the_slower_one_returns_the_answer_of_the_
             fixture.put(&run.key().state(), NETWORK);
             lock(&fixture, &run, &["EdgeNetwork"]);
             let request = {
-                let mut drive = Drive::of(&fixture, run.clone());
+                let mut segment = Segment::of(&fixture, run.clone());
                 if !first_plan {
-                    drive.plan().await;
-                    drive.all(TaskOutcome::Deleted, &[]);
+                    segment.plan().await;
+                    segment.all(TaskOutcome::Deleted, &[]);
                 }
-                drive.request
+                segment.request
             };
             let early = fixture.read(&record).await;
             let fast = fixture.plan_value(&request).await;
@@ -111,11 +111,11 @@ async fn the_first_write_moves_a_legacy_state_to_the_regional_key() {
         fixture.put(&run.key().legacy_state(), LEGACY);
         lock(&fixture, &run, &["LegacyMailer"]);
         let mut request = {
-            let mut drive = Drive::of(&fixture, run.clone());
-            assert_eq!(drive.plan().await.tasks.len(), 4);
+            let mut segment = Segment::of(&fixture, run.clone());
+            assert_eq!(segment.plan().await.tasks.len(), 4);
             assert!(fixture.object(&run.key().legacy_state()).is_some() && fixture.object(&run.key().state()).is_none());
-            drive.all(TaskOutcome::Deleted, &[]);
-            drive.request
+            segment.all(TaskOutcome::Deleted, &[]);
+            segment.request
         };
         if cold {
             fixture.cold();
@@ -145,19 +145,19 @@ async fn the_files_of_a_nested_stack_are_deleted_before_the_parents_state_drops_
     fixture.put(&child.create_tokens(), "{}");
     fixture.put(&child.rollback_journal(), "{}");
     lock(&fixture, &run, &["Storefront", "Storefront~SearchNested1B"]);
-    let mut drive = Drive::of(&fixture, run.clone());
-    drive.plan().await;
+    let mut segment = Segment::of(&fixture, run.clone());
+    segment.plan().await;
     while fixture.record(&run).resources["Storefront/SearchNested1B"].status != Status::Deleted {
         let row = format!("{:?}", fixture.object(&parent.state()));
         assert!(row.contains("SearchNested1B") && fixture.object(&child.state()).is_some());
-        drive.all(TaskOutcome::Deleted, &[]);
+        segment.all(TaskOutcome::Deleted, &[]);
         fixture.calls();
         // The first delete of the state fails and is repeated.
         fixture.fail(format!("DELETE {}", child.state()), 1, BucketErrorKind::Unavailable);
-        if drive.plan().await.next == PlanNext::Wait {
+        if segment.plan().await.next == PlanNext::Wait {
             let row = format!("{:?}", fixture.object(&parent.state()));
             assert!(row.contains("SearchNested1B"), "the parent lists the nested stack as long as its state exists");
-            drive.plan().await;
+            segment.plan().await;
         }
     }
     let calls = fixture.calls();
@@ -168,8 +168,8 @@ async fn the_files_of_a_nested_stack_are_deleted_before_the_parents_state_drops_
         assert!(fixture.object(&key).is_none(), "{key}");
     }
     assert!(fixture.object(&child.lock()).is_some(), "the lock is released at the end, with the parent's");
-    drive.all(TaskOutcome::Deleted, &[]);
-    assert_eq!(drive.plan().await.next, PlanNext::Finish);
+    segment.all(TaskOutcome::Deleted, &[]);
+    assert_eq!(segment.plan().await.next, PlanNext::Finish);
 }
 
 #[tokio::test(start_paused = true)]
@@ -181,9 +181,9 @@ async fn a_nested_stack_whose_state_cannot_be_used_fails_and_stays() {
     fixture.put(&child.state(), &edit(CHILD, |state| state["version"] = json!(99)));
     lock(&fixture, &run, &["Storefront", "Storefront~SearchNested1B"]);
     let before = fixture.object(&child.state());
-    let mut drive = Drive::of(&fixture, run.clone());
-    while drive.plan().await.next == PlanNext::Wave {
-        drive.all(TaskOutcome::Deleted, &[]);
+    let mut segment = Segment::of(&fixture, run.clone());
+    while segment.plan().await.next == PlanNext::Wave {
+        segment.all(TaskOutcome::Deleted, &[]);
     }
     let record = fixture.record(&run);
     let row = &record.resources["Storefront/SearchNested1B"];
@@ -202,10 +202,10 @@ async fn a_nested_stack_that_is_retained_or_has_an_unknown_policy_keeps_its_reso
         fixture.put(&run.key().state(), &edit(PARENT, |s| s["resources"]["SearchNested1B"]["deletionPolicy"] = json!(policy)));
         fixture.put(&child.state(), CHILD);
         lock(&fixture, &run, &["Storefront", "Storefront~SearchNested1B"]);
-        let mut drive = Drive::of(&fixture, run.clone());
-        while drive.plan().await.next == PlanNext::Wave {
-            assert!(drive.answer.iter().flat_map(|a| &a.tasks).all(|task| task.id.starts_with("Storefront/")));
-            drive.all(TaskOutcome::Deleted, &[]);
+        let mut segment = Segment::of(&fixture, run.clone());
+        while segment.plan().await.next == PlanNext::Wave {
+            assert!(segment.answer.iter().flat_map(|a| &a.tasks).all(|task| task.id.starts_with("Storefront/")));
+            segment.all(TaskOutcome::Deleted, &[]);
         }
         assert_eq!(fixture.record(&run).resources["Storefront/SearchNested1B"].status, status);
         assert_eq!(fixture.object(&child.state()).as_deref(), Some(CHILD));
@@ -223,6 +223,6 @@ async fn the_newest_state_of_a_run_says_when_the_stack_was_deployed() {
         fixture.bucket.memory.put(&key.state(), Put { metadata, ..Put::json(state) }, When::Always).await.unwrap();
     }
     lock(&fixture, &run, &["Storefront", "Storefront~SearchNested1B"]);
-    Drive::of(&fixture, run.clone()).plan().await;
+    Segment::of(&fixture, run.clone()).plan().await;
     assert_eq!(fixture.record(&run).deployed_at, 900_000);
 }

@@ -15,21 +15,21 @@ async fn a_resource_stays_in_the_state_until_its_delete_has_succeeded() {
         let state: Value = serde_json::from_str(&fixture.object(&run.key().state()).unwrap()).unwrap();
         state["resources"].as_object().unwrap().keys().cloned().collect()
     };
-    let mut drive = Drive::of(&fixture, run.clone());
-    assert_eq!(drive.plan().await.next, PlanNext::Wave);
+    let mut segment = Segment::of(&fixture, run.clone());
+    assert_eq!(segment.plan().await.next, PlanNext::Wave);
     let all = rows(&fixture);
-    drive.all(TaskOutcome::Deleted, &[("PagingAlarm26", TaskOutcome::InProgress)]);
-    drive.plan().await;
+    segment.all(TaskOutcome::Deleted, &[("PagingAlarm26", TaskOutcome::InProgress)]);
+    segment.plan().await;
     let left = rows(&fixture);
     assert!(left.contains(&"PagingAlarm26".to_owned()), "{left:?}");
     assert!(!left.contains(&"TickPermission24".to_owned()) && left.len() == all.len() - 2, "{left:?}");
     // It leaves the state only after the delete has succeeded.
     for outcome in [TaskOutcome::InProgress, TaskOutcome::Deleted] {
         loop {
-            fixture.wait(drive.answer.as_ref().and_then(|answer| answer.seconds).unwrap_or(1) * 1000).await;
-            let out = drive.answer.iter().flat_map(|answer| &answer.tasks).any(|task| task.id.ends_with("/PagingAlarm26"));
-            drive.all(TaskOutcome::Failed, &[("PagingAlarm26", outcome.clone())]);
-            drive.plan().await;
+            fixture.wait(segment.answer.as_ref().and_then(|answer| answer.seconds).unwrap_or(1) * 1000).await;
+            let out = segment.answer.iter().flat_map(|answer| &answer.tasks).any(|task| task.id.ends_with("/PagingAlarm26"));
+            segment.all(TaskOutcome::Failed, &[("PagingAlarm26", outcome.clone())]);
+            segment.plan().await;
             if out {
                 break;
             }

@@ -47,9 +47,9 @@ fn stack(fixture: &Fixture, name: &str, resources: Value) -> Run {
 /// Plans while the app is paused, writes an object during the pause, and ends the pause. Returns the request of the next plan.
 async fn change_during_pause(fixture: &mut Fixture, run: &Run, key: &str, body: &str) -> PlanRequest {
     let request = {
-        let mut drive = Drive::of(fixture, run.clone());
-        assert_eq!(drive.plan().await.next, PlanNext::Wait);
-        drive.request
+        let mut segment = Segment::of(fixture, run.clone());
+        assert_eq!(segment.plan().await.next, PlanNext::Wait);
+        segment.request
     };
     fixture.wait(60_000).await;
     fixture.put(key, body);
@@ -64,16 +64,16 @@ fn kept_by_ana() -> String {
 }
 
 /// Plans until the end; every delete succeeds. Returns the IDs of all tasks.
-async fn to_the_end(drive: &mut Drive<'_>) -> Vec<String> {
+async fn to_the_end(segment: &mut Segment<'_>) -> Vec<String> {
     let mut deleted = Vec::new();
     for _ in 0..30 {
-        let answer = drive.plan().await;
+        let answer = segment.plan().await;
         if answer.next == PlanNext::Finish {
             deleted.sort();
             return deleted;
         }
         deleted.extend(answer.tasks.iter().map(|task| task.id.clone()));
-        drive.all(TaskOutcome::Deleted, &[]);
+        segment.all(TaskOutcome::Deleted, &[]);
     }
     panic!("no end: {deleted:?}");
 }
@@ -93,8 +93,8 @@ async fn a_bucket_that_a_second_stack_adopted_is_neither_emptied_nor_deleted() {
     let fixture = Fixture::new();
     let run = stack(&fixture, "First", bucket_with_emptier(json!({})));
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
-    let mut drive = Drive::of(&fixture, run.clone());
-    assert_eq!(to_the_end(&mut drive).await, ["First/Handler", "First/Key", "First/Queue"]);
+    let mut segment = Segment::of(&fixture, run.clone());
+    assert_eq!(to_the_end(&mut segment).await, ["First/Handler", "First/Key", "First/Queue"]);
     let record = fixture.record(&run);
     assert!(record.counts().is_clean(), "{:?}", record.counts());
     assert_eq!(row_of(&record, "First/Bucket"), (Status::Retained, "Adopted of Second in us-east-1 records it, too"));
@@ -117,7 +117,7 @@ async fn an_emptier_is_not_called_for_a_neighbours_bucket() {
     resources.as_object_mut().unwrap().retain(|id, _| ["Emptier", "Handler"].contains(&id.as_str()));
     let run = stack(&fixture, "First", resources);
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
-    assert_eq!(to_the_end(&mut Drive::of(&fixture, run)).await, ["First/Handler"]);
+    assert_eq!(to_the_end(&mut Segment::of(&fixture, run)).await, ["First/Handler"]);
 }
 
 /// Without its key, the bucket could not be read any more.
@@ -127,7 +127,7 @@ async fn a_resource_that_a_shared_resource_uses_stays() {
     let encrypted = json!({"BucketEncryption": {"KMSMasterKeyID": "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f"}});
     let run = stack(&fixture, "First", bucket_with_emptier(encrypted));
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
-    assert_eq!(to_the_end(&mut Drive::of(&fixture, run.clone())).await, ["First/Handler", "First/Queue"]);
+    assert_eq!(to_the_end(&mut Segment::of(&fixture, run.clone())).await, ["First/Handler", "First/Queue"]);
     let record = fixture.record(&run);
     let reason = "used by First/Bucket, which Adopted of Second in us-east-1 records, too";
     assert_eq!(row_of(&record, "First/Key"), (Status::Blocked, reason));
@@ -139,15 +139,15 @@ async fn a_shared_resource_is_deleted_if_the_neighbour_is_deleted_in_the_meantim
     let fixture = Fixture::new();
     let run = stack(&fixture, "First", json!({"Bucket": row("AWS::S3::Bucket", "shared-data", json!({}), &[])}));
     let second = fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
-    let mut drive = Drive::of(&fixture, run.clone());
-    let first = drive.plan().await;
+    let mut segment = Segment::of(&fixture, run.clone());
+    let first = segment.plan().await;
     assert_eq!(
         (first.next, first.seconds),
         (PlanNext::Wait, Some(1)),
         "the state first has to say that the stack gives up the bucket: {second}"
     );
     fixture.bucket.memory.raw_delete("cdkd/Second/us-east-1/state.json");
-    assert_eq!(to_the_end(&mut drive).await, ["First/Bucket"]);
+    assert_eq!(to_the_end(&mut segment).await, ["First/Bucket"]);
     assert_eq!(fixture.record(&run).resources["First/Bucket"].status, Status::Deleted);
 }
 
@@ -158,7 +158,7 @@ async fn of_two_teardowns_at_the_same_time_one_deletes_the_shared_resource() {
     for second_is_stopped in [false, true] {
         let fixture = Fixture::new();
         let (first, second) = (stack(&fixture, "First", bucket()), stack(&fixture, "Second", bucket()));
-        let (mut one, mut other) = (Drive::of(&fixture, first.clone()), Drive::of(&fixture, second.clone()));
+        let (mut one, mut other) = (Segment::of(&fixture, first.clone()), Segment::of(&fixture, second.clone()));
         // Both read the other's state before it was written.
         let before = fixture.object(&first.key().state()).unwrap();
         assert_eq!(one.plan().await.next, PlanNext::Wait);
@@ -176,7 +176,7 @@ async fn of_two_teardowns_at_the_same_time_one_deletes_the_shared_resource() {
     // One after the other: the second sees that the first gives it up, and the first that the second deletes it.
     let fixture = Fixture::new();
     let (first, second) = (stack(&fixture, "First", bucket()), stack(&fixture, "Second", bucket()));
-    let (mut one, mut other) = (Drive::of(&fixture, first), Drive::of(&fixture, second));
+    let (mut one, mut other) = (Segment::of(&fixture, first), Segment::of(&fixture, second));
     assert_eq!((one.plan().await.next, other.plan().await.next), (PlanNext::Wait, PlanNext::Wave));
     assert_eq!(to_the_end(&mut one).await, [""; 0]);
 }
@@ -189,7 +189,7 @@ async fn a_resource_stays_if_a_neighbours_state_of_a_newer_version_contains_its_
         let run = stack(&fixture, "First", json!({"Bucket": row("AWS::S3::Bucket", "shared-data", json!({}), &[])}));
         let newer = json!({"version": 19, "things": [{"is": "AWS::S3::Bucket", "id": id}]});
         fixture.put("cdkd/Second/us-east-1/state.json", &newer.to_string());
-        let deleted = to_the_end(&mut Drive::of(&fixture, run.clone())).await;
+        let deleted = to_the_end(&mut Segment::of(&fixture, run.clone())).await;
         assert_eq!(deleted.is_empty(), is_kept, "{id}");
         assert_eq!(fixture.record(&run).counts().blocked, usize::from(is_kept));
     }
@@ -202,7 +202,7 @@ async fn a_resource_stays_if_a_neighbour_without_a_region_records_it() {
     let queue = || json!({"Queue": row("AWS::SQS::Queue", "https://q/orders", json!({}), &[])});
     let run = stack(&fixture, "First", queue());
     fixture.put("cdkd/Second/state.json", &state(queue()));
-    assert_eq!(to_the_end(&mut Drive::of(&fixture, run.clone())).await, [""; 0]);
+    assert_eq!(to_the_end(&mut Segment::of(&fixture, run.clone())).await, [""; 0]);
     assert_eq!(fixture.record(&run).resources["First/Queue"].status, Status::Retained);
 }
 
@@ -213,12 +213,12 @@ async fn a_bucket_that_a_second_stack_adopts_during_its_preflight_check_stays() 
     let run = run("First", REGION, json!({}));
     fixture.put(&run.key().state(), &state(bucket_with_emptier(json!({}))));
     fixture.put_lock(&run.key(), &run, None);
-    let mut drive = Drive::of(&fixture, run.clone());
-    assert!(drive.plan().await.tasks[0].is_preflight());
+    let mut segment = Segment::of(&fixture, run.clone());
+    assert!(segment.plan().await.tasks[0].is_preflight());
     fixture.wait(10_000).await;
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
-    drive.all(TaskOutcome::Checked(Preflight::Clear), &[]);
-    assert_eq!(to_the_end(&mut drive).await, ["First/Handler", "First/Key", "First/Queue"]);
+    segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
+    assert_eq!(to_the_end(&mut segment).await, ["First/Handler", "First/Key", "First/Queue"]);
     let record = fixture.record(&run);
     assert_eq!(["First/Bucket", "First/Policy"].map(|id| record.resources[id].status), [Status::Retained; 2]);
 }
@@ -230,7 +230,7 @@ async fn a_dry_run_reports_shared_resources_and_changes_no_state() {
     run.dry_run = true;
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
     let before = fixture.object(&run.key().state());
-    to_the_end(&mut Drive::of(&fixture, run.clone())).await;
+    to_the_end(&mut Segment::of(&fixture, run.clone())).await;
     assert_eq!(fixture.record(&run).resources["First/Bucket"].status, Status::Retained);
     assert_eq!(fixture.object(&run.key().state()), before);
 }
@@ -244,7 +244,7 @@ async fn a_dry_run_does_not_write_a_state_that_gives_resources_up() {
     let table = row("AWS::DynamoDB::Table", "orders", json!({}), &[]);
     let state = json!({"version": 11, "resources": {"Table": table}, "ebbGivenUp": ["Table"]}).to_string();
     fixture.put(&run.key().state(), &state);
-    assert_eq!(Drive::of(&fixture, run.clone()).plan().await.next, PlanNext::Wave);
+    assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Wave);
     assert_eq!(fixture.object(&run.key().state()), Some(state));
 }
 
@@ -291,11 +291,11 @@ async fn a_resource_that_a_neighbour_adopts_during_a_pause_stays() {
     fixture.put(&run.key().state(), &table);
     fixture.put_lock(&run.key(), &run, None);
     let request = change_during_pause(&mut fixture, &run, "cdkd/Second/us-east-1/state.json", &table).await;
-    let mut drive = Drive::of(&fixture, run.clone());
-    drive.request = request;
-    assert!(drive.plan().await.tasks[0].is_preflight());
-    drive.all(TaskOutcome::Checked(Preflight::Clear), &[]);
-    assert_eq!(to_the_end(&mut drive).await, [""; 0]);
+    let mut segment = Segment::of(&fixture, run.clone());
+    segment.request = request;
+    assert!(segment.plan().await.tasks[0].is_preflight());
+    segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
+    assert_eq!(to_the_end(&mut segment).await, [""; 0]);
     assert_eq!(fixture.record(&run).resources["First/Table"].status, Status::Retained);
 }
 
@@ -317,11 +317,11 @@ async fn a_stack_that_a_person_keeps_during_a_pause_is_not_deleted_after_its_pre
     fixture.put(&run.key().state(), &state(json!({"Table": row("AWS::DynamoDB::Table", "orders", json!({}), &[])})));
     fixture.put_lock(&run.key(), &run, None);
     let request = change_during_pause(&mut fixture, &run, &run.key().kept(), &kept_by_ana()).await;
-    let mut drive = Drive::of(&fixture, run.clone());
-    drive.request = request;
-    assert!(drive.plan().await.tasks[0].is_preflight());
-    drive.all(TaskOutcome::Checked(Preflight::Clear), &[]);
-    let answer = drive.plan().await;
+    let mut segment = Segment::of(&fixture, run.clone());
+    segment.request = request;
+    assert!(segment.plan().await.tasks[0].is_preflight());
+    segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
+    let answer = segment.plan().await;
     assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, Some("Refused")));
 }
 
@@ -331,10 +331,10 @@ async fn a_stack_that_a_person_keeps_during_a_pause_loses_nothing_more() {
     let mut fixture = Fixture::new();
     let run = stack(&fixture, "First", json!({"Bucket": row("AWS::S3::Bucket", "photos", json!({}), &[])}));
     let mut request = {
-        let mut drive = Drive::of(&fixture, run.clone());
-        assert_eq!(drive.plan().await.next, PlanNext::Wave);
-        drive.all(TaskOutcome::InProgress, &[]);
-        drive.request
+        let mut segment = Segment::of(&fixture, run.clone());
+        assert_eq!(segment.plan().await.next, PlanNext::Wave);
+        segment.all(TaskOutcome::InProgress, &[]);
+        segment.request
     };
     fixture.wait(1_000).await;
     fixture.restart(&[("EBB_PAUSED", "true")]);
@@ -361,13 +361,13 @@ async fn a_second_run_keeps_the_container_of_a_retained_resource_in_a_nested_sta
     table["deletionPolicy"] = json!("Retain");
     let first = stack(&fixture, "S", parent);
     stack(&fixture, "S~N", json!({"Table": table}));
-    assert_eq!(to_the_end(&mut Drive::of(&fixture, first.clone())).await, ["S/Topic"]);
+    assert_eq!(to_the_end(&mut Segment::of(&fixture, first.clone())).await, ["S/Topic"]);
 
     let second = Run { run_id: "second".into(), ..first };
     for stack in ["S", "S~N"] {
         fixture.put_lock(&second.key().sibling(stack), &second, None);
     }
-    assert_eq!(to_the_end(&mut Drive::of(&fixture, second.clone())).await, [""; 0]);
+    assert_eq!(to_the_end(&mut Segment::of(&fixture, second.clone())).await, [""; 0]);
     let why = "its state stays, because S~N/Table is retained and needs S/Db";
     assert_eq!(row_of(&fixture.record(&second), "S/N"), (Status::Skipped, why));
 }
@@ -399,9 +399,9 @@ async fn a_key_stays_if_an_earlier_teardown_left_data_that_needs_it() {
         (KEY, "Delete", Status::Deleted, ""),
     ] {
         let fixture = Fixture::new();
-        to_the_end(&mut Drive::of(&fixture, encrypted_database(&fixture, key, policy))).await;
+        to_the_end(&mut Segment::of(&fixture, encrypted_database(&fixture, key, policy))).await;
         let keys = key_stack(&fixture);
-        to_the_end(&mut Drive::of(&fixture, keys.clone())).await;
+        to_the_end(&mut Segment::of(&fixture, keys.clone())).await;
         let record = fixture.record(&keys);
         let found = row_of(&record, "Keys/Key");
         assert!(found.0 == status && found.1.starts_with(why), "{policy}: {found:?}");
@@ -414,10 +414,10 @@ async fn a_run_that_does_not_delete_the_database_keeps_no_key() {
         let fixture = Fixture::new();
         let options = run("Data", REGION, json!({"skipGuarded": skip_guarded})).options;
         let run = Run { dry_run, options, ..encrypted_database(&fixture, KEY, "Snapshot") };
-        let mut drive = Drive::of(&fixture, run);
-        drive.plan().await;
-        drive.all(TaskOutcome::Checked(Preflight::Refuses { reason: Code::Protected, message: "on".into() }), &[]);
-        assert_eq!(drive.plan().await.next, PlanNext::Finish);
+        let mut segment = Segment::of(&fixture, run);
+        segment.plan().await;
+        segment.all(TaskOutcome::Checked(Preflight::Refuses { reason: Code::Protected, message: "on".into() }), &[]);
+        assert_eq!(segment.plan().await.next, PlanNext::Finish);
         assert_eq!(fixture.object(&needed_key(KEY)), None);
     }
 }
@@ -427,7 +427,7 @@ async fn no_delete_begins_while_a_needed_key_cannot_be_written_or_read() {
     let fixture = Fixture::new();
     for (call, run) in [("PUT", encrypted_database(&fixture, KEY, "Snapshot")), ("GET", key_stack(&fixture))] {
         fixture.fail(format!("{call} {}", needed_key(KEY)), 1, BucketErrorKind::Unavailable);
-        assert_eq!(Drive::of(&fixture, run).plan().await.next, PlanNext::Wait, "{call}");
+        assert_eq!(Segment::of(&fixture, run).plan().await.next, PlanNext::Wait, "{call}");
     }
 }
 
@@ -437,16 +437,16 @@ async fn a_key_that_two_stacks_record_stays_for_the_snapshot_of_the_first() {
     let database = row("AWS::RDS::DBCluster", "db", json!({"KmsKeyId": KEY}), &["Key"]);
     let data = stack(&fixture, "Data", json!({"Db": database, "Key": row("AWS::KMS::Key", KEY, json!({}), &[])}));
     let keys = key_stack(&fixture);
-    assert_eq!(to_the_end(&mut Drive::of(&fixture, data)).await, ["Data/Db"]);
-    assert_eq!(to_the_end(&mut Drive::of(&fixture, keys)).await, ["Keys/Alias"]);
+    assert_eq!(to_the_end(&mut Segment::of(&fixture, data)).await, ["Data/Db"]);
+    assert_eq!(to_the_end(&mut Segment::of(&fixture, keys)).await, ["Keys/Alias"]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_needed_key_is_written_between_the_preflight_check_and_the_delete() {
     let fixture = Fixture::new();
-    let mut drive = Drive::of(&fixture, Run { options: Default::default(), ..encrypted_database(&fixture, KEY, "Snapshot") });
-    drive.plan().await;
-    drive.all(TaskOutcome::Checked(Preflight::Clear), &[]);
-    assert_eq!(drive.plan().await.next, PlanNext::Wave);
+    let mut segment = Segment::of(&fixture, Run { options: Default::default(), ..encrypted_database(&fixture, KEY, "Snapshot") });
+    segment.plan().await;
+    segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
+    assert_eq!(segment.plan().await.next, PlanNext::Wave);
     assert_eq!(fixture.object(&needed_key(KEY)).as_deref(), Some("encrypts the final snapshot of Data/Db"));
 }

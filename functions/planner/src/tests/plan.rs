@@ -28,16 +28,16 @@ fn stopped(answer: &PlanAnswer, run_result: RunResult) -> String {
 #[tokio::test(start_paused = true)]
 async fn the_run_record_is_written_before_the_state() {
     let (fixture, run) = network();
-    let mut drive = Drive::of(&fixture, run.clone());
-    let first = drive.plan().await;
+    let mut segment = Segment::of(&fixture, run.clone());
+    let first = segment.plan().await;
     assert_eq!((first.next, first.step, first.wave, first.tasks.len()), (PlanNext::Wave, 1, Some(1), 3));
     let (record, state) = (run.key().run_record(&run.run_id), run.key().state());
     assert!(fixture.calls().contains(&format!("PUT {record}")));
     assert_eq!(fixture.object(&state).as_deref(), Some(NETWORK), "the state is not written before the first delete");
 
     fixture.wait(1500).await;
-    drive.all(TaskOutcome::Deleted, &[("PagingAlarm26", TaskOutcome::Failed)]);
-    drive.plan().await;
+    segment.all(TaskOutcome::Deleted, &[("PagingAlarm26", TaskOutcome::Failed)]);
+    segment.plan().await;
     let calls = fixture.calls();
     let at = |call: &str| calls.iter().position(|c| c == call).unwrap_or_else(|| panic!("{call} in {calls:?}"));
     assert!(at(&format!("PUT {record}")) < at(&format!("PUT {state}")));
@@ -54,11 +54,11 @@ async fn a_repeated_call_returns_the_same_bytes_and_changes_nothing() {
     let (mut fixture, run) = network();
     let mut requests = Vec::new();
     {
-        let mut drive = Drive::of(&fixture, run.clone());
+        let mut segment = Segment::of(&fixture, run.clone());
         for _ in 0..4 {
-            requests.push(drive.request.clone());
-            drive.plan().await;
-            drive.all(TaskOutcome::Deleted, &[]);
+            requests.push(segment.request.clone());
+            segment.plan().await;
+            segment.all(TaskOutcome::Deleted, &[]);
         }
     }
     // The request of the last plan is repeated: the record is already one step ahead of it.
@@ -80,7 +80,7 @@ async fn every_plan_of_a_run_can_be_repeated_in_a_new_container() {
         let run = run(sample.1, serde_json::from_str::<Value>(sample.0).unwrap()["region"].as_str().unwrap(), FAST());
         fixture.put(&run.key().state(), sample.0);
         fixture.put_lock(&run.key(), &run, None);
-        let mut request = ebb_core::payload::PlanRequest { run, drive: 1, step: 0, errors_since: None, results: Vec::new() };
+        let mut request = ebb_core::payload::PlanRequest { run, segment: 1, step: 0, errors_since: None, results: Vec::new() };
         loop {
             let first = fixture.plan_value(&request).await;
             fixture.cold();
@@ -98,14 +98,14 @@ async fn every_plan_of_a_run_can_be_repeated_in_a_new_container() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn without_an_open_lock_the_drive_ends_and_nothing_is_written() {
+async fn without_an_open_lock_the_segment_ends_and_nothing_is_written() {
     for first in [true, false] {
         for case in ["closed", "foreign", "deleted", "short", "unreadable"] {
             let (fixture, run) = network();
-            let mut drive = Drive::of(&fixture, run.clone());
+            let mut segment = Segment::of(&fixture, run.clone());
             if !first {
-                drive.plan().await;
-                drive.all(TaskOutcome::Deleted, &[]);
+                segment.plan().await;
+                segment.all(TaskOutcome::Deleted, &[]);
             }
             let me = Identity::of(&run);
             let now = T;
@@ -121,7 +121,7 @@ async fn without_an_open_lock_the_drive_ends_and_nothing_is_written() {
                 _ => fixture.bucket.memory.raw_delete(&run.key().lock()),
             }
             let before = fixture.everything();
-            let answer = drive.plan().await;
+            let answer = segment.plan().await;
             stopped(&answer, RunResult::LockLost);
             assert!(answer.tasks.is_empty());
             assert_eq!(fixture.everything(), before, "{case}");
@@ -130,47 +130,47 @@ async fn without_an_open_lock_the_drive_ends_and_nothing_is_written() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn without_the_lock_of_a_nested_stack_the_drive_ends() {
+async fn without_the_lock_of_a_nested_stack_the_segment_ends() {
     let fixture = Fixture::new();
     let run = run("Storefront", "us-east-1", FAST());
     let child = run.key().sibling("Storefront~SearchNested1B");
     fixture.put(&run.key().state(), PARENT);
     fixture.put(&child.state(), CHILD);
     fixture.put_lock(&run.key(), &run, None);
-    let message = stopped(&Drive::of(&fixture, run.clone()).plan().await, RunResult::LockLost);
+    let message = stopped(&Segment::of(&fixture, run.clone()).plan().await, RunResult::LockLost);
     assert!(message.contains("SearchNested1B"), "{message}");
     fixture.put_lock(&child, &run, None);
-    let mut drive = Drive::of(&fixture, run.clone());
-    assert_eq!(drive.plan().await.next, PlanNext::Wave);
+    let mut segment = Segment::of(&fixture, run.clone());
+    assert_eq!(segment.plan().await.next, PlanNext::Wave);
     fixture.bucket.memory.raw_delete(&child.lock());
-    drive.all(TaskOutcome::Deleted, &[]);
-    stopped(&drive.plan().await, RunResult::LockLost);
+    segment.all(TaskOutcome::Deleted, &[]);
+    stopped(&segment.plan().await, RunResult::LockLost);
 }
 
 // The run must not start again from the beginning.
 #[tokio::test(start_paused = true)]
 async fn a_missing_or_invalid_run_record_ends_the_run() {
     let (fixture, run) = network();
-    let mut drive = Drive::of(&fixture, run.clone());
-    drive.plan().await;
+    let mut segment = Segment::of(&fixture, run.clone());
+    segment.plan().await;
     let key = run.key().run_record(&run.run_id);
     let record = fixture.object(&key).unwrap();
     for body in
         [record.replace("nightly-7", "nightly-8"), "{".into(), record.replacen("\"recordVersion\":1", "\"recordVersion\":2", 1)]
     {
         fixture.put(&key, &body);
-        stopped(&fixture.plan(&drive.request).await, RunResult::RunRecordLost);
+        stopped(&fixture.plan(&segment.request).await, RunResult::RunRecordLost);
     }
     let before = fixture.object(&run.key().state());
     fixture.bucket.memory.raw_delete(&key);
-    drive.all(TaskOutcome::Deleted, &[]);
-    stopped(&fixture.plan(&drive.request).await, RunResult::RunRecordLost);
-    // A new drive does not start over either.
-    let next = ebb_core::payload::PlanRequest { drive: 2, step: 0, errors_since: None, results: Vec::new(), run: run.clone() };
+    segment.all(TaskOutcome::Deleted, &[]);
+    stopped(&fixture.plan(&segment.request).await, RunResult::RunRecordLost);
+    // A new segment does not start over either.
+    let next = ebb_core::payload::PlanRequest { segment: 2, step: 0, errors_since: None, results: Vec::new(), run: run.clone() };
     stopped(&fixture.plan(&next).await, RunResult::RunRecordLost);
     // Someone has restored an older record.
     fixture.put(&key, &record);
-    let ahead = ebb_core::payload::PlanRequest { drive: 1, step: 7, errors_since: None, results: Vec::new(), run: run.clone() };
+    let ahead = ebb_core::payload::PlanRequest { segment: 1, step: 7, errors_since: None, results: Vec::new(), run: run.clone() };
     stopped(&fixture.plan(&ahead).await, RunResult::RunRecordLost);
     assert_eq!(fixture.object(&run.key().state()), before);
 }
@@ -181,10 +181,10 @@ async fn if_someone_without_the_lock_changes_the_state_the_run_stops() {
         for gone in [false, true] {
             let (mut fixture, run) = network();
             let mut request = {
-                let mut drive = Drive::of(&fixture, run.clone());
-                drive.plan().await;
-                drive.all(TaskOutcome::Deleted, &[]);
-                drive.request
+                let mut segment = Segment::of(&fixture, run.clone());
+                segment.plan().await;
+                segment.all(TaskOutcome::Deleted, &[]);
+                segment.request
             };
             match gone {
                 true => fixture.bucket.memory.raw_delete(&run.key().state()),
@@ -217,7 +217,7 @@ async fn the_first_plan_repeats_the_checks_and_records_a_refusal() {
     ] {
         let (fixture, run) = network();
         fixture.put(&run.key().state(), &state);
-        let answer = Drive::of(&fixture, run.clone()).plan().await;
+        let answer = Segment::of(&fixture, run.clone()).plan().await;
         assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, Some(run_result.name())));
         assert_eq!(fixture.record(&run).run_error.unwrap().run_result, run_result);
         assert_eq!(fixture.object(&run.key().state()), Some(state));
@@ -234,8 +234,8 @@ async fn a_stack_that_was_deployed_while_the_run_waited_for_the_lock_is_refused(
         run.expected_last_modified = written;
         let state = if fresh { edit(NETWORK, |state| state["lastModified"] = T.into()) } else { NETWORK.to_owned() };
         fixture.put(&run.key().state(), &state);
-        let mut drive = Drive::of(&fixture, run.clone());
-        let answer = drive.plan().await;
+        let mut segment = Segment::of(&fixture, run.clone());
+        let answer = segment.plan().await;
         if fresh {
             // A dry run succeeds and says why a teardown would be refused.
             assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, (!dry_run).then_some("Refused")));
@@ -246,12 +246,12 @@ async fn a_stack_that_was_deployed_while_the_run_waited_for_the_lock_is_refused(
         }
         // The run's own writes do not count as a deployment.
         fixture.wait(1500).await;
-        drive.all(TaskOutcome::Deleted, &[]);
-        assert_eq!(drive.plan().await.next, PlanNext::Wave);
+        segment.all(TaskOutcome::Deleted, &[]);
+        assert_eq!(segment.plan().await.next, PlanNext::Wave);
         let trimmed: Value = serde_json::from_str(&fixture.object(&run.key().state()).unwrap()).unwrap();
         assert_ne!(trimmed["lastModified"].as_u64(), written);
-        drive.all(TaskOutcome::Deleted, &[]);
-        assert_eq!(drive.plan().await.next, PlanNext::Wave);
+        segment.all(TaskOutcome::Deleted, &[]);
+        assert_eq!(segment.plan().await.next, PlanNext::Wave);
     }
 }
 
@@ -263,30 +263,30 @@ async fn if_a_neighbours_state_is_busy_the_plan_is_retried_and_if_it_is_denied_t
     fixture.put(&run.key().state(), EXPORTER);
     fixture.put(billing, "{}");
     fixture.put_lock(&run.key(), &run, None);
-    let mut drive = Drive::of(&fixture, run.clone());
+    let mut segment = Segment::of(&fixture, run.clone());
     fixture.fail(format!("GET {billing}"), 1, BucketErrorKind::Unavailable);
-    let answer = drive.plan().await;
+    let answer = segment.plan().await;
     assert_eq!((answer.next, answer.step, answer.seconds), (PlanNext::Wait, 0, Some(15)));
     fixture.fail(format!("GET {billing}"), 1, BucketErrorKind::Denied);
-    let answer = drive.plan().await;
+    let answer = segment.plan().await;
     assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, Some("AccessDenied")));
     assert!(fixture.record(&run).run_error.unwrap().message.contains(billing));
     assert_eq!(fixture.object(&run.key().state()).as_deref(), Some(EXPORTER));
 }
 
-/// Otherwise the drive would try again until its history is full.
+/// Otherwise the segment would try again until its history is full.
 #[tokio::test(start_paused = true)]
 async fn an_error_of_the_bucket_that_does_not_pass_ends_the_run() {
     let (fixture, run) = network();
-    let mut drive = Drive::of(&fixture, run.clone());
+    let mut segment = Segment::of(&fixture, run.clone());
     fixture.fail(format!("GET {}", run.key().state()), 1_000, BucketErrorKind::Unavailable);
     let mut tries = 0;
     let end = loop {
-        let answer = drive.plan().await;
+        let answer = segment.plan().await;
         if answer.next != PlanNext::Wait {
             break answer;
         }
-        (tries, drive.request.errors_since) = (tries + 1, answer.errors_since);
+        (tries, segment.request.errors_since) = (tries + 1, answer.errors_since);
         fixture.wait(answer.seconds.unwrap() * 1_000).await;
     };
     assert_eq!((tries, end.next, end.fail.error.as_deref()), (40, PlanNext::Stop, Some("Error")));
@@ -305,7 +305,7 @@ async fn a_neighbours_state_that_cannot_be_parsed_is_the_first_warning() {
     fixture.put(&run.key().state(), &state);
     fixture.put("cdkd/Billing/us-east-1/state.json", "{");
     fixture.put_lock(&run.key(), &run, None);
-    assert_eq!(Drive::of(&fixture, run.clone()).plan().await.next, PlanNext::Wave);
+    assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Wave);
     let warnings = fixture.record(&run).warnings;
     let expected = "Ebb could not parse cdkd/Billing/us-east-1/state.json, so it only searched the text for shared resources: \
                     it is no JSON object";
@@ -316,7 +316,7 @@ async fn a_neighbours_state_that_cannot_be_parsed_is_the_first_warning() {
 async fn if_the_state_was_deleted_before_the_lock_there_is_nothing_to_do() {
     let (fixture, run) = network();
     fixture.bucket.memory.raw_delete(&run.key().state());
-    let answer = Drive::of(&fixture, run.clone()).plan().await;
+    let answer = Segment::of(&fixture, run.clone()).plan().await;
     assert_eq!((answer.next, answer.fail.error), (PlanNext::Finish, None));
     assert!(fixture.record(&run).absent);
 }
@@ -327,7 +327,7 @@ async fn after_a_temporary_error_the_same_step_is_tried_again() {
     let (fixture, run) = network();
     let key = run.key();
     let record = key.run_record(&run.run_id);
-    let mut drive = Drive::of(&fixture, run.clone());
+    let mut segment = Segment::of(&fixture, run.clone());
     for call in [
         format!("GET {record}"),
         format!("GET {}", key.lock()),
@@ -336,25 +336,25 @@ async fn after_a_temporary_error_the_same_step_is_tried_again() {
         format!("PUT {record}"),
     ] {
         fixture.fail(call.clone(), 1, BucketErrorKind::Unavailable);
-        let answer = drive.plan().await;
+        let answer = segment.plan().await;
         assert_eq!((answer.next, answer.step, answer.seconds), (PlanNext::Wait, 0, Some(15)), "{call}");
         assert!(fixture.object(&record).is_none());
     }
     fixture.refuses(Some(RunResult::Error.because("the role could not be assumed")));
-    assert_eq!(drive.plan().await.next, PlanNext::Wait);
+    assert_eq!(segment.plan().await.next, PlanNext::Wait);
     fixture.refuses(None);
-    assert_eq!(drive.plan().await.next, PlanNext::Wave);
-    drive.all(TaskOutcome::Deleted, &[]);
+    assert_eq!(segment.plan().await.next, PlanNext::Wave);
+    segment.all(TaskOutcome::Deleted, &[]);
     fixture.fail(format!("GET {}", key.lock()), 1, BucketErrorKind::Unknown);
-    let answer = drive.plan().await;
+    let answer = segment.plan().await;
     assert_eq!((answer.next, answer.step), (PlanNext::Wait, 1));
-    let answer = drive.plan().await;
+    let answer = segment.plan().await;
     assert_eq!((answer.next, answer.step), (PlanNext::Wave, 2), "the results were not lost");
 
     for call in [format!("PUT {record}"), format!("GET {record}"), format!("PUT {}", key.state())] {
-        drive.all(TaskOutcome::Deleted, &[]);
+        segment.all(TaskOutcome::Deleted, &[]);
         fixture.fail(call.clone(), 1, BucketErrorKind::Denied);
-        stopped(&fixture.plan(&drive.request).await, RunResult::AccessDenied);
+        stopped(&fixture.plan(&segment.request).await, RunResult::AccessDenied);
     }
 }
 
@@ -362,23 +362,23 @@ async fn after_a_temporary_error_the_same_step_is_tried_again() {
 async fn while_the_app_is_paused_a_run_waits() {
     let (mut fixture, run) = network();
     fixture.restart(&[("EBB_PAUSED", "true")]);
-    let answer = Drive::of(&fixture, run.clone()).plan().await;
+    let answer = Segment::of(&fixture, run.clone()).plan().await;
     assert_eq!((answer.next, answer.seconds, answer.step), (PlanNext::Wait, Some(60), 1));
     fixture.restart(&[("EBB_PAUSED", "false")]);
-    let mut drive = Drive::of(&fixture, run.clone());
-    drive.request.step = 1;
-    assert_eq!(drive.plan().await.next, PlanNext::Wave);
+    let mut segment = Segment::of(&fixture, run.clone());
+    segment.request.step = 1;
+    assert_eq!(segment.plan().await.next, PlanNext::Wave);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_run_that_has_ended_cannot_continue() {
     let (fixture, run) = network();
-    let mut drive = Drive::of(&fixture, run.clone());
-    drive.plan().await;
+    let mut segment = Segment::of(&fixture, run.clone());
+    segment.plan().await;
     let mut record = fixture.record(&run);
     record.ended = Some(ebb_core::record::Ended { result: RunResult::Interrupted, at: T, message: None });
     fixture.put(&run.key().run_record(&run.run_id), &serde_json::to_string(&record).unwrap());
-    stopped(&drive.plan().await, RunResult::LockLost);
+    stopped(&segment.plan().await, RunResult::LockLost);
 }
 
 // It has no lock, and writes only its run record.
@@ -389,11 +389,11 @@ async fn a_dry_run_changes_no_state() {
     fixture.put(&run.key().state(), PARENT);
     fixture.put("cdkd/Storefront~SearchNested1B/us-east-1/state.json", &edit(CHILD, |state| state["resources"] = json!({})));
     let states = fixture.everything();
-    let mut drive = Drive::of(&fixture, run.clone());
-    let answer = drive.plan().await;
+    let mut segment = Segment::of(&fixture, run.clone());
+    let answer = segment.plan().await;
     assert!(answer.next == PlanNext::Wave && answer.tasks.iter().all(|task| task.is_preflight()));
-    drive.all(TaskOutcome::Checked(Preflight::Clear), &[]);
-    assert_eq!(drive.plan().await.next, PlanNext::Finish);
+    segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
+    assert_eq!(segment.plan().await.next, PlanNext::Finish);
     let mut after = fixture.everything();
     after.retain(|(key, _)| !key.starts_with("ebb/"));
     assert_eq!(after, states);

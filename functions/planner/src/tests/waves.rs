@@ -12,17 +12,17 @@ async fn a_wave_takes_four_requests() {
     fixture.put(&run.key().state(), NETWORK);
     fixture.put_lock(&run.key(), &run, None);
     let mut request = {
-        let mut drive = Drive::of(&fixture, run.clone());
-        drive.plan().await;
+        let mut segment = Segment::of(&fixture, run.clone());
+        segment.plan().await;
         for _ in 0..3 {
-            drive.all(TaskOutcome::Deleted, &[]);
+            segment.all(TaskOutcome::Deleted, &[]);
             fixture.calls();
-            assert_eq!(drive.plan().await.next, PlanNext::Wave);
+            assert_eq!(segment.plan().await.next, PlanNext::Wave);
             let calls = fixture.calls();
             assert_eq!(calls.len(), 4, "{calls:?}");
         }
-        drive.all(TaskOutcome::Deleted, &[]);
-        drive.request
+        segment.all(TaskOutcome::Deleted, &[]);
+        segment.request
     };
     fixture.cold();
     let answer = fixture.plan(&request).await;
@@ -47,20 +47,20 @@ async fn the_last_plan_removes_the_state_writes_the_report_and_releases_the_lock
         let fixture = Fixture::new();
         fixture.put(&key.state(), NETWORK);
         fixture.put_lock(&key, &run, None);
-        let mut drive = Drive::of(&fixture, run.clone());
+        let mut segment = Segment::of(&fixture, run.clone());
         loop {
-            let answer = drive.plan().await;
+            let answer = segment.plan().await;
             let left = fixture.record(&run).resources.values().filter(|row| row.status == ebb_core::Status::Waiting).count();
-            drive.all(TaskOutcome::Deleted, &[]);
+            segment.all(TaskOutcome::Deleted, &[]);
             if answer.next == PlanNext::Wave && left == 0 {
                 break;
             }
         }
         let call = request.replace("record", &record).replace("state", &key.state()).replace("lock", &key.lock());
         fixture.fail(call, 1, ebb_core::ports::BucketErrorKind::Unavailable);
-        let mut answer = drive.plan().await;
+        let mut answer = segment.plan().await;
         while answer.next == PlanNext::Wait {
-            answer = drive.plan().await;
+            answer = segment.plan().await;
         }
         assert_eq!((answer.next, answer.fail.error), (PlanNext::Finish, None), "{request}");
         assert_eq!(answer.output.unwrap()["result"], "Deleted", "{request}");
@@ -84,7 +84,7 @@ async fn a_task_contains_the_position_of_its_resource_in_a_large_state() {
         let (regional, old) = (run.key().state(), run.key().legacy_state());
         fixture.put(if legacy { &old } else { &regional }, &sample);
         fixture.put_lock(&run.key(), &run, None);
-        let (mut request, mut checked) = (PlanRequest { run, drive: 1, step: 0, errors_since: None, results: Vec::new() }, 0);
+        let (mut request, mut checked) = (PlanRequest { run, segment: 1, step: 0, errors_since: None, results: Vec::new() }, 0);
         loop {
             let answer = fixture.plan(&request).await;
             fixture.cold();
@@ -123,9 +123,9 @@ async fn the_state_of_the_latest_schema_is_trimmed_and_nothing_else_changes() {
     let run = run("TenantPortal", "eu-west-1", json!({"deleteData": true, "removeProtection": true}));
     fixture.put(&run.key().state(), LATEST);
     fixture.put_lock(&run.key(), &run, None);
-    let mut drive = Drive::of(&fixture, run.clone());
-    while drive.plan().await.next == PlanNext::Wave {
-        drive.all(TaskOutcome::Deleted, &[("OrdersResolver93", TaskOutcome::Skipped), ("SeedTenant60", TaskOutcome::Skipped)]);
+    let mut segment = Segment::of(&fixture, run.clone());
+    while segment.plan().await.next == PlanNext::Wave {
+        segment.all(TaskOutcome::Deleted, &[("OrdersResolver93", TaskOutcome::Skipped), ("SeedTenant60", TaskOutcome::Skipped)]);
     }
     let text = fixture.object(&run.key().state()).unwrap();
     let (before, after): (Value, Value) = (serde_json::from_str(LATEST).unwrap(), serde_json::from_str(&text).unwrap());
@@ -155,7 +155,7 @@ async fn the_orphans_of_a_state_without_resources_are_in_the_run_record() {
     let run = run("TenantPortal", "eu-west-1", json!({}));
     fixture.put(&run.key().state(), &edit(LATEST, |state| state["resources"] = json!({})));
     fixture.put_lock(&run.key(), &run, None);
-    assert_eq!(Drive::of(&fixture, run.clone()).plan().await.next, PlanNext::Finish);
+    assert_eq!(Segment::of(&fixture, run.clone()).plan().await.next, PlanNext::Finish);
     let record = fixture.record(&run);
     assert_eq!((record.orphans, record.absent), (vec!["TenantPortal/OldBucketF9".to_owned()], false));
 }
@@ -173,13 +173,13 @@ async fn a_stack_of_ten_thousand_resources_can_be_planned() {
     let run = run("Large", "us-east-1", json!({}));
     fixture.put(&run.key().state(), &json!({"version": 8, "resources": rows}).to_string());
     fixture.put_lock(&run.key(), &run, None);
-    let mut drive = Drive::of(&fixture, run.clone());
+    let mut segment = Segment::of(&fixture, run.clone());
     for _ in 0..2 {
-        let answer = drive.plan().await;
+        let answer = segment.plan().await;
         assert_eq!((answer.next, answer.tasks.len()), (PlanNext::Wave, 100));
         let size = serde_json::to_vec(&answer).unwrap().len();
         assert!(size < 256 * 1024, "the answer fits into the state machine's payload: {size}");
-        drive.all(TaskOutcome::Deleted, &[]);
+        segment.all(TaskOutcome::Deleted, &[]);
     }
     let state: Value = serde_json::from_str(&fixture.object(&run.key().state()).unwrap()).unwrap();
     assert_eq!(state["resources"].as_object().unwrap().len(), 9_900);

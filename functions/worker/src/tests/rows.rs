@@ -135,7 +135,7 @@ async fn a_look_changes_nothing_and_keeps_its_result() {
     for (answer, is_deleted) in [(Ok(Progress::AlreadyGone), true), (Err(DeleteError::fence_closed("read only")), false)] {
         let mut fixture = fixture();
         fixture.store.memory.raw_delete(&fixture.request.run.key().lock());
-        fixture.request.task.mode = TaskMode::Look;
+        fixture.request.task.mode = TaskMode::CheckExists;
         fixture.will_do(move |_, ctx| {
             assert!(!ctx.fence.is_open());
             answer.clone()

@@ -123,7 +123,7 @@ pub fn fleet(rng: &Rng, stacks: usize) -> Shape {
     shape
 }
 
-/// A stack with so many slow resources that its teardown needs more than one drive, and with a state so large that each worker
+/// A stack with so many slow resources that its teardown needs more than one segment, and with a state so large that each worker
 /// reads only its resource.
 pub fn huge(rows: usize) -> Shape {
     let mut resources = Map::new();

@@ -382,10 +382,10 @@ fn a_wave_has_a_hundred_tasks_at_most() {
 }
 
 #[test]
-fn a_new_drive_begins_before_the_history_is_full() {
+fn a_new_segment_begins_before_the_history_is_full() {
     let rows: Vec<_> = (0..3_000).map(|n| json!([format!("Q{n:04}"), QUEUE])).collect();
     let mut bench = Bench::new(rows.into());
-    let (mut plans, mut drives) = (0, 1);
+    let (mut plans, mut segments) = (0, 1);
     bench.plan(&[]);
     while bench.record.answer.next != PlanNext::Finish {
         plans += 1;
@@ -393,26 +393,26 @@ fn a_new_drive_begins_before_the_history_is_full() {
         assert!(bench.record.events <= EVENT_BUDGET);
         let results = bench.all(TaskOutcome::Deleted);
         if bench.record.answer.next == PlanNext::Again {
-            assert!(results.is_empty(), "nothing is in flight when a drive ends");
+            assert!(results.is_empty(), "nothing is in flight when a segment ends");
             assert!(bench.record.events > EVENT_BUDGET - 1_000);
-            drives += 1;
-            bench.drive = drives;
+            segments += 1;
+            bench.segment = segments;
         }
         bench.plan(&results);
     }
-    assert_eq!((drives, bench.record.counts().deleted), (2, 3_000));
-    assert_eq!(bench.record.drive, 2);
+    assert_eq!((segments, bench.record.counts().deleted), (2, 3_000));
+    assert_eq!(bench.record.segment, 2);
 }
 
 // Waits add events to the history, too.
 #[test]
-fn a_new_drive_begins_even_if_the_run_only_waits() {
+fn a_new_segment_begins_even_if_the_run_only_waits() {
     let mut bench = Bench::new(json!([["Broker", "AWS::AmazonMQ::Broker"]]));
     bench.plan(&[]);
     bench.record.events = EVENT_BUDGET - 5;
     let result = bench.result("Broker", TaskOutcome::InProgress).because(Reason::aws("Busy"), "not yet");
     assert_eq!(bench.plan(&[result]), PlanNext::Again);
-    bench.drive = 2;
+    bench.segment = 2;
     assert_eq!(bench.plan(&[]), PlanNext::Wait);
     assert!(bench.record.events < 20);
 }

@@ -139,7 +139,7 @@ fn is_free(bench: &Bench, n: usize) -> bool {
     })
 }
 
-fn drive(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseError> {
+fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseError> {
     let mut bench = Bench::of(graph(plan), run(options));
     let mut luck = luck.iter().copied();
     let (mut sent, mut last_doubt, mut plans) = (Vec::<TaskResult>::new(), None, 0);
@@ -208,7 +208,7 @@ fn drive(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseError> 
                 bench.now += 900;
             }
             PlanNext::Wait => bench.now += bench.record.answer.seconds * 1000,
-            PlanNext::Again => bench.drive += 1,
+            PlanNext::Again => bench.segment += 1,
             PlanNext::Stop => prop_assert!(false, "a plan never stops a run"),
             PlanNext::Finish => break,
         }
@@ -264,16 +264,16 @@ proptest! {
 
     #[test]
     fn every_run_ends_with_everything_settled(plan in plans(), luck in prop::collection::vec(any::<u8>(), 0..120)) {
-        drive(&plan, &luck, json!({"skipGuarded": true}))?;
+        simulate(&plan, &luck, json!({"skipGuarded": true}))?;
     }
 
     #[test]
     fn a_run_without_preflights(plan in plans(), luck in prop::collection::vec(any::<u8>(), 0..120)) {
-        drive(&plan, &luck, json!({"deleteData": true, "removeProtection": true}))?;
+        simulate(&plan, &luck, json!({"deleteData": true, "removeProtection": true}))?;
     }
 
     #[test]
     fn a_guarded_run_deletes_everything_or_nothing_begins(plan in plans(), luck in prop::collection::vec(any::<u8>(), 0..120)) {
-        drive(&plan, &luck, json!({}))?;
+        simulate(&plan, &luck, json!({}))?;
     }
 }

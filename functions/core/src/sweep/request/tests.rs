@@ -87,7 +87,7 @@ fn a_selection_without_a_condition_is_refused() {
 
 #[test]
 fn every_bad_field_is_named_with_what_to_write_instead() {
-    for (input, said) in [
+    for (input, expected) in [
         (json!({}), "the input is empty. The smallest one is {"),
         (json!({"Comment": "Insert your JSON here"}), "the input is empty"),
         (json!({"stack": "A", "confirm": "A"}), "`stack` is not a field here; the fields are removeProtection"),
@@ -131,7 +131,7 @@ fn every_bad_field_is_named_with_what_to_write_instead() {
         ),
     ] {
         let message = run_error(&input);
-        assert!(message.starts_with(said), "{message}");
+        assert!(message.starts_with(expected), "{message}");
     }
     for age in ["", "72", "h", "-1h", "1.5h", "72H", "0h", "521w", "99999999999h", "72h "] {
         assert!(
@@ -165,10 +165,10 @@ fn two_accounts_with_the_same_location_are_refused_and_named() {
         entry
     };
     let roster = |second: Value| with("accounts", json!([other, one, second]));
-    let said = "`accounts[1]` and `accounts[2]` have the same bucket and prefix of one account";
+    let expected = "`accounts[1]` and `accounts[2]` have the same bucket and prefix of one account";
     let role = json!("arn:aws:iam::210987654321:role/another");
     for second in [one.clone(), and("roleArn", role), and("prefix", json!("cdkd")), and("regions", json!(["us-east-1"]))] {
-        assert!(run_error(&roster(second.clone())).starts_with(said), "{second}");
+        assert!(run_error(&roster(second.clone())).starts_with(expected), "{second}");
     }
     for second in [and("bucket", json!("states")), and("prefix", json!("team")), entry("410987654321")] {
         assert_eq!(parse(&roster(second)).unwrap().len(), 3);

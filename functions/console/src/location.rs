@@ -6,7 +6,7 @@ use ebb_core::{Bucket, Caller, Object, Result, RunError, StackKey, StackRef, Tar
 
 use crate::Deps;
 
-pub(crate) struct Place {
+pub(crate) struct OwnLocation {
     account: String,
     /// Whether it is cdkd's default bucket. With a role, Ebb uses that one, and not the bucket of the parameter `StateBucket`.
     is_default: bool,
@@ -14,16 +14,16 @@ pub(crate) struct Place {
     pub(crate) prefix: String,
 }
 
-impl Place {
-    /// Looks for the bucket. Use [`Deps::place`], which remembers it.
-    pub(crate) async fn find(deps: &Deps) -> Result<Place> {
+impl OwnLocation {
+    /// Looks for the bucket. Use [`Deps::location`], which remembers it.
+    pub(crate) async fn find(deps: &Deps) -> Result<OwnLocation> {
         let (accounts, guardrails, account) = (&deps.services.accounts, &deps.guardrails, &deps.settings.account);
         let at = Caller { target: None, run_id: "console", account };
         let named = guardrails.bucket(None, None);
         let found = accounts.find_bucket(at, named, None).await?;
         let bucket = accounts.open_bucket(at, &found.name, &found.region).await?;
         let is_default = named.is_none_or(|name| name.starts_with(&format!("cdkd-state-{account}")));
-        Ok(Place { account: account.clone(), is_default, bucket, prefix: guardrails.default_prefix.clone() })
+        Ok(OwnLocation { account: account.clone(), is_default, bucket, prefix: guardrails.default_prefix.clone() })
     }
 
     /// Whether the stacks of this target, bucket and prefix are those in the dashboard. Other stacks can have the same names.
