@@ -3,15 +3,18 @@
 mod blocked;
 mod checked_again;
 mod crashed_preflights;
+mod crashes;
 mod drain;
 mod first_record;
 mod golden;
 mod kept;
+mod limits;
 mod nested;
 mod polling;
 mod preflights;
 mod props;
 mod protection;
+mod timeouts;
 mod waiting;
 
 use std::collections::BTreeMap;
@@ -24,6 +27,8 @@ use crate::payload::PlanNext;
 use crate::{Code, Graph, Millis, Preflight, ResourceRecord, Run, RunRecord, Status, Task, TaskOutcome, TaskResult};
 
 const T: Millis = 1_765_000_000_000;
+const API: &str = "AWS::ApiGateway::RestApi";
+const NAT: &str = "AWS::EC2::NatGateway";
 const QUEUE: &str = "AWS::SQS::Queue";
 const TABLE: &str = "AWS::DynamoDB::Table";
 /// A preflight check that found nothing.
