@@ -75,10 +75,10 @@ def test_old_and_due_stacks_are_deleted_and_each_refusal_names_its_guardrail(gua
     reasons = {one["stack"]: one["reason"] for one in found["output"]["excluded"]}
     assert reasons["Preview-live"].startswith("DenyStacks: ") and reasons["Preview-live"].endswith("parameter DenyStacks")
     assert reasons["Preview-kept"].startswith("ProtectTag: ") and reasons["Preview-kept"].endswith("parameter ProtectTag")
-    place = found["output"]["locations"][0]
-    selection = json.loads(guardrails_app.read(place["selection"].removeprefix(f"s3://{STATE_BUCKET}/")) or b"")
+    location = found["output"]["locations"][0]
+    selection = json.loads(guardrails_app.read(location["selection"].removeprefix(f"s3://{STATE_BUCKET}/")) or b"")
     assert {one["stack"] for one in selection["chosen"]} == {one.name for one in stacks}
-    report = json.loads(guardrails_app.read(place["report"]["json"].removeprefix(f"s3://{STATE_BUCKET}/")) or b"")
+    report = json.loads(guardrails_app.read(location["report"]["json"].removeprefix(f"s3://{STATE_BUCKET}/")) or b"")
     assert report["counts"]["deleted"] == 6
 
 
@@ -237,10 +237,10 @@ def test_if_the_planner_fails_for_a_location_the_report_names_the_account_and_th
     fast_app.emulator.add_faults(*({**rule, "match": f'"action":{space}"select"'} for space in ("", " ")))
     found = fast_app.sweep(asked("unread", names=["Missing-*"], regions=[REGION]))
     assert error(found) == ("FAILED", "Error")
-    (place,) = found["output"]["locations"]
-    assert (place["account"], place["regions"], place["error"]) == (ACCOUNT, [REGION], "Lambda.KMSDisabledException")
+    (location,) = found["output"]["locations"]
+    assert (location["account"], location["regions"], location["error"]) == (ACCOUNT, [REGION], "Lambda.KMSDisabledException")
     wording = "the planner failed while it read the location, with Lambda.KMSDisabledException; see the log group /aws/lambda/ebb-planner"
-    assert place["message"] == wording and message(found) == f"no stacks could be read in account {ACCOUNT}, region {REGION}, prefix cdkd: {wording}"
+    assert location["message"] == wording and message(found) == f"no stacks could be read in account {ACCOUNT}, region {REGION}, prefix cdkd: {wording}"
     assert f"Could not be read:\n  account {ACCOUNT}, region {REGION}, prefix cdkd: Lambda.KMSDisabledException - " in fast_app.notification(found["executionArn"])["text"]
 
 

@@ -62,7 +62,7 @@ impl Contents {
         })
     }
 
-    pub(crate) fn location(&self, widget: &Widget<'_>) -> Markup {
+    pub(crate) fn subtitle(&self, widget: &Widget<'_>) -> Markup {
         html! {
             p.small.soft {
                 (self.stack.region) @if let Some(owner) = &self.owner { " · owner " (owner) }
@@ -99,7 +99,7 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
     ];
     Ok(html! {
         h2 { (stack.stack) }
-        (contents.location(widget))
+        (contents.subtitle(widget))
         (numbers(&facts.into_iter().flatten().collect::<Vec<_>>()))
         @if let Err(why) = &contents.time { (widget.message(Tone::Bad, &why.message)) }
         @if !contents.used_by.is_empty() {

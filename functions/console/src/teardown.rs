@@ -98,7 +98,7 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
     ];
     Ok(html! {
         h2 { "Tear down " (stack) "?" }
-        (contents.location(widget))
+        (contents.subtitle(widget))
         @if !wrong.is_empty() { (widget.wrong(wrong)) }
         (numbers(&facts.into_iter().flatten().collect::<Vec<_>>()))
         form {
@@ -119,6 +119,9 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
                                 }
                             }
                         }
+                    }
+                    @if let Some(options) = allowing(plan) {
+                        p.small.soft { "If you choose to delete, Ebb sets " (Vec::from_iter(options).join(" and ")) " for you." }
                     }
                 }
             }

@@ -209,13 +209,16 @@ async fn a_person_learns_if_a_stack_is_kept_for_longer_or_is_torn_down() {
 async fn a_teardown_needs_a_plan_and_the_typed_name() {
     let fixture = Fixture::new();
     fixture.stack("Shop", &json!([]));
-    let guarded = json!([{"id": "Shop/Photos", "code": "DataGuard", "reason": "it has objects: empty it"}]);
+    let guarded = json!([{"id": "Shop/Photos", "code": "DataGuard", "reason": "it has objects: set deleteData"}]);
     *fixture.machines.plan.lock().unwrap() =
         json!({"result": "DryRun", "message": "", "plan": {"resources": 3, "longestPathSeconds": 60, "guarded": guarded}});
     let page = fixture.call(stack("askTeardown", "Shop"), json!({})).await;
-    for text in ["<b>3</b> <span>resources", "<b>60 s</b> <span>it usually takes", "<b>Photos</b>: It has objects: empty it.<"] {
+    for text in
+        ["<b>3</b> <span>resources", "<b>60 s</b> <span>it usually takes", "<b>Photos</b>: It has objects: set deleteData.<"]
+    {
         assert!(page.contains(text), "{text}: {page}");
     }
+    assert!(page.contains("Ebb sets deleteData for you"), "{page}");
     let [teardown] = &actions(&page)[..] else { panic!("{page}") };
 
     let started = || fixture.machines.calls.lock().unwrap().clone();

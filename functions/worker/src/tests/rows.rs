@@ -131,7 +131,7 @@ async fn a_preflight_needs_no_lock_and_changes_nothing() {
 
 /// After a stop, the lock is closed.
 #[tokio::test(start_paused = true)]
-async fn a_look_changes_nothing_and_keeps_its_result() {
+async fn an_existence_check_changes_nothing_and_keeps_its_result() {
     for (answer, is_deleted) in [(Ok(Progress::AlreadyGone), true), (Err(DeleteError::fence_closed("read only")), false)] {
         let mut fixture = fixture();
         fixture.store.memory.raw_delete(&fixture.request.run.key().lock());
