@@ -124,7 +124,10 @@ impl Accounts for AwsAccounts {
         let config = self.sessions.config(target, run_id, self.sessions.home_region()).await?;
         let answer = aws_sdk_sts::Client::new(&config).get_caller_identity().send().await;
         // Every S3 call needs the account as the bucket's expected owner, so Ebb cannot continue without it.
-        let refused = |what: &str| RunResult::AccessDenied.because(format!("sts:GetCallerIdentity: {what}"));
+        let response = answer.as_ref().err().and_then(|error| error.raw_response());
+        let is_denied = response.is_some_and(|response| response.status().as_u16() == 403);
+        let run_result = if is_denied { RunResult::AccessDenied } else { RunResult::Error };
+        let refused = |what: &str| run_result.because(format!("sts:GetCallerIdentity: {what}"));
         let account = answer.map_err(|error| refused(&error.code().map_or_else(|| text_of(&error), str::to_owned)))?.account;
         let account = account.filter(|account| !account.is_empty()).ok_or_else(|| refused("the answer has no account"))?;
         self.accounts.lock().await.insert(key, account.clone());

@@ -47,6 +47,17 @@ async fn an_unknown_account_is_an_error_that_is_not_cached() {
     assert_eq!(accounts.account(None, "run").await.unwrap(), ACCOUNT);
 }
 
+// The planner tries again after `Error`, but not after `AccessDenied`.
+#[tokio::test(start_paused = true)]
+async fn throttling_or_an_outage_of_sts_is_not_a_denial() {
+    for (status, code) in [(400, "Throttling"), (503, "ServiceUnavailable")] {
+        let body: &str = format!("<ErrorResponse><Error><Code>{code}</Code></Error></ErrorResponse>").leak();
+        let (accounts, _) = accounts([(); 3].map(|()| answer(status, body)));
+        let run_error = accounts.account(None, "run").await.unwrap_err();
+        assert_eq!((run_error.run_result, run_error.message), (RunResult::Error, format!("sts:GetCallerIdentity: {code}")));
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn for_a_named_bucket_only_the_region_is_requested() {
     let (state_bucket, replay) = find([located("us-west-2")], Some("my-state")).await;
