@@ -24,6 +24,7 @@ NOT_OPTIMISED := $(foreach crate,core finalizer planner store testing types work
 # The packages are installed while Rust compiles: .ci/setup FILE… -- COMMAND…
 EMULATOR := infra/requirements.txt tests/emulator/requirements.txt
 REQUIREMENTS := $(EMULATOR) tests/requirements.txt
+CHECKERS := .ci/requirements.txt
 COMPILE := $(PYTHON) .ci/compile.py
 
 SCENARIO ?=
@@ -112,12 +113,19 @@ mutants: setup ## break rules of a teardown on purpose, one by one, and check th
 	@$(PYTHON) tests/mutants $(ONLY)
 
 .PHONY: lint
-lint: setup ## check formatting, clippy, state machines, templates, policies, events
+lint: setup python ## check formatting, clippy, Python, state machines, templates, policies, events
 	cargo fmt --all --check
+	@# cargo fmt does not find the files that a macro includes.
+	rustfmt --edition 2024 --check functions/types/src/services/*.rs
 	@$(PYTHON) .ci/aws_client.py
 	cargo clippy --quiet --locked --workspace --all-targets -- --deny warnings
 	$(PYTHON) infra/check.py
 	@$(PYTHON) tests/mutants --check
+
+.PHONY: python
+python: ## check the Python files with ruff and mypy, in seconds; FLAGS=--fix lets ruff correct what it can
+	@.ci/setup $(REQUIREMENTS) $(CHECKERS)
+	$(PYTHON) .ci/check_python.py $(FLAGS)
 
 .PHONY: binaries
 binaries: # the functions for the demo and the tests, in the profile of the unit tests
