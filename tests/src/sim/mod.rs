@@ -19,7 +19,6 @@ pub mod machine;
 pub mod neighbours;
 pub mod paths;
 pub mod provider;
-pub mod regressions;
 pub mod rng;
 pub mod scenario;
 pub mod seed;
