@@ -159,9 +159,17 @@ cdk: ## test the CDK construct of infra/cdk and synthesize its example (needs No
 	@cd infra/cdk && npm ci --silent && export RELEASE="$(CARGO_TARGET_DIR)/dist/build" && npm test && npm run synth
 
 .PHONY: workflows
-workflows: ## check the GitHub workflows with actionlint (needs Node 20)
-	@npm install --silent --no-save --prefix "$(CARGO_TARGET_DIR)/actionlint" actionlint@2.0.6
-	@node .github/check.mjs "$(CARGO_TARGET_DIR)/actionlint"
+workflows: .ci/node/node_modules ## check the GitHub workflows with actionlint and zizmor (needs Node 20)
+	@.ci/setup $(CHECKERS)
+	node .ci/node/workflows.mjs
+	$(EBB_VENV)/bin/zizmor --offline --quiet --strict-collection .github/workflows
+
+.PHONY: machines
+machines: .ci/node/node_modules ## check the state machines with AWS's language service for the Amazon States Language (needs Node 20)
+	node .ci/node/machines.mjs
+
+.ci/node/node_modules: .ci/node/package.json .ci/node/package-lock.json
+	@cd .ci/node && npm ci --silent --ignore-scripts
 
 .PHONY: type
 type: setup ## write the first version of a native delete, with its test: NAME=AWS::Service::Type [CLIENT=aws-sdk-…]
