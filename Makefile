@@ -183,9 +183,15 @@ registry: setup ## update functions/types/registry.json from the CloudFormation 
 schemas: ## update the JSON schemas of the inputs (events/*.schema.json) and the tables of fields in the docs
 	@EBB_WRITE_SCHEMAS=1 cargo test --quiet --package ebb-core --lib schemas
 
-.PHONY: types
-types: ## update docs/supported-types.md and the delete policies from the resource types
+.PHONY: types policies
+types: ## update docs/supported-types.md, the delete policies and the templates from the resource types
 	@cargo run --quiet --package ebb-types --bin types
+	@$(MAKE) templates
+policies: types
+
+.PHONY: templates
+templates: setup ## update infra/template.yaml and infra/target-role.yaml from infra/*.source.yaml and the delete policies
+	@$(PYTHON) infra/render.py
 
 .PHONY: selftest
 selftest: ## check that a bucket supports what the lock needs (writes and deletes objects under ebb/selftest/): BUCKET=… [REGION=…]

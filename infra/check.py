@@ -304,6 +304,7 @@ def main():
         found += [f"{name}.asl.json: {problem}" for problem in check_machine(name)]
     for name, template in TEMPLATES.items():
         found += [f"{name}: {problem}" for problem in check_template(template)]
+    found += [f"{name}: it differs from its source; run `make templates`" for name in render.outdated()]
     found += [f"artifacts.yaml: {problem}" for problem in check_syntax((HERE / "artifacts.yaml").read_text())]
     found += [f"events/{problem}" for problem in check_events()]
     for problem in found:

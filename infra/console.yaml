@@ -1,5 +1,5 @@
 # The dashboards, the functions that answer their widgets, and a policy for viewers and for operators. render.py reads this file
-# after parts.yaml, and template.yaml inserts its resources.
+# after parts.yaml, and template.source.yaml inserts its resources.
 
 x-console-statements:
   # The function writes the index of states, so that the next one reads only what has changed.

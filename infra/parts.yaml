@@ -1,4 +1,4 @@
-# Parts that the templates share. render.py reads this file before template.yaml and before target-role.yaml, replaces
+# Parts that the templates share. render.py reads this file before each *.source.yaml, replaces
 # each *name there with the part that is called &name here, and leaves out the keys that begin with x-.
 
 # ------------------------------------------------------------------ parameters
@@ -131,6 +131,7 @@ x-function: &function
       EBB_PAUSED: !Ref Paused
       EBB_ALLOW_STACKS: !Join [",", !Ref AllowStacks]
       EBB_DENY_STACKS: !Join [",", !Ref DenyStacks]
+      EBB_ALLOW_DELETE_RETAINED: !Join [",", !Ref AllowDeleteRetained]
       EBB_DENY_TYPES: !Join [",", !Ref DenyTypes]
       EBB_PROTECT_TAG: !Ref ProtectTag
       EBB_ALLOWED_REGIONS: !Join [",", !Ref AllowedRegions]
@@ -139,6 +140,7 @@ x-function: &function
       EBB_HISTORY_DAYS: !Ref HistoryDays
       EBB_ALLOWED_TARGET_ROLES: !Join [",", !Ref AllowedTargetRoles]
       EBB_TRUSTED_REQUESTERS: !Join [",", !Ref TrustedRequesters]
+      EBB_COMPATIBLE_WITH: !Ref CompatibleWith
       EBB_EXTRA_DELETE_POLICY: !If [HasExtraDeletePolicy, "1", "0"]
       # The ARN of a delete role of this account, without the number at its end. In a target account it is
       # {ARN of the target role}-delete-{number}.

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Renders the CloudFormation templates from the sources beside this file: template.yaml, target-role.yaml.
+"""Renders the CloudFormation templates from the sources beside this file: template.source.yaml, target-role.source.yaml.
 
+    render.py               writes template.yaml and target-role.yaml beside this file
     render.py DIRECTORY     writes DIRECTORY/template.json and DIRECTORY/target-role.json
 
 The sources are YAML with two additions: parts.yaml and console.yaml hold what the sources insert with a *, and policies/delete-policies.json
@@ -15,12 +16,19 @@ import yaml
 
 HERE = pathlib.Path(__file__).resolve().parent
 PARTS = ("parts.yaml", "console.yaml")
-# Each source, and the role in it that deletes resources without a delete role.
+# Each template, and the role in it that deletes resources without a delete role.
 ROLES = {"template.yaml": "WorkerRole", "target-role.yaml": "TargetRole"}
 
 
 class Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
     """Reads CloudFormation's short forms: `!Ref X` becomes {"Ref": "X"}."""
+
+
+class Dumper(getattr(yaml, "CSafeDumper", yaml.SafeDumper)):
+    """Writes a repeated part each time, because CloudFormation does not read aliases."""
+
+    def ignore_aliases(self, data):
+        return True
 
 
 def function(loader, name, node):
@@ -39,8 +47,8 @@ Loader.add_multi_constructor("!", function)
 
 
 def render(name):
-    """The template of a source, as data."""
-    text = "".join((HERE / source).read_text() for source in (*PARTS, name))
+    """A template as data, made from its source."""
+    text = "".join((HERE / source).read_text() for source in (*PARTS, source_of(name)))
     template = {key: value for key, value in yaml.load(text, Loader).items() if not key.startswith("x-")}
     resources = template["Resources"]
     actions = json.loads((HERE / "policies/delete-policies.json").read_text())
@@ -54,6 +62,21 @@ def render(name):
     return template
 
 
+def source_of(name: str) -> str:
+    return name.replace(".yaml", ".source.yaml")
+
+
+def as_yaml(name: str) -> str:
+    """The text of a template's file in the repository."""
+    note = f"# `make templates` writes this file from {source_of(name)}. Do not edit it.\n"
+    return note + yaml.dump(render(name), Dumper=Dumper, sort_keys=False, width=160)
+
+
+def outdated() -> list[str]:
+    """The templates whose files differ from what their sources give."""
+    return [name for name in ROLES if (HERE / name).read_text() != as_yaml(name)]
+
+
 def add_policies(resources, role, policies):
     for number, actions in enumerate(policies, 1):
         statement = {"Sid": "Delete", "Effect": "Allow", "Action": actions, "Resource": "*"}
@@ -63,7 +86,11 @@ def add_policies(resources, role, policies):
         }
 
 
-def main(directory):
+def main(directory=None):
+    if directory is None:
+        for name in ROLES:
+            (HERE / name).write_text(as_yaml(name))
+        return
     directory = pathlib.Path(directory)
     directory.mkdir(parents=True, exist_ok=True)
     for name in ROLES:

@@ -25,7 +25,7 @@ def read_settings(pairs, template):
 
 def read_parameters(template):
     """The rules of each parameter, as texts. Regular expressions read them, because Python comes without a YAML parser."""
-    parts, source = (pathlib.Path(__file__).with_name(name).read_text() for name in ("parts.yaml", f"{template}.yaml"))
+    parts, source = (pathlib.Path(__file__).with_name(name).read_text() for name in ("parts.yaml", f"{template}.source.yaml"))
     section = re.search(r"^Parameters:\n((?: .*\n|\n)+)", source, re.MULTILINE)[1]
     blocks = re.findall(r"^  (?:- &)?(\w+):?\n((?:    .*\n)+)", parts + section, re.MULTILINE)
     rules = {name: dict(re.findall(r"^    (\w+): (.+)$", block, re.MULTILINE)) for name, block in blocks}
@@ -34,7 +34,7 @@ def read_parameters(template):
 
 def is_allowed(value, rules):
     if "AllowedValues" in rules:
-        return value in re.findall(r"\w+", rules["AllowedValues"])
+        return value in (one.strip(' "') for one in rules["AllowedValues"].strip("[]").split(","))
     if "MinValue" in rules:
         return value.isdecimal() and int(rules["MinValue"]) <= int(value) <= int(rules["MaxValue"])
     values = value.split(",") if rules["Type"] == "CommaDelimitedList" else [value]

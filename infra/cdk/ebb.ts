@@ -15,6 +15,8 @@ export interface Guardrails {
   readonly allowStacks?: string[];
   /** Patterns of the stacks that are never torn down. */
   readonly denyStacks?: string[];
+  /** Patterns of the stacks for which a request may set `deleteRetained`. Default: none. */
+  readonly allowDeleteRetained?: string[];
   /** Patterns of resource types, such as `AWS::RDS::*`. A stack with one of them is never torn down. */
   readonly denyTypes?: string[];
   /** A tag that protects a stack. Default: `ebb:protect`. */

@@ -1,4 +1,4 @@
-# The role that Ebb uses in another account. This file is a source: render.py makes the CloudFormation template from it. It
+# The role that Ebb uses in another account. This file is a source: `make templates` makes target-role.yaml from it. It
 # inserts the parts of parts.yaml that this file names with a *, and adds the delete policies and roles.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-

@@ -1,4 +1,4 @@
-# The app. This file is a source: render.py makes the CloudFormation template from it. It inserts the parts of parts.yaml
+# The app. This file is a source: `make templates` makes template.yaml from it. It inserts the parts of parts.yaml
 # and console.yaml that this file names with a *, and adds the delete policies and roles.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
@@ -12,7 +12,8 @@ Metadata:
         Parameters: [StateBucket, Prefix]
       - Label: {default: Guardrails - no request can override them}
         Parameters:
-          [Paused, AllowStacks, DenyStacks, DenyTypes, ProtectTag, AllowedRegions, MaxResources, MaxStacks, AllowedTargetRoles, TrustedRequesters]
+          [Paused, AllowStacks, DenyStacks, AllowDeleteRetained, DenyTypes, ProtectTag, AllowedRegions, MaxResources, MaxStacks,
+           AllowedTargetRoles, TrustedRequesters]
       - Label: {default: Schedule}
         Parameters: [ScheduleExpression, ScheduleTimezone, ScheduleState, ScheduleStarts, ScheduleInput, ScheduleNoticeHours, ScheduleWindowMinutes]
       - Label: {default: Requests by event - off until an account or an organization is named}
@@ -23,6 +24,8 @@ Metadata:
         Parameters: [MaxConcurrency, SweepConcurrency, WorkerReservedConcurrency, HistoryDays, LogRetentionDays]
       - Label: {default: Rights}
         Parameters: [PermissionsBoundaryArn, ExtraDeletePolicyArn]
+      - Label: {default: Upgrades - filled in by make deploy}
+        Parameters: [CompatibleWith]
       - Label: {default: Code - filled in by make deploy}
         Parameters: [ArtifactBucket, ArtifactPrefix, Architecture]
 
@@ -47,6 +50,11 @@ Parameters:
     Type: CommaDelimitedList
     Description: >-
       Globs of the stacks that are never torn down, even if AllowStacks matches them, for example Prod*. Case does not matter.
+    Default: ""
+    AllowedPattern: ^[A-Za-z0-9*?~_-]*$
+  AllowDeleteRetained:
+    Type: CommaDelimitedList
+    Description: Globs of the stacks for which a request may set deleteRetained, for example Preview-*. Empty - none.
     Default: ""
     AllowedPattern: ^[A-Za-z0-9*?~_-]*$
   DenyTypes:
@@ -169,13 +177,13 @@ Parameters:
     AllowedPattern: ^$|^[1-9][0-9]{0,3}$
     ConstraintDescription: a number, or nothing
   HistoryDays:
-    Type: Number
+    Type: String
     Description: >-
       How many days Ebb keeps its reports and records in the state bucket, and the deployment events of stacks that do not exist any more. It deletes
-      older ones once a day, after a teardown.
-    Default: 365
-    MinValue: 30
-    MaxValue: 36500
+      older ones once a day, after a teardown. 0 - it never deletes them.
+    Default: "365"
+    AllowedPattern: ^0*(0|[3-9][0-9]|[1-9][0-9]{2,3}|[12][0-9]{4}|3[0-5][0-9]{3}|36[0-4][0-9]{2}|36500)$
+    ConstraintDescription: a number from 30 to 36500, or 0
   LogRetentionDays:
     Type: Number
     Description: How long the logs of functions and state machines are kept, in days.
@@ -191,6 +199,13 @@ Parameters:
     Description: SNS topic that gets the alarms. Empty - they only show in the console.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:sns:.+$
+  CompatibleWith:
+    Type: String
+    Description: >-
+      An older release whose names of roles, values in results and subjects of mails Ebb keeps. docs/upgrading.md lists them. Change it only while no
+      execution runs. Empty - none.
+    Default: ""
+    AllowedValues: ["", cfb42a1]
   ArtifactBucket:
     Type: String
     Description: Bucket, in this region, with the code of the functions and the definitions of the state machines.
