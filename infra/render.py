@@ -74,7 +74,7 @@ def as_yaml(name: str) -> str:
 
 def outdated() -> list[str]:
     """The templates whose files differ from what their sources give."""
-    return [name for name in ROLES if (HERE / name).read_text() != as_yaml(name)]
+    return [name for name in ROLES if yaml.load((HERE / name).read_text(), Loader) != render(name)]
 
 
 def add_policies(resources, role, policies):

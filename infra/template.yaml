@@ -1,0 +1,7625 @@
+# `make templates` writes this file from template.source.yaml. Do not edit it.
+AWSTemplateFormatVersion: '2010-09-09'
+Description: Ebb tears down AWS stacks that cdkd deployed - Lambda functions and Step Functions state machines. Needs CAPABILITY_NAMED_IAM. Everything with a name
+  is called {stack name}-{part}, roles {stack name}-{region}-{part}.
+Metadata:
+  AWS::CloudFormation::Interface:
+    ParameterGroups:
+    - Label:
+        default: Where cdkd keeps its state
+      Parameters:
+      - StateBucket
+      - Prefix
+    - Label:
+        default: Guardrails - no request can override them
+      Parameters:
+      - Paused
+      - AllowStacks
+      - DenyStacks
+      - AllowDeleteRetained
+      - DenyTypes
+      - ProtectTag
+      - AllowedRegions
+      - MaxResources
+      - MaxStacks
+      - AllowedTargetRoles
+      - TrustedRequesters
+    - Label:
+        default: Schedule
+      Parameters:
+      - ScheduleExpression
+      - ScheduleTimezone
+      - ScheduleState
+      - ScheduleStarts
+      - ScheduleInput
+      - ScheduleNoticeHours
+      - ScheduleWindowMinutes
+    - Label:
+        default: Requests by event - off until an account or an organization is named
+      Parameters:
+      - EventAccounts
+      - EventOrganizationId
+    - Label:
+        default: Results and alarms
+      Parameters:
+      - ResultTopicArn
+      - AlarmTopicArn
+    - Label:
+        default: Operation
+      Parameters:
+      - MaxConcurrency
+      - SweepConcurrency
+      - WorkerReservedConcurrency
+      - HistoryDays
+      - LogRetentionDays
+    - Label:
+        default: Rights
+      Parameters:
+      - PermissionsBoundaryArn
+      - ExtraDeletePolicyArn
+    - Label:
+        default: Upgrades - filled in by make deploy
+      Parameters:
+      - CompatibleWith
+    - Label:
+        default: Code - filled in by make deploy
+      Parameters:
+      - ArtifactBucket
+      - ArtifactPrefix
+      - Architecture
+Parameters:
+  StateBucket:
+    Type: String
+    Description: Bucket that holds cdkd's state. Empty - cdkd's default buckets of this account (cdkd-state-ACCOUNT and cdkd-state-ACCOUNT-REGION).
+    Default: ''
+    AllowedPattern: ^$|^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
+    ConstraintDescription: a bucket's name, or nothing
+  Prefix:
+    Type: String
+    Description: Key prefix of cdkd's state, exactly as cdkd uses it. A prefix that is ebb, or starts with ebb/, is refused.
+    Default: cdkd
+    AllowedPattern: ^[ -~]*$
+  Paused:
+    Type: String
+    Description: Set to true to refuse new teardowns and to pause running ones, which keep their locks.
+    Default: 'false'
+    AllowedValues:
+    - 'true'
+    - 'false'
+  AllowStacks:
+    Type: CommaDelimitedList
+    Description: Globs of the stacks that may be torn down, for example Dev*,Preview-*.
+    Default: '*'
+    AllowedPattern: ^[A-Za-z0-9*?~_-]*$
+  DenyStacks:
+    Type: CommaDelimitedList
+    Description: Globs of the stacks that are never torn down, even if AllowStacks matches them, for example Prod*. Case does not matter.
+    Default: ''
+    AllowedPattern: ^[A-Za-z0-9*?~_-]*$
+  AllowDeleteRetained:
+    Type: CommaDelimitedList
+    Description: Globs of the stacks for which a request may set deleteRetained, for example Preview-*. Empty - none.
+    Default: ''
+    AllowedPattern: ^[A-Za-z0-9*?~_-]*$
+  DenyTypes:
+    Type: CommaDelimitedList
+    Description: Globs of resource types, for example AWS::RDS::*. A stack with a resource of such a type is never torn down.
+    Default: ''
+    AllowedPattern: ^[A-Za-z0-9:*?]*$
+  AllowedRegions:
+    Type: CommaDelimitedList
+    Description: Regions whose stacks may be torn down, for example eu-west-1,us-east-1. Empty - all.
+    Default: ''
+    AllowedPattern: ^$|^[a-z]{2}(-[a-z]+)+-[0-9]$
+    ConstraintDescription: names of regions such as us-west-2
+  ProtectTag:
+    Type: String
+    Description: Tag that protects a stack from being torn down. Set it with Tags.of(stack).add('ebb:protect', 'true') in CDK. Tags in the properties of the stack
+      have no effect, because cdkd does not record them.
+    Default: ebb:protect
+    AllowedPattern: ^[A-Za-z0-9 _.:/=+@-]{1,128}$
+  MaxResources:
+    Type: Number
+    Description: The largest stack that may be torn down, in resources, nested stacks included.
+    Default: 1000
+    MinValue: 1
+    MaxValue: 10000
+  MaxStacks:
+    Type: Number
+    Description: How many stacks one sweep may tear down.
+    Default: 50
+    MinValue: 1
+    MaxValue: 500
+  AllowedTargetRoles:
+    Type: CommaDelimitedList
+    Description: ARNs, * and ? allowed, of the roles that a request may use in other accounts. Empty - this account only.
+    Default: ''
+    AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9*?]+:role/[A-Za-z0-9*?+=.@_/-]+$
+    ConstraintDescription: role ARNs such as arn:aws:iam::123456789012:role/ebb-target
+  TrustedRequesters:
+    Type: CommaDelimitedList
+    Description: Accounts whose events may start teardowns in every account. Events of other accounts may start teardowns in their own account only. Empty - none.
+    Default: ''
+    AllowedPattern: ^$|^[0-9]{12}$
+    ConstraintDescription: account ids of 12 digits
+  ExtraDeletePolicyArn:
+    Type: String
+    Description: A managed policy with the rights to delete third-party resource types. Empty - none.
+    Default: ''
+    AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
+  PermissionsBoundaryArn:
+    Type: String
+    Description: A managed policy that is set as the permissions boundary of every role of this template. Empty - none.
+    Default: ''
+    AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
+  ScheduleExpression:
+    Type: String
+    Description: When Ebb starts the request of ScheduleInput, for example cron(0 22 ? * MON-FRI *) or rate(1 day). Empty - no schedule.
+    Default: ''
+    AllowedPattern: ^$|^(cron|rate|at)\(.+\)$
+  ScheduleTimezone:
+    Type: String
+    Description: Time zone of the schedule, for example Europe/Berlin.
+    Default: UTC
+  ScheduleState:
+    Type: String
+    Description: Whether the schedule is on.
+    Default: ENABLED
+    AllowedValues:
+    - ENABLED
+    - DISABLED
+  ScheduleStarts:
+    Type: String
+    Description: What the schedule starts, a teardown of one stack or a sweep.
+    Default: teardown
+    AllowedValues:
+    - teardown
+    - sweep
+  ScheduleInput:
+    Type: String
+    Description: The request that the schedule starts, as JSON (events/scheduled.json and events/sweep.json are examples).
+    Default: '{}'
+    AllowedPattern: ^\s*\{[\s\S]*\}\s*$
+    ConstraintDescription: a JSON object
+  ScheduleNoticeHours:
+    Type: Number
+    Description: How many hours before the first delete a scheduled sweep announces which stacks it will delete. Until then a person can keep them. 0 - it deletes
+      at once.
+    Default: 0
+    MinValue: 0
+    MaxValue: 168
+  ScheduleWindowMinutes:
+    Type: Number
+    Description: By how many minutes the start may be late. 0 - it starts on time.
+    Default: 0
+    MinValue: 0
+    MaxValue: 1440
+  EventOrganizationId:
+    Type: String
+    Description: AWS organization whose accounts, this one included, may start teardowns with an event on the app's event bus. Empty - none.
+    Default: ''
+    AllowedPattern: ^$|^o-[a-z0-9]{10,32}$
+  EventAccounts:
+    Type: String
+    Description: Accounts, separated by commas, that may start teardowns with an event on the app's event bus. This account needs to be named, too. Empty - none.
+      Without an account or an organization there is no event bus.
+    Default: ''
+    AllowedPattern: ^$|^[0-9]{12}(,[0-9]{12})*$
+    ConstraintDescription: account ids of 12 digits, separated by commas
+  MaxConcurrency:
+    Type: Number
+    Description: How many resources of one stack Ebb deletes at the same time.
+    Default: 40
+    MinValue: 1
+    MaxValue: 100
+  SweepConcurrency:
+    Type: Number
+    Description: How many groups of connected stacks a sweep tears down at the same time, and how many accounts it reads at the same time. At most 5 stacks of a group
+      are torn down at the same time, so up to 5 x SweepConcurrency teardowns run in parallel (50 by default, 200 at most). Each teardown uses up to MaxConcurrency
+      of the account's concurrent Lambda executions.
+    Default: 10
+    MinValue: 1
+    MaxValue: 40
+  WorkerReservedConcurrency:
+    Type: String
+    Description: Reserved concurrency of the worker function. It keeps sweeps from using up the account's concurrency, which other functions need. Empty - none is
+      reserved.
+    Default: ''
+    AllowedPattern: ^$|^[1-9][0-9]{0,3}$
+    ConstraintDescription: a number, or nothing
+  HistoryDays:
+    Type: String
+    Description: How many days Ebb keeps its reports and records in the state bucket, and the deployment events of stacks that do not exist any more. It deletes older
+      ones once a day, after a teardown. 0 - it never deletes them.
+    Default: '365'
+    AllowedPattern: ^0*(0|[3-9][0-9]|[1-9][0-9]{2,3}|[12][0-9]{4}|3[0-5][0-9]{3}|36[0-4][0-9]{2}|36500)$
+    ConstraintDescription: a number from 30 to 36500, or 0
+  LogRetentionDays:
+    Type: Number
+    Description: How long the logs of functions and state machines are kept, in days.
+    Default: 30
+    AllowedValues:
+    - 1
+    - 3
+    - 5
+    - 7
+    - 14
+    - 30
+    - 60
+    - 90
+    - 120
+    - 150
+    - 180
+    - 365
+    - 400
+    - 545
+    - 731
+    - 1827
+    - 3653
+  ResultTopicArn:
+    Type: String
+    Description: SNS topic that gets a message when a teardown or a sweep has ended. Empty - there is only the event on the account's default bus.
+    Default: ''
+    AllowedPattern: ^$|^arn:[a-z-]+:sns:.+$
+  AlarmTopicArn:
+    Type: String
+    Description: SNS topic that gets the alarms. Empty - they only show in the console.
+    Default: ''
+    AllowedPattern: ^$|^arn:[a-z-]+:sns:.+$
+  CompatibleWith:
+    Type: String
+    Description: An older release whose names of roles, values in results and subjects of mails Ebb keeps. docs/upgrading.md lists them. Change it only while no execution
+      runs. Empty - none.
+    Default: ''
+    AllowedValues:
+    - ''
+    - cfb42a1
+  ArtifactBucket:
+    Type: String
+    Description: Bucket, in this region, with the code of the functions and the definitions of the state machines.
+    AllowedPattern: ^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
+  ArtifactPrefix:
+    Type: String
+    Description: Prefix of the keys in that bucket, for example ebb/1a2b3c4d/. CloudFormation deploys new code only when this value changes, so it contains a hash
+      of the content.
+    Default: ''
+    AllowedPattern: ^[A-Za-z0-9._/-]*$
+  Architecture:
+    Type: String
+    Description: The architecture that the functions were built for.
+    Default: arm64
+    AllowedValues:
+    - arm64
+    - x86_64
+Rules:
+  NoticeOfSweeps:
+    RuleCondition:
+      Fn::Not:
+      - Fn::Equals:
+        - Ref: ScheduleNoticeHours
+        - '0'
+    Assertions:
+    - Assert:
+        Fn::Equals:
+        - Ref: ScheduleStarts
+        - sweep
+      AssertDescription: ScheduleNoticeHours needs ScheduleStarts=sweep, because only a sweep can announce what it will delete
+Conditions:
+  HasStateBucket:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: StateBucket
+      - ''
+  HasExtraDeletePolicy:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: ExtraDeletePolicyArn
+      - ''
+  HasPermissionsBoundary:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: PermissionsBoundaryArn
+      - ''
+  HasTargetRoles:
+    Fn::Not:
+    - Fn::Equals:
+      - Fn::Join:
+        - ''
+        - Ref: AllowedTargetRoles
+      - ''
+  HasWorkerConcurrency:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: WorkerReservedConcurrency
+      - ''
+  HasSchedule:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: ScheduleExpression
+      - ''
+  HasScheduleWindow:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: ScheduleWindowMinutes
+      - '0'
+  GivesNotice:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: ScheduleNoticeHours
+      - '0'
+  ScheduleSweeps:
+    Fn::Equals:
+    - Ref: ScheduleStarts
+    - sweep
+  HasEventOrganization:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: EventOrganizationId
+      - ''
+  HasEventAccounts:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: EventAccounts
+      - ''
+  TakesRequestsByEvent:
+    Fn::Or:
+    - Condition: HasEventOrganization
+    - Condition: HasEventAccounts
+  HasResultTopic:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: ResultTopicArn
+      - ''
+  HasAlarmTopic:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: AlarmTopicArn
+      - ''
+Resources:
+  ConsoleFunction:
+    Type: AWS::Lambda::Function
+    Properties:
+      Runtime: provided.al2023
+      Handler: bootstrap
+      Architectures:
+      - Ref: Architecture
+      Timeout: 60
+      Environment:
+        Variables:
+          EBB_APP:
+            Ref: AWS::StackName
+          EBB_STATE_BUCKET:
+            Ref: StateBucket
+          EBB_PREFIX:
+            Ref: Prefix
+          EBB_PAUSED:
+            Ref: Paused
+          EBB_ALLOW_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: AllowStacks
+          EBB_DENY_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: DenyStacks
+          EBB_ALLOW_DELETE_RETAINED:
+            Fn::Join:
+            - ','
+            - Ref: AllowDeleteRetained
+          EBB_DENY_TYPES:
+            Fn::Join:
+            - ','
+            - Ref: DenyTypes
+          EBB_PROTECT_TAG:
+            Ref: ProtectTag
+          EBB_ALLOWED_REGIONS:
+            Fn::Join:
+            - ','
+            - Ref: AllowedRegions
+          EBB_MAX_RESOURCES:
+            Ref: MaxResources
+          EBB_MAX_STACKS:
+            Ref: MaxStacks
+          EBB_HISTORY_DAYS:
+            Ref: HistoryDays
+          EBB_ALLOWED_TARGET_ROLES:
+            Fn::Join:
+            - ','
+            - Ref: AllowedTargetRoles
+          EBB_TRUSTED_REQUESTERS:
+            Fn::Join:
+            - ','
+            - Ref: TrustedRequesters
+          EBB_COMPATIBLE_WITH:
+            Ref: CompatibleWith
+          EBB_EXTRA_DELETE_POLICY:
+            Fn::If:
+            - HasExtraDeletePolicy
+            - '1'
+            - '0'
+          EBB_DELETE_ROLE:
+            Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-
+          EBB_TEARDOWN_MACHINE:
+            Ref: TeardownStateMachine
+          EBB_SWEEP_MACHINE:
+            Ref: SweepStateMachine
+          EBB_LOCK_KEEPER:
+            Ref: LockKeeperFunction
+          EBB_ENDPOINT:
+            Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
+      Code:
+        S3Bucket:
+          Ref: ArtifactBucket
+        S3Key:
+          Fn::Sub: ${ArtifactPrefix}console-${Architecture}.zip
+      MemorySize: 1024
+      FunctionName:
+        Fn::Sub: ${AWS::StackName}-console
+      Description: Shows stacks and teardowns in the dashboard for viewers
+      Role:
+        Fn::GetAtt:
+        - ConsoleRole
+        - Arn
+      LoggingConfig:
+        LogFormat: JSON
+        LogGroup:
+          Ref: ConsoleLogs
+  ConsoleLogs:
+    Type: AWS::Logs::LogGroup
+    Properties:
+      RetentionInDays:
+        Ref: LogRetentionDays
+      LogGroupName:
+        Fn::Sub: /aws/lambda/${AWS::StackName}-console
+  ConsoleRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: lambda.amazonaws.com
+          Action: sts:AssumeRole
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-console
+      Policies:
+      - PolicyName: console
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: WriteLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogStream
+            - logs:PutLogEvents
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+          - Sid: ReadStacks
+            Effect: Allow
+            Action: s3:GetObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: WriteIndex
+            Effect: Allow
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/index/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: ListStateBucket
+            Effect: Allow
+            Action:
+            - s3:GetBucketLocation
+            - s3:ListBucket
+            - s3:ListBucketVersions
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: UseBucketKey
+            Effect: Allow
+            Action:
+            - kms:Decrypt
+            - kms:GenerateDataKey
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                  Fn::Sub: s3.*.${AWS::URLSuffix}
+          - Sid: ReadExecutions
+            Effect: Allow
+            Action: states:DescribeExecution
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-teardown:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-keeper:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-sweep:*
+          - Sid: ListExecutions
+            Effect: Allow
+            Action: states:ListExecutions
+            Resource:
+            - Ref: TeardownStateMachine
+            - Ref: SweepStateMachine
+  OperatorFunction:
+    Type: AWS::Lambda::Function
+    Properties:
+      Runtime: provided.al2023
+      Handler: bootstrap
+      Architectures:
+      - Ref: Architecture
+      Timeout: 60
+      Environment:
+        Variables:
+          EBB_APP:
+            Ref: AWS::StackName
+          EBB_STATE_BUCKET:
+            Ref: StateBucket
+          EBB_PREFIX:
+            Ref: Prefix
+          EBB_PAUSED:
+            Ref: Paused
+          EBB_ALLOW_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: AllowStacks
+          EBB_DENY_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: DenyStacks
+          EBB_ALLOW_DELETE_RETAINED:
+            Fn::Join:
+            - ','
+            - Ref: AllowDeleteRetained
+          EBB_DENY_TYPES:
+            Fn::Join:
+            - ','
+            - Ref: DenyTypes
+          EBB_PROTECT_TAG:
+            Ref: ProtectTag
+          EBB_ALLOWED_REGIONS:
+            Fn::Join:
+            - ','
+            - Ref: AllowedRegions
+          EBB_MAX_RESOURCES:
+            Ref: MaxResources
+          EBB_MAX_STACKS:
+            Ref: MaxStacks
+          EBB_HISTORY_DAYS:
+            Ref: HistoryDays
+          EBB_ALLOWED_TARGET_ROLES:
+            Fn::Join:
+            - ','
+            - Ref: AllowedTargetRoles
+          EBB_TRUSTED_REQUESTERS:
+            Fn::Join:
+            - ','
+            - Ref: TrustedRequesters
+          EBB_COMPATIBLE_WITH:
+            Ref: CompatibleWith
+          EBB_EXTRA_DELETE_POLICY:
+            Fn::If:
+            - HasExtraDeletePolicy
+            - '1'
+            - '0'
+          EBB_DELETE_ROLE:
+            Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-
+          EBB_TEARDOWN_MACHINE:
+            Ref: TeardownStateMachine
+          EBB_SWEEP_MACHINE:
+            Ref: SweepStateMachine
+          EBB_LOCK_KEEPER:
+            Ref: LockKeeperFunction
+          EBB_OPERATES: 'true'
+          EBB_ENDPOINT:
+            Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
+      Code:
+        S3Bucket:
+          Ref: ArtifactBucket
+        S3Key:
+          Fn::Sub: ${ArtifactPrefix}console-${Architecture}.zip
+      MemorySize: 1024
+      FunctionName:
+        Fn::Sub: ${AWS::StackName}-operator
+      Description: Shows the same in the dashboard for operators, and does what its buttons say
+      Role:
+        Fn::GetAtt:
+        - OperatorRole
+        - Arn
+      LoggingConfig:
+        LogFormat: JSON
+        LogGroup:
+          Ref: OperatorLogs
+  OperatorLogs:
+    Type: AWS::Logs::LogGroup
+    Properties:
+      RetentionInDays:
+        Ref: LogRetentionDays
+      LogGroupName:
+        Fn::Sub: /aws/lambda/${AWS::StackName}-operator
+  OperatorRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: lambda.amazonaws.com
+          Action: sts:AssumeRole
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-operator
+      Policies:
+      - PolicyName: operator
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: WriteLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogStream
+            - logs:PutLogEvents
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+          - Sid: ReadStacks
+            Effect: Allow
+            Action: s3:GetObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: WriteIndex
+            Effect: Allow
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/index/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: ListStateBucket
+            Effect: Allow
+            Action:
+            - s3:GetBucketLocation
+            - s3:ListBucket
+            - s3:ListBucketVersions
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: UseBucketKey
+            Effect: Allow
+            Action:
+            - kms:Decrypt
+            - kms:GenerateDataKey
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                  Fn::Sub: s3.*.${AWS::URLSuffix}
+          - Sid: ReadExecutions
+            Effect: Allow
+            Action: states:DescribeExecution
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-teardown:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-keeper:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-sweep:*
+          - Sid: ListExecutions
+            Effect: Allow
+            Action: states:ListExecutions
+            Resource:
+            - Ref: TeardownStateMachine
+            - Ref: SweepStateMachine
+          - Sid: KeepAndReleaseStacks
+            Effect: Allow
+            Action:
+            - s3:PutObject
+            - s3:DeleteObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/kept/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: StartTeardowns
+            Effect: Allow
+            Action: states:StartExecution
+            Resource:
+              Ref: TeardownStateMachine
+          - Sid: StopExecutions
+            Effect: Allow
+            Action: states:StopExecution
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-teardown:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-sweep:*
+          - Sid: RemoveLocks
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource:
+              Fn::GetAtt:
+              - LockKeeperFunction
+              - Arn
+  ViewerDashboard:
+    Type: AWS::CloudWatch::Dashboard
+    Properties:
+      DashboardName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}
+      DashboardBody:
+        Fn::Sub:
+        - '{"widgets": [ {"type": "custom", "x": 0, "y": 0, "width": 16, "height": 20, "properties": {"title": "Stacks", "endpoint": "${Endpoint}", "updateOn": {"refresh":
+          true, "resize": false, "timeRange": false}, "params": {"action": "stacks"${Schedule}}}}, {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties":
+          {"title": "Running", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "running"}}}, {"type":
+          "custom", "x": 16, "y": 10, "width": 8, "height": 10, "properties": {"title": "Ended", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize":
+          false, "timeRange": false}, "params": {"action": "ended"}}} ]}'
+        - Endpoint:
+            Fn::GetAtt:
+            - ConsoleFunction
+            - Arn
+          Schedule:
+            Fn::If:
+            - HasSchedule
+            - Fn::Sub: ', "schedule": {"when": "${ScheduleExpression} ${ScheduleTimezone}", "noticeHours": ${ScheduleNoticeHours}, "input": ${ScheduleInput}}'
+            - ''
+  OperatorDashboard:
+    Type: AWS::CloudWatch::Dashboard
+    Properties:
+      DashboardName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-operate
+      DashboardBody:
+        Fn::Sub:
+        - '{"widgets": [ {"type": "custom", "x": 0, "y": 0, "width": 16, "height": 20, "properties": {"title": "Stacks", "endpoint": "${Endpoint}", "updateOn": {"refresh":
+          true, "resize": false, "timeRange": false}, "params": {"action": "stacks"${Schedule}}}}, {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties":
+          {"title": "Running", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "running"}}}, {"type":
+          "custom", "x": 16, "y": 10, "width": 8, "height": 10, "properties": {"title": "Ended", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize":
+          false, "timeRange": false}, "params": {"action": "ended"}}} ]}'
+        - Endpoint:
+            Fn::GetAtt:
+            - OperatorFunction
+            - Arn
+          Schedule:
+            Fn::If:
+            - HasSchedule
+            - Fn::Sub: ', "schedule": {"when": "${ScheduleExpression} ${ScheduleTimezone}", "noticeHours": ${ScheduleNoticeHours}, "input": ${ScheduleInput}}'
+            - ''
+  ViewerPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      ManagedPolicyName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-viewer
+      Description: Look at stacks and teardowns in the dashboard of Ebb
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: ListDashboards
+          Effect: Allow
+          Action: cloudwatch:ListDashboards
+          Resource: '*'
+        - Sid: Look
+          Effect: Allow
+          Action:
+          - cloudwatch:GetDashboard
+          - lambda:InvokeFunction
+          Resource:
+          - Fn::Sub: arn:${AWS::Partition}:cloudwatch::${AWS::AccountId}:dashboard/${ViewerDashboard}
+          - Fn::GetAtt:
+            - ConsoleFunction
+            - Arn
+  OperatorPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      ManagedPolicyName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-operator
+      Description: Tear down, stop, keep, release and unlock stacks in the dashboard of Ebb
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: ListDashboards
+          Effect: Allow
+          Action: cloudwatch:ListDashboards
+          Resource: '*'
+        - Sid: Operate
+          Effect: Allow
+          Action:
+          - cloudwatch:GetDashboard
+          - lambda:InvokeFunction
+          Resource:
+          - Fn::Sub: arn:${AWS::Partition}:cloudwatch::${AWS::AccountId}:dashboard/${OperatorDashboard}
+          - Fn::GetAtt:
+            - OperatorFunction
+            - Arn
+  PlannerFunction:
+    Type: AWS::Lambda::Function
+    Properties:
+      Runtime: provided.al2023
+      Handler: bootstrap
+      Architectures:
+      - Ref: Architecture
+      Timeout: 60
+      Environment:
+        Variables:
+          EBB_APP:
+            Ref: AWS::StackName
+          EBB_STATE_BUCKET:
+            Ref: StateBucket
+          EBB_PREFIX:
+            Ref: Prefix
+          EBB_PAUSED:
+            Ref: Paused
+          EBB_ALLOW_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: AllowStacks
+          EBB_DENY_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: DenyStacks
+          EBB_ALLOW_DELETE_RETAINED:
+            Fn::Join:
+            - ','
+            - Ref: AllowDeleteRetained
+          EBB_DENY_TYPES:
+            Fn::Join:
+            - ','
+            - Ref: DenyTypes
+          EBB_PROTECT_TAG:
+            Ref: ProtectTag
+          EBB_ALLOWED_REGIONS:
+            Fn::Join:
+            - ','
+            - Ref: AllowedRegions
+          EBB_MAX_RESOURCES:
+            Ref: MaxResources
+          EBB_MAX_STACKS:
+            Ref: MaxStacks
+          EBB_HISTORY_DAYS:
+            Ref: HistoryDays
+          EBB_ALLOWED_TARGET_ROLES:
+            Fn::Join:
+            - ','
+            - Ref: AllowedTargetRoles
+          EBB_TRUSTED_REQUESTERS:
+            Fn::Join:
+            - ','
+            - Ref: TrustedRequesters
+          EBB_COMPATIBLE_WITH:
+            Ref: CompatibleWith
+          EBB_EXTRA_DELETE_POLICY:
+            Fn::If:
+            - HasExtraDeletePolicy
+            - '1'
+            - '0'
+          EBB_DELETE_ROLE:
+            Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-
+      FunctionName:
+        Fn::Sub: ${AWS::StackName}-planner
+      Description: Checks requests, plans the waves of a teardown, chooses the stacks of a sweep
+      Code:
+        S3Bucket:
+          Ref: ArtifactBucket
+        S3Key:
+          Fn::Sub: ${ArtifactPrefix}planner-${Architecture}.zip
+      MemorySize: 1024
+      Role:
+        Fn::GetAtt:
+        - PlannerRole
+        - Arn
+      LoggingConfig:
+        LogFormat: JSON
+        LogGroup:
+          Ref: PlannerLogs
+  PlannerLogs:
+    Type: AWS::Logs::LogGroup
+    Properties:
+      RetentionInDays:
+        Ref: LogRetentionDays
+      LogGroupName:
+        Fn::Sub: /aws/lambda/${AWS::StackName}-planner
+  PlannerRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: lambda.amazonaws.com
+          Action: sts:AssumeRole
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-planner
+      Policies:
+      - PolicyName: manage-runs
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: WriteLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogStream
+            - logs:PutLogEvents
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+          - Sid: ReadExecutions
+            Effect: Allow
+            Action: states:DescribeExecution
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-teardown:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-keeper:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-sweep:*
+          - Sid: ReadAndWriteState
+            Effect: Allow
+            Action:
+            - s3:GetObject
+            - s3:PutObject
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: ListStateBucket
+            Effect: Allow
+            Action:
+            - s3:GetBucketLocation
+            - s3:ListBucket
+            - s3:ListBucketVersions
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: UseBucketKey
+            Effect: Allow
+            Action:
+            - kms:Decrypt
+            - kms:GenerateDataKey
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                  Fn::Sub: s3.*.${AWS::URLSuffix}
+          - Fn::If:
+            - HasTargetRoles
+            - Sid: WorkInTargetAccounts
+              Effect: Allow
+              Action:
+              - sts:AssumeRole
+              - sts:TagSession
+              Resource:
+                Ref: AllowedTargetRoles
+            - Ref: AWS::NoValue
+  WorkerFunction:
+    Type: AWS::Lambda::Function
+    Properties:
+      Runtime: provided.al2023
+      Handler: bootstrap
+      Architectures:
+      - Ref: Architecture
+      Timeout: 60
+      Environment:
+        Variables:
+          EBB_APP:
+            Ref: AWS::StackName
+          EBB_STATE_BUCKET:
+            Ref: StateBucket
+          EBB_PREFIX:
+            Ref: Prefix
+          EBB_PAUSED:
+            Ref: Paused
+          EBB_ALLOW_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: AllowStacks
+          EBB_DENY_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: DenyStacks
+          EBB_ALLOW_DELETE_RETAINED:
+            Fn::Join:
+            - ','
+            - Ref: AllowDeleteRetained
+          EBB_DENY_TYPES:
+            Fn::Join:
+            - ','
+            - Ref: DenyTypes
+          EBB_PROTECT_TAG:
+            Ref: ProtectTag
+          EBB_ALLOWED_REGIONS:
+            Fn::Join:
+            - ','
+            - Ref: AllowedRegions
+          EBB_MAX_RESOURCES:
+            Ref: MaxResources
+          EBB_MAX_STACKS:
+            Ref: MaxStacks
+          EBB_HISTORY_DAYS:
+            Ref: HistoryDays
+          EBB_ALLOWED_TARGET_ROLES:
+            Fn::Join:
+            - ','
+            - Ref: AllowedTargetRoles
+          EBB_TRUSTED_REQUESTERS:
+            Fn::Join:
+            - ','
+            - Ref: TrustedRequesters
+          EBB_COMPATIBLE_WITH:
+            Ref: CompatibleWith
+          EBB_EXTRA_DELETE_POLICY:
+            Fn::If:
+            - HasExtraDeletePolicy
+            - '1'
+            - '0'
+          EBB_DELETE_ROLE:
+            Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-
+      FunctionName:
+        Fn::Sub: ${AWS::StackName}-worker
+      Description: Starts or continues the delete of one resource
+      Code:
+        S3Bucket:
+          Ref: ArtifactBucket
+        S3Key:
+          Fn::Sub: ${ArtifactPrefix}worker-${Architecture}.zip
+      MemorySize: 256
+      ReservedConcurrentExecutions:
+        Fn::If:
+        - HasWorkerConcurrency
+        - Ref: WorkerReservedConcurrency
+        - Ref: AWS::NoValue
+      Role:
+        Fn::GetAtt:
+        - WorkerRole
+        - Arn
+      LoggingConfig:
+        LogFormat: JSON
+        LogGroup:
+          Ref: WorkerLogs
+  WorkerLogs:
+    Type: AWS::Logs::LogGroup
+    Properties:
+      RetentionInDays:
+        Ref: LogRetentionDays
+      LogGroupName:
+        Fn::Sub: /aws/lambda/${AWS::StackName}-worker
+  WorkerRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: lambda.amazonaws.com
+          Action: sts:AssumeRole
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-worker
+      ManagedPolicyArns:
+      - Fn::If:
+        - HasExtraDeletePolicy
+        - Ref: ExtraDeletePolicyArn
+        - Ref: AWS::NoValue
+      Policies:
+      - PolicyName: worker
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: WriteLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogStream
+            - logs:PutLogEvents
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+          - Sid: ReadStateAndLock
+            Effect: Allow
+            Action: s3:GetObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: WriteResults
+            Effect: Allow
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/results/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: ExchangeResponsesWithHandlers
+            Effect: Allow
+            Action:
+            - s3:PutObject
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/custom-resource-responses/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: ListStateBucket
+            Effect: Allow
+            Action:
+            - s3:GetBucketLocation
+            - s3:ListBucket
+            - s3:ListBucketVersions
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: UseBucketKey
+            Effect: Allow
+            Action:
+            - kms:Decrypt
+            - kms:GenerateDataKey
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                  Fn::Sub: s3.*.${AWS::URLSuffix}
+          - Fn::If:
+            - HasTargetRoles
+            - Sid: WorkInTargetAccounts
+              Effect: Allow
+              Action:
+              - sts:AssumeRole
+              - sts:TagSession
+              Resource:
+                Ref: AllowedTargetRoles
+            - Ref: AWS::NoValue
+          - Sid: ChangeEdgeFunctions
+            Effect: Allow
+            Action:
+            - lambda:DisableReplication*
+            - lambda:EnableReplication*
+            - lambda:GetFunction
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:lambda:us-east-1:${AWS::AccountId}:function:*
+          - Sid: PassDeleteRoles
+            Effect: Allow
+            Action: iam:PassRole
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-*
+            Condition:
+              StringEqualsIfExists:
+                iam:PassedToService: cloudformation.amazonaws.com
+          - Sid: PassMessageRoles
+            Effect: Allow
+            Action: iam:PassRole
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/*
+            Condition:
+              StringEquals:
+                iam:PassedToService: cognito-idp.amazonaws.com
+      - PolicyName: keep-app-and-state
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: KeepStateBucket
+            Effect: Deny
+            Action:
+            - s3:DeleteBucket
+            - s3:DeleteBucketPolicy
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: KeepState
+            Effect: Deny
+            Action:
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            Resource:
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*/state.json
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*/lock.json
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: KeepSecretValues
+            Effect: Deny
+            Action:
+            - secretsmanager:BatchGetSecretValue
+            - secretsmanager:GetSecretValue
+            - secretsmanager:PutSecretValue
+            - secretsmanager:UpdateSecret
+            Resource: '*'
+          - Sid: KeepApp
+            Effect: Deny
+            Action:
+            - events:DeleteEventBus
+            - events:DeleteRule
+            - events:RemoveTargets
+            - iam:DeleteRole
+            - iam:DeleteRolePolicy
+            - iam:DetachRolePolicy
+            - lambda:DeleteFunction
+            - lambda:InvokeFunction
+            - lambda:UpdateFunctionConfiguration
+            - logs:DeleteLogGroup
+            - scheduler:DeleteSchedule
+            - sqs:DeleteQueue
+            - states:DeleteStateMachine
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}/*
+            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-planner
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-worker
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-finalizer
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
+            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/vendedlogs/states/${AWS::StackName}*
+            - Fn::Sub: arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/default/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+  LockKeeperFunction:
+    Type: AWS::Lambda::Function
+    Properties:
+      Runtime: provided.al2023
+      Handler: bootstrap
+      Architectures:
+      - Ref: Architecture
+      Timeout: 60
+      Environment:
+        Variables:
+          EBB_APP:
+            Ref: AWS::StackName
+          EBB_STATE_BUCKET:
+            Ref: StateBucket
+          EBB_PREFIX:
+            Ref: Prefix
+          EBB_PAUSED:
+            Ref: Paused
+          EBB_ALLOW_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: AllowStacks
+          EBB_DENY_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: DenyStacks
+          EBB_ALLOW_DELETE_RETAINED:
+            Fn::Join:
+            - ','
+            - Ref: AllowDeleteRetained
+          EBB_DENY_TYPES:
+            Fn::Join:
+            - ','
+            - Ref: DenyTypes
+          EBB_PROTECT_TAG:
+            Ref: ProtectTag
+          EBB_ALLOWED_REGIONS:
+            Fn::Join:
+            - ','
+            - Ref: AllowedRegions
+          EBB_MAX_RESOURCES:
+            Ref: MaxResources
+          EBB_MAX_STACKS:
+            Ref: MaxStacks
+          EBB_HISTORY_DAYS:
+            Ref: HistoryDays
+          EBB_ALLOWED_TARGET_ROLES:
+            Fn::Join:
+            - ','
+            - Ref: AllowedTargetRoles
+          EBB_TRUSTED_REQUESTERS:
+            Fn::Join:
+            - ','
+            - Ref: TrustedRequesters
+          EBB_COMPATIBLE_WITH:
+            Ref: CompatibleWith
+          EBB_EXTRA_DELETE_POLICY:
+            Fn::If:
+            - HasExtraDeletePolicy
+            - '1'
+            - '0'
+          EBB_DELETE_ROLE:
+            Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-
+      FunctionName:
+        Fn::Sub: ${AWS::StackName}-lock-keeper
+      Description: Takes, renews and force-unlocks the lock of a stack
+      Code:
+        S3Bucket:
+          Ref: ArtifactBucket
+        S3Key:
+          Fn::Sub: ${ArtifactPrefix}lock-keeper-${Architecture}.zip
+      MemorySize: 256
+      Role:
+        Fn::GetAtt:
+        - LockKeeperRole
+        - Arn
+      LoggingConfig:
+        LogFormat: JSON
+        LogGroup:
+          Ref: LockKeeperLogs
+  LockKeeperLogs:
+    Type: AWS::Logs::LogGroup
+    Properties:
+      RetentionInDays:
+        Ref: LogRetentionDays
+      LogGroupName:
+        Fn::Sub: /aws/lambda/${AWS::StackName}-lock-keeper
+  LockKeeperRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: lambda.amazonaws.com
+          Action: sts:AssumeRole
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-lock-keeper
+      Policies:
+      - PolicyName: manage-runs
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: WriteLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogStream
+            - logs:PutLogEvents
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+          - Sid: ReadExecutions
+            Effect: Allow
+            Action: states:DescribeExecution
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-teardown:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-keeper:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-sweep:*
+          - Sid: ReadAndWriteState
+            Effect: Allow
+            Action:
+            - s3:GetObject
+            - s3:PutObject
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: ListStateBucket
+            Effect: Allow
+            Action:
+            - s3:GetBucketLocation
+            - s3:ListBucket
+            - s3:ListBucketVersions
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: UseBucketKey
+            Effect: Allow
+            Action:
+            - kms:Decrypt
+            - kms:GenerateDataKey
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                  Fn::Sub: s3.*.${AWS::URLSuffix}
+          - Fn::If:
+            - HasTargetRoles
+            - Sid: WorkInTargetAccounts
+              Effect: Allow
+              Action:
+              - sts:AssumeRole
+              - sts:TagSession
+              Resource:
+                Ref: AllowedTargetRoles
+            - Ref: AWS::NoValue
+  FinalizerFunction:
+    Type: AWS::Lambda::Function
+    Properties:
+      Runtime: provided.al2023
+      Handler: bootstrap
+      Architectures:
+      - Ref: Architecture
+      Timeout: 60
+      Environment:
+        Variables:
+          EBB_APP:
+            Ref: AWS::StackName
+          EBB_STATE_BUCKET:
+            Ref: StateBucket
+          EBB_PREFIX:
+            Ref: Prefix
+          EBB_PAUSED:
+            Ref: Paused
+          EBB_ALLOW_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: AllowStacks
+          EBB_DENY_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: DenyStacks
+          EBB_ALLOW_DELETE_RETAINED:
+            Fn::Join:
+            - ','
+            - Ref: AllowDeleteRetained
+          EBB_DENY_TYPES:
+            Fn::Join:
+            - ','
+            - Ref: DenyTypes
+          EBB_PROTECT_TAG:
+            Ref: ProtectTag
+          EBB_ALLOWED_REGIONS:
+            Fn::Join:
+            - ','
+            - Ref: AllowedRegions
+          EBB_MAX_RESOURCES:
+            Ref: MaxResources
+          EBB_MAX_STACKS:
+            Ref: MaxStacks
+          EBB_HISTORY_DAYS:
+            Ref: HistoryDays
+          EBB_ALLOWED_TARGET_ROLES:
+            Fn::Join:
+            - ','
+            - Ref: AllowedTargetRoles
+          EBB_TRUSTED_REQUESTERS:
+            Fn::Join:
+            - ','
+            - Ref: TrustedRequesters
+          EBB_COMPATIBLE_WITH:
+            Ref: CompatibleWith
+          EBB_EXTRA_DELETE_POLICY:
+            Fn::If:
+            - HasExtraDeletePolicy
+            - '1'
+            - '0'
+          EBB_DELETE_ROLE:
+            Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-
+      FunctionName:
+        Fn::Sub: ${AWS::StackName}-finalizer
+      Description: Ends a run - updates the state, writes the report, releases the lock
+      Code:
+        S3Bucket:
+          Ref: ArtifactBucket
+        S3Key:
+          Fn::Sub: ${ArtifactPrefix}finalizer-${Architecture}.zip
+      MemorySize: 1024
+      Role:
+        Fn::GetAtt:
+        - FinalizerRole
+        - Arn
+      LoggingConfig:
+        LogFormat: JSON
+        LogGroup:
+          Ref: FinalizerLogs
+  FinalizerLogs:
+    Type: AWS::Logs::LogGroup
+    Properties:
+      RetentionInDays:
+        Ref: LogRetentionDays
+      LogGroupName:
+        Fn::Sub: /aws/lambda/${AWS::StackName}-finalizer
+  FinalizerRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: lambda.amazonaws.com
+          Action: sts:AssumeRole
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-finalizer
+      Policies:
+      - PolicyName: manage-runs
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: WriteLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogStream
+            - logs:PutLogEvents
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+          - Sid: ReadExecutions
+            Effect: Allow
+            Action: states:DescribeExecution
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-teardown:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-keeper:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-sweep:*
+          - Sid: ReadAndWriteState
+            Effect: Allow
+            Action:
+            - s3:GetObject
+            - s3:PutObject
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: ListStateBucket
+            Effect: Allow
+            Action:
+            - s3:GetBucketLocation
+            - s3:ListBucket
+            - s3:ListBucketVersions
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: UseBucketKey
+            Effect: Allow
+            Action:
+            - kms:Decrypt
+            - kms:GenerateDataKey
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                  Fn::Sub: s3.*.${AWS::URLSuffix}
+          - Fn::If:
+            - HasTargetRoles
+            - Sid: WorkInTargetAccounts
+              Effect: Allow
+              Action:
+              - sts:AssumeRole
+              - sts:TagSession
+              Resource:
+                Ref: AllowedTargetRoles
+            - Ref: AWS::NoValue
+  TeardownStateMachine:
+    Type: AWS::StepFunctions::StateMachine
+    Properties:
+      StateMachineType: STANDARD
+      LoggingConfiguration:
+        Level: ERROR
+        IncludeExecutionData: false
+        Destinations:
+        - CloudWatchLogsLogGroup:
+            LogGroupArn:
+              Fn::GetAtt:
+              - MachineLogs
+              - Arn
+      StateMachineName:
+        Fn::Sub: ${AWS::StackName}-teardown
+      DefinitionS3Location:
+        Bucket:
+          Ref: ArtifactBucket
+        Key:
+          Fn::Sub: ${ArtifactPrefix}teardown.asl.json
+      DefinitionSubstitutions:
+        Partition:
+          Ref: AWS::Partition
+        PlannerArn:
+          Fn::GetAtt:
+          - PlannerFunction
+          - Arn
+        LockKeeperArn:
+          Fn::GetAtt:
+          - LockKeeperFunction
+          - Arn
+        FinalizerArn:
+          Fn::GetAtt:
+          - FinalizerFunction
+          - Arn
+        SegmentMachineArn:
+          Ref: SegmentStateMachine
+        KeeperMachineArn:
+          Ref: KeeperStateMachine
+      RoleArn:
+        Fn::GetAtt:
+        - TeardownMachineRole
+        - Arn
+  TeardownMachineRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: states.amazonaws.com
+          Action: sts:AssumeRole
+          Condition:
+            StringEquals:
+              aws:SourceAccount:
+                Ref: AWS::AccountId
+            ArnLike:
+              aws:SourceArn:
+                Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-teardown-machine
+      Policies:
+      - PolicyName: teardown-machine
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: DeliverLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogDelivery
+            - logs:DeleteLogDelivery
+            - logs:DescribeLogGroups
+            - logs:DescribeResourcePolicies
+            - logs:GetLogDelivery
+            - logs:ListLogDeliveries
+            - logs:PutResourcePolicy
+            - logs:UpdateLogDelivery
+            Resource: '*'
+          - Sid: NoticeEndOfExecutions
+            Effect: Allow
+            Action:
+            - events:DescribeRule
+            - events:PutRule
+            - events:PutTargets
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/StepFunctionsGetEventsForStepFunctionsExecutionRule
+          - Sid: CallFunctions
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource:
+            - Fn::GetAtt:
+              - PlannerFunction
+              - Arn
+            - Fn::GetAtt:
+              - LockKeeperFunction
+              - Arn
+            - Fn::GetAtt:
+              - FinalizerFunction
+              - Arn
+          - Sid: StartSegmentAndKeeper
+            Effect: Allow
+            Action: states:StartExecution
+            Resource:
+            - Ref: SegmentStateMachine
+            - Ref: KeeperStateMachine
+          - Sid: FollowSegment
+            Effect: Allow
+            Action:
+            - states:DescribeExecution
+            - states:StopExecution
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-segment:*
+  SegmentStateMachine:
+    Type: AWS::StepFunctions::StateMachine
+    Properties:
+      StateMachineType: STANDARD
+      LoggingConfiguration:
+        Level: ERROR
+        IncludeExecutionData: false
+        Destinations:
+        - CloudWatchLogsLogGroup:
+            LogGroupArn:
+              Fn::GetAtt:
+              - MachineLogs
+              - Arn
+      StateMachineName:
+        Fn::Sub: ${AWS::StackName}-segment
+      DefinitionS3Location:
+        Bucket:
+          Ref: ArtifactBucket
+        Key:
+          Fn::Sub: ${ArtifactPrefix}segment.asl.json
+      DefinitionSubstitutions:
+        PlannerArn:
+          Fn::GetAtt:
+          - PlannerFunction
+          - Arn
+        WorkerArn:
+          Fn::GetAtt:
+          - WorkerFunction
+          - Arn
+        MaxConcurrency:
+          Ref: MaxConcurrency
+      RoleArn:
+        Fn::GetAtt:
+        - SegmentMachineRole
+        - Arn
+  SegmentMachineRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: states.amazonaws.com
+          Action: sts:AssumeRole
+          Condition:
+            StringEquals:
+              aws:SourceAccount:
+                Ref: AWS::AccountId
+            ArnLike:
+              aws:SourceArn:
+                Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-segment-machine
+      Policies:
+      - PolicyName: segment-machine
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: DeliverLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogDelivery
+            - logs:DeleteLogDelivery
+            - logs:DescribeLogGroups
+            - logs:DescribeResourcePolicies
+            - logs:GetLogDelivery
+            - logs:ListLogDeliveries
+            - logs:PutResourcePolicy
+            - logs:UpdateLogDelivery
+            Resource: '*'
+          - Sid: CallFunctions
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource:
+            - Fn::GetAtt:
+              - PlannerFunction
+              - Arn
+            - Fn::GetAtt:
+              - WorkerFunction
+              - Arn
+  KeeperStateMachine:
+    Type: AWS::StepFunctions::StateMachine
+    Properties:
+      StateMachineType: STANDARD
+      LoggingConfiguration:
+        Level: ERROR
+        IncludeExecutionData: false
+        Destinations:
+        - CloudWatchLogsLogGroup:
+            LogGroupArn:
+              Fn::GetAtt:
+              - MachineLogs
+              - Arn
+      StateMachineName:
+        Fn::Sub: ${AWS::StackName}-keeper
+      DefinitionS3Location:
+        Bucket:
+          Ref: ArtifactBucket
+        Key:
+          Fn::Sub: ${ArtifactPrefix}keeper.asl.json
+      DefinitionSubstitutions:
+        LockKeeperArn:
+          Fn::GetAtt:
+          - LockKeeperFunction
+          - Arn
+        FinalizerArn:
+          Fn::GetAtt:
+          - FinalizerFunction
+          - Arn
+        WorkerArn:
+          Fn::GetAtt:
+          - WorkerFunction
+          - Arn
+      RoleArn:
+        Fn::GetAtt:
+        - KeeperMachineRole
+        - Arn
+  KeeperMachineRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: states.amazonaws.com
+          Action: sts:AssumeRole
+          Condition:
+            StringEquals:
+              aws:SourceAccount:
+                Ref: AWS::AccountId
+            ArnLike:
+              aws:SourceArn:
+                Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-keeper-machine
+      Policies:
+      - PolicyName: keeper-machine
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: DeliverLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogDelivery
+            - logs:DeleteLogDelivery
+            - logs:DescribeLogGroups
+            - logs:DescribeResourcePolicies
+            - logs:GetLogDelivery
+            - logs:ListLogDeliveries
+            - logs:PutResourcePolicy
+            - logs:UpdateLogDelivery
+            Resource: '*'
+          - Sid: CallFunctions
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource:
+            - Fn::GetAtt:
+              - LockKeeperFunction
+              - Arn
+            - Fn::GetAtt:
+              - FinalizerFunction
+              - Arn
+            - Fn::GetAtt:
+              - WorkerFunction
+              - Arn
+  SweepStateMachine:
+    Type: AWS::StepFunctions::StateMachine
+    Properties:
+      StateMachineType: STANDARD
+      LoggingConfiguration:
+        Level: ERROR
+        IncludeExecutionData: false
+        Destinations:
+        - CloudWatchLogsLogGroup:
+            LogGroupArn:
+              Fn::GetAtt:
+              - MachineLogs
+              - Arn
+      StateMachineName:
+        Fn::Sub: ${AWS::StackName}-sweep
+      DefinitionS3Location:
+        Bucket:
+          Ref: ArtifactBucket
+        Key:
+          Fn::Sub: ${ArtifactPrefix}sweep.asl.json
+      DefinitionSubstitutions:
+        Partition:
+          Ref: AWS::Partition
+        PlannerArn:
+          Fn::GetAtt:
+          - PlannerFunction
+          - Arn
+        TeardownMachineArn:
+          Ref: TeardownStateMachine
+        NotifyMachineArn:
+          Ref: NotifyStateMachine
+        ResultTopicArn:
+          Ref: ResultTopicArn
+        SweepConcurrency:
+          Ref: SweepConcurrency
+      RoleArn:
+        Fn::GetAtt:
+        - SweepMachineRole
+        - Arn
+  SweepMachineRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: states.amazonaws.com
+          Action: sts:AssumeRole
+          Condition:
+            StringEquals:
+              aws:SourceAccount:
+                Ref: AWS::AccountId
+            ArnLike:
+              aws:SourceArn:
+                Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-sweep-machine
+      Policies:
+      - PolicyName: sweep-machine
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: DeliverLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogDelivery
+            - logs:DeleteLogDelivery
+            - logs:DescribeLogGroups
+            - logs:DescribeResourcePolicies
+            - logs:GetLogDelivery
+            - logs:ListLogDeliveries
+            - logs:PutResourcePolicy
+            - logs:UpdateLogDelivery
+            Resource: '*'
+          - Sid: NoticeEndOfExecutions
+            Effect: Allow
+            Action:
+            - events:DescribeRule
+            - events:PutRule
+            - events:PutTargets
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/StepFunctionsGetEventsForStepFunctionsExecutionRule
+          - Sid: CallFunction
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource:
+              Fn::GetAtt:
+              - PlannerFunction
+              - Arn
+          - Sid: StartTeardownsAndNotifications
+            Effect: Allow
+            Action: states:StartExecution
+            Resource:
+            - Ref: TeardownStateMachine
+            - Ref: NotifyStateMachine
+          - Sid: FollowThem
+            Effect: Allow
+            Action:
+            - states:DescribeExecution
+            - states:StopExecution
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-teardown:*
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-notify:*
+  NotifyStateMachine:
+    Type: AWS::StepFunctions::StateMachine
+    Properties:
+      StateMachineType: STANDARD
+      LoggingConfiguration:
+        Level: ERROR
+        IncludeExecutionData: false
+        Destinations:
+        - CloudWatchLogsLogGroup:
+            LogGroupArn:
+              Fn::GetAtt:
+              - MachineLogs
+              - Arn
+      StateMachineName:
+        Fn::Sub: ${AWS::StackName}-notify
+      DefinitionS3Location:
+        Bucket:
+          Ref: ArtifactBucket
+        Key:
+          Fn::Sub: ${ArtifactPrefix}notify.asl.json
+      DefinitionSubstitutions:
+        Partition:
+          Ref: AWS::Partition
+        FinalizerArn:
+          Fn::GetAtt:
+          - FinalizerFunction
+          - Arn
+      RoleArn:
+        Fn::GetAtt:
+        - NotifyMachineRole
+        - Arn
+  NotifyMachineRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: states.amazonaws.com
+          Action: sts:AssumeRole
+          Condition:
+            StringEquals:
+              aws:SourceAccount:
+                Ref: AWS::AccountId
+            ArnLike:
+              aws:SourceArn:
+                Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-notify-machine
+      Policies:
+      - PolicyName: notify-machine
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: DeliverLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogDelivery
+            - logs:DeleteLogDelivery
+            - logs:DescribeLogGroups
+            - logs:DescribeResourcePolicies
+            - logs:GetLogDelivery
+            - logs:ListLogDeliveries
+            - logs:PutResourcePolicy
+            - logs:UpdateLogDelivery
+            Resource: '*'
+          - Sid: CallFunction
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource:
+              Fn::GetAtt:
+              - FinalizerFunction
+              - Arn
+          - Sid: SendEvents
+            Effect: Allow
+            Action: events:PutEvents
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/default
+          - Fn::If:
+            - HasResultTopic
+            - Sid: PublishResults
+              Effect: Allow
+              Action: sns:Publish
+              Resource:
+                Ref: ResultTopicArn
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasResultTopic
+            - Sid: UseTopicKey
+              Effect: Allow
+              Action:
+              - kms:Decrypt
+              - kms:GenerateDataKey
+              Resource: '*'
+              Condition:
+                StringLike:
+                  kms:ViaService:
+                    Fn::Sub: sns.*.${AWS::URLSuffix}
+            - Ref: AWS::NoValue
+  MachineLogs:
+    Type: AWS::Logs::LogGroup
+    Properties:
+      RetentionInDays:
+        Ref: LogRetentionDays
+      LogGroupName:
+        Fn::Sub: /aws/vendedlogs/states/${AWS::StackName}
+  EndedBadlyRule:
+    Type: AWS::Events::Rule
+    Properties:
+      Name:
+        Fn::Sub: ${AWS::StackName}-ended-badly
+      Description: Starts a keeper for a teardown that was stopped, failed or timed out
+      EventPattern:
+        source:
+        - aws.states
+        detail-type:
+        - Step Functions Execution Status Change
+        detail:
+          stateMachineArn:
+          - Ref: TeardownStateMachine
+          status:
+          - ABORTED
+          - FAILED
+          - TIMED_OUT
+      Targets:
+      - DeadLetterConfig:
+          Arn:
+            Fn::GetAtt:
+            - UndeliveredQueue
+            - Arn
+        RetryPolicy:
+          MaximumEventAgeInSeconds: 3600
+          MaximumRetryAttempts: 30
+        Id: keeper
+        Arn:
+          Ref: KeeperStateMachine
+        RoleArn:
+          Fn::GetAtt:
+          - TriggerRole
+          - Arn
+        InputTransformer:
+          InputPathsMap:
+            execution: $.detail.executionArn
+          InputTemplate: '{"execution": "<execution>", "run": null, "workers": []}'
+  EndedRule:
+    Type: AWS::Events::Rule
+    Properties:
+      Name:
+        Fn::Sub: ${AWS::StackName}-ended
+      Description: Sends the result of each teardown and sweep
+      EventPattern:
+        source:
+        - aws.states
+        detail-type:
+        - Step Functions Execution Status Change
+        detail:
+          stateMachineArn:
+          - Ref: TeardownStateMachine
+          - Ref: SweepStateMachine
+          status:
+          - SUCCEEDED
+          - FAILED
+          - TIMED_OUT
+          - ABORTED
+          name:
+          - anything-but:
+              prefix: console-plan-
+      Targets:
+      - DeadLetterConfig:
+          Arn:
+            Fn::GetAtt:
+            - UndeliveredQueue
+            - Arn
+        RetryPolicy:
+          MaximumEventAgeInSeconds: 3600
+          MaximumRetryAttempts: 30
+        Id: notify
+        Arn:
+          Ref: NotifyStateMachine
+        RoleArn:
+          Fn::GetAtt:
+          - TriggerRole
+          - Arn
+        InputTransformer:
+          InputPathsMap:
+            execution: $.detail.executionArn
+          InputTemplate:
+            Fn::Sub: '{"execution": "<execution>", "topic": "${ResultTopicArn}"}'
+  NightlySchedule:
+    Type: AWS::Scheduler::Schedule
+    Condition: HasSchedule
+    Properties:
+      Name:
+        Fn::Sub: ${AWS::StackName}-nightly
+      Description: Starts a teardown or a sweep with a fixed request
+      ScheduleExpression:
+        Ref: ScheduleExpression
+      ScheduleExpressionTimezone:
+        Ref: ScheduleTimezone
+      State:
+        Ref: ScheduleState
+      FlexibleTimeWindow:
+        Mode:
+          Fn::If:
+          - HasScheduleWindow
+          - FLEXIBLE
+          - 'OFF'
+        MaximumWindowInMinutes:
+          Fn::If:
+          - HasScheduleWindow
+          - Ref: ScheduleWindowMinutes
+          - Ref: AWS::NoValue
+      Target:
+        DeadLetterConfig:
+          Arn:
+            Fn::GetAtt:
+            - UndeliveredQueue
+            - Arn
+        RetryPolicy:
+          MaximumEventAgeInSeconds: 3600
+          MaximumRetryAttempts: 30
+        Arn:
+          Fn::If:
+          - ScheduleSweeps
+          - Ref: SweepStateMachine
+          - Ref: TeardownStateMachine
+        RoleArn:
+          Fn::GetAtt:
+          - TriggerRole
+          - Arn
+        Input:
+          Fn::If:
+          - GivesNotice
+          - Fn::Sub: '{"noticeHours": ${ScheduleNoticeHours}, "request": ${ScheduleInput}}'
+          - Ref: ScheduleInput
+  RequestBus:
+    Type: AWS::Events::EventBus
+    Condition: TakesRequestsByEvent
+    Properties:
+      Name:
+        Ref: AWS::StackName
+      Policy:
+        Version: '2012-10-17'
+        Statement:
+        - Fn::If:
+          - HasEventOrganization
+          - Sid: AcceptOrganization
+            Effect: Allow
+            Principal: '*'
+            Action: events:PutEvents
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+            Condition:
+              StringEquals:
+                aws:PrincipalOrgID:
+                  Ref: EventOrganizationId
+                events:detail-type: Ebb Teardown Requested
+          - Ref: AWS::NoValue
+        - Fn::If:
+          - HasEventAccounts
+          - Sid: AcceptAccounts
+            Effect: Allow
+            Principal:
+              AWS:
+                Fn::Split:
+                - ','
+                - Ref: EventAccounts
+            Action: events:PutEvents
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+            Condition:
+              StringEquals:
+                events:detail-type: Ebb Teardown Requested
+          - Ref: AWS::NoValue
+  RequestedRule:
+    Type: AWS::Events::Rule
+    Condition: TakesRequestsByEvent
+    Properties:
+      Name:
+        Fn::Sub: ${AWS::StackName}-requested
+      Description: Starts a teardown for an event that asks for one
+      EventBusName:
+        Ref: RequestBus
+      EventPattern:
+        detail-type:
+        - Ebb Teardown Requested
+        account:
+          Fn::If:
+          - HasEventOrganization
+          - Ref: AWS::NoValue
+          - Fn::Split:
+            - ','
+            - Ref: EventAccounts
+      Targets:
+      - DeadLetterConfig:
+          Arn:
+            Fn::GetAtt:
+            - UndeliveredQueue
+            - Arn
+        RetryPolicy:
+          MaximumEventAgeInSeconds: 3600
+          MaximumRetryAttempts: 30
+        Id: teardown
+        Arn:
+          Ref: TeardownStateMachine
+        RoleArn:
+          Fn::GetAtt:
+          - TriggerRole
+          - Arn
+        InputTransformer:
+          InputPathsMap:
+            account: $.account
+            detail: $.detail
+          InputTemplate: '{"requestedBy": "<account>", "request": <detail>}'
+  TriggerRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-trigger
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service:
+            - events.amazonaws.com
+            - scheduler.amazonaws.com
+          Action: sts:AssumeRole
+          Condition:
+            StringEquals:
+              aws:SourceAccount:
+                Ref: AWS::AccountId
+      Policies:
+      - PolicyName: trigger
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: StartExecutions
+            Effect: Allow
+            Action: states:StartExecution
+            Resource:
+            - Ref: KeeperStateMachine
+            - Ref: TeardownStateMachine
+            - Ref: NotifyStateMachine
+            - Fn::If:
+              - HasSchedule
+              - Ref: SweepStateMachine
+              - Ref: AWS::NoValue
+          - Sid: KeepUndelivered
+            Effect: Allow
+            Action: sqs:SendMessage
+            Resource:
+              Fn::GetAtt:
+              - UndeliveredQueue
+              - Arn
+  UndeliveredQueue:
+    Type: AWS::SQS::Queue
+    Properties:
+      QueueName:
+        Fn::Sub: ${AWS::StackName}-undelivered
+      MessageRetentionPeriod: 1209600
+      SqsManagedSseEnabled: true
+  UndeliveredQueuePolicy:
+    Type: AWS::SQS::QueuePolicy
+    Properties:
+      Queues:
+      - Ref: UndeliveredQueue
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: AcceptFromRules
+          Effect: Allow
+          Principal:
+            Service: events.amazonaws.com
+          Action: sqs:SendMessage
+          Resource:
+            Fn::GetAtt:
+            - UndeliveredQueue
+            - Arn
+          Condition:
+            ArnEquals:
+              aws:SourceArn:
+              - Fn::GetAtt:
+                - EndedBadlyRule
+                - Arn
+              - Fn::GetAtt:
+                - EndedRule
+                - Arn
+              - Fn::If:
+                - TakesRequestsByEvent
+                - Fn::GetAtt:
+                  - RequestedRule
+                  - Arn
+                - Ref: AWS::NoValue
+  TeardownFailedAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Properties:
+      Namespace: AWS/States
+      MetricName: ExecutionsFailed
+      Statistic: Sum
+      Period: 300
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+      AlarmActions:
+      - Fn::If:
+        - HasAlarmTopic
+        - Ref: AlarmTopicArn
+        - Ref: AWS::NoValue
+      AlarmName:
+        Fn::Sub: ${AWS::StackName}-teardown-failed
+      AlarmDescription: A teardown failed or was refused. The Cause of the execution says what is left and what to do next
+      Dimensions:
+      - Name: StateMachineArn
+        Value:
+          Ref: TeardownStateMachine
+  TeardownTimedOutAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Properties:
+      Namespace: AWS/States
+      MetricName: ExecutionsTimedOut
+      Statistic: Sum
+      Period: 300
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+      AlarmActions:
+      - Fn::If:
+        - HasAlarmTopic
+        - Ref: AlarmTopicArn
+        - Ref: AWS::NoValue
+      AlarmName:
+        Fn::Sub: ${AWS::StackName}-teardown-timed-out
+      AlarmDescription: A teardown did not end within two days. Its keeper ends it; the report says what is left
+      Dimensions:
+      - Name: StateMachineArn
+        Value:
+          Ref: TeardownStateMachine
+  SweepFailedAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Properties:
+      Namespace: AWS/States
+      MetricName: ExecutionsFailed
+      Statistic: Sum
+      Period: 300
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+      AlarmActions:
+      - Fn::If:
+        - HasAlarmTopic
+        - Ref: AlarmTopicArn
+        - Ref: AWS::NoValue
+      AlarmName:
+        Fn::Sub: ${AWS::StackName}-sweep-failed
+      AlarmDescription: A sweep was refused or left stacks behind. The Cause of the execution names them and says why
+      Dimensions:
+      - Name: StateMachineArn
+        Value:
+          Ref: SweepStateMachine
+  KeeperFailedAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Properties:
+      Namespace: AWS/States
+      MetricName: ExecutionsFailed
+      Statistic: Sum
+      Period: 300
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+      AlarmActions:
+      - Fn::If:
+        - HasAlarmTopic
+        - Ref: AlarmTopicArn
+        - Ref: AWS::NoValue
+      AlarmName:
+        Fn::Sub: ${AWS::StackName}-keeper-failed
+      AlarmDescription: A keeper failed. The lock of its teardown may still exist, and the state may list deleted resources. Start the teardown again when the lock
+        has expired (after 30 minutes at most)
+      Dimensions:
+      - Name: StateMachineArn
+        Value:
+          Ref: KeeperStateMachine
+  KeeperTimedOutAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Properties:
+      Namespace: AWS/States
+      MetricName: ExecutionsTimedOut
+      Statistic: Sum
+      Period: 300
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+      AlarmActions:
+      - Fn::If:
+        - HasAlarmTopic
+        - Ref: AlarmTopicArn
+        - Ref: AWS::NoValue
+      AlarmName:
+        Fn::Sub: ${AWS::StackName}-keeper-timed-out
+      AlarmDescription: A keeper failed. The lock of its teardown may still exist, and the state may list deleted resources. Start the teardown again when the lock
+        has expired (after 30 minutes at most)
+      Dimensions:
+      - Name: StateMachineArn
+        Value:
+          Ref: KeeperStateMachine
+  NotifyFailedAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Properties:
+      Namespace: AWS/States
+      MetricName: ExecutionsFailed
+      Statistic: Sum
+      Period: 300
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+      AlarmActions:
+      - Fn::If:
+        - HasAlarmTopic
+        - Ref: AlarmTopicArn
+        - Ref: AWS::NoValue
+      AlarmName:
+        Fn::Sub: ${AWS::StackName}-notify-failed
+      AlarmDescription: The result of a teardown or a sweep could not be sent. The Cause of the execution names the call that failed
+      Dimensions:
+      - Name: StateMachineArn
+        Value:
+          Ref: NotifyStateMachine
+  UndeliveredAlarm:
+    Type: AWS::CloudWatch::Alarm
+    Properties:
+      Statistic: Maximum
+      Period: 300
+      EvaluationPeriods: 1
+      ComparisonOperator: GreaterThanThreshold
+      Threshold: 0
+      TreatMissingData: notBreaching
+      AlarmActions:
+      - Fn::If:
+        - HasAlarmTopic
+        - Ref: AlarmTopicArn
+        - Ref: AWS::NoValue
+      AlarmName:
+        Fn::Sub: ${AWS::StackName}-undelivered
+      AlarmDescription: An event or a schedule could not start its state machine. The message in the queue names it
+      Namespace: AWS/SQS
+      MetricName: ApproximateNumberOfMessagesVisible
+      Dimensions:
+      - Name: QueueName
+        Value:
+          Fn::GetAtt:
+          - UndeliveredQueue
+          - QueueName
+  WorkerRolePolicy1:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - acm:DeleteCertificate
+          - acm:DescribeCertificate
+          - apigateway:DELETE
+          - apigateway:GET
+          - apigateway:PATCH
+          - appsync:DeleteApiKey
+          - appsync:DeleteDataSource
+          - appsync:DeleteGraphqlApi
+          - appsync:DeleteResolver
+          - autoscaling:DeleteAutoScalingGroup
+          - autoscaling:DescribeAutoScalingGroups
+          - autoscaling:UpdateAutoScalingGroup
+          - budgets:ModifyBudget
+          - cloudformation:DeleteResource
+          - cloudformation:GetResource
+          - cloudformation:GetResourceRequestStatus
+          - cloudformation:ListResourceRequests
+          - cloudformation:UpdateResource
+          - cloudfront:DeleteCloudFrontOriginAccessIdentity
+          - cloudfront:DeleteDistribution
+          - cloudfront:DeleteOriginAccessControl
+          - cloudfront:GetCloudFrontOriginAccessIdentity
+          - cloudfront:GetDistribution
+          - cloudfront:GetDistributionConfig
+          - cloudfront:GetOriginAccessControl
+          - cloudfront:ListDistributions
+          - cloudfront:UpdateDistribution
+          - cloudwatch:DeleteAlarms
+          - cloudwatch:DeleteAnomalyDetector
+          - cloudwatch:DeleteDashboards
+          - codebuild:BatchGetProjects
+          - codebuild:DeleteProject
+          - cognito-idp:DeleteUserPool
+          - cognito-idp:DeleteUserPoolDomain
+          - cognito-idp:DescribeUserPool
+          - cognito-idp:UpdateUserPool
+          - dynamodb:DeleteTable
+          - dynamodb:DeleteTableReplica
+          - dynamodb:DescribeTable
+          - dynamodb:UpdateTable
+          - ec2:CreateSnapshot
+          - ec2:CreateTags
+          - ec2:DeleteFlowLogs
+          - ec2:DeleteInternetGateway
+          - ec2:DeleteNatGateway
+          - ec2:DeleteNetworkAcl
+          - ec2:DeleteNetworkAclEntry
+          - ec2:DeleteNetworkInterface
+          - ec2:DeleteRoute
+          - ec2:DeleteRouteTable
+          - ec2:DeleteSecurityGroup
+          - ec2:DeleteSubnet
+          - ec2:DeleteVolume
+          - ec2:DeleteVpc
+          - ec2:DeleteVpcEndpoints
+          - ec2:DescribeAddresses
+          - ec2:DescribeInstanceAttribute
+          - ec2:DescribeInstances
+          - ec2:DescribeInternetGateways
+          - ec2:DescribeNatGateways
+          - ec2:DescribeNetworkAcls
+          - ec2:DescribeNetworkInterfaces
+          - ec2:DescribeRouteTables
+          - ec2:DescribeSecurityGroupRules
+          - ec2:DescribeSecurityGroups
+          - ec2:DescribeSnapshots
+          - ec2:DescribeVolumes
+          - ec2:DescribeVpcEndpoints
+          - ec2:DescribeVpnGateways
+          - ec2:DetachInternetGateway
+          - ec2:DetachVpnGateway
+          - ec2:DisassociateAddress
+          - ec2:DisassociateRouteTable
+          - ec2:ModifyInstanceAttribute
+          - ec2:ReleaseAddress
+          - ec2:ReplaceNetworkAclAssociation
+          - ec2:RevokeSecurityGroupEgress
+          - ec2:RevokeSecurityGroupIngress
+          - ec2:TerminateInstances
+          - ecr:DeleteRepository
+          - ecr:DescribeRepositories
+          - ecr:ListImages
+          - ecr:ListTagsForResource
+          - ecs:DeleteCluster
+          - ecs:DeleteService
+          - ecs:DeregisterTaskDefinition
+          - ecs:DescribeClusters
+          - ecs:DescribeServices
+          - ecs:ListContainerInstances
+          - ecs:ListServices
+          - ecs:ListTasks
+          - ecs:UpdateService
+          - elasticache:CreateSnapshot
+          - elasticache:DeleteCacheCluster
+          - elasticache:DeleteCacheSubnetGroup
+          - elasticache:DescribeCacheClusters
+          - elasticache:DescribeReplicationGroups
+          - elasticache:DescribeSnapshots
+          - elasticloadbalancing:DeleteListener
+          - elasticloadbalancing:DeleteLoadBalancer
+          - elasticloadbalancing:DeleteTargetGroup
+          - elasticloadbalancing:DescribeLoadBalancerAttributes
+          - elasticloadbalancing:DescribeTargetGroups
+          - elasticloadbalancing:ModifyLoadBalancerAttributes
+          - elasticmapreduce:DescribeCluster
+          - elasticmapreduce:ModifyInstanceFleet
+          - elasticmapreduce:ModifyInstanceGroups
+          - elasticmapreduce:SetTerminationProtection
+          - elasticmapreduce:TerminateJobFlows
+          - events:DeleteEventBus
+          - events:DeleteRule
+          - events:DescribeEventBus
+          - events:ListRules
+          - events:ListTargetsByRule
+          - events:RemoveTargets
+          - firehose:DeleteDeliveryStream
+          - firehose:DescribeDeliveryStream
+          - fsx:CreateBackup
+          - fsx:DeleteFileSystem
+          - fsx:DescribeFileSystems
+          - fsx:TagResource
+          - glue:DeleteConnection
+          - glue:DeleteCrawler
+          - glue:DeleteDatabase
+          - glue:DeleteJob
+          - glue:DeleteSecurityConfiguration
+          - glue:DeleteTable
+          - glue:DeleteTrigger
+          - glue:DeleteWorkflow
+          - glue:GetCrawler
+          - glue:GetDatabase
+          - glue:GetJob
+          - glue:GetTables
+          - glue:GetTrigger
+          - glue:ListSchemas
+          - glue:StopCrawler
+          - glue:StopTrigger
+          - iam:DeactivateMFADevice
+          - iam:DeleteAccessKey
+          - iam:DeleteGroup
+          - iam:DeleteGroupPolicy
+          - iam:DeleteInstanceProfile
+          - iam:DeleteLoginProfile
+          - iam:DeletePolicy
+          - iam:DeletePolicyVersion
+          - iam:DeleteRole
+          - iam:DeleteRolePolicy
+          - iam:DeleteServiceSpecificCredential
+          - iam:DeleteSigningCertificate
+          - iam:DeleteSSHPublicKey
+          - iam:DeleteUser
+          - iam:DeleteUserPermissionsBoundary
+          - iam:DeleteUserPolicy
+          - iam:DeleteVirtualMFADevice
+          - iam:DetachGroupPolicy
+          - iam:DetachRolePolicy
+          - iam:DetachUserPolicy
+          - iam:GetAccessKeyLastUsed
+          - iam:GetGroup
+          - iam:GetGroupPolicy
+          - iam:GetInstanceProfile
+          - iam:GetPolicy
+          - iam:GetRole
+          - iam:GetRolePolicy
+          - iam:GetUser
+          - iam:GetUserPolicy
+          - iam:ListAccessKeys
+          - iam:ListAttachedGroupPolicies
+          - iam:ListAttachedRolePolicies
+          - iam:ListAttachedUserPolicies
+          - iam:ListEntitiesForPolicy
+          - iam:ListGroupPolicies
+          - iam:ListGroupsForUser
+          - iam:ListInstanceProfilesForRole
+          - iam:ListMFADevices
+          - iam:ListPolicyVersions
+          - iam:ListRolePolicies
+          - iam:ListServiceSpecificCredentials
+          - iam:ListSigningCertificates
+          - iam:ListSSHPublicKeys
+          - iam:ListUserPolicies
+          - iam:RemoveRoleFromInstanceProfile
+          - iam:RemoveUserFromGroup
+          - kinesis:DeleteStream
+          - kinesis:DeregisterStreamConsumer
+          - kinesis:DescribeStreamSummary
+          - kms:DeleteAlias
+          - kms:ListGrants
+          - kms:ScheduleKeyDeletion
+          - lambda:DeleteAlias
+          - lambda:DeleteEventSourceMapping
+          - lambda:DeleteFunction
+          - lambda:DeleteFunctionEventInvokeConfig
+          - lambda:DeleteFunctionUrlConfig
+          - lambda:DeleteLayerVersion
+          - lambda:GetEventSourceMapping
+          - lambda:GetFunction
+          - lambda:InvokeFunction
+          - lambda:RemovePermission
+          - lambda:UpdateFunctionConfiguration
+          - logs:DeleteLogGroup
+          - logs:DeleteMetricFilter
+          - logs:DeleteSubscriptionFilter
+          - logs:DescribeLogGroups
+          - logs:PutLogGroupDeletionProtection
+          - rds:AddTagsToResource
+          - rds:CreateDBClusterSnapshot
+          - rds:CreateDBSnapshot
+          - rds:DeleteDBCluster
+          - rds:DeleteDBInstance
+          - rds:DeleteDBProxy
+          - rds:DeleteDBProxyEndpoint
+          - rds:DeleteDBSubnetGroup
+          - rds:DeregisterDBProxyTargets
+          - rds:DescribeDBClusters
+          - rds:DescribeDBInstances
+          - rds:DescribeDBProxies
+          - rds:DescribeDBProxyEndpoints
+          - rds:DescribeGlobalClusters
+          - rds:ModifyDBCluster
+          - rds:ModifyDBInstance
+          - rds:RemoveFromGlobalCluster
+          Resource: '*'
+  WorkerRolePolicy2:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - redshift:CreateClusterSnapshot
+          - redshift:DescribeClusters
+          - redshift:DescribeClusterSnapshots
+          - route53:ChangeResourceRecordSets
+          - route53:DeleteHostedZone
+          - route53:DeleteQueryLoggingConfig
+          - route53:GetDNSSEC
+          - route53:GetHostedZone
+          - route53:ListHostedZonesByName
+          - route53:ListQueryLoggingConfigs
+          - route53:ListResourceRecordSets
+          - route53:UpdateHostedZoneFeatures
+          - s3:DeleteBucket
+          - s3:DeleteBucketPolicy
+          - s3:DeleteObject
+          - s3:DeleteObjectVersion
+          - s3:GetBucketLocation
+          - s3:GetBucketPolicy
+          - s3:GetBucketTagging
+          - s3:ListBucketVersions
+          - s3express:CreateSession
+          - s3express:DeleteBucket
+          - s3tables:DeleteNamespace
+          - s3tables:DeleteTable
+          - s3tables:DeleteTableBucket
+          - s3tables:GetTable
+          - s3tables:GetTableBucket
+          - s3tables:ListNamespaces
+          - s3tables:ListTables
+          - s3vectors:DeleteIndex
+          - s3vectors:DeleteVectorBucket
+          - s3vectors:GetVectorBucket
+          - s3vectors:ListIndexes
+          - scheduler:DeleteSchedule
+          - scheduler:GetSchedule
+          - scheduler:ListSchedules
+          - secretsmanager:DeleteSecret
+          - secretsmanager:DescribeSecret
+          - secretsmanager:RemoveRegionsFromReplication
+          - servicediscovery:DeleteNamespace
+          - servicediscovery:DeleteService
+          - servicediscovery:DeregisterInstance
+          - servicediscovery:GetOperation
+          - servicediscovery:ListInstances
+          - servicediscovery:ListServices
+          - sns:DeleteTopic
+          - sns:GetTopicAttributes
+          - sns:ListSubscriptionsByTopic
+          - sns:Publish
+          - sns:SetTopicAttributes
+          - sns:Unsubscribe
+          - sqs:DeleteQueue
+          - sqs:GetQueueAttributes
+          - sqs:SetQueueAttributes
+          - ssm:DeleteParameter
+          - states:DeleteActivity
+          - states:DeleteStateMachine
+          - states:DescribeActivity
+          - states:DescribeStateMachine
+          Resource: '*'
+  DeleteRole1:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      Description: Cloud Control deletes resources for Ebb with this role
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: cloudformation.amazonaws.com
+          Action: sts:AssumeRole
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-delete-1
+      Policies:
+      - PolicyName: keep-app-and-state
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: KeepStateBucket
+            Effect: Deny
+            Action:
+            - s3:DeleteBucket
+            - s3:DeleteBucketPolicy
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: KeepState
+            Effect: Deny
+            Action:
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            Resource:
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*/state.json
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*/lock.json
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: KeepSecretValues
+            Effect: Deny
+            Action:
+            - secretsmanager:BatchGetSecretValue
+            - secretsmanager:GetSecretValue
+            - secretsmanager:PutSecretValue
+            - secretsmanager:UpdateSecret
+            Resource: '*'
+          - Sid: KeepApp
+            Effect: Deny
+            Action:
+            - events:DeleteEventBus
+            - events:DeleteRule
+            - events:RemoveTargets
+            - iam:DeleteRole
+            - iam:DeleteRolePolicy
+            - iam:DetachRolePolicy
+            - lambda:DeleteFunction
+            - lambda:InvokeFunction
+            - lambda:UpdateFunctionConfiguration
+            - logs:DeleteLogGroup
+            - scheduler:DeleteSchedule
+            - sqs:DeleteQueue
+            - states:DeleteStateMachine
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}/*
+            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-planner
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-worker
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-finalizer
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
+            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/vendedlogs/states/${AWS::StackName}*
+            - Fn::Sub: arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/default/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+  DeleteRole1Policy1:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - access-analyzer:DeleteAnalyzer
+          - access-analyzer:DeleteArchiveRule
+          - access-analyzer:GetArchiveRule
+          - account-access:DeleteApplication
+          - account-access:DeleteEntitlement
+          - account-access:GetApplication
+          - account-access:GetEntitlement
+          - account-access:ListTagsForResource
+          - acm-pca:DeleteCertificateAuthority
+          - acm-pca:DeletePermission
+          - acm-pca:DescribeCertificateAuthority
+          - acm-pca:GetCertificate
+          - acm-pca:UpdateCertificateAuthority
+          - acm:DeleteAcmeDomainValidation
+          - acm:DeleteAcmeEndpoint
+          - acm:DeleteAcmeExternalAccountBinding
+          - acm:DeleteCertificate
+          - acm:DescribeAcmeDomainValidation
+          - acm:DescribeAcmeEndpoint
+          - acm:DescribeAcmeExternalAccountBinding
+          - acm:DescribeCertificate
+          - acm:GetAccountConfiguration
+          - acm:ListTagsForResource
+          - acm:PutAccountConfiguration
+          - acm:RemoveTagsFromCertificate
+          - aco-automation:DeleteAutomationRule
+          - aco-automation:GetAutomationRule
+          - agent-registry:DeleteRegistry
+          - agent-registry:DeleteRegistryRecord
+          - agent-registry:GetRegistry
+          - agent-registry:GetRegistryRecord
+          - agent-registry:ListTagsForResource
+          - aidevops:DeleteAgentSpace
+          - aidevops:DeleteAsset
+          - aidevops:DeletePrivateConnection
+          - aidevops:DeleteTrigger
+          - aidevops:DeregisterService
+          - aidevops:DescribePrivateConnection
+          - aidevops:DisableOperatorApp
+          - aidevops:DisassociateService
+          - aidevops:GetAgentSpace
+          - aidevops:GetAsset
+          - aidevops:GetAssociation
+          - aidevops:GetService
+          - aidevops:GetTrigger
+          - aiops:DeleteInvestigationGroup
+          - aiops:DeleteInvestigationGroupPolicy
+          - aiops:GetInvestigationGroup
+          - aiops:GetInvestigationGroupPolicy
+          - aiops:UntagResource
+          - amplify:DeleteApp
+          - amplify:DeleteBranch
+          - amplify:DeleteDomainAssociation
+          - amplify:DeleteWebhook
+          - amplify:GetApp
+          - amplify:GetBranch
+          - amplify:GetDomainAssociation
+          - amplify:GetWebhook
+          - amplifyuibuilder:DeleteComponent
+          - amplifyuibuilder:DeleteForm
+          - amplifyuibuilder:DeleteTheme
+          - amplifyuibuilder:GetComponent
+          - amplifyuibuilder:UntagResource
+          - apigateway:DELETE
+          - apigateway:DeletePortalProduct
+          - apigateway:DeleteRoutingRule
+          - apigateway:GET
+          - apigateway:GetPortalProduct
+          - apigateway:PATCH
+          - apigateway:PUT
+          - apigateway:RejectAccessAssociation
+          - apigateway:RemoveCertificateFromDomain
+          - apigateway:UpdateDomainNamePolicy
+          - app-integrations:DeleteApplication
+          - app-integrations:DeleteApplicationAssociation
+          - app-integrations:DeleteDataIntegration
+          - app-integrations:DeleteEventIntegration
+          - app-integrations:DeleteEventIntegrationAssociation
+          - app-integrations:ListEventIntegrationAssociations
+          - app-integrations:UntagResource
+          - appconfig:DeleteApplication
+          - appconfig:DeleteConfigurationProfile
+          - appconfig:DeleteDeploymentStrategy
+          - appconfig:DeleteEnvironment
+          - appconfig:DeleteExperimentDefinition
+          - appconfig:DeleteExtension
+          - appconfig:DeleteExtensionAssociation
+          - appconfig:DeleteHostedConfigurationVersion
+          - appconfig:GetApplication
+          - appconfig:GetEnvironment
+          - appconfig:GetExperimentDefinition
+          - appconfig:GetExperimentRun
+          - appconfig:StartDeployment
+          - appconfig:StopDeployment
+          - appconfig:StopExperimentRun
+          - appconfig:UntagResource
+          - appfabric:DeleteAppAuthorization
+          - appfabric:DeleteIngestionDestination
+          - appfabric:GetIngestionDestination
+          - appfabric:ListTagsForResource
+          - appflow:DeleteConnectorProfile
+          - appflow:DeleteFlow
+          - appflow:DescribeConnectorEntity
+          - appflow:TagResource
+          - appflow:UnRegisterConnector
+          - appflow:UntagResource
+          - appflow:UseConnectorProfile
+          - application-autoscaling:DeleteScalingPolicy
+          - application-autoscaling:DeleteScheduledAction
+          - application-autoscaling:DeregisterScalableTarget
+          - application-autoscaling:DescribeScalableTargets
+          - application-autoscaling:DescribeScalingPolicies
+          - application-autoscaling:DescribeScheduledActions
+          - application-autoscaling:PutScalingPolicy
+          - application-autoscaling:PutScheduledAction
+          - application-autoscaling:RegisterScalableTarget
+          - application-signals:DeleteGroupingConfiguration
+          - application-signals:DeleteInstrumentationConfiguration
+          - application-signals:DeleteServiceLevelObjective
+          - application-signals:GetInstrumentationConfiguration
+          - application-signals:GetServiceLevelObjective
+          - application-signals:ListGroupingAttributeDefinitions
+          - application-signals:ListServices
+          - application-signals:ListTagsForResource
+          - application-signals:UntagResource
+          - applicationinsights:DeleteApplication
+          - applicationinsights:DescribeApplication
+          - apprunner:DeleteAutoScalingConfiguration
+          - apprunner:DeleteObservabilityConfiguration
+          - apprunner:DeleteService
+          - apprunner:DeleteVpcConnector
+          - apprunner:DeleteVpcIngressConnection
+          - apprunner:DescribeVpcIngressConnection
+          - appstream:BatchDisassociateUserStack
+          - appstream:DeleteAppBlock
+          - appstream:DeleteAppBlockBuilder
+          - appstream:DeleteApplication
+          - appstream:DeleteDirectoryConfig
+          - appstream:DeleteEntitlement
+          - appstream:DeleteFleet
+          - appstream:DeleteImageBuilder
+          - appstream:DeleteStack
+          - appstream:DeleteUser
+          - appstream:DescribeAppBlockBuilderAppBlockAssociations
+          - appstream:DescribeAppBlockBuilders
+          - appstream:DescribeAppBlocks
+          - appstream:DescribeApplicationFleetAssociations
+          - appstream:DescribeApplications
+          - appstream:DescribeDirectoryConfigs
+          - appstream:DescribeEntitlements
+          - appstream:DescribeFleets
+          - appstream:DescribeImageBuilders
+          - appstream:DescribeStacks
+          - appstream:DescribeUserStackAssociations
+          - appstream:DisassociateAppBlockBuilderAppBlock
+          - appstream:DisassociateApplicationFleet
+          - appstream:DisassociateApplicationFromEntitlement
+          - appstream:DisassociateFleet
+          - appstream:ListAssociatedStacks
+          - appstream:ListEntitledApplications
+          - appstream:ListTagsForResource
+          - appstream:StartImageBuilder
+          - appstream:StopFleet
+          - appstream:StopImageBuilder
+          Resource: '*'
+  DeleteRole1Policy2:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - appsync:DeleteApi
+          - appsync:DeleteApiCache
+          - appsync:DeleteApiKey
+          - appsync:DeleteChannelNamespace
+          - appsync:DeleteDataSource
+          - appsync:DeleteDomainName
+          - appsync:DeleteFunction
+          - appsync:DeleteGraphqlApi
+          - appsync:DeleteResolver
+          - appsync:DeleteType
+          - appsync:DisassociateApi
+          - appsync:DisassociateMergedGraphqlApi
+          - appsync:DisassociateSourceGraphqlApi
+          - appsync:GetApiAssociation
+          - appsync:GetDataSource
+          - appsync:GetDomainName
+          - appsync:GetSourceApiAssociation
+          - appsync:GetType
+          - appsync:ListSourceApiAssociations
+          - appsync:UntagResource
+          - apptest:DeleteTestCase
+          - apptest:GetTestCase
+          - apptest:ListTagsForResource
+          - aps:DeleteAlertManagerDefinition
+          - aps:DeleteAnomalyDetector
+          - aps:DeleteLoggingConfiguration
+          - aps:DeleteQueryLoggingConfiguration
+          - aps:DeleteResourcePolicy
+          - aps:DeleteRuleGroupsNamespace
+          - aps:DeleteScraper
+          - aps:DeleteScraperLoggingConfiguration
+          - aps:DeleteWorkspace
+          - aps:DescribeAnomalyDetector
+          - aps:DescribeResourcePolicy
+          - aps:DescribeRuleGroupsNamespace
+          - aps:DescribeScraper
+          - aps:DescribeWorkspace
+          - arc-region-switch:DeletePlan
+          - arc-region-switch:GetPlan
+          - arc-zonal-shift:DeletePracticeRunConfiguration
+          - arc-zonal-shift:GetAutoshiftObserverNotificationStatus
+          - arc-zonal-shift:GetManagedResource
+          - arc-zonal-shift:UpdateAutoshiftObserverNotificationStatus
+          - arc-zonal-shift:UpdateZonalAutoshiftConfiguration
+          - athena:CancelCapacityReservation
+          - athena:DeleteCapacityReservation
+          - athena:DeleteDataCatalog
+          - athena:DeleteNamedQuery
+          - athena:DeletePreparedStatement
+          - athena:DeleteWorkGroup
+          - athena:GetCapacityReservation
+          - athena:GetDataCatalog
+          - athena:GetPreparedStatement
+          - athena:GetWorkGroup
+          - athena:ListTagsForResource
+          - athena:UntagResource
+          - auditmanager:DeleteAssessment
+          - auditmanager:DeleteAssessmentFramework
+          - auditmanager:DeleteControl
+          - auditmanager:UntagResource
+          - autoscaling-plans:DeleteScalingPlan
+          - autoscaling-plans:DescribeScalingPlans
+          - autoscaling:DeleteAutoScalingGroup
+          - autoscaling:DeleteLaunchConfiguration
+          - autoscaling:DeleteLifecycleHook
+          - autoscaling:DeletePolicy
+          - autoscaling:DeleteScheduledAction
+          - autoscaling:DeleteWarmPool
+          - autoscaling:DescribeAutoScalingGroups
+          - autoscaling:DescribeLaunchConfigurations
+          - autoscaling:DescribeLifecycleHooks
+          - autoscaling:DescribePolicies
+          - autoscaling:DescribeScalingActivities
+          - autoscaling:DescribeScheduledActions
+          - autoscaling:DescribeWarmPool
+          - autoscaling:UpdateAutoScalingGroup
+          - aws-external-anthropic:ArchiveWorkspace
+          - aws-external-anthropic:GetWorkspace
+          - aws-external-anthropic:ListTagsForResource
+          - b2bi:DeleteCapability
+          - b2bi:DeletePartnership
+          - b2bi:DeleteProfile
+          - b2bi:DeleteTransformer
+          - backup-gateway:DeleteHypervisor
+          - backup-gateway:GetHypervisor
+          - backup-gateway:ListHypervisors
+          - backup:CancelLegalHold
+          - backup:DeleteBackupPlan
+          - backup:DeleteBackupSelection
+          - backup:DeleteBackupVault
+          - backup:DeleteFramework
+          - backup:DeleteReportPlan
+          - backup:DeleteRestoreTestingPlan
+          - backup:DeleteRestoreTestingSelection
+          - backup:DeleteTieringConfiguration
+          - backup:DescribeFramework
+          - backup:DescribeReportPlan
+          - backup:GetBackupPlan
+          - backup:GetBackupSelection
+          - backup:GetLegalHold
+          - backup:GetRestoreTestingPlan
+          - backup:GetRestoreTestingSelection
+          - backup:GetTieringConfiguration
+          - backup:ListTags
+          - batch:DeleteComputeEnvironment
+          - batch:DeleteConsumableResource
+          - batch:DeleteJobQueue
+          - batch:DeleteQuotaShare
+          - batch:DeleteSchedulingPolicy
+          - batch:DeleteServiceEnvironment
+          - batch:DeregisterJobDefinition
+          - batch:DescribeComputeEnvironments
+          - batch:DescribeConsumableResource
+          - batch:DescribeJobDefinitions
+          - batch:DescribeJobQueues
+          - batch:DescribeQuotaShare
+          - batch:DescribeSchedulingPolicies
+          - batch:DescribeServiceEnvironments
+          - batch:UpdateComputeEnvironment
+          - batch:UpdateJobQueue
+          - batch:UpdateQuotaShare
+          - batch:UpdateServiceEnvironment
+          - bcm-dashboards:DeleteDashboard
+          - bcm-dashboards:DeleteScheduledReport
+          - bcm-dashboards:GetDashboard
+          - bcm-data-exports:DeleteExport
+          - bcm-pricing-calculator:DeleteBillEstimate
+          - bcm-pricing-calculator:DeleteBillScenario
+          - bcm-pricing-calculator:DeleteWorkloadEstimate
+          - bcm-pricing-calculator:GetBillEstimate
+          - bcm-pricing-calculator:GetBillScenario
+          - bcm-pricing-calculator:GetWorkloadEstimate
+          - bcm-pricing-calculator:ListTagsForResource
+          Resource: '*'
+  DeleteRole1Policy3:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - bedrock-agentcore:DeleteAgentRuntime
+          - bedrock-agentcore:DeleteAgentRuntimeEndpoint
+          - bedrock-agentcore:DeleteApiKeyCredentialProvider
+          - bedrock-agentcore:DeleteBrowser
+          - bedrock-agentcore:DeleteBrowserProfile
+          - bedrock-agentcore:DeleteCapacityProvider
+          - bedrock-agentcore:DeleteCodeInterpreter
+          - bedrock-agentcore:DeleteConfigurationBundle
+          - bedrock-agentcore:DeleteConsentPortal
+          - bedrock-agentcore:DeleteDataset
+          - bedrock-agentcore:DeleteEvaluator
+          - bedrock-agentcore:DeleteGateway
+          - bedrock-agentcore:DeleteGatewayRateLimit
+          - bedrock-agentcore:DeleteGatewayRule
+          - bedrock-agentcore:DeleteGatewayTarget
+          - bedrock-agentcore:DeleteHarness
+          - bedrock-agentcore:DeleteHarnessEndpoint
+          - bedrock-agentcore:DeleteMemory
+          - bedrock-agentcore:DeleteOauth2CredentialProvider
+          - bedrock-agentcore:DeleteOnlineEvaluationConfig
+          - bedrock-agentcore:DeletePaymentConnector
+          - bedrock-agentcore:DeletePaymentCredentialProvider
+          - bedrock-agentcore:DeletePaymentManager
+          - bedrock-agentcore:DeletePolicy
+          - bedrock-agentcore:DeletePolicyEngine
+          - bedrock-agentcore:DeleteResourcePolicy
+          - bedrock-agentcore:DeleteWorkloadIdentity
+          - bedrock-agentcore:GetAgentRuntime
+          - bedrock-agentcore:GetAgentRuntimeEndpoint
+          - bedrock-agentcore:GetApiKeyCredentialProvider
+          - bedrock-agentcore:GetBrowser
+          - bedrock-agentcore:GetBrowserProfile
+          - bedrock-agentcore:GetCapacityProvider
+          - bedrock-agentcore:GetCodeInterpreter
+          - bedrock-agentcore:GetConfigurationBundle
+          - bedrock-agentcore:GetConsentPortal
+          - bedrock-agentcore:GetDataset
+          - bedrock-agentcore:GetEvaluator
+          - bedrock-agentcore:GetGateway
+          - bedrock-agentcore:GetGatewayRateLimit
+          - bedrock-agentcore:GetGatewayRule
+          - bedrock-agentcore:GetGatewayTarget
+          - bedrock-agentcore:GetHarness
+          - bedrock-agentcore:GetHarnessEndpoint
+          - bedrock-agentcore:GetMemory
+          - bedrock-agentcore:GetOauth2CredentialProvider
+          - bedrock-agentcore:GetOnlineEvaluationConfig
+          - bedrock-agentcore:GetPaymentConnector
+          - bedrock-agentcore:GetPaymentCredentialProvider
+          - bedrock-agentcore:GetPaymentManager
+          - bedrock-agentcore:GetPolicy
+          - bedrock-agentcore:GetPolicyEngine
+          - bedrock-agentcore:GetResourcePolicy
+          - bedrock-agentcore:GetWorkloadIdentity
+          - bedrock-agentcore:ListTagsForResource
+          - bedrock-agentcore:ManageAdminPolicy
+          - bedrock-agentcore:ManageResourceScopedPolicy
+          - bedrock-agentcore:UpdateAgentRuntime
+          - bedrock-agentcore:UpdateAgentRuntimeEndpoint
+          - bedrock-mantle:ArchiveProject
+          - bedrock-mantle:GetProject
+          - bedrock-mantle:ListTagsForResource
+          - bedrock:DeleteAgent
+          - bedrock:DeleteAgentAlias
+          - bedrock:DeleteAutomatedReasoningPolicy
+          - bedrock:DeleteBlueprint
+          - bedrock:DeleteDataAutomationLibrary
+          - bedrock:DeleteDataAutomationProject
+          - bedrock:DeleteDataSource
+          - bedrock:DeleteEnforcedGuardrailConfiguration
+          - bedrock:DeleteFlow
+          - bedrock:DeleteFlowAlias
+          - bedrock:DeleteFlowVersion
+          - bedrock:DeleteGuardrail
+          - bedrock:DeleteInferenceProfile
+          - bedrock:DeleteKnowledgeBase
+          - bedrock:DeletePrompt
+          - bedrock:DeletePromptRouter
+          - bedrock:DeleteResourcePolicy
+          - bedrock:DeleteRetrievalInstruction
+          - bedrock:DeleteSession
+          - bedrock:EndSession
+          - bedrock:GetAgent
+          - bedrock:GetAutomatedReasoningPolicy
+          - bedrock:GetBlueprint
+          - bedrock:GetDataAutomationLibrary
+          - bedrock:GetDataAutomationProject
+          - bedrock:GetDataSource
+          - bedrock:GetFlow
+          - bedrock:GetFlowVersion
+          - bedrock:GetGuardrail
+          - bedrock:GetInferenceProfile
+          - bedrock:GetKnowledgeBase
+          - bedrock:GetPrompt
+          - bedrock:GetPromptRouter
+          - bedrock:GetResourcePolicy
+          - bedrock:GetSession
+          - bedrock:ListDataSources
+          - billing:DeleteBillingView
+          - billing:GetBillingView
+          - billingconductor:BatchDisassociateResourcesFromCustomLineItem
+          - billingconductor:DeleteBillingGroup
+          - billingconductor:DeleteCustomLineItem
+          - billingconductor:DeletePricingPlan
+          - billingconductor:DeletePricingRule
+          - billingconductor:ListBillingGroups
+          - billingconductor:ListCustomLineItems
+          - billingconductor:ListPricingPlans
+          - billingconductor:ListPricingRules
+          - billingconductor:ListResourcesAssociatedToCustomLineItem
+          - billingconductor:UntagResource
+          - billingconductor:UpdateBillingGroup
+          - braket:DeleteSpendingLimit
+          - braket:SearchSpendingLimits
+          - budgets:DeleteBudgetAction
+          - budgets:ModifyBudget
+          - cases:DeleteCase
+          - cases:DeleteCaseRule
+          - cases:DeleteDomain
+          - cases:DeleteField
+          - cases:DeleteLayout
+          - cases:DeleteRelatedItem
+          - cases:DeleteTemplate
+          - cases:UntagResource
+          - cassandra:Drop
+          - cassandra:DropMultiRegionResource
+          - cassandra:Select
+          - cassandra:SelectMultiRegionResource
+          - ce:DeleteAnomalyMonitor
+          - ce:DeleteAnomalySubscription
+          - ce:DeleteCostCategoryDefinition
+          - chatbot:DeleteCustomAction
+          - chatbot:DeleteMicrosoftTeamsChannelConfiguration
+          - chatbot:DeleteSlackChannelConfiguration
+          - chatbot:DisassociateFromConfiguration
+          - chatbot:GetMicrosoftTeamsChannelConfiguration
+          - chatbot:ListAssociations
+          - chime:DeleteAppInstance
+          - chime:DeleteAppInstanceBot
+          - chime:DeleteAppInstanceUser
+          - chime:DeleteChannel
+          - chime:DeleteChannelFlow
+          - chime:DeleteMediaInsightsPipelineConfiguration
+          - chime:DeleteMediaPipelineKinesisVideoStreamPool
+          - chime:DeleteSipMediaApplication
+          - chime:DeleteVoiceConnector
+          - chime:DescribeAppInstance
+          - chime:DescribeAppInstanceBot
+          - chime:DescribeAppInstanceUser
+          - chime:DescribeChannel
+          - chime:DescribeChannelFlow
+          - chime:GetMediaPipelineKinesisVideoStreamPool
+          - chime:GetSipMediaApplication
+          - chime:GetVoiceConnector
+          - chime:ListTagsForResource
+          - chime:ListVoiceConnectors
+          - cleanrooms-ml:DeleteConfiguredModelAlgorithm
+          - cleanrooms-ml:DeleteConfiguredModelAlgorithmAssociation
+          - cleanrooms-ml:DeleteTrainingDataset
+          Resource: '*'
+  DeleteRole1Policy4:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - cleanrooms:DeleteAnalysisTemplate
+          - cleanrooms:DeleteCollaboration
+          - cleanrooms:DeleteConfiguredTable
+          - cleanrooms:DeleteConfiguredTableAnalysisRule
+          - cleanrooms:DeleteConfiguredTableAssociation
+          - cleanrooms:DeleteConfiguredTableAssociationAnalysisRule
+          - cleanrooms:DeleteIdMappingTable
+          - cleanrooms:DeleteIdNamespaceAssociation
+          - cleanrooms:DeleteIntermediateTable
+          - cleanrooms:DeleteIntermediateTableAnalysisRule
+          - cleanrooms:DeleteMembership
+          - cleanrooms:DeletePrivacyBudgetTemplate
+          - cleanrooms:GetAnalysisTemplate
+          - cleanrooms:GetCollaboration
+          - cleanrooms:GetConfiguredTable
+          - cleanrooms:GetConfiguredTableAnalysisRule
+          - cleanrooms:GetConfiguredTableAssociation
+          - cleanrooms:GetConfiguredTableAssociationAnalysisRule
+          - cleanrooms:GetIdMappingTable
+          - cleanrooms:GetIdNamespaceAssociation
+          - cleanrooms:GetIntermediateTable
+          - cleanrooms:GetIntermediateTableAnalysisRule
+          - cleanrooms:GetMembership
+          - cleanrooms:GetPrivacyBudgetTemplate
+          - cleanrooms:ListAnalysisTemplates
+          - cleanrooms:ListCollaborations
+          - cleanrooms:ListConfiguredTableAssociations
+          - cleanrooms:ListConfiguredTables
+          - cleanrooms:ListIdMappingTables
+          - cleanrooms:ListIdNamespaceAssociations
+          - cleanrooms:ListIntermediateTables
+          - cleanrooms:ListMembers
+          - cleanrooms:ListMemberships
+          - cleanrooms:ListPrivacyBudgetTemplates
+          - cleanrooms:ListTagsForResource
+          - cleanrooms:PassMembership
+          - cleanrooms:UntagResource
+          - cloud9:DeleteEnvironment
+          - cloud9:DescribeEnvironments
+          - cloudformation:BatchDescribeTypeConfigurations
+          - cloudformation:DeactivateType
+          - cloudformation:DeleteChangeSet
+          - cloudformation:DeleteGeneratedTemplate
+          - cloudformation:DeleteStack
+          - cloudformation:DeleteStackInstances
+          - cloudformation:DeleteStackSet
+          - cloudformation:DeregisterType
+          - cloudformation:DescribeChangeSet
+          - cloudformation:DescribeGeneratedTemplate
+          - cloudformation:DescribeOrganizationsAccess
+          - cloudformation:DescribeStacks
+          - cloudformation:DescribeStackSet
+          - cloudformation:DescribeStackSetOperation
+          - cloudformation:DescribeType
+          - cloudformation:EnableOrganizationsAccess
+          - cloudformation:ListStackSetOperationResults
+          - cloudformation:SetTypeConfiguration
+          - cloudformation:UntagResource
+          - cloudfront:DeleteAnycastIpList
+          - cloudfront:DeleteCachePolicy
+          - cloudfront:DeleteCloudFrontOriginAccessIdentity
+          - cloudfront:DeleteConnectionFunction
+          - cloudfront:DeleteConnectionGroup
+          - cloudfront:DeleteContinuousDeploymentPolicy
+          - cloudfront:DeleteDistribution
+          - cloudfront:DeleteDistributionTenant
+          - cloudfront:DeleteFieldLevelEncryptionConfig
+          - cloudfront:DeleteFieldLevelEncryptionProfile
+          - cloudfront:DeleteFunction
+          - cloudfront:DeleteKeyGroup
+          - cloudfront:DeleteKeyValueStore
+          - cloudfront:DeleteMonitoringSubscription
+          - cloudfront:DeleteOriginAccessControl
+          - cloudfront:DeleteOriginRequestPolicy
+          - cloudfront:DeletePublicKey
+          - cloudfront:DeleteRealtimeLogConfig
+          - cloudfront:DeleteResponseHeadersPolicy
+          - cloudfront:DeleteTrustStore
+          - cloudfront:DeleteVpcOrigin
+          - cloudfront:DescribeConnectionFunction
+          - cloudfront:DescribeFunction
+          - cloudfront:DescribeKeyValueStore
+          - cloudfront:GetAnycastIpList
+          - cloudfront:GetCachePolicy
+          - cloudfront:GetCloudFrontOriginAccessIdentity
+          - cloudfront:GetConnectionGroup
+          - cloudfront:GetContinuousDeploymentPolicy
+          - cloudfront:GetDistribution
+          - cloudfront:GetDistributionConfig
+          - cloudfront:GetDistributionTenant
+          - cloudfront:GetFieldLevelEncryption
+          - cloudfront:GetFieldLevelEncryptionProfile
+          - cloudfront:GetKeyGroup
+          - cloudfront:GetOriginAccessControl
+          - cloudfront:GetOriginRequestPolicy
+          - cloudfront:GetPublicKey
+          - cloudfront:GetRealtimeLogConfig
+          - cloudfront:GetResponseHeadersPolicy
+          - cloudfront:GetTrustStore
+          - cloudfront:GetVpcOrigin
+          - cloudfront:UpdateConnectionGroup
+          - cloudfront:UpdateDistributionTenant
+          - cloudhsm:DeleteCluster
+          - cloudhsm:DescribeClusters
+          - cloudtrail:DeleteChannel
+          - cloudtrail:DeleteDashboard
+          - cloudtrail:DeleteEventDataStore
+          - cloudtrail:DeleteResourcePolicy
+          - cloudtrail:DeleteTrail
+          - cloudtrail:DisableFederation
+          - cloudtrail:GetDashboard
+          - cloudtrail:GetEventConfiguration
+          - cloudtrail:GetEventDataStore
+          - cloudtrail:GetInsightSelectors
+          - cloudtrail:GetResourcePolicy
+          - cloudtrail:ListDashboards
+          - cloudtrail:ListEventDataStores
+          - cloudtrail:ListTags
+          - cloudtrail:UpdateDashboard
+          - cloudtrail:UpdateEventDataStore
+          - cloudwatch:DeleteAlarmMuteRule
+          - cloudwatch:DeleteAlarms
+          - cloudwatch:DeleteDashboards
+          - cloudwatch:DeleteInsightRules
+          - cloudwatch:DeleteIntegration
+          - cloudwatch:DeleteMetricStream
+          - cloudwatch:DeleteResourceMetricsConfiguration
+          - cloudwatch:DeleteView
+          - cloudwatch:DescribeAlarms
+          - cloudwatch:DescribeInsightRules
+          - cloudwatch:GetAlarmMuteRule
+          - cloudwatch:GetDashboard
+          - cloudwatch:GetIntegration
+          - cloudwatch:GetMetricData
+          - cloudwatch:GetMetricStream
+          - cloudwatch:GetOTelEnrichment
+          - cloudwatch:GetResourceMetricsConfiguration
+          - cloudwatch:GetView
+          - cloudwatch:ListManagedInsightRules
+          - cloudwatch:ListTagsForResource
+          - cloudwatch:PutMetricAlarm
+          - cloudwatch:StopOTelEnrichment
+          - codeartifact:DeleteDomain
+          - codeartifact:DeletePackageGroup
+          - codeartifact:DeleteRepository
+          - codeartifact:DescribeDomain
+          - codeartifact:DescribePackageGroup
+          - codeartifact:DescribeRepository
+          - codebuild:BatchGetFleets
+          - codebuild:BatchGetReportGroups
+          - codebuild:DeleteFleet
+          - codebuild:DeleteReportGroup
+          - codebuild:DeleteSourceCredentials
+          - codecommit:DeleteRepository
+          - codecommit:GetRepository
+          - codecommit:GetRepositoryTriggers
+          - codecommit:ListRepositories
+          - codecommit:PutRepositoryTriggers
+          - codecommit:UntagResource
+          - codeconnections:DeleteConnection
+          - codeconnections:DeleteHost
+          - codeconnections:GetHost
+          - codedeploy:DeleteApplication
+          - codedeploy:DeleteDeploymentConfig
+          - codedeploy:DeleteDeploymentGroup
+          - codedeploy:GetApplication
+          - codedeploy:GetDeploymentConfig
+          - codedeploy:GetDeploymentGroup
+          - codeguru-profiler:DeleteProfilingGroup
+          - codeguru-reviewer:DescribeRepositoryAssociation
+          - codeguru-reviewer:DisassociateRepository
+          Resource: '*'
+  DeleteRole1Policy5:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - codepipeline:DeleteCustomActionType
+          - codepipeline:DeletePipeline
+          - codepipeline:DeleteWebhook
+          - codepipeline:DeregisterWebhookWithThirdParty
+          - codepipeline:GetPipeline
+          - codepipeline:ListActionTypes
+          - codepipeline:ListWebhooks
+          - codepipeline:UntagResource
+          - codestar-connections:DeleteConnection
+          - codestar-connections:DeleteRepositoryLink
+          - codestar-connections:DeleteSyncConfiguration
+          - codestar-connections:GetConnection
+          - codestar-connections:GetRepositoryLink
+          - codestar-connections:GetSyncConfiguration
+          - codestar-connections:ListTagsForResource
+          - codestar-connections:UntagResource
+          - codestar-notifications:deleteNotificationRule
+          - codestar-notifications:describeNotificationRule
+          - cognito-identity:DeleteIdentityPool
+          - cognito-identity:GetIdentityPoolRoles
+          - cognito-identity:GetPrincipalTagAttributeMap
+          - cognito-identity:SetIdentityPoolRoles
+          - cognito-identity:SetPrincipalTagAttributeMap
+          - cognito-idp:AdminDeleteUser
+          - cognito-idp:AdminListGroupsForUser
+          - cognito-idp:AdminRemoveUserFromGroup
+          - cognito-idp:DeleteGroup
+          - cognito-idp:DeleteIdentityProvider
+          - cognito-idp:DeleteManagedLoginBranding
+          - cognito-idp:DeleteResourceServer
+          - cognito-idp:DeleteTerms
+          - cognito-idp:DeleteUserPool
+          - cognito-idp:DeleteUserPoolClient
+          - cognito-idp:DeleteUserPoolDomain
+          - cognito-idp:DeleteUserPoolReplica
+          - cognito-idp:DescribeIdentityProvider
+          - cognito-idp:DescribeRiskConfiguration
+          - cognito-idp:DescribeUserPool
+          - cognito-idp:DescribeUserPoolDomain
+          - cognito-idp:GetGroup
+          - cognito-idp:GetLogDeliveryConfiguration
+          - cognito-idp:GetUICustomization
+          - cognito-idp:GetUserPoolMfaConfig
+          - cognito-idp:ListTagsForResource
+          - cognito-idp:ListUserPoolReplicas
+          - cognito-idp:SetLogDeliveryConfiguration
+          - cognito-idp:SetRiskConfiguration
+          - cognito-idp:SetUICustomization
+          - cognito-idp:UntagResource
+          - cognito-idp:UpdateUserPool
+          - cognito-idp:UpdateUserPoolReplica
+          - comprehend:DeleteDocumentClassifier
+          - comprehend:DeleteEndpoint
+          - comprehend:DeleteEntityRecognizer
+          - comprehend:DeleteFlywheel
+          - comprehend:DescribeDocumentClassifier
+          - comprehend:DescribeEndpoint
+          - comprehend:DescribeEntityRecognizer
+          - comprehend:DescribeFlywheel
+          - comprehend:ListTagsForResource
+          - config:DeleteAggregationAuthorization
+          - config:DeleteConfigRule
+          - config:DeleteConfigurationAggregator
+          - config:DeleteConfigurationRecorder
+          - config:DeleteConformancePack
+          - config:DeleteConnector
+          - config:DeleteDeliveryChannel
+          - config:DeleteOrganizationConfigRule
+          - config:DeleteOrganizationConformancePack
+          - config:DeleteRemediationConfiguration
+          - config:DeleteStoredQuery
+          - config:DescribeAggregationAuthorizations
+          - config:DescribeConfigRules
+          - config:DescribeConformancePackStatus
+          - config:DescribeOrganizationConfigRuleStatuses
+          - config:DescribeOrganizationConformancePackStatuses
+          - config:GetOrganizationConformancePackDetailedStatus
+          - config:UntagResource
+          - connect-campaigns:DeleteCampaign
+          - connect-campaigns:DeleteCampaignChannelSubtypeConfig
+          - connect-campaigns:DeleteCampaignCommunicationLimits
+          - connect-campaigns:DeleteCampaignCommunicationTime
+          - connect-campaigns:DeleteCampaignEntryLimits
+          - connect:BatchDeleteDataTableValue
+          - connect:DeleteContactFlow
+          - connect:DeleteContactFlowModule
+          - connect:DeleteContactFlowModuleAlias
+          - connect:DeleteContactFlowModuleVersion
+          - connect:DeleteContactFlowVersion
+          - connect:DeleteDataTable
+          - connect:DeleteDataTableAttribute
+          - connect:DeleteEmailAddress
+          - connect:DeleteEvaluationForm
+          - connect:DeleteHoursOfOperation
+          - connect:DeleteInstance
+          - connect:DeleteIntegrationAssociation
+          - connect:DeleteMetric
+          - connect:DeleteNotification
+          - connect:DeletePredefinedAttribute
+          - connect:DeletePrompt
+          - connect:DeleteQueue
+          - connect:DeleteQuickConnect
+          - connect:DeleteRoutingProfile
+          - connect:DeleteRule
+          - connect:DeleteSecurityProfile
+          - connect:DeleteTaskTemplate
+          - connect:DeleteTestCase
+          - connect:DeleteTrafficDistributionGroup
+          - connect:DeleteUseCase
+          - connect:DeleteUser
+          - connect:DeleteUserHierarchyGroup
+          - connect:DeleteView
+          - connect:DeleteViewVersion
+          - connect:DeleteVocabulary
+          - connect:DeleteWorkspace
+          - connect:DescribeInstance
+          - connect:DescribeTrafficDistributionGroup
+          - connect:DescribeVocabulary
+          - connect:DisassociateAnalyticsDataSet
+          - connect:DisassociateApprovedOrigin
+          - connect:DisassociateBot
+          - connect:DisassociateEmailAddressAlias
+          - connect:DisassociateInstanceStorageConfig
+          - connect:DisassociateLambdaFunction
+          - connect:DisassociateQueueEmailAddresses
+          - connect:DisassociateSecurityKey
+          - connect:GetTaskTemplate
+          - connect:ListAnalyticsDataAssociations
+          - connect:ListApprovedOrigins
+          - connect:ListBots
+          - connect:ListDataTableAttributes
+          - connect:ListDataTableValues
+          - connect:ListIntegrationAssociations
+          - connect:ListLambdaFunctions
+          - connect:ListQueueEmailAddresses
+          - connect:ListTagsForResource
+          - connect:ListUseCases
+          - connect:ReleasePhoneNumber
+          - connect:UntagResource
+          - connect:UpdateUserHierarchyStructure
+          - controltower:DeleteLandingZone
+          - controltower:DisableBaseline
+          - controltower:DisableControl
+          - controltower:GetBaselineOperation
+          - controltower:GetControlOperation
+          - controltower:GetEnabledControl
+          - controltower:GetLandingZone
+          - controltower:GetLandingZoneOperation
+          - controltower:ListEnabledControls
+          - controltower:ListTagsForResource
+          - cur:DeleteReportDefinition
+          - cur:DescribeReportDefinitions
+          - databrew:DeleteDataset
+          - databrew:DeleteJob
+          - databrew:DeleteProject
+          - databrew:DeleteRecipeVersion
+          - databrew:DeleteRuleset
+          - databrew:DeleteSchedule
+          - dataexchange:DeleteDataSet
+          - dataexchange:DeleteEventAction
+          - dataexchange:GetDataSet
+          - dataexchange:GetEventAction
+          - datapipeline:DeletePipeline
+          - datapipeline:DescribePipelines
+          - datapipeline:GetPipelineDefinition
+          - datapipeline:RemoveTags
+          - datasync:DeleteAgent
+          - datasync:DeleteLocation
+          - datasync:DeleteTask
+          Resource: '*'
+  DeleteRole1Policy6:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - datazone:DeleteConnection
+          - datazone:DeleteDataSource
+          - datazone:DeleteDomain
+          - datazone:DeleteDomainUnit
+          - datazone:DeleteEnvironment
+          - datazone:DeleteEnvironmentAction
+          - datazone:DeleteEnvironmentBlueprintConfiguration
+          - datazone:DeleteEnvironmentProfile
+          - datazone:DeleteFormType
+          - datazone:DeleteGroupProfile
+          - datazone:DeleteProject
+          - datazone:DeleteProjectMembership
+          - datazone:DeleteProjectProfile
+          - datazone:DeleteSubscriptionTarget
+          - datazone:DeleteUserProfile
+          - datazone:GetConnection
+          - datazone:GetDataSource
+          - datazone:GetDomain
+          - datazone:GetDomainUnit
+          - datazone:GetEnvironment
+          - datazone:GetEnvironmentAction
+          - datazone:GetEnvironmentBlueprintConfiguration
+          - datazone:GetEnvironmentProfile
+          - datazone:GetFormType
+          - datazone:GetGroupProfile
+          - datazone:GetProject
+          - datazone:GetProjectProfile
+          - datazone:GetUserProfile
+          - datazone:ListPolicyGrants
+          - datazone:RemoveEntityOwner
+          - datazone:RemovePolicyGrant
+          - datazone:UpdateGroupProfile
+          - datazone:UpdateUserProfile
+          - dax:DeleteParameterGroup
+          - dax:DeleteSubnetGroup
+          - deadline:DeleteBudget
+          - deadline:DeleteFarm
+          - deadline:DeleteFleet
+          - deadline:DeleteLicenseEndpoint
+          - deadline:DeleteLimit
+          - deadline:DeleteMeteredProduct
+          - deadline:DeleteMonitor
+          - deadline:DeleteQueue
+          - deadline:DeleteQueueEnvironment
+          - deadline:DeleteQueueFleetAssociation
+          - deadline:DeleteQueueLimitAssociation
+          - deadline:DeleteStorageProfile
+          - deadline:DeleteWorker
+          - deadline:GetBudget
+          - deadline:GetFarm
+          - deadline:GetFleet
+          - deadline:GetLicenseEndpoint
+          - deadline:GetLimit
+          - deadline:GetMonitor
+          - deadline:GetQueue
+          - deadline:GetQueueEnvironment
+          - deadline:GetQueueFleetAssociation
+          - deadline:GetQueueLimitAssociation
+          - deadline:GetStorageProfile
+          - deadline:GetWorker
+          - deadline:ListMeteredProducts
+          - deadline:ListTagsForResource
+          - deadline:UpdateQueueFleetAssociation
+          - deadline:UpdateQueueLimitAssociation
+          - detective:DeleteGraph
+          - detective:DeleteMembers
+          - detective:DisableOrganizationAdminAccount
+          - detective:ListGraphs
+          - detective:ListOrganizationAdminAccount
+          - devicefarm:DeleteDevicePool
+          - devicefarm:DeleteInstanceProfile
+          - devicefarm:DeleteNetworkProfile
+          - devicefarm:DeleteProject
+          - devicefarm:DeleteTestGridProject
+          - devicefarm:DeleteUpload
+          - devicefarm:DeleteVPCEConfiguration
+          - devicefarm:GetDevicePool
+          - devicefarm:GetInstanceProfile
+          - devicefarm:GetNetworkProfile
+          - devicefarm:GetProject
+          - devicefarm:GetTestGridProject
+          - devicefarm:GetUpload
+          - devicefarm:GetVPCEConfiguration
+          - devicefarm:ListTagsForResource
+          - devicefarm:UntagResource
+          - devops-guru:DescribeServiceIntegration
+          - devops-guru:GetResourceCollection
+          - devops-guru:ListNotificationChannels
+          - devops-guru:RemoveNotificationChannel
+          - devops-guru:UpdateResourceCollection
+          - devops-guru:UpdateServiceIntegration
+          - directconnect:DeleteConnection
+          - directconnect:DeleteDirectConnectGateway
+          - directconnect:DeleteDirectConnectGatewayAssociation
+          - directconnect:DeleteLag
+          - directconnect:DeleteVirtualInterface
+          - directconnect:DescribeConnections
+          - directconnect:DescribeDirectConnectGatewayAssociations
+          - directconnect:DescribeDirectConnectGateways
+          - directconnect:DescribeLags
+          - directconnect:DescribeVirtualInterfaces
+          - dlm:DeleteLifecyclePolicy
+          - dms:DeleteCertificate
+          - dms:DeleteDataMigration
+          - dms:DeleteDataProvider
+          - dms:DeleteEndpoint
+          - dms:DeleteEventSubscription
+          - dms:DeleteInstanceProfile
+          - dms:DeleteMigrationProject
+          - dms:DeleteReplicationConfig
+          - dms:DeleteReplicationSubnetGroup
+          - dms:DeleteReplicationTask
+          - dms:DescribeEndpoints
+          - dms:DescribeEventSubscriptions
+          - dms:DescribeReplicationConfigs
+          - dms:DescribeReplicationTasks
+          - dms:ListTagsForResource
+          - dms:RemoveTagsFromResource
+          - docdb-elastic:DeleteCluster
+          - docdb-elastic:DeleteClusterSnapshot
+          - docdb-elastic:GetCluster
+          - docdb-elastic:GetClusterSnapshot
+          - drs:DeleteLaunchConfigurationTemplate
+          - drs:DeleteRecoveryPlan
+          - drs:DeleteReplicationConfigurationTemplate
+          - drs:DeleteSourceNetwork
+          - drs:DescribeLaunchConfigurationTemplates
+          - drs:DescribeSourceNetworks
+          - drs:ListTagsForResource
+          - ds:DeleteDirectory
+          - ds:DescribeDirectories
+          - ds:UnauthorizeApplication
+          - dsql:DeleteCluster
+          - dsql:GetCluster
+          - dsql:GetClusterPolicy
+          - dsql:GetVpcEndpointServiceName
+          - dsql:ListTagsForResource
+          - dsql:UpdateCluster
+          - dynamodb:DeleteTable
+          - dynamodb:DescribeContinuousBackups
+          - dynamodb:DescribeContributorInsights
+          - dynamodb:DescribeKinesisStreamingDestination
+          - dynamodb:DescribeTable
+          - dynamodb:DescribeTimeToLive
+          - dynamodb:GetItem
+          - dynamodb:GetResourcePolicy
+          - dynamodb:ListTagsOfResource
+          - dynamodb:UpdateContinuousBackups
+          - dynamodb:UpdateContributorInsights
+          - dynamodb:UpdateItem
+          - dynamodb:UpdateKinesisStreamingDestination
+          - dynamodb:UpdateTable
+          - dynamodb:UpdateTimeToLive
+          - ec2:AssociateDhcpOptions
+          - ec2:CancelCapacityReservation
+          - ec2:CancelCapacityReservationFleets
+          - ec2:CancelSpotFleetRequests
+          - ec2:DeleteApplicationStatusCheck
+          - ec2:DeleteCapacityManagerDataExport
+          - ec2:DeleteCarrierGateway
+          - ec2:DeleteClientVpnRoute
+          - ec2:DeleteCustomerGateway
+          - ec2:DeleteDhcpOptions
+          - ec2:DeleteEgressOnlyInternetGateway
+          - ec2:DeleteFleets
+          - ec2:DeleteFlowLogs
+          - ec2:DeleteFpgaImage
+          - ec2:DeleteInstanceConnectEndpoint
+          - ec2:DeleteInstanceEventWindow
+          - ec2:DeleteInternetGateway
+          - ec2:DeleteIpam
+          - ec2:DeleteIpamExternalResourceVerificationToken
+          - ec2:DeleteIpamInternetRegistryAssociation
+          - ec2:DeleteIpamPool
+          - ec2:DeleteIpamPrefixListResolver
+          - ec2:DeleteIpamPrefixListResolverTarget
+          - ec2:DeleteIpamResourceDiscovery
+          - ec2:DeleteIpamScope
+          - ec2:DeleteKeyPair
+          - ec2:DeleteLaunchTemplate
+          - ec2:DeleteLocalGatewayRoute
+          - ec2:DeleteLocalGatewayRouteTable
+          - ec2:DeleteLocalGatewayRouteTableVirtualInterfaceGroupAssociation
+          - ec2:DeleteLocalGatewayRouteTableVpcAssociation
+          - ec2:DeleteLocalGatewayVirtualInterface
+          - ec2:DeleteLocalGatewayVirtualInterfaceGroup
+          - ec2:DeleteManagedPrefixList
+          - ec2:DeleteNatGateway
+          - ec2:DeleteNetworkAcl
+          - ec2:DeleteNetworkAclEntry
+          - ec2:DeleteNetworkInsightsAccessScope
+          - ec2:DeleteNetworkInsightsAccessScopeAnalysis
+          - ec2:DeleteNetworkInsightsAnalysis
+          Resource: '*'
+  DeleteRole1Policy7:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - ec2:DeleteNetworkInsightsPath
+          - ec2:DeleteNetworkInterface
+          - ec2:DeleteNetworkInterfacePermission
+          - ec2:DeletePlacementGroup
+          - ec2:DeletePublicIpv4Pool
+          - ec2:DeleteRoute
+          - ec2:DeleteRouteServer
+          - ec2:DeleteRouteServerEndpoint
+          - ec2:DeleteRouteServerPeer
+          - ec2:DeleteRouteTable
+          - ec2:DeleteSecondaryNetwork
+          - ec2:DeleteSecurityGroup
+          - ec2:DeleteSubnet
+          - ec2:DeleteSubnetCidrReservation
+          - ec2:DeleteTags
+          - ec2:DeleteTrafficMirrorFilter
+          - ec2:DeleteTrafficMirrorFilterRule
+          - ec2:DeleteTrafficMirrorSession
+          - ec2:DeleteTrafficMirrorTarget
+          - ec2:DeleteTransitGateway
+          - ec2:DeleteTransitGatewayConnect
+          - ec2:DeleteTransitGatewayConnectPeer
+          - ec2:DeleteTransitGatewayMeteringPolicy
+          - ec2:DeleteTransitGatewayMeteringPolicyEntry
+          - ec2:DeleteTransitGatewayMulticastDomain
+          - ec2:DeleteTransitGatewayPeeringAttachment
+          - ec2:DeleteTransitGatewayPolicyTable
+          - ec2:DeleteTransitGatewayPolicyTableEntry
+          - ec2:DeleteTransitGatewayRoute
+          - ec2:DeleteTransitGatewayRouteTable
+          - ec2:DeleteTransitGatewayVpcAttachment
+          - ec2:DeleteVerifiedAccessEndpoint
+          - ec2:DeleteVerifiedAccessGroup
+          - ec2:DeleteVerifiedAccessInstance
+          - ec2:DeleteVerifiedAccessTrustProvider
+          - ec2:DeleteVpc
+          - ec2:DeleteVpcBlockPublicAccessExclusion
+          - ec2:DeleteVpcEncryptionControl
+          - ec2:DeleteVpcEndpointConnectionNotifications
+          - ec2:DeleteVpcEndpoints
+          - ec2:DeleteVpcEndpointServiceConfigurations
+          - ec2:DeleteVpcPeeringConnection
+          - ec2:DeleteVpnConcentrator
+          - ec2:DeleteVpnConnection
+          - ec2:DeleteVpnConnectionRoute
+          - ec2:DeleteVpnGateway
+          - ec2:DeprovisionIpamPoolCidr
+          - ec2:DeregisterTransitGatewayMulticastGroupMembers
+          - ec2:DeregisterTransitGatewayMulticastGroupSources
+          - ec2:DescribeAddresses
+          - ec2:DescribeApplicationStatusChecks
+          - ec2:DescribeAvailabilityZones
+          - ec2:DescribeAwsNetworkPerformanceMetricSubscriptions
+          - ec2:DescribeCapacityManagerDataExports
+          - ec2:DescribeCapacityReservationFleets
+          - ec2:DescribeCapacityReservations
+          - ec2:DescribeCarrierGateways
+          - ec2:DescribeClientVpnAuthorizationRules
+          - ec2:DescribeClientVpnRoutes
+          - ec2:DescribeCustomerGateways
+          - ec2:DescribeDhcpOptions
+          - ec2:DescribeEgressOnlyInternetGateways
+          - ec2:DescribeFleetInstances
+          - ec2:DescribeFleets
+          - ec2:DescribeFlowLogs
+          - ec2:DescribeFpgaImages
+          - ec2:DescribeHosts
+          - ec2:DescribeInstanceAttribute
+          - ec2:DescribeInstanceConnectEndpoints
+          - ec2:DescribeInstanceCreditSpecifications
+          - ec2:DescribeInstanceEventWindows
+          - ec2:DescribeInstances
+          - ec2:DescribeInstanceSqlHaStates
+          - ec2:DescribeInstanceStatus
+          - ec2:DescribeInternetGateways
+          - ec2:DescribeIpamExternalResourceVerificationTokens
+          - ec2:DescribeIpamInternetRegistryAssociations
+          - ec2:DescribeIpamPools
+          - ec2:DescribeIpamPrefixListResolvers
+          - ec2:DescribeIpamPrefixListResolverTargets
+          - ec2:DescribeIpamResourceDiscoveries
+          - ec2:DescribeIpamResourceDiscoveryAssociations
+          - ec2:DescribeIpams
+          - ec2:DescribeIpamScopes
+          - ec2:DescribeKeyPairs
+          - ec2:DescribeLaunchTemplates
+          - ec2:DescribeLaunchTemplateVersions
+          - ec2:DescribeLocalGatewayRouteTables
+          - ec2:DescribeLocalGatewayRouteTableVirtualInterfaceGroupAssociations
+          - ec2:DescribeLocalGatewayRouteTableVpcAssociations
+          - ec2:DescribeLocalGatewayVirtualInterfaceGroups
+          - ec2:DescribeLocalGatewayVirtualInterfaces
+          - ec2:DescribeManagedPrefixLists
+          - ec2:DescribeNatGateways
+          - ec2:DescribeNetworkAcls
+          - ec2:DescribeNetworkInterfaces
+          - ec2:DescribePlacementGroups
+          - ec2:DescribePublicIpv4Pools
+          - ec2:DescribeRouteServerEndpoints
+          - ec2:DescribeRouteServerPeers
+          - ec2:DescribeRouteServers
+          - ec2:DescribeRouteTables
+          - ec2:DescribeSecondaryNetworks
+          - ec2:DescribeSecurityGroupRules
+          - ec2:DescribeSecurityGroups
+          - ec2:DescribeSecurityGroupVpcAssociations
+          - ec2:DescribeSpotFleetInstances
+          - ec2:DescribeSpotFleetRequests
+          - ec2:DescribeSubnets
+          - ec2:DescribeTags
+          - ec2:DescribeTrafficMirrorFilters
+          - ec2:DescribeTransitGatewayConnectPeers
+          - ec2:DescribeTransitGatewayConnects
+          - ec2:DescribeTransitGatewayMeteringPolicies
+          - ec2:DescribeTransitGatewayMulticastDomains
+          - ec2:DescribeTransitGatewayPeeringAttachments
+          - ec2:DescribeTransitGatewayPolicyTables
+          - ec2:DescribeTransitGatewayRouteTables
+          - ec2:DescribeTransitGateways
+          - ec2:DescribeTransitGatewayVpcAttachments
+          - ec2:DescribeVerifiedAccessEndpoints
+          - ec2:DescribeVerifiedAccessGroups
+          - ec2:DescribeVerifiedAccessInstanceLoggingConfigurations
+          - ec2:DescribeVerifiedAccessInstances
+          - ec2:DescribeVerifiedAccessTrustProviders
+          - ec2:DescribeVolumes
+          - ec2:DescribeVpcAttribute
+          - ec2:DescribeVpcBlockPublicAccessExclusions
+          - ec2:DescribeVpcBlockPublicAccessOptions
+          - ec2:DescribeVpcEncryptionControls
+          - ec2:DescribeVpcEndpointConnectionNotifications
+          - ec2:DescribeVpcEndpoints
+          - ec2:DescribeVpcEndpointServiceConfigurations
+          - ec2:DescribeVpcEndpointServicePermissions
+          - ec2:DescribeVpcPeeringConnections
+          - ec2:DescribeVpcs
+          - ec2:DescribeVpnConcentrators
+          - ec2:DescribeVpnConnections
+          - ec2:DescribeVpnGateways
+          - ec2:DetachInternetGateway
+          - ec2:DetachNetworkInterface
+          - ec2:DetachVerifiedAccessTrustProvider
+          - ec2:DetachVolume
+          - ec2:DetachVpnGateway
+          - ec2:DisableAwsNetworkPerformanceMetricSubscription
+          - ec2:DisableInstanceSqlHaStandbyDetections
+          - ec2:DisableRouteServerPropagation
+          - ec2:DisableSnapshotBlockPublicAccess
+          - ec2:DisableTransitGatewayRouteTablePropagation
+          - ec2:DisableVgwRoutePropagation
+          - ec2:DisassociateAddress
+          - ec2:DisassociateEnclaveCertificateIamRole
+          - ec2:DisassociateIpamResourceDiscovery
+          - ec2:DisassociateRouteServer
+          - ec2:DisassociateRouteTable
+          - ec2:DisassociateSecurityGroupVpc
+          - ec2:DisassociateSubnetCidrBlock
+          - ec2:DisassociateTransitGatewayMulticastDomain
+          - ec2:DisassociateTransitGatewayPolicyTable
+          - ec2:DisassociateTransitGatewayRouteTable
+          - ec2:DisassociateVpcCidrBlock
+          - ec2:GetAssociatedEnclaveCertificateIamRoles
+          - ec2:GetIpamPoolCidrs
+          - ec2:GetRouteServerAssociations
+          - ec2:GetRouteServerPropagations
+          - ec2:GetSnapshotBlockPublicAccessState
+          - ec2:GetSubnetCidrReservations
+          - ec2:GetTransitGatewayMeteringPolicyEntries
+          - ec2:GetTransitGatewayMulticastDomainAssociations
+          - ec2:GetTransitGatewayPolicyTableAssociations
+          - ec2:GetTransitGatewayPolicyTableEntries
+          Resource: '*'
+  DeleteRole1Policy8:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - ec2:GetTransitGatewayRouteTableAssociations
+          - ec2:GetTransitGatewayRouteTablePropagations
+          - ec2:GetVerifiedAccessEndpointPolicy
+          - ec2:GetVerifiedAccessGroupPolicy
+          - ec2:ModifyCapacityReservationFleet
+          - ec2:ModifyVpcBlockPublicAccessOptions
+          - ec2:ModifyVpcEndpoint
+          - ec2:ModifyVpcEndpointServicePermissions
+          - ec2:ReleaseAddress
+          - ec2:ReleaseHosts
+          - ec2:ReleaseIpamPoolAllocation
+          - ec2:ReplaceNetworkAclAssociation
+          - ec2:RevokeClientVpnIngress
+          - ec2:RevokeSecurityGroupEgress
+          - ec2:RevokeSecurityGroupIngress
+          - ec2:SearchLocalGatewayRoutes
+          - ec2:SearchTransitGatewayMulticastGroups
+          - ec2:SearchTransitGatewayRoutes
+          - ec2:TerminateInstances
+          - eks:DeleteAccessEntry
+          - eks:DescribeAccessEntry
+          - eks:DescribeCluster
+          - eks:ListAssociatedAccessPolicies
+          - elasticfilesystem:DescribeFileSystems
+          - elasticfilesystem:DescribeMountTargets
+          - elasticloadbalancing:DescribeLoadBalancers
+          - entityresolution:AddPolicyStatement
+          - entityresolution:DeletePolicyStatement
+          - entityresolution:GetIdMappingWorkflow
+          - entityresolution:GetIdNamespace
+          - events:DeleteRule
+          - events:ListTargetsByRule
+          - events:RemoveTargets
+          - firehose:TagDeliveryStream
+          - fsx:DescribeFileSystems
+          - glue:BatchGetPartition
+          - glue:DeleteTable
+          - glue:GetConnection
+          - glue:GetDatabase
+          - glue:GetDatabases
+          - glue:GetPartition
+          - glue:GetPartitions
+          - glue:GetSchemaVersion
+          - glue:GetTable
+          - glue:GetTables
+          - glue:UpdateConnection
+          - iam:DeleteRole
+          - iam:DeleteRolePolicy
+          - iam:DeleteServiceLinkedRole
+          - iam:DetachRolePolicy
+          - iam:GetRole
+          - iam:GetRolePolicy
+          - iam:GetServiceLinkedRoleDeletionStatus
+          - iam:GetUser
+          - identitystore:ListGroupMembershipsForMember
+          - kafka:DescribeCluster
+          - kinesis:DescribeStream
+          - kinesis:DescribeStreamSummary
+          - kms:Decrypt
+          - kms:DescribeKey
+          - kms:Encrypt
+          - kms:GenerateDataKey
+          - kms:GenerateDataKeyWithoutPlaintext
+          - kms:GetKeyPolicy
+          - kms:ListAliases
+          - kms:ListGrants
+          - kms:ListKeys
+          - kms:ReEncryptFrom
+          - kms:ReEncryptTo
+          - kms:RetireGrant
+          - kms:RevokeGrant
+          - lakeformation:DeregisterResource
+          - lambda:DeleteFunction
+          - lambda:RemovePermission
+          - lex:DeleteResourcePolicy
+          - lex:DeleteResourcePolicyStatement
+          - logs:DeleteLogDelivery
+          - logs:DeleteResourcePolicy
+          - logs:DeleteScheduledQuery
+          - logs:DescribeLogGroups
+          - logs:DescribeResourcePolicies
+          - logs:GetLogDelivery
+          - logs:GetScheduledQuery
+          - logs:ListLogDeliveries
+          - logs:PutResourcePolicy
+          - logs:TagLogGroup
+          - logs:UntagLogGroup
+          - logs:UpdateLogDelivery
+          - mq:DeleteBroker
+          - mq:DeleteConfiguration
+          - mq:DescribeBroker
+          - mq:RebootBroker
+          - mq:UpdateBroker
+          - organizations:AttachPolicy
+          - organizations:DeletePolicy
+          - organizations:DescribeAccount
+          - organizations:DescribeOrganization
+          - organizations:DescribePolicy
+          - organizations:DetachPolicy
+          - organizations:EnableAWSServiceAccess
+          - organizations:EnablePolicyType
+          - organizations:ListAWSServiceAccessForOrganization
+          - organizations:ListDelegatedAdministrators
+          - organizations:ListPoliciesForTarget
+          - organizations:ListRoots
+          - organizations:ListTargetsForPolicy
+          - organizations:UpdatePolicy
+          - profile:DeleteCalculatedAttributeDefinition
+          - profile:DeleteDomain
+          - profile:DeleteDomainObjectType
+          - profile:DeleteEventStream
+          - profile:DeleteEventTrigger
+          - profile:DeleteIntegration
+          - profile:DeleteProfileObjectType
+          - profile:DeleteRecommender
+          - profile:DeleteRecommenderFilter
+          - profile:DeleteRecommenderSchema
+          - profile:DeleteSegmentDefinition
+          - profile:GetCalculatedAttributeDefinition
+          - profile:GetDomain
+          - profile:GetDomainObjectType
+          - profile:GetEventStream
+          - profile:GetEventTrigger
+          - profile:GetIntegration
+          - profile:GetProfileObjectType
+          - profile:GetRecommender
+          - profile:GetRecommenderFilter
+          - profile:GetRecommenderSchema
+          - profile:GetSegmentDefinition
+          - profile:ListTagsForResource
+          - rds:DeleteDBClusterParameterGroup
+          - rds:DeleteDBSubnetGroup
+          - rds:DeleteEventSubscription
+          - rds:DeleteGlobalCluster
+          - rds:DescribeDBClusters
+          - rds:DescribeGlobalClusters
+          - rds:ListTagsForResource
+          - rds:ModifyGlobalCluster
+          - rds:RemoveFromGlobalCluster
+          - route53:ChangeResourceRecordSets
+          - route53:GetChange
+          - route53:GetHostedZone
+          - route53:ListHostedZones
+          - s3:GetBucketAcl
+          - s3:GetBucketLocation
+          - s3:GetBucketPolicy
+          - s3:getObject
+          - s3:ListBucket
+          - s3:PutBucketPolicy
+          - s3:PutObject
+          - secretsmanager:DeleteSecret
+          - secretsmanager:TagResource
+          - secretsmanager:UntagResource
+          - servicecatalog:AssociatePrincipalWithPortfolio
+          - servicecatalog:AssociateProductWithPortfolio
+          - servicecatalog:DeletePortfolio
+          - servicecatalog:DeleteProduct
+          - servicecatalog:DeleteProvisioningArtifact
+          - servicecatalog:DisassociatePrincipalFromPortfolio
+          - servicecatalog:DisassociateProductFromPortfolio
+          - servicecatalog:ListPortfolios
+          - servicecatalog:ListPrincipalsForPortfolio
+          - servicecatalog:ListProvisioningArtifacts
+          - servicecatalog:SearchProductsAsAdmin
+          - servicecatalog:UpdatePortfolio
+          - servicecatalog:UpdateProvisioningArtifact
+          - ses:DescribeReceiptRule
+          - ses:UpdateReceiptRule
+          - sns:DeleteTopic
+          - sns:Unsubscribe
+          - ssm:DeleteParameter
+          - ssm:DescribeAssociation
+          - ssm:ListAssociations
+          - sso:AssociateProfile
+          - sso:DeleteApplication
+          - sso:DeleteApplicationAccessScope
+          - sso:DeleteApplicationAssignment
+          - sso:DeleteApplicationAuthenticationMethod
+          - sso:DeleteApplicationGrant
+          - sso:DeleteManagedApplicationInstance
+          - sso:DescribeApplication
+          - sso:DescribeInstance
+          - sso:DisassociateProfile
+          - sso:GetPeregrineStatus
+          - sso:GetProfile
+          - sso:ListDirectoryAssociations
+          - sso:ListInstances
+          - sso:ListProfiles
+          - sso:PutApplicationAssignmentConfiguration
+          - sts:GetWebIdentityToken
+          - sts:TagGetWebIdentityToken
+          - vpc-lattice:DeleteResourceConfiguration
+          - vpc-lattice:DeleteResourceGateway
+          - vpc-lattice:DeleteServiceNetworkResourceAssociation
+          - vpc-lattice:ListServiceNetworkVpcEndpointAssociations
+          - vpce:AllowMultiRegion
+          - wafv2:GetWebACL
+          Resource: '*'
+  DeleteRole2:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      Description: Cloud Control deletes resources for Ebb with this role
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: cloudformation.amazonaws.com
+          Action: sts:AssumeRole
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-delete-2
+      Policies:
+      - PolicyName: keep-app-and-state
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: KeepStateBucket
+            Effect: Deny
+            Action:
+            - s3:DeleteBucket
+            - s3:DeleteBucketPolicy
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: KeepState
+            Effect: Deny
+            Action:
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            Resource:
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*/state.json
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*/lock.json
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: KeepSecretValues
+            Effect: Deny
+            Action:
+            - secretsmanager:BatchGetSecretValue
+            - secretsmanager:GetSecretValue
+            - secretsmanager:PutSecretValue
+            - secretsmanager:UpdateSecret
+            Resource: '*'
+          - Sid: KeepApp
+            Effect: Deny
+            Action:
+            - events:DeleteEventBus
+            - events:DeleteRule
+            - events:RemoveTargets
+            - iam:DeleteRole
+            - iam:DeleteRolePolicy
+            - iam:DetachRolePolicy
+            - lambda:DeleteFunction
+            - lambda:InvokeFunction
+            - lambda:UpdateFunctionConfiguration
+            - logs:DeleteLogGroup
+            - scheduler:DeleteSchedule
+            - sqs:DeleteQueue
+            - states:DeleteStateMachine
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}/*
+            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-planner
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-worker
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-finalizer
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
+            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/vendedlogs/states/${AWS::StackName}*
+            - Fn::Sub: arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/default/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+  DeleteRole2Policy1:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole2
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - acm:DescribeCertificate
+          - airflow-serverless:DeleteWorkflow
+          - airflow-serverless:GetWorkflow
+          - airflow-serverless:UntagResource
+          - airflow:DeleteEnvironment
+          - airflow:GetEnvironment
+          - aoss:APIAccessAll
+          - aoss:BatchGetCollection
+          - aoss:BatchGetCollectionGroup
+          - aoss:BatchGetVpcEndpoint
+          - aoss:DeleteAccessPolicy
+          - aoss:DeleteCollection
+          - aoss:DeleteCollectionGroup
+          - aoss:DeleteIndex
+          - aoss:DeleteLifecyclePolicy
+          - aoss:DeleteSecurityConfig
+          - aoss:DeleteSecurityPolicy
+          - aoss:DeleteVpcEndpoint
+          - aoss:GetAccessPolicy
+          - aoss:GetIndex
+          - aoss:GetSecurityPolicy
+          - aoss:ListTagsForResource
+          - aoss:UpdateCollection
+          - appconfig:DeleteConfigurationProfile
+          - appconfig:DeleteExtensionAssociation
+          - appconfig:DeleteHostedConfigurationVersion
+          - autoscaling:DeleteAutoScalingGroup
+          - autoscaling:DescribeAutoScalingGroups
+          - autoscaling:DescribeLifecycleHooks
+          - autoscaling:DescribeNotificationConfigurations
+          - autoscaling:ExitStandby
+          - autoscaling:PutLifecycleHook
+          - autoscaling:PutScalingPolicy
+          - autoscaling:ResumeProcesses
+          - autoscaling:SetInstanceProtection
+          - autoscaling:UpdateAutoScalingGroup
+          - cloudformation:DeleteStack
+          - cloudformation:DescribeStacks
+          - cloudwatch:DeletePipelineRule
+          - ds:GetAuthorizedApplicationDetails
+          - ds:UnauthorizeApplication
+          - dynamodb:DescribeTable
+          - ec2:AuthorizeSecurityGroupEgress
+          - ec2:AuthorizeSecurityGroupIngress
+          - ec2:DeleteLaunchTemplate
+          - ec2:DeleteNetworkInterface
+          - ec2:DeleteNetworkInterfacePermission
+          - ec2:DeleteOdbNetworkPeering
+          - ec2:DeletePlacementGroup
+          - ec2:DeleteRoute
+          - ec2:DeleteSecurityGroup
+          - ec2:DeleteSubnet
+          - ec2:DeleteVpcEndPoints
+          - ec2:DescribeAvailabilityZones
+          - ec2:DescribeHosts
+          - ec2:DescribeLaunchTemplateVersions
+          - ec2:DescribeNetworkInterfaces
+          - ec2:DescribeRegions
+          - ec2:DescribeRouteTables
+          - ec2:DescribeSecurityGroups
+          - ec2:DescribeSubnets
+          - ec2:DescribeVpcAttribute
+          - ec2:DescribeVpcEndpointAssociations
+          - ec2:DescribeVpcEndpointConnections
+          - ec2:DescribeVpcEndpoints
+          - ec2:DescribeVpcs
+          - ec2:DetachApplianceFromNatGateway
+          - ec2:DetachNetworkInterface
+          - ec2:DetachResourcesFromPlacementGroup
+          - ec2:ModifyOdbNetworkPeering
+          - ec2:ModifyVpcEndPoint
+          - ec2:ReleaseHosts
+          - ec2:RevokeSecurityGroupEgress
+          - ec2:RevokeSecurityGroupIngress
+          - ec2:TerminateInstances
+          - ecr-public:DeleteRepository
+          - ecr:DeletePullThroughCacheRule
+          - ecr:DeleteRegistryPolicy
+          - ecr:DeleteRepository
+          - ecr:DeleteRepositoryCreationTemplate
+          - ecr:DeleteSigningConfiguration
+          - ecr:DeregisterPullTimeUpdateExclusion
+          - ecr:DescribePullThroughCacheRules
+          - ecr:DescribeRegistry
+          - ecr:DescribeRepositoryCreationTemplates
+          - ecr:GetRegistryScanningConfiguration
+          - ecr:GetSigningConfiguration
+          - ecr:PutRegistryScanningConfiguration
+          - ecr:PutReplicationConfiguration
+          - ecs:DeleteCapacityProvider
+          - ecs:DeleteCluster
+          - ecs:DeleteDaemon
+          - ecs:DeleteDaemonTaskDefinition
+          - ecs:DeleteExpressGatewayService
+          - ecs:DeleteGateway
+          - ecs:DeleteService
+          - ecs:DeleteTaskSet
+          - ecs:DeregisterTaskDefinition
+          - ecs:DescribeCapacityProviders
+          - ecs:DescribeClusters
+          - ecs:DescribeDaemon
+          - ecs:DescribeDaemonTaskDefinition
+          - ecs:DescribeExpressGatewayService
+          - ecs:DescribeGateway
+          - ecs:DescribeServices
+          - ecs:DescribeTaskDefinition
+          - ecs:DescribeTaskSets
+          - ecs:DisassociateGatewayFromCluster
+          - ecs:ListGatewayClusterAssociations
+          - ecs:ListTagsForResource
+          - ecs:PutClusterCapacityProviders
+          - ecs:UpdateGateway
+          - eks:DeleteAccessEntry
+          - eks:DeleteAddon
+          - eks:DeleteCapability
+          - eks:DeleteCertificateAuthority
+          - eks:DeleteCluster
+          - eks:DeleteFargateProfile
+          - eks:DeleteNodegroup
+          - eks:DeletePodIdentityAssociation
+          - eks:DescribeAccessEntry
+          - eks:DescribeAddon
+          - eks:DescribeCapability
+          - eks:DescribeCertificateAuthority
+          - eks:DescribeCluster
+          - eks:DescribeFargateProfile
+          - eks:DescribeIdentityProviderConfig
+          - eks:DescribeNodegroup
+          - eks:DescribePodIdentityAssociation
+          - eks:DescribeUpdate
+          - eks:DisassociateAccessPolicy
+          - eks:DisassociateIdentityProviderConfig
+          - eks:ListAssociatedAccessPolicies
+          - eks:ListCertificateAuthorities
+          - eks:UntagResource
+          - eks:UpdateClusterConfig
+          - eks:UpdateClusterVersion
+          - elasticache:CreateSnapshot
+          - elasticache:DeleteCacheCluster
+          - elasticache:DeleteCacheParameterGroup
+          - elasticache:DeleteCacheSubnetGroup
+          - elasticache:DeleteGlobalReplicationGroup
+          - elasticache:DeleteReplicationGroup
+          - elasticache:DeleteServerlessCache
+          - elasticache:DeleteServerlessCacheSnapshot
+          - elasticache:DeleteSnapshot
+          - elasticache:DeleteUser
+          - elasticache:DeleteUserGroup
+          - elasticache:DescribeCacheClusters
+          - elasticache:DescribeCacheParameterGroups
+          - elasticache:DescribeCacheSubnetGroups
+          - elasticache:DescribeGlobalReplicationGroups
+          - elasticache:DescribeReplicationGroups
+          - elasticache:DescribeServerlessCaches
+          - elasticache:DescribeServerlessCacheSnapshots
+          - elasticache:DescribeSnapshots
+          - elasticache:DescribeUserGroups
+          - elasticache:DescribeUsers
+          - elasticache:DisassociateGlobalReplicationGroup
+          - elasticache:ListTagsForResource
+          - elasticache:ModifyReplicationGroup
+          - elasticbeanstalk:DeleteApplication
+          - elasticbeanstalk:DeleteApplicationVersion
+          - elasticbeanstalk:DeleteConfigurationTemplate
+          - elasticbeanstalk:DescribeApplications
+          - elasticbeanstalk:DescribeApplicationVersions
+          - elasticbeanstalk:DescribeConfigurationSettings
+          - elasticbeanstalk:DescribeEnvironments
+          - elasticbeanstalk:TerminateEnvironment
+          - elasticfilesystem:DeleteAccessPoint
+          - elasticfilesystem:DeleteFileSystem
+          - elasticfilesystem:DeleteMountTarget
+          - elasticfilesystem:DeleteReplicationConfiguration
+          - elasticfilesystem:DescribeAccessPoints
+          - elasticfilesystem:DescribeFileSystems
+          - elasticfilesystem:DescribeMountTargets
+          - elasticfilesystem:DescribeReplicationConfigurations
+          Resource: '*'
+  DeleteRole2Policy2:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole2
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - elasticloadbalancing:DeleteListener
+          - elasticloadbalancing:DeleteLoadBalancer
+          - elasticloadbalancing:DeleteRule
+          - elasticloadbalancing:DeleteTargetGroup
+          - elasticloadbalancing:DeleteTrustStore
+          - elasticloadbalancing:DeregisterTargets
+          - elasticloadbalancing:DescribeListeners
+          - elasticloadbalancing:DescribeLoadBalancers
+          - elasticloadbalancing:DescribeRules
+          - elasticloadbalancing:DescribeTargetGroups
+          - elasticloadbalancing:DescribeTrustStoreRevocations
+          - elasticloadbalancing:DescribeTrustStores
+          - elasticloadbalancing:RemoveTrustStoreRevocations
+          - elasticmapreduce:DeleteSecurityConfiguration
+          - elasticmapreduce:DeleteStudio
+          - elasticmapreduce:DeleteStudioSessionMapping
+          - elasticmapreduce:DescribeCluster
+          - elasticmapreduce:DescribeStudio
+          - elasticmapreduce:GetStudioSessionMapping
+          - elasticmapreduce:ListInstanceFleets
+          - elasticmapreduce:ListInstanceGroups
+          - elasticmapreduce:ModifyInstanceFleet
+          - elasticmapreduce:ModifyInstanceGroups
+          - elasticmapreduce:RemoveAutoScalingPolicy
+          - elemental-inference:DeleteDictionary
+          - elemental-inference:DeleteFeed
+          - elemental-inference:GetDictionary
+          - elemental-inference:GetFeed
+          - emr-containers:DeleteJobTemplate
+          - emr-containers:DeleteManagedEndpoint
+          - emr-containers:DeleteSecurityConfiguration
+          - emr-containers:DeleteVirtualCluster
+          - emr-containers:DescribeJobTemplate
+          - emr-containers:DescribeManagedEndpoint
+          - emr-containers:DescribeSecurityConfiguration
+          - emr-containers:DescribeVirtualCluster
+          - emr-containers:ListTagsForResource
+          - emr-serverless:DeleteApplication
+          - emr-serverless:GetApplication
+          - emrwal:DeleteWorkspace
+          - entityresolution:DeleteIdMappingWorkflow
+          - entityresolution:DeleteIdNamespace
+          - entityresolution:DeleteMatchingWorkflow
+          - entityresolution:DeletePolicyStatement
+          - entityresolution:DeleteSchemaMapping
+          - entityresolution:GetIdMappingWorkflow
+          - entityresolution:GetIdNamespace
+          - entityresolution:GetMatchingWorkflow
+          - entityresolution:GetPolicy
+          - entityresolution:GetSchemaMapping
+          - entityresolution:ListTagsForResource
+          - entityresolution:UntagResource
+          - es:DeleteApplication
+          - es:DeleteDataSource
+          - es:DeleteDomain
+          - es:DescribeDomain
+          - es:GetApplication
+          - es:GetDataSource
+          - events:DeleteApiDestination
+          - events:DeleteArchive
+          - events:DeleteConnection
+          - events:DeleteEndpoint
+          - events:DeleteEventBus
+          - events:DeleteEventSource
+          - events:DeleteResourcePolicy
+          - events:DeleteRule
+          - events:DeleteSubscriber
+          - events:DescribeApiDestination
+          - events:DescribeArchive
+          - events:DescribeConnection
+          - events:DescribeEndpoint
+          - events:DescribeEventBus
+          - events:DescribeEventSource
+          - events:DescribeRule
+          - events:DescribeSubscriber
+          - events:DisableRule
+          - events:GetResourcePolicy
+          - events:ListTagsForResource
+          - events:ListTargetsByRule
+          - events:PutRule
+          - events:PutTargets
+          - events:RemovePermission
+          - events:RemoveTargets
+          - events:UntagResource
+          - events:UpdateEventBus
+          - evidently:DeleteExperiment
+          - evidently:DeleteFeature
+          - evidently:DeleteLaunch
+          - evidently:DeleteProject
+          - evidently:DeleteSegment
+          - evidently:GetExperiment
+          - evidently:GetFeature
+          - evidently:GetLaunch
+          - evidently:GetProject
+          - evidently:GetSegment
+          - evidently:UntagResource
+          - evs:DeleteEnvironment
+          - evs:GetEnvironment
+          - evs:UntagResource
+          - finspace:DeleteEnvironment
+          - finspace:GetEnvironment
+          - firehose:DeleteDeliveryStream
+          - firehose:DescribeDeliveryStream
+          - fis:DeleteExperimentTemplate
+          - fis:DeleteTargetAccountConfiguration
+          - fms:DeleteAppsList
+          - fms:DeleteNotificationChannel
+          - fms:DeletePolicy
+          - fms:DeleteProtocolsList
+          - fms:DeleteResourceSet
+          - fms:GetNotificationChannel
+          - forecast:DeleteDataset
+          - forecast:DeleteDatasetGroup
+          - frauddetector:BatchGetVariable
+          - frauddetector:DeleteDetector
+          - frauddetector:DeleteDetectorVersion
+          - frauddetector:DeleteEntityType
+          - frauddetector:DeleteEventType
+          - frauddetector:DeleteLabel
+          - frauddetector:DeleteList
+          - frauddetector:DeleteOutcome
+          - frauddetector:DeleteRule
+          - frauddetector:DeleteVariable
+          - frauddetector:DescribeDetector
+          - frauddetector:GetDetectors
+          - frauddetector:GetDetectorVersion
+          - frauddetector:GetEntityTypes
+          - frauddetector:GetEventTypes
+          - frauddetector:GetLabels
+          - frauddetector:GetListsMetadata
+          - frauddetector:GetOutcomes
+          - frauddetector:GetRules
+          - frauddetector:GetVariables
+          - frauddetector:ListTagsForResource
+          - fsx:DeleteBackup
+          - fsx:DeleteDataRepositoryAssociation
+          - fsx:DeleteFileCache
+          - fsx:DeleteSnapshot
+          - fsx:DeleteStorageVirtualMachine
+          - fsx:DeleteVolume
+          - fsx:DescribeBackups
+          - fsx:DescribeDataRepositoryAssociations
+          - fsx:DescribeFileCaches
+          - fsx:DescribeS3AccessPointAttachments
+          - fsx:DescribeSnapshots
+          - fsx:DescribeStorageVirtualMachines
+          - fsx:DescribeVolumes
+          - fsx:DetachAndDeleteS3AccessPoint
+          - fsx:ListTagsForResource
+          - fsx:TagResource
+          - gamelift:DeleteAlias
+          - gamelift:DeleteBuild
+          - gamelift:DeleteContainerFleet
+          - gamelift:DeleteContainerGroupDefinition
+          - gamelift:DeleteFleet
+          - gamelift:DeleteGameServerGroup
+          - gamelift:DeleteGameSessionQueue
+          - gamelift:DeleteLocation
+          - gamelift:DeleteMatchmakingConfiguration
+          - gamelift:DeleteMatchmakingRuleSet
+          - gamelift:DeleteScalingPolicy
+          - gamelift:DeleteScript
+          - gamelift:DescribeBuild
+          - gamelift:DescribeContainerFleet
+          - gamelift:DescribeContainerGroupDefinition
+          - gamelift:DescribeFleetAttributes
+          - gamelift:DescribeFleetCapacity
+          - gamelift:DescribeFleetLocationCapacity
+          - gamelift:DescribeGameServerGroup
+          - gamelift:DescribeGameSessionQueues
+          - gamelift:DescribeMatchmakingConfigurations
+          - gamelift:DescribeMatchmakingRuleSets
+          - gamelift:DescribeScalingPolicies
+          - gamelift:ListTagsForResource
+          - gamelift:UpdateFleetCapacity
+          - gameliftstreams:DeleteApplication
+          - gameliftstreams:DeleteStreamGroup
+          - gameliftstreams:GetApplication
+          - gameliftstreams:GetStreamGroup
+          - geo:DeleteGeofenceCollection
+          - geo:DeleteKey
+          - geo:DeleteMap
+          - geo:DeletePlaceIndex
+          - geo:DeleteRouteCalculator
+          - geo:DeleteTracker
+          - geo:DescribeGeofenceCollection
+          - geo:DescribeKey
+          - geo:DescribeMap
+          - geo:DescribePlaceIndex
+          - geo:DescribeRouteCalculator
+          - geo:DescribeTracker
+          - geo:DisassociateTrackerConsumer
+          - geo:ListTrackerConsumers
+          Resource: '*'
+  DeleteRole2Policy3:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole2
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - globalaccelerator:DeleteAccelerator
+          - globalaccelerator:DeleteCrossAccountAttachment
+          - globalaccelerator:DeleteEndpointGroup
+          - globalaccelerator:DeleteListener
+          - globalaccelerator:DescribeAccelerator
+          - globalaccelerator:DescribeCrossAccountAttachment
+          - globalaccelerator:DescribeEndpointGroup
+          - globalaccelerator:DescribeListener
+          - globalaccelerator:UpdateAccelerator
+          - glue:DeleteBlueprint
+          - glue:DeleteCatalog
+          - glue:DeleteClassifier
+          - glue:DeleteConnection
+          - glue:DeleteConnectionType
+          - glue:DeleteCrawler
+          - glue:DeleteCustomEntityType
+          - glue:DeleteDatabase
+          - glue:DeleteDataQualityRuleset
+          - glue:DeleteGlueIdentityCenterConfiguration
+          - glue:DeleteIntegration
+          - glue:DeleteIntegrationResourceProperty
+          - glue:DeleteJob
+          - glue:DeleteMLTransform
+          - glue:DeletePartition
+          - glue:DeleteRegistry
+          - glue:DeleteSchema
+          - glue:DeleteSchemaVersions
+          - glue:DeleteSecurityConfiguration
+          - glue:DeleteSession
+          - glue:DeleteTable
+          - glue:DeleteTableOptimizer
+          - glue:DeleteTrigger
+          - glue:DeleteUsageProfile
+          - glue:DeleteUserDefinedFunction
+          - glue:DeleteWorkflow
+          - glue:DescribeConnectionType
+          - glue:DescribeIntegrations
+          - glue:GetBlueprint
+          - glue:GetCatalog
+          - glue:GetConnection
+          - glue:GetCrawler
+          - glue:GetCustomEntityType
+          - glue:GetDatabase
+          - glue:GetDataCatalogEncryptionSettings
+          - glue:GetDataQualityRuleset
+          - glue:GetGlueIdentityCenterConfiguration
+          - glue:GetJob
+          - glue:GetMLTransform
+          - glue:GetPartitions
+          - glue:GetRegistry
+          - glue:GetSchema
+          - glue:GetSchemaVersion
+          - glue:GetSession
+          - glue:GetTable
+          - glue:GetTags
+          - glue:GetTrigger
+          - glue:GetUsageProfile
+          - glue:GetUserDefinedFunction
+          - glue:GetWorkflow
+          - glue:PutDataCatalogEncryptionSettings
+          - glue:removeSchemaVersionMetadata
+          - glue:StopCrawler
+          - glue:UntagResource
+          - glue:UpdateIntegrationResourceProperty
+          - grafana:DeleteWorkspace
+          - grafana:DescribeWorkspace
+          - grafana:DescribeWorkspaceAuthentication
+          - grafana:DescribeWorkspaceConfiguration
+          - greengrass:CancelDeployment
+          - greengrass:DeleteComponent
+          - greengrass:DeleteDeployment
+          - greengrass:DescribeComponent
+          - groundstation:DeleteConfig
+          - groundstation:DeleteDataflowEndpointGroup
+          - groundstation:DeleteMissionProfile
+          - groundstation:GetDataflowEndpointGroup
+          - groundstation:GetMissionProfile
+          - guardduty:DeleteCustomDetectionRuleAssociation
+          - guardduty:DeleteDetector
+          - guardduty:DeleteFilter
+          - guardduty:DeleteIPSet
+          - guardduty:DeleteMalwareProtectionPlan
+          - guardduty:DeleteMembers
+          - guardduty:DeletePublishingDestination
+          - guardduty:DeleteThreatEntitySet
+          - guardduty:DeleteThreatIntelSet
+          - guardduty:DeleteTrustedEntitySet
+          - guardduty:DescribePublishingDestination
+          - guardduty:DisassociateFromMasterAccount
+          - guardduty:DisassociateMembers
+          - guardduty:GetCustomDetectionRuleAssociation
+          - guardduty:GetDetector
+          - guardduty:GetFilter
+          - guardduty:GetIPSet
+          - guardduty:GetMalwareProtectionPlan
+          - guardduty:GetMembers
+          - guardduty:GetThreatEntitySet
+          - guardduty:GetThreatIntelSet
+          - guardduty:GetTrustedEntitySet
+          - guardduty:ListDetectors
+          - guardduty:ListFilters
+          - guardduty:ListIPSets
+          - guardduty:ListMembers
+          - guardduty:ListThreatEntitySets
+          - guardduty:ListThreatIntelSets
+          - guardduty:ListTrustedEntitySets
+          - health-agent:DeleteDomain
+          - health-agent:GetDomain
+          - healthlake:DeleteDataTransformationProfile
+          - healthlake:DeleteFHIRDatastore
+          - healthlake:DescribeFHIRDatastore
+          - healthlake:GetDataTransformationProfile
+          - iam:DeactivateMFADevice
+          - iam:DeleteGroupPolicy
+          - iam:DeleteOpenIDConnectProvider
+          - iam:DeletePolicy
+          - iam:DeletePolicyVersion
+          - iam:DeleteRolePolicy
+          - iam:DeleteSAMLProvider
+          - iam:DeleteServerCertificate
+          - iam:DeleteServiceLinkedRole
+          - iam:DeleteUserPolicy
+          - iam:DeleteVirtualMFADevice
+          - iam:DetachGroupPolicy
+          - iam:DetachRolePolicy
+          - iam:DetachUserPolicy
+          - iam:GetGroupPolicy
+          - iam:GetPolicy
+          - iam:GetRole
+          - iam:GetRolePolicy
+          - iam:GetServiceLinkedRoleDeletionStatus
+          - iam:GetUserPolicy
+          - iam:ListEntitiesForPolicy
+          - iam:ListPolicyVersions
+          - identitystore:DeleteGroup
+          - identitystore:DeleteGroupMembership
+          - identitystore:DeleteUser
+          - identitystore:DescribeGroup
+          - identitystore:DescribeGroupMembership
+          - identitystore:DescribeUser
+          - imagebuilder:CancelImageCreation
+          - imagebuilder:DeleteComponent
+          - imagebuilder:DeleteContainerRecipe
+          - imagebuilder:DeleteDistributionConfiguration
+          - imagebuilder:DeleteImage
+          - imagebuilder:DeleteImagePipeline
+          - imagebuilder:DeleteImageRecipe
+          - imagebuilder:DeleteInfrastructureConfiguration
+          - imagebuilder:DeleteLifecyclePolicy
+          - imagebuilder:DeleteWorkflow
+          - imagebuilder:GetComponent
+          - imagebuilder:GetContainerRecipe
+          - imagebuilder:GetDistributionConfiguration
+          - imagebuilder:GetImage
+          - imagebuilder:GetImagePipeline
+          - imagebuilder:GetImageRecipe
+          - imagebuilder:GetInfrastructureConfiguration
+          - imagebuilder:GetLifecyclePolicy
+          - imagebuilder:GetWorkflow
+          - imagebuilder:UntagResource
+          - inspector2:DeleteCisScanConfiguration
+          - inspector2:DeleteCodeSecurityIntegration
+          - inspector2:DeleteCodeSecurityScanConfiguration
+          - inspector2:DeleteConnector
+          - inspector2:DeleteFilter
+          - inspector2:Disable
+          - inspector2:GetCodeSecurityIntegration
+          - inspector2:GetCodeSecurityScanConfiguration
+          - inspector2:ListAccountPermissions
+          - inspector2:ListCisScanConfigurations
+          - inspector2:ListCodeSecurityScanConfigurations
+          - inspector2:ListConnectors
+          - inspector2:ListFilters
+          - inspector2:UntagResource
+          - inspector:DeleteAssessmentTarget
+          - inspector:DeleteAssessmentTemplate
+          - interconnect:DeleteConnection
+          - interconnect:GetConnection
+          - internetmonitor:DeleteMonitor
+          - internetmonitor:GetMonitor
+          - internetmonitor:ListTagsForResource
+          - internetmonitor:UpdateMonitor
+          - invoicing:DeleteInvoiceUnit
+          - invoicing:DeleteProcurementPortalPreference
+          - invoicing:GetProcurementPortalPreference
+          - invoicing:ListTagsForResource
+          Resource: '*'
+  DeleteRole2Policy4:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole2
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - iot:CancelJob
+          - iot:CloseTunnel
+          - iot:DeleteAccountAuditConfiguration
+          - iot:DeleteAuthorizer
+          - iot:DeleteBillingGroup
+          - iot:DeleteCACertificate
+          - iot:DeleteCertificate
+          - iot:DeleteCertificateProvider
+          - iot:DeleteCommand
+          - iot:DeleteCustomMetric
+          - iot:DeleteDimension
+          - iot:DeleteDomainConfiguration
+          - iot:DeleteDynamicThingGroup
+          - iot:DeleteFleetMetric
+          - iot:DeleteJob
+          - iot:DeleteJobTemplate
+          - iot:DeleteMitigationAction
+          - iot:DeletePackage
+          - iot:DeletePackageVersion
+          - iot:DeletePolicy
+          - iot:DeletePolicyVersion
+          - iot:DeleteProvisioningTemplate
+          - iot:DeleteRoleAlias
+          - iot:DeleteScheduledAudit
+          - iot:DeleteSecurityProfile
+          - iot:DeleteStream
+          - iot:DeleteThing
+          - iot:DeleteThingGroup
+          - iot:DeleteThingType
+          - iot:DeleteTopicRule
+          - iot:DeleteTopicRuleDestination
+          - iot:DeleteV2LoggingLevel
+          - iot:DeprecateThingType
+          - iot:DescribeAccountAuditConfiguration
+          - iot:DescribeAuthorizer
+          - iot:DescribeBillingGroup
+          - iot:DescribeCACertificate
+          - iot:DescribeCertificate
+          - iot:DescribeCertificateProvider
+          - iot:DescribeCustomMetric
+          - iot:DescribeDimension
+          - iot:DescribeDomainConfiguration
+          - iot:DescribeEncryptionConfiguration
+          - iot:DescribeFleetMetric
+          - iot:DescribeJob
+          - iot:DescribeMitigationAction
+          - iot:DescribeProvisioningTemplate
+          - iot:DescribeRoleAlias
+          - iot:DescribeScheduledAudit
+          - iot:DescribeSecurityProfile
+          - iot:DescribeThing
+          - iot:DescribeThingGroup
+          - iot:DescribeThingType
+          - iot:DescribeTunnel
+          - iot:DetachPrincipalPolicy
+          - iot:DetachThingPrincipal
+          - iot:GetCommand
+          - iot:GetIndexingConfiguration
+          - iot:GetPackage
+          - iot:GetPackageVersion
+          - iot:GetPolicy
+          - iot:GetTopicRule
+          - iot:GetTopicRuleDestination
+          - iot:GetV2LoggingOptions
+          - iot:ListAttachedPolicies
+          - iot:ListPackageVersions
+          - iot:ListPolicyVersions
+          - iot:ListTagsForResource
+          - iot:ListThingPrincipalsV2
+          - iot:ListV2LoggingLevels
+          - iot:SetV2LoggingOptions
+          - iot:UpdateAuthorizer
+          - iot:UpdateCACertificate
+          - iot:UpdateCertificate
+          - iot:UpdateCommand
+          - iot:UpdateDomainConfiguration
+          - iot:UpdateEncryptionConfiguration
+          - iot:UpdatePackage
+          - iot:UpdatePackageVersion
+          - iotanalytics:DeleteChannel
+          - iotanalytics:DeleteDataset
+          - iotanalytics:DeleteDatastore
+          - iotanalytics:DeletePipeline
+          - iotdeviceadvisor:DeleteSuiteDefinition
+          - iotdeviceadvisor:GetSuiteDefinition
+          - iotevents:DeleteDetectorModel
+          - iotevents:DeleteInput
+          - iotevents:DescribeDetectorModel
+          - iotevents:DescribeInput
+          - iotfleetwise:DeleteCampaign
+          - iotfleetwise:DeleteDecoderManifest
+          - iotfleetwise:DeleteFleet
+          - iotfleetwise:DeleteModelManifest
+          - iotfleetwise:DeleteSignalCatalog
+          - iotfleetwise:DeleteStateTemplate
+          - iotfleetwise:DeleteVehicle
+          - iotfleetwise:GetCampaign
+          - iotfleetwise:GetDecoderManifest
+          - iotfleetwise:GetFleet
+          - iotfleetwise:GetModelManifest
+          - iotfleetwise:GetSignalCatalog
+          - iotfleetwise:GetStateTemplate
+          - iotfleetwise:GetVehicle
+          - iotfleetwise:ListDecoderManifestNetworkInterfaces
+          - iotfleetwise:ListDecoderManifestSignals
+          - iotfleetwise:ListModelManifestNodes
+          - iotfleetwise:ListSignalCatalogNodes
+          - iotfleetwise:ListTagsForResource
+          - iotmanagedintegrations:DeleteAccountAssociation
+          - iotmanagedintegrations:DeleteCloudConnector
+          - iotmanagedintegrations:DeleteCredentialLocker
+          - iotmanagedintegrations:DeleteManagedThing
+          - iotmanagedintegrations:DeleteProvisioningProfile
+          - iotmanagedintegrations:GetAccountAssociation
+          - iotmanagedintegrations:GetCloudConnector
+          - iotmanagedintegrations:GetCredentialLocker
+          - iotmanagedintegrations:GetManagedThing
+          - iotmanagedintegrations:GetManagedThingCapabilities
+          - iotmanagedintegrations:GetManagedThingMetaData
+          - iotmanagedintegrations:GetProvisioningProfile
+          - iotmanagedintegrations:ListTagsForResource
+          - iotsitewise:DeleteAccessPolicy
+          - iotsitewise:DeleteApplication
+          - iotsitewise:DeleteAsset
+          - iotsitewise:DeleteAssetModel
+          - iotsitewise:DeleteComputationModel
+          - iotsitewise:DeleteDashboard
+          - iotsitewise:DeleteDataset
+          - iotsitewise:DeleteGateway
+          - iotsitewise:DeletePipeline
+          - iotsitewise:DeletePortal
+          - iotsitewise:DeleteProject
+          - iotsitewise:DeleteTask
+          - iotsitewise:DeleteWorkspace
+          - iotsitewise:DescribeAccessPolicy
+          - iotsitewise:DescribeApplication
+          - iotsitewise:DescribeAsset
+          - iotsitewise:DescribeAssetModel
+          - iotsitewise:DescribeComputationModel
+          - iotsitewise:DescribeDashboard
+          - iotsitewise:DescribeDataset
+          - iotsitewise:DescribeGateway
+          - iotsitewise:DescribeGatewayCapabilityConfiguration
+          - iotsitewise:DescribePipeline
+          - iotsitewise:DescribePortal
+          - iotsitewise:DescribeProject
+          - iotsitewise:DescribeTask
+          - iotsitewise:DescribeWorkspace
+          - iotsitewise:DisassociateAssets
+          - iotsitewise:ListAssetModelCompositeModels
+          - iotsitewise:ListAssetModelProperties
+          - iotsitewise:ListAssetProperties
+          - iotsitewise:ListAssociatedAssets
+          - iotsitewise:ListTagsForResource
+          - iottwinmaker:DeleteComponentType
+          - iottwinmaker:DeleteEntity
+          - iottwinmaker:DeleteScene
+          - iottwinmaker:DeleteSyncJob
+          - iottwinmaker:DeleteWorkspace
+          - iottwinmaker:GetComponentType
+          - iottwinmaker:GetEntity
+          - iottwinmaker:GetScene
+          - iottwinmaker:GetSyncJob
+          - iottwinmaker:GetWorkspace
+          - iottwinmaker:ListComponents
+          - iottwinmaker:ListEntities
+          - iottwinmaker:ListProperties
+          - iottwinmaker:ListTagsForResource
+          - iotwireless:DeleteDestination
+          - iotwireless:DeleteDeviceProfile
+          - iotwireless:DeleteFuotaTask
+          - iotwireless:DeleteMulticastGroup
+          - iotwireless:DeleteNetworkAnalyzerConfiguration
+          - iotwireless:DeleteServiceProfile
+          - iotwireless:DeleteWirelessDevice
+          - iotwireless:DeleteWirelessDeviceImportTask
+          - iotwireless:DeleteWirelessGateway
+          - iotwireless:DeleteWirelessGatewayTaskDefinition
+          - iotwireless:DisassociateAwsAccountFromPartnerAccount
+          - iotwireless:DisassociateWirelessDeviceFromThing
+          - iotwireless:DisassociateWirelessGatewayFromThing
+          - ivs:DeleteAdConfiguration
+          - ivs:DeleteChannel
+          - ivs:DeleteEncoderConfiguration
+          - ivs:DeleteIngestConfiguration
+          - ivs:DeletePlaybackKeyPair
+          - ivs:DeletePlaybackRestrictionPolicy
+          - ivs:DeletePublicKey
+          - ivs:DeleteRecordingConfiguration
+          - ivs:DeleteStage
+          - ivs:DeleteStorageConfiguration
+          - ivs:DeleteStreamKey
+          - ivs:UntagResource
+          Resource: '*'
+  DeleteRole2Policy5:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole2
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - ivschat:DeleteLoggingConfiguration
+          - ivschat:DeleteRoom
+          - ivschat:GetLoggingConfiguration
+          - ivschat:UntagResource
+          - kafka-cluster:Connect
+          - kafka-cluster:DeleteTopic
+          - kafka-cluster:DescribeTopic
+          - kafka-cluster:DescribeTopicDynamicConfiguration
+          - kafka:BatchDisassociateScramSecret
+          - kafka:DeleteChannel
+          - kafka:DeleteCluster
+          - kafka:DeleteClusterPolicy
+          - kafka:DeleteConfiguration
+          - kafka:DeleteReplicator
+          - kafka:DeleteVpcConnection
+          - kafka:DescribeChannel
+          - kafka:DescribeCluster
+          - kafka:DescribeClusterV2
+          - kafka:DescribeConfiguration
+          - kafka:DescribeReplicator
+          - kafka:DescribeVpcConnection
+          - kafka:GetClusterPolicy
+          - kafka:ListScramSecrets
+          - kafka:ListTagsForResource
+          - kafka:UntagResource
+          - kafkaconnect:DeleteConnector
+          - kafkaconnect:DeleteCustomPlugin
+          - kafkaconnect:DeleteWorkerConfiguration
+          - kafkaconnect:DescribeConnector
+          - kafkaconnect:DescribeCustomPlugin
+          - kafkaconnect:DescribeWorkerConfiguration
+          - kendra-ranking:DeleteRescoreExecutionPlan
+          - kendra-ranking:DescribeRescoreExecutionPlan
+          - kendra:BatchDeleteFeaturedResultsSet
+          - kendra:DeleteDataSource
+          - kendra:DeleteFaq
+          - kendra:DeleteIndex
+          - kendra:DeleteQuerySuggestionsBlockList
+          - kendra:DeleteThesaurus
+          - kendra:DescribeDataSource
+          - kendra:DescribeFaq
+          - kendra:DescribeFeaturedResultsSet
+          - kendra:DescribeIndex
+          - kendra:DescribeQuerySuggestionsBlockList
+          - kendra:DescribeThesaurus
+          - kendra:ListTagsForResource
+          - kinesis:DeleteChannel
+          - kinesis:DeleteResourcePolicy
+          - kinesis:DeleteStream
+          - kinesis:DeregisterStreamConsumer
+          - kinesis:DescribeChannel
+          - kinesis:DescribeStreamConsumer
+          - kinesis:DescribeStreamSummary
+          - kinesis:GetResourcePolicy
+          - kinesis:RemoveTagsFromStream
+          - kinesis:UntagResource
+          - kinesisanalytics:DeleteApplication
+          - kinesisanalytics:DescribeApplication
+          - kinesisvideo:DeleteSignalingChannel
+          - kinesisvideo:DeleteStream
+          - kinesisvideo:DescribeSignalingChannel
+          - kinesisvideo:DescribeStream
+          - kms:Decrypt
+          - kms:DeleteAlias
+          - kms:DescribeKey
+          - kms:Encrypt
+          - kms:GenerateDataKey
+          - kms:ListGrants
+          - kms:RetireGrant
+          - kms:RevokeGrant
+          - kms:ScheduleKeyDeletion
+          - lakeformation:DeleteDataCellsFilter
+          - lakeformation:DeleteLFTag
+          - lakeformation:DeregisterResource
+          - lakeformation:DescribeLakeFormationIdentityCenterConfiguration
+          - lakeformation:DescribeResource
+          - lakeformation:GetDataAccess
+          - lakeformation:GetResourceLFTags
+          - lakeformation:ListDataCellsFilter
+          - lakeformation:ListPermissions
+          - lakeformation:ListResources
+          - lakeformation:RemoveLFTagsFromResource
+          - lakeformation:RevokePermissions
+          - lambda:DeleteAlias
+          - lambda:DeleteCapacityProvider
+          - lambda:DeleteCodeSigningConfig
+          - lambda:DeleteEventSourceMapping
+          - lambda:DeleteFunction
+          - lambda:DeleteFunctionUrlConfig
+          - lambda:DeleteMicrovmImage
+          - lambda:DeleteNetworkConnector
+          - lambda:DeleteResourcePolicy
+          - lambda:DeleteWebFunction
+          - lambda:DeleteWebFunctionEndpoint
+          - lambda:DeleteWebFunctionRevision
+          - lambda:GetAlias
+          - lambda:GetCapacityProvider
+          - lambda:GetEventSourceMapping
+          - lambda:GetFunction
+          - lambda:GetFunctionConfiguration
+          - lambda:GetLayerVersionPolicy
+          - lambda:GetMicrovmImage
+          - lambda:GetNetworkConnector
+          - lambda:GetPolicy
+          - lambda:GetResourcePolicy
+          - lambda:GetWebFunction
+          - lambda:GetWebFunctionEndpoint
+          - lambda:GetWebFunctionRevision
+          - lambda:ListTags
+          - lambda:PutResourcePolicy
+          - lambda:RemoveLayerVersionPermission
+          - lambda:RemovePermission
+          - launchwizard:DeleteDeployment
+          - launchwizard:GetDeployment
+          - launchwizard:UntagResource
+          - lex:BatchDeleteCustomVocabularyItem
+          - lex:DeleteBot
+          - lex:DeleteBotAlias
+          - lex:DeleteBotChannel
+          - lex:DeleteBotLocale
+          - lex:DeleteBotReplica
+          - lex:DeleteBotVersion
+          - lex:DeleteCustomVocabulary
+          - lex:DeleteExport
+          - lex:DeleteImport
+          - lex:DeleteIntent
+          - lex:DeleteResourcePolicy
+          - lex:DeleteResourcePolicyStatement
+          - lex:DeleteSession
+          - lex:DeleteSlot
+          - lex:DeleteSlotType
+          - lex:DeleteTestSet
+          - lex:DeleteUtterances
+          - lex:DescribeBot
+          - lex:DescribeBotAlias
+          - lex:DescribeBotVersion
+          - lex:DescribeResourcePolicy
+          - lex:UntagResource
+          - license-manager-linux-subscriptions:DeregisterSubscriptionProvider
+          - license-manager-linux-subscriptions:GetRegisteredSubscriptionProvider
+          - license-manager-linux-subscriptions:ListTagsForResource
+          - license-manager-user-subscriptions:DeleteLicenseServerEndpoint
+          - license-manager-user-subscriptions:ListLicenseServerEndpoints
+          - license-manager-user-subscriptions:ListTagsForResource
+          - license-manager:DeleteGrant
+          - license-manager:DeleteLicense
+          - license-manager:DeleteLicenseAssetGroup
+          - license-manager:DeleteLicenseAssetRuleset
+          - license-manager:DeleteLicenseConfiguration
+          - license-manager:DeleteLicenseManagerReportGenerator
+          - license-manager:GetGrant
+          - license-manager:GetLicense
+          - license-manager:GetLicenseConfiguration
+          - license-manager:ListTagsForResource
+          - lightsail:DeleteAlarm
+          - lightsail:DeleteBucket
+          - lightsail:DeleteCertificate
+          - lightsail:DeleteContactMethod
+          - lightsail:DeleteContainerService
+          - lightsail:DeleteDisk
+          - lightsail:DeleteDiskSnapshot
+          - lightsail:DeleteDistribution
+          - lightsail:DeleteDomain
+          - lightsail:DeleteInstance
+          - lightsail:DeleteInstanceSnapshot
+          - lightsail:DeleteKeyPair
+          - lightsail:DeleteLoadBalancer
+          - lightsail:DeleteLoadBalancerTlsCertificate
+          - lightsail:DeleteRelationalDatabase
+          - lightsail:DeleteRelationalDatabaseSnapshot
+          - lightsail:GetAlarms
+          - lightsail:GetBuckets
+          - lightsail:GetCertificates
+          - lightsail:GetContactMethods
+          - lightsail:GetContainerServices
+          - lightsail:GetDisk
+          - lightsail:GetDisks
+          - lightsail:GetDiskSnapshot
+          - lightsail:GetDistributions
+          - lightsail:GetDomain
+          - lightsail:GetInstance
+          - lightsail:GetInstances
+          - lightsail:GetInstanceSnapshot
+          - lightsail:GetKeyPair
+          - lightsail:GetLoadBalancer
+          - lightsail:GetLoadBalancers
+          - lightsail:GetLoadBalancerTlsCertificates
+          - lightsail:GetRelationalDatabase
+          - lightsail:GetRelationalDatabases
+          - lightsail:GetRelationalDatabaseSnapshot
+          - lightsail:GetStaticIp
+          - lightsail:GetStaticIps
+          - lightsail:ReleaseStaticIp
+          Resource: '*'
+  DeleteRole2Policy6:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole2
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - logs:DeleteAccountPolicy
+          - logs:DeleteDataProtectionPolicy
+          - logs:DeleteDelivery
+          - logs:DeleteDeliveryDestination
+          - logs:DeleteDeliveryDestinationPolicy
+          - logs:DeleteDeliverySource
+          - logs:DeleteDestination
+          - logs:DeleteIndexPolicy
+          - logs:DeleteIntegration
+          - logs:DeleteLogAnomalyDetector
+          - logs:DeleteLogDelivery
+          - logs:DeleteLogGroup
+          - logs:DeleteLogStream
+          - logs:DeleteMetricExtractionPolicy
+          - logs:DeleteMetricFilter
+          - logs:DeletePipelineRule
+          - logs:DeleteQueryDefinition
+          - logs:DeleteResourcePolicy
+          - logs:DeleteScheduledQuery
+          - logs:DeleteSubscriptionFilter
+          - logs:DeleteTransformer
+          - logs:DescribeAccountPolicies
+          - logs:DescribeIndexPolicies
+          - logs:DescribeLogGroups
+          - logs:DescribeResourcePolicies
+          - logs:GetDataProtectionPolicy
+          - logs:GetLogDelivery
+          - logs:GetScheduledQuery
+          - logs:GetStorageTierPolicy
+          - logs:ListLogDeliveries
+          - logs:ListTagsForResource
+          - logs:PutStorageTierPolicy
+          - logs:UntagResource
+          - lookoutequipment:DeleteInferenceScheduler
+          - lookoutequipment:DescribeInferenceScheduler
+          - lookoutequipment:StopInferenceScheduler
+          - lookoutvision:DeleteProject
+          - m2:DeleteApplication
+          - m2:DeleteApplicationFromEnvironment
+          - m2:DeleteEnvironment
+          - m2:GetApplication
+          - m2:GetDeployment
+          - m2:GetEnvironment
+          - m2:ListDeployments
+          - macie2:DeleteAllowList
+          - macie2:DeleteCustomDataIdentifier
+          - macie2:DeleteFindingsFilter
+          - macie2:DeleteMember
+          - macie2:DisableMacie
+          - macie2:GetMember
+          - macie2:ListTagsForResource
+          - managedblockchain:DeleteAccessor
+          - mediaconnect:DeleteBridge
+          - mediaconnect:DeleteFlow
+          - mediaconnect:DeleteGateway
+          - mediaconnect:DeleteRouterInput
+          - mediaconnect:DeleteRouterNetworkInterface
+          - mediaconnect:DeleteRouterOutput
+          - mediaconnect:DescribeBridge
+          - mediaconnect:DescribeFlow
+          - mediaconnect:DescribeGateway
+          - mediaconnect:GetRouterInput
+          - mediaconnect:GetRouterNetworkInterface
+          - mediaconnect:GetRouterOutput
+          - mediaconnect:ListFlows
+          - mediaconnect:ListRouterInputs
+          - mediaconnect:ListRouterNetworkInterfaces
+          - mediaconnect:ListRouterOutputs
+          - mediaconnect:RemoveBridgeOutput
+          - mediaconnect:RemoveBridgeSource
+          - mediaconnect:RemoveFlowMediaStream
+          - mediaconnect:RemoveFlowOutput
+          - mediaconnect:RemoveFlowSource
+          - mediaconnect:RemoveFlowVpcInterface
+          - mediaconnect:RevokeFlowEntitlement
+          - mediaconnect:UpdateFlowOutput
+          - mediaconnect:UpdateFlowSource
+          - mediaconnect:UpdateRouterInput
+          - mediaconnect:UpdateRouterOutput
+          - mediaconvert:DeleteJobTemplate
+          - mediaconvert:DeletePreset
+          - mediaconvert:DeleteQueue
+          - mediaconvert:DisassociateCertificate
+          - mediaconvert:GetJobTemplate
+          - mediaconvert:GetPreset
+          - mediaconvert:GetQueue
+          - medialive:DeleteChannelPlacementGroup
+          - medialive:DeleteCloudWatchAlarmTemplate
+          - medialive:DeleteCloudWatchAlarmTemplateGroup
+          - medialive:DeleteCluster
+          - medialive:DeleteEventBridgeRuleTemplate
+          - medialive:DeleteEventBridgeRuleTemplateGroup
+          - medialive:DeleteInput
+          - medialive:DeleteInputSecurityGroup
+          - medialive:DeleteMultiplex
+          - medialive:DeleteMultiplexProgram
+          - medialive:DeleteNetwork
+          - medialive:DeleteNode
+          - medialive:DeleteSdiSource
+          - medialive:DeleteSignalMap
+          - medialive:DescribeChannelPlacementGroup
+          - medialive:DescribeCluster
+          - medialive:DescribeInput
+          - medialive:DescribeInputSecurityGroup
+          - medialive:DescribeMultiplex
+          - medialive:DescribeMultiplexProgram
+          - medialive:DescribeNetwork
+          - medialive:DescribeNode
+          - medialive:DescribeSdiSource
+          - medialive:GetSignalMap
+          - medialive:UpdateChannel
+          - medialive:UpdateInput
+          - mediapackage-vod:DeleteAsset
+          - mediapackage-vod:DeletePackagingConfiguration
+          - mediapackage-vod:DeletePackagingGroup
+          - mediapackage-vod:DescribeAsset
+          - mediapackage-vod:DescribePackagingConfiguration
+          - mediapackage-vod:DescribePackagingGroup
+          - mediapackage:DeleteChannel
+          - mediapackage:DeleteOriginEndpoint
+          - mediapackagev2:DeleteChannel
+          - mediapackagev2:DeleteChannelGroup
+          - mediapackagev2:DeleteChannelPolicy
+          - mediapackagev2:DeleteOriginEndpoint
+          - mediapackagev2:DeleteOriginEndpointPolicy
+          - mediapackagev2:GetChannel
+          - mediapackagev2:GetChannelGroup
+          - mediapackagev2:GetChannelPolicy
+          - mediapackagev2:GetOriginEndpoint
+          - mediapackagev2:GetOriginEndpointPolicy
+          - mediatailor:DeleteChannel
+          - mediatailor:DeleteChannelPolicy
+          - mediatailor:DeleteFunction
+          - mediatailor:DeleteLiveSource
+          - mediatailor:DeletePlaybackConfiguration
+          - mediatailor:DeletePrefetchSchedule
+          - mediatailor:DeleteProgram
+          - mediatailor:DeleteSourceLocation
+          - mediatailor:DeleteVodSource
+          - mediatailor:DescribeChannel
+          - mediatailor:DescribeLiveSource
+          - mediatailor:DescribeProgram
+          - mediatailor:DescribeSourceLocation
+          - mediatailor:DescribeVodSource
+          - mediatailor:GetChannelPolicy
+          - mediatailor:GetFunction
+          - mediatailor:GetPlaybackConfiguration
+          - mediatailor:GetPrefetchSchedule
+          - medical-imaging:DeleteDatastore
+          - medical-imaging:GetDatastore
+          - medical-imaging:UntagResource
+          - memorydb:DeleteACL
+          - memorydb:DeleteCluster
+          - memorydb:DeleteMultiRegionCluster
+          - memorydb:DeleteParameterGroup
+          - memorydb:DeleteSnapshot
+          - memorydb:DeleteSubnetGroup
+          - memorydb:DeleteUser
+          - memorydb:DescribeACLs
+          - memorydb:DescribeClusters
+          - memorydb:DescribeMultiRegionClusters
+          - memorydb:DescribeSnapshots
+          - memorydb:DescribeSubnetGroups
+          - memorydb:DescribeUsers
+          - mgn:DeleteConnector
+          - mgn:DeleteLaunchConfigurationTemplate
+          - mgn:DeleteNetworkMigrationDefinition
+          - mgn:GetNetworkMigrationDefinition
+          - mgn:ListConnectors
+          - mgn:ListTagsForResource
+          - mpa:DeleteIdentitySource
+          - mpa:DeleteInactiveApprovalTeamVersion
+          - mpa:GetApprovalTeam
+          - mpa:GetIdentitySource
+          - mpa:StartActiveApprovalTeamDeletion
+          - mpa:UntagResource
+          - neptune-graph:CancelImportTask
+          - neptune-graph:DeleteGraph
+          - neptune-graph:DeleteGraphSnapshot
+          - neptune-graph:DeletePrivateGraphEndpoint
+          - neptune-graph:GetGraph
+          - neptune-graph:GetGraphSnapshot
+          - neptune-graph:GetImportTask
+          - neptune-graph:GetPrivateGraphEndpoint
+          - neptune-graph:ListImportTasks
+          - neptune-graph:ListTagsForResource
+          - neptune-graph:UntagResource
+          - neptune-graph:UpdateGraph
+          Resource: '*'
+  DeleteRole2Policy7:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole2
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - network-firewall:DeleteContainerAssociation
+          - network-firewall:DeleteFirewall
+          - network-firewall:DeleteFirewallPolicy
+          - network-firewall:DeleteRuleGroup
+          - network-firewall:DeleteTLSInspectionConfiguration
+          - network-firewall:DeleteVpcEndpointAssociation
+          - network-firewall:DescribeContainerAssociation
+          - network-firewall:DescribeFirewall
+          - network-firewall:DescribeFirewallPolicy
+          - network-firewall:DescribeLoggingConfiguration
+          - network-firewall:DescribeRuleGroup
+          - network-firewall:DescribeTLSInspectionConfiguration
+          - network-firewall:DescribeVpcEndpointAssociation
+          - network-firewall:ListTagsForResource
+          - network-firewall:UntagResource
+          - network-firewall:UpdateAvailabilityZoneChangeProtection
+          - network-firewall:UpdateFirewallAnalysisSettings
+          - network-firewall:UpdateFirewallDeleteProtection
+          - network-firewall:UpdateFirewallDescription
+          - network-firewall:UpdateFirewallPolicyChangeProtection
+          - network-firewall:UpdateLoggingConfiguration
+          - network-firewall:UpdateProxySettings
+          - network-firewall:UpdateSubnetChangeProtection
+          - network-security-manager:DeleteDeployment
+          - network-security-manager:DeletePolicy
+          - network-security-manager:DeleteRule
+          - network-security-manager:DeleteScope
+          - network-security-manager:DeleteTemplate
+          - network-security-manager:GetDeployment
+          - network-security-manager:GetPolicy
+          - network-security-manager:GetRule
+          - network-security-manager:GetScope
+          - network-security-manager:GetTemplate
+          - network-security-manager:ListTagsForResource
+          - networkflowmonitor:DeleteMonitor
+          - networkflowmonitor:DeleteScope
+          - networkflowmonitor:GetMonitor
+          - networkflowmonitor:GetScope
+          - networkmanager:DeleteAttachment
+          - networkmanager:DeleteConnection
+          - networkmanager:DeleteConnectPeer
+          - networkmanager:DeleteCoreNetwork
+          - networkmanager:DeleteCoreNetworkPrefixListAssociation
+          - networkmanager:DeleteDevice
+          - networkmanager:DeleteGlobalNetwork
+          - networkmanager:DeleteLink
+          - networkmanager:DeletePeering
+          - networkmanager:DeleteSite
+          - networkmanager:DeregisterTransitGateway
+          - networkmanager:DescribeGlobalNetworks
+          - networkmanager:DisassociateCustomerGateway
+          - networkmanager:DisassociateLink
+          - networkmanager:GetConnectAttachment
+          - networkmanager:GetConnectPeer
+          - networkmanager:GetCoreNetwork
+          - networkmanager:GetCoreNetworkPolicy
+          - networkmanager:GetDevices
+          - networkmanager:GetDirectConnectGatewayAttachment
+          - networkmanager:GetLinks
+          - networkmanager:GetSites
+          - networkmanager:GetSiteToSiteVpnAttachment
+          - networkmanager:GetTransitGatewayPeering
+          - networkmanager:GetTransitGatewayRegistrations
+          - networkmanager:GetTransitGatewayRouteTableAttachment
+          - networkmanager:GetVpcAttachment
+          - networkmanager:ListCoreNetworkPrefixListAssociations
+          - networkmanager:UntagResource
+          - networkmonitor:DeleteMonitor
+          - networkmonitor:GetMonitor
+          - nimble:DeleteStudio
+          - nimble:GetStudio
+          - nimble:UntagResource
+          - notifications-contacts:DeleteEmailContact
+          - notifications-contacts:GetEmailContact
+          - notifications:DeleteEventRule
+          - notifications:DeleteNotificationConfiguration
+          - notifications:DeregisterNotificationHub
+          - notifications:DisassociateChannel
+          - notifications:DisassociateManagedNotificationAccountContact
+          - notifications:DisassociateManagedNotificationAdditionalChannel
+          - notifications:DisassociateOrganizationalUnit
+          - notifications:GetEventRule
+          - notifications:GetNotificationConfiguration
+          - notifications:ListManagedNotificationChannelAssociations
+          - notifications:ListNotificationHubs
+          - notifications:ListOrganizationalUnits
+          - nova-act:DeleteWorkflowDefinition
+          - nova-act:GetWorkflowDefinition
+          - oam:DeleteLink
+          - oam:DeleteSink
+          - oam:GetLink
+          - oam:GetSink
+          - oam:GetSinkPolicy
+          - observabilityadmin:DeleteCentralizationRuleForOrganization
+          - observabilityadmin:DeleteDatasetIntegration
+          - observabilityadmin:DeleteS3TableIntegration
+          - observabilityadmin:DeleteTelemetryPipeline
+          - observabilityadmin:DeleteTelemetryRule
+          - observabilityadmin:DeleteTelemetryRuleForOrganization
+          - observabilityadmin:GetDatasetIntegration
+          - observabilityadmin:GetS3TableIntegration
+          - observabilityadmin:GetTelemetryEnrichmentStatus
+          - observabilityadmin:GetTelemetryEvaluationStatus
+          - observabilityadmin:GetTelemetryEvaluationStatusForOrganization
+          - observabilityadmin:GetTelemetryPipeline
+          - observabilityadmin:GetTelemetryRule
+          - observabilityadmin:GetTelemetryRuleForOrganization
+          - observabilityadmin:ListTagsForResource
+          - observabilityadmin:StopTelemetryEnrichment
+          - odb:DeleteCloudAutonomousVmCluster
+          - odb:DeleteCloudExadataInfrastructure
+          - odb:DeleteCloudVmCluster
+          - odb:DeleteDbNode
+          - odb:DeleteOdbNetwork
+          - odb:DeleteOdbPeeringConnection
+          - odb:GetCloudAutonomousVmCluster
+          - odb:GetCloudExadataInfrastructure
+          - odb:GetCloudVmCluster
+          - odb:GetOdbNetwork
+          - odb:GetOdbPeeringConnection
+          - odb:ListCloudAutonomousVmClusters
+          - odb:ListCloudExadataInfrastructures
+          - odb:ListCloudVmClusters
+          - odb:ListDbServers
+          - odb:ListOdbNetworks
+          - odb:ListTagsForResource
+          - odb:UntagResource
+          - omics:DeleteAnnotationStore
+          - omics:DeleteConfiguration
+          - omics:DeleteReferenceStore
+          - omics:DeleteRunCache
+          - omics:DeleteRunGroup
+          - omics:DeleteSequenceStore
+          - omics:DeleteVariantStore
+          - omics:DeleteWorkflow
+          - omics:DeleteWorkflowVersion
+          - omics:GetAnnotationStore
+          - omics:GetConfiguration
+          - omics:GetRunCache
+          - omics:GetRunGroup
+          - omics:GetVariantStore
+          - omics:GetWorkflow
+          - omics:GetWorkflowVersion
+          - omics:ListAnnotationStores
+          - omics:ListTagsForResource
+          - omics:ListVariantStores
+          - organizations:CloseAccount
+          - organizations:DeleteOrganization
+          - organizations:DeleteOrganizationalUnit
+          - organizations:DeletePolicy
+          - organizations:DeleteResourcePolicy
+          - organizations:DescribeOrganization
+          - organizations:DetachPolicy
+          - organizations:ListDelegatedAdministrators
+          - organizations:ListTargetsForPolicy
+          - osis:DeletePipeline
+          - osis:GetPipeline
+          - outposts:DeleteOutpost
+          - outposts:DeleteSite
+          - profile:DeleteIntegration
+          - ram:AcceptResourceShareInvitation
+          - ram:GetResourceShareInvitations
+          Resource: '*'
+  DeleteRole2Policy8:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole2
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - rds:AddTagsToResource
+          - rds:CreateDBClusterSnapshot
+          - rds:CreateDBSnapshot
+          - rds:DeleteDBCluster
+          - rds:DeleteDBClusterParameterGroup
+          - rds:DeleteDBInstance
+          - rds:DeleteDBParameterGroup
+          - rds:DeleteDBSubnetGroup
+          - rds:DeleteEventSubscription
+          - rds:DeleteGlobalCluster
+          - rds:DescribeDBClusters
+          - rds:DescribeDBInstances
+          - rds:DescribeDBSubnetGroups
+          - rds:DescribeEventSubscriptions
+          - rds:DescribeGlobalClusters
+          - rds:ListTagsForResource
+          - rds:ModifyDBCluster
+          - rds:ModifyDBInstance
+          - rds:ModifyGlobalCluster
+          - rds:RemoveFromGlobalCluster
+          - rds:RemoveTagsFromResource
+          - redshift-serverless:DeleteNamespace
+          - redshift-serverless:DeleteWorkgroup
+          - redshift-serverless:GetNamespace
+          - redshift-serverless:GetWorkgroup
+          - resource-explorer-2:DeleteStreamingAccessForService
+          - resource-groups:DeleteGroup
+          - route53:AssociateVPCWithHostedZone
+          - route53:ChangeResourceRecordSets
+          - route53:DeleteHostedZone
+          - route53:DisassociateVPCFromHostedZone
+          - route53:GetChange
+          - route53:GetHostedZone
+          - route53:ListHostedZonesByName
+          - route53:ListHostedZonesByVPC
+          - route53:ListResourceRecordSets
+          - s3:DeleteAccessPoint
+          - s3:DeleteBucket
+          - s3:DeleteBucketPolicy
+          - s3:DeleteObject
+          - s3:GetAccessPoint
+          - s3:GetBucketLocation
+          - s3:GetBucketPolicy
+          - s3:GetObject
+          - s3:ListBucket
+          - s3:PutBucketPolicy
+          - schemas:DeleteDiscoverer
+          - schemas:DeleteRegistry
+          - schemas:DeleteResourcePolicy
+          - schemas:DeleteSchema
+          - schemas:DeleteSchemaVersion
+          - schemas:DescribeDiscoverer
+          - schemas:DescribeRegistry
+          - schemas:DescribeSchema
+          - schemas:GetResourcePolicy
+          - secretsmanager:DeleteSecret
+          - sns:DeleteTopic
+          - sns:ListSubscriptions
+          - sns:ListSubscriptionsByTopic
+          - sns:ListTopics
+          - sns:Publish
+          - sns:Subscribe
+          - sns:Unsubscribe
+          - sqs:DeleteQueue
+          - sqs:GetQueueAttributes
+          - sqs:GetQueueUrl
+          - sqs:ListQueues
+          - sqs:ListQueueTags
+          - ssm:DeleteParameter
+          - ssm:GetParameter
+          - sso-directory:DescribeGroup
+          - sso-directory:DescribeUser
+          - sso-directory:SearchGroups
+          - sso-directory:SearchUsers
+          - sso:DeleteApplication
+          - sso:DeleteApplicationAccessScope
+          - sso:DeleteApplicationAssignment
+          - sso:DeleteApplicationAuthenticationMethod
+          - sso:DeleteApplicationGrant
+          - sso:DeleteManagedApplicationInstance
+          - sso:DescribeInstance
+          - sso:DescribeRegisteredRegions
+          - sso:DisassociateProfile
+          - sso:GetManagedApplicationInstance
+          - sso:GetProfile
+          - sso:ListApplicationAssignments
+          - sso:ListDirectoryAssociations
+          - sso:ListInstances
+          - sso:ListProfiles
+          - states:DescribeStateMachine
+          - states:StopExecution
+          - sts:GetCallerIdentity
+          - vpc-lattice:DeleteResourceGateway
+          - vpc-lattice:DeleteServiceNetwork
+          - vpc-lattice:DeleteServiceNetworkResourceAssociation
+          - vpc-lattice:GetResourceGateway
+          - vpc-lattice:GetServiceNetwork
+          - vpc-lattice:GetServiceNetworkResourceAssociation
+          Resource: '*'
+  DeleteRole3:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      Description: Cloud Control deletes resources for Ebb with this role
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: cloudformation.amazonaws.com
+          Action: sts:AssumeRole
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-delete-3
+      Policies:
+      - PolicyName: keep-app-and-state
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: KeepStateBucket
+            Effect: Deny
+            Action:
+            - s3:DeleteBucket
+            - s3:DeleteBucketPolicy
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: KeepState
+            Effect: Deny
+            Action:
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            Resource:
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*/state.json
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*/lock.json
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: KeepSecretValues
+            Effect: Deny
+            Action:
+            - secretsmanager:BatchGetSecretValue
+            - secretsmanager:GetSecretValue
+            - secretsmanager:PutSecretValue
+            - secretsmanager:UpdateSecret
+            Resource: '*'
+          - Sid: KeepApp
+            Effect: Deny
+            Action:
+            - events:DeleteEventBus
+            - events:DeleteRule
+            - events:RemoveTargets
+            - iam:DeleteRole
+            - iam:DeleteRolePolicy
+            - iam:DetachRolePolicy
+            - lambda:DeleteFunction
+            - lambda:InvokeFunction
+            - lambda:UpdateFunctionConfiguration
+            - logs:DeleteLogGroup
+            - scheduler:DeleteSchedule
+            - sqs:DeleteQueue
+            - states:DeleteStateMachine
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}/*
+            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-planner
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-worker
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-finalizer
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
+            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
+            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/vendedlogs/states/${AWS::StackName}*
+            - Fn::Sub: arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/default/${AWS::StackName}-*
+            - Fn::Sub: arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered
+            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+  DeleteRole3Policy1:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole3
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - acm-pca:DescribeCertificateAuthority
+          - acm-pca:GetCertificate
+          - acm-pca:GetCertificateAuthorityCertificate
+          - acm-pca:IssueCertificate
+          - acm:RemoveCertificateRelation
+          - amplify:DisassociateWebACL
+          - amplify:GetWebACLForResource
+          - apigateway:DELETE
+          - apigateway:GET
+          - apigateway:PATCH
+          - apigateway:POST
+          - apigateway:PUT
+          - apigateway:SetWebACL
+          - apigateway:UpdateRestApiPolicy
+          - app-integrations:DeleteDataIntegrationAssociation
+          - appflow:DeleteFlow
+          - appflow:StopFlow
+          - apprunner:AssociateWebAcl
+          - apprunner:DescribeWebAclForService
+          - apprunner:DisassociateWebAcl
+          - appsync:AssociateWebACL
+          - appsync:DisassociateWebACL
+          - appsync:GetWebACLForResource
+          - appsync:SetWebACL
+          - bedrock-agentcore:GatewayAssociateWebACL
+          - bedrock-agentcore:GatewayDisassociateWebACL
+          - bedrock-agentcore:GatewayGetWebACLForResource
+          - chime:DeleteAppInstance
+          - chime:DeleteAppInstanceUser
+          - chime:DescribeAppInstance
+          - chime:ListAppInstanceUsers
+          - cloudformation:DeleteStack
+          - cloudformation:DeleteStackInstances
+          - cloudformation:DeleteStackSet
+          - cloudformation:DescribeStackInstance
+          - cloudformation:DescribeStacks
+          - cloudformation:DescribeStackSet
+          - cloudformation:DescribeStackSetOperation
+          - cloudformation:GetTemplate
+          - cloudformation:ListStackInstances
+          - cloudformation:ListStackSetOperationResults
+          - cloudformation:ListStackSetOperations
+          - cloudformation:ListStackSets
+          - cloudformation:RollbackStack
+          - cloudformation:StopStackSetOperation
+          - cloudformation:TagResource
+          - cloudformation:UntagResource
+          - cloudformation:UpdateStack
+          - cloudformation:UpdateStackSet
+          - cognito-idp:AssociateWebACL
+          - cognito-idp:DescribeUserPool
+          - cognito-idp:DisassociateWebACL
+          - cognito-idp:GetWebACLForResource
+          - cognito-idp:ListUserPoolClients
+          - config:DeleteServiceLinkedConfigurationRecorder
+          - config:GetConnector
+          - config:PutThirdPartyServiceLinkedConfigurationRecorder
+          - ds:DescribeDirectories
+          - ds:UnauthorizeApplication
+          - ds:UpdateAuthorizedApplication
+          - dynamodb:DeleteItem
+          - dynamodb:Query
+          - ec2:AllocateAddress
+          - ec2:AssociateAddress
+          - ec2:AssociateVerifiedAccessInstanceWebAcl
+          - ec2:AttachNetworkInterface
+          - ec2:DeleteClientVpnEndpoint
+          - ec2:DeleteNetworkInterface
+          - ec2:DeleteNetworkInterfacePermission
+          - ec2:DeleteRoute
+          - ec2:DeleteSecurityGroup
+          - ec2:DeleteTags
+          - ec2:DeleteTransitGateway
+          - ec2:DeleteTransitGatewayVpcAttachment
+          - ec2:DeleteVolume
+          - ec2:DeleteVpcEndpoints
+          - ec2:DeleteVpcEndpointServiceConfigurations
+          - ec2:DescribeAccountAttributes
+          - ec2:DescribeAddresses
+          - ec2:DescribeAvailabilityZones
+          - ec2:DescribeImages
+          - ec2:DescribeInstances
+          - ec2:DescribeInstanceStatus
+          - ec2:DescribeInstanceTypeOfferings
+          - ec2:DescribeInstanceTypes
+          - ec2:DescribeInternetGateways
+          - ec2:DescribeLaunchTemplates
+          - ec2:DescribeLaunchTemplateVersions
+          - ec2:DescribeNetworkInterfaces
+          - ec2:DescribeRouteTables
+          - ec2:DescribeSecurityGroups
+          - ec2:DescribeSubnets
+          - ec2:DescribeTransitGateways
+          - ec2:DescribeTransitGatewayVpcAttachments
+          - ec2:DescribeVerifiedAccessInstanceWebAclAssociations
+          - ec2:DescribeVolumes
+          - ec2:DescribeVpcAttribute
+          - ec2:DescribeVpcEndpoints
+          - ec2:DescribeVpcEndpointServiceConfigurations
+          - ec2:DescribeVpcs
+          - ec2:DetachVolume
+          - ec2:DisassociateAddress
+          - ec2:DisassociateVerifiedAccessInstanceWebAcl
+          - ec2:GetVerifiedAccessInstanceWebAcl
+          - ec2:RevokeSecurityGroupIngress
+          - ec2:TerminateInstances
+          - eks:DeleteAccessEntry
+          - eks:DescribeAccessEntry
+          - eks:DescribeCluster
+          - eks:DisassociateAccessPolicy
+          - eks:ListAssociatedAccessPolicies
+          - elasticloadbalancing:AddTags
+          - elasticloadbalancing:DeleteListener
+          - elasticloadbalancing:DeleteLoadBalancer
+          - elasticloadbalancing:DeleteTargetGroup
+          - elasticloadbalancing:DeleteWebACLAssociation
+          - elasticloadbalancing:DescribeListeners
+          - elasticloadbalancing:DescribeTags
+          - elasticloadbalancing:DescribeTargetGroups
+          - elasticloadbalancing:DescribeTargetHealth
+          - elasticloadbalancing:GetLoadBalancerWebACL
+          - elasticloadbalancing:RegisterTargets
+          - elasticloadbalancing:SetWebACL
+          - events:DeleteApiDestination
+          - events:DeleteConnection
+          - events:DeleteRule
+          - events:DescribeRule
+          - events:ListApiDestinations
+          - events:ListTargetsByRule
+          - events:PutRule
+          - events:RemoveTargets
+          - firehose:DeleteDeliveryStream
+          - firehose:UntagDeliveryStream
+          - glue:GetTable
+          - iam:DeleteRole
+          - iam:DeleteRolePolicy
+          - iam:DeleteServiceLinkedRole
+          - iam:GetGroup
+          - iam:GetInstanceProfile
+          - iam:GetRole
+          - iam:GetSAMLProvider
+          - iam:GetServiceLinkedRoleDeletionStatus
+          - iam:GetUser
+          - iam:ListAttachedRolePolicies
+          - iam:ListRolePolicies
+          - iam:ListRoles
+          - identitystore:DeleteIdentityStore
+          - identitystore:DescribeUser
+          - identitystore:ListUsers
+          - kms:CancelKeyDeletion
+          - kms:Decrypt
+          - kms:DeleteAlias
+          - kms:DeleteCustomKeyStore
+          - kms:DeleteImportedKeyMaterial
+          - kms:DescribeCustomKeyStores
+          - kms:DescribeKey
+          - kms:DisableKey
+          - kms:DisableKeyRotation
+          - kms:EnableKey
+          - kms:EnableKeyRotation
+          - kms:Encrypt
+          - kms:GenerateDataKey
+          - kms:GetKeyPolicy
+          - kms:GetKeyRotationStatus
+          - kms:GetParametersForImport
+          - kms:GetPublicKey
+          - kms:ListAliases
+          - kms:ListGrants
+          - kms:ListKeyPolicies
+          - kms:ListKeyRotations
+          - kms:ListKeys
+          - kms:ListResourceTags
+          - kms:ListRetirableGrants
+          - kms:RetireGrant
+          - kms:RevokeGrant
+          - kms:ScheduleKeyDeletion
+          - kms:Sign
+          - kms:TagResource
+          - kms:UntagResource
+          - kms:UpdateAlias
+          - kms:UpdateCustomKeyStore
+          - kms:UpdateKeyDescription
+          - kms:UpdatePrimaryRegion
+          - lakeformation:ListPermissions
+          - lakeformation:RevokePermissions
+          - lambda:DeleteFunction
+          - lambda:DeleteLayerVersion
+          - lambda:GetFunctionConfiguration
+          - lambda:RemovePermission
+          - logs:DeleteDestination
+          - logs:DeleteLogDelivery
+          - logs:DeleteLogStream
+          - logs:GetLogDelivery
+          - logs:ListLogDeliveries
+          - logs:UpdateLogDelivery
+          - mobiletargeting:DeleteInAppTemplate
+          - mobiletargeting:GetInAppTemplate
+          Resource: '*'
+  DeleteRole3Policy2:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole3
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - organizations:DeregisterDelegatedAdministrator
+          - organizations:DescribeOrganization
+          - organizations:DescribeOrganizationalUnit
+          - organizations:EnableAWSServiceAccess
+          - organizations:ListAccountsForParent
+          - organizations:ListAWSServiceAccessForOrganization
+          - organizations:ListDelegatedAdministrators
+          - organizations:ListDelegatedServicesForAccount
+          - organizations:ListRoots
+          - organizations:RegisterDelegatedAdministrator
+          - panorama:DeletePackage
+          - panorama:DeregisterPackageVersion
+          - panorama:DescribeApplicationInstance
+          - panorama:DescribeApplicationInstanceDetails
+          - panorama:DescribePackage
+          - panorama:DescribePackageVersion
+          - panorama:RemoveApplicationInstance
+          - payment-cryptography:DeleteAlias
+          - payment-cryptography:DeleteKey
+          - payment-cryptography:GetKey
+          - pca-connector-ad:DeleteConnector
+          - pca-connector-ad:DeleteDirectoryRegistration
+          - pca-connector-ad:DeleteServicePrincipalName
+          - pca-connector-ad:DeleteTemplate
+          - pca-connector-ad:DeleteTemplateGroupAccessControlEntry
+          - pca-connector-ad:GetConnector
+          - pca-connector-ad:GetDirectoryRegistration
+          - pca-connector-ad:GetServicePrincipalName
+          - pca-connector-ad:GetTemplate
+          - pca-connector-ad:GetTemplateGroupAccessControlEntry
+          - pca-connector-ad:UntagResource
+          - pca-connector-scep:DeleteChallenge
+          - pca-connector-scep:DeleteConnector
+          - pca-connector-scep:GetChallengeMetadata
+          - pca-connector-scep:GetConnector
+          - pca-connector-scep:UntagResource
+          - pcs:DeleteCluster
+          - pcs:DeleteComputeNodeGroup
+          - pcs:DeleteQueue
+          - pcs:GetCluster
+          - pcs:GetComputeNodeGroup
+          - pcs:GetQueue
+          - pcs:ListTagsForResource
+          - pcs:TagResource
+          - pcs:UntagResource
+          - personalize:DeleteCampaign
+          - personalize:DeleteDataset
+          - personalize:DeleteDatasetGroup
+          - personalize:DeleteEventTracker
+          - personalize:DeleteFilter
+          - personalize:DeleteMetricAttribution
+          - personalize:DeleteSchema
+          - personalize:DeleteSolution
+          - personalize:DescribeCampaign
+          - personalize:DescribeDataset
+          - personalize:DescribeDatasetGroup
+          - personalize:DescribeEventTracker
+          - personalize:DescribeFilter
+          - personalize:DescribeMetricAttribution
+          - personalize:DescribeSchema
+          - personalize:DescribeSolution
+          - pi:DeletePerformanceAnalysisReport
+          - pi:GetPerformanceAnalysisReport
+          - pi:ListTagsForResource
+          - pipes:DeletePipe
+          - pipes:DescribePipe
+          - pipes:UntagResource
+          - polly:DeleteLexicon
+          - polly:GetLexicon
+          - pricingplanmanager:CancelSubscription
+          - pricingplanmanager:CancelSubscriptionChange
+          - pricingplanmanager:GetSubscription
+          - proton:DeleteEnvironmentAccountConnection
+          - proton:DeleteEnvironmentTemplate
+          - proton:DeleteServiceTemplate
+          - proton:GetEnvironmentAccountConnection
+          - proton:GetEnvironmentTemplate
+          - proton:GetServiceTemplate
+          - proton:ListTagsForResource
+          - proton:TagResource
+          - proton:UntagResource
+          - qbusiness:DeleteApplication
+          - qbusiness:DeleteDataAccessor
+          - qbusiness:DeleteDataSource
+          - qbusiness:DeleteIndex
+          - qbusiness:DeletePlugin
+          - qbusiness:DeleteRetriever
+          - qbusiness:DeleteWebExperience
+          - qbusiness:DisassociatePermission
+          - qbusiness:GetApplication
+          - qbusiness:GetDataAccessor
+          - qbusiness:GetDataSource
+          - qbusiness:GetIndex
+          - qbusiness:GetPlugin
+          - qbusiness:GetRetriever
+          - qbusiness:GetWebExperience
+          - qbusiness:PutResourcePolicy
+          - qldb:CancelJournalKinesisStream
+          - qldb:DescribeJournalKinesisStream
+          - quicksight:DeleteAccountCustomization
+          - quicksight:DeleteActionConnector
+          - quicksight:DeleteAgent
+          - quicksight:DeleteAnalysis
+          - quicksight:DeleteApprovalPolicy
+          - quicksight:DeleteBrand
+          - quicksight:DeleteCustomPermissions
+          - quicksight:DeleteDashboard
+          - quicksight:DeleteDataSet
+          - quicksight:DeleteDataSetRefreshProperties
+          - quicksight:DeleteDataSource
+          - quicksight:DeleteDlpSetting
+          - quicksight:DeleteFlow
+          - quicksight:DeleteFolder
+          - quicksight:DeleteGroup
+          - quicksight:DeleteIAMPolicyAssignment
+          - quicksight:DeleteKnowledgeBase
+          - quicksight:DeleteLimitsProfile
+          - quicksight:DeleteOAuthClientApplication
+          - quicksight:DeleteRefreshSchedule
+          - quicksight:DeleteSpace
+          - quicksight:DeleteTemplate
+          - quicksight:DeleteTheme
+          - quicksight:DeleteTopic
+          - quicksight:DeleteVPCConnection
+          - quicksight:DescribeActionConnector
+          - quicksight:DescribeActionConnectorPermissions
+          - quicksight:DescribeAgent
+          - quicksight:DescribeAgentPermissions
+          - quicksight:DescribeAnalysis
+          - quicksight:DescribeAnalysisPermissions
+          - quicksight:DescribeApprovalPolicy
+          - quicksight:DescribeBrand
+          - quicksight:DescribeDashboard
+          - quicksight:DescribeDashboardPermissions
+          - quicksight:DescribeDataSet
+          - quicksight:DescribeDataSetPermissions
+          - quicksight:DescribeDataSetRefreshProperties
+          - quicksight:DescribeDataSource
+          - quicksight:DescribeDataSourcePermissions
+          - quicksight:DescribeDlpSetting
+          - quicksight:DescribeFlow
+          - quicksight:DescribeFolder
+          - quicksight:DescribeFolderPermissions
+          - quicksight:DescribeGroup
+          - quicksight:DescribeIAMPolicyAssignment
+          - quicksight:DescribeIngestion
+          - quicksight:DescribeKnowledgeBase
+          - quicksight:DescribeKnowledgeBasePermissions
+          - quicksight:DescribeLimitsProfile
+          - quicksight:DescribeOAuthClientApplication
+          - quicksight:DescribeRefreshSchedule
+          - quicksight:DescribeSpace
+          - quicksight:DescribeSpacePermissions
+          - quicksight:DescribeTemplate
+          - quicksight:DescribeTemplatePermissions
+          - quicksight:DescribeTheme
+          - quicksight:DescribeThemePermissions
+          - quicksight:DescribeVPCConnection
+          - quicksight:ListSpaceResources
+          - quicksight:ListTagsForResource
+          - quicksight:UntagResource
+          - ram:DeletePermission
+          - ram:DeletePermissionVersion
+          - ram:DeleteResourceShare
+          - ram:DisassociateResourceShare
+          - ram:DisassociateResourceSharePermission
+          - ram:GetResourceShareAssociations
+          - ram:GetResourceShares
+          - ram:ListPermissionAssociations
+          - ram:ListSourceAssociations
+          - rbin:DeleteRule
+          - rbin:GetRule
+          Resource: '*'
+  DeleteRole3Policy3:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole3
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - rds:AddTagsToResource
+          - rds:CreateDBClusterSnapshot
+          - rds:CreateDBSnapshot
+          - rds:DeleteBlueGreenDeployment
+          - rds:DeleteCustomDBEngineVersion
+          - rds:DeleteDBCluster
+          - rds:DeleteDBClusterEndpoint
+          - rds:DeleteDBClusterParameterGroup
+          - rds:DeleteDBClusterSnapshot
+          - rds:DeleteDBInstance
+          - rds:DeleteDBParameterGroup
+          - rds:DeleteDBProxy
+          - rds:DeleteDBProxyEndpoint
+          - rds:DeleteDBShardGroup
+          - rds:DeleteDBSnapshot
+          - rds:DeleteDBSubnetGroup
+          - rds:DeleteEventSubscription
+          - rds:DeleteGlobalCluster
+          - rds:DeleteIntegration
+          - rds:DeleteOptionGroup
+          - rds:DescribeBlueGreenDeployments
+          - rds:DescribeDBClusterEndpoints
+          - rds:DescribeDBClusters
+          - rds:DescribeDBClusterSnapshots
+          - rds:DescribeDBEngineVersions
+          - rds:DescribeDBInstanceAutomatedBackups
+          - rds:DescribeDBInstances
+          - rds:DescribeDBParameterGroups
+          - rds:DescribeDBProxies
+          - rds:DescribeDBProxyEndpoints
+          - rds:DescribeDbShardGroups
+          - rds:DescribeDBSnapshots
+          - rds:DescribeDBSubnetGroups
+          - rds:DescribeEvents
+          - rds:DescribeEventSubscriptions
+          - rds:DescribeGlobalClusters
+          - rds:DescribeIntegrations
+          - rds:DescribeOptionGroups
+          - rds:ListTagsForResource
+          - rds:ModifyDBCluster
+          - rds:ModifyDBInstance
+          - rds:ModifyGlobalCluster
+          - rds:PromoteReadReplica
+          - rds:PromoteReadReplicaDBCluster
+          - rds:RemoveFromGlobalCluster
+          - rds:RemoveTagsFromResource
+          - redshift-serverless:DeleteNamespace
+          - redshift-serverless:DeleteSnapshot
+          - redshift-serverless:DeleteWorkgroup
+          - redshift-serverless:GetNamespace
+          - redshift-serverless:GetSnapshot
+          - redshift-serverless:GetWorkgroup
+          - redshift-serverless:ListTagsForResource
+          - redshift-serverless:UntagResource
+          - redshift:DeleteCluster
+          - redshift:DeleteClusterParameterGroup
+          - redshift:DeleteClusterSnapshot
+          - redshift:DeleteClusterSubnetGroup
+          - redshift:DeleteEndpointAccess
+          - redshift:DeleteEventSubscription
+          - redshift:DeleteIntegration
+          - redshift:DeleteQev2IdcApplication
+          - redshift:DeleteRedshiftIdcApplication
+          - redshift:DeleteResourcePolicy
+          - redshift:DeleteScheduledAction
+          - redshift:DeleteSnapshotCopyGrant
+          - redshift:DeleteSnapshotSchedule
+          - redshift:DeleteTags
+          - redshift:DeleteUsageLimit
+          - redshift:DescribeClusterParameterGroups
+          - redshift:DescribeClusterParameters
+          - redshift:DescribeClusters
+          - redshift:DescribeClusterSnapshots
+          - redshift:DescribeClusterSubnetGroups
+          - redshift:DescribeEndpointAccess
+          - redshift:DescribeEndpointAuthorization
+          - redshift:DescribeEventSubscriptions
+          - redshift:DescribeIntegrations
+          - redshift:DescribeScheduledActions
+          - redshift:DescribeSnapshotSchedules
+          - redshift:DescribeTags
+          - redshift:RevokeEndpointAccess
+          - refactor-spaces:DeleteApplication
+          - refactor-spaces:DeleteEnvironment
+          - refactor-spaces:DeleteRoute
+          - refactor-spaces:DeleteService
+          - refactor-spaces:GetApplication
+          - refactor-spaces:GetEnvironment
+          - refactor-spaces:GetRoute
+          - refactor-spaces:GetService
+          - refactor-spaces:UntagResource
+          - rekognition:DeleteCollection
+          - rekognition:DeleteDataset
+          - rekognition:DeleteProject
+          - rekognition:DeleteStreamProcessor
+          - rekognition:DescribeDataset
+          - rekognition:DescribeProjects
+          - rekognition:ListTagsForResource
+          - resiliencehub:DeleteApp
+          - resiliencehub:DeleteAssertion
+          - resiliencehub:DeleteInputSource
+          - resiliencehub:DeletePolicy
+          - resiliencehub:DeleteResiliencyPolicy
+          - resiliencehub:DeleteService
+          - resiliencehub:DeleteServiceFunction
+          - resiliencehub:DeleteSystem
+          - resiliencehub:DeleteUserJourney
+          - resiliencehub:GetPolicy
+          - resiliencehub:GetService
+          - resiliencehub:GetSystem
+          - resiliencehub:ListApps
+          - resiliencehub:ListAssertions
+          - resiliencehub:ListInputSources
+          - resiliencehub:UntagResource
+          - resource-explorer-2:DeleteIndex
+          - resource-explorer-2:DeleteView
+          - resource-explorer-2:DisassociateDefaultView
+          - resource-explorer-2:GetDefaultView
+          - resource-explorer-2:GetIndex
+          - resource-explorer-2:GetView
+          - resource-explorer-2:UntagResource
+          - resource-groups:CancelTagSyncTask
+          - resource-groups:DeleteGroup
+          - resource-groups:UnGroupResources
+          - robomaker:DeleteFleet
+          - robomaker:DeleteRobot
+          - robomaker:DeleteRobotApplication
+          - robomaker:DeleteSimulationApplication
+          - robomaker:DeregisterRobot
+          - robomaker:DescribeRobot
+          - robomaker:DescribeRobotApplication
+          - robomaker:DescribeSimulationApplication
+          - rolesanywhere:DeleteCrl
+          - rolesanywhere:DeleteProfile
+          - rolesanywhere:DeleteTrustAnchor
+          - route53-recovery-control-config:DeleteCluster
+          - route53-recovery-control-config:DeleteControlPanel
+          - route53-recovery-control-config:DeleteRoutingControl
+          - route53-recovery-control-config:DeleteSafetyRule
+          - route53-recovery-control-config:DescribeCluster
+          - route53-recovery-control-config:DescribeControlPanel
+          - route53-recovery-control-config:DescribeRoutingControl
+          - route53-recovery-control-config:DescribeSafetyRule
+          - route53-recovery-readiness:DeleteCell
+          - route53-recovery-readiness:DeleteReadinessCheck
+          - route53-recovery-readiness:DeleteRecoveryGroup
+          - route53-recovery-readiness:DeleteResourceSet
+          - route53-recovery-readiness:GetCell
+          - route53-recovery-readiness:GetReadinessCheck
+          - route53-recovery-readiness:GetRecoveryGroup
+          - route53-recovery-readiness:GetResourceSet
+          - route53:ChangeCidrCollection
+          - route53:ChangeResourceRecordSets
+          - route53:DeactivateKeySigningKey
+          - route53:DeleteCidrCollection
+          - route53:DeleteHealthCheck
+          - route53:DeleteKeySigningKey
+          - route53:DeleteQueryLoggingConfig
+          - route53:DeleteReusableDelegationSet
+          - route53:DeleteTrafficPolicy
+          - route53:DeleteTrafficPolicyInstance
+          - route53:DisableHostedZoneDNSSEC
+          - route53:GetChange
+          - route53:GetDNSSEC
+          - route53:GetHostedZone
+          - route53:GetReusableDelegationSet
+          - route53:GetTrafficPolicyInstance
+          - route53:ListCidrBlocks
+          - route53:ListHostedZones
+          - route53:ListResourceRecordSets
+          - route53:ListTrafficPolicyVersions
+          Resource: '*'
+  DeleteRole3Policy4:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole3
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - route53globalresolver:DeleteAccessSource
+          - route53globalresolver:DeleteAccessToken
+          - route53globalresolver:DeleteDNSView
+          - route53globalresolver:DeleteFirewallDomainList
+          - route53globalresolver:DeleteFirewallRule
+          - route53globalresolver:DeleteGlobalResolver
+          - route53globalresolver:DisassociateHostedZone
+          - route53globalresolver:GetAccessSource
+          - route53globalresolver:GetAccessToken
+          - route53globalresolver:GetDNSView
+          - route53globalresolver:GetFirewallDomainList
+          - route53globalresolver:GetFirewallRule
+          - route53globalresolver:GetGlobalResolver
+          - route53globalresolver:GetHostedZoneAssociation
+          - route53profiles:DeleteProfile
+          - route53profiles:DisassociateProfile
+          - route53profiles:DisassociateResourceFromProfile
+          - route53profiles:GetProfile
+          - route53profiles:GetProfileAssociation
+          - route53profiles:GetProfileResourceAssociation
+          - route53profiles:ListTagsForResource
+          - route53profiles:UntagResource
+          - route53resolver:DeleteFirewallDomainList
+          - route53resolver:DeleteFirewallRule
+          - route53resolver:DeleteFirewallRuleGroup
+          - route53resolver:DeleteOutpostResolver
+          - route53resolver:DeleteResolverEndpoint
+          - route53resolver:DeleteResolverQueryLogConfig
+          - route53resolver:DeleteResolverRule
+          - route53resolver:DisassociateFirewallRuleGroup
+          - route53resolver:DisassociateResolverQueryLogConfig
+          - route53resolver:DisassociateResolverRule
+          - route53resolver:GetFirewallDomainList
+          - route53resolver:GetFirewallRuleGroup
+          - route53resolver:GetFirewallRuleGroupAssociation
+          - route53resolver:GetOutpostResolver
+          - route53resolver:GetResolverEndpoint
+          - route53resolver:GetResolverQueryLogConfig
+          - route53resolver:GetResolverQueryLogConfigAssociation
+          - route53resolver:GetResolverRule
+          - route53resolver:GetResolverRuleAssociation
+          - route53resolver:ListFirewallRules
+          - route53resolver:ListOutpostResolvers
+          - route53resolver:ListResolverConfigs
+          - route53resolver:ListResolverDnssecConfigs
+          - route53resolver:ListResolverEndpoints
+          - route53resolver:ListResolverQueryLogConfigAssociations
+          - route53resolver:ListResolverQueryLogConfigs
+          - route53resolver:ListTagsForResource
+          - route53resolver:UntagResource
+          - route53resolver:UpdateResolverConfig
+          - route53resolver:UpdateResolverDnssecConfig
+          - rtbfabric:DeleteInboundExternalLink
+          - rtbfabric:DeleteLink
+          - rtbfabric:DeleteLinkRoutingRule
+          - rtbfabric:DeleteOutboundExternalLink
+          - rtbfabric:DeleteRequesterGateway
+          - rtbfabric:DeleteResponderGateway
+          - rtbfabric:DisassociateCertificate
+          - rtbfabric:GetCertificateAssociation
+          - rtbfabric:GetInboundExternalLink
+          - rtbfabric:GetLink
+          - rtbfabric:GetLinkRoutingRule
+          - rtbfabric:GetOutboundExternalLink
+          - rtbfabric:GetRequesterGateway
+          - rtbfabric:GetResponderGateway
+          - rtbfabric:ListCertificateAssociations
+          - rum:BatchDeleteRumMetricDefinitions
+          - rum:BatchGetRumMetricDefinitions
+          - rum:DeleteAppMonitor
+          - rum:DeleteResourcePolicy
+          - rum:DeleteRumMetricsDestination
+          - rum:GetAppMonitor
+          - rum:GetResourcePolicy
+          - rum:ListRumMetricsDestinations
+          - rum:ListTagsForResource
+          - rum:PutResourcePolicy
+          - rum:UntagResource
+          - s3-outposts:DeleteAccessPoint
+          - s3-outposts:DeleteAccessPointPolicy
+          - s3-outposts:DeleteBucket
+          - s3-outposts:DeleteBucketPolicy
+          - s3-outposts:DeleteEndpoint
+          - s3-outposts:GetBucketPolicy
+          - s3:DeleteAccessGrant
+          - s3:DeleteAccessGrantsInstance
+          - s3:DeleteAccessGrantsLocation
+          - s3:DeleteAccessPoint
+          - s3:DeleteAccessPointForObjectLambda
+          - s3:DeleteAccessPointPolicy
+          - s3:DeleteAccessPointPolicyForObjectLambda
+          - s3:DeleteBucket
+          - s3:DeleteBucketPolicy
+          - s3:DeleteMultiRegionAccessPoint
+          - s3:DeleteObject
+          - s3:DeleteObjectVersion
+          - s3:DeleteObjectVersionTagging
+          - s3:DeleteStorageLensConfiguration
+          - s3:DeleteStorageLensConfigurationTagging
+          - s3:DeleteStorageLensGroup
+          - s3:DescribeMultiRegionAccessPointOperation
+          - s3:DissociateAccessGrantsIdentityCenter
+          - s3:GetAccessGrantsInstance
+          - s3:GetAccessPointConfigurationForObjectLambda
+          - s3:GetAccessPointForObjectLambda
+          - s3:GetAccessPointPolicyForObjectLambda
+          - s3:GetAccessPointPolicyStatusForObjectLambda
+          - s3:GetBucketPolicy
+          - s3:GetMultiRegionAccessPoint
+          - s3:GetMultiRegionAccessPointPolicy
+          - s3:GetMultiRegionAccessPointPolicyStatus
+          - s3:GetObject
+          - s3:GetObjectVersion
+          - s3:ListBucket
+          - s3:ListBucketVersions
+          - s3:PutBucketLogging
+          - s3:PutBucketPolicy
+          - s3:PutMultiRegionAccessPointPolicy
+          - s3express:DeleteAccessPoint
+          - s3express:DeleteAccessPointPolicy
+          - s3express:DeleteAccessPointScope
+          - s3express:DeleteBucket
+          - s3express:DeleteBucketPolicy
+          - s3express:GetBucketPolicy
+          - s3express:ListAllMyDirectoryBuckets
+          - s3files:DeleteAccessPoint
+          - s3files:DeleteFileSystem
+          - s3files:DeleteFileSystemPolicy
+          - s3files:DeleteMountTarget
+          - s3files:GetAccessPoint
+          - s3files:GetFileSystem
+          - s3files:GetFileSystemPolicy
+          - s3files:GetMountTarget
+          - s3tables:DeleteNamespace
+          - s3tables:DeleteTable
+          - s3tables:DeleteTableBucket
+          - s3tables:DeleteTableBucketPolicy
+          - s3tables:DeleteTablePolicy
+          - s3tables:GetTable
+          - s3tables:GetTableBucketPolicy
+          - s3tables:GetTablePolicy
+          - s3vectors:DeleteIndex
+          - s3vectors:DeleteVectorBucket
+          - s3vectors:DeleteVectorBucketPolicy
+          - s3vectors:GetIndex
+          - s3vectors:GetVectorBucket
+          - s3vectors:GetVectorBucketPolicy
+          Resource: '*'
+  DeleteRole3Policy5:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole3
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - sagemaker:AddTags
+          - sagemaker:DeleteAction
+          - sagemaker:DeleteAIWorkloadConfig
+          - sagemaker:DeleteAlgorithm
+          - sagemaker:DeleteApp
+          - sagemaker:DeleteAppImageConfig
+          - sagemaker:DeleteArtifact
+          - sagemaker:DeleteCluster
+          - sagemaker:DeleteClusterSchedulerConfig
+          - sagemaker:DeleteCodeRepository
+          - sagemaker:DeleteComputeQuota
+          - sagemaker:DeleteContext
+          - sagemaker:DeleteDataQualityJobDefinition
+          - sagemaker:DeleteDeviceFleet
+          - sagemaker:DeleteDomain
+          - sagemaker:DeleteEndpoint
+          - sagemaker:DeleteEndpointConfig
+          - sagemaker:DeleteExperiment
+          - sagemaker:DeleteFeatureGroup
+          - sagemaker:DeleteHub
+          - sagemaker:DeleteHumanTaskUi
+          - sagemaker:DeleteImage
+          - sagemaker:DeleteImageVersion
+          - sagemaker:DeleteInferenceComponent
+          - sagemaker:DeleteInferenceExperiment
+          - sagemaker:DeleteMlflowApp
+          - sagemaker:DeleteMlflowTrackingServer
+          - sagemaker:DeleteModel
+          - sagemaker:DeleteModelBiasJobDefinition
+          - sagemaker:DeleteModelCard
+          - sagemaker:DeleteModelExplainabilityJobDefinition
+          - sagemaker:DeleteModelPackage
+          - sagemaker:DeleteModelPackageGroup
+          - sagemaker:DeleteModelPackageGroupPolicy
+          - sagemaker:DeleteModelQualityJobDefinition
+          - sagemaker:DeleteMonitoringSchedule
+          - sagemaker:DeleteNotebookInstance
+          - sagemaker:DeleteNotebookInstanceLifecycleConfig
+          - sagemaker:DeletePartnerApp
+          - sagemaker:DeletePipeline
+          - sagemaker:DeleteProcessingJob
+          - sagemaker:DeleteProject
+          - sagemaker:DeleteSpace
+          - sagemaker:DeleteStudioLifecycleConfig
+          - sagemaker:DeleteTags
+          - sagemaker:DeleteTrialComponent
+          - sagemaker:DeleteUserProfile
+          - sagemaker:DeleteWorkforce
+          - sagemaker:DeleteWorkteam
+          - sagemaker:DeregisterDevices
+          - sagemaker:DescribeAction
+          - sagemaker:DescribeAIWorkloadConfig
+          - sagemaker:DescribeAlgorithm
+          - sagemaker:DescribeApp
+          - sagemaker:DescribeAppImageConfig
+          - sagemaker:DescribeArtifact
+          - sagemaker:DescribeCluster
+          - sagemaker:DescribeClusterSchedulerConfig
+          - sagemaker:DescribeComputeQuota
+          - sagemaker:DescribeContext
+          - sagemaker:DescribeDomain
+          - sagemaker:DescribeEndpoint
+          - sagemaker:DescribeExperiment
+          - sagemaker:DescribeFeatureGroup
+          - sagemaker:DescribeHub
+          - sagemaker:DescribeHumanTaskUi
+          - sagemaker:DescribeImage
+          - sagemaker:DescribeImageVersion
+          - sagemaker:DescribeInferenceComponent
+          - sagemaker:DescribeInferenceExperiment
+          - sagemaker:DescribeMlflowApp
+          - sagemaker:DescribeMlflowTrackingServer
+          - sagemaker:DescribeModelCard
+          - sagemaker:DescribeModelPackage
+          - sagemaker:DescribeModelPackageGroup
+          - sagemaker:DescribeMonitoringSchedule
+          - sagemaker:DescribeNotebookInstance
+          - sagemaker:DescribePartnerApp
+          - sagemaker:DescribeProcessingJob
+          - sagemaker:DescribeProject
+          - sagemaker:DescribeSpace
+          - sagemaker:DescribeStudioLifecycleConfig
+          - sagemaker:DescribeTrialComponent
+          - sagemaker:DescribeUserProfile
+          - sagemaker:DescribeWorkforce
+          - sagemaker:GetModelPackageGroupPolicy
+          - sagemaker:ListTags
+          - sagemaker:StopInferenceExperiment
+          - sagemaker:StopNotebookInstance
+          - sagemaker:StopProcessingJob
+          - scheduler:DeleteSchedule
+          - scheduler:DeleteScheduleGroup
+          - scheduler:GetScheduleGroup
+          - scheduler:ListTagsForResource
+          - scn:DeleteDataIntegrationFlow
+          - scn:DeleteDataLakeDataset
+          - scn:DeleteDataLakeNamespace
+          - scn:DeleteInstance
+          - scn:DeleteSSOApplication
+          - scn:GetDataIntegrationFlow
+          - scn:GetDataLakeDataset
+          - scn:GetDataLakeNamespace
+          - scn:GetInstance
+          - scn:ListTagsForResource
+          - sdb:DeleteDomain
+          - sdb:DomainMetadata
+          - secretsmanager:CancelRotateSecret
+          - secretsmanager:DeleteResourcePolicy
+          - secretsmanager:DeleteSecret
+          - secretsmanager:DescribeSecret
+          - secretsmanager:GetResourcePolicy
+          - secretsmanager:RemoveRegionsFromReplication
+          - securityagent:BatchDeletePentests
+          - securityagent:BatchDeleteSecurityRequirements
+          - securityagent:BatchGetAgentSpaces
+          - securityagent:BatchGetPentests
+          - securityagent:BatchGetTargetDomains
+          - securityagent:DeleteAgentSpace
+          - securityagent:DeleteApplication
+          - securityagent:DeleteArtifact
+          - securityagent:DeleteIntegration
+          - securityagent:DeleteSecurityRequirementPack
+          - securityagent:DeleteTargetDomain
+          - securityagent:GetApplication
+          - securityagent:GetArtifact
+          - securityagent:GetIntegration
+          - securityagent:GetSecurityRequirementPack
+          - securityagent:ListSecurityRequirements
+          - securityagent:ListTagsForResource
+          - securityhub:BatchDeleteAutomationRules
+          - securityhub:BatchDisableStandards
+          - securityhub:BatchGetAutomationRules
+          - securityhub:BatchGetSecurityControls
+          - securityhub:DeleteActionTarget
+          - securityhub:DeleteAggregatorV2
+          - securityhub:DeleteAutomationRuleV2
+          - securityhub:DeleteConfigurationPolicy
+          - securityhub:DeleteConnector
+          - securityhub:DeleteConnectorV2
+          - securityhub:DeleteFindingAggregator
+          - securityhub:DeleteInsight
+          - securityhub:DescribeOrganizationConfiguration
+          - securityhub:DescribeSecurityHubV2
+          - securityhub:DescribeStandardsControls
+          - securityhub:DisableImportFindingsForProduct
+          - securityhub:DisableOrganizationAdminAccount
+          - securityhub:DisableSecurityHub
+          - securityhub:DisableSecurityHubV2
+          - securityhub:GetAutomationRuleV2
+          - securityhub:GetConfigurationPolicy
+          - securityhub:GetConfigurationPolicyAssociation
+          - securityhub:GetConnector
+          - securityhub:GetConnectorV2
+          - securityhub:GetEnabledStandards
+          - securityhub:GetInsights
+          - securityhub:ListConnectorsV2
+          - securityhub:ListEnabledProductsForImport
+          - securityhub:ListFindingAggregators
+          - securityhub:StartConfigurationPolicyDisassociation
+          - securityhub:UpdateOrganizationConfiguration
+          - securityhub:UpdateSecurityControl
+          - securityhub:UpdateStandardsControl
+          - securitylake:DeleteAwsLogSource
+          - securitylake:DeleteDataLake
+          - securitylake:DeleteSubscriber
+          - securitylake:DeleteSubscriberNotification
+          - securitylake:GetSubscriber
+          - securitylake:ListDataLakeExceptions
+          - securitylake:ListDataLakes
+          - securitylake:ListLogSources
+          - securitylake:ListSubscribers
+          - serverlessrepo:DeleteApplication
+          - serverlessrepo:ListApplications
+          Resource: '*'
+  DeleteRole3Policy6:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole3
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - servicecatalog:DeleteApplication
+          - servicecatalog:DeleteAttributeGroup
+          - servicecatalog:DeleteConstraint
+          - servicecatalog:DeletePortfolio
+          - servicecatalog:DeletePortfolioShare
+          - servicecatalog:DeleteProduct
+          - servicecatalog:DeleteServiceAction
+          - servicecatalog:DeleteTagOption
+          - servicecatalog:DescribePortfolio
+          - servicecatalog:DescribePortfolioShares
+          - servicecatalog:describeRecord
+          - servicecatalog:DisassociateAttributeGroup
+          - servicecatalog:DisassociatePrincipalFromPortfolio
+          - servicecatalog:DisassociateProductFromPortfolio
+          - servicecatalog:DisassociateResource
+          - servicecatalog:DisassociateServiceActionFromProvisioningArtifact
+          - servicecatalog:DisassociateTagOptionFromResource
+          - servicecatalog:ListAcceptedPortfolioShares
+          - servicecatalog:ListPortfoliosForProduct
+          - servicecatalog:ListPrincipalsForPortfolio
+          - servicecatalog:ListResourcesForTagOption
+          - servicecatalog:ListServiceActionsForProvisioningArtifact
+          - servicecatalog:RejectPortfolioShare
+          - servicecatalog:terminateProvisionedProduct
+          - servicediscovery:DeleteNamespace
+          - servicediscovery:DeleteService
+          - servicediscovery:DeregisterInstance
+          - servicediscovery:GetInstance
+          - servicediscovery:GetOperation
+          - servicediscovery:GetService
+          - ses:DeleteAddonInstance
+          - ses:DeleteAddonSubscription
+          - ses:DeleteAddressList
+          - ses:DeleteArchive
+          - ses:DeleteConfigurationSet
+          - ses:DeleteConfigurationSetEventDestination
+          - ses:DeleteContactList
+          - ses:DeleteCustomVerificationEmailTemplate
+          - ses:DeleteDedicatedIpPool
+          - ses:DeleteEmailIdentity
+          - ses:DeleteEmailTemplate
+          - ses:DeleteIngressPoint
+          - ses:DeleteMultiRegionEndpoint
+          - ses:DeleteReceiptFilter
+          - ses:DeleteReceiptRule
+          - ses:DeleteReceiptRuleSet
+          - ses:DeleteRelay
+          - ses:DeleteRuleSet
+          - ses:DeleteTemplate
+          - ses:DeleteTenant
+          - ses:DeleteTrafficPolicy
+          - ses:DescribeReceiptRule
+          - ses:DescribeReceiptRuleSet
+          - ses:DisassociateEmailIdentityCertificate
+          - ses:GetAccount
+          - ses:GetAddonInstance
+          - ses:GetAddonSubscription
+          - ses:GetAddressList
+          - ses:GetArchive
+          - ses:GetContactList
+          - ses:GetCustomVerificationEmailTemplate
+          - ses:GetIngressPoint
+          - ses:GetMultiRegionEndpoint
+          - ses:GetRelay
+          - ses:GetRuleSet
+          - ses:GetTenant
+          - ses:GetTrafficPolicy
+          - ses:ListEmailIdentityCertificates
+          - ses:ListReceiptFilters
+          - ses:PutAccountVdmAttributes
+          - shield:DeleteProtection
+          - shield:DeleteProtectionGroup
+          - shield:DescribeDRTAccess
+          - shield:DescribeEmergencyContactSettings
+          - shield:DescribeSubscription
+          - shield:DisableProactiveEngagement
+          - shield:DisassociateDRTLogBucket
+          - shield:DisassociateDRTRole
+          - shield:UntagResource
+          - shield:UpdateEmergencyContactSettings
+          - signer:CancelSigningProfile
+          - signer:GetSigningProfile
+          - signer:ListProfilePermissions
+          - signer:RemoveProfilePermission
+          - simspaceweaver:DeleteSimulation
+          - simspaceweaver:DescribeSimulation
+          - simspaceweaver:StopSimulation
+          - sms-voice:DeleteConfigurationSet
+          - sms-voice:DeleteNotifyConfiguration
+          - sms-voice:DeleteOptOutList
+          - sms-voice:DeletePool
+          - sms-voice:DeleteProtectConfiguration
+          - sms-voice:DeleteRcsAgent
+          - sms-voice:DeleteRegistration
+          - sms-voice:DeleteRegistrationAttachment
+          - sms-voice:DeleteResourcePolicy
+          - sms-voice:DeleteVerifiedDestinationNumber
+          - sms-voice:DescribeConfigurationSets
+          - sms-voice:DescribeKeywords
+          - sms-voice:DescribeNotifyConfigurations
+          - sms-voice:DescribeOptOutLists
+          - sms-voice:DescribePhoneNumbers
+          - sms-voice:DescribePools
+          - sms-voice:DescribeProtectConfigurations
+          - sms-voice:DescribeRcsAgents
+          - sms-voice:DescribeRegistrationAttachments
+          - sms-voice:DescribeRegistrations
+          - sms-voice:DescribeSenderIds
+          - sms-voice:DisassociateOriginationIdentity
+          - sms-voice:GetProtectConfigurationCountryRuleSet
+          - sms-voice:GetResourcePolicy
+          - sms-voice:ListPoolOriginationIdentities
+          - sms-voice:ListTagsForResource
+          - sms-voice:ReleasePhoneNumber
+          - sms-voice:ReleaseSenderId
+          - sms-voice:UpdateNotifyConfiguration
+          - sms-voice:UpdatePhoneNumber
+          - sms-voice:UpdatePool
+          - sms-voice:UpdateProtectConfiguration
+          - sms-voice:UpdateProtectConfigurationCountryRuleSet
+          - sms-voice:UpdateRcsAgent
+          - sms-voice:UpdateSenderId
+          - sns:DeleteTopic
+          - sns:GetSubscriptionAttributes
+          - sns:GetTopicAttributes
+          - sns:SetTopicAttributes
+          - sns:Unsubscribe
+          - sqs:DeleteQueue
+          - sqs:GetQueueAttributes
+          - sqs:GetQueueUrl
+          - sqs:SetQueueAttributes
+          - ssm-contacts:AssociateContact
+          - ssm-contacts:DeleteContact
+          - ssm-contacts:DeleteContactChannel
+          - ssm-contacts:DeleteRotation
+          - ssm-contacts:GetContact
+          - ssm-contacts:GetContactChannel
+          - ssm-contacts:GetRotation
+          - ssm-contacts:ListTagsForResource
+          - ssm-contacts:UntagResource
+          - ssm-contacts:UpdateContact
+          - ssm-guiconnect:DeleteConnectionRecordingPreferences
+          - ssm-guiconnect:GetConnectionRecordingPreferences
+          - ssm-incidents:DeleteReplicationSet
+          - ssm-incidents:DeleteResponsePlan
+          - ssm-incidents:GetReplicationSet
+          - ssm-incidents:GetResponsePlan
+          - ssm-incidents:ListReplicationSets
+          - ssm-incidents:ListTagsForResource
+          - ssm-incidents:UpdateDeletionProtection
+          - ssm-incidents:UpdateReplicationSet
+          - ssm-quicksetup:DeleteConfigurationManager
+          - ssm-quicksetup:GetConfigurationManager
+          - ssm-quicksetup:ListConfigurationManagers
+          - ssm-quicksetup:TagResource
+          - ssm-quicksetup:UntagResource
+          - ssm-quicksetup:UpdateConfigurationManager
+          - ssm-sap:DeregisterApplication
+          - ssm-sap:GetApplication
+          Resource: '*'
+  DeleteRole3Policy7:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole3
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - ssm:DeleteAssociation
+          - ssm:DeleteCloudConnector
+          - ssm:DeleteDocument
+          - ssm:DeleteMaintenanceWindow
+          - ssm:DeleteOpsItem
+          - ssm:DeleteParameter
+          - ssm:DeletePatchBaseline
+          - ssm:DeleteResourceDataSync
+          - ssm:DeleteResourcePolicy
+          - ssm:DeregisterPatchBaselineForPatchGroup
+          - ssm:DeregisterTargetFromMaintenanceWindow
+          - ssm:DeregisterTaskFromMaintenanceWindow
+          - ssm:DescribeAssociation
+          - ssm:DescribeAssociationExecutions
+          - ssm:DescribeAssociationExecutionTargets
+          - ssm:DescribeAutomationExecutions
+          - ssm:DescribeMaintenanceWindowTargets
+          - ssm:GetAutomationExecution
+          - ssm:GetCloudConnector
+          - ssm:GetDocument
+          - ssm:GetMaintenanceWindow
+          - ssm:GetMaintenanceWindowTask
+          - ssm:GetOpsItem
+          - ssm:GetPatchBaseline
+          - ssm:GetResourcePolicies
+          - ssm:GetServiceSetting
+          - ssm:ListAssociations
+          - ssm:ListDocuments
+          - ssm:ListResourceDataSync
+          - ssm:ListTagsForResource
+          - ssm:ResetServiceSetting
+          - ssm:StartAssociationsOnce
+          - ssm:StartAutomationExecution
+          - ssm:UpdateAssociation
+          - ssm:UpdateResourceDataSync
+          - sso:DeleteAccountAssignment
+          - sso:DeleteApplication
+          - sso:DeleteApplicationAssignment
+          - sso:DeleteInstance
+          - sso:DeleteInstanceAccessControlAttributeConfiguration
+          - sso:DeleteManagedApplicationInstance
+          - sso:DeletePermissionSet
+          - sso:DescribeAccountAssignmentDeletionStatus
+          - sso:DescribeApplication
+          - sso:DescribeInstance
+          - sso:DescribeInstanceAccessControlAttributeConfiguration
+          - sso:ListAccountAssignments
+          - sso:ListInstances
+          - sso:UntagResource
+          - states:DeleteActivity
+          - states:DeleteStateMachine
+          - states:DeleteStateMachineAlias
+          - states:DeleteStateMachineVersion
+          - states:DescribeActivity
+          - states:DescribeStateMachine
+          - states:DescribeStateMachineAlias
+          - storagegateway:DeleteFileShare
+          - storagegateway:DeleteTape
+          - storagegateway:DeleteTapePool
+          - storagegateway:DeleteVolume
+          - storagegateway:DescribeCachediSCSIVolumes
+          - storagegateway:DescribeNFSFileShares
+          - storagegateway:DescribeSMBFileShares
+          - storagegateway:DescribeTapes
+          - storagegateway:ListTagsForResource
+          - storagegateway:ListTapePools
+          - storagegateway:ListTapes
+          - supportapp:DeleteAccountAlias
+          - supportapp:DeleteSlackChannelConfiguration
+          - supportapp:DeleteSlackWorkspaceConfiguration
+          - supportapp:GetAccountAlias
+          - supportapp:ListSlackChannelConfigurations
+          - supportapp:ListSlackWorkspaceConfigurations
+          - supportauthz:DeleteSupportPermit
+          - supportauthz:GetSupportPermit
+          - supportauthz:ListTagsForResource
+          - synthetics:DeleteCanary
+          - synthetics:DeleteGroup
+          - synthetics:GetCanary
+          - synthetics:GetGroup
+          - synthetics:ReplicateCanary
+          - synthetics:UpdateCanary
+          - tag:GetResources
+          - textract:DeleteAdapter
+          - textract:GetAdapter
+          - thinclient:DeleteEnvironment
+          - thinclient:UntagResource
+          - timestream-influxdb:DeleteDbBackup
+          - timestream-influxdb:DeleteDbCluster
+          - timestream-influxdb:DeleteDbInstance
+          - timestream-influxdb:GetDbBackup
+          - timestream-influxdb:GetDbCluster
+          - timestream-influxdb:GetDbInstance
+          - timestream-influxdb:ListDbClusters
+          - timestream-influxdb:ListDbInstances
+          - timestream-influxdb:ListTagsForResource
+          - timestream:DeleteDatabase
+          - timestream:DeleteScheduledQuery
+          - timestream:DeleteTable
+          - timestream:DescribeEndpoints
+          - timestream:DescribeScheduledQuery
+          - timestream:DescribeTable
+          - transcribe:DeleteCallAnalyticsCategory
+          - transcribe:DeleteMedicalVocabulary
+          - transcribe:DeleteVocabulary
+          - transcribe:DeleteVocabularyFilter
+          - transcribe:GetMedicalVocabulary
+          - transcribe:GetVocabulary
+          - transcribe:GetVocabularyFilter
+          - transcribe:ListTagsForResource
+          - transfer:DeleteAgreement
+          - transfer:DeleteCertificate
+          - transfer:DeleteConnector
+          - transfer:DeleteHostKey
+          - transfer:DeleteProfile
+          - transfer:DeleteServer
+          - transfer:DeleteUser
+          - transfer:DeleteWebApp
+          - transfer:DeleteWorkflow
+          - transfer:DescribeHostKey
+          - transfer:ListTagsForResource
+          - translate:DeleteParallelData
+          - translate:DeleteTerminology
+          - translate:GetParallelData
+          - translate:GetTerminology
+          - translate:ListTagsForResource
+          - uxc:GetAccountCustomizations
+          - uxc:UpdateAccountCustomizations
+          - verifiedpermissions:DeleteIdentitySource
+          - verifiedpermissions:DeletePolicy
+          - verifiedpermissions:DeletePolicyStore
+          - verifiedpermissions:DeletePolicyStoreAlias
+          - verifiedpermissions:DeletePolicyTemplate
+          - verifiedpermissions:GetIdentitySource
+          - verifiedpermissions:GetPolicy
+          - verifiedpermissions:GetPolicyStore
+          - verifiedpermissions:GetPolicyStoreAlias
+          - verifiedpermissions:GetPolicyTemplate
+          - verifiedpermissions:GetSchema
+          - verifiedpermissions:ListTagsForResource
+          - verifiedpermissions:UpdatePolicyStore
+          - voiceid:DeleteDomain
+          - voiceid:DescribeDomain
+          - vpc-lattice:DeleteAccessLogSubscription
+          - vpc-lattice:DeleteAuthPolicy
+          - vpc-lattice:DeleteDomainVerification
+          - vpc-lattice:DeleteListener
+          - vpc-lattice:DeleteResourceConfiguration
+          - vpc-lattice:DeleteResourceGateway
+          - vpc-lattice:DeleteResourcePolicy
+          - vpc-lattice:DeleteRule
+          - vpc-lattice:DeleteService
+          - vpc-lattice:DeleteServiceNetwork
+          - vpc-lattice:DeleteServiceNetworkResourceAssociation
+          - vpc-lattice:DeleteServiceNetworkServiceAssociation
+          - vpc-lattice:DeleteServiceNetworkVpcAssociation
+          - vpc-lattice:DeleteTargetGroup
+          - vpc-lattice:DeregisterTargets
+          - vpc-lattice:GetAuthPolicy
+          - vpc-lattice:GetDomainVerification
+          - vpc-lattice:GetResourceConfiguration
+          - vpc-lattice:GetResourceGateway
+          - vpc-lattice:GetResourcePolicy
+          - vpc-lattice:GetService
+          - vpc-lattice:GetServiceNetworkResourceAssociation
+          - vpc-lattice:GetServiceNetworkServiceAssociation
+          - vpc-lattice:GetServiceNetworkVpcAssociation
+          - vpc-lattice:GetTargetGroup
+          - vpc-lattice:ListTargets
+          - vpc-lattice:UntagResource
+          - wafv2:AssociateWebACL
+          - wafv2:DeleteIPSet
+          - wafv2:DeleteLoggingConfiguration
+          - wafv2:DeleteRegexPatternSet
+          - wafv2:DeleteRuleGroup
+          - wafv2:DeleteWebACL
+          - wafv2:DisassociateWebACL
+          - wafv2:GetIPSet
+          - wafv2:GetLoggingConfiguration
+          - wafv2:GetRegexPatternSet
+          - wafv2:GetRuleGroup
+          - wafv2:GetWebACL
+          - wafv2:GetWebACLForResource
+          - wafv2:PutPermissionPolicy
+          Resource: '*'
+  DeleteRole3Policy8:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole3
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - wellarchitected:DeleteAgentContext
+          - wellarchitected:DeleteAgentGoal
+          - wellarchitected:DeleteAgentProfile
+          - wellarchitected:DeleteLens
+          - wellarchitected:DeleteProfile
+          - wellarchitected:DeleteReviewTemplate
+          - wellarchitected:DeleteWorkload
+          - wellarchitected:GetAgentContext
+          - wellarchitected:GetAgentGoal
+          - wellarchitected:GetAgentProfile
+          - wellarchitected:GetLens
+          - wellarchitected:GetProfile
+          - wellarchitected:GetReviewTemplate
+          - wellarchitected:GetWorkload
+          - wellarchitected:ListTagsForResource
+          - wellarchitected:UpdateAgentProfile
+          - wickr:DeleteNetwork
+          - wickr:GetNetwork
+          - wisdom:DeleteAIAgent
+          - wisdom:DeleteAIAgentVersion
+          - wisdom:DeleteAIGuardrail
+          - wisdom:DeleteAIGuardrailVersion
+          - wisdom:DeleteAIPrompt
+          - wisdom:DeleteAIPromptVersion
+          - wisdom:DeleteAssistant
+          - wisdom:DeleteAssistantAssociation
+          - wisdom:DeleteContent
+          - wisdom:DeleteContentAssociation
+          - wisdom:DeleteKnowledgeBase
+          - wisdom:DeleteMessageTemplate
+          - wisdom:DeleteMessageTemplateAttachment
+          - wisdom:DeleteQuickResponse
+          - wisdom:GetContent
+          - wisdom:GetContentAssociation
+          - wisdom:ListTagsForResource
+          - wisdom:UntagResource
+          - workspaces-instances:DeleteVolume
+          - workspaces-instances:DeleteWorkspaceInstance
+          - workspaces-instances:DisassociateVolume
+          - workspaces-instances:GetWorkspaceInstance
+          - workspaces-web:DeleteBrowserSettings
+          - workspaces-web:DeleteDataProtectionSettings
+          - workspaces-web:DeleteIdentityProvider
+          - workspaces-web:DeleteIpAccessSettings
+          - workspaces-web:DeleteNetworkSettings
+          - workspaces-web:DeletePortal
+          - workspaces-web:DeleteSessionLogger
+          - workspaces-web:DeleteTrustStore
+          - workspaces-web:DeleteUserAccessLoggingSettings
+          - workspaces-web:DeleteUserSettings
+          - workspaces-web:DisassociateBrowserSettings
+          - workspaces-web:DisassociateDataProtectionSettings
+          - workspaces-web:DisassociateIpAccessSettings
+          - workspaces-web:DisassociateNetworkSettings
+          - workspaces-web:DisassociateSessionLogger
+          - workspaces-web:DisassociateTrustStore
+          - workspaces-web:DisassociateUserAccessLoggingSettings
+          - workspaces-web:DisassociateUserSettings
+          - workspaces-web:GetBrowserSettings
+          - workspaces-web:GetDataProtectionSettings
+          - workspaces-web:GetIdentityProvider
+          - workspaces-web:GetIpAccessSettings
+          - workspaces-web:GetNetworkSettings
+          - workspaces-web:GetPortal
+          - workspaces-web:GetPortalServiceProviderMetadata
+          - workspaces-web:GetSessionLogger
+          - workspaces-web:GetTrustStore
+          - workspaces-web:GetTrustStoreCertificate
+          - workspaces-web:GetUserAccessLoggingSettings
+          - workspaces-web:GetUserSettings
+          - workspaces-web:ListDataProtectionSettings
+          - workspaces-web:ListIpAccessSettings
+          - workspaces:DeleteConnectionAlias
+          - workspaces:DeleteIpGroup
+          - workspaces:DeleteTags
+          - workspaces:DeregisterWorkspaceDirectory
+          - workspaces:DescribeConnectionAliases
+          - workspaces:DescribeIpGroups
+          - workspaces:DescribeTags
+          - workspaces:DescribeWorkspaceDirectories
+          - workspaces:DescribeWorkspaces
+          - workspaces:DescribeWorkspacesPools
+          - workspaces:TerminateWorkspaces
+          - workspaces:TerminateWorkspacesPool
+          - xray:DeleteGroup
+          - xray:DeleteResourcePolicy
+          - xray:DeleteSamplingRule
+          - xray:GetTraceSegmentDestination
+          - xray:UpdateIndexingRule
+          - xray:UpdateTraceSegmentDestination
+          Resource: '*'
+Outputs:
+  DashboardName:
+    Description: The CloudWatch dashboard for operators. The one for viewers has the same name without -operate
+    Value:
+      Ref: OperatorDashboard
+  TeardownStateMachineArn:
+    Description: Start an execution of this state machine to tear a stack down
+    Value:
+      Ref: TeardownStateMachine
+  SweepStateMachineArn:
+    Description: Start an execution of this state machine to tear many stacks down
+    Value:
+      Ref: SweepStateMachine
+  SegmentStateMachineArn:
+    Description: Deletes the resources of a teardown, wave after wave. The teardown starts it
+    Value:
+      Ref: SegmentStateMachine
+  KeeperStateMachineArn:
+    Description: Renews the lock of a teardown and settles its run
+    Value:
+      Ref: KeeperStateMachine
+  NotifyStateMachineArn:
+    Description: Sends the results of teardowns and sweeps
+    Value:
+      Ref: NotifyStateMachine
