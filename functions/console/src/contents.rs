@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::sweep::tree::Read;
 use ebb_core::sweep::trees;
-use ebb_core::{CriticalPath, Graph, Node, Policy, StateDoc};
+use ebb_core::{CriticalPath, Graph, Node, StateDoc};
 use ebb_store::index::listed_states;
 use ebb_store::{IndexedState, state_file};
 
@@ -48,7 +48,7 @@ impl Contents {
             let name = node.id.strip_prefix(&stack.stack).map_or(&*node.id, |name| name.trim_start_matches(['/', '~']));
             (text::display(name), short(&node.row.resource_type))
         };
-        let (retained, deleted): (Vec<&Node>, Vec<&Node>) = nodes.iter().partition(|node| node.row.policy() == Policy::Retain);
+        let (retained, deleted): (Vec<&Node>, Vec<&Node>) = nodes.iter().partition(|node| node.fate.is_retained());
         let can_have_data = |node: &&Node| ebb_types::can_hold_data(&node.row.resource_type);
         Ok(Contents {
             stack: stack.clone(),

@@ -73,7 +73,7 @@ impl Call<'_> {
         }
     }
 
-    /// Refuses a resource that is not the recorded one, before the first call that changes it.
+    /// Refuses a resource that is not the recorded one, before the first call that changes it, unless the request confirms it.
     async fn compare(self, context: &CallbackContext) -> Result<(), DeleteError> {
         let Call { provider, resource, ctx } = self;
         // A stored protection or snapshot name does not count: after Ebb stored it, the run may have been paused.
@@ -82,7 +82,7 @@ impl Call<'_> {
             Some(_) => ctx.parent_stays,
             None => ctx.deployed_at > 0,
         };
-        if has_begun || !can_differ {
+        if has_begun || !can_differ || ctx.run.confirms(resource) {
             return Ok(());
         }
         provider.current(resource, ctx).await?.check(resource, ctx)

@@ -3,7 +3,7 @@
 use ebb_types::Snapshot;
 use serde_json::{Map, Value};
 
-use crate::{Policy, ProvisionedBy, Resource, Row};
+use crate::{Fate, Node, ProvisionedBy, Resource};
 
 /// Why AWS cannot take the final snapshot that the resource's deletion policy asks for. A delete without the snapshot would
 /// lose the data, so cdkd refuses such a resource, too.
@@ -24,9 +24,9 @@ pub fn unsupported(resource: &Resource) -> Option<String> {
 }
 
 /// Whether AWS takes a final backup of the resource although its deletion policy does not ask for one.
-pub(crate) fn is_taken_anyway(row: &Row) -> bool {
+pub(crate) fn is_taken_anyway(Node { row, fate, .. }: &Node) -> bool {
     let kind = row.properties.get("FileSystemType").and_then(Value::as_str);
-    row.resource_type == "AWS::FSx::FileSystem" && row.policy() == Policy::Delete && matches!(kind, Some("OPENZFS" | "WINDOWS"))
+    row.resource_type == "AWS::FSx::FileSystem" && *fate == Fate::Delete && matches!(kind, Some("OPENZFS" | "WINDOWS"))
 }
 
 /// Whether the template keeps the automated backups of a database. AWS deletes them with the database by default.

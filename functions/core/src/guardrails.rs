@@ -9,7 +9,9 @@ use globset::GlobSet;
 use crate::request::{check_prefix, is_bucket_name};
 use crate::self_protection::SelfProtection;
 use crate::sweep::request::MAX_STACKS;
-use crate::{Request, Result, Row, RunError, RunResult, StateDoc, Target, account_of_role, glob, is_account, is_region, text};
+use crate::{
+    Options, Request, Result, Row, RunError, RunResult, StateDoc, Target, account_of_role, glob, is_account, is_region, text,
+};
 
 /// The protecting tag when the variable is not set; the guardrail itself cannot be switched off.
 const DEFAULT_PROTECT_TAG: &str = "ebb:protect";
@@ -30,6 +32,8 @@ pub struct Guardrails {
     allow: GlobSet,
     deny: GlobSet,
     deny_types: GlobSet,
+    /// The stacks for which a request may set `deleteRetained`.
+    delete_retained: GlobSet,
     /// Empty allows every region.
     regions: Vec<String>,
     target_roles: GlobSet,
@@ -79,6 +83,7 @@ impl Guardrails {
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
             deny_types: patterns("EBB_DENY_TYPES", "DenyTypes", "", glob::any_case)?,
+            delete_retained: patterns("EBB_ALLOW_DELETE_RETAINED", "AllowDeleteRetained", "", glob::exact)?,
             regions: values("EBB_ALLOWED_REGIONS", "AllowedRegions", is_region)?,
             trusted: values("EBB_TRUSTED_REQUESTERS", "TrustedRequesters", is_account)?,
             target_roles: patterns("EBB_ALLOWED_TARGET_ROLES", "AllowedTargetRoles", "", glob::exact)?,
@@ -90,6 +95,7 @@ impl Guardrails {
     pub fn check_request(&self, request: &Request, home: &str) -> Result<()> {
         self.check_start()?;
         self.check_stack(&request.stack)?;
+        self.check_options(&request.stack, &request.options)?;
         request.region.as_deref().map_or(Ok(()), |region| self.check_region(region))?;
         self.check_target(request.target.as_ref())?;
         let account = request.target.as_ref().map_or(home, |target| account_of_role(&target.role_arn));
@@ -128,11 +134,15 @@ impl Guardrails {
 
     /// Checks whether a stack of that name may be torn down. To allow or deny a stack is to allow or deny its nested stacks, too.
     pub fn check_stack(&self, stack: &str) -> Result<()> {
-        let lineage = || stack.match_indices('~').map(|(at, _)| &stack[..at]).chain([stack]);
-        let (is_denied, is_allowed) =
-            (lineage().any(|name| self.deny.is_match(name)), lineage().any(|name| self.allow.is_match(name)));
+        let (is_denied, is_allowed) = (names(&self.deny, stack), names(&self.allow, stack));
         require(!is_denied, "DenyStacks", &format!("{} is never torn down", shown(stack)))?;
         require(is_allowed, "AllowStacks", &format!("{} is not among the stacks that may be torn down", shown(stack)))
+    }
+
+    /// Checks the options that the app's owner allows only for some stacks, with their nested stacks.
+    pub fn check_options(&self, stack: &str, options: &Options) -> Result<()> {
+        let what = format!("{} is not among the stacks for which a request may set `deleteRetained`", shown(stack));
+        require(!options.delete_retained || names(&self.delete_retained, stack), "AllowDeleteRetained", &what)
     }
 
     /// Checks the recorded resources of a stack and its nested stacks: their number, their types, and the protecting tag.
@@ -163,6 +173,11 @@ impl Guardrails {
 }
 
 type ReadGlobs = fn(&[String]) -> Result<GlobSet, globset::Error>;
+
+/// Whether a pattern matches the stack, or one in which it is nested.
+fn names(patterns: &GlobSet, stack: &str) -> bool {
+    stack.match_indices('~').map(|(at, _)| &stack[..at]).chain([stack]).any(|name| patterns.is_match(name))
+}
 
 fn require(holds: bool, parameter: &str, what: &str) -> Result<()> {
     if holds { Ok(()) } else { Err(refused(parameter, what)) }

@@ -76,6 +76,10 @@ impl StackKey {
     pub fn run_record(&self, run_id: &str) -> String {
         format!("ebb/runs/{}.json", self.at(run_id))
     }
+    /// The folder with the stack's run records and reports.
+    pub fn run_records(&self) -> String {
+        format!("ebb/runs/{}", self.at(""))
+    }
     /// The folder in which the workers of a run write what they have deleted.
     pub fn results(&self, run_id: &str) -> String {
         format!("ebb/results/{}/", self.at(run_id))
@@ -125,6 +129,11 @@ pub fn kept_folder(prefix: &str) -> String {
 /// Says why a KMS key is still needed. `key_id` can be an alias. All prefixes and regions share the folder.
 pub fn needed_key(key_id: &str) -> String {
     format!("ebb/needed-keys/{key_id}.txt")
+}
+
+/// Says that a teardown has retained a resource for good. `name` identifies it in the region. All prefixes share the folder.
+pub fn retained_mark(region: &str, name: &str) -> String {
+    format!("ebb/retained/{region}/{}.json", &crate::text::digest(name.as_bytes())[..32])
 }
 
 /// Where a custom resource's handler writes its answer. All stacks share the folder, which is not under the prefix.

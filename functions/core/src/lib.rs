@@ -54,6 +54,7 @@ pub use guardrails::Guardrails;
 pub use keys::{StackKey, StackRef, root_of};
 pub use output::{ReportFiles, RunOutput};
 pub use plan::CriticalPath;
+pub use plan::disposition::{Fate, Retention};
 pub use ports::*;
 pub use progress::{CallbackContext, DeleteError, ErrorKind, Preflight, Progress};
 pub use reason::{Code, Reason};

@@ -99,6 +99,8 @@ codes! {
     ResourceTimeout => "Check in the AWS console whether AWS is still deleting it",
     /// Its `DeletionPolicy` retains it.
     Retained,
+    /// `retainResources` names it, or has named it in an earlier run.
+    RetainedByRequest,
     /// Another stack records it, too.
     Shared => "Tear down the stack that the reason names, or remove the resource from that stack",
     /// The stack's state does not exist.
@@ -209,6 +211,7 @@ mod tests {
             RecordGone,
             RequestTooLarge,
             Retained,
+            RetainedByRequest,
             StateNotFound,
             Unavailable,
             WorkerNotStarted,

@@ -245,6 +245,12 @@ impl RunRecord {
         self.resources.values().any(|row| row.status == Status::Deleted || row.is_being_deleted())
     }
 
+    /// Whether this plan begins a delete or can remove the state, or an earlier one did. Until then, a run changes nothing.
+    pub fn takes_effect(&self) -> bool {
+        let is_complete = self.answer.next == PlanNext::Finish && self.run_error.is_none();
+        !self.run.dry_run && (self.has_begun() || is_complete)
+    }
+
     /// Marks a resource as deleted whose delete had not ended when the run was stopped.
     pub fn was_deleted(&mut self, result: &TaskResult) {
         if let Some(resource) = self.resources.get_mut(&result.id).filter(|resource| resource.is_being_deleted()) {
@@ -286,6 +292,12 @@ impl RunRecord {
     pub fn kept_keys_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
         let is_kept = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::HoldsRetained);
         self.in_stack(stack).filter(move |(_, row)| is_kept(row)).map(|(id, _)| id)
+    }
+
+    /// Logical ids of a stack's resources that a request retains.
+    pub fn retained_by_request_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
+        let is_named = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::RetainedByRequest);
+        self.in_stack(stack).filter(move |(_, row)| is_named(row)).map(|(id, _)| id)
     }
 
     pub fn in_stack<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = (&'a str, &'a ResourceRecord)> {

@@ -3,11 +3,13 @@
 mod force_unlock;
 mod names;
 mod options;
+mod resource_ids;
 
 pub use force_unlock::ForceUnlockRequest;
 pub use names::{account_of_role, check_prefix, is_account, is_bucket_name, is_region, is_role_arn, is_stack_name};
 pub(crate) use names::{check_location, check_target};
 pub use options::{MAX_LOCK_WAIT, Options};
+pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id, split_id};
 use serde::Deserialize;
 
 use crate::input::{Input, invalid, require};
@@ -35,6 +37,16 @@ pub struct Request {
     #[serde(skip)]
     #[cfg_attr(test, schemars(!skip, flatten))]
     pub options: Options,
+    /// Resources that stay in AWS, as if their `DeletionPolicy` were `Retain`: logical IDs, or `Stack~Child/LogicalId` in a nested
+    /// stack. Later runs retain them, too.
+    #[serde(default)]
+    #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
+    pub retain_resources: Vec<String>,
+    /// Resources that Ebb deletes although they were created again or changed since the deployment. The IDs are as in
+    /// `retainResources`. Every other check still applies.
+    #[serde(default)]
+    #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
+    pub confirm_resources: Vec<String>,
     /// Refuse a stack that was deployed, or torn down in part, after you looked at it. The value is the `lastModified` of the
     /// state that you saw, in milliseconds since 1970.
     #[cfg_attr(test, schemars(range(max = MAX_LAST_MODIFIED)))]
@@ -75,6 +87,7 @@ impl Request {
         names::check_stack(stack, region.as_deref(), bucket.as_deref(), prefix.as_deref(), target.as_ref())?;
         check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;
         request.options.check()?;
+        resource_ids::check(stack, &request.retain_resources, &request.confirm_resources)?;
         let last_modified = request.expected_last_modified.is_none_or(|at| at <= MAX_LAST_MODIFIED);
         require(last_modified, "expectedLastModified", "must be milliseconds since 1970")?;
         Ok(request)

@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::{Arn, Millis, Options, Result, RunError, RunResult, StackKey, text};
+use crate::request::split_id;
+use crate::{Arn, Millis, Options, Resource, Result, RunError, RunResult, StackKey, text};
 
 /// The role that Ebb assumes in another account.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
@@ -52,11 +53,31 @@ pub struct Run {
     pub expected_last_modified: Option<Millis>,
     #[serde(default)]
     pub options: Options,
+    /// The IDs as the request has them; see [`Run::retains`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub retain_resources: Vec<String>,
+    /// The IDs as the request has them; see [`Run::confirms`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub confirm_resources: Vec<String>,
 }
 
 impl Run {
     pub fn key(&self) -> StackKey {
         StackKey::new(&self.prefix, &self.stack, &self.region)
+    }
+
+    /// Whether `retainResources` names the resource. [`crate::Fate`] says whether it is retained.
+    pub fn retains(&self, stack: &str, logical_id: &str) -> bool {
+        self.retain_resources.iter().any(|id| split_id(&self.stack, id) == (stack, logical_id))
+    }
+
+    /// Whether `confirmResources` names the resource. A provider finds the run in its context.
+    pub fn confirms(&self, resource: &Resource) -> bool {
+        self.confirms_id(&resource.stack, &resource.logical_id)
+    }
+
+    pub fn confirms_id(&self, stack: &str, logical_id: &str) -> bool {
+        self.confirm_resources.iter().any(|id| split_id(&self.stack, id) == (stack, logical_id))
     }
 
     pub fn is_of(&self, arn: &ExecutionArn<'_>, execution_arn: &str, started_at: Millis) -> bool {

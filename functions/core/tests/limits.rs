@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::payload::{DeleteRequest, PlanAnswer, PlanNext, PlanRequest};
 use ebb_core::plan::{EVENT_BUDGET, MAX_TASKS, PlanContext};
+use ebb_core::request::{MAX_ID_BYTES, MAX_IDS};
 use ebb_core::state::MAX_BYTES;
 use ebb_core::{
     CallbackContext, CriticalPath, FailState, Graph, Layout, Node, Reason, Run, RunRecord, Span, StackKey, StateDoc, TaskOutcome,
@@ -80,6 +81,9 @@ fn run(stack: &str) -> Run {
         "bucketRegion": "ap-southeast-1", "prefix": "p".repeat(256), "stack": stack, "region": "ap-southeast-1", "dryRun": false,
         "target": {"roleArn": format!("arn:aws:iam::210987654321:role/{}", "r".repeat(512)), "externalId": "x".repeat(1224)},
         "options": {"removeProtection": true, "deleteData": true, "lockWait": 86_400},
+        // As many IDs as both lists can have, and as many bytes.
+        "retainResources": vec!["r".repeat(MAX_ID_BYTES.div_ceil(2 * MAX_IDS)); MAX_IDS],
+        "confirmResources": vec!["c".repeat(MAX_ID_BYTES.div_ceil(2 * MAX_IDS)); MAX_IDS],
     }))
     .unwrap()
 }

@@ -2,16 +2,11 @@
 //! snapshots and retained resources need the key. So its teardown writes an object, and the teardown of the key's stack reads it.
 
 use ebb_core::keys::needed_key;
-use ebb_core::payload::PlanNext;
 use ebb_core::{Bucket, Graph, Put, Result, RunRecord, When, plan, text};
 use ebb_store::{at_once, try_at_once};
 
-/// Writes which keys the run's data needs, if the plan `next` begins a delete or can remove the state.
+/// Writes which keys the run's data needs.
 pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) -> Result<()> {
-    let is_complete = next.answer.next == PlanNext::Finish && next.run_error.is_none();
-    if next.run.dry_run || !(next.has_begun() || is_complete) {
-        return Ok(());
-    }
     let writes = plan::needed_keys(next, graph).into_iter().map(|(id, why)| async move {
         bucket.put(&needed_key(&id), Put { content_type: "text/plain", ..Put::json(why) }, When::Always).await
     });

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::lock::FenceView;
 use ebb_core::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
-use ebb_core::plan::PlanContext;
+use ebb_core::plan::{PlanContext, disposition};
 use ebb_core::run::summary;
 use ebb_core::{
     Bucket, Code, CriticalPath, FailState, Graph, Millis, Node, ResourceRecord, Result, Run, RunError, RunRecord, RunResult,
@@ -18,7 +18,7 @@ use ebb_store::if_unchanged::ChangeError;
 use ebb_store::kept_file::check_kept;
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
-use ebb_store::{at_once, lock};
+use ebb_store::{at_once, lock, retained};
 
 use crate::survey::{Survey, survey};
 use crate::{Deps, needed_keys};
@@ -133,7 +133,7 @@ impl Planner<'_> {
         if record.step > request.step {
             return self.answer_of(&record, files);
         }
-        let graph = self.graph(files)?;
+        let graph = self.graph(&record, files)?;
         let critical_path = CriticalPath::of(&graph);
         let (planned_step, had_begun) = (record.step, record.has_begun());
         let context = PlanContext { now: clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
@@ -146,7 +146,7 @@ impl Planner<'_> {
             next = plan::advance(record, &graph, &critical_path, &request.results, context);
         }
         if !had_begun {
-            needed_keys::write(self.bucket, &next, &graph).await?;
+            self.write_what_stays(&next, &graph).await?;
         }
         set_digests(&mut next, files);
         self.carry_out(next, Some(&etag), planned_step, request, files).await
@@ -182,6 +182,14 @@ impl Planner<'_> {
         }
         self.reconcile(&next, files).await?;
         self.answer_of(&next, files)
+    }
+
+    /// Tells later teardowns what they must not delete, before the plan `next` takes effect.
+    async fn write_what_stays(&self, next: &RunRecord, graph: &Graph) -> Result<()> {
+        if next.takes_effect() {
+            tokio::try_join!(needed_keys::write(self.bucket, next, graph), retained::write(self.bucket, next, graph))?;
+        }
+        Ok(())
     }
 
     /// Ends a run whose last plan is recorded. Reads the record and the locks again.
@@ -257,7 +265,7 @@ impl Planner<'_> {
         let context = PlanContext { now, segment: request.segment, paused: self.deps.guardrails.paused };
         needed_keys::keep(self.bucket, &mut record, &graph).await?;
         record = plan::advance(record, &graph, &critical_path, &[], context);
-        needed_keys::write(self.bucket, &record, &graph).await?;
+        self.write_what_stays(&record, &graph).await?;
         set_digests(&mut record, files);
         self.carry_out(record, None, 0, request, files).await
     }
@@ -332,8 +340,10 @@ impl Planner<'_> {
         Ok(())
     }
 
-    fn graph(&self, files: &Files) -> Result<Graph> {
-        Graph::build(Node::all(files.all().map(|file| (file.key.stack.as_str(), &file.doc))))
+    fn graph(&self, record: &RunRecord, files: &Files) -> Result<Graph> {
+        let mut nodes = Node::all(files.all().map(|file| (file.key.stack.as_str(), &file.doc)));
+        disposition::restore(&mut nodes, record);
+        Graph::build(nodes)
     }
 
     /// The answer for the record's step. It depends only on the record and its states, so a repeated call returns the same.
@@ -341,7 +351,7 @@ impl Planner<'_> {
         let mut answer = blank(record.answer.next, record.step);
         answer.seconds = (answer.next == PlanNext::Wait).then_some(record.answer.seconds.max(1));
         if answer.next == PlanNext::Wave {
-            let graph = self.graph(files)?;
+            let graph = self.graph(record, files)?;
             (answer.wave, answer.tasks) = (Some(record.wave), plan::tasks(record, &graph, &CriticalPath::of(&graph)));
         }
         // The positions are right only if `files` match the record.

@@ -3,15 +3,18 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::plan::disposition;
 use ebb_core::record::Exports;
 use ebb_core::self_protection::SelfProtection;
 use ebb_core::state::RegionNote;
-use ebb_core::{Graph, Guardrails, Node, Policy, Result, Row, Run, RunError, RunResult, StateDoc, root_of, text};
+use ebb_core::{Fate, Graph, Guardrails, Node, Result, Row, Run, RunError, RunResult, StateDoc, root_of, text};
 use ebb_store::kept_file::check_kept;
+use ebb_store::retained;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::unfinished::Unfinished;
 use serde_json::Value;
 
+use crate::named_resources;
 use crate::neighbours::{Found, Neighbourhood};
 
 /// How many levels deep stacks may be nested. More than two are rare.
@@ -66,6 +69,7 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
         outermost.doc.refuse_protected(run.options.remove_protection)?;
     }
     guardrails.check_stack(&run.stack)?;
+    guardrails.check_options(&run.stack, &run.options)?;
     guardrails.check_region(&run.region)?;
 
     let mut files = BTreeMap::from([(run.stack.clone(), root)]);
@@ -73,8 +77,15 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
     let docs: Vec<_> = files.values().map(|file| &file.doc).collect();
     guardrails.check_state(&docs)?;
 
-    let nodes = Node::all(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
+    let mut nodes = Node::all(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, run, guardrails, files.get(&run.stack).and_then(|file| file.kms_key.as_deref()))?;
+    let (marks, ()) = tokio::try_join!(retained::read(bucket, run, &nodes), named_resources::check(bucket, run, &nodes))?;
+    disposition::decide(&mut nodes, run, &marks);
+    // A retained nested stack keeps its resources and its state.
+    let staying: Vec<Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && node.fate.is_retained()).cloned().collect();
+    let is_torn_down = |stack: &str| !staying.iter().any(|row| row.encloses(stack));
+    nodes.retain(|node| is_torn_down(&node.stack));
+    files.retain(|stack, _| is_torn_down(stack));
     let orphans = files
         .iter()
         .flat_map(|(stack, file)| file.doc.orphans.iter().map(move |id| format!("{stack}/{}", text::display(id))))
@@ -117,9 +128,12 @@ async fn nested(at: Neighbourhood<'_>, guardrails: &Guardrails, files: &mut BTre
         let mut rows = Vec::new();
         for stack in &level {
             let children = files.get(stack).into_iter().flat_map(|file| file.doc.rows());
-            // A retained nested stack keeps its resources, and so does one with an unknown deletion policy.
-            let is_deleted = |row: &Row| matches!(row.policy(), Policy::Delete | Policy::Snapshot);
-            let children = children.filter(|row| row.is_nested_stack() && is_deleted(row));
+            // The guardrails also apply to a stack that only a request retains, because no request can change them.
+            let is_checked = |row: &Row| {
+                let recorded = Fate::recorded(row);
+                recorded.is_deleted() || recorded.is_retained_by_request() || Fate::of(run, stack, row).is_deleted()
+            };
+            let children = children.filter(|row| row.is_nested_stack() && is_checked(row));
             rows.extend(children.map(|row| (stack.clone(), row.logical_id)));
         }
         if rows.is_empty() {

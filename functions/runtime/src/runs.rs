@@ -43,6 +43,8 @@ pub async fn new_run(
         dry_run: request.dry_run,
         expected_last_modified: request.expected_last_modified,
         options: request.options.clone(),
+        retain_resources: request.retain_resources.clone(),
+        confirm_resources: request.confirm_resources.clone(),
     };
     if run.region.is_empty() {
         run.region = only_region(&*services.accounts.bucket(&run).await?, &run).await?;

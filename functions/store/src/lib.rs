@@ -13,6 +13,7 @@ pub mod lock;
 pub mod reconcile;
 pub mod record_file;
 pub mod results;
+pub mod retained;
 pub mod s3;
 pub mod stacks;
 pub mod state_file;

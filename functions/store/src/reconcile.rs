@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use ebb_core::record::StateDigests;
 use ebb_core::text::digest;
-use ebb_core::{Bucket, Clock, Layout, Policy, Result, RunError, RunRecord, RunResult, StackKey, StateDoc};
+use ebb_core::{Bucket, Clock, Fate, Layout, Result, RunError, RunRecord, RunResult, StackKey, StateDoc};
 use futures::future::{join, join3};
 
 use crate::exports::Indexes;
@@ -38,9 +38,10 @@ impl Files {
     }
 }
 
-/// The state after the record's step: `doc` without the deleted resources, and with `Retain` for keys that the run keeps.
+/// The state after the record's step: `doc` without the deleted resources, and with `Retain` for what the run keeps.
 pub fn trimmed(doc: &StateDoc, record: &RunRecord, key: &StackKey) -> Vec<u8> {
     let (deleted, given_up) = (record.deleted_in(&key.stack).collect(), record.given_up_in(&key.stack).collect());
+    let doc = doc.retaining_by_request(record.retained_by_request_in(&key.stack));
     doc.retaining(record.kept_keys_in(&key.stack)).trim(&deleted, &given_up, record.at, key)
 }
 
@@ -59,12 +60,15 @@ pub fn set_digests(record: &mut RunRecord, files: &Files) {
     }
 }
 
-/// Whether the record's step changes the state: which resources it lists, and which of them are given up or kept as keys.
+/// Whether the record's step changes the state: which resources it lists, and which of them are given up or retained.
 fn has_changes(doc: &StateDoc, record: &RunRecord, stack: &str) -> bool {
     // Before the first delete of the run, every state still shows what the key encrypts, which can be in a nested stack.
-    let is_unmarked = |id: &str| doc.row(id).is_some_and(|row| row.policy() != Policy::Retain);
+    let is_unmarked = |id: &str| doc.row(id).is_some_and(|row| !Fate::recorded(&row).is_retained());
+    // What a request retains is written before the first delete, because the run can be stopped at any time.
+    let is_new_request = |id: &str| doc.row(id).is_some_and(|row| !Fate::recorded(&row).is_retained_by_request());
     record.deleted_in(stack).any(|id| doc.contains(id))
         || record.counts().deleted > 0 && record.kept_keys_in(stack).any(is_unmarked)
+        || record.retained_by_request_in(stack).any(is_new_request) && record.takes_effect()
         || !record.given_up_in(stack).eq(doc.given_up().iter().map(String::as_str))
 }
 
@@ -206,7 +210,7 @@ mod tests {
         let key = StackKey::new("cdkd", "S", "us-east-1");
         bucket.raw_put(&key.state(), STATE);
         let file = state_file::read(&bucket, &key).await.unwrap().unwrap();
-        let nodes = file.doc.rows().map(|row| Node { id: "S/Queue".into(), stack: "S".into(), row }).collect();
+        let nodes = file.doc.rows().map(|row| Node::new("S", row)).collect();
         let run = serde_json::from_value(serde_json::json!({
             "runId": "r", "execution": "e", "owner": "ebb@1:r/m/n", "timestamp": 1, "account": "1", "bucket": "b",
             "bucketRegion": "us-east-1", "prefix": "cdkd", "stack": "S", "region": "us-east-1", "dryRun": false,

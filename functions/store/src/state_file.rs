@@ -89,6 +89,7 @@ pub async fn graph(bucket: &dyn Bucket, record: &RunRecord) -> Option<Graph> {
         let file = read(bucket, &record.run.key().sibling(stack)).await.ok()??;
         nodes.extend(Node::all([(stack.as_str(), &file.doc)]));
     }
+    ebb_core::plan::disposition::restore(&mut nodes, record);
     Graph::build(nodes).ok()
 }
 

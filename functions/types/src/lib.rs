@@ -11,6 +11,7 @@
 //! assert_eq!(ebb_types::find("AWS::Some::Thing").method, ebb_types::Method::CloudControl);
 //! ```
 
+mod lasting;
 pub mod page;
 pub mod registry;
 pub mod rights;
@@ -19,6 +20,7 @@ mod services;
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
+pub use lasting::{is_account_setting, is_retained_by_default};
 use serde_json::{Map, Value};
 
 /// Seconds.

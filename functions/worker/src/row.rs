@@ -1,7 +1,7 @@
 //! Reads a task's resource from the current state. If a large state has not changed since the plan, only the part with the
 //! resource is read.
 
-use ebb_core::{Bucket, Code, Policy, Resource, Result, Row, Run, RunError, StackKey, Task, TaskOutcome, TaskResult};
+use ebb_core::{Bucket, Code, Fate, Resource, Result, Row, Run, RunError, StackKey, Task, TaskOutcome, TaskResult};
 use ebb_store::state_file;
 
 use crate::Deps;
@@ -50,10 +50,15 @@ pub(crate) fn check(blank: &TaskResult, row: &Row, key: &StackKey, run: &Run, de
     if let Some(reason) = deps.guardrails.self_protection(&run.bucket, role).reason(row) {
         return Err(failed(Code::OwnResource, reason));
     }
-    match row.policy() {
-        Policy::Delete | Policy::Snapshot => {}
-        Policy::Retain => return Err(failed(Code::Retained, "its DeletionPolicy retains it")),
-        Policy::Unknown(policy) => {
+    let fate = match deps.guardrails.check_options(&run.stack, &run.options) {
+        // The app's owner may have withdrawn `deleteRetained` since the run began.
+        Err(_) if Fate::recorded(row).is_retained() => Fate::recorded(row),
+        _ => Fate::of(run, &key.stack, row),
+    };
+    match fate {
+        Fate::Delete | Fate::Snapshot => {}
+        Fate::Retain(why) => return Err(failed(why.code(), &why.message())),
+        Fate::Unknown(policy) => {
             return Err(failed(Code::UnknownDeletionPolicy, &format!("the DeletionPolicy {policy} is not known")));
         }
     }

@@ -46,6 +46,7 @@ impl Template {
                         attributes: Default::default(),
                         dependencies: resource.depends_on.clone(),
                         deletion_policy: None,
+                        retained_by_request: false,
                         provisioned_by: Default::default(),
                     };
                     Node::new(&self.name, row)

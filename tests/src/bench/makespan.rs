@@ -225,6 +225,6 @@ pub(super) fn run() -> Run {
         target: None,
         dry_run: false,
         expected_last_modified: None,
-        options: Default::default(),
+        ..Run::default()
     }
 }

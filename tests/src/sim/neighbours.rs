@@ -115,6 +115,7 @@ fn identity(sim: &Sim, owner: &str) -> Run {
         dry_run: false,
         expected_last_modified: None,
         options: Options::default(),
+        ..Run::default()
     }
 }
 

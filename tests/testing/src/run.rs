@@ -19,5 +19,6 @@ pub fn run() -> Run {
         dry_run: false,
         expected_last_modified: None,
         options: Options::default(),
+        ..Run::default()
     }
 }

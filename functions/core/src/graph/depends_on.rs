@@ -21,7 +21,8 @@ impl Graph {
     }
 }
 
-fn may_name(properties: &Map<String, Value>, row: &Row) -> bool {
+/// Whether these properties name the resource, or have a value that could.
+pub(crate) fn may_name(properties: &Map<String, Value>, row: &Row) -> bool {
     let Some(id) = row.physical_id.as_deref().filter(|_| !properties.is_empty()) else { return true };
     // A text that is also in the resource's own properties names something else, such as its VPC or its route table.
     let mut own = HashSet::new();

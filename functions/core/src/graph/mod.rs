@@ -11,12 +11,13 @@ pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use depends_on::may_name;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 use petgraph::acyclic::Acyclic;
 use petgraph::algo::astar;
 use petgraph::graph::{DiGraph, NodeIndex};
 
-use crate::{Result, Row, RunResult, StateDoc, text};
+use crate::{Fate, Result, Row, RunResult, StateDoc, text};
 
 #[derive(Debug, Clone)]
 pub struct Node {
@@ -24,11 +25,19 @@ pub struct Node {
     pub id: String,
     pub stack: String,
     pub row: Row,
+    /// What the state says, until [`crate::plan::disposition`] adds what the request says.
+    pub fate: Fate,
 }
 
 impl Node {
     pub fn new(stack: &str, row: Row) -> Node {
-        Node { id: [stack, "/", &row.logical_id].concat(), stack: stack.to_owned(), row }
+        Node { id: [stack, "/", &row.logical_id].concat(), stack: stack.to_owned(), fate: Fate::recorded(&row), row }
+    }
+
+    /// Whether this is the row of the nested stack `stack`, or of one around it.
+    pub fn encloses(&self, stack: &str) -> bool {
+        let rest = || stack.strip_prefix(&*self.stack)?.strip_prefix('~')?.strip_prefix(&*self.row.logical_id);
+        self.row.is_nested_stack() && rest().is_some_and(|rest| rest.is_empty() || rest.starts_with('~'))
     }
 
     pub fn all<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>) -> Vec<Node> {

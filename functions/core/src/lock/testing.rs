@@ -26,6 +26,7 @@ pub(crate) fn run() -> Run {
         dry_run: false,
         expected_last_modified: None,
         options: Options::default(),
+        ..Run::default()
     }
 }
 

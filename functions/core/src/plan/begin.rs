@@ -7,7 +7,7 @@ use crate::ports::provider::holds_mask;
 use crate::record::{RECORD_VERSION, StateDigests};
 use crate::state::NoAddress;
 use crate::{
-    Code, Graph, Millis, Node, Policy, Preflight, Resource, ResourceRecord, Run, RunRecord, Status, final_snapshot,
+    Code, Fate, Graph, Millis, Node, Preflight, Resource, ResourceRecord, Run, RunRecord, Status, final_snapshot,
     is_custom_resource, service_token, text,
 };
 
@@ -63,18 +63,18 @@ fn first_record(run: &Run, node: &Node, now: Millis) -> ResourceRecord {
 }
 
 /// The refusal that the state alone shows, if any. The error is the final status of a resource for which Ebb makes no call.
-fn check(run: &Run, Node { stack, row, .. }: &Node) -> Result<Option<Preflight>, (Status, Code, String)> {
+fn check(run: &Run, Node { stack, row, fate, .. }: &Node) -> Result<Option<Preflight>, (Status, Code, String)> {
     let no_address = |no: NoAddress| (if no.is_skipped { Status::Skipped } else { Status::Failed }, no.code, no.reason.into());
     let is_custom = is_custom_resource(&row.resource_type);
-    match row.policy() {
-        Policy::Retain => Err((Status::Retained, Code::Retained, "kept by its DeletionPolicy".into())),
-        Policy::Unknown(name) => {
+    match fate {
+        Fate::Retain(why) => Err((Status::Retained, why.code(), text::display(&why.message()))),
+        Fate::Unknown(name) => {
             Err((Status::Failed, Code::UnknownDeletionPolicy, format!("the DeletionPolicy {name} is not known")))
         }
         // Ebb finds a nested stack by name and logical id. cdkd makes up its physical id.
         _ if row.is_nested_stack() => Ok(None),
         // Most resources need no copy of their properties, which can be long.
-        Policy::Delete if !is_custom => row.address().map(|_| no_provider(&row.resource_type)).map_err(no_address),
+        Fate::Delete if !is_custom => row.address().map(|_| no_provider(&row.resource_type)).map_err(no_address),
         _ => match row.to_resource(&run.key().sibling(stack), run.options.skip_final_snapshot).map_err(no_address)? {
             _ if is_custom && holds_mask(&row.properties) => Err((Status::Skipped, Code::MaskedAddress, MASKED.into())),
             resource => Ok(known_problem(&resource).or_else(|| no_provider(&row.resource_type))),

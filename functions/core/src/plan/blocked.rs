@@ -124,7 +124,8 @@ impl Settling<'_, '_> {
         let graph = self.state.graph;
         // `shared` decides about the resources that another stack records, too.
         let is_retained = |by| self.state.status(by) == Some(Status::Retained) && !shared::is_shared(self.state, by);
-        let uses = |&&by: &&usize| is_retained(by) && !graph.is_only_depends_on(by, node);
+        let is_given_up = |by: usize| graph.nodes()[by].fate.is_retained() && !graph.nodes()[by].holds();
+        let uses = |&&by: &&usize| is_retained(by) && !is_given_up(by) && !graph.is_only_depends_on(by, node);
         let entry = self.state.critical_path.entries[node];
         graph.needed_by(node).iter().find(uses).copied().filter(|_| entry.needed_while_used)
     }

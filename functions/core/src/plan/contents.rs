@@ -19,7 +19,8 @@ fn is_needed_by_custom_resource(graph: &Graph, node: usize) -> bool {
     let (mut seen, mut next) = (vec![false; graph.nodes().len()], vec![node]);
     while let Some(n) = next.pop() {
         if !std::mem::replace(&mut seen[n], true) {
-            if ebb_types::is_custom_resource(&graph.nodes()[n].row.resource_type) {
+            // The handler of a retained one is not called.
+            if ebb_types::is_custom_resource(&graph.nodes()[n].row.resource_type) && !graph.nodes()[n].fate.is_retained() {
                 return true;
             }
             next.extend(graph.needed_by(n));

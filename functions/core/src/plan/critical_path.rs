@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use ebb_types::{Times, Type};
 
-use crate::{Graph, Millis, Policy, Row};
+use crate::{Graph, Millis, Node};
 
 /// A run is short if it typically takes fewer seconds than this.
 pub(super) const SHORT_RUN: f64 = 30.0;
@@ -22,7 +22,7 @@ pub struct CriticalPath {
 impl CriticalPath {
     pub fn of(graph: &Graph) -> Self {
         let nodes = graph.nodes().len();
-        let (entries, times): (Vec<_>, Vec<_>) = graph.nodes().iter().map(|node| known(&node.row)).unzip();
+        let (entries, times): (Vec<_>, Vec<_>) = graph.nodes().iter().map(known).unzip();
         let mut remaining_path = vec![0.0; nodes];
         for &node in graph.in_order().iter().rev() {
             let behind = graph.needs(node).iter().map(|&n| remaining_path[n]).fold(0.0, f64::max);
@@ -73,10 +73,10 @@ impl CriticalPath {
     }
 }
 
-fn known(row: &Row) -> (&'static Type, Times) {
+fn known(Node { row, fate, .. }: &Node) -> (&'static Type, Times) {
     let entry = ebb_types::find(&row.resource_type);
     // A retained resource takes no time, and a nested stack is deleted with its resources.
-    let has_no_delete = row.policy() == Policy::Retain || row.is_nested_stack();
+    let has_no_delete = fate.is_retained() || row.is_nested_stack();
     (entry, if has_no_delete { Times { p50: 0, p90: 0, ..entry.times } } else { entry.times_of(&row.properties) })
 }
 

@@ -6,7 +6,7 @@ use ebb_types::is_kms_key;
 use serde_json::Value;
 
 use super::shared::names;
-use crate::{Code, Graph, Millis, Node, Policy, ResourceRecord, Run, RunRecord, Status, final_snapshot, text};
+use crate::{Code, Fate, Graph, Millis, Node, ResourceRecord, Run, RunRecord, Status, final_snapshot, text};
 
 /// Retains each key that encrypts a final snapshot of this run, or automated backups that stay. Also retains the key of a retained
 /// resource in another stack of the run: when the state of a nested stack is deleted, no state shows any more that the resource
@@ -19,8 +19,7 @@ pub(super) fn keep_keys(run: &Run, graph: &Graph, resources: &mut BTreeMap<Strin
         let users =
             key.iter().flat_map(|&key| graph.needed_by(key).iter().filter(move |&&by| !graph.is_only_depends_on(by, key)));
         // A retained user blocks the key instead, so that both stay in the state.
-        let by_edge =
-            users.map(|&by| &nodes[by]).filter(|by| by.row.policy() != Policy::Retain).find_map(|by| why_needed(run, by));
+        let by_edge = users.map(|&by| &nodes[by]).filter(|by| !by.fate.is_retained()).find_map(|by| why_needed(run, by));
         // No edge leads from a resource of a nested stack to a key of the parent, but its properties name the key or an alias.
         let ids: Vec<&str> = key.iter().filter_map(|&n| nodes[n].row.physical_id.as_deref()).collect();
         let names_key = |by: &Node| by.row.properties.values().any(|value| ids.iter().any(|id| names(value, id)));
@@ -71,11 +70,12 @@ pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String
     needed
 }
 
-fn why_needed(run: &Run, Node { id, row, .. }: &Node) -> Option<String> {
-    let is_asked = row.policy() == Policy::Snapshot && ebb_types::find(&row.resource_type).snapshot.is_some();
-    if row.policy() == Policy::Retain {
-        Some(format!("is used by {id}, which is retained"))
-    } else if !run.options.skip_final_snapshot && (is_asked || final_snapshot::is_taken_anyway(row)) {
+fn why_needed(run: &Run, node: &Node) -> Option<String> {
+    let Node { id, row, fate, .. } = node;
+    let is_asked = *fate == Fate::Snapshot && ebb_types::find(&row.resource_type).snapshot.is_some();
+    if fate.is_retained() {
+        node.holds().then(|| format!("is used by {id}, which is retained"))
+    } else if !run.options.skip_final_snapshot && (is_asked || final_snapshot::is_taken_anyway(node)) {
         Some(format!("encrypts the final snapshot of {id}"))
     } else {
         final_snapshot::keeps_backups(&row.properties).then(|| format!("encrypts the automated backups of {id}"))

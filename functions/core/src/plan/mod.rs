@@ -9,6 +9,7 @@ mod blocked;
 mod blocking;
 mod contents;
 mod critical_path;
+pub mod disposition;
 mod frontier;
 mod kms_keys;
 mod parents;

@@ -4,6 +4,7 @@ mod blocked;
 mod checked_again;
 mod crashed_preflights;
 mod crashes;
+mod disposition;
 mod drain;
 mod first_record;
 mod golden;

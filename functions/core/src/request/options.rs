@@ -20,6 +20,11 @@ pub struct Options {
     /// Delete what is in a resource, too: objects in a bucket, images in a repository, other records in a hosted zone.
     /// Without this option, Ebb only empties what the stack itself allows to be emptied, such as a bucket with `autoDeleteObjects`.
     pub delete_data: bool,
+    /// Also delete the resources that their `DeletionPolicy` retains, without a final snapshot. It needs `deleteData`, and works only
+    /// for stacks that the app's parameter `AllowDeleteRetained` names.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(test, schemars(extend("default" = false)))]
+    pub delete_retained: bool,
     /// Keep protected resources, resources with data, and everything that these need. Delete the rest.
     pub skip_guarded: bool,
     /// Take no final snapshots: the deletion policy `Snapshot` means `Delete`.
@@ -38,6 +43,8 @@ pub struct Options {
 
 impl Options {
     pub(crate) fn check(&self) -> Result<()> {
+        let rule = r#"needs `deleteData`, because what a stack retains is mostly data: add "deleteData": true"#;
+        require(self.delete_data || !self.delete_retained, "deleteRetained", rule)?;
         require(self.lock_wait <= MAX_LOCK_WAIT, "lockWait", format_args!("must be at most {MAX_LOCK_WAIT} seconds"))
     }
 

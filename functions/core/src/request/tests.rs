@@ -42,6 +42,7 @@ fn every_field_is_read() {
         Options {
             remove_protection: true,
             delete_data: true,
+            delete_retained: false,
             skip_guarded: true,
             skip_final_snapshot: true,
             allow_nested_child: true,

@@ -31,6 +31,8 @@ use serde_json::value::RawValue;
 use crate::{Result, RunResult, text};
 
 const GIVEN_UP: &str = "ebbGivenUp";
+/// A member of a resource; see [`Row::retained_by_request`].
+const RETAINED_BY_REQUEST: &str = "ebbRetainedByRequest";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Layout {

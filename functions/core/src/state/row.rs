@@ -22,6 +22,8 @@ pub struct Row {
     /// Logical ids of what it needs. Some of them may not be in the stack any more.
     pub dependencies: Vec<String>,
     pub deletion_policy: Option<Value>,
+    /// Whether a teardown has set its policy to `Retain`, because `retainResources` named it.
+    pub retained_by_request: bool,
     /// How it was created: `cc-api` means Cloud Control, anything else the service's own API.
     pub provisioned_by: ProvisionedBy,
 }
@@ -92,6 +94,7 @@ fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -
         },
         // A policy that cannot be read does not count as missing.
         deletion_policy: get("deletionPolicy").map(|raw| serde_json::from_str(raw.get()).unwrap_or_default()),
+        retained_by_request: get(super::RETAINED_BY_REQUEST).is_some_and(|raw| raw.get() == "true"),
         provisioned_by: match string("provisionedBy").as_deref() {
             Some("cc-api") => ProvisionedBy::CloudControl,
             _ => ProvisionedBy::Sdk,
@@ -113,10 +116,12 @@ impl Row {
         text::brief(&self.resource_type, 256)
     }
 
-    /// The effective policy. Databases without one take a snapshot by default, as CloudFormation and newer cdkd do.
+    /// The effective policy. Databases without one take a snapshot by default, as CloudFormation and newer cdkd do. A request can
+    /// override it: [`crate::Fate`] says what a teardown does.
     pub fn policy(&self) -> Policy {
         match self.deletion_policy.as_ref() {
             None if self.snapshots_by_default() => Policy::Snapshot,
+            None if ebb_types::is_retained_by_default(&self.resource_type) => Policy::Retain,
             None => Policy::Delete,
             Some(Value::String(policy)) => match policy.as_str() {
                 "Delete" => Policy::Delete,

@@ -5,10 +5,10 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use indexmap::IndexMap;
-use serde_json::json;
 use serde_json::value::{RawValue, to_raw_value};
+use serde_json::{Value, json};
 
-use super::{GIVEN_UP, Layout, Members, StateDoc};
+use super::{GIVEN_UP, Layout, Members, RETAINED_BY_REQUEST, StateDoc};
 use crate::json_indent::indent_parts;
 use crate::{Millis, StackKey};
 
@@ -20,9 +20,18 @@ const REGIONAL_VERSION: u64 = 2;
 impl StateDoc {
     /// The state with the deletion policy `Retain` for these resources, so that later teardowns and cdkd retain them, too.
     pub fn retaining<'a>(&self, ids: impl Iterator<Item = &'a str>) -> Cow<'_, StateDoc> {
+        self.with_members(ids, &[("deletionPolicy", json!("Retain"))])
+    }
+
+    /// Like [`Self::retaining`], and the state also says that a request has asked for it.
+    pub fn retaining_by_request<'a>(&self, ids: impl Iterator<Item = &'a str>) -> Cow<'_, StateDoc> {
+        self.with_members(ids, &[("deletionPolicy", json!("Retain")), (RETAINED_BY_REQUEST, json!(true))])
+    }
+
+    fn with_members<'a>(&self, ids: impl Iterator<Item = &'a str>, members: &[(&str, Value)]) -> Cow<'_, StateDoc> {
         let mut state = Cow::Borrowed(self);
         for id in ids {
-            if let Some(row) = self.resources.get(id).and_then(|row| retained(row).ok()) {
+            if let Some(row) = self.resources.get(id).and_then(|row| row_with(row, members).ok()) {
                 state.to_mut().resources.insert(id.to_owned(), row);
             }
         }
@@ -72,9 +81,11 @@ impl StateDoc {
     }
 }
 
-fn retained(row: &RawValue) -> Result<Box<RawValue>, serde_json::Error> {
+fn row_with(row: &RawValue, new: &[(&str, Value)]) -> Result<Box<RawValue>, serde_json::Error> {
     let mut members = Members::parse(row.get())?.to_owned();
-    members.insert("deletionPolicy".to_owned(), to_raw_value("Retain")?);
+    for (name, value) in new {
+        members.insert((*name).to_owned(), to_raw_value(value)?);
+    }
     to_raw_value(&members)
 }
 

@@ -91,6 +91,10 @@ impl SweepRequest {
     }
 
     fn read(mut input: Input<'_>) -> Result<Self> {
+        for field in ["retainResources", "confirmResources"] {
+            let rule = "is not possible in a sweep, because it names resources of one stack: start a teardown of that stack";
+            require(input.take(field).is_none(), field, rule)?;
+        }
         let options: Options = input.part()?;
         let request = SweepRequest { options, ..input.rest()? };
         let rule = "must be 1 to 64 letters, digits, dots, hyphens and underscores, and begin with a letter or digit";

@@ -1,0 +1,208 @@
+//! Decides the fate of each resource from the state and the request: whether a teardown deletes it or retains it. Nothing else
+//! reads a resource's `DeletionPolicy` for that. The planner puts the answer into [`Node::fate`], and the worker asks again.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::shared::names;
+use crate::graph::may_name;
+use crate::{Code, Node, Policy, Row, Run, RunRecord, Status};
+
+/// CDK's custom resources whose delete empties another resource, each with the property that names it.
+const EMPTIERS: [(&str, &str); 3] = [
+    ("Custom::CDKBucketDeployment", "DestinationBucketName"),
+    ("Custom::ECRAutoDeleteImages", "RepositoryName"),
+    ("Custom::S3AutoDeleteObjects", "BucketName"),
+];
+
+/// What a teardown does with a resource.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Fate {
+    Delete,
+    /// Delete it. Its policy asks for a final snapshot first, which `skipFinalSnapshot` can leave out.
+    Snapshot,
+    /// Make no call. The state records it until everything else is deleted.
+    Retain(Retention),
+    /// Its policy is not known (display-safe). The resource fails, because Ebb does not guess.
+    Unknown(String),
+}
+
+/// Why a resource is retained.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Retention {
+    /// By its `DeletionPolicy`.
+    Policy,
+    /// `retainResources` names it, or has named it in an earlier run.
+    Request,
+    /// Its delete would empty this resource (`stack/LogicalId`), which a request retains.
+    Emptier(String),
+    /// By its `DeletionPolicy`, although the request has `deleteRetained`. The text says why.
+    Spared(String),
+}
+
+/// The resources (`stack/LogicalId`) that earlier teardowns have retained for good, each with the reason.
+pub type Marks = BTreeMap<String, String>;
+
+impl Fate {
+    /// The fate of a resource if the request says nothing about it.
+    pub fn recorded(row: &Row) -> Fate {
+        match row.policy() {
+            Policy::Delete => Fate::Delete,
+            Policy::Snapshot => Fate::Snapshot,
+            Policy::Retain if row.retained_by_request => Fate::Retain(Retention::Request),
+            Policy::Retain => Fate::Retain(Retention::Policy),
+            Policy::Unknown(name) => Fate::Unknown(name),
+        }
+    }
+
+    /// The fate of a resource of `stack` as far as its own record tells. [`decide`] can retain more.
+    pub fn of(run: &Run, stack: &str, row: &Row) -> Fate {
+        match Fate::recorded(row) {
+            _ if run.retains(stack, &row.logical_id) => Fate::Retain(Retention::Request),
+            Fate::Retain(Retention::Policy) if run.options.delete_retained => {
+                spared_by_type(row).map_or(Fate::Delete, Fate::Retain)
+            }
+            recorded => recorded,
+        }
+    }
+
+    pub fn is_deleted(&self) -> bool {
+        matches!(self, Fate::Delete | Fate::Snapshot)
+    }
+
+    pub fn is_retained(&self) -> bool {
+        matches!(self, Fate::Retain(_))
+    }
+
+    pub fn is_retained_by_request(&self) -> bool {
+        matches!(self, Fate::Retain(Retention::Request | Retention::Emptier(_)))
+    }
+}
+
+impl Retention {
+    pub fn code(&self) -> Code {
+        match self {
+            Retention::Policy | Retention::Spared(_) => Code::Retained,
+            Retention::Request | Retention::Emptier(_) => Code::RetainedByRequest,
+        }
+    }
+
+    /// For people.
+    pub fn message(&self) -> String {
+        match self {
+            Retention::Policy => "kept by its DeletionPolicy".to_owned(),
+            Retention::Request => "kept by retainResources".to_owned(),
+            Retention::Emptier(id) => format!("kept, because its handler would empty {id}, which retainResources keeps"),
+            Retention::Spared(why) => format!("kept in spite of deleteRetained: {why}"),
+        }
+    }
+}
+
+impl Node {
+    /// Whether it is retained and goes on using what its properties name, such as a key or a network. A custom resource that a
+    /// request retains does not: no one calls its handler again.
+    pub fn holds(&self) -> bool {
+        let is_given_up = self.fate.is_retained_by_request() && ebb_types::is_custom_resource(&self.row.resource_type);
+        self.fate.is_retained() && !is_given_up
+    }
+}
+
+/// Gives each node its fate, before the first plan. `marks` has to cover the nodes that [`released`] returns.
+pub fn decide(nodes: &mut [Node], run: &Run, marks: &Marks) {
+    for node in nodes.iter_mut() {
+        node.fate = Fate::of(run, &node.stack, &node.row);
+    }
+    let mut released = released(nodes, run);
+    released.retain(|&n| {
+        let marked = || marks.get(&nodes[n].id).cloned().map(Retention::Spared);
+        let Some(spared) = spared_by_type(&nodes[n].row).or_else(marked) else { return true };
+        nodes[n].fate = Fate::Retain(spared);
+        false
+    });
+    spare_what_is_needed(nodes, released);
+    retain_emptiers(nodes);
+}
+
+/// Gives each node the fate that [`decide`] gave it at the beginning of the run.
+pub fn restore(nodes: &mut [Node], record: &RunRecord) {
+    for node in nodes {
+        let retained = record.resources.get(&node.id).filter(|row| row.status == Status::Retained);
+        node.fate = match retained.and_then(|row| row.reason.as_ref()?.code()) {
+            Some(Code::Retained) => Fate::Retain(Retention::Policy),
+            Some(Code::RetainedByRequest) => Fate::Retain(Retention::Request),
+            _ => Fate::of(&record.run, &node.stack, &node.row),
+        };
+    }
+}
+
+/// The nodes that only `deleteRetained` lets a run delete: their policy retains them, or that of a stack around them does.
+pub fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
+    if !run.options.delete_retained {
+        return Vec::new();
+    }
+    let by_policy = |node: &Node| Fate::recorded(&node.row).is_retained();
+    let retained_stacks: Vec<&Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && by_policy(node)).collect();
+    let is_released = |node: &Node| {
+        (by_policy(node) || retained_stacks.iter().any(|stack| stack.encloses(&node.stack)))
+            && Fate::of(run, &node.stack, &node.row).is_deleted()
+    };
+    (0..nodes.len()).filter(|&n| is_released(&nodes[n])).collect()
+}
+
+/// Why `deleteRetained` never deletes a resource of this type.
+fn spared_by_type(row: &Row) -> Option<Retention> {
+    let why = match row.resource_type.as_str() {
+        name if ebb_types::is_retained_by_default(name) => "CloudFormation retains its type by default",
+        name if ebb_types::is_account_setting(name) => "it is a setting of the whole account or region",
+        _ => return None,
+    };
+    Some(Retention::Spared(why.to_owned()))
+}
+
+/// Retains those of the `released` nodes that a retained resource needs, such as the role of `AWS::ApiGateway::Account`.
+fn spare_what_is_needed(nodes: &mut [Node], mut released: Vec<usize>) {
+    // The resources of a nested stack decide for themselves.
+    released.retain(|&n| !nodes[n].row.is_nested_stack());
+    let mut holders: Vec<usize> = (0..nodes.len()).filter(|&n| nodes[n].holds()).collect();
+    while let Some(holder) = holders.pop() {
+        released.retain(|&n| {
+            let (by, node) = (&nodes[holder], &nodes[n]);
+            // A role does not work without its policies.
+            let is_needed = uses(by, node) || ebb_types::part_of(&node.row.resource_type).is_some() && uses(node, by);
+            if is_needed {
+                nodes[n].fate = Fate::Retain(Retention::Spared(format!("{} stays and needs it", by.id)));
+                holders.push(n);
+            }
+            !is_needed
+        });
+    }
+}
+
+/// Whether the properties of `by` name the other resource, or may do so.
+fn uses(by: &Node, other: &Node) -> bool {
+    let arn = other.row.attributes.get("Arn").and_then(Value::as_str);
+    let mut ids = other.row.physical_id.as_deref().into_iter().chain(arn);
+    let depends = by.stack == other.stack && by.row.dependencies.contains(&other.row.logical_id);
+    depends && may_name(&by.row.properties, &other.row) || ids.any(|id| by.row.properties.values().any(|value| names(value, id)))
+}
+
+/// Whoever retains a bucket wants its objects, too.
+fn retain_emptiers(nodes: &mut [Node]) {
+    let retained: Vec<usize> = (0..nodes.len()).filter(|&n| nodes[n].fate.is_retained_by_request()).collect();
+    for n in 0..nodes.len() {
+        let Some(name) = emptied_by(&nodes[n].row).filter(|_| nodes[n].fate.is_deleted()) else { continue };
+        let is_emptied = |of: &&Node| {
+            matches!(of.row.resource_type.as_str(), "AWS::S3::Bucket" | "AWS::ECR::Repository")
+                && of.row.physical_id.as_deref() == Some(name)
+        };
+        if let Some(emptied) = retained.iter().map(|&of| &nodes[of]).find(is_emptied) {
+            nodes[n].fate = Fate::Retain(Retention::Emptier(emptied.id.clone()));
+        }
+    }
+}
+
+fn emptied_by(row: &Row) -> Option<&str> {
+    let (_, property) = EMPTIERS.iter().find(|(resource_type, _)| *resource_type == row.resource_type)?;
+    row.properties.get(*property)?.as_str()
+}

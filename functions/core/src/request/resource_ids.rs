@@ -1,0 +1,111 @@
+//! The lists in which a request names single resources: `retainResources` and `confirmResources`.
+
+use crate::input::require;
+use crate::{Result, text};
+
+/// The most IDs in one list.
+pub const MAX_IDS: usize = 100;
+/// The most bytes of the IDs of both lists. The run has them, and it is in every payload beside a wave and its results.
+pub const MAX_ID_BYTES: usize = 4096;
+
+/// The stack and the logical ID that an ID means in a request for `stack`.
+pub fn split_id<'a>(stack: &'a str, id: &'a str) -> (&'a str, &'a str) {
+    id.split_once('/').unwrap_or((stack, id))
+}
+
+/// How a request for `stack` names the resource `id` (`stack/LogicalId`): by its logical ID alone, unless it is in a nested stack.
+pub fn short_id<'a>(stack: &'a str, id: &'a str) -> &'a str {
+    match split_id(stack, id) {
+        (of, logical_id) if of == stack && !logical_id.contains('/') => logical_id,
+        _ => id,
+    }
+}
+
+/// Whether a request can have this ID. A state can have any logical ID, but people paste requests.
+pub fn is_resource_id(id: &str) -> bool {
+    !id.is_empty()
+        && !id.starts_with('/')
+        && !id.ends_with('/')
+        && id.bytes().all(|c| c.is_ascii_graphic() && !b"\"\\".contains(&c))
+}
+
+pub(super) fn check(stack: &str, retain: &[String], confirm: &[String]) -> Result<()> {
+    for (field, ids) in [("retainResources", retain), ("confirmResources", confirm)] {
+        require(ids.len() <= MAX_IDS, field, format_args!("must be a list of at most {MAX_IDS}"))?;
+        for (n, id) in ids.iter().enumerate() {
+            let is_within =
+                split_id(stack, id).0.strip_prefix(stack).is_some_and(|rest| rest.is_empty() || rest.starts_with('~'));
+            let rule = format_args!("must be a logical ID, or {stack}~Child/LogicalId for a resource of a nested stack");
+            require(is_resource_id(id) && is_within, format_args!("{field}[{n}]"), rule)?;
+        }
+    }
+    let bytes: usize = retain.iter().chain(confirm).map(String::len).sum();
+    let rule =
+        format_args!("and `confirmResources` have {bytes} characters, but {MAX_ID_BYTES} is the most: name fewer resources");
+    require(bytes <= MAX_ID_BYTES, "retainResources", rule)?;
+    let in_both = retain.iter().find(|id| confirm.iter().any(|other| split_id(stack, id) == split_id(stack, other)));
+    let Some(id) = in_both else { return Ok(()) };
+    require(
+        false,
+        "retainResources",
+        format_args!("and `confirmResources` both name {}: remove it from one", text::brief(id, 255)),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::Request;
+    use crate::sweep::SweepRequest;
+
+    fn parse(mut fields: Value) -> Result<Request> {
+        (fields["stack"], fields["confirm"]) = ("Shop".into(), "Shop".into());
+        Request::parse(&fields.to_string())
+    }
+
+    #[test]
+    fn an_id_is_a_logical_id_or_has_its_stack() {
+        let request =
+            parse(json!({"retainResources": ["Table", "Shop/Queue"], "confirmResources": ["Shop~Child/Table"]})).unwrap();
+        let ids = request.retain_resources.iter().chain(&request.confirm_resources);
+        let ids: Vec<_> = ids.map(|id| split_id("Shop", id)).collect();
+        assert_eq!(ids, [("Shop", "Table"), ("Shop", "Queue"), ("Shop~Child", "Table")]);
+        assert_eq!([short_id("Shop", "Shop/Queue"), short_id("Shop", "Shop~Child/Table")], ["Queue", "Shop~Child/Table"]);
+    }
+
+    #[test]
+    fn an_error_names_the_field_and_the_fix() {
+        let cases = [
+            (json!({"retainResources": []}), "`retainResources` must be a list with at least one element"),
+            (json!({"retainResources": "Table"}), "`retainResources` must be a list"),
+            (json!({"retainResources": ["A", ""]}), "`retainResources[1]` must be a logical ID, or Shop~Child/LogicalId"),
+            (json!({"confirmResources": ["Child/Table"]}), "`confirmResources[0]` must be a logical ID"),
+            (json!({"confirmResources": ["Shopping/Table"]}), "`confirmResources[0]` must be a logical ID"),
+            (json!({"retainResources": ["A, B"]}), "`retainResources[0]` must be a logical ID"),
+            (json!({"retainResources": vec!["A"; MAX_IDS + 1]}), "`retainResources` must be a list of at most 100"),
+            (json!({"retainResources": vec!["A".repeat(255); 20]}), "name fewer resources"),
+            (json!({"retainResources": ["Table"], "confirmResources": ["Shop/Table"]}), "both name Table: remove it from one"),
+            (json!({"deleteRetained": true}), "`deleteRetained` needs `deleteData`"),
+        ];
+        for (fields, expected) in cases {
+            let message = parse(fields).unwrap_err().message;
+            assert!(message.contains(expected), "{message}");
+        }
+    }
+
+    #[test]
+    fn a_sweep_names_no_resources_but_can_delete_retained_ones() {
+        let sweep = |field: &str, value: Value| {
+            let input = json!({"name": "n", "confirm": "n", "select": {"names": ["*"]}, "deleteData": true, field: value});
+            SweepRequest::parse(&input.to_string())
+        };
+        for field in ["retainResources", "confirmResources"] {
+            let message = sweep(field, json!(["Table"])).unwrap_err().message;
+            assert!(message.starts_with(&format!("`{field}` is not possible in a sweep")), "{message}");
+        }
+        let given: Vec<String> = sweep("deleteRetained", json!(true)).unwrap().options.given().map(|(name, _)| name).collect();
+        assert_eq!(given, ["deleteData", "deleteRetained"]);
+    }
+}

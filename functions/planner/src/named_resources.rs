@@ -1,0 +1,107 @@
+//! Checks that the stack has the resources that `retainResources` and `confirmResources` name. A misspelt ID that is ignored can
+//! cost a database.
+
+use std::collections::BTreeSet;
+
+use ebb_core::nearest::nearest;
+use ebb_core::request::{short_id, split_id};
+use ebb_core::{Bucket, Node, Result, Run, RunError, RunRecord, RunResult, text};
+use ebb_store::{keys_under, state_file};
+
+use crate::survey::is_invalid_state;
+
+/// How many of the stack's run records are read at most, the newest first.
+const MAX_RECORDS: usize = 50;
+/// How many IDs an error names if none is similar.
+const NAMED: usize = 8;
+
+/// An ID of the request.
+struct Named<'a> {
+    field: &'static str,
+    stack: &'a str,
+    logical_id: &'a str,
+}
+
+impl Named<'_> {
+    fn id(&self) -> String {
+        format!("{}/{}", self.stack, self.logical_id)
+    }
+}
+
+/// Refuses an ID that is neither among `nodes`, nor in a nested stack that stays, nor settled by an earlier run.
+pub(crate) async fn check(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<()> {
+    let mut unknown = Vec::new();
+    for (field, ids) in [("retainResources", &run.retain_resources), ("confirmResources", &run.confirm_resources)] {
+        for (stack, logical_id) in ids.iter().map(|id| split_id(&run.stack, id)) {
+            let named = Named { field, stack, logical_id };
+            let is_known = nodes.iter().any(|node| node.stack == stack && node.row.logical_id == logical_id);
+            if !is_known && !is_in_unread_stack(bucket, run, nodes, &named).await? {
+                unknown.push(named);
+            }
+        }
+    }
+    if unknown.is_empty() {
+        return Ok(());
+    }
+    for key in record_keys(bucket, run).await? {
+        let earlier = bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
+        if let Some(earlier) = earlier.filter(|earlier| is_of_same_resources(earlier, nodes)) {
+            unknown.retain(|named| !has_settled(&earlier, named));
+        }
+        if unknown.is_empty() {
+            break;
+        }
+    }
+    unknown.first().map_or(Ok(()), |named| Err(not_found(named, run, nodes)))
+}
+
+/// Whether the ID is in a nested stack whose resources the run leaves alone: it is retained, or its state cannot be used.
+async fn is_in_unread_stack(bucket: &dyn Bucket, run: &Run, nodes: &[Node], named: &Named<'_>) -> Result<bool> {
+    if nodes.iter().any(|node| node.stack == named.stack) || !nodes.iter().any(|node| node.encloses(named.stack)) {
+        return Ok(false);
+    }
+    match state_file::read(bucket, &run.key().sibling(named.stack)).await {
+        Ok(file) => Ok(file.is_some_and(|file| file.doc.contains(named.logical_id))),
+        Err(run_error) if is_invalid_state(run_error.run_result) => Ok(true),
+        Err(run_error) => Err(run_error),
+    }
+}
+
+/// The keys of the stack's newest run records. Their IDs sort by time.
+async fn record_keys(bucket: &dyn Bucket, run: &Run) -> Result<Vec<String>> {
+    let mut keys = keys_under(bucket, &run.key().run_records()).await?;
+    keys.retain(|key| key.ends_with(".json") && !key.ends_with(".report.json"));
+    keys.sort_unstable();
+    Ok(keys.into_iter().rev().take(MAX_RECORDS).collect())
+}
+
+/// Whether the stack has got no resource since that run. If it has, the resource that an ID meant may have another ID now.
+fn is_of_same_resources(earlier: &RunRecord, nodes: &[Node]) -> bool {
+    let mut of_its_stacks = nodes.iter().filter(|node| earlier.stacks.contains_key(&node.stack));
+    earlier.stacks.contains_key(&earlier.run.stack) && of_its_stacks.all(|node| earlier.resources.contains_key(&node.id))
+}
+
+/// A run that has accepted the same ID counts, too, because the record of the run that settled it may be old and deleted.
+fn has_settled(earlier: &RunRecord, named: &Named<'_>) -> bool {
+    let (run, row) = (&earlier.run, earlier.resources.get(&named.id()));
+    match row {
+        Some(row) => !run.dry_run && row.status.is_settled(),
+        None => run.retains(named.stack, named.logical_id) || run.confirms_id(named.stack, named.logical_id),
+    }
+}
+
+fn not_found(named: &Named<'_>, run: &Run, nodes: &[Node]) -> RunError {
+    let shown = |id: &str| text::brief(short_id(&run.stack, id), 200);
+    // CDK adds a hash to the name of a construct, which people leave out.
+    let logical_ids: BTreeSet<&str> = nodes.iter().map(|node| node.row.logical_id.as_str()).collect();
+    let begins = logical_ids.iter().copied().filter(|id| id.starts_with(named.logical_id));
+    let near = begins.chain(nearest(named.logical_id, logical_ids.iter().copied())).next();
+    let of_that_name = nodes.iter().filter(|node| Some(node.row.logical_id.as_str()) == near);
+    let hint = match of_that_name.min_by_key(|node| node.stack != named.stack) {
+        Some(node) => format!("did you mean {}?", shown(&node.id)),
+        None if nodes.is_empty() => "it has no resources".to_owned(),
+        None => format!("it has {}", text::first(&Vec::from_iter(nodes.iter().map(|node| shown(&node.id))), NAMED, ", ")),
+    };
+    let (field, id) = (named.field, shown(&named.id()));
+    RunResult::InvalidRequest.because(format!("`{field}` names {id}, which is not a resource of the stack; {hint}"))
+}
