@@ -25,8 +25,12 @@ macro_rules! clients {
 
             $($(#[$built]
             pub fn $name(&self) -> &$krate::Client {
-                let config = || $krate::config::Builder::from(&self.config).interceptor(FenceGuard).build();
-                self.$name.get_or_init(|| $krate::Client::from_conf(config()))
+                self.$name.get_or_init(|| {
+                    let config = $krate::config::Builder::from(&self.config).interceptor(FenceGuard);
+                    #[cfg(test)]
+                    let config = config.interceptor(crate::testing::NameOperation);
+                    $krate::Client::from_conf(config.build())
+                })
             })*)*
         }
     };

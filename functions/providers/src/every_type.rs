@@ -87,15 +87,25 @@ async fn a_closed_fence_stops_every_type() {
         if script.seen().is_empty() {
             wrong.push(format!("{}: no call: {answer:?}", entry.name));
         }
-        let (mut bench, script) = (self::bench(entry), Script::fails("AccessDenied", "no"));
-        bench.fence(false);
-        let answer = bench.delete(&script).await;
-        let changes = |call: &&String| !["Describe", "Get", "List", "GET "].iter().any(|word| call.contains(word));
-        if let Some(call) = script.seen().iter().find(changes) {
-            wrong.push(format!("{}: called behind the fence: {answer:?} {}", entry.name, &call[..call.len().min(150)]));
+        // An empty answer to its reads lets a provider go on to its changes.
+        for script in [Script::fails("AccessDenied", "no"), Script::answers_nothing()] {
+            let mut bench = self::bench(entry);
+            bench.fence(false);
+            let answer = bench.delete(&script).await;
+            if let Some(call) = script.changes().first() {
+                wrong.push(format!("{}: called behind the fence: {answer:?} {}", entry.name, &call[..call.len().min(150)]));
+            }
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// The control of the test above: with an open fence, it sees the delete of a type whose name contains a reading verb.
+#[tokio::test(start_paused = true)]
+async fn the_delete_of_a_listener_counts_as_a_change() {
+    let script = Script::answers_nothing();
+    let answer = bench(ebb_types::find("AWS::ElasticLoadBalancingV2::Listener")).delete(&script).await;
+    assert_eq!((answer, script.changes().len()), (Ok(Progress::DELETED), 1));
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,5 +1,6 @@
 //! Tests of delete functions: a resource with its run, clock and fence, and a scripted AWS.
 
+mod operation;
 mod script;
 
 use std::sync::Arc;
@@ -15,6 +16,7 @@ use ebb_core::{
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
 use serde_json::Value;
 
+pub(crate) use self::operation::NameOperation;
 pub(crate) use self::script::Script;
 use crate::{Cx, Providers, with_fence};
 

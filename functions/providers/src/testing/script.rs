@@ -1,8 +1,9 @@
 //! A scripted AWS for tests of delete functions: the expected calls in order, each with its answer. There is no network and
-//! no real waiting. An unexpected call fails the test, and so does an expected call that is missing.
+//! no real waiting. An unexpected call fails the test at once. An expected call that never came fails it when the last handle
+//! of the script is dropped.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use aws_smithy_runtime_api::client::http::{
     HttpClient, HttpConnector, HttpConnectorFuture, HttpConnectorSettings, SharedHttpClient, SharedHttpConnector,
@@ -14,6 +15,7 @@ use aws_types::SdkConfig;
 use aws_types::region::Region;
 use serde_json::{Value, json};
 
+use super::operation;
 use crate::Clients;
 
 /// One expected call.
@@ -28,16 +30,43 @@ struct Call {
     lost: bool,
 }
 
+/// What all handles of a script share.
+#[derive(Debug, Default)]
+struct Shared {
+    calls: VecDeque<Call>,
+    seen: Vec<String>,
+    /// The requests of `seen` that change something.
+    changes: Vec<String>,
+    if_matches: Vec<String>,
+    may_end_early: bool,
+}
+
+impl Shared {
+    fn missing(&self) -> Option<String> {
+        let left: Vec<_> = self.calls.iter().map(|call| &call.wants).collect();
+        (!left.is_empty()).then(|| format!("expected calls that are missing: {left:?}\nseen: {:#?}", self.seen))
+    }
+}
+
+impl Drop for Shared {
+    fn drop(&mut self) {
+        // A second panic would abort the process and hide the first one.
+        if let Some(missing) = self.missing().filter(|_| !self.may_end_early && !std::thread::panicking()) {
+            panic!("{missing}");
+        }
+    }
+}
+
 /// The scripted AWS and the requests that it got.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Script {
-    calls: Arc<Mutex<VecDeque<Call>>>,
-    seen: Arc<Mutex<Vec<String>>>,
-    if_matches: Arc<Mutex<Vec<String>>>,
+    shared: Arc<Mutex<Shared>>,
     /// The answer to every unexpected call. Without it, an unexpected call fails the test.
     otherwise: Option<Call>,
     /// The code and the message of the error that answers every call, in the protocol of its service.
     fails: Option<(String, String)>,
+    /// Every call succeeds with an empty answer, in the protocol of its service.
+    answers_nothing: bool,
 }
 
 impl Script {
@@ -48,6 +77,11 @@ impl Script {
     /// Answers every call with this error, whatever the service's protocol.
     pub(crate) fn fails(code: &str, message: &str) -> Self {
         Script { fails: Some((code.to_owned(), message.to_owned())), ..Script::default() }
+    }
+
+    /// Answers every call with an empty success, whatever the service's protocol.
+    pub(crate) fn answers_nothing() -> Self {
+        Script { answers_nothing: true, ..Script::default() }
     }
 
     /// Expects a call whose request contains all `wants`, and answers it.
@@ -110,7 +144,7 @@ impl Script {
 
     fn push(self, wants: &[&str], status: u16, body: impl Into<Vec<u8>>, headers: Vec<(&'static str, String)>) -> Self {
         let wants = wants.iter().map(|w| (*w).to_owned()).collect();
-        lock(&self.calls).push_back(Call { wants, status, body: body.into(), headers, lost: false });
+        self.shared().calls.push_back(Call { wants, status, body: body.into(), headers, lost: false });
         self
     }
 
@@ -123,7 +157,7 @@ impl Script {
     /// Expects a call and never answers it.
     pub(crate) fn lost(self, wants: &[&str]) -> Self {
         let script = self.on(wants, 200, "");
-        if let Some(call) = lock(&script.calls).back_mut() {
+        if let Some(call) = script.shared().calls.back_mut() {
             call.lost = true;
         }
         script
@@ -136,19 +170,34 @@ impl Script {
 
     /// Every request so far: method, path, target and body, one text each.
     pub(crate) fn seen(&self) -> Vec<String> {
-        lock(&self.seen).clone()
+        self.shared().seen.clone()
+    }
+
+    /// The requests so far that change something.
+    pub(crate) fn changes(&self) -> Vec<String> {
+        self.shared().changes.clone()
     }
 
     /// The `If-Match` headers of the requests that had one.
     pub(crate) fn if_matches(&self) -> Vec<String> {
-        lock(&self.if_matches).clone()
+        self.shared().if_matches.clone()
     }
 
-    /// Fails if an expected call is missing.
+    /// Allows the last expected calls to stay out. Only for a test that itself asserts where the calls end.
+    pub(crate) fn may_end_early(self) -> Self {
+        self.shared().may_end_early = true;
+        self
+    }
+
+    /// Fails now if an expected call is missing.
     #[track_caller]
     pub(crate) fn assert_done(&self) {
-        let left = lock(&self.calls).iter().map(|c| format!("{:?}", c.wants)).collect::<Vec<_>>();
-        assert!(left.is_empty(), "expected calls that are missing: {left:?}\nseen: {:#?}", self.seen());
+        let missing = self.shared().missing();
+        assert!(missing.is_none(), "{}", missing.unwrap_or_default());
+    }
+
+    fn shared(&self) -> MutexGuard<'_, Shared> {
+        self.shared.lock().unwrap()
     }
 
     /// Clients that call this script.
@@ -169,10 +218,6 @@ impl Script {
     }
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap()
-}
-
 impl HttpClient for Script {
     fn http_connector(&self, _: &HttpConnectorSettings, _: &RuntimeComponents) -> SharedHttpConnector {
         SharedHttpConnector::new(self.clone())
@@ -184,10 +229,16 @@ impl HttpConnector for Script {
         let body = String::from_utf8_lossy(request.body().bytes().unwrap_or_default()).into_owned();
         let target = request.headers().get("x-amz-target").unwrap_or_default();
         let text = format!("{} {} {target} {body}", request.method(), request.uri());
-        lock(&self.seen).push(text.clone());
-        lock(&self.if_matches).extend(request.headers().get("if-match").map(str::to_owned));
+        let expected = {
+            let mut shared = self.shared();
+            shared.seen.push(text.clone());
+            shared.changes.extend((!operation::reads(&request)).then(|| text.clone()));
+            shared.if_matches.extend(request.headers().get("if-match").map(str::to_owned));
+            shared.calls.pop_front()
+        };
         let failure = || self.fails.as_ref().and_then(|(code, message)| failure(&request, code, message));
-        let call = lock(&self.calls).pop_front().or_else(|| self.otherwise.clone()).or_else(failure);
+        let nothing = || self.answers_nothing.then(|| nothing(&request, &body)).flatten();
+        let call = expected.or_else(|| self.otherwise.clone()).or_else(failure).or_else(nothing);
         let answer = match call {
             Some(call) if call.wants.iter().all(|want| text.contains(want.as_str())) => call,
             Some(call) => panic!("expected a call with {:?}, got: {text}", call.wants),
@@ -203,6 +254,17 @@ impl HttpConnector for Script {
         }
         HttpConnectorFuture::ready(Ok(response))
     }
+}
+
+/// An empty success in the protocol of the service that `request` calls.
+fn nothing(request: &HttpRequest, body: &str) -> Option<Call> {
+    let script = Script::new();
+    let script = match body.strip_prefix("Action=").and_then(|rest| rest.split('&').next()) {
+        Some(action) => script.query(&[], action, ""),
+        None if request.headers().contains_key("smithy-protocol") => script.cbor(&[]),
+        None => script.on(&[], 200, ""),
+    };
+    script.shared().calls.pop_front()
 }
 
 /// An error in the protocol of the service that `request` calls.
@@ -221,5 +283,29 @@ fn failure(request: &HttpRequest, code: &str, message: &str) -> Option<Call> {
     } else {
         script.json_error(&[], code, message)
     };
-    lock(&script.calls).pop_front()
+    script.shared().calls.pop_front()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::Bench;
+
+    async fn delete_parameter(script: Script) {
+        let script = script.json(&["DeleteParameter"], 200, json!({})).json(&["GetParameter"], 200, json!({}));
+        Bench::new("AWS::SSM::Parameter", "/app", json!({})).delete(&script).await.unwrap();
+    }
+
+    #[tokio::test]
+    #[should_panic = "expected calls that are missing: [[\"GetParameter\"]]"]
+    async fn a_call_that_never_comes_fails_the_test() {
+        delete_parameter(Script::new()).await;
+    }
+
+    #[tokio::test]
+    async fn a_script_can_allow_its_last_calls_to_stay_out() {
+        let script = Script::new().may_end_early();
+        delete_parameter(script.clone()).await;
+        assert_eq!(script.seen().len(), 1);
+    }
 }

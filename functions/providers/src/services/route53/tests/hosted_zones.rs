@@ -93,7 +93,9 @@ async fn the_preflight_check_refuses_a_zone_with_more_records_than_the_stack() {
     for (own_contents, is_clear) in [(None, true), (Some(1), true), (Some(0), false)] {
         let mut bench = bench();
         bench.own_contents = own_contents;
-        let script = Script::new().on(GET, 200, zone("")).on(LIST, 200, page(&foreign(), None));
+        let script = Script::new().on(GET, 200, zone(""));
+        // Without a number to compare with, the check lists nothing.
+        let script = if own_contents.is_some() { script.on(LIST, 200, page(&foreign(), None)) } else { script };
         assert_eq!(bench.preflight(&script).await == Preflight::Clear, is_clear, "{own_contents:?}");
     }
 }
