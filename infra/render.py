@@ -6,6 +6,7 @@
 
 The sources are YAML with two additions: parts.yaml and console.yaml hold what the sources insert with a *, and policies/delete-policies.json
 lists the actions that deletes need. Each of its inner lists becomes a managed policy of the worker or of a delete role.
+compat/templates.py adds what installations of older releases need.
 """
 import copy
 import json
@@ -13,6 +14,8 @@ import pathlib
 import sys
 
 import yaml
+
+from compat import templates as compat
 
 HERE = pathlib.Path(__file__).resolve().parent
 PARTS = ("parts.yaml", "console.yaml")
@@ -56,9 +59,9 @@ def render(name):
     pattern = resources.pop("DeleteRole")
     for number, policies in enumerate(actions["deleteRoles"], 1):
         role = resources[f"DeleteRole{number}"] = copy.deepcopy(pattern)
-        role_name = role["Properties"]["RoleName"]
-        role_name["Fn::Sub"] = role_name["Fn::Sub"].replace("{number}", str(number))
+        role["Properties"]["RoleName"] = json.loads(json.dumps(role["Properties"]["RoleName"]).replace("{number}", str(number)))
         add_policies(resources, f"DeleteRole{number}", policies)
+    (compat.extend_app if name == "template.yaml" else compat.extend_target_role)(template)
     return template
 
 

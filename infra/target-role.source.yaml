@@ -20,8 +20,9 @@ Parameters:
     AllowedPattern: ^[0-9]{12}$
   AppRegion:
     Type: String
-    Description: The region that Ebb runs in.
-    AllowedPattern: ^[a-z]{2}(-[a-z]+)+-[0-9]$
+    Description: The region that Ebb runs in. Empty - the region of this stack.
+    Default: ""
+    AllowedPattern: ^$|^[a-z]{2}(-[a-z]+)+-[0-9]$
     ConstraintDescription: the name of a region such as us-west-2
   AppName:
     Type: String
@@ -40,17 +41,25 @@ Parameters:
     AllowedPattern: ^$|^o-[a-z0-9]{10,32}$
   RoleName:
     Type: String
-    Description: The name of the role. Apps in two regions need two roles.
-    Default: ebb-target
-    AllowedPattern: ^[A-Za-z0-9+=,.@_-]{1,54}$
+    Description: The name of the role. Apps in two regions need two roles. Empty - ebb-target, or {AppName}-target if AppRegion is empty, too.
+    Default: ""
+    AllowedPattern: ^[A-Za-z0-9+=,.@_-]{0,54}$
   StateBucket: *StateBucket
   PermissionsBoundaryArn: *PermissionsBoundaryArn
   ExtraDeletePolicyArn: *ExtraDeletePolicyArn
 
 Conditions:
   <<: *conditions
+  HasAppRegion: !Not [!Equals [!Ref AppRegion, ""]]
+  HasRoleName: !Not [!Equals [!Ref RoleName, ""]]
   HasExternalId: !Not [!Equals [!Ref ExternalId, ""]]
   HasOrganizationId: !Not [!Equals [!Ref OrganizationId, ""]]
+
+x-names:
+  - &region
+    Region: !If [HasAppRegion, !Ref AppRegion, !Ref AWS::Region]
+  - &name
+    Name: &role-name !If [HasRoleName, !Ref RoleName, !If [HasAppRegion, ebb-target, !Sub "${AppName}-target"]]
 
 Resources:
   # render.py adds the managed policies that list what this role may delete itself.
@@ -58,7 +67,7 @@ Resources:
     Type: AWS::IAM::Role
     Properties:
       <<: *role
-      RoleName: !Ref RoleName
+      RoleName: *role-name
       Description: Ebb uses this role to tear down stacks of this account
       MaxSessionDuration: 3600
       AssumeRolePolicyDocument:
@@ -74,14 +83,14 @@ Resources:
               ArnLike:
                 # AWS compares with the role, an emulator with the role's session.
                 aws:PrincipalArn:
-                  - !Sub "arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${AppRegion}-planner"
-                  - !Sub "arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${AppRegion}-worker"
-                  - !Sub "arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${AppRegion}-lock-keeper"
-                  - !Sub "arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${AppRegion}-finalizer"
-                  - !Sub "arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${AppRegion}-planner/*"
-                  - !Sub "arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${AppRegion}-worker/*"
-                  - !Sub "arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${AppRegion}-lock-keeper/*"
-                  - !Sub "arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${AppRegion}-finalizer/*"
+                  - !Sub ["arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${Region}-planner", *region]
+                  - !Sub ["arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${Region}-worker", *region]
+                  - !Sub ["arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${Region}-lock-keeper", *region]
+                  - !Sub ["arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${Region}-finalizer", *region]
+                  - !Sub ["arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${Region}-planner/*", *region]
+                  - !Sub ["arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${Region}-worker/*", *region]
+                  - !Sub ["arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${Region}-lock-keeper/*", *region]
+                  - !Sub ["arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${Region}-finalizer/*", *region]
               StringEquals:
                 sts:ExternalId: !If [HasExternalId, !Ref ExternalId, !Ref AWS::NoValue]
                 aws:PrincipalOrgID: !If [HasOrganizationId, !Ref OrganizationId, !Ref AWS::NoValue]
@@ -100,7 +109,7 @@ Resources:
               - Sid: PassDeleteRoles
                 Effect: Allow
                 Action: iam:PassRole
-                Resource: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}-delete-*"
+                Resource: !Sub ["arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*", *name]
                 Condition: *to-cloud-control
               - *PassMessageRoles
               - *KeepStateBucket
@@ -110,15 +119,15 @@ Resources:
                 Effect: Deny
                 Action: [iam:DeleteRole, iam:DeleteRolePolicy, iam:DetachRolePolicy]
                 Resource:
-                  - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}"
-                  - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}-delete-*"
+                  - !Sub ["arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}", *name]
+                  - !Sub ["arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*", *name]
 
   # render.py makes DeleteRole1, DeleteRole2, … from this role. Each gets the managed policies for some of the resource types.
   DeleteRole:
     Type: AWS::IAM::Role
     Properties:
       <<: *delete-role
-      RoleName: !Sub "${RoleName}-delete-{number}"
+      RoleName: !Sub ["${Name}-delete-{number}", *name]
       Policies:
         - PolicyName: keep-state-and-roles
           PolicyDocument:

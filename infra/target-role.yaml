@@ -27,8 +27,9 @@ Parameters:
     AllowedPattern: ^[0-9]{12}$
   AppRegion:
     Type: String
-    Description: The region that Ebb runs in.
-    AllowedPattern: ^[a-z]{2}(-[a-z]+)+-[0-9]$
+    Description: The region that Ebb runs in. Empty - the region of this stack.
+    Default: ''
+    AllowedPattern: ^$|^[a-z]{2}(-[a-z]+)+-[0-9]$
     ConstraintDescription: the name of a region such as us-west-2
   AppName:
     Type: String
@@ -47,9 +48,9 @@ Parameters:
     AllowedPattern: ^$|^o-[a-z0-9]{10,32}$
   RoleName:
     Type: String
-    Description: The name of the role. Apps in two regions need two roles.
-    Default: ebb-target
-    AllowedPattern: ^[A-Za-z0-9+=,.@_-]{1,54}$
+    Description: The name of the role. Apps in two regions need two roles. Empty - ebb-target, or {AppName}-target if AppRegion is empty, too.
+    Default: ''
+    AllowedPattern: ^[A-Za-z0-9+=,.@_-]{0,54}$
   StateBucket:
     Type: String
     Description: Bucket that holds cdkd's state. Empty - cdkd's default buckets of this account (cdkd-state-ACCOUNT and cdkd-state-ACCOUNT-REGION).
@@ -82,6 +83,16 @@ Conditions:
     - Fn::Equals:
       - Ref: PermissionsBoundaryArn
       - ''
+  HasAppRegion:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: AppRegion
+      - ''
+  HasRoleName:
+    Fn::Not:
+    - Fn::Equals:
+      - Ref: RoleName
+      - ''
   HasExternalId:
     Fn::Not:
     - Fn::Equals:
@@ -102,7 +113,13 @@ Resources:
         - Ref: PermissionsBoundaryArn
         - Ref: AWS::NoValue
       RoleName:
-        Ref: RoleName
+        Fn::If:
+        - HasRoleName
+        - Ref: RoleName
+        - Fn::If:
+          - HasAppRegion
+          - ebb-target
+          - Fn::Sub: ${AppName}-target
       Description: Ebb uses this role to tear down stacks of this account
       MaxSessionDuration: 3600
       AssumeRolePolicyDocument:
@@ -118,14 +135,70 @@ Resources:
           Condition:
             ArnLike:
               aws:PrincipalArn:
-              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${AppRegion}-planner
-              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${AppRegion}-worker
-              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${AppRegion}-lock-keeper
-              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${AppRegion}-finalizer
-              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${AppRegion}-planner/*
-              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${AppRegion}-worker/*
-              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${AppRegion}-lock-keeper/*
-              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${AppRegion}-finalizer/*
+              - Fn::Sub:
+                - arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${Region}-planner
+                - Region:
+                    Fn::If:
+                    - HasAppRegion
+                    - Ref: AppRegion
+                    - Ref: AWS::Region
+              - Fn::Sub:
+                - arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${Region}-worker
+                - Region:
+                    Fn::If:
+                    - HasAppRegion
+                    - Ref: AppRegion
+                    - Ref: AWS::Region
+              - Fn::Sub:
+                - arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${Region}-lock-keeper
+                - Region:
+                    Fn::If:
+                    - HasAppRegion
+                    - Ref: AppRegion
+                    - Ref: AWS::Region
+              - Fn::Sub:
+                - arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-${Region}-finalizer
+                - Region:
+                    Fn::If:
+                    - HasAppRegion
+                    - Ref: AppRegion
+                    - Ref: AWS::Region
+              - Fn::Sub:
+                - arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${Region}-planner/*
+                - Region:
+                    Fn::If:
+                    - HasAppRegion
+                    - Ref: AppRegion
+                    - Ref: AWS::Region
+              - Fn::Sub:
+                - arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${Region}-worker/*
+                - Region:
+                    Fn::If:
+                    - HasAppRegion
+                    - Ref: AppRegion
+                    - Ref: AWS::Region
+              - Fn::Sub:
+                - arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${Region}-lock-keeper/*
+                - Region:
+                    Fn::If:
+                    - HasAppRegion
+                    - Ref: AppRegion
+                    - Ref: AWS::Region
+              - Fn::Sub:
+                - arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-${Region}-finalizer/*
+                - Region:
+                    Fn::If:
+                    - HasAppRegion
+                    - Ref: AppRegion
+                    - Ref: AWS::Region
+              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-planner
+              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-worker
+              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-lock-keeper
+              - Fn::Sub: arn:${AWS::Partition}:iam::${AppAccount}:role/${AppName}-finalizer
+              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-planner/*
+              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-worker/*
+              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-lock-keeper/*
+              - Fn::Sub: arn:${AWS::Partition}:sts::${AppAccount}:assumed-role/${AppName}-finalizer/*
             StringEquals:
               sts:ExternalId:
                 Fn::If:
@@ -200,7 +273,16 @@ Resources:
             Effect: Allow
             Action: iam:PassRole
             Resource:
-              Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}-delete-*
+              Fn::Sub:
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*
+              - Name:
+                  Fn::If:
+                  - HasRoleName
+                  - Ref: RoleName
+                  - Fn::If:
+                    - HasAppRegion
+                    - ebb-target
+                    - Fn::Sub: ${AppName}-target
             Condition:
               StringEqualsIfExists:
                 iam:PassedToService: cloudformation.amazonaws.com
@@ -240,313 +322,26 @@ Resources:
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
             Resource:
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}-delete-*
-  TargetRolePolicy1:
-    Type: AWS::IAM::ManagedPolicy
-    Properties:
-      Roles:
-      - Ref: TargetRole
-      PolicyDocument:
-        Version: '2012-10-17'
-        Statement:
-        - Sid: Delete
-          Effect: Allow
-          Action:
-          - acm:DeleteCertificate
-          - acm:DescribeCertificate
-          - apigateway:DELETE
-          - apigateway:GET
-          - apigateway:PATCH
-          - appsync:DeleteApiKey
-          - appsync:DeleteDataSource
-          - appsync:DeleteGraphqlApi
-          - appsync:DeleteResolver
-          - autoscaling:DeleteAutoScalingGroup
-          - autoscaling:DescribeAutoScalingGroups
-          - autoscaling:UpdateAutoScalingGroup
-          - budgets:ModifyBudget
-          - cloudformation:DeleteResource
-          - cloudformation:GetResource
-          - cloudformation:GetResourceRequestStatus
-          - cloudformation:ListResourceRequests
-          - cloudformation:UpdateResource
-          - cloudfront:DeleteCloudFrontOriginAccessIdentity
-          - cloudfront:DeleteDistribution
-          - cloudfront:DeleteOriginAccessControl
-          - cloudfront:GetCloudFrontOriginAccessIdentity
-          - cloudfront:GetDistribution
-          - cloudfront:GetDistributionConfig
-          - cloudfront:GetOriginAccessControl
-          - cloudfront:ListDistributions
-          - cloudfront:UpdateDistribution
-          - cloudwatch:DeleteAlarms
-          - cloudwatch:DeleteAnomalyDetector
-          - cloudwatch:DeleteDashboards
-          - codebuild:BatchGetProjects
-          - codebuild:DeleteProject
-          - cognito-idp:DeleteUserPool
-          - cognito-idp:DeleteUserPoolDomain
-          - cognito-idp:DescribeUserPool
-          - cognito-idp:UpdateUserPool
-          - dynamodb:DeleteTable
-          - dynamodb:DeleteTableReplica
-          - dynamodb:DescribeTable
-          - dynamodb:UpdateTable
-          - ec2:CreateSnapshot
-          - ec2:CreateTags
-          - ec2:DeleteFlowLogs
-          - ec2:DeleteInternetGateway
-          - ec2:DeleteNatGateway
-          - ec2:DeleteNetworkAcl
-          - ec2:DeleteNetworkAclEntry
-          - ec2:DeleteNetworkInterface
-          - ec2:DeleteRoute
-          - ec2:DeleteRouteTable
-          - ec2:DeleteSecurityGroup
-          - ec2:DeleteSubnet
-          - ec2:DeleteVolume
-          - ec2:DeleteVpc
-          - ec2:DeleteVpcEndpoints
-          - ec2:DescribeAddresses
-          - ec2:DescribeInstanceAttribute
-          - ec2:DescribeInstances
-          - ec2:DescribeInternetGateways
-          - ec2:DescribeNatGateways
-          - ec2:DescribeNetworkAcls
-          - ec2:DescribeNetworkInterfaces
-          - ec2:DescribeRouteTables
-          - ec2:DescribeSecurityGroupRules
-          - ec2:DescribeSecurityGroups
-          - ec2:DescribeSnapshots
-          - ec2:DescribeVolumes
-          - ec2:DescribeVpcEndpoints
-          - ec2:DescribeVpnGateways
-          - ec2:DetachInternetGateway
-          - ec2:DetachVpnGateway
-          - ec2:DisassociateAddress
-          - ec2:DisassociateRouteTable
-          - ec2:ModifyInstanceAttribute
-          - ec2:ReleaseAddress
-          - ec2:ReplaceNetworkAclAssociation
-          - ec2:RevokeSecurityGroupEgress
-          - ec2:RevokeSecurityGroupIngress
-          - ec2:TerminateInstances
-          - ecr:DeleteRepository
-          - ecr:DescribeRepositories
-          - ecr:ListImages
-          - ecr:ListTagsForResource
-          - ecs:DeleteCluster
-          - ecs:DeleteService
-          - ecs:DeregisterTaskDefinition
-          - ecs:DescribeClusters
-          - ecs:DescribeServices
-          - ecs:ListContainerInstances
-          - ecs:ListServices
-          - ecs:ListTasks
-          - ecs:UpdateService
-          - elasticache:CreateSnapshot
-          - elasticache:DeleteCacheCluster
-          - elasticache:DeleteCacheSubnetGroup
-          - elasticache:DescribeCacheClusters
-          - elasticache:DescribeReplicationGroups
-          - elasticache:DescribeSnapshots
-          - elasticloadbalancing:DeleteListener
-          - elasticloadbalancing:DeleteLoadBalancer
-          - elasticloadbalancing:DeleteTargetGroup
-          - elasticloadbalancing:DescribeLoadBalancerAttributes
-          - elasticloadbalancing:DescribeTargetGroups
-          - elasticloadbalancing:ModifyLoadBalancerAttributes
-          - elasticmapreduce:DescribeCluster
-          - elasticmapreduce:ModifyInstanceFleet
-          - elasticmapreduce:ModifyInstanceGroups
-          - elasticmapreduce:SetTerminationProtection
-          - elasticmapreduce:TerminateJobFlows
-          - events:DeleteEventBus
-          - events:DeleteRule
-          - events:DescribeEventBus
-          - events:ListRules
-          - events:ListTargetsByRule
-          - events:RemoveTargets
-          - firehose:DeleteDeliveryStream
-          - firehose:DescribeDeliveryStream
-          - fsx:CreateBackup
-          - fsx:DeleteFileSystem
-          - fsx:DescribeFileSystems
-          - fsx:TagResource
-          - glue:DeleteConnection
-          - glue:DeleteCrawler
-          - glue:DeleteDatabase
-          - glue:DeleteJob
-          - glue:DeleteSecurityConfiguration
-          - glue:DeleteTable
-          - glue:DeleteTrigger
-          - glue:DeleteWorkflow
-          - glue:GetCrawler
-          - glue:GetDatabase
-          - glue:GetJob
-          - glue:GetTables
-          - glue:GetTrigger
-          - glue:ListSchemas
-          - glue:StopCrawler
-          - glue:StopTrigger
-          - iam:DeactivateMFADevice
-          - iam:DeleteAccessKey
-          - iam:DeleteGroup
-          - iam:DeleteGroupPolicy
-          - iam:DeleteInstanceProfile
-          - iam:DeleteLoginProfile
-          - iam:DeletePolicy
-          - iam:DeletePolicyVersion
-          - iam:DeleteRole
-          - iam:DeleteRolePolicy
-          - iam:DeleteServiceSpecificCredential
-          - iam:DeleteSigningCertificate
-          - iam:DeleteSSHPublicKey
-          - iam:DeleteUser
-          - iam:DeleteUserPermissionsBoundary
-          - iam:DeleteUserPolicy
-          - iam:DeleteVirtualMFADevice
-          - iam:DetachGroupPolicy
-          - iam:DetachRolePolicy
-          - iam:DetachUserPolicy
-          - iam:GetAccessKeyLastUsed
-          - iam:GetGroup
-          - iam:GetGroupPolicy
-          - iam:GetInstanceProfile
-          - iam:GetPolicy
-          - iam:GetRole
-          - iam:GetRolePolicy
-          - iam:GetUser
-          - iam:GetUserPolicy
-          - iam:ListAccessKeys
-          - iam:ListAttachedGroupPolicies
-          - iam:ListAttachedRolePolicies
-          - iam:ListAttachedUserPolicies
-          - iam:ListEntitiesForPolicy
-          - iam:ListGroupPolicies
-          - iam:ListGroupsForUser
-          - iam:ListInstanceProfilesForRole
-          - iam:ListMFADevices
-          - iam:ListPolicyVersions
-          - iam:ListRolePolicies
-          - iam:ListServiceSpecificCredentials
-          - iam:ListSigningCertificates
-          - iam:ListSSHPublicKeys
-          - iam:ListUserPolicies
-          - iam:RemoveRoleFromInstanceProfile
-          - iam:RemoveUserFromGroup
-          - kinesis:DeleteStream
-          - kinesis:DeregisterStreamConsumer
-          - kinesis:DescribeStreamSummary
-          - kms:DeleteAlias
-          - kms:ListGrants
-          - kms:ScheduleKeyDeletion
-          - lambda:DeleteAlias
-          - lambda:DeleteEventSourceMapping
-          - lambda:DeleteFunction
-          - lambda:DeleteFunctionEventInvokeConfig
-          - lambda:DeleteFunctionUrlConfig
-          - lambda:DeleteLayerVersion
-          - lambda:GetEventSourceMapping
-          - lambda:GetFunction
-          - lambda:InvokeFunction
-          - lambda:RemovePermission
-          - lambda:UpdateFunctionConfiguration
-          - logs:DeleteLogGroup
-          - logs:DeleteMetricFilter
-          - logs:DeleteSubscriptionFilter
-          - logs:DescribeLogGroups
-          - logs:PutLogGroupDeletionProtection
-          - rds:AddTagsToResource
-          - rds:CreateDBClusterSnapshot
-          - rds:CreateDBSnapshot
-          - rds:DeleteDBCluster
-          - rds:DeleteDBInstance
-          - rds:DeleteDBProxy
-          - rds:DeleteDBProxyEndpoint
-          - rds:DeleteDBSubnetGroup
-          - rds:DeregisterDBProxyTargets
-          - rds:DescribeDBClusters
-          - rds:DescribeDBInstances
-          - rds:DescribeDBProxies
-          - rds:DescribeDBProxyEndpoints
-          - rds:DescribeGlobalClusters
-          - rds:ModifyDBCluster
-          - rds:ModifyDBInstance
-          - rds:RemoveFromGlobalCluster
-          Resource: '*'
-  TargetRolePolicy2:
-    Type: AWS::IAM::ManagedPolicy
-    Properties:
-      Roles:
-      - Ref: TargetRole
-      PolicyDocument:
-        Version: '2012-10-17'
-        Statement:
-        - Sid: Delete
-          Effect: Allow
-          Action:
-          - redshift:CreateClusterSnapshot
-          - redshift:DescribeClusters
-          - redshift:DescribeClusterSnapshots
-          - route53:ChangeResourceRecordSets
-          - route53:DeleteHostedZone
-          - route53:DeleteQueryLoggingConfig
-          - route53:GetDNSSEC
-          - route53:GetHostedZone
-          - route53:ListHostedZonesByName
-          - route53:ListQueryLoggingConfigs
-          - route53:ListResourceRecordSets
-          - route53:UpdateHostedZoneFeatures
-          - s3:DeleteBucket
-          - s3:DeleteBucketPolicy
-          - s3:DeleteObject
-          - s3:DeleteObjectVersion
-          - s3:GetBucketLocation
-          - s3:GetBucketPolicy
-          - s3:GetBucketTagging
-          - s3:ListBucketVersions
-          - s3express:CreateSession
-          - s3express:DeleteBucket
-          - s3tables:DeleteNamespace
-          - s3tables:DeleteTable
-          - s3tables:DeleteTableBucket
-          - s3tables:GetTable
-          - s3tables:GetTableBucket
-          - s3tables:ListNamespaces
-          - s3tables:ListTables
-          - s3vectors:DeleteIndex
-          - s3vectors:DeleteVectorBucket
-          - s3vectors:GetVectorBucket
-          - s3vectors:ListIndexes
-          - scheduler:DeleteSchedule
-          - scheduler:GetSchedule
-          - scheduler:ListSchedules
-          - secretsmanager:DeleteSecret
-          - secretsmanager:DescribeSecret
-          - secretsmanager:RemoveRegionsFromReplication
-          - servicediscovery:DeleteNamespace
-          - servicediscovery:DeleteService
-          - servicediscovery:DeregisterInstance
-          - servicediscovery:GetOperation
-          - servicediscovery:ListInstances
-          - servicediscovery:ListServices
-          - sns:DeleteTopic
-          - sns:GetTopicAttributes
-          - sns:ListSubscriptionsByTopic
-          - sns:Publish
-          - sns:SetTopicAttributes
-          - sns:Unsubscribe
-          - sqs:DeleteQueue
-          - sqs:GetQueueAttributes
-          - sqs:SetQueueAttributes
-          - ssm:DeleteParameter
-          - states:DeleteActivity
-          - states:DeleteStateMachine
-          - states:DescribeActivity
-          - states:DescribeStateMachine
-          Resource: '*'
+            - Fn::Sub:
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}
+              - Name:
+                  Fn::If:
+                  - HasRoleName
+                  - Ref: RoleName
+                  - Fn::If:
+                    - HasAppRegion
+                    - ebb-target
+                    - Fn::Sub: ${AppName}-target
+            - Fn::Sub:
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*
+              - Name:
+                  Fn::If:
+                  - HasRoleName
+                  - Ref: RoleName
+                  - Fn::If:
+                    - HasAppRegion
+                    - ebb-target
+                    - Fn::Sub: ${AppName}-target
   DeleteRole1:
     Type: AWS::IAM::Role
     Properties:
@@ -564,7 +359,16 @@ Resources:
             Service: cloudformation.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::Sub: ${RoleName}-delete-1
+        Fn::Sub:
+        - ${Name}-delete-1
+        - Name:
+            Fn::If:
+            - HasRoleName
+            - Ref: RoleName
+            - Fn::If:
+              - HasAppRegion
+              - ebb-target
+              - Fn::Sub: ${AppName}-target
       Policies:
       - PolicyName: keep-state-and-roles
         PolicyDocument:
@@ -625,8 +429,26 @@ Resources:
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
             Resource:
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}-delete-*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}
+              - Name:
+                  Fn::If:
+                  - HasRoleName
+                  - Ref: RoleName
+                  - Fn::If:
+                    - HasAppRegion
+                    - ebb-target
+                    - Fn::Sub: ${AppName}-target
+            - Fn::Sub:
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*
+              - Name:
+                  Fn::If:
+                  - HasRoleName
+                  - Ref: RoleName
+                  - Fn::If:
+                    - HasAppRegion
+                    - ebb-target
+                    - Fn::Sub: ${AppName}-target
   DeleteRole1Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -2097,7 +1919,16 @@ Resources:
             Service: cloudformation.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::Sub: ${RoleName}-delete-2
+        Fn::Sub:
+        - ${Name}-delete-2
+        - Name:
+            Fn::If:
+            - HasRoleName
+            - Ref: RoleName
+            - Fn::If:
+              - HasAppRegion
+              - ebb-target
+              - Fn::Sub: ${AppName}-target
       Policies:
       - PolicyName: keep-state-and-roles
         PolicyDocument:
@@ -2158,8 +1989,26 @@ Resources:
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
             Resource:
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}-delete-*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}
+              - Name:
+                  Fn::If:
+                  - HasRoleName
+                  - Ref: RoleName
+                  - Fn::If:
+                    - HasAppRegion
+                    - ebb-target
+                    - Fn::Sub: ${AppName}-target
+            - Fn::Sub:
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*
+              - Name:
+                  Fn::If:
+                  - HasRoleName
+                  - Ref: RoleName
+                  - Fn::If:
+                    - HasAppRegion
+                    - ebb-target
+                    - Fn::Sub: ${AppName}-target
   DeleteRole2Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -3663,7 +3512,16 @@ Resources:
             Service: cloudformation.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::Sub: ${RoleName}-delete-3
+        Fn::Sub:
+        - ${Name}-delete-3
+        - Name:
+            Fn::If:
+            - HasRoleName
+            - Ref: RoleName
+            - Fn::If:
+              - HasAppRegion
+              - ebb-target
+              - Fn::Sub: ${AppName}-target
       Policies:
       - PolicyName: keep-state-and-roles
         PolicyDocument:
@@ -3724,8 +3582,26 @@ Resources:
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
             Resource:
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${RoleName}-delete-*
+            - Fn::Sub:
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}
+              - Name:
+                  Fn::If:
+                  - HasRoleName
+                  - Ref: RoleName
+                  - Fn::If:
+                    - HasAppRegion
+                    - ebb-target
+                    - Fn::Sub: ${AppName}-target
+            - Fn::Sub:
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*
+              - Name:
+                  Fn::If:
+                  - HasRoleName
+                  - Ref: RoleName
+                  - Fn::If:
+                    - HasAppRegion
+                    - ebb-target
+                    - Fn::Sub: ${AppName}-target
   DeleteRole3Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -5115,6 +4991,333 @@ Resources:
           - xray:UpdateIndexingRule
           - xray:UpdateTraceSegmentDestination
           Resource: '*'
+  DeleteAnalyticsPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: TargetRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - acm:DeleteCertificate
+          - acm:DescribeCertificate
+          - apigateway:DELETE
+          - apigateway:GET
+          - apigateway:PATCH
+          - appsync:DeleteApiKey
+          - appsync:DeleteDataSource
+          - appsync:DeleteGraphqlApi
+          - appsync:DeleteResolver
+          - autoscaling:DeleteAutoScalingGroup
+          - autoscaling:DescribeAutoScalingGroups
+          - autoscaling:UpdateAutoScalingGroup
+          - budgets:ModifyBudget
+          - cloudformation:DeleteResource
+          - cloudformation:GetResource
+          - cloudformation:GetResourceRequestStatus
+          - cloudformation:ListResourceRequests
+          - cloudformation:UpdateResource
+          - cloudfront:DeleteCloudFrontOriginAccessIdentity
+          - cloudfront:DeleteDistribution
+          - cloudfront:DeleteOriginAccessControl
+          - cloudfront:GetCloudFrontOriginAccessIdentity
+          - cloudfront:GetDistribution
+          - cloudfront:GetDistributionConfig
+          - cloudfront:GetOriginAccessControl
+          - cloudfront:ListDistributions
+          - cloudfront:UpdateDistribution
+          - cloudwatch:DeleteAlarms
+          - cloudwatch:DeleteAnomalyDetector
+          - cloudwatch:DeleteDashboards
+          - codebuild:BatchGetProjects
+          - codebuild:DeleteProject
+          - cognito-idp:DeleteUserPool
+          - cognito-idp:DeleteUserPoolDomain
+          - cognito-idp:DescribeUserPool
+          - cognito-idp:UpdateUserPool
+          - dynamodb:DeleteTable
+          - dynamodb:DeleteTableReplica
+          - dynamodb:DescribeTable
+          - dynamodb:UpdateTable
+          - ec2:CreateSnapshot
+          - ec2:CreateTags
+          - ec2:DeleteFlowLogs
+          - ec2:DeleteInternetGateway
+          - ec2:DeleteNatGateway
+          - ec2:DeleteNetworkAcl
+          - ec2:DeleteNetworkAclEntry
+          - ec2:DeleteNetworkInterface
+          - ec2:DeleteRoute
+          - ec2:DeleteRouteTable
+          - ec2:DeleteSecurityGroup
+          - ec2:DeleteSubnet
+          - ec2:DeleteVolume
+          - ec2:DeleteVpc
+          - ec2:DeleteVpcEndpoints
+          - ec2:DescribeAddresses
+          - ec2:DescribeInstanceAttribute
+          - ec2:DescribeInstances
+          - ec2:DescribeInternetGateways
+          - ec2:DescribeNatGateways
+          - ec2:DescribeNetworkAcls
+          - ec2:DescribeNetworkInterfaces
+          - ec2:DescribeRouteTables
+          - ec2:DescribeSecurityGroupRules
+          - ec2:DescribeSecurityGroups
+          - ec2:DescribeSnapshots
+          - ec2:DescribeVolumes
+          - ec2:DescribeVpcEndpoints
+          - ec2:DescribeVpnGateways
+          - ec2:DetachInternetGateway
+          - ec2:DetachVpnGateway
+          - ec2:DisassociateAddress
+          - ec2:DisassociateRouteTable
+          - ec2:ModifyInstanceAttribute
+          - ec2:ReleaseAddress
+          - ec2:ReplaceNetworkAclAssociation
+          - ec2:RevokeSecurityGroupEgress
+          - ec2:RevokeSecurityGroupIngress
+          - ec2:TerminateInstances
+          - ecr:DeleteRepository
+          - ecr:DescribeRepositories
+          - ecr:ListImages
+          - ecr:ListTagsForResource
+          - ecs:DeleteCluster
+          - ecs:DeleteService
+          - ecs:DeregisterTaskDefinition
+          - ecs:DescribeClusters
+          - ecs:DescribeServices
+          - ecs:ListContainerInstances
+          - ecs:ListServices
+          - ecs:ListTasks
+          - ecs:UpdateService
+          - elasticache:CreateSnapshot
+          - elasticache:DeleteCacheCluster
+          - elasticache:DeleteCacheSubnetGroup
+          - elasticache:DescribeCacheClusters
+          - elasticache:DescribeReplicationGroups
+          - elasticache:DescribeSnapshots
+          - elasticloadbalancing:DeleteListener
+          - elasticloadbalancing:DeleteLoadBalancer
+          - elasticloadbalancing:DeleteTargetGroup
+          - elasticloadbalancing:DescribeLoadBalancerAttributes
+          - elasticloadbalancing:DescribeTargetGroups
+          - elasticloadbalancing:ModifyLoadBalancerAttributes
+          - elasticmapreduce:DescribeCluster
+          - elasticmapreduce:ModifyInstanceFleet
+          - elasticmapreduce:ModifyInstanceGroups
+          - elasticmapreduce:SetTerminationProtection
+          - elasticmapreduce:TerminateJobFlows
+          - events:DeleteEventBus
+          - events:DeleteRule
+          - events:DescribeEventBus
+          - events:ListRules
+          - events:ListTargetsByRule
+          - events:RemoveTargets
+          - firehose:DeleteDeliveryStream
+          - firehose:DescribeDeliveryStream
+          - fsx:CreateBackup
+          - fsx:DeleteFileSystem
+          - fsx:DescribeFileSystems
+          - fsx:TagResource
+          - glue:DeleteConnection
+          - glue:DeleteCrawler
+          - glue:DeleteDatabase
+          - glue:DeleteJob
+          - glue:DeleteSecurityConfiguration
+          - glue:DeleteTable
+          - glue:DeleteTrigger
+          - glue:DeleteWorkflow
+          - glue:GetCrawler
+          - glue:GetDatabase
+          - glue:GetJob
+          - glue:GetTables
+          - glue:GetTrigger
+          - glue:ListSchemas
+          - glue:StopCrawler
+          - glue:StopTrigger
+          - iam:DeactivateMFADevice
+          - iam:DeleteAccessKey
+          - iam:DeleteGroup
+          - iam:DeleteGroupPolicy
+          - iam:DeleteInstanceProfile
+          - iam:DeleteLoginProfile
+          - iam:DeletePolicy
+          - iam:DeletePolicyVersion
+          - iam:DeleteRole
+          - iam:DeleteRolePolicy
+          - iam:DeleteServiceSpecificCredential
+          - iam:DeleteSigningCertificate
+          - iam:DeleteSSHPublicKey
+          - iam:DeleteUser
+          - iam:DeleteUserPermissionsBoundary
+          - iam:DeleteUserPolicy
+          - iam:DeleteVirtualMFADevice
+          - iam:DetachGroupPolicy
+          - iam:DetachRolePolicy
+          - iam:DetachUserPolicy
+          - iam:GetAccessKeyLastUsed
+          - iam:GetGroup
+          - iam:GetGroupPolicy
+          - iam:GetInstanceProfile
+          - iam:GetPolicy
+          - iam:GetRole
+          - iam:GetRolePolicy
+          - iam:GetUser
+          - iam:GetUserPolicy
+          - iam:ListAccessKeys
+          - iam:ListAttachedGroupPolicies
+          - iam:ListAttachedRolePolicies
+          - iam:ListAttachedUserPolicies
+          - iam:ListEntitiesForPolicy
+          - iam:ListGroupPolicies
+          - iam:ListGroupsForUser
+          - iam:ListInstanceProfilesForRole
+          - iam:ListMFADevices
+          - iam:ListPolicyVersions
+          - iam:ListRolePolicies
+          - iam:ListServiceSpecificCredentials
+          - iam:ListSigningCertificates
+          - iam:ListSSHPublicKeys
+          - iam:ListUserPolicies
+          - iam:RemoveRoleFromInstanceProfile
+          - iam:RemoveUserFromGroup
+          - kinesis:DeleteStream
+          - kinesis:DeregisterStreamConsumer
+          - kinesis:DescribeStreamSummary
+          - kms:DeleteAlias
+          - kms:ListGrants
+          - kms:ScheduleKeyDeletion
+          - lambda:DeleteAlias
+          - lambda:DeleteEventSourceMapping
+          - lambda:DeleteFunction
+          - lambda:DeleteFunctionEventInvokeConfig
+          - lambda:DeleteFunctionUrlConfig
+          - lambda:DeleteLayerVersion
+          - lambda:GetEventSourceMapping
+          - lambda:GetFunction
+          - lambda:InvokeFunction
+          - lambda:RemovePermission
+          - lambda:UpdateFunctionConfiguration
+          - logs:DeleteLogGroup
+          - logs:DeleteMetricFilter
+          - logs:DeleteSubscriptionFilter
+          - logs:DescribeLogGroups
+          - logs:PutLogGroupDeletionProtection
+          - rds:AddTagsToResource
+          - rds:CreateDBClusterSnapshot
+          - rds:CreateDBSnapshot
+          - rds:DeleteDBCluster
+          - rds:DeleteDBInstance
+          - rds:DeleteDBProxy
+          - rds:DeleteDBProxyEndpoint
+          - rds:DeleteDBSubnetGroup
+          - rds:DeregisterDBProxyTargets
+          - rds:DescribeDBClusters
+          - rds:DescribeDBInstances
+          - rds:DescribeDBProxies
+          - rds:DescribeDBProxyEndpoints
+          - rds:DescribeGlobalClusters
+          - rds:ModifyDBCluster
+          - rds:ModifyDBInstance
+          - rds:RemoveFromGlobalCluster
+          Resource: '*'
+      ManagedPolicyName:
+        Fn::Sub:
+        - ${Role}-delete-analytics
+        - Role:
+            Fn::If:
+            - HasRoleName
+            - Ref: RoleName
+            - Fn::If:
+              - HasAppRegion
+              - ebb-target
+              - Fn::Sub: ${AppName}-target
+  DeleteApplicationsPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: TargetRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - redshift:CreateClusterSnapshot
+          - redshift:DescribeClusters
+          - redshift:DescribeClusterSnapshots
+          - route53:ChangeResourceRecordSets
+          - route53:DeleteHostedZone
+          - route53:DeleteQueryLoggingConfig
+          - route53:GetDNSSEC
+          - route53:GetHostedZone
+          - route53:ListHostedZonesByName
+          - route53:ListQueryLoggingConfigs
+          - route53:ListResourceRecordSets
+          - route53:UpdateHostedZoneFeatures
+          - s3:DeleteBucket
+          - s3:DeleteBucketPolicy
+          - s3:DeleteObject
+          - s3:DeleteObjectVersion
+          - s3:GetBucketLocation
+          - s3:GetBucketPolicy
+          - s3:GetBucketTagging
+          - s3:ListBucketVersions
+          - s3express:CreateSession
+          - s3express:DeleteBucket
+          - s3tables:DeleteNamespace
+          - s3tables:DeleteTable
+          - s3tables:DeleteTableBucket
+          - s3tables:GetTable
+          - s3tables:GetTableBucket
+          - s3tables:ListNamespaces
+          - s3tables:ListTables
+          - s3vectors:DeleteIndex
+          - s3vectors:DeleteVectorBucket
+          - s3vectors:GetVectorBucket
+          - s3vectors:ListIndexes
+          - scheduler:DeleteSchedule
+          - scheduler:GetSchedule
+          - scheduler:ListSchedules
+          - secretsmanager:DeleteSecret
+          - secretsmanager:DescribeSecret
+          - secretsmanager:RemoveRegionsFromReplication
+          - servicediscovery:DeleteNamespace
+          - servicediscovery:DeleteService
+          - servicediscovery:DeregisterInstance
+          - servicediscovery:GetOperation
+          - servicediscovery:ListInstances
+          - servicediscovery:ListServices
+          - sns:DeleteTopic
+          - sns:GetTopicAttributes
+          - sns:ListSubscriptionsByTopic
+          - sns:Publish
+          - sns:SetTopicAttributes
+          - sns:Unsubscribe
+          - sqs:DeleteQueue
+          - sqs:GetQueueAttributes
+          - sqs:SetQueueAttributes
+          - ssm:DeleteParameter
+          - states:DeleteActivity
+          - states:DeleteStateMachine
+          - states:DescribeActivity
+          - states:DescribeStateMachine
+          Resource: '*'
+      ManagedPolicyName:
+        Fn::Sub:
+        - ${Role}-delete-applications
+        - Role:
+            Fn::If:
+            - HasRoleName
+            - Ref: RoleName
+            - Fn::If:
+              - HasAppRegion
+              - ebb-target
+              - Fn::Sub: ${AppName}-target
 Outputs:
   RoleArn:
     Description: For the app's AllowedTargetRoles and a request's target.roleArn

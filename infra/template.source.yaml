@@ -25,7 +25,7 @@ Metadata:
       - Label: {default: Rights}
         Parameters: [PermissionsBoundaryArn, ExtraDeletePolicyArn]
       - Label: {default: Upgrades - filled in by make deploy}
-        Parameters: [CompatibleWith]
+        Parameters: [CompatibleWith, BusLogicalId]
       - Label: {default: Code - filled in by make deploy}
         Parameters: [ArtifactBucket, ArtifactPrefix, Architecture]
 
@@ -149,9 +149,8 @@ Parameters:
     Type: String
     Description: >-
       Accounts, separated by commas, that may start teardowns with an event on the app's event bus. This account needs to be named, too. Empty - none.
-      Without an account or an organization there is no event bus.
     Default: ""
-    AllowedPattern: ^$|^[0-9]{12}(,[0-9]{12})*$
+    AllowedPattern: ^$|^ *[0-9]{12}( *, *[0-9]{12})* *$
     ConstraintDescription: account ids of 12 digits, separated by commas
   MaxConcurrency:
     Type: Number
@@ -191,7 +190,7 @@ Parameters:
     AllowedValues: [1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1827, 3653]
   ResultTopicArn:
     Type: String
-    Description: SNS topic that gets a message when a teardown or a sweep has ended. Empty - there is only the event on the account's default bus.
+    Description: SNS topic that gets a message when a teardown or a sweep has ended. Empty - there is only the event.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:sns:.+$
   AlarmTopicArn:
@@ -206,6 +205,11 @@ Parameters:
       execution runs. Empty - none.
     Default: ""
     AllowedValues: ["", cfb42a1]
+  BusLogicalId:
+    Type: String
+    Description: The logical ID under which this stack has its event bus. Never change it, because CloudFormation cannot move a bus to another ID.
+    Default: RequestBus
+    AllowedValues: [RequestBus, EventBus]
   ArtifactBucket:
     Type: String
     Description: Bucket, in this region, with the code of the functions and the definitions of the state machines.
@@ -552,6 +556,7 @@ Resources:
       DefinitionSubstitutions:
         Partition: !Ref AWS::Partition
         FinalizerArn: !GetAtt FinalizerFunction.Arn
+        EventBusName: !Ref RequestBus
       RoleArn: !GetAtt NotifyMachineRole.Arn
 
   NotifyMachineRole:
@@ -572,7 +577,9 @@ Resources:
               - Sid: SendEvents
                 Effect: Allow
                 Action: events:PutEvents
-                Resource: !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/default"
+                Resource:
+                  - !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/default"
+                  - !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}"
               - !If
                 - HasResultTopic
                 - Sid: PublishResults
@@ -666,39 +673,40 @@ Resources:
           - !Sub '{"noticeHours": ${ScheduleNoticeHours}, "request": ${ScheduleInput}}'
           - !Ref ScheduleInput
 
-  # An event on this bus starts a teardown, so the bus exists only if a parameter names an account or an organization for it.
+  # Results go to this bus, too. Requests on it have an effect only if a parameter names an account or an organization.
   RequestBus:
     Type: AWS::Events::EventBus
-    Condition: TakesRequestsByEvent
     Properties:
       Name: !Ref AWS::StackName
-      Policy:
-        Version: "2012-10-17"
-        Statement:
-          - !If
-            - HasEventOrganization
-            - Sid: AcceptOrganization
-              Effect: Allow
-              Principal: "*"
-              Action: events:PutEvents
-              Resource: !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}"
-              Condition:
-                StringEquals:
-                  aws:PrincipalOrgID: !Ref EventOrganizationId
-                  events:detail-type: Ebb Teardown Requested
-            - !Ref AWS::NoValue
-          - !If
-            - HasEventAccounts
-            - Sid: AcceptAccounts
-              Effect: Allow
-              Principal:
-                AWS: !Split [",", !Ref EventAccounts]
-              Action: events:PutEvents
-              Resource: !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}"
-              Condition:
-                StringEquals:
-                  events:detail-type: Ebb Teardown Requested
-            - !Ref AWS::NoValue
+      Policy: !If
+        - TakesRequestsByEvent
+        - Version: "2012-10-17"
+          Statement:
+            - !If
+              - HasEventOrganization
+              - Sid: AcceptOrganization
+                Effect: Allow
+                Principal: "*"
+                Action: events:PutEvents
+                Resource: !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}"
+                Condition:
+                  StringEquals:
+                    aws:PrincipalOrgID: !Ref EventOrganizationId
+                    events:detail-type: Ebb Teardown Requested
+              - !Ref AWS::NoValue
+            - !If
+              - HasEventAccounts
+              - Sid: AcceptAccounts
+                Effect: Allow
+                Principal:
+                  AWS: &event-accounts !Split [",", !Join ["", !Split [" ", !Ref EventAccounts]]]
+                Action: events:PutEvents
+                Resource: !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}"
+                Condition:
+                  StringEquals:
+                    events:detail-type: Ebb Teardown Requested
+              - !Ref AWS::NoValue
+        - !Ref AWS::NoValue
 
   RequestedRule:
     Type: AWS::Events::Rule
@@ -710,7 +718,7 @@ Resources:
       EventPattern:
         detail-type: [Ebb Teardown Requested]
         # The bus's policy does not apply to this account's own users.
-        account: !If [HasEventOrganization, !Ref AWS::NoValue, !Split [",", !Ref EventAccounts]]
+        account: !If [HasEventOrganization, !Ref AWS::NoValue, *event-accounts]
       Targets:
         - <<: *delivery
           Id: teardown

@@ -61,6 +61,7 @@ Metadata:
         default: Upgrades - filled in by make deploy
       Parameters:
       - CompatibleWith
+      - BusLogicalId
     - Label:
         default: Code - filled in by make deploy
       Parameters:
@@ -202,9 +203,8 @@ Parameters:
   EventAccounts:
     Type: String
     Description: Accounts, separated by commas, that may start teardowns with an event on the app's event bus. This account needs to be named, too. Empty - none.
-      Without an account or an organization there is no event bus.
     Default: ''
-    AllowedPattern: ^$|^[0-9]{12}(,[0-9]{12})*$
+    AllowedPattern: ^$|^ *[0-9]{12}( *, *[0-9]{12})* *$
     ConstraintDescription: account ids of 12 digits, separated by commas
   MaxConcurrency:
     Type: Number
@@ -258,7 +258,7 @@ Parameters:
     - 3653
   ResultTopicArn:
     Type: String
-    Description: SNS topic that gets a message when a teardown or a sweep has ended. Empty - there is only the event on the account's default bus.
+    Description: SNS topic that gets a message when a teardown or a sweep has ended. Empty - there is only the event.
     Default: ''
     AllowedPattern: ^$|^arn:[a-z-]+:sns:.+$
   AlarmTopicArn:
@@ -274,6 +274,13 @@ Parameters:
     AllowedValues:
     - ''
     - cfb42a1
+  BusLogicalId:
+    Type: String
+    Description: The logical ID under which this stack has its event bus. Never change it, because CloudFormation cannot move a bus to another ID.
+    Default: RequestBus
+    AllowedValues:
+    - RequestBus
+    - EventBus
   ArtifactBucket:
     Type: String
     Description: Bucket, in this region, with the code of the functions and the definitions of the state machines.
@@ -375,6 +382,20 @@ Conditions:
     - Fn::Equals:
       - Ref: AlarmTopicArn
       - ''
+  KeepsOldForms:
+    Fn::Equals:
+    - Ref: CompatibleWith
+    - cfb42a1
+  HasNewFormsOnly:
+    Fn::Not:
+    - Condition: KeepsOldForms
+  BusHasOldId:
+    Fn::Equals:
+    - Ref: BusLogicalId
+    - EventBus
+  BusHasNewId:
+    Fn::Not:
+    - Condition: BusHasOldId
 Resources:
   ConsoleFunction:
     Type: AWS::Lambda::Function
@@ -965,7 +986,10 @@ Resources:
             Service: lambda.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::Sub: ${AWS::StackName}-${AWS::Region}-planner
+        Fn::If:
+        - KeepsOldForms
+        - Fn::Sub: ${AWS::StackName}-planner
+        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-planner
       Policies:
       - PolicyName: manage-runs
         PolicyDocument:
@@ -1142,14 +1166,21 @@ Resources:
             Service: lambda.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::Sub: ${AWS::StackName}-${AWS::Region}-worker
+        Fn::If:
+        - KeepsOldForms
+        - Fn::Sub: ${AWS::StackName}-worker
+        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-worker
       ManagedPolicyArns:
       - Fn::If:
         - HasExtraDeletePolicy
         - Ref: ExtraDeletePolicyArn
         - Ref: AWS::NoValue
       Policies:
-      - PolicyName: worker
+      - PolicyName:
+          Fn::If:
+          - KeepsOldForms
+          - own
+          - worker
         PolicyDocument:
           Version: '2012-10-17'
           Statement:
@@ -1441,7 +1472,10 @@ Resources:
             Service: lambda.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::Sub: ${AWS::StackName}-${AWS::Region}-lock-keeper
+        Fn::If:
+        - KeepsOldForms
+        - Fn::Sub: ${AWS::StackName}-lock-keeper
+        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-lock-keeper
       Policies:
       - PolicyName: manage-runs
         PolicyDocument:
@@ -1613,7 +1647,10 @@ Resources:
             Service: lambda.amazonaws.com
           Action: sts:AssumeRole
       RoleName:
-        Fn::Sub: ${AWS::StackName}-${AWS::Region}-finalizer
+        Fn::If:
+        - KeepsOldForms
+        - Fn::Sub: ${AWS::StackName}-finalizer
+        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-finalizer
       Policies:
       - PolicyName: manage-runs
         PolicyDocument:
@@ -1748,7 +1785,10 @@ Resources:
               aws:SourceArn:
                 Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
       RoleName:
-        Fn::Sub: ${AWS::StackName}-${AWS::Region}-teardown-machine
+        Fn::If:
+        - KeepsOldForms
+        - Fn::Sub: ${AWS::StackName}-teardown-machine
+        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-teardown-machine
       Policies:
       - PolicyName: teardown-machine
         PolicyDocument:
@@ -1832,9 +1872,14 @@ Resources:
         MaxConcurrency:
           Ref: MaxConcurrency
       RoleArn:
-        Fn::GetAtt:
-        - SegmentMachineRole
-        - Arn
+        Fn::If:
+        - KeepsOldForms
+        - Fn::GetAtt:
+          - DriveMachineRole
+          - Arn
+        - Fn::GetAtt:
+          - SegmentMachineRole
+          - Arn
   SegmentMachineRole:
     Type: AWS::IAM::Role
     Properties:
@@ -1886,6 +1931,7 @@ Resources:
             - Fn::GetAtt:
               - WorkerFunction
               - Arn
+    Condition: HasNewFormsOnly
   KeeperStateMachine:
     Type: AWS::StepFunctions::StateMachine
     Properties:
@@ -1946,7 +1992,10 @@ Resources:
               aws:SourceArn:
                 Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
       RoleName:
-        Fn::Sub: ${AWS::StackName}-${AWS::Region}-keeper-machine
+        Fn::If:
+        - KeepsOldForms
+        - Fn::Sub: ${AWS::StackName}-keeper-machine
+        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-keeper-machine
       Policies:
       - PolicyName: keeper-machine
         PolicyDocument:
@@ -2039,7 +2088,10 @@ Resources:
               aws:SourceArn:
                 Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
       RoleName:
-        Fn::Sub: ${AWS::StackName}-${AWS::Region}-sweep-machine
+        Fn::If:
+        - KeepsOldForms
+        - Fn::Sub: ${AWS::StackName}-sweep-machine
+        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-sweep-machine
       Policies:
       - PolicyName: sweep-machine
         PolicyDocument:
@@ -2113,10 +2165,20 @@ Resources:
           Fn::GetAtt:
           - FinalizerFunction
           - Arn
+        EventBusName:
+          Fn::If:
+          - BusHasOldId
+          - Ref: EventBus
+          - Ref: RequestBus
       RoleArn:
-        Fn::GetAtt:
-        - NotifyMachineRole
-        - Arn
+        Fn::If:
+        - KeepsOldForms
+        - Fn::GetAtt:
+          - AnnounceMachineRole
+          - Arn
+        - Fn::GetAtt:
+          - NotifyMachineRole
+          - Arn
   NotifyMachineRole:
     Type: AWS::IAM::Role
     Properties:
@@ -2169,7 +2231,8 @@ Resources:
             Effect: Allow
             Action: events:PutEvents
             Resource:
-              Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/default
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/default
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
           - Fn::If:
             - HasResultTopic
             - Sid: PublishResults
@@ -2191,6 +2254,7 @@ Resources:
                   kms:ViaService:
                     Fn::Sub: sns.*.${AWS::URLSuffix}
             - Ref: AWS::NoValue
+    Condition: HasNewFormsOnly
   MachineLogs:
     Type: AWS::Logs::LogGroup
     Properties:
@@ -2329,43 +2393,50 @@ Resources:
           - Ref: ScheduleInput
   RequestBus:
     Type: AWS::Events::EventBus
-    Condition: TakesRequestsByEvent
     Properties:
       Name:
         Ref: AWS::StackName
       Policy:
-        Version: '2012-10-17'
-        Statement:
-        - Fn::If:
-          - HasEventOrganization
-          - Sid: AcceptOrganization
-            Effect: Allow
-            Principal: '*'
-            Action: events:PutEvents
-            Resource:
-              Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
-            Condition:
-              StringEquals:
-                aws:PrincipalOrgID:
-                  Ref: EventOrganizationId
-                events:detail-type: Ebb Teardown Requested
-          - Ref: AWS::NoValue
-        - Fn::If:
-          - HasEventAccounts
-          - Sid: AcceptAccounts
-            Effect: Allow
-            Principal:
-              AWS:
-                Fn::Split:
-                - ','
-                - Ref: EventAccounts
-            Action: events:PutEvents
-            Resource:
-              Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
-            Condition:
-              StringEquals:
-                events:detail-type: Ebb Teardown Requested
-          - Ref: AWS::NoValue
+        Fn::If:
+        - TakesRequestsByEvent
+        - Version: '2012-10-17'
+          Statement:
+          - Fn::If:
+            - HasEventOrganization
+            - Sid: AcceptOrganization
+              Effect: Allow
+              Principal: '*'
+              Action: events:PutEvents
+              Resource:
+                Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+              Condition:
+                StringEquals:
+                  aws:PrincipalOrgID:
+                    Ref: EventOrganizationId
+                  events:detail-type: Ebb Teardown Requested
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasEventAccounts
+            - Sid: AcceptAccounts
+              Effect: Allow
+              Principal:
+                AWS:
+                  Fn::Split:
+                  - ','
+                  - Fn::Join:
+                    - ''
+                    - Fn::Split:
+                      - ' '
+                      - Ref: EventAccounts
+              Action: events:PutEvents
+              Resource:
+                Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+              Condition:
+                StringEquals:
+                  events:detail-type: Ebb Teardown Requested
+            - Ref: AWS::NoValue
+        - Ref: AWS::NoValue
+    Condition: BusHasNewId
   RequestedRule:
     Type: AWS::Events::Rule
     Condition: TakesRequestsByEvent
@@ -2374,7 +2445,10 @@ Resources:
         Fn::Sub: ${AWS::StackName}-requested
       Description: Starts a teardown for an event that asks for one
       EventBusName:
-        Ref: RequestBus
+        Fn::If:
+        - BusHasOldId
+        - Ref: EventBus
+        - Ref: RequestBus
       EventPattern:
         detail-type:
         - Ebb Teardown Requested
@@ -2384,7 +2458,11 @@ Resources:
           - Ref: AWS::NoValue
           - Fn::Split:
             - ','
-            - Ref: EventAccounts
+            - Fn::Join:
+              - ''
+              - Fn::Split:
+                - ' '
+                - Ref: EventAccounts
       Targets:
       - DeadLetterConfig:
           Arn:
@@ -2415,7 +2493,10 @@ Resources:
         - Ref: PermissionsBoundaryArn
         - Ref: AWS::NoValue
       RoleName:
-        Fn::Sub: ${AWS::StackName}-${AWS::Region}-trigger
+        Fn::If:
+        - KeepsOldForms
+        - Fn::Sub: ${AWS::StackName}-trigger
+        - Fn::Sub: ${AWS::StackName}-${AWS::Region}-trigger
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
         Statement:
@@ -2890,6 +2971,7 @@ Resources:
           - rds:ModifyDBInstance
           - rds:RemoveFromGlobalCluster
           Resource: '*'
+    Condition: HasNewFormsOnly
   WorkerRolePolicy2:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -2961,6 +3043,7 @@ Resources:
           - states:DescribeActivity
           - states:DescribeStateMachine
           Resource: '*'
+    Condition: HasNewFormsOnly
   DeleteRole1:
     Type: AWS::IAM::Role
     Properties:
@@ -7598,6 +7681,491 @@ Resources:
           - xray:UpdateIndexingRule
           - xray:UpdateTraceSegmentDestination
           Resource: '*'
+  DriveMachineRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: states.amazonaws.com
+          Action: sts:AssumeRole
+          Condition:
+            StringEquals:
+              aws:SourceAccount:
+                Ref: AWS::AccountId
+            ArnLike:
+              aws:SourceArn:
+                Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-drive-machine
+      Policies:
+      - PolicyName: segment-machine
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: DeliverLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogDelivery
+            - logs:DeleteLogDelivery
+            - logs:DescribeLogGroups
+            - logs:DescribeResourcePolicies
+            - logs:GetLogDelivery
+            - logs:ListLogDeliveries
+            - logs:PutResourcePolicy
+            - logs:UpdateLogDelivery
+            Resource: '*'
+          - Sid: CallFunctions
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource:
+            - Fn::GetAtt:
+              - PlannerFunction
+              - Arn
+            - Fn::GetAtt:
+              - WorkerFunction
+              - Arn
+    Condition: KeepsOldForms
+  AnnounceMachineRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: states.amazonaws.com
+          Action: sts:AssumeRole
+          Condition:
+            StringEquals:
+              aws:SourceAccount:
+                Ref: AWS::AccountId
+            ArnLike:
+              aws:SourceArn:
+                Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-announce-machine
+      Policies:
+      - PolicyName: notify-machine
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: DeliverLogs
+            Effect: Allow
+            Action:
+            - logs:CreateLogDelivery
+            - logs:DeleteLogDelivery
+            - logs:DescribeLogGroups
+            - logs:DescribeResourcePolicies
+            - logs:GetLogDelivery
+            - logs:ListLogDeliveries
+            - logs:PutResourcePolicy
+            - logs:UpdateLogDelivery
+            Resource: '*'
+          - Sid: CallFunction
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource:
+              Fn::GetAtt:
+              - FinalizerFunction
+              - Arn
+          - Sid: SendEvents
+            Effect: Allow
+            Action: events:PutEvents
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/default
+            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+          - Fn::If:
+            - HasResultTopic
+            - Sid: PublishResults
+              Effect: Allow
+              Action: sns:Publish
+              Resource:
+                Ref: ResultTopicArn
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasResultTopic
+            - Sid: UseTopicKey
+              Effect: Allow
+              Action:
+              - kms:Decrypt
+              - kms:GenerateDataKey
+              Resource: '*'
+              Condition:
+                StringLike:
+                  kms:ViaService:
+                    Fn::Sub: sns.*.${AWS::URLSuffix}
+            - Ref: AWS::NoValue
+    Condition: KeepsOldForms
+  DeleteAnalyticsPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - acm:DeleteCertificate
+          - acm:DescribeCertificate
+          - apigateway:DELETE
+          - apigateway:GET
+          - apigateway:PATCH
+          - appsync:DeleteApiKey
+          - appsync:DeleteDataSource
+          - appsync:DeleteGraphqlApi
+          - appsync:DeleteResolver
+          - autoscaling:DeleteAutoScalingGroup
+          - autoscaling:DescribeAutoScalingGroups
+          - autoscaling:UpdateAutoScalingGroup
+          - budgets:ModifyBudget
+          - cloudformation:DeleteResource
+          - cloudformation:GetResource
+          - cloudformation:GetResourceRequestStatus
+          - cloudformation:ListResourceRequests
+          - cloudformation:UpdateResource
+          - cloudfront:DeleteCloudFrontOriginAccessIdentity
+          - cloudfront:DeleteDistribution
+          - cloudfront:DeleteOriginAccessControl
+          - cloudfront:GetCloudFrontOriginAccessIdentity
+          - cloudfront:GetDistribution
+          - cloudfront:GetDistributionConfig
+          - cloudfront:GetOriginAccessControl
+          - cloudfront:ListDistributions
+          - cloudfront:UpdateDistribution
+          - cloudwatch:DeleteAlarms
+          - cloudwatch:DeleteAnomalyDetector
+          - cloudwatch:DeleteDashboards
+          - codebuild:BatchGetProjects
+          - codebuild:DeleteProject
+          - cognito-idp:DeleteUserPool
+          - cognito-idp:DeleteUserPoolDomain
+          - cognito-idp:DescribeUserPool
+          - cognito-idp:UpdateUserPool
+          - dynamodb:DeleteTable
+          - dynamodb:DeleteTableReplica
+          - dynamodb:DescribeTable
+          - dynamodb:UpdateTable
+          - ec2:CreateSnapshot
+          - ec2:CreateTags
+          - ec2:DeleteFlowLogs
+          - ec2:DeleteInternetGateway
+          - ec2:DeleteNatGateway
+          - ec2:DeleteNetworkAcl
+          - ec2:DeleteNetworkAclEntry
+          - ec2:DeleteNetworkInterface
+          - ec2:DeleteRoute
+          - ec2:DeleteRouteTable
+          - ec2:DeleteSecurityGroup
+          - ec2:DeleteSubnet
+          - ec2:DeleteVolume
+          - ec2:DeleteVpc
+          - ec2:DeleteVpcEndpoints
+          - ec2:DescribeAddresses
+          - ec2:DescribeInstanceAttribute
+          - ec2:DescribeInstances
+          - ec2:DescribeInternetGateways
+          - ec2:DescribeNatGateways
+          - ec2:DescribeNetworkAcls
+          - ec2:DescribeNetworkInterfaces
+          - ec2:DescribeRouteTables
+          - ec2:DescribeSecurityGroupRules
+          - ec2:DescribeSecurityGroups
+          - ec2:DescribeSnapshots
+          - ec2:DescribeVolumes
+          - ec2:DescribeVpcEndpoints
+          - ec2:DescribeVpnGateways
+          - ec2:DetachInternetGateway
+          - ec2:DetachVpnGateway
+          - ec2:DisassociateAddress
+          - ec2:DisassociateRouteTable
+          - ec2:ModifyInstanceAttribute
+          - ec2:ReleaseAddress
+          - ec2:ReplaceNetworkAclAssociation
+          - ec2:RevokeSecurityGroupEgress
+          - ec2:RevokeSecurityGroupIngress
+          - ec2:TerminateInstances
+          - ecr:DeleteRepository
+          - ecr:DescribeRepositories
+          - ecr:ListImages
+          - ecr:ListTagsForResource
+          - ecs:DeleteCluster
+          - ecs:DeleteService
+          - ecs:DeregisterTaskDefinition
+          - ecs:DescribeClusters
+          - ecs:DescribeServices
+          - ecs:ListContainerInstances
+          - ecs:ListServices
+          - ecs:ListTasks
+          - ecs:UpdateService
+          - elasticache:CreateSnapshot
+          - elasticache:DeleteCacheCluster
+          - elasticache:DeleteCacheSubnetGroup
+          - elasticache:DescribeCacheClusters
+          - elasticache:DescribeReplicationGroups
+          - elasticache:DescribeSnapshots
+          - elasticloadbalancing:DeleteListener
+          - elasticloadbalancing:DeleteLoadBalancer
+          - elasticloadbalancing:DeleteTargetGroup
+          - elasticloadbalancing:DescribeLoadBalancerAttributes
+          - elasticloadbalancing:DescribeTargetGroups
+          - elasticloadbalancing:ModifyLoadBalancerAttributes
+          - elasticmapreduce:DescribeCluster
+          - elasticmapreduce:ModifyInstanceFleet
+          - elasticmapreduce:ModifyInstanceGroups
+          - elasticmapreduce:SetTerminationProtection
+          - elasticmapreduce:TerminateJobFlows
+          - events:DeleteEventBus
+          - events:DeleteRule
+          - events:DescribeEventBus
+          - events:ListRules
+          - events:ListTargetsByRule
+          - events:RemoveTargets
+          - firehose:DeleteDeliveryStream
+          - firehose:DescribeDeliveryStream
+          - fsx:CreateBackup
+          - fsx:DeleteFileSystem
+          - fsx:DescribeFileSystems
+          - fsx:TagResource
+          - glue:DeleteConnection
+          - glue:DeleteCrawler
+          - glue:DeleteDatabase
+          - glue:DeleteJob
+          - glue:DeleteSecurityConfiguration
+          - glue:DeleteTable
+          - glue:DeleteTrigger
+          - glue:DeleteWorkflow
+          - glue:GetCrawler
+          - glue:GetDatabase
+          - glue:GetJob
+          - glue:GetTables
+          - glue:GetTrigger
+          - glue:ListSchemas
+          - glue:StopCrawler
+          - glue:StopTrigger
+          - iam:DeactivateMFADevice
+          - iam:DeleteAccessKey
+          - iam:DeleteGroup
+          - iam:DeleteGroupPolicy
+          - iam:DeleteInstanceProfile
+          - iam:DeleteLoginProfile
+          - iam:DeletePolicy
+          - iam:DeletePolicyVersion
+          - iam:DeleteRole
+          - iam:DeleteRolePolicy
+          - iam:DeleteServiceSpecificCredential
+          - iam:DeleteSigningCertificate
+          - iam:DeleteSSHPublicKey
+          - iam:DeleteUser
+          - iam:DeleteUserPermissionsBoundary
+          - iam:DeleteUserPolicy
+          - iam:DeleteVirtualMFADevice
+          - iam:DetachGroupPolicy
+          - iam:DetachRolePolicy
+          - iam:DetachUserPolicy
+          - iam:GetAccessKeyLastUsed
+          - iam:GetGroup
+          - iam:GetGroupPolicy
+          - iam:GetInstanceProfile
+          - iam:GetPolicy
+          - iam:GetRole
+          - iam:GetRolePolicy
+          - iam:GetUser
+          - iam:GetUserPolicy
+          - iam:ListAccessKeys
+          - iam:ListAttachedGroupPolicies
+          - iam:ListAttachedRolePolicies
+          - iam:ListAttachedUserPolicies
+          - iam:ListEntitiesForPolicy
+          - iam:ListGroupPolicies
+          - iam:ListGroupsForUser
+          - iam:ListInstanceProfilesForRole
+          - iam:ListMFADevices
+          - iam:ListPolicyVersions
+          - iam:ListRolePolicies
+          - iam:ListServiceSpecificCredentials
+          - iam:ListSigningCertificates
+          - iam:ListSSHPublicKeys
+          - iam:ListUserPolicies
+          - iam:RemoveRoleFromInstanceProfile
+          - iam:RemoveUserFromGroup
+          - kinesis:DeleteStream
+          - kinesis:DeregisterStreamConsumer
+          - kinesis:DescribeStreamSummary
+          - kms:DeleteAlias
+          - kms:ListGrants
+          - kms:ScheduleKeyDeletion
+          - lambda:DeleteAlias
+          - lambda:DeleteEventSourceMapping
+          - lambda:DeleteFunction
+          - lambda:DeleteFunctionEventInvokeConfig
+          - lambda:DeleteFunctionUrlConfig
+          - lambda:DeleteLayerVersion
+          - lambda:GetEventSourceMapping
+          - lambda:GetFunction
+          - lambda:InvokeFunction
+          - lambda:RemovePermission
+          - lambda:UpdateFunctionConfiguration
+          - logs:DeleteLogGroup
+          - logs:DeleteMetricFilter
+          - logs:DeleteSubscriptionFilter
+          - logs:DescribeLogGroups
+          - logs:PutLogGroupDeletionProtection
+          - rds:AddTagsToResource
+          - rds:CreateDBClusterSnapshot
+          - rds:CreateDBSnapshot
+          - rds:DeleteDBCluster
+          - rds:DeleteDBInstance
+          - rds:DeleteDBProxy
+          - rds:DeleteDBProxyEndpoint
+          - rds:DeleteDBSubnetGroup
+          - rds:DeregisterDBProxyTargets
+          - rds:DescribeDBClusters
+          - rds:DescribeDBInstances
+          - rds:DescribeDBProxies
+          - rds:DescribeDBProxyEndpoints
+          - rds:DescribeGlobalClusters
+          - rds:ModifyDBCluster
+          - rds:ModifyDBInstance
+          - rds:RemoveFromGlobalCluster
+          Resource: '*'
+      ManagedPolicyName:
+        Fn::Sub: ${AWS::StackName}-delete-analytics
+    Condition: KeepsOldForms
+  DeleteApplicationsPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - redshift:CreateClusterSnapshot
+          - redshift:DescribeClusters
+          - redshift:DescribeClusterSnapshots
+          - route53:ChangeResourceRecordSets
+          - route53:DeleteHostedZone
+          - route53:DeleteQueryLoggingConfig
+          - route53:GetDNSSEC
+          - route53:GetHostedZone
+          - route53:ListHostedZonesByName
+          - route53:ListQueryLoggingConfigs
+          - route53:ListResourceRecordSets
+          - route53:UpdateHostedZoneFeatures
+          - s3:DeleteBucket
+          - s3:DeleteBucketPolicy
+          - s3:DeleteObject
+          - s3:DeleteObjectVersion
+          - s3:GetBucketLocation
+          - s3:GetBucketPolicy
+          - s3:GetBucketTagging
+          - s3:ListBucketVersions
+          - s3express:CreateSession
+          - s3express:DeleteBucket
+          - s3tables:DeleteNamespace
+          - s3tables:DeleteTable
+          - s3tables:DeleteTableBucket
+          - s3tables:GetTable
+          - s3tables:GetTableBucket
+          - s3tables:ListNamespaces
+          - s3tables:ListTables
+          - s3vectors:DeleteIndex
+          - s3vectors:DeleteVectorBucket
+          - s3vectors:GetVectorBucket
+          - s3vectors:ListIndexes
+          - scheduler:DeleteSchedule
+          - scheduler:GetSchedule
+          - scheduler:ListSchedules
+          - secretsmanager:DeleteSecret
+          - secretsmanager:DescribeSecret
+          - secretsmanager:RemoveRegionsFromReplication
+          - servicediscovery:DeleteNamespace
+          - servicediscovery:DeleteService
+          - servicediscovery:DeregisterInstance
+          - servicediscovery:GetOperation
+          - servicediscovery:ListInstances
+          - servicediscovery:ListServices
+          - sns:DeleteTopic
+          - sns:GetTopicAttributes
+          - sns:ListSubscriptionsByTopic
+          - sns:Publish
+          - sns:SetTopicAttributes
+          - sns:Unsubscribe
+          - sqs:DeleteQueue
+          - sqs:GetQueueAttributes
+          - sqs:SetQueueAttributes
+          - ssm:DeleteParameter
+          - states:DeleteActivity
+          - states:DeleteStateMachine
+          - states:DescribeActivity
+          - states:DescribeStateMachine
+          Resource: '*'
+      ManagedPolicyName:
+        Fn::Sub: ${AWS::StackName}-delete-applications
+    Condition: KeepsOldForms
+  EventBus:
+    Type: AWS::Events::EventBus
+    Properties:
+      Name:
+        Ref: AWS::StackName
+      Policy:
+        Fn::If:
+        - TakesRequestsByEvent
+        - Version: '2012-10-17'
+          Statement:
+          - Fn::If:
+            - HasEventOrganization
+            - Sid: AcceptOrganization
+              Effect: Allow
+              Principal: '*'
+              Action: events:PutEvents
+              Resource:
+                Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+              Condition:
+                StringEquals:
+                  aws:PrincipalOrgID:
+                    Ref: EventOrganizationId
+                  events:detail-type: Ebb Teardown Requested
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasEventAccounts
+            - Sid: AcceptAccounts
+              Effect: Allow
+              Principal:
+                AWS:
+                  Fn::Split:
+                  - ','
+                  - Fn::Join:
+                    - ''
+                    - Fn::Split:
+                      - ' '
+                      - Ref: EventAccounts
+              Action: events:PutEvents
+              Resource:
+                Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
+              Condition:
+                StringEquals:
+                  events:detail-type: Ebb Teardown Requested
+            - Ref: AWS::NoValue
+        - Ref: AWS::NoValue
+    Condition: BusHasOldId
 Outputs:
   DashboardName:
     Description: The CloudWatch dashboard for operators. The one for viewers has the same name without -operate
@@ -7623,3 +8191,74 @@ Outputs:
     Description: Sends the results of teardowns and sweeps
     Value:
       Ref: NotifyStateMachine
+  EventBusArn:
+    Description: The app's event bus, for requests and results
+    Value:
+      Fn::If:
+      - BusHasOldId
+      - Fn::GetAtt:
+        - EventBus
+        - Arn
+      - Fn::GetAtt:
+        - RequestBus
+        - Arn
+  UndeliveredQueueUrl:
+    Description: Events and schedules that could not start their state machine
+    Value:
+      Ref: UndeliveredQueue
+  DriveStateMachineArn:
+    Description: Deprecated. The same as SegmentStateMachineArn
+    Value:
+      Ref: SegmentStateMachine
+  AnnounceStateMachineArn:
+    Description: Deprecated. The same as NotifyStateMachineArn
+    Value:
+      Ref: NotifyStateMachine
+  PlannerFunctionArn:
+    Description: The planner function
+    Value:
+      Fn::GetAtt:
+      - PlannerFunction
+      - Arn
+  PlannerRoleArn:
+    Description: The role of the planner function
+    Value:
+      Fn::GetAtt:
+      - PlannerRole
+      - Arn
+  WorkerFunctionArn:
+    Description: The worker function
+    Value:
+      Fn::GetAtt:
+      - WorkerFunction
+      - Arn
+  WorkerRoleArn:
+    Description: The role of the worker function
+    Value:
+      Fn::GetAtt:
+      - WorkerRole
+      - Arn
+  LockKeeperFunctionArn:
+    Description: The lock-keeper function
+    Value:
+      Fn::GetAtt:
+      - LockKeeperFunction
+      - Arn
+  LockKeeperRoleArn:
+    Description: The role of the lock-keeper function
+    Value:
+      Fn::GetAtt:
+      - LockKeeperRole
+      - Arn
+  FinalizerFunctionArn:
+    Description: The finalizer function
+    Value:
+      Fn::GetAtt:
+      - FinalizerFunction
+      - Arn
+  FinalizerRoleArn:
+    Description: The role of the finalizer function
+    Value:
+      Fn::GetAtt:
+      - FinalizerRole
+      - Arn

@@ -11,6 +11,7 @@ from render import render
 
 import fleet
 from app import ACCOUNT, ARTIFACTS, REGION, ROOT, App
+from templates import Evaluated
 
 
 def soon() -> str:
@@ -66,7 +67,7 @@ def test_an_event_on_the_apps_bus_starts_a_teardown_for_the_senders_account() ->
     with Emulator(strict=False) as emulator:
         seed.state_bucket(emulator)
         one = fleet.stack(emulator, "Asked")
-        app = deployed(emulator, EventAccounts=ACCOUNT)
+        app = deployed(emulator, EventAccounts=f"210987654321, {ACCOUNT}")
         detail = {"stack": one.name, "region": REGION, "confirm": one.name}
         answer = emulator.client("events").put_events(Entries=[{
             "EventBusName": "ebb", "Source": "pipeline.orders", "DetailType": "Ebb Teardown Requested", "Detail": json.dumps(detail)}])
@@ -77,24 +78,26 @@ def test_an_event_on_the_apps_bus_starts_a_teardown_for_the_senders_account() ->
         assert ended["status"] == "SUCCEEDED" and one.survivors() == []
 
 
-def test_without_an_allowed_account_or_organization_there_is_no_event_bus() -> None:
+def test_without_an_allowed_account_or_organization_the_bus_starts_nothing() -> None:
     with Emulator(strict=False) as emulator:
         deployed(emulator)
-        assert [bus["Name"] for bus in emulator.client("events").list_event_buses()["EventBuses"]] == ["default"]
-        assert "ebb-requested" not in [rule["Name"] for rule in emulator.client("events").list_rules()["Rules"]]
+        assert not emulator.client("events").describe_event_bus(Name="ebb").get("Policy")
+        assert emulator.client("events").list_rules(EventBusName="ebb")["Rules"] == []
+    assert Evaluated(render("template.yaml")).properties("RequestBus") == {"Name": "ebb"}
 
 
 def test_the_bus_accepts_only_requests_of_the_allowed_organization_and_accounts() -> None:
     resources: dict[str, Any] = render("template.yaml")["Resources"]
     bus, rule = resources["RequestBus"], resources["RequestedRule"]
-    assert bus["Condition"] == rule["Condition"] == "TakesRequestsByEvent"
-    statements = {branch["Fn::If"][0]: branch["Fn::If"][1] for branch in bus["Properties"]["Policy"]["Statement"]}
+    condition, policy, _ = bus["Properties"]["Policy"]["Fn::If"]
+    assert condition == rule["Condition"] == "TakesRequestsByEvent"
+    statements = {branch["Fn::If"][0]: branch["Fn::If"][1] for branch in policy["Statement"]}
     assert set(statements) == {"HasEventOrganization", "HasEventAccounts"}
     for statement in statements.values():
         assert (statement["Effect"], statement["Action"]) == ("Allow", "events:PutEvents")
         assert statement["Resource"]["Fn::Sub"].endswith(":event-bus/${AWS::StackName}")
         assert statement["Condition"]["StringEquals"]["events:detail-type"] == "Ebb Teardown Requested"
-    listed = {"Fn::Split": [",", {"Ref": "EventAccounts"}]}
+    listed = {"Fn::Split": [",", {"Fn::Join": ["", {"Fn::Split": [" ", {"Ref": "EventAccounts"}]}]}]}
     organization, accounts = statements["HasEventOrganization"], statements["HasEventAccounts"]
     assert organization["Condition"]["StringEquals"]["aws:PrincipalOrgID"] == {"Ref": "EventOrganizationId"}
     assert accounts["Principal"] == {"AWS": listed}
