@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 
 class AwsError(SystemExit):
@@ -125,6 +126,25 @@ def existing_resources(stack):
     """The resources of a stack that exist."""
     found = aws("cloudformation", "list-stack-resources", "--stack-name", stack)["StackResourceSummaries"]
     return [one for one in found if one["ResourceStatus"] != "DELETE_COMPLETE" and one.get("PhysicalResourceId")]
+
+
+def running_executions(stack):
+    """The running executions of a stack's state machines, as text with a line for each."""
+    # The stack's outputs do not list the machines if its creation failed.
+    machines = [r["PhysicalResourceId"] for r in existing_resources(stack) if r["ResourceType"] == "AWS::StepFunctions::StateMachine"]
+    with ThreadPoolExecutor() as pool:
+        running = [execution for found in pool.map(running_in, machines) for execution in found]
+    return "\n".join("  " + " ".join(arn.split(":")[-2:]) for arn in running)
+
+
+def running_in(machine):
+    try:
+        found = aws("stepfunctions", "list-executions", "--state-machine-arn", machine, "--status-filter", "RUNNING")["executions"]
+    except AwsError as error:
+        if "StateMachineDoesNotExist" in str(error):  # deleted by hand
+            return []
+        raise
+    return [execution["executionArn"] for execution in found]
 
 
 def empty(bucket):

@@ -3,8 +3,8 @@
 
     package.py FOLDER 'DIRECTORY/{}' …     each DIRECTORY holds the functions, built for one architecture
 
-The folder gets {function}-{architecture}.zip, the state machines, the rendered templates, the list of dependencies, and
-SHA256SUMS over all of them. The names have the architecture that the executables really have.
+The folder gets {function}-{architecture}.zip, the state machines, the rendered templates, the list of dependencies,
+docs/upgrading.md, and SHA256SUMS over all of them. The names have the architecture that the executables really have.
 """
 import hashlib
 import os
@@ -16,6 +16,7 @@ import zipfile
 
 import dependencies
 import render
+from compat import installer as compat
 
 HERE = pathlib.Path(__file__).resolve().parent
 FUNCTIONS = ("planner", "worker", "lock-keeper", "finalizer", "console")
@@ -55,9 +56,11 @@ def main(folder, *patterns):
     for definition in HERE.glob("*.asl.json"):
         shutil.copy(definition, folder)
     render.main(folder)
+    shutil.copy(HERE.parent / "docs/upgrading.md", folder)
     (folder / "DEPENDENCIES.md").write_text(dependencies.page())
     sums = [f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in sorted(folder.iterdir()) if path.name != "SHA256SUMS"]
     (folder / "SHA256SUMS").write_text("".join(sums))
+    compat.copy_zips(folder)
     print(f"packed in {folder}")
 
 

@@ -18,10 +18,10 @@ import pytest
 
 from emulator import Emulator, seed, until
 
-from app import ACCOUNT, REGION, ROOT, STATE_BUCKET, App, error, message, outcome
+from app import ACCOUNT, REGION, ROOT, STATE_BUCKET, error, message, outcome
 from aws_cli import aws_cli
+from shell import Run, described, installed, on, refused, succeeded
 
-Run = Callable[..., subprocess.CompletedProcess[str]]
 TEARDOWNS = "docs/teardowns.md"
 # Environment variables with which the AWS CLI finds no credentials.
 SIGNED_OUT = {
@@ -35,26 +35,6 @@ def aws_cli_in_path() -> Iterator[None]:
     with aws_cli() as folder, pytest.MonkeyPatch.context() as patch:
         patch.setenv("PATH", folder, prepend=os.pathsep)
         yield
-
-
-def on(emulator: Emulator) -> Run:
-    """Makes a function that runs commands with an AWS CLI that uses the emulator."""
-
-    def run(*command: str, **environment: str) -> subprocess.CompletedProcess[str]:
-        variables = {**os.environ, **emulator.environment(), "EBB_PROFILE": "dev", **environment}
-        return subprocess.run(command, cwd=ROOT, env=variables, capture_output=True, text=True)
-
-    return run
-
-
-def succeeded(done: subprocess.CompletedProcess[str]) -> str:
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
-
-
-def refused(done: subprocess.CompletedProcess[str]) -> str:
-    assert done.returncode != 0, done.stdout
-    return done.stderr
 
 
 def stand_in(folder: Path, answers: dict[str, str]) -> str:
@@ -77,18 +57,6 @@ def release() -> Path:
 def deploy(release: Path) -> Callable[..., subprocess.CompletedProcess[str]]:
     """Makes a function that installs this folder."""
     return lambda run, *arguments, **environment: run("infra/deploy", "--release", str(release), *arguments, **environment)
-
-
-def described(emulator: Emulator, region: str = REGION) -> dict[str, str]:
-    """The status and parameters of the app's CloudFormation stack."""
-    found = emulator.client("cloudformation", region).describe_stacks(StackName="ebb")["Stacks"][0]
-    return {"status": found["StackStatus"], **{p["ParameterKey"]: p["ParameterValue"] for p in found["Parameters"]}}
-
-
-def installed(emulator: Emulator) -> App:
-    emulator.mirror()
-    found = emulator.client("cloudformation").describe_stacks(StackName="ebb")["Stacks"][0]
-    return App(emulator, {o["OutputKey"]: o["OutputValue"] for o in found["Outputs"]})
 
 
 def commands(heading: str, page: str = "README.md") -> list[str]:
@@ -143,6 +111,14 @@ def test_install_run_a_teardown_and_remove() -> None:
         assert emulator.client("lambda").list_functions()["Functions"] == []
         assert [bucket["Name"] for bucket in s3.list_buckets()["Buckets"]] == [STATE_BUCKET]
         assert "There is no stack ebb" in succeeded(run("bash", "-c", remove))
+
+
+def test_the_build_has_the_files_of_all_releases(release: Path) -> None:
+    architecture = (release.parent / "architecture").read_text()
+    for path in ROOT.glob("tests/released/*/installation.json"):
+        names = [name.format(architecture=architecture) for name in json.loads(path.read_text())["built"]]
+        assert [name for name in names if not (release.parent / name).exists()] == []
+    assert (release.parent / "lock-keeper.zip").read_bytes() == (release / f"lock-keeper-{architecture}.zip").read_bytes()
 
 
 def test_missing_settings_are_reported_before_the_build(emulator: Emulator, tmp_path: Path) -> None:

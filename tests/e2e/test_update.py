@@ -1,0 +1,203 @@
+"""`infra/deploy` updates installations of older releases, and takes the old form of its arguments."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from app import ACCOUNT, ARTIFACTS, REGION, ROOT, outcome
+from aws_cli import aws_cli
+from emulator import Emulator, seed, until
+from emulator.deploy import FUNCTIONS, function_zip
+from shell import Run, described, installed, on, refused, succeeded
+from upgrade_notice import entries
+
+FIRST = json.loads((ROOT / "tests/released/cfb42a1/installation.json").read_text())["app"]
+PAGE = (ROOT / "docs/upgrading.md").read_text()
+TEARDOWNS = f"arn:aws:states:{REGION}:{ACCOUNT}:stateMachine:ebb-teardown"
+WAITS = json.dumps({"StartAt": "Wait", "States": {"Wait": {"Type": "Wait", "Seconds": 600, "End": True}}})
+
+
+@pytest.fixture(scope="module", autouse=True)
+def aws_cli_in_path() -> Iterator[None]:
+    with aws_cli() as folder, pytest.MonkeyPatch.context() as patch:
+        patch.setenv("PATH", folder, prepend=os.pathsep)
+        yield
+
+
+@pytest.fixture(scope="module")
+def without_functions(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("templates")
+    succeeded(subprocess.run([sys.executable, "-B", "infra/package.py", folder], cwd=ROOT, capture_output=True, text=True, check=False))
+    return folder
+
+
+@pytest.fixture
+def build(emulator: Emulator, without_functions: Path, tmp_path: Path) -> Path:
+    """What `make build` makes, with small zips that start the functions of the tests."""
+    folder = Path(shutil.copytree(without_functions, tmp_path / "dist/build"))
+    for name in FUNCTIONS:
+        (folder / f"{name}-x86_64.zip").write_bytes(function_zip(emulator, ARTIFACTS / name))
+    write_sums(folder)
+    emulator.client("s3").create_bucket(Bucket="my-code")
+    return folder
+
+
+@pytest.fixture
+def deploy(emulator: Emulator, build: Path) -> Run:
+    return lambda *arguments: on(emulator)("infra/deploy", *arguments, CARGO_TARGET_DIR=str(build.parents[1]))
+
+
+def write_sums(folder: Path) -> None:
+    files = [path for path in sorted(folder.iterdir()) if path.name != "SHA256SUMS"]
+    (folder / "SHA256SUMS").write_text("".join(f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in files))
+
+
+def install_first_release(emulator: Emulator, **given: str) -> None:
+    """A small stack with the parameters and outputs of cfb42a1, its bus, a role, and a state machine that only waits."""
+    trust = {"Statement": [{"Effect": "Allow", "Principal": {"Service": "states.amazonaws.com"}, "Action": "sts:AssumeRole"}]}
+    properties: dict[str, Any] = {
+        "EventBus": {"Name": "ebb"},
+        "PlannerRole": {"RoleName": "ebb-planner", "AssumeRolePolicyDocument": trust},
+        "DriveStateMachine": {"StateMachineName": "ebb-drive", "DefinitionString": WAITS, "RoleArn": {"Fn::GetAtt": ["PlannerRole", "Arn"]}},
+    }
+    template = {
+        "Parameters": FIRST["parameters"],
+        "Resources": {key: {"Type": FIRST["resources"][key][0], "Properties": one} for key, one in properties.items()},
+        "Outputs": {name: {"Value": value} for name, value in FIRST["outputs"].items()},
+    }
+    values = [{"ParameterKey": name, "ParameterValue": value} for name, value in {"ArtifactBucket": "my-code", **given}.items()]
+    emulator.client("cloudformation").create_stack(
+        StackName="ebb", TemplateBody=json.dumps(template), Parameters=values, Capabilities=["CAPABILITY_NAMED_IAM"])
+    until(lambda: described(emulator)["status"] == "CREATE_COMPLETE")
+    emulator.mirror()
+
+
+def queue_of_results(emulator: Emulator, bus: str) -> str:
+    """A user's rule on a bus, which sends the results to a queue."""
+    url = emulator.client("sqs").create_queue(QueueName=f"results-{bus}")["QueueUrl"]
+    events = emulator.client("events")
+    events.put_rule(Name="results", EventBusName=bus, EventPattern=json.dumps({"source": ["ebb"]}))
+    events.put_targets(Rule="results", EventBusName=bus, Targets=[{"Id": "queue", "Arn": f"arn:aws:sqs:{REGION}:{ACCOUNT}:results-{bus}"}])
+    return url
+
+
+def next_result(emulator: Emulator, queue: str) -> str:
+    (message,) = until(lambda: emulator.client("sqs").receive_message(QueueUrl=queue).get("Messages"))
+    return json.loads(message["Body"])["detail"]["result"]
+
+
+def chosen(emulator: Emulator) -> list[str]:
+    found = described(emulator)
+    return [found[name] for name in ("CompatibleWith", "BusLogicalId", "HistoryDays")]
+
+
+def planner_role(emulator: Emulator) -> str:
+    return emulator.client("lambda").get_function_configuration(FunctionName="ebb-planner")["Role"].rpartition("/")[2]
+
+
+def says(printed: str, entry: str) -> bool:
+    return entry in " ".join(printed.split())
+
+
+def test_the_first_release_is_updated_when_it_is_idle_and_keeps_its_names(emulator: Emulator, deploy: Run, build: Path) -> None:
+    install_first_release(emulator, EventAccounts=f"210987654321, {ACCOUNT}", ScheduleExpression="rate(1 day)", ScheduleState="DISABLED")
+    queues = [queue_of_results(emulator, bus) for bus in ("ebb", "default")]
+    old = emulator.start(TEARDOWNS.replace("-teardown", "-drive"), {}, "old-run")
+    why = refused(deploy("--release", str(build)))
+    assert "ebb-drive old-run" in why and "cannot continue after the update" in why
+    assert described(emulator)["status"] == "CREATE_COMPLETE"
+
+    emulator.stop(old)
+    printed = succeeded(deploy("--release", str(build)))
+    assert chosen(emulator) == ["cfb42a1", "EventBus", "0"] and planner_role(emulator) == "ebb-planner"
+    assert entries(PAGE, "cfb42a1") and all(says(printed.partition("CloudFormation creates")[0], entry) for entry in entries(PAGE, "cfb42a1"))
+    assert printed.splitlines()[-1] == TEARDOWNS
+
+    app = installed(emulator)
+    seed.state_bucket(emulator)
+    shop = seed.StackBuilder(emulator, "Shop")
+    seed.queue(shop, "Jobs")
+    shop.write()
+    assert outcome(app.tear_down("Shop")) == ("SUCCEEDED", "Deleted") and shop.survivors() == []
+    assert [next_result(emulator, queue) for queue in queues] == ["Deleted", "Deleted"]
+
+    again = succeeded(deploy("--release", str(build), "MaxStacks=7"))
+    assert chosen(emulator) == ["cfb42a1", "EventBus", "0"] and "unchanged inputs" not in again
+
+
+def test_given_values_win_over_those_of_the_first_release(emulator: Emulator, deploy: Run, build: Path) -> None:
+    install_first_release(emulator)
+    printed = succeeded(deploy("--release", str(build), "CompatibleWith=", "HistoryDays=90"))
+    assert chosen(emulator) == ["", "EventBus", "90"] and planner_role(emulator) == f"ebb-{REGION}-planner"
+    assert "unchanged inputs can delete more" in printed and "has a schedule" not in printed
+
+
+def test_the_old_form_installs_the_old_names_and_they_can_be_left_when_nothing_runs(emulator: Emulator, deploy: Run) -> None:
+    assert succeeded(deploy("my-code", "AllowStacks=Dev*")).splitlines()[-1] == TEARDOWNS
+    assert (described(emulator)["ArtifactBucket"], described(emulator)["AllowStacks"]) == ("my-code", "Dev*")
+    assert chosen(emulator) == ["cfb42a1", "RequestBus", "365"] and planner_role(emulator) == "ebb-planner"
+
+    app = installed(emulator)
+    emulator.client("stepfunctions").update_state_machine(stateMachineArn=app.outputs["SegmentStateMachineArn"], definition=WAITS)
+    running = emulator.start(app.outputs["SegmentStateMachineArn"], {}, "busy")
+    for done in (on(emulator)("infra/configure", "CompatibleWith="), deploy("my-code", "CompatibleWith=")):
+        assert "ebb-segment busy" in refused(done) and "replaces the roles" in done.stderr
+    succeeded(on(emulator)("infra/configure", "MaxStacks=7"))
+    emulator.stop(running)
+    succeeded(on(emulator)("infra/configure", "CompatibleWith="))
+    assert planner_role(emulator) == f"ebb-{REGION}-planner"
+
+    printed = succeeded(deploy("my-code"))
+    assert "keeps today's names" in printed and printed.splitlines()[-1] == TEARDOWNS
+    assert chosen(emulator) == ["", "RequestBus", "365"] and planner_role(emulator) == f"ebb-{REGION}-planner"
+
+
+def test_a_later_release_prints_only_its_new_entries(emulator: Emulator, deploy: Run, build: Path) -> None:
+    first = succeeded(deploy("--release", str(build), "--bucket", "my-code", "ScheduleExpression=rate(1 day)", "ScheduleState=DISABLED"))
+    assert "unchanged inputs" not in first and chosen(emulator) == ["", "RequestBus", "365"]
+    (build / "upgrading.md").write_text(PAGE.replace("### Since d5b45fc\n", "### Since d5b45fc\n\n- Widgets that nobody\n  uses.\n"))
+    write_sums(build)
+    printed = succeeded(deploy("--release", str(build)))
+    assert [line for line in printed.splitlines() if line.startswith("  - ")] == ["  - Widgets that nobody uses."]
+
+
+def test_the_entries_for_a_release_are_those_of_its_section_and_the_later_ones() -> None:
+    page = "# Upgrading\n\n- no\n\n### Since a\n\n- one\n\n### Since b\n\n- two\n- three\n\n## Old names\n\n- no\n"
+    assert (entries(page, "a"), entries(page, "b")) == (["one", "two", "three"], ["two", "three"])
+    assert "\n### Since cfb42a1\n" in PAGE.partition("\n### Since d5b45fc\n")[0] and "\n### Since d5b45fc\n" in PAGE
+
+
+def test_a_release_that_cannot_keep_the_old_names_is_refused(emulator: Emulator, deploy: Run, build: Path) -> None:
+    install_first_release(emulator)
+    template = json.loads((build / "template.json").read_text())
+    del template["Parameters"]["CompatibleWith"]
+    (build / "template.json").write_text(json.dumps(template))
+    write_sums(build)
+    assert "it has no parameter CompatibleWith" in refused(deploy("--release", str(build)))
+    assert described(emulator)["status"] == "CREATE_COMPLETE"
+    assert "Paused is not of the form Parameter=value" in refused(deploy("Paused")), "a word that cannot be a bucket"
+
+
+def test_the_target_role_deploys_from_its_file_and_keeps_its_name_when_it_gets_a_region(emulator: Emulator, deploy: Run, build: Path) -> None:
+    succeeded(on(emulator)("aws", "cloudformation", "deploy", "--stack-name", "ebb-target", "--template-file", "infra/target-role.yaml",
+                           "--capabilities", "CAPABILITY_NAMED_IAM", "--s3-bucket", "my-code", "--no-execute-changeset",
+                           "--parameter-overrides", "AppAccount=123456789012", "AppName=tide"))
+    cloudformation = emulator.client("cloudformation")
+    (change_set,) = cloudformation.list_change_sets(StackName="ebb-target")["Summaries"]
+    cloudformation.execute_change_set(ChangeSetName=change_set["ChangeSetId"])  # the CLI's own wait takes 30 seconds
+    until(lambda: cloudformation.describe_stacks(StackName="ebb-target")["Stacks"][0]["StackStatus"] == "CREATE_COMPLETE")
+
+    printed = succeeded(deploy("--target-role", "--release", str(build), "--bucket", "my-code", "AppRegion=eu-west-1"))
+    assert printed.strip().endswith(":role/tide-target")
+    trust = json.dumps(emulator.client("iam").get_role(RoleName="tide-target")["Role"]["AssumeRolePolicyDocument"])
+    assert ":role/tide-planner" in trust and ":role/tide-eu-west-1-planner" in trust
