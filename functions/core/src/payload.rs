@@ -134,6 +134,7 @@ pub struct DeleteRequest {
 
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(tag = "action", rename_all = "kebab-case")]
+#[allow(clippy::large_enum_variant, reason = "a call has one request")]
 pub enum KeeperRequest {
     /// Take the locks of the stack and of all its nested stacks, or none.
     Acquire {

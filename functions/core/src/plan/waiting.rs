@@ -8,7 +8,7 @@ use super::blocking::BlockingState;
 use super::critical_path::SHORT_RUN;
 use super::plan_state::PlanState;
 use super::polling::{max_wait, poll_delay};
-use crate::{Millis, ProvisionedBy, Row, Status, final_snapshot};
+use crate::{Millis, Node, ProvisionedBy, Status, final_snapshot};
 
 /// How many workers may wait at the same time. Each of them calls AWS several times a second.
 const MOST: usize = 5;
@@ -28,7 +28,7 @@ pub(super) fn waits(state: &PlanState<'_>, ready: &[usize], blocking: &[Blocking
     let mut waiting = Vec::new();
     if running.len() <= MOST
         && !running.iter().any(has_error)
-        && !ready.iter().any(|&n| must_be_recorded(&state.graph.nodes()[n].row))
+        && !ready.iter().any(|&n| must_be_recorded(&state.graph.nodes()[n]))
     {
         waiting = before_all_others(state, &running, blocking);
     }
@@ -44,11 +44,12 @@ pub(super) fn waits(state: &PlanState<'_>, ready: &[usize], blocking: &[Blocking
 }
 
 /// Whether the answer to the first call can have something that a stop must not lose: a final snapshot or the token of a request.
-fn must_be_recorded(row: &Row) -> bool {
+fn must_be_recorded(node: &Node) -> bool {
+    let row = &node.row;
     let entry = ebb_types::find(&row.resource_type);
     let has_token = matches!(entry.method, Method::CloudControl | Method::CustomResource)
         || row.provisioned_by == ProvisionedBy::CloudControl;
-    has_token || entry.snapshot.is_some() || final_snapshot::is_taken_anyway(row)
+    has_token || entry.snapshot.is_some() || final_snapshot::is_taken_anyway(node)
 }
 
 /// The running deletes that have to end before any other delete can begin.
