@@ -1,6 +1,7 @@
 //! Sweeps that have announced what they will delete, and still wait.
 
-use ebb_core::sweep::{Chosen, Selection, Sweep, SweepRequest, Tree};
+use ebb_core::compat;
+use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};
 
 use crate::prelude::*;
 use crate::progress::MAX_RUNNING;
@@ -41,7 +42,7 @@ async fn read(listed: Listed, deps: &Deps) -> Result<Option<Announced>> {
     let mut stacks = Vec::new();
     for n in own {
         let selection = bucket.get(&sweep.selection_key(n)).await?;
-        let selection = selection.and_then(|object| serde_json::from_slice::<Selection>(&object.body).ok());
+        let selection = selection.and_then(|object| compat::selection(&object.body));
         stacks.extend(selection.into_iter().flat_map(|selection| selection.chosen));
     }
     Ok(Some(Announced { execution: listed.execution, name: sweep.name, until, stacks }))

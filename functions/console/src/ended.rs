@@ -85,7 +85,11 @@ fn end(row: &Ended, widget: &Widget<'_>) -> Markup {
 
 pub(crate) fn report(detail: &Detail, widget: &Widget<'_>) -> Markup {
     let action = Action::ShowReport { execution: detail.execution.clone() };
-    html! { @if detail.report().is_some() { (widget.link("Report", "", &action, Display::Popup)) } }
+    html! {
+        @if detail.report().is_some() { (widget.link("Report", "", &action, Display::Popup)) }
+        // A report without a page can only be opened in the S3 console.
+        @else if let Some(link) = &detail.links.report { a href=(link) target="_blank" { "Report" } }
+    }
 }
 
 fn tone(result: RunResult) -> Tone {

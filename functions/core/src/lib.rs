@@ -3,6 +3,7 @@
 
 mod arn;
 pub mod call;
+pub mod compat;
 pub mod crash;
 pub mod current;
 pub mod final_snapshot;

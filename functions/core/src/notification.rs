@@ -6,7 +6,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::output::NextInput;
-use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, links, text};
+use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, compat, links, text};
 
 mod announcement;
 mod mail;
@@ -192,7 +192,7 @@ fn output<T: DeserializeOwned>(finished: &Finished) -> Option<T> {
         "ABORTED" | "TIMED_OUT" => None,
         _ => finished.cause.as_deref(),
     };
-    serde_json::from_str(output?).ok()
+    compat::output(output?, &finished.execution)
 }
 
 /// How an execution without an output was interrupted. If it failed, the error is a message about that.
@@ -209,10 +209,15 @@ fn request(input: &Value) -> &Value {
     input.get("request").unwrap_or(input)
 }
 
-/// `app: what: how it ended`. Long names are cut, so that the end fits.
+/// `app: what: how it ended`.
 fn subject(what: &str, detail: &Detail) -> String {
+    subject_line(&format!("{}: {what}", detail.app), &detail.in_short())
+}
+
+/// `about: end`. Long names are cut, so that the end fits.
+pub(crate) fn subject_line(about: &str, end: &str) -> String {
     const CUT: &str = "...";
-    let (about, end) = (text::ascii(&format!("{}: {what}", detail.app)), format!(": {}", detail.in_short()));
+    let (about, end) = (text::ascii(about), format!(": {end}"));
     let room = MAX_SUBJECT - end.len();
     match about.len() <= room {
         true => about + &end,

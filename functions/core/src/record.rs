@@ -11,8 +11,8 @@ use crate::{
     CallbackContext, Code, Millis, Preflight, Reason, Run, RunError, RunResult, StateDoc, Status, TaskResult, json, text,
 };
 
-/// The record's format. A newer one is refused; each release reads the one before.
-pub const RECORD_VERSION: u64 = 1;
+/// The record's format. A newer one is refused, and an older one is converted when it is read.
+pub const RECORD_VERSION: u64 = 2;
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
@@ -309,6 +309,7 @@ impl RunRecord {
     pub fn parse(body: &[u8]) -> Result<RunRecord, RecordError> {
         match json::member(body, "recordVersion") {
             Some(version) if version > RECORD_VERSION => Err(RecordError::Newer(version)),
+            Some(version) if version < RECORD_VERSION => crate::compat::run_record(body).ok_or(RecordError::Unreadable),
             _ => serde_json::from_slice(body).map_err(|_| RecordError::Unreadable),
         }
     }

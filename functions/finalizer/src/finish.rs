@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use ebb_core::compat::Compatibility;
 use ebb_core::payload::FinishAnswer;
 use ebb_core::ports::Services;
 use ebb_core::record::Ended;
@@ -39,7 +40,7 @@ pub(crate) async fn finish_with(
     services: &Services,
 ) -> Result<FinishAnswer, Failure> {
     let bucket = services.accounts.bucket(run).await?;
-    let finisher = Finisher { bucket: bucket.as_ref(), clock: services.clock.as_ref(), run, locks: None };
+    let finisher = Finisher::new(bucket.as_ref(), services, run);
     let recorded = match record_file::read(finisher.bucket, run).await {
         Ok(Some(recorded)) => recorded,
         Ok(None) => return finisher.without_record(reported).await,
@@ -58,7 +59,7 @@ pub(crate) async fn finish_with(
 pub async fn finish_planned(planned: Recorded, files: &mut Files, services: &Services) -> Result<FinishAnswer, Failure> {
     let run = planned.record.run.clone();
     let bucket = services.accounts.bucket(&run).await?;
-    let finisher = Finisher { bucket: bucket.as_ref(), clock: services.clock.as_ref(), run: &run, locks: None };
+    let finisher = Finisher::new(bucket.as_ref(), services, &run);
     // Both at the same time: the run has had all its locks since before its first plan.
     let (ended, locks) = tokio::join!(finisher.settle_and_end(planned, None, None, files), locks(finisher.bucket, &run));
     match ended? {
@@ -104,11 +105,16 @@ struct Finisher<'a> {
     bucket: &'a dyn Bucket,
     clock: &'a dyn Clock,
     run: &'a Run,
+    compatibility: Compatibility,
     /// The run's locks, if they are listed already.
     locks: Option<Vec<StackKey>>,
 }
 
-impl Finisher<'_> {
+impl<'a> Finisher<'a> {
+    fn new(bucket: &'a dyn Bucket, services: &'a Services, run: &'a Run) -> Self {
+        Finisher { bucket, clock: services.clock.as_ref(), run, compatibility: services.compatibility, locks: None }
+    }
+
     /// Ends a run without a record: it has deleted nothing, or its record was lost. Only the locks are released.
     async fn without_record(&self, reported: Option<&ReportedError>) -> Result<FinishAnswer, Failure> {
         let held = self.is_held().await?;
@@ -263,7 +269,7 @@ impl Finisher<'_> {
         let files;
         if record.run.dry_run {
             forecast = forecast::forecast(self.bucket, &record).await;
-            files = report::write(self.bucket, &record, forecast.as_ref()).await;
+            files = report::write(self.bucket, &record, forecast.as_ref(), self.compatibility).await;
         } else {
             let events = events::publish(self.bucket, self.clock, &record, repeated);
             let release = self.release_and_report(record.clone(), &etag, repeated);
@@ -286,7 +292,8 @@ impl Finisher<'_> {
         if !repeated && add_warnings(&mut record, warnings) && self.write(&record, etag).await.is_err() {
             tracing::warn!(run = %self.run.run_id, "could not add the warnings of the release to the run's record");
         }
-        let (files, ()) = tokio::join!(report::write(self.bucket, &record, None), purge_locks(self.bucket, &released));
+        let (files, ()) =
+            tokio::join!(report::write(self.bucket, &record, None, self.compatibility), purge_locks(self.bucket, &released));
         (record, files)
     }
 

@@ -9,5 +9,5 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let app = std::env::var("EBB_APP").unwrap_or_else(|_| "ebb".to_owned());
     let history_days = std::env::var("EBB_HISTORY_DAYS").map_or(Ok(365), |days| days.parse())?;
     let deps = Deps { services, app, history_days };
-    serve(async |payload| handle(read(payload)?, &deps).await).await
+    serve(async |payload| Ok(deps.services.compatibility.answer(handle(read(payload)?, &deps).await?))).await
 }

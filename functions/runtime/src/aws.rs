@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use ebb_core::Clock;
+use ebb_core::compat::Compatibility;
 use ebb_core::ports::Services;
 
 use crate::{AwsAccounts, Sessions, SfnExecutions, SystemClock};
@@ -13,5 +14,6 @@ pub async fn services() -> (Services, Arc<Sessions>) {
     let sessions = Arc::new(Sessions::load(clock.clone()).await);
     let executions = Arc::new(SfnExecutions::new(sessions.own()));
     let accounts = Arc::new(AwsAccounts::new(sessions.clone()));
-    (Services { clock, executions, accounts }, sessions)
+    let compatibility = Compatibility::from_vars(|name| std::env::var(name).ok());
+    (Services { clock, executions, accounts, compatibility }, sessions)
 }

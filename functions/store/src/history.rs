@@ -18,8 +18,11 @@ const PAGE: usize = 1000;
 /// The length of the time in a run's ID, such as `20260815T093012123Z`.
 const INSTANT: usize = 19;
 
-/// Deletes what is older than `days`, unless another call has done so today. A failure is only logged.
+/// Deletes what is older than `days`, unless another call has done so today. 0 days means never. A failure is only logged.
 pub async fn delete_old(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, days: u32) {
+    if days == 0 {
+        return;
+    }
     let work = async {
         if claim_day(bucket, clock, prefix).await? {
             let oldest = run_id("", clock.now().saturating_sub(Millis::from(days) * DAY));

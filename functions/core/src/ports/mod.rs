@@ -15,9 +15,12 @@ pub use clock::{Clock, Millis};
 pub use executions::{End, Execution, Executions};
 pub use provider::{Context, Fence, Provider, ProvisionedBy, Resource, is_custom_resource, is_masked};
 
+use crate::compat::Compatibility;
+
 #[derive(Clone)]
 pub struct Services {
     pub clock: Arc<dyn Clock>,
     pub executions: Arc<dyn Executions>,
     pub accounts: Arc<dyn Accounts>,
+    pub compatibility: Compatibility,
 }

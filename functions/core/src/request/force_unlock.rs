@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::names::check_stack;
 use crate::input::Input;
-use crate::{Result, Target};
+use crate::{Result, Target, compat};
 
 const EXAMPLE: &str = r#"{"action": "force-unlock", "stack": "OrdersApi", "region": "us-west-2"}"#;
 
@@ -28,7 +28,7 @@ pub struct ForceUnlockRequest {
 
 impl ForceUnlockRequest {
     pub fn parse(payload: &Value) -> Result<Self> {
-        let json = payload.to_string();
+        let json = compat::force_unlock_request(payload).to_string();
         let mut input = Input::parse(&json, EXAMPLE)?;
         input.take("action");
         let request: ForceUnlockRequest = input.rest()?;

@@ -25,7 +25,7 @@ pub use tree::{Tree, trees};
 use crate::{ExecutionArn, Millis, Options, Result, Target, account_of_role, run_id};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
-pub const RECORD_VERSION: u64 = 1;
+pub const RECORD_VERSION: u64 = 2;
 
 /// One sweep. The planner makes it from the execution, and the state machine passes it on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -10,17 +10,19 @@ mod resource;
 mod timeline;
 
 pub(crate) use advice::Advice;
+use ebb_core::compat::Compatibility;
 use ebb_core::output::NextInput;
 use ebb_core::record::Counts;
 use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, ReportFiles, RunRecord, RunResult, When, links, text};
 pub use leftovers::Leftover;
 pub use resource::ResourceReport;
 use serde::{Serialize, Serializer};
+use serde_json::{Value, json};
 
 pub use crate::forecast::Forecast;
 use crate::verdict::end_of;
 
-const REPORT_VERSION: u32 = 1;
+const REPORT_VERSION: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -123,20 +125,27 @@ impl Report {
         page::page(self)
     }
 
+    #[cfg(test)]
     fn json(&self) -> Vec<u8> {
-        // A report holds texts and numbers only, so it can always be written as JSON.
-        let mut body = serde_json::to_vec_pretty(self).unwrap_or_default();
-        body.push(b'\n');
-        body
+        file(&json!(self))
     }
 }
 
+fn file(report: &Value) -> Vec<u8> {
+    format!("{report:#}\n").into_bytes()
+}
+
 /// Writes both files unless they exist. A failure is only logged.
-pub(crate) async fn write(bucket: &dyn Bucket, record: &RunRecord, forecast: Option<&Forecast>) -> ReportFiles {
+pub(crate) async fn write(
+    bucket: &dyn Bucket,
+    record: &RunRecord,
+    forecast: Option<&Forecast>,
+    compatibility: Compatibility,
+) -> ReportFiles {
     let report = Report::of(record, forecast);
     let (run, key, id) = (&record.run, record.run.key(), &record.run.run_id);
     let page = Put { content_type: "text/html; charset=utf-8", ..Put::json(report.page()) };
-    let json = put(bucket, key.report_json(id), Put::json(report.json()));
+    let json = put(bucket, key.report_json(id), Put::json(file(&compatibility.report(json!(report), record))));
     let (json, html) = tokio::join!(json, put(bucket, key.report_html(id), page));
     let url = html.as_ref().and_then(|html| links::object(&run.execution, &run.bucket_region, html));
     ReportFiles { json, html, url }

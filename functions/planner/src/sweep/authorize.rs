@@ -3,8 +3,8 @@
 use ebb_core::notification::announcement;
 use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
 use ebb_core::sweep::request::refuse_overlap;
-use ebb_core::sweep::{Selection, Sweep, SweepRequest};
-use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, text};
+use ebb_core::sweep::{Sweep, SweepRequest};
+use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, compat, text};
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, started};
 use serde_json::{Value, json};
@@ -75,7 +75,7 @@ async fn announce(sweep: &Sweep, until: Millis, selected: &[Selected], deps: &De
     for selected in selected.iter().filter(|selected| selected.chosen > 0) {
         let bucket = bucket_of(deps, sweep, selected.location).await?;
         let key = sweep.selection_key(selected.location);
-        let selection = read::<Selection>(&*bucket, sweep, &key).await?;
+        let selection = read(&*bucket, sweep, &key, compat::selection).await?;
         let (selection, _) = selection.ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} was deleted")))?;
         stacks.extend(selection.chosen.into_iter().map(|chosen| (sweep.account(selected.location), chosen)));
     }

@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use ebb_core::sweep::payload::{SelectRequest, Selected};
 use ebb_core::sweep::select::{Forecast, pick, settle};
 use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, trees};
-use ebb_core::{Bucket, Caller, CriticalPath, Result, Run, RunResult};
+use ebb_core::{Bucket, Caller, CriticalPath, Result, Run, RunResult, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::listed_states;
@@ -41,14 +41,14 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation,
     let bucket_location = find(sweep, location, deps).await?;
     let bucket = open(deps, sweep, location, &bucket_location).await?;
     let key = sweep.selection_key(n);
-    if let Some((selection, _)) = read(&*bucket, sweep, &key).await? {
+    if let Some((selection, _)) = read(&*bucket, sweep, &key, compat::selection).await? {
         return Ok((bucket_location, selection));
     }
     let selection = select(sweep, location, &bucket_location, &*bucket, deps).await?;
     match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &selection, None).await {
         Ok(_) => Ok((bucket_location, selection)),
         // Another call has written its selection first. Use that one, because the stacks may have changed in between.
-        Err(ChangeError::Changed) => match read(&*bucket, sweep, &key).await? {
+        Err(ChangeError::Changed) => match read(&*bucket, sweep, &key, compat::selection).await? {
             Some((selection, _)) => Ok((bucket_location, selection)),
             None => Err(RunResult::Error.because(format!("{key} was deleted"))),
         },

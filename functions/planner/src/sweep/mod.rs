@@ -11,7 +11,6 @@ pub(crate) use authorize::{authorize, check};
 pub(crate) use choose::choose;
 use ebb_core::sweep::{BucketLocation, Location, RECORD_VERSION, Sweep};
 use ebb_core::{Bucket, Caller, Result, Run, RunResult, json};
-use serde::de::DeserializeOwned;
 pub(crate) use summarize::summarize;
 pub(crate) use wave::wave;
 
@@ -54,7 +53,7 @@ async fn open(deps: &Deps, sweep: &Sweep, location: &Location, found: &BucketLoc
 }
 
 /// Reads one of the sweep's objects with its ETag. `None` if it does not exist.
-async fn read<T: DeserializeOwned>(bucket: &dyn Bucket, sweep: &Sweep, key: &str) -> Result<Option<(T, String)>> {
+async fn read<T>(bucket: &dyn Bucket, sweep: &Sweep, key: &str, parse: fn(&[u8]) -> Option<T>) -> Result<Option<(T, String)>> {
     let Some(object) = bucket.get(key).await? else { return Ok(None) };
     let lost = |why: &str| RunResult::RunRecordLost.because(format!("{key} {why}"));
     if json::member::<String>(&object.body, "execution").ok_or_else(|| lost("cannot be read"))? != sweep.execution {
@@ -63,6 +62,6 @@ async fn read<T: DeserializeOwned>(bucket: &dyn Bucket, sweep: &Sweep, key: &str
     if json::member(&object.body, "recordVersion") > Some(RECORD_VERSION) {
         return Err(lost("was written by a newer release of Ebb"));
     }
-    let document = serde_json::from_slice(&object.body).map_err(|_| lost("cannot be read"))?;
+    let document = parse(&object.body).ok_or_else(|| lost("cannot be read"))?;
     Ok(Some((document, object.etag)))
 }

@@ -4,7 +4,7 @@ use ebb_core::payload::FinishAnswer;
 use ebb_core::sweep::payload::{Selected, SelectedSweep};
 use ebb_core::sweep::summary::{LocationOutcome, SweepOutput, SweepReport};
 use ebb_core::sweep::{Group, Selection, Sweep};
-use ebb_core::{Put, Result, RunError, RunResult, When};
+use ebb_core::{Put, Result, RunError, RunResult, When, compat};
 use ebb_runtime::Failure;
 use ebb_store::{at_once, try_at_once};
 use serde_json::json;
@@ -42,11 +42,11 @@ async fn gathered(sweep: &Sweep, selected: &Selected, deps: &Deps) -> Result<(Se
     let bucket = bucket_of(deps, sweep, location).await?;
     let (bucket, clock) = (&*bucket, &*deps.services.clock);
     let key = sweep.selection_key(location);
-    let selection = retry_transient(clock, || read::<Selection>(bucket, sweep, &key)).await?;
+    let selection = retry_transient(clock, || read(bucket, sweep, &key, compat::selection)).await?;
     let (selection, _) = selection.ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} was deleted")))?;
     let one = |group| async move {
         let key = sweep.group_key(location, group);
-        retry_transient(clock, || read::<Group>(bucket, sweep, &key)).await
+        retry_transient(clock, || read(bucket, sweep, &key, compat::group)).await
     };
     // If a group's record cannot be read, the location's result is unknown. A group without a record has not started.
     let groups = try_at_once((0..selected.groups).map(one)).await?;
@@ -60,7 +60,8 @@ async fn write_reports(sweep: &Sweep, outcome: &LocationOutcome, deps: &Deps) ->
         return false;
     };
     let page = Put { content_type: "text/html; charset=utf-8", ..Put::json(report.page()) };
-    let files = [(sweep.report_key(location), Put::json(json!(report).to_string())), (sweep.report_page_key(location), page)];
+    let json = deps.services.compatibility.sweep_report(json!(report));
+    let files = [(sweep.report_key(location), Put::json(json.to_string())), (sweep.report_page_key(location), page)];
     for (key, file) in files {
         let put = || async { bucket.put(&key, file.clone(), When::Always).await.map_err(RunError::from) };
         if let Err(run_error) = retry_transient(&*deps.services.clock, put).await {

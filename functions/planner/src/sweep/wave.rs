@@ -3,8 +3,8 @@
 
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::payload::{WaveAnswer, WaveNext, WaveRequest};
-use ebb_core::sweep::{Group, Selection, Sweep};
-use ebb_core::{Bucket, Clock, Result, RunResult, StackKey};
+use ebb_core::sweep::{Group, Sweep};
+use ebb_core::{Bucket, Clock, Result, RunResult, StackKey, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::kept_file::check_kept;
@@ -20,11 +20,12 @@ pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswe
     let bucket = bucket_of(deps, sweep, group.location).await?;
     let key = sweep.group_key(group.location, group.group);
     let lost = |why: &str| RunResult::RunRecordLost.because(format!("{key} {why}"));
-    let (record, etag) = match read::<Group>(&*bucket, sweep, &key).await? {
+    let (record, etag) = match read(&*bucket, sweep, &key, compat::group).await? {
         Some((record, etag)) => (record, Some(etag)),
         None if *step == 0 => {
             let selection = sweep.selection_key(group.location);
-            let (selection, _) = read::<Selection>(&*bucket, sweep, &selection).await?.ok_or_else(|| lost("has no selection"))?;
+            let (selection, _) =
+                read(&*bucket, sweep, &selection, compat::selection).await?.ok_or_else(|| lost("has no selection"))?;
             (Group::begin(&selection, group.group), None)
         }
         None => return Err(lost("does not exist any more").into()),
@@ -39,7 +40,7 @@ pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswe
             match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &next, etag.as_deref()).await {
                 Ok(_) => next,
                 // Another call has written this step: return its stacks.
-                Err(ChangeError::Changed) => match read::<Group>(&*bucket, sweep, &key).await? {
+                Err(ChangeError::Changed) => match read(&*bucket, sweep, &key, compat::group).await? {
                     Some((taken, _)) if taken.step > *step => taken,
                     _ => return Err(lost("was changed by someone else").into()),
                 },

@@ -96,3 +96,13 @@ async fn the_events_of_a_stack_that_is_deployed_again_stay() {
     old.delete_log(key, &[(&stream, "\"1\""), ("index.json", "\"of the old index\"")]).await.unwrap();
     assert_eq!(bucket.snapshot(), before);
 }
+
+#[tokio::test(start_paused = true)]
+async fn with_zero_days_the_history_stays_for_ever() {
+    let clock = VirtualClock::starting_at(NOW);
+    let bucket = MemoryBucket::versioned("b", Arc::new(clock));
+    bucket.raw_put(&format!("ebb/runs/cdkd/S/us-east-1/{}.json", run(4000)), "{}");
+    let before = bucket.snapshot();
+    delete_old(&bucket, &clock, "cdkd", 0).await;
+    assert_eq!(bucket.snapshot(), before);
+}

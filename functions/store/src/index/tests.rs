@@ -228,3 +228,12 @@ async fn the_index_of_a_thousand_stacks_with_a_hundred_resources_is_small() {
     assert!(size < 4 << 20, "{size} bytes");
     assert_eq!(read(&bucket, "cdkd").await.0.len(), 1000);
 }
+
+/// It has entries of stacks that are deleted since.
+#[tokio::test(start_paused = true)]
+async fn the_index_of_an_earlier_release_is_no_obstacle() {
+    let old = include_str!("../../../../tests/released/d5b45fc/bucket/ebb/index/cdkd/states.json");
+    let state = include_str!("../../../../tests/released/d5b45fc/before/cdkd/Keys/us-east-1/state.json");
+    let bucket = bucket(&[("ebb/index/cdkd/states.json", old), ("cdkd/Keys/us-east-1/state.json", state)]);
+    assert_eq!(shown(&all(&StateIndex::default(), &bucket, "cdkd").await), [("Keys", Some("us-east-1"), false)]);
+}

@@ -1,0 +1,66 @@
+//! Today's schemas have every field and value of the schemas that were released.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use serde_json::Value;
+
+use super::{leaves, parsed, released, repository};
+use crate::json::items;
+
+fn today(name: &str) -> Value {
+    parsed(&fs::read(repository().join("events").join(name)).unwrap())
+}
+
+/// A line for each field, type and value that a schema allows, such as `.counts.deleted: "integer"`.
+fn offers(schema: &Value, path: &str, found: &mut BTreeSet<String>) {
+    found.insert(path.to_owned());
+    for keyword in ["type", "enum", "const"] {
+        found.extend(items(&schema[keyword]).iter().map(|value| format!("{path}: {value}")));
+    }
+    for (name, property) in schema["properties"].as_object().into_iter().flatten() {
+        offers(property, &format!("{path}.{name}"), found);
+    }
+    items(&schema["items"]).iter().for_each(|item| offers(item, path, found));
+    ["anyOf", "oneOf"].iter().flat_map(|keyword| items(&schema[keyword])).for_each(|choice| offers(choice, path, found));
+}
+
+fn offered(schema: &Value) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    offers(schema, "", &mut found);
+    found
+}
+
+#[test]
+fn no_field_or_value_of_a_released_schema_is_gone() {
+    for (file, body) in released("schemas") {
+        let (then, now) = (parsed(&body), today(file.rsplit('/').next().unwrap()));
+        assert_eq!(Vec::from_iter(offered(&then).difference(&offered(&now))), [""; 0], "{file}");
+        assert_eq!(then["required"], now["required"], "{file}");
+    }
+}
+
+#[test]
+fn the_schemas_name_every_field_that_a_release_wrote() {
+    for (file, body) in released("executions").into_iter().chain(released("notifications")) {
+        let written = parsed(&body);
+        let (value, schema) = match ["detail", "output", "cause"].iter().find_map(|name| written.get(name)).unwrap() {
+            detail if file.contains("/notifications/") => (detail, "ended.schema.json"),
+            output if output.get("sweepId").is_some() => (output, "sweep-output.schema.json"),
+            output => (output, "teardown-output.schema.json"),
+        };
+        let offered = offered(&today(schema));
+        // An input for the next teardown has a schema of its own.
+        for (path, _) in leaves(value).into_iter().filter(|(path, _)| !path.iter().any(|name| name == "input")) {
+            let field: String =
+                path.iter().filter(|name| name.parse::<usize>().is_err()).map(|name| format!(".{name}")).collect();
+            assert!(offered.contains(&field), "{schema} lacks {field} of {file}");
+        }
+    }
+}
+
+#[test]
+fn old_names_are_deprecated() {
+    let properties = &today("sweep-output.schema.json")["properties"];
+    assert_eq!((&properties["places"]["deprecated"], properties["locations"].get("deprecated")), (&Value::Bool(true), None));
+}
