@@ -63,12 +63,14 @@ def write_sums(folder: Path) -> None:
 
 
 def install_first_release(emulator: Emulator, **given: str) -> None:
-    """A small stack with the parameters and outputs of cfb42a1, its bus, a role, and a state machine that only waits."""
+    """A small stack with the parameters and outputs of cfb42a1, its bus, a role, and two state machines that only wait."""
     trust = {"Statement": [{"Effect": "Allow", "Principal": {"Service": "states.amazonaws.com"}, "Action": "sts:AssumeRole"}]}
+    machine = {"DefinitionString": WAITS, "RoleArn": {"Fn::GetAtt": ["PlannerRole", "Arn"]}}
     properties: dict[str, Any] = {
         "EventBus": {"Name": "ebb"},
         "PlannerRole": {"RoleName": "ebb-planner", "AssumeRolePolicyDocument": trust},
-        "DriveStateMachine": {"StateMachineName": "ebb-drive", "DefinitionString": WAITS, "RoleArn": {"Fn::GetAtt": ["PlannerRole", "Arn"]}},
+        "DriveStateMachine": {"StateMachineName": "ebb-drive", **machine},
+        "TeardownStateMachine": {"StateMachineName": "ebb-teardown", **machine},
     }
     template = {
         "Parameters": FIRST["parameters"],

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from botocore.exceptions import ClientError
-
 from .clients import make_client
 
 
@@ -16,11 +14,10 @@ def mirror(ministack: str, strict: str, region: str = "us-east-1") -> dict[str, 
         for machine in page["stateMachines"]:
             found = source.describe_state_machine(stateMachineArn=machine["stateMachineArn"])
             body = {"definition": found["definition"], "roleArn": found["roleArn"]}
-            try:
-                copy.create_state_machine(name=found["name"], type=found["type"], **body)
-            except ClientError as error:
-                if error.response["Error"]["Code"] != "StateMachineAlreadyExists":
-                    raise
+            # If the machine exists, the engine answers with it and changes nothing.
+            copy.create_state_machine(name=found["name"], type=found["type"], **body)
+            copied = copy.describe_state_machine(stateMachineArn=machine["stateMachineArn"])
+            if any(copied[key] != value for key, value in body.items()):
                 copy.update_state_machine(stateMachineArn=machine["stateMachineArn"], **body)
             arns[found["name"]] = machine["stateMachineArn"]
     return arns
