@@ -8194,14 +8194,7 @@ Outputs:
   EventBusArn:
     Description: The app's event bus, for requests and results
     Value:
-      Fn::If:
-      - BusHasOldId
-      - Fn::GetAtt:
-        - EventBus
-        - Arn
-      - Fn::GetAtt:
-        - RequestBus
-        - Arn
+      Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
   UndeliveredQueueUrl:
     Description: Events and schedules that could not start their state machine
     Value:

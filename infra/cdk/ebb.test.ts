@@ -28,6 +28,13 @@ test("settings reach the functions and the schedule, and the code comes from the
   ebb.hasResourceProperties("AWS::Scheduler::Schedule", { ScheduleExpression: "rate(1 day)", Target: Match.objectLike({ Input: { "Fn::If": ["GivesNotice", scheduled, '{"name":"nightly"}'] } }) });
 });
 
+test("deleteRetained and a history without end reach the functions", () => {
+  const ebb = template({ guardrails: { allowDeleteRetained: ["Preview-*"] }, parameters: { HistoryDays: 0 } });
+  const variables = { EBB_ALLOW_DELETE_RETAINED: { "Fn::Join": [",", ["Preview-*"]] }, EBB_HISTORY_DAYS: "0" };
+  ebb.hasResourceProperties("AWS::Lambda::Function", { Environment: { Variables: Match.objectLike(variables) } });
+  assert.throws(() => template({ parameters: { HistoryDays: 7 } }), /HistoryDays: "7" is not allowed/);
+});
+
 test("a setting that the template does not allow is an error", () => {
   assert.throws(() => template({ guardrails: { denyStacks: ["Prod stacks"] } }), /DenyStacks: "Prod stacks" is not allowed/);
   assert.throws(() => template({ parameters: { MaxStack: 3 } }), /MaxStack is not a parameter/);

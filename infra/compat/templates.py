@@ -67,7 +67,8 @@ def keep_worker_policies(resources: Json) -> None:
 
 
 def old_outputs() -> Json:
-    bus = {"Fn::If": ["BusHasOldId", {"Fn::GetAtt": ["EventBus", "Arn"]}, {"Fn::GetAtt": ["RequestBus", "Arn"]}]}
+    # CDK warns about an output that refers to a resource with a condition.
+    bus = {"Fn::Sub": "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}"}
     outputs = {
         "EventBusArn": output("The app's event bus, for requests and results", bus),
         "UndeliveredQueueUrl": output("Events and schedules that could not start their state machine", {"Ref": "UndeliveredQueue"}),
