@@ -65,7 +65,7 @@ def write_sums(folder: Path) -> None:
 def install_first_release(emulator: Emulator, **given: str) -> None:
     """A small stack with the parameters and outputs of cfb42a1, its bus, a role, and two state machines that only wait."""
     trust = {"Statement": [{"Effect": "Allow", "Principal": {"Service": "states.amazonaws.com"}, "Action": "sts:AssumeRole"}]}
-    machine = {"DefinitionString": WAITS, "RoleArn": {"Fn::GetAtt": ["PlannerRole", "Arn"]}}
+    machine = {"StateMachineType": "STANDARD", "DefinitionString": WAITS, "RoleArn": {"Fn::GetAtt": ["PlannerRole", "Arn"]}}
     properties: dict[str, Any] = {
         "EventBus": {"Name": "ebb"},
         "PlannerRole": {"RoleName": "ebb-planner", "AssumeRolePolicyDocument": trust},
