@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{Graph, Node};
-use crate::{Layout, StateDoc};
+use crate::{Fate, Layout, StateDoc};
 
 /// The nodes for the resources of a state.
 pub(crate) fn nodes(stack: &str, doc: &StateDoc) -> Vec<Node> {
@@ -36,6 +36,14 @@ pub(crate) fn rows_in(stack: &str, rows: Value) -> Vec<Node> {
 /// The graph of a stack's resources.
 pub(crate) fn graph(rows: Value) -> Graph {
     Graph::build(self::rows(rows)).expect("no cycle")
+}
+
+impl Node {
+    /// Gives it a `DeletionPolicy`, and the fate that follows from it.
+    pub(crate) fn set_policy(&mut self, policy: &str) {
+        self.row.deletion_policy = Some(policy.into());
+        self.fate = Fate::recorded(&self.row);
+    }
 }
 
 impl Graph {

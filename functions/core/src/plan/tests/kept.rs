@@ -121,7 +121,7 @@ fn a_retained_resource_keeps_its_container_and_its_key() {
         let mut nodes =
             rows(json!([["Kept", kept, "kept", properties, ["Holder"]], ["Holder", holder, "holder", {"Name": "x"}]]));
         let row = nodes.iter_mut().find(|node| node.row.logical_id == "Kept").unwrap();
-        row.row.deletion_policy = Some("Retain".into());
+        row.set_policy("Retain");
         let expected = if holder == "AWS::SQS::Queue" { vec![] } else { vec!["Holder"] };
         assert_eq!(fails(nodes, "None"), expected, "{holder}");
     }
@@ -167,7 +167,7 @@ fn data_that_names_an_alias_keeps_its_key() {
             ["Alias", "AWS::KMS::Alias", "alias/orders", {"AliasName": "alias/orders", "TargetKeyId": "key-1"}, ["Key"]],
             ["Key", "AWS::KMS::Key", "key-1", {"Description": "x"}],
         ]));
-        nodes[0].row.deletion_policy = Some(policy.into());
+        nodes[0].set_policy(policy);
         let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
         bench.plan(&[]);
         assert_eq!((bench.status("Alias"), bench.status("Key")), expected, "{policy}");
@@ -186,7 +186,7 @@ fn data_in_a_nested_stack_keeps_its_key() {
     ] {
         let mut nodes = rows(json!([["N", "AWS::CloudFormation::Stack", null, {}, ["Key"]], ["Key", "AWS::KMS::Key", id]]));
         nodes.extend(rows_in("S~N", json!([["Db", name, "db", encrypted]])));
-        nodes.last_mut().unwrap().row.deletion_policy = Some(policy.into());
+        nodes.last_mut().unwrap().set_policy(policy);
         let bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
         assert_eq!(bench.status("Key"), expected, "{policy}");
     }

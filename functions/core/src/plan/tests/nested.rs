@@ -177,7 +177,7 @@ fn a_nested_stack_is_settled_after_its_resources_left_the_state() {
 fn a_retained_nested_stack_keeps_the_container_that_it_uses() {
     let mut nodes =
         rows_in("S", json!([["N", NESTED, null, {}, ["Db", "Base"]], ["Db", "AWS::Glue::Database"], ["Base", QUEUE]]));
-    nodes[0].row.deletion_policy = Some("Retain".into());
+    nodes[0].set_policy("Retain");
     let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));
     assert_eq!(bench.delete_all(), PlanNext::Finish);
     assert_eq!((bench.code("Db"), bench.status("Base")), (Some("HoldsRetained"), Status::Deleted));
@@ -186,7 +186,7 @@ fn a_retained_nested_stack_keeps_the_container_that_it_uses() {
 #[test]
 fn a_retained_resource_keeps_its_container_two_levels_down() {
     let mut nodes = rows_in("S", json!([["Table", "AWS::Glue::Table", null, {"DatabaseName": "db"}, ["N"]], ["N", NESTED]]));
-    nodes[0].row.deletion_policy = Some("Retain".into());
+    nodes[0].set_policy("Retain");
     nodes.extend(rows_in("S~N", json!([["M", NESTED]])));
     nodes.extend(rows_in("S~N~M", json!([["User", QUEUE, null, {}, ["Db"]], ["Db", "AWS::Glue::Database", "db"]])));
     let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"deleteData": true, "removeProtection": true})));

@@ -262,7 +262,7 @@ fn with_known_problems(options: serde_json::Value) -> Bench {
         ["Key", "AWS::KMS::Key"],
         ["Role", "AWS::IAM::Role"],
     ]));
-    nodes[0].row.deletion_policy = Some("Snapshot".into());
+    nodes[0].set_policy("Snapshot");
     Bench::of(Graph::build(nodes).unwrap(), run(options))
 }
 
@@ -316,7 +316,7 @@ fn a_refusal_names_the_options_that_help() {
         (json!([["Table", TABLE]]), "Set removeProtection and skipFinalSnapshot to delete them, or skipGuarded to keep them"),
     ] {
         let mut nodes = testing::rows(json!([["Queue", QUEUE]]));
-        nodes[0].row.deletion_policy = Some("Snapshot".into());
+        nodes[0].set_policy("Snapshot");
         nodes.extend(testing::rows(tables));
         let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
         if bench.plan(&[]) == PlanNext::Wave {
@@ -337,7 +337,7 @@ fn the_guard_of_a_blocked_resource_does_not_refuse_the_run() {
             ["Q", QUEUE],
             ["Other", QUEUE],
         ]));
-        nodes[1].row.deletion_policy = Some("Snapshot".into());
+        nodes[1].set_policy("Snapshot");
         let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({"dryRun": dry_run})));
         assert_eq!(bench.row("Q").guard().map(|(reason, _)| reason), Some(Code::FinalSnapshotUnsupported));
         assert_eq!(bench.plan(&[]), if dry_run { PlanNext::Finish } else { PlanNext::Wave });
