@@ -10,6 +10,10 @@ impl Compatibility {
     /// The JSON report of a run, with the fields that cfb42a1 has.
     pub fn report(self, mut report: Value, record: &RunRecord) -> Value {
         add_old_fields(Some(&mut report), REPORT);
+        // cfb42a1 always names a step.
+        if let Some(steps) = report.get_mut("todo").and_then(Value::as_array_mut).filter(|steps| steps.is_empty()) {
+            steps.push("nothing".into());
+        }
         for resource in items(&mut report, "/resources") {
             add_old_fields(Some(resource), REPORT_ROW);
             if let Some(row) = resource["id"].as_str().and_then(|id| record.resources.get(id)) {

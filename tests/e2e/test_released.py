@@ -1,0 +1,188 @@
+"""Runs the executions of each release in `tests/released` again, and compares all that a program can read of them.
+
+Every field must be there with the same value. Only IDs, times and sentences for people may differ.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from typing import Any
+
+import pytest
+
+from app import REGION, ROOT, App
+from emulator import Emulator, seed
+
+RELEASED = ROOT / "tests/released"
+# The executions of each release, in the order in which they ran.
+EXECUTIONS = {
+    "cfb42a1": ["dry-run", "complete", "partial", "refused-dry-run", "sweep"],
+    "d5b45fc": ["dry-run", "complete", "partial", "kept", "needs-key", "key-retained", "sweep"],
+}
+SENTENCES = {"message", "todo", "nextStep", "nextSteps", "reason", "what", "effect", "text", "warnings"}
+MEASURED = {"startedAt", "endedAt", "durationMs", "workedMs"}
+# They depend on how a release plans, or on its estimates. A stored form that changes gets a higher version.
+AT_LEAST_ONE = {"wave", "seconds", "longestPathSeconds", "reportVersion", "recordVersion"}
+UNIQUE = re.compile(r"\d{8}T\d{9}Z-[0-9a-f]{8}|localhost:\d+|127\.0\.0\.1:\d+|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+
+
+def load(release, path):
+    return json.loads((RELEASED / release / path).read_text())
+
+
+def differences(then, now, path="", name="") -> Iterator[str]:
+    """What a program that was written for `then` would miss in `now`."""
+    if isinstance(then, dict) and isinstance(now, dict):
+        for key, value in then.items():
+            yield from differences(value, now[key], f"{path}.{key}", key) if key in now else [f"{path}.{key} is missing"]
+    elif isinstance(then, list) and isinstance(now, list):
+        if name in SENTENCES:
+            yield from [f"{path} is empty"] if then and not now else []
+        elif name in ("resources", "leftovers", "nextInputs"):
+            # The order of deletes in one wave is open, and these lists may grow.
+            for item in then:
+                found = [list(differences(item, other, f"{path}[{item.get('id', '')}]")) for other in now]
+                yield from min(found, key=len, default=[f"{path} is empty"])
+        elif len(then) != len(now):
+            yield f"{path} has {len(now)} items, not {len(then)}"
+        else:
+            for number, (old, new) in enumerate(zip(then, now, strict=True)):
+                yield from differences(old, new, f"{path}[{number}]", name)
+    elif not means_the_same(name, then, now):
+        yield f"{path} is {now!r}, not {then!r}"
+
+
+def means_the_same(name, then, now):
+    if type(then) is not type(now):
+        return False
+    if name == "waves":
+        return now >= then  # A release may add a wave of checks.
+    if name in SENTENCES | MEASURED | AT_LEAST_ONE:
+        return bool(then) == bool(now)
+    return UNIQUE.sub("", then) == UNIQUE.sub("", now) if isinstance(then, str) else then == now
+
+
+def restore(app, release):
+    """Create the resources of the release's states, and write the states with the IDs that the resources have now."""
+    states = {path.parts[-3]: path.read_text() for path in sorted((RELEASED / release / "before").rglob("state.json"))}
+    stacks, renamed = {}, {}
+    for name, text in states.items():
+        stack = stacks[name] = seed.StackBuilder(app.emulator, name)
+        for logical, row in json.loads(text)["resources"].items():
+            if row["resourceType"] == "AWS::SQS::QueuePolicy":
+                seed.queue_policy(stack, logical, *row["dependencies"])
+                continue
+            create = {"Queue": seed.queue, "Parameter": seed.parameter, "Table": seed.table, "Key": seed.key}[row["resourceType"].split("::")[2]]
+            renamed[row["physicalId"]] = stack.physical(create(stack, logical))
+    for name, text in states.items():
+        for old, new in renamed.items():
+            text = text.replace(old, new)
+        app.put(f"cdkd/{name}/{REGION}/state.json", text.encode())
+    for keep in (RELEASED / release / "bucket").glob("ebb/kept/**/*.json"):
+        app.put(keep.relative_to(RELEASED / release / "bucket").as_posix(), json.loads(keep.read_text()) | {"until": int(time.time() + 86400) * 1000})
+    return stacks
+
+
+@dataclass
+class Replayed:
+    release: str
+    app: App
+    stacks: dict[str, seed.StackBuilder]
+    executions: dict[str, dict[str, Any]] = field(default_factory=dict)
+
+
+def replay(emulator, release, names, **parameters):
+    app = App.deployed(emulator, **parameters)
+    replayed = Replayed(release, app, restore(app, release))
+    denied = {"service": "sqs", "action": "DeleteQueue", "match": "Partial-Jobs", "agent": "rust", "code": "AccessDenied", "status": 403}
+    emulator.add_faults(denied | {"forever": True})
+    for name in names:
+        then = load(release, f"executions/{name}.json")
+        machine, execution = then["executionArn"].split(":")[-2:]
+        arn = app.outputs["SweepStateMachineArn" if machine == "ebb-sweep" else "TeardownStateMachineArn"]
+        replayed.executions[name] = emulator.wait(emulator.start(arn, then["input"], execution))
+    return replayed
+
+
+@pytest.fixture(scope="module", params=EXECUTIONS)
+def replayed(request):
+    """The app as `deploy` leaves it after an update from the release."""
+    with Emulator() as emulator:
+        yield replay(emulator, request.param, EXECUTIONS[request.param], **{"CompatibleWith": "cfb42a1"} if request.param == "cfb42a1" else {})
+
+
+def ending(execution):
+    return {name: execution[name] for name in ("status", "output", "error", "cause") if name in execution}
+
+
+def test_every_release_and_execution_is_replayed():
+    found = {folder.parent.name: {file.stem for file in folder.iterdir()} for folder in RELEASED.glob("*/executions")}
+    assert found == {release: set(names) for release, names in EXECUTIONS.items()}
+
+
+def test_outputs_and_causes(replayed):
+    then = {name: ending(load(replayed.release, f"executions/{name}.json")) for name in replayed.executions}
+    assert list(differences(then, replayed.executions)) == []
+
+
+def test_events_and_mails(replayed):
+    then = {name: load(replayed.release, f"notifications/{name}.json") for name in replayed.executions}
+    now = {name: replayed.app.notification(execution["executionArn"]) for name, execution in replayed.executions.items()}
+    assert list(differences(then, now)) == []
+
+
+def test_reports(replayed):
+    def by_place(reports):
+        """Reports of one stack follow each other in the order of their runs."""
+        found = {}
+        for key, body in sorted(reports):
+            report = json.loads(body)
+            report.get("run", {}).update({name: "" for name in ("execution", "lockOwner") if "Preview" in key})  # named after the sweep's ID
+            found.setdefault(UNIQUE.sub("", key), []).append(report)
+        return found
+
+    bucket, app = RELEASED / replayed.release / "bucket", replayed.app
+    then = by_place((path.relative_to(bucket).as_posix(), path.read_text()) for path in bucket.rglob("*report.json"))
+    now = by_place((key, app.read(key)) for key in app.keys("ebb/") if key.endswith("report.json"))
+    assert len(then) >= 5
+    assert list(differences(then, now)) == []
+
+
+def test_the_same_resources_are_left(replayed):
+    left = {name: stack.survivors() for name, stack in replayed.stacks.items() if stack.survivors()}
+    untouched = {"cfb42a1": ["Untagged"], "d5b45fc": ["Untagged", "Protected", "Preview-kept", "Preview-later"]}[replayed.release]
+    retained = {"Data": ["Archive"], "Keys": ["Key"]} if replayed.release == "d5b45fc" else {}
+    assert left == {"Partial": ["Jobs"]} | {name: ["Jobs", "First"] for name in untouched} | retained
+
+
+def test_the_old_fields_need_no_parameter(emulator):
+    """Only the status of a refused dry run depends on it."""
+    replayed = replay(emulator, "cfb42a1", ["partial", "refused-dry-run"])
+    assert list(differences(ending(load("cfb42a1", "executions/partial.json")), replayed.executions["partial"])) == []
+    refused = replayed.executions["refused-dry-run"]
+    assert refused["status"] == "SUCCEEDED"
+    assert list(differences(load("cfb42a1", "executions/refused-dry-run.json")["cause"], refused["output"])) == []
+    answer = emulator.invoke("ebb-lock-keeper", {"action": "force-unlock", "stack": "Partial", "region": None})
+    assert (answer["exitClass"], answer["exitCode"]) == (0, 0)
+
+
+def test_a_key_that_d5b45fc_marked_as_needed_stays(emulator):
+    app = App.deployed(emulator)
+    stack = seed.StackBuilder(emulator, "Keys")
+    needed, _ = seed.key(stack, "Needed"), seed.key(stack, "Other")
+    stack.write()
+    ((key, body),) = load("d5b45fc", "text-objects.json").items()
+    app.put(UNIQUE.sub(stack.physical(needed), key), body.encode())
+    assert app.tear_down("Keys")["status"] == "SUCCEEDED"
+    assert stack.survivors() == [needed]
+
+
+def test_a_missing_field_or_another_value_is_a_difference():
+    then = {"exitClass": 2, "todo": "mend", "counts": {"left": 1}}
+    assert list(differences(then, then | {"todo": "fix", "exitCode": 2})) == []
+    assert list(differences(then, {"todo": "", "counts": {"left": 2}})) == [
+        ".exitClass is missing", ".todo is '', not 'mend'", ".counts.left is 2, not 1"]
