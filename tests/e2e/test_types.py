@@ -1,5 +1,6 @@
 """Every type that the emulator supports. Each test creates a resource with its service, records it as cdkd does, deletes it with the
-worker, checks with the service that it does not exist, and calls the worker once more. The worker only has its role's permissions."""
+worker, checks with the service that it does not exist, and calls the worker once more. The worker only has its role's permissions.
+Each type is recorded in both ways: as created with its service, and as created through Cloud Control."""
 
 from __future__ import annotations
 
@@ -14,6 +15,7 @@ from emulator import Emulator, seed
 
 from app import ACCOUNT, REGION, STATE_BUCKET, App
 from type_cases import CASES, Case
+from type_cases.identifier import created_by_cloud_control
 
 MOST_CALLS = 30  # more than any type needs if deletes take no time
 
@@ -67,9 +69,19 @@ def app() -> Iterator[App]:
 
 @pytest.mark.parametrize("case", CASES.values(), ids=lambda case: case.type)
 def test_delete(app: App, name: Callable[[str], str], case: Case) -> None:
+    _delete(app, name, case, lambda row: row | {"provisionedBy": "sdk"})
+
+
+@pytest.mark.parametrize("case", CASES.values(), ids=lambda case: case.type)
+def test_delete_what_cloud_control_created(app: App, name: Callable[[str], str], case: Case) -> None:
+    _delete(app, name, case, created_by_cloud_control)
+
+
+def _delete(app: App, name: Callable[[str], str], case: Case, recorded: Callable[[dict[str, Any]], dict[str, Any]]) -> None:
     stack = seed.StackBuilder(app.emulator, name("Type"))
     logical = case.make(stack)
     row = stack.rows[logical]
+    stack.rows[logical] = recorded(row)
     assert seed.exists(app.emulator, row), "the resource exists before the delete"
     worker = Worker(app, stack, case.options, case.minutes)
     mark = app.emulator.mark()

@@ -1,26 +1,14 @@
 //! Tells from the state whether AWS can take a final snapshot of a resource, so that Ebb can refuse before the first delete.
 
-use ebb_types::Snapshot;
 use serde_json::{Map, Value};
 
-use crate::{Fate, Node, ProvisionedBy, Resource};
+use crate::{Fate, Node, Resource};
 
 /// Why AWS cannot take the final snapshot that the resource's deletion policy asks for. A delete without the snapshot would
 /// lose the data, so cdkd refuses such a resource, too.
 pub fn unsupported(resource: &Resource) -> Option<String> {
-    if !resource.snapshot {
-        return None;
-    }
     let name = resource.resource_type.as_str();
-    let member = name == "AWS::RDS::DBInstance" && resource.is_cluster_member();
-    match ebb_types::find(name).snapshot {
-        None => Some(none_of(name)),
-        // Cloud Control's delete has no parameter for it.
-        Some(Snapshot::WithDelete) if resource.provisioned_by == ProvisionedBy::CloudControl && !member => {
-            Some(none_of(&format!("a {name} that was created through Cloud Control")))
-        }
-        Some(_) => None,
-    }
+    (resource.snapshot && ebb_types::find(name).snapshot.is_none()).then(|| none_of(name))
 }
 
 /// Whether AWS takes a final backup of the resource although its deletion policy does not ask for one.

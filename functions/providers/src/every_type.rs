@@ -1,10 +1,13 @@
-//! Runs the provider of every type in `ebb-types`: each error code has the effect that the entry says.
+//! Runs the provider of every type in `ebb-types`: each error code has the effect that the entry says, whoever
+//! created the resource.
 
-use ebb_core::{ErrorKind, Progress};
+mod created_by;
+
+use ebb_core::{ErrorKind, Progress, ProvisionedBy};
 use ebb_types::{Match, Method, Type};
 use serde_json::{Value, json};
 
-use crate::testing::{Bench, Script};
+use crate::testing::{Bench, Script, existing};
 
 const ARN: &str = "arn:aws:x:us-east-1:123456789012:";
 
@@ -22,6 +25,7 @@ fn physical_id(name: &str) -> String {
         "AWS::EC2::SecurityGroup" => "sg-1".into(),
         "AWS::EC2::SecurityGroupEgress" | "AWS::EC2::SecurityGroupIngress" => "sgr-1".into(),
         "AWS::EC2::VPCGatewayAttachment" => "igw-1|vpc-1".into(),
+        "AWS::ECS::Service" => arn("ecs", "service/shop/thing"),
         "AWS::ECS::TaskDefinition" => arn("ecs", "task-definition/web:3"),
         "AWS::EMR::Cluster" => "j-ABC1".into(),
         "AWS::ElasticLoadBalancingV2::Listener" => arn("elasticloadbalancing", "listener/app/thing/1/2"),
@@ -31,6 +35,7 @@ fn physical_id(name: &str) -> String {
         "AWS::Glue::Table" => "db|thing".into(),
         "AWS::IAM::AccessKey" => "AKIA1".into(),
         "AWS::IAM::ManagedPolicy" => "arn:aws:iam::123456789012:policy/thing".into(),
+        "AWS::IAM::Policy" => "p".into(),
         "AWS::Kinesis::StreamConsumer" => arn("kinesis", "stream/clicks/consumer/thing:1"),
         "AWS::Lambda::Alias" | "AWS::Lambda::Version" => arn("lambda", "function:orders:3"),
         "AWS::Lambda::EventInvokeConfig" | "AWS::Lambda::Permission" => "orders|thing".into(),
@@ -39,7 +44,7 @@ fn physical_id(name: &str) -> String {
         "AWS::Route53::RecordSet" => "Z1|api.example.com.|A".into(),
         "AWS::S3Express::DirectoryBucket" => "thing--use1-az4--x-s3".into(),
         "AWS::S3Tables::Namespace" => arn("s3tables", "bucket/lake|thing"),
-        "AWS::S3Tables::Table" => arn("s3tables", "bucket/lake|analytics|thing"),
+        "AWS::S3Tables::Table" => arn("s3tables", "bucket/lake/table/6a1f"),
         "AWS::S3Tables::TableBucket" => arn("s3tables", "bucket/lake"),
         "AWS::SNS::Subscription" => arn("sns", "orders:11111111-2222-3333-4444-555555555555"),
         "AWS::SNS::Topic" | "AWS::SNS::TopicPolicy" => arn("sns", "orders"),
@@ -60,15 +65,41 @@ fn properties() -> Value {
         "PolicyName": "p", "Queues": ["https://sqs.us-east-1.amazonaws.com/1/q"], "ResourceRecords": ["10.0.0.1"],
         "RestApiId": "api1", "Roles": ["app"], "Stat": "Sum", "SubnetId": "subnet-1", "TTL": "60", "ToPort": 443,
         "Topics": ["arn:aws:sns:us-east-1:123456789012:orders"], "Type": "A", "UserName": "ann", "Users": ["ann"], "VpcId": "vpc-1",
+        "Budget": { "BudgetName": "thing-1" }, "CatalogId": "210987654321", "InternetGatewayId": "igw-1", "NetworkAclId": "acl-1",
+        "RuleNumber": 100,
     })
 }
 
-fn bench(entry: &Type) -> Bench {
-    Bench::new(entry.name, &physical_id(entry.name), properties())
+/// A type, and who created the resource.
+#[derive(Clone, Copy, derive_more::Deref)]
+pub(crate) struct Sample {
+    #[deref]
+    entry: &'static Type,
+    by: ProvisionedBy,
 }
 
-fn providers() -> impl Iterator<Item = &'static Type> {
-    ebb_types::all().filter(|entry| entry.method == Method::Provider)
+impl Sample {
+    pub(crate) fn of(name: &str) -> Self {
+        Sample { entry: ebb_types::find(name), by: ProvisionedBy::Sdk }
+    }
+}
+
+pub(crate) fn bench(sample: Sample) -> Bench {
+    let id = match sample.by {
+        ProvisionedBy::Sdk => physical_id(sample.name),
+        ProvisionedBy::CloudControl => created_by::identifier(sample.name),
+    };
+    let mut bench = Bench::new(sample.name, &id, properties());
+    bench.resource.provisioned_by = sample.by;
+    if sample.name.starts_with("AWS::Glue::") {
+        bench.resource.properties.remove("Name");
+    }
+    bench
+}
+
+fn providers() -> impl Iterator<Item = Sample> {
+    let entries = ebb_types::all().filter(|entry| entry.method == Method::Provider);
+    entries.flat_map(|entry| [ProvisionedBy::Sdk, ProvisionedBy::CloudControl].map(|by| Sample { entry, by }))
 }
 
 /// An AWS that answers every call with the error that the rule names.
@@ -87,8 +118,8 @@ async fn a_closed_fence_stops_every_type() {
         if script.seen().is_empty() {
             wrong.push(format!("{}: no call: {answer:?}", entry.name));
         }
-        // An empty answer to its reads lets a provider go on to its changes.
-        for script in [Script::fails("AccessDenied", "no"), Script::answers_nothing()] {
+        // With answers to its reads, a provider goes on to its changes.
+        for script in [Script::fails("AccessDenied", "no"), existing()] {
             let mut bench = self::bench(entry);
             bench.fence(false);
             let answer = bench.delete(&script).await;
@@ -104,7 +135,7 @@ async fn a_closed_fence_stops_every_type() {
 #[tokio::test(start_paused = true)]
 async fn the_delete_of_a_listener_counts_as_a_change() {
     let script = Script::answers_nothing();
-    let answer = bench(ebb_types::find("AWS::ElasticLoadBalancingV2::Listener")).delete(&script).await;
+    let answer = bench(Sample::of("AWS::ElasticLoadBalancingV2::Listener")).delete(&script).await;
     assert_eq!((answer, script.changes().len()), (Ok(Progress::DELETED), 1));
 }
 

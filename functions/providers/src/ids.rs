@@ -1,7 +1,8 @@
 //! Reads recorded ids for AWS calls: refuses masked and empty ids, and splits composite ids at their `|`.
 
 use ebb_core::ports::provider::Masked;
-use ebb_core::{Resource, is_masked};
+use ebb_core::{ProvisionedBy, Resource, is_masked};
+use ebb_types::registry;
 
 use crate::call::{ProviderError, Result};
 
@@ -38,6 +39,26 @@ pub(crate) fn parts<const N: usize>(id: &str) -> Option<[&str; N]> {
     let parts: Vec<&str> = id.split('|').collect();
     let parts: [&str; N] = parts.try_into().ok()?;
     parts.iter().all(|part| fits_path(part)).then_some(parts)
+}
+
+/// These `fields` of the id of a resource that Cloud Control created; `None` for other resources. Its id has the fields in the
+/// registry's order, which can differ from cdkd's own. A field that contradicts a recorded property makes the id malformed.
+pub(crate) fn registry_fields<'r, const N: usize>(r: &'r Resource, fields: [&str; N]) -> Result<Option<[&'r str; N]>> {
+    if r.provisioned_by != ProvisionedBy::CloudControl {
+        return Ok(None);
+    }
+    let names = registry::find(&r.resource_type).unwrap_or_default().identifier;
+    let malformed = || ProviderError::malformed_id(&names.join("|"));
+    let values: Vec<&str> = unmasked_id(r)?.split('|').collect();
+    let fits = |(name, value): (&&str, &&str)| fits_path(value) && r.address(name).ok().flatten().is_none_or(|v| v == *value);
+    if values.len() != names.len() || !names.iter().zip(&values).all(fits) {
+        return Err(malformed());
+    }
+    let mut found = [""; N];
+    for (value, field) in found.iter_mut().zip(fields) {
+        *value = values[names.iter().position(|name| *name == field).ok_or_else(malformed)?];
+    }
+    Ok(Some(found))
 }
 
 /// Which part of `a|b` is the parent if no recorded property tells.

@@ -4,6 +4,8 @@
 #![cfg_attr(not(feature = "all-services"), allow(dead_code))]
 
 mod arn;
+#[cfg(test)]
+mod aws_errors;
 mod call;
 mod call_result;
 mod callback_context;
@@ -13,6 +15,7 @@ mod classify;
 mod clients;
 mod contents;
 mod delete_method;
+mod delete_role;
 #[cfg(test)]
 mod every_type;
 mod fence_guard;
@@ -33,10 +36,10 @@ use classify::classify;
 pub use clients::Clients;
 pub use delete_method::delete_method;
 use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress, Provider, Resource};
-use ebb_types::rights::delete_role;
 use ebb_types::{Method, Type};
 pub use fence_guard::with_fence;
 
+use crate::delete_method::{can_fall_back, is_unaddressed};
 use crate::services::cloud_control;
 
 /// What a delete function gets: the run's context, the clients of the resource's region and the state bucket.
@@ -51,14 +54,6 @@ pub struct Cx<'a> {
     pub known: &'static Type,
     /// The beginning of the ARNs of the delete roles.
     pub delete_roles: Option<&'a str>,
-}
-
-impl Cx<'_> {
-    /// The role that Cloud Control assumes to delete a resource of the type. Without a role it uses the worker's own permissions.
-    fn delete_role(&self, resource_type: &str) -> Option<String> {
-        let number = delete_role(resource_type)?;
-        self.delete_roles.map(|roles| format!("{roles}{number}"))
-    }
 }
 
 pub struct Providers {
@@ -76,20 +71,12 @@ impl Provider for Providers {
     async fn delete(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Progress, DeleteError> {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);
-        let method = self.method(resource, &cx)?;
-        let answer = match method {
-            Method::Provider => match services::delete(resource, &cx) {
-                Some(delete) => delete.await,
-                None => return Err(DeleteError::fatal(Code::NoProvider, "Ebb has no delete function for this type")),
-            },
-            Method::CloudControl => cloud_control::delete(resource, &cx).await,
-            Method::CustomResource => services::custom_resource::delete(resource, &cx).await,
-            Method::RecordOnly | Method::NestedStack => return Ok(Progress::DELETED),
-        };
-        answer.or_else(|error| match error {
-            ProviderError::Skip { reason, message } => Ok(Progress::skipped(reason, message)),
-            error => Err(classified(error, if method == Method::CloudControl { &cloud_control::ERRORS } else { cx.known })),
-        })
+        match self.method(resource, &cx)? {
+            Method::Provider => by_provider(resource, &cx).await,
+            Method::CloudControl => concluded(cloud_control::delete(resource, &cx).await, &cloud_control::ERRORS),
+            Method::CustomResource => concluded(services::custom_resource::delete(resource, &cx).await, cx.known),
+            Method::RecordOnly | Method::NestedStack => Ok(Progress::DELETED),
+        }
     }
 
     async fn current(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Current, DeleteError> {
@@ -160,6 +147,33 @@ impl Providers {
         is_in_this_build(resource, cx)?;
         delete_method(resource, &cx.run.options, self.extra_delete_policy)
     }
+}
+
+/// Deletes with the type's own function. Cloud Control takes over if that cannot read the record, and finishes what it has begun.
+async fn by_provider(resource: &Resource, cx: &Cx<'_>) -> Result<Progress, DeleteError> {
+    let Some(delete) = services::delete(resource, cx) else {
+        return Err(DeleteError::fatal(Code::NoProvider, "Ebb has no delete function for this type"));
+    };
+    if !can_fall_back(resource) {
+        return concluded(delete.await, cx.known);
+    }
+    let answer = if cloud_control::has_begun(cx) {
+        cloud_control::delete(resource, cx).await
+    } else {
+        match delete.await {
+            Err(error) if is_unaddressed(&error) => cloud_control::take_over(resource, cx).await,
+            answer => return concluded(answer, cx.known),
+        }
+    };
+    concluded(answer, &cloud_control::ERRORS)
+}
+
+/// The result of a delete, with an error of AWS classified by the rules of `known`.
+fn concluded(answer: DeleteResult, known: &Type) -> Result<Progress, DeleteError> {
+    answer.or_else(|error| match error {
+        ProviderError::Skip { reason, message } => Ok(Progress::skipped(reason, message)),
+        error => Err(classified(error, known)),
+    })
 }
 
 /// The demo's worker has only some providers. Cloud Control does not replace the others, because it does not check what they check.

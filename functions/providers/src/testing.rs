@@ -1,5 +1,6 @@
 //! Tests of delete functions: a resource with its run, clock and fence, and a scripted AWS.
 
+mod existing;
 mod operation;
 mod script;
 
@@ -16,6 +17,7 @@ use ebb_core::{
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
 use serde_json::Value;
 
+pub(crate) use self::existing::existing;
 pub(crate) use self::operation::NameOperation;
 pub(crate) use self::script::Script;
 use crate::{Cx, Providers, with_fence};

@@ -171,8 +171,8 @@ macro_rules! fields {
 fields! {
     /// Who deletes it.
     method: Method = Method::CloudControl;
-    /// Whether the provider also deletes resources that were created through Cloud Control, which cannot delete them or
-    /// deletes something else.
+    /// Cloud Control never stands in for the provider, because it cannot delete the type or deletes something else. For other
+    /// types it deletes a resource that it created, if the provider cannot read the record.
     always_by_provider: bool = false, always() => true;
     /// IAM actions that the provider calls.
     actions: &'static [&'static str] = &[];

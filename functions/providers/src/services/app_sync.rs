@@ -18,7 +18,9 @@ fn parts<'r, const N: usize>(
         None if id.contains('|') => id.split('|').collect(),
         None => Vec::new(),
     };
-    if let Some(parts) = found.first_chunk::<N>().filter(|parts| parts.iter().all(|part| fits_path(part))) {
+    if let Some(parts) =
+        found.first_chunk::<N>().filter(|parts| parts.iter().all(|part| fits_path(part) && !part.starts_with("arn:")))
+    {
         return Ok(*parts);
     }
     let mut recorded = [""; N];

@@ -1,5 +1,4 @@
-//! Auto Scaling groups. Cloud Control can neither remove the protection of a group nor force its delete, so with
-//! `removeProtection` this provider also deletes the groups that Cloud Control created.
+//! Auto Scaling groups. AWS terminates the instances of a group with it.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 

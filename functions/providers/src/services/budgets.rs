@@ -1,9 +1,14 @@
 //! Budgets. AWS deletes the notifications and subscribers of a budget with it.
 
+use ebb_core::ProvisionedBy;
+
 use crate::prelude::*;
 
 /// The call needs the account id: it is the account of the run.
 pub(crate) async fn budget(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    // The registry does not say that its `Id` is the name.
+    let name = r.properties.get("Budget").and_then(|budget| budget["BudgetName"].as_str());
+    check_id(r.provisioned_by == ProvisionedBy::Sdk || name == Some(r.physical_id.as_str()), "the budget's name")?;
     cx.aws.budgets().delete_budget().account_id(&cx.run.account).budget_name(&r.physical_id).send().await.deleted()
 }
 

@@ -60,7 +60,8 @@ fn shrinkable<'r>(r: &'r Resource, role: &str, cluster: &str) -> Option<&'r str>
 
 pub(crate) async fn instance_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if let Some(cluster) = shrinkable(r, "InstanceRole", "JobFlowId") {
-        let none = InstanceGroupModifyConfig::builder().instance_group_id(&r.physical_id).instance_count(0).build();
+        let [group] = registry_fields(r, ["InstanceGroupId"])?.unwrap_or([r.physical_id.as_str()]);
+        let none = InstanceGroupModifyConfig::builder().instance_group_id(group).instance_count(0).build();
         cx.aws.emr().modify_instance_groups().cluster_id(cluster).instance_groups(none).send().await.best_effort("shrink")?;
     }
     Ok(Progress::DELETED)
@@ -68,8 +69,9 @@ pub(crate) async fn instance_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 pub(crate) async fn instance_fleet(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if let Some(cluster) = shrinkable(r, "InstanceFleetType", "ClusterId") {
+        let [fleet] = registry_fields(r, ["InstanceFleetId"])?.unwrap_or([r.physical_id.as_str()]);
         let none = InstanceFleetModifyConfig::builder()
-            .instance_fleet_id(&r.physical_id)
+            .instance_fleet_id(fleet)
             .target_on_demand_capacity(0)
             .target_spot_capacity(0)
             .build();

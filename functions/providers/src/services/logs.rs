@@ -44,8 +44,11 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     Ok(())
 }
 
-/// The group and the filter, from an id `group|filter`, or from a filter name and the recorded group.
+/// The group and the filter, from Cloud Control's id, from an id `group|filter`, or from a filter name and the recorded group.
 fn filter(r: &Resource) -> Result<(&str, &str)> {
+    if let Some([group, filter]) = registry_fields(r, ["LogGroupName", "FilterName"])? {
+        return Ok((group, filter));
+    }
     match r.physical_id.split_once('|') {
         Some((group, filter)) if !group.is_empty() && !filter.is_empty() => Ok((group, filter)),
         None if !r.physical_id.is_empty() => Ok((required(r, "LogGroupName")?, &r.physical_id)),

@@ -1,6 +1,7 @@
 //! SQS: queues and queue policies.
 
 use aws_sdk_sqs::types::QueueAttributeName;
+use ebb_core::ProvisionedBy;
 
 use crate::prelude::*;
 
@@ -19,13 +20,14 @@ async fn attribute(url: &str, name: QueueAttributeName, cx: &Cx<'_>) -> Result<O
     Ok(found.attributes.and_then(|mut attributes| attributes.remove(&name)))
 }
 
+/// The queues of a policy. cdkd's own id is the URL of one of them; Cloud Control makes up an id.
 fn queues(r: &Resource) -> Result<Vec<&str>> {
-    match r.properties.get("Queues") {
-        Some(Value::Array(urls)) => {
-            urls.iter().map(Value::as_str).collect::<Option<_>>().ok_or_else(|| ProviderError::missing("usable Queues"))
-        }
-        _ => Ok(vec![r.physical_id.as_str()]),
-    }
+    let urls = match r.properties.get("Queues") {
+        Some(Value::Array(urls)) => urls.iter().map(Value::as_str).collect(),
+        _ => (r.provisioned_by == ProvisionedBy::Sdk).then(|| vec![r.physical_id.as_str()]),
+    };
+    let urls: Vec<&str> = urls.ok_or_else(|| ProviderError::missing("usable Queues"))?;
+    if urls.iter().any(|url| is_masked(url)) { Err(Masked { property: "Queues".into() }.into()) } else { Ok(urls) }
 }
 
 pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

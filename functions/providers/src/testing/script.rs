@@ -30,11 +30,18 @@ struct Call {
     lost: bool,
 }
 
+#[derive(Clone, Debug)]
+enum Answer {
+    Body(String),
+    Error { status: u16, code: String, message: String },
+}
+
 /// What all handles of a script share.
 #[derive(Debug, Default)]
 struct Shared {
     calls: VecDeque<Call>,
     seen: Vec<String>,
+    operations: Vec<String>,
     /// The requests of `seen` that change something.
     changes: Vec<String>,
     if_matches: Vec<String>,
@@ -67,6 +74,8 @@ pub(crate) struct Script {
     fails: Option<(String, String)>,
     /// Every call succeeds with an empty answer, in the protocol of its service.
     answers_nothing: bool,
+    /// Answers for operations, in any order and number. The last one for an operation counts.
+    by_operation: Vec<(String, Answer)>,
 }
 
 impl Script {
@@ -82,6 +91,18 @@ impl Script {
     /// Answers every call with an empty success, whatever the service's protocol.
     pub(crate) fn answers_nothing() -> Self {
         Script { answers_nothing: true, ..Script::default() }
+    }
+
+    /// Answers every unexpected call of `operation` with `body`.
+    pub(crate) fn answering(mut self, operation: &str, body: impl ToString) -> Self {
+        self.by_operation.push((operation.to_owned(), Answer::Body(body.to_string())));
+        self
+    }
+
+    /// Answers every unexpected call of `operation` with an error, whatever the service's protocol.
+    pub(crate) fn refusing(mut self, operation: &str, status: u16, code: &str, message: &str) -> Self {
+        self.by_operation.push((operation.to_owned(), Answer::Error { status, code: code.into(), message: message.into() }));
+        self
     }
 
     /// Expects a call whose request contains all `wants`, and answers it.
@@ -173,6 +194,11 @@ impl Script {
         self.shared().seen.clone()
     }
 
+    /// The operation of every request so far.
+    pub(crate) fn operations(&self) -> Vec<String> {
+        self.shared().operations.clone()
+    }
+
     /// The requests so far that change something.
     pub(crate) fn changes(&self) -> Vec<String> {
         self.shared().changes.clone()
@@ -194,6 +220,13 @@ impl Script {
     pub(crate) fn assert_done(&self) {
         let missing = self.shared().missing();
         assert!(missing.is_none(), "{}", missing.unwrap_or_default());
+    }
+
+    fn for_operation(&self, request: &HttpRequest, body: &str) -> Option<Call> {
+        match &self.by_operation.iter().rfind(|(name, _)| name == operation::of(request))?.1 {
+            Answer::Body(answer) => success(request, body, answer),
+            Answer::Error { status, code, message } => Some(Call { status: *status, ..failure(request, code, message)? }),
+        }
     }
 
     fn shared(&self) -> MutexGuard<'_, Shared> {
@@ -232,12 +265,14 @@ impl HttpConnector for Script {
         let expected = {
             let mut shared = self.shared();
             shared.seen.push(text.clone());
+            shared.operations.push(operation::of(&request).to_owned());
             shared.changes.extend((!operation::reads(&request)).then(|| text.clone()));
             shared.if_matches.extend(request.headers().get("if-match").map(str::to_owned));
             shared.calls.pop_front()
         };
+        let expected = expected.or_else(|| self.for_operation(&request, &body));
         let failure = || self.fails.as_ref().and_then(|(code, message)| failure(&request, code, message));
-        let nothing = || self.answers_nothing.then(|| nothing(&request, &body)).flatten();
+        let nothing = || self.answers_nothing.then(|| success(&request, &body, "")).flatten();
         let call = expected.or_else(|| self.otherwise.clone()).or_else(failure).or_else(nothing);
         let answer = match call {
             Some(call) if call.wants.iter().all(|want| text.contains(want.as_str())) => call,
@@ -256,13 +291,17 @@ impl HttpConnector for Script {
     }
 }
 
-/// An empty success in the protocol of the service that `request` calls.
-fn nothing(request: &HttpRequest, body: &str) -> Option<Call> {
-    let script = Script::new();
-    let script = match body.strip_prefix("Action=").and_then(|rest| rest.split('&').next()) {
-        Some(action) => script.query(&[], action, ""),
-        None if request.headers().contains_key("smithy-protocol") => script.cbor(&[]),
-        None => script.on(&[], 200, ""),
+/// A success with `answer` in the protocol of the service that `request` calls.
+fn success(request: &HttpRequest, body: &str, answer: &str) -> Option<Call> {
+    let (script, action) = (Script::new(), operation::of(request));
+    let script = if request.uri().starts_with("https://ec2.") {
+        script.on(&[], 200, format!("<{action}Response>{answer}</{action}Response>"))
+    } else if body.starts_with("Action=") {
+        script.query(&[], action, answer)
+    } else if request.headers().contains_key("smithy-protocol") {
+        script.cbor(&[])
+    } else {
+        script.with_headers(&[], 200, answer, &[("etag", "E1")])
     };
     script.shared().calls.pop_front()
 }

@@ -8,6 +8,7 @@ pub(super) const TYPES: &[Type] = &[
         .physical_id(PhysicalId::UniqueWith(&["CloudWatchRoleArn"]))
         .provider(&["apigateway:GET", "apigateway:PATCH"])
         .duration(1, 20)
+        .gone(GONE)
         .retry(&[("TooManyRequestsException", 20, 5 * MINUTE), ("BadRequestException", 5, MINUTE)])
         .rate_limit("UpdateAccount", 1, 20)
         .note("the account's log role is removed only if it is still the recorded one"),

@@ -11,6 +11,8 @@ pub(super) const TYPES: &[Type] = &[
         .provider(&["ec2:DescribeAddresses", "ec2:DisassociateAddress", "ec2:ReleaseAddress"])
         .duration(2, 20)
         .gone(&["InvalidAllocationID.NotFound", "InvalidAddressID.NotFound", "InvalidAddress.NotFound"])
+        // For a moment, the address still names the interface of a NAT gateway that is deleted.
+        .retry(&[("InvalidNetworkInterfaceID.NotFound", 5, 5 * MINUTE)])
         .in_use(&[
             ("DependencyViolation", 10, 10 * MINUTE),
             ("InvalidIPAddress.InUse", 10, 10 * MINUTE),
@@ -18,7 +20,10 @@ pub(super) const TYPES: &[Type] = &[
         ])
         .note("disassociated first"),
     Type::new("AWS::EC2::EgressOnlyInternetGateway").before(&[("AWS::EC2::VPC", &[By::Property("VpcId")])]),
-    Type::new("AWS::EC2::FlowLog").provider(&["ec2:DeleteFlowLogs"]).duration(3, 8).gone(&["InvalidFlowLogId.NotFound"]),
+    Type::new("AWS::EC2::FlowLog")
+        .provider(&["ec2:DeleteFlowLogs", "logs:DeleteLogDelivery"])
+        .duration(3, 8)
+        .gone(&["InvalidFlowLogId.NotFound"]),
     Type::new("AWS::EC2::Instance")
         .provider(&[
             "ec2:DescribeInstanceAttribute",

@@ -1,5 +1,11 @@
 pub(super) const TYPES: &[Type] = &[Type::new("AWS::ECR::Repository")
-    .provider(&["ecr:DeleteRepository", "ecr:DescribeRepositories", "ecr:ListImages", "ecr:ListTagsForResource"])
+    .provider(&[
+        "ecr:DeleteRepository",
+        "ecr:DescribeRepositories",
+        "ecr:ListImages",
+        "ecr:ListTagsForResource",
+        "kms:RetireGrant",
+    ])
     .compared()
     .duration(1, 8)
     .guard(Guard::Data)

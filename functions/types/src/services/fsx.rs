@@ -5,6 +5,11 @@ pub(super) const TYPES: &[Type] = &[Type::new("AWS::FSx::FileSystem")
     .timeout(HOUR)
     .holds_data()
     .gone(&["FileSystemNotFound"])
-    .retry(&[("BadRequest~storage virtual machine", 30, 30 * MINUTE), ("BadRequest~volume", 30, 30 * MINUTE)])
+    .retry(&[
+        ("BadRequest~backup while", 30, 30 * MINUTE),
+        ("BadRequest~backup in progress", 30, 30 * MINUTE),
+        ("BadRequest~storage virtual machine", 30, 30 * MINUTE),
+        ("BadRequest~volume", 30, 30 * MINUTE),
+    ])
     .fatal(&["ServiceLimitExceeded", "IncompatibleParameterError"])
     .note("AWS takes a final backup of Windows and OpenZFS file systems, unless the request has `skipFinalSnapshot`")];

@@ -8,7 +8,9 @@ pub(super) const fn cluster(name: &'static str) -> Type {
             "rds:CreateDBClusterSnapshot",
             "rds:DeleteDBCluster",
             "rds:DescribeDBClusters",
+            "rds:DescribeGlobalClusters",
             "rds:ModifyDBCluster",
+            "rds:RemoveFromGlobalCluster",
         ])
         .compared()
         .duration(3 * MINUTE, 10 * MINUTE)
@@ -50,19 +52,7 @@ pub(super) const fn subnet_group(name: &'static str) -> Type {
 }
 
 pub(super) const TYPES: &[Type] = &[
-    cluster("AWS::RDS::DBCluster")
-        .provider(&[
-            "rds:AddTagsToResource",
-            "rds:CreateDBClusterSnapshot",
-            "rds:DeleteDBCluster",
-            "rds:DescribeDBClusters",
-            "rds:DescribeGlobalClusters",
-            "rds:ModifyDBCluster",
-            "rds:RemoveFromGlobalCluster",
-        ])
-        .duration(4 * MINUTE, 10 * MINUTE)
-        .snapshot_by_default()
-        .members(&["AWS::RDS::DBInstance"]),
+    cluster("AWS::RDS::DBCluster").duration(4 * MINUTE, 10 * MINUTE).snapshot_by_default().members(&["AWS::RDS::DBInstance"]),
     instance(
         "AWS::RDS::DBInstance",
         &[

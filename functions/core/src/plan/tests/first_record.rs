@@ -60,7 +60,7 @@ fn the_first_record_has_the_problems_that_the_state_shows() {
     };
     for (fields, code) in [
         (json!({"deletionPolicy": "Snapshot"}), Some("FinalSnapshotUnsupported")),
-        (cluster(json!({"provisionedBy": "cc-api"})), Some("FinalSnapshotUnsupported")),
+        (cluster(json!({"provisionedBy": "cc-api"})), None),
         (cluster(json!({})), None),
         (cluster(json!({"provisionedBy": "cc-api", "deletionPolicy": "Delete"})), None),
         (seed(json!({})), Some("NoProperties")),

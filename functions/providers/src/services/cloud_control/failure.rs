@@ -1,7 +1,7 @@
 //! What a failed request means: first by its error code, then by its message. Ebb retries a passing failure with a new client
-//! token, up to the limit of its code.
+//! token, up to the limit of the type's own rule or of the code.
 
-use ebb_types::{MINUTE, Type};
+use ebb_types::{MINUTE, Match, Type};
 
 use super::identifier::Identifier;
 use super::request_state::{Failing, RequestState};
@@ -27,23 +27,25 @@ const PASSING: &[Passing] = &[
     ("NetworkFailure", 5, 5, Until::Times(5)),
     ("NotStabilized", 15, 15, Until::Deadline),
     ("NotStabilizedException", 10, 10, Until::Times(3)),
-    ("ResourceConflict", 5, 10, Until::Seconds(600)),
     ("ServiceInternalError", 5, 5, Until::Times(5)),
     ("ServiceTimeout", 10, 10, Until::Times(3)),
     ("Throttling", 4, 16, Until::Deadline),
 ];
 
-/// A general failure whose message says that the resource is in use.
-const IN_USE: Passing = ("", 10, 10, Until::Seconds(600));
+/// How long Ebb retries a resource that is in use, unless its type has a longer limit.
+const IN_USE: u32 = 10 * MINUTE;
+
+/// Codes under which a handler passes on the error of its service.
+const OF_THE_SERVICE: &[&str] = &["GeneralServiceException", "InvalidRequest", "InvalidRequestException", "ResourceConflict"];
 
 /// The messages of general failures: the codes `InvalidRequest` and `GeneralServiceException` alone say nothing.
 const TEXTS: Type = Type::new("")
-    .retry(&[
-        ("~dependencyviolation", 10, 10 * MINUTE),
-        ("~has dependencies", 10, 10 * MINUTE),
-        ("~has a dependent object", 10, 10 * MINUTE),
-        ("~cannot be deleted while", 10, 10 * MINUTE),
-        ("~in use", 10, 10 * MINUTE),
+    .in_use(&[
+        ("~dependencyviolation", 10, IN_USE),
+        ("~has dependencies", 10, IN_USE),
+        ("~has a dependent object", 10, IN_USE),
+        ("~cannot be deleted while", 10, IN_USE),
+        ("~in use", 10, IN_USE),
     ])
     .protected(&["~deletion protection", "~deletionprotection", "~termination protection", "~may not be terminated"]);
 
@@ -51,24 +53,51 @@ pub(super) fn decide(code: &str, message: &str, id: &Identifier, state: RequestS
     if code == "NotFound" {
         return Ok(Progress::AlreadyGone);
     }
+    let call = CallError::inside(code, id.without_names(message));
+    let denied_by = refused_by(message);
+    let is_of_type = |rule: Match| denied_by.is_none() && is_passed_on(&call, rule);
+    if let Some(((_, wait, budget), _)) = cx.known.retries().find(|((rule, ..), _)| is_of_type(rule)) {
+        return retry_or_fail(code, message, &for_seconds(wait.into(), budget.into()), state, cx);
+    }
+    // A message without the service's code does not tell which of the type's rules it is.
+    let in_use = cx.known.in_use.iter().filter(|(rule, ..)| !rule.contains('~')).map(|&(.., budget)| budget);
+    let in_use = u64::from(in_use.fold(IN_USE, u32::max));
+    if code == "ResourceConflict" {
+        return retry_or_fail(code, message, &("", 5, 10, Until::Seconds(in_use)), state, cx);
+    }
     if let Some(passing) = PASSING.iter().find(|(name, ..)| *name == code) {
         return retry_or_fail(code, message, passing, state, cx);
     }
-    let call = CallError::inside(code, id.without_names(message));
-    if let Some(((error, wait, budget), _)) = cx.known.retries().find(|((error, ..), _)| matches(&call, error)) {
-        return retry_or_fail(code, message, &(error, wait.into(), wait.into(), Until::Seconds(budget.into())), state, cx);
-    }
-    let mut error = classify(&call, &TEXTS);
-    error.message = message.to_owned();
-    if let Some(service) = refused_by(message) {
+    let mut error = DeleteError { message: message.to_owned(), ..classify(&call, &TEXTS) };
+    if let Some(service) = denied_by {
         error.kind = ErrorKind::Denied;
         error.message =
             format!("{service} refused the call of Cloud Control's handler: the delete role lacks this permission ({message})");
+    } else if cx.known.protected.iter().copied().any(is_of_type) {
+        error.kind = ErrorKind::Protected;
     }
     match error.kind {
-        ErrorKind::Retry { .. } | ErrorKind::InUse { .. } => retry_or_fail(code, message, &IN_USE, state, cx),
+        ErrorKind::InUse { .. } => retry_or_fail(code, message, &for_seconds(10, in_use), state, cx),
+        ErrorKind::Retry { after, give_up } => {
+            let budget = give_up.unwrap_or_default().as_secs().max(IN_USE.into());
+            retry_or_fail(code, message, &for_seconds(after.as_secs().max(10), budget), state, cx)
+        }
         _ => Err(error.into()),
     }
+}
+
+/// Whether a failure is the error that a type's rule names. The handler replaces the service's code by one of its own, so the
+/// rule's text decides. A rule without a text needs its code in the message.
+fn is_passed_on(call: &CallError, rule: Match) -> bool {
+    let in_message = || match rule.split_once('~') {
+        Some((_, text)) => call.message.to_lowercase().contains(&text.to_lowercase()),
+        None => call.message.split(|c: char| !c.is_alphanumeric() && c != '.').any(|word| word.trim_end_matches('.') == rule),
+    };
+    matches(call, rule) || call.is(OF_THE_SERVICE) && in_message()
+}
+
+fn for_seconds(wait: u64, budget: u64) -> Passing {
+    ("", wait, wait, Until::Seconds(budget))
 }
 
 fn retry_or_fail(code: &str, message: &str, passing: &Passing, state: RequestState, cx: &Cx<'_>) -> DeleteResult {

@@ -31,10 +31,29 @@ impl Identifier {
     /// The message without names that people chose: they may contain any word of a text rule.
     pub(crate) fn without_names(&self, message: &str) -> String {
         let joined = self.joined();
-        let names = joined.split(['|', '/', ':']).filter(|name| name.len() > 2);
+        let names = joined.split('|').flat_map(chosen_names).filter(|name| name.len() > 2);
         let whole = std::iter::once(joined.as_str()).filter(|whole| !whole.is_empty());
-        whole.chain(names).fold(message.to_owned(), |message, name| message.replace(name, ""))
+        whole.chain(names).fold(message.to_owned(), |message, name| without_word(&message, name))
     }
+}
+
+/// The names in a field of an identifier. In an ARN, AWS chose everything up to the kind of resource, such as `function`.
+fn chosen_names(field: &str) -> impl Iterator<Item = &str> {
+    let names = Arn::parse(field).map(|arn| arn.resource.split_once(['/', ':']).map_or(arn.resource, |(_, names)| names));
+    names.unwrap_or(field).split(['/', ':'])
+}
+
+/// The message without `word`, where that is not part of a longer word.
+fn without_word(message: &str, word: &str) -> String {
+    let (mut kept, mut from) = (String::new(), 0);
+    for (at, _) in message.match_indices(word) {
+        let end = at + word.len();
+        if !message[..at].ends_with(char::is_alphanumeric) && !message[end..].starts_with(char::is_alphanumeric) {
+            kept.push_str(&message[from..at]);
+            from = end;
+        }
+    }
+    kept + &message[from..]
 }
 
 pub(super) fn of(r: &Resource) -> Result<Identifier> {

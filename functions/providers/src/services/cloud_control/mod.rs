@@ -1,5 +1,5 @@
-//! Cloud Control deletes every resource that it created, and every type without a provider. DeleteResource returns a request
-//! token; later calls poll the status of that request.
+//! Cloud Control deletes every type without a provider, and a resource that it created if the provider cannot read its record.
+//! DeleteResource returns a request token; later calls poll the status of that request.
 
 pub(crate) mod current;
 mod failure;
@@ -47,13 +47,13 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if let Some(token) = state.token.clone() {
         return poll(id, &token, state, cx).await;
     }
-    guard::region(r, &id.joined(), cx).await?;
+    guard::region(r, &id.joined(), cx)?;
     guard::data(r, cx).await?;
     cx.fence.check().await?;
     let client_token = cx.ctx.token(r, &format!("delete {}", state.generation));
     let delete = cx.aws.cloudcontrol().delete_resource().type_name(&r.resource_type).identifier(id.sent());
-    let delete = delete.set_role_arn(cx.delete_role(&r.resource_type));
-    match delete.client_token(client_token).send().await.map_err(CallError::from) {
+    let delete = delete.client_token(client_token);
+    match cx.with_delete_role(&r.resource_type, |role| delete.clone().set_role_arn(role).send()).await.map_err(CallError::from) {
         Ok(answer) => {
             let event = answered(answer.progress_event, "a progress event")?;
             read(id, &event, state.running(answered(event.request_token(), "a request token")?, cx), cx)
@@ -67,6 +67,21 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         Err(call) if call.is(TREATED_AS_FAILURES) => decide(&call.code, &call.message, id, state, cx),
         Err(call) => Err(call.into()),
     }
+}
+
+/// Whether an earlier call has sent a request for this resource.
+pub(crate) fn has_begun(cx: &Cx<'_>) -> bool {
+    let state = RequestState::of(cx);
+    state.token.is_some() || state.generation > 0
+}
+
+/// The first call for a resource whose provider cannot read its record. A provider without a `current` function compares a
+/// setting in its delete, so that comparison is still to do.
+pub(crate) async fn take_over(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    if cx.parent_stays && crate::services::current(r, cx).is_none() {
+        current::current(r, cx).await?.check(r, cx.ctx)?;
+    }
+    delete(r, cx).await
 }
 
 /// The token of a running delete request for this resource that Ebb did not send.

@@ -33,11 +33,12 @@ pub(crate) async fn set(r: &Resource, cx: &Cx<'_>, to: bool) -> Result<Option<Pr
         }
         None => {
             let update = cx.aws.cloudcontrol().update_resource().type_name(&r.resource_type);
-            let update = update.identifier(identifier::of(r)?.sent()).set_role_arn(cx.delete_role(&r.resource_type));
+            let update = update.identifier(identifier::of(r)?.sent());
             let (path, value) = (format!("/{}", protection.property), if to { &protection.on } else { &protection.off });
             let update = update.patch_document(json!([{ "op": "add", "path": path, "value": value }]).to_string());
             let update = update.client_token(cx.token(r, &format!("protection {to} {}", state.generation)));
-            (update.send().await.of_another_resource()?.progress_event, 0)
+            let answer = cx.with_delete_role(&r.resource_type, |role| update.clone().set_role_arn(role).send()).await;
+            (answer.of_another_resource()?.progress_event, 0)
         }
     };
     let event = answered(event, "a progress event")?;

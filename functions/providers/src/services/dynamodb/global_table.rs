@@ -116,9 +116,11 @@ async fn delete_scaling_targets(r: &Resource, table: &str, found: &TableDescript
         let cloudcontrol = other_region.as_deref().unwrap_or(cx.aws).cloudcontrol();
         let delete =
             cloudcontrol.delete_resource().type_name("AWS::ApplicationAutoScaling::ScalableTarget").identifier(identifier);
-        let delete = delete.set_role_arn(cx.delete_role("AWS::ApplicationAutoScaling::ScalableTarget"));
         let delete = delete.client_token(cx.ctx.token(r, &format!("{region} {identifier}")));
-        delete.send().await.best_effort("delete a scaling target, if it exists")?;
+        let send = |role| delete.clone().set_role_arn(role).send();
+        cx.with_delete_role("AWS::ApplicationAutoScaling::ScalableTarget", send)
+            .await
+            .best_effort("delete a scaling target, if it exists")?;
         if !cx.has_time() {
             let callback_context = callback_context::with(cx, [(SCALING, json!(n + 1))]);
             return Ok(Some(Progress::in_progress_with(Duration::ZERO, "scaling targets are being removed", callback_context)));

@@ -65,8 +65,11 @@ pub(crate) async fn registry_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Pref
     Ok(contents::preflight(contents::count(schemas, limit).await?, limit, "schemas"))
 }
 
-/// The id is `database|table`. A table's name may contain `|`.
+/// cdkd's own id is `database|table`. A table's name may contain `|`.
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    if let Some([catalog, database, table]) = registry_fields(r, ["CatalogId", "DatabaseName", "Name"])? {
+        return cx.aws.glue().delete_table().catalog_id(catalog).database_name(database).name(table).send().await.deleted();
+    }
     let recorded = r.address("DatabaseName")?;
     let prefixed = recorded.and_then(|db| Some((db, r.physical_id.strip_prefix(db)?.strip_prefix('|')?)));
     let input = r.properties.get("TableInput").and_then(|input| input.get("Name")).and_then(Value::as_str);
@@ -82,6 +85,9 @@ pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 pub(crate) async fn connection(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    if let Some([catalog, name]) = registry_fields(r, ["CatalogId", "Name"])? {
+        return cx.aws.glue().delete_connection().catalog_id(catalog).connection_name(name).send().await.deleted();
+    }
     let delete = cx.aws.glue().delete_connection().connection_name(&r.physical_id);
     delete.set_catalog_id(catalog(r, cx)?).send().await.deleted()
 }

@@ -1,5 +1,7 @@
 //! Inline and managed policies.
 
+use ebb_core::ProvisionedBy;
+
 use super::principals;
 use crate::prelude::*;
 
@@ -13,7 +15,11 @@ pub(super) struct Inline<'r> {
 impl<'r> Inline<'r> {
     /// If the state names none of them, Ebb cannot delete the policy, and must not report a success.
     pub(super) fn of(r: &'r Resource) -> Result<Self> {
-        let (recorded, legacy_role) = r.physical_id.split_once(':').unwrap_or((&r.physical_id, ""));
+        let (recorded, legacy_role) = match r.provisioned_by {
+            ProvisionedBy::Sdk => r.physical_id.split_once(':').unwrap_or((&r.physical_id, "")),
+            // Cloud Control makes up an id that is not the name.
+            ProvisionedBy::CloudControl => ("", ""),
+        };
         let name = match recorded {
             "" => r.address("PolicyName")?.ok_or_else(|| ProviderError::malformed_id("a policy name"))?,
             name => name,

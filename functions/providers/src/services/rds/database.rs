@@ -30,7 +30,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         let error = DeleteError::fatal(Code::Protected, "the database is protected");
         return Err(DeleteError { kind: ErrorKind::Protected, ..error }.into());
     }
-    if let Some(global) = if kind.global { global::recorded(&database, r)? } else { None } {
+    if let Some(global) = if kind.cluster { global::of(&database, r, id, cx).await? } else { None } {
         // AWS would also refuse the delete of a cluster that still has instances.
         if !database.dependents.is_empty() {
             let call = CallError::inside("InvalidDBClusterStateFault", "the cluster still contains DB instances");

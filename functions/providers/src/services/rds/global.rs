@@ -1,16 +1,27 @@
 //! Ebb removes a cluster from its global cluster first, because AWS refuses to delete a member.
 
+use aws_sdk_rds::types::GlobalCluster;
+
 use super::kind::Database;
 use crate::prelude::*;
 
 /// In a call about the global cluster, these errors do not mean that the cluster is deleted.
 const GONE: &[&str] = &["DBClusterNotFoundFault", "GlobalClusterNotFoundFault"];
 
-/// The cluster's global cluster, as AWS shows it or as the state records it.
-pub(super) fn recorded(database: &Database, r: &Resource) -> Result<Option<String>> {
-    match &database.global {
-        Some(global) => Ok(Some(global.clone())),
-        None => Ok(r.address("GlobalClusterIdentifier")?.map(str::to_owned)),
+/// The cluster's global cluster, as AWS shows it or as the state records it. If the recorded name is masked or no text, Ebb searches
+/// all global clusters for the member.
+pub(super) async fn of(database: &Database, r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
+    if database.global.is_some() {
+        return Ok(database.global.clone());
+    }
+    match r.properties.get("GlobalClusterIdentifier") {
+        None | Some(Value::Null) => Ok(None),
+        Some(Value::String(name)) if !is_masked(name) => Ok(Some(name.clone()).filter(|name| !name.is_empty())),
+        Some(_) => {
+            let all = cx.aws.rds().describe_global_clusters().into_paginator().items().send();
+            let all = all.try_collect().await.of_another_resource()?;
+            Ok(all.into_iter().find(|global| arn_in(global, id, cx).is_some()).and_then(|ours| ours.global_cluster_identifier))
+        }
     }
 }
 
@@ -27,9 +38,12 @@ async fn member(global: &str, id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
     let call = cx.aws.rds().describe_global_clusters().global_cluster_identifier(global);
     let found = call.send().await.ignore(GONE)?.and_then(|answer| answer.global_clusters).unwrap_or_default();
     let ours = found.iter().find(|g| is_same(g.global_cluster_identifier(), global));
-    let arns = ours.into_iter().flat_map(|g| g.global_cluster_members()).filter_map(|m| m.db_cluster_arn());
+    Ok(ours.and_then(|ours| arn_in(ours, id, cx)).map(str::to_owned))
+}
+
+fn arn_in<'a>(global: &'a GlobalCluster, id: &str, cx: &Cx<'_>) -> Option<&'a str> {
     let is_ours = |arn: &&str| {
         Arn::parse(arn).is_some_and(|a| a.region == cx.aws.region() && is_same(a.resource.strip_prefix("cluster:"), id))
     };
-    Ok(arns.map(str::to_owned).find(|arn| is_ours(&arn.as_str())))
+    global.global_cluster_members().iter().filter_map(|member| member.db_cluster_arn()).find(is_ours)
 }

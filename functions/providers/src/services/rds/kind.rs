@@ -10,12 +10,10 @@ pub(super) struct Kind {
     /// The engine of all databases of this family. The families share their names, so a database with the same name and
     /// another engine is another database.
     engine: Option<&'static str>,
-    /// Whether Ebb removes the cluster from its global cluster first.
-    pub(super) global: bool,
     snapshot_parameters: bool,
 }
 
-const CLUSTER: Kind = Kind { cluster: true, engine: None, global: false, snapshot_parameters: true };
+const CLUSTER: Kind = Kind { cluster: true, engine: None, snapshot_parameters: true };
 const INSTANCE: Kind = Kind { cluster: false, ..CLUSTER };
 
 pub(super) const SNAPSHOT_EXISTS: [&str; 2] = ["DBClusterSnapshotAlreadyExistsFault", "DBSnapshotAlreadyExists"];
@@ -40,7 +38,7 @@ impl Kind {
             "AWS::DocDB::DBInstance" => &Kind { engine: Some("docdb"), snapshot_parameters: false, ..INSTANCE },
             "AWS::Neptune::DBCluster" => &Kind { engine: Some("neptune"), ..CLUSTER },
             "AWS::Neptune::DBInstance" => &Kind { engine: Some("neptune"), ..INSTANCE },
-            "AWS::RDS::DBCluster" => &Kind { global: true, ..CLUSTER },
+            "AWS::RDS::DBCluster" => &CLUSTER,
             _ => &INSTANCE,
         }
     }

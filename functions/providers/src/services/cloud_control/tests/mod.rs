@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::{Code, DeleteError, ErrorKind, Progress, ProvisionedBy};
+use ebb_core::{Code, DeleteError, ErrorKind, Progress};
 use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};
@@ -11,6 +11,7 @@ mod failures;
 mod guards;
 mod protections;
 mod requests;
+mod type_rules;
 
 const DELETE: &[&str] =
     &["CloudApiService.DeleteResource ", "\"TypeName\":\"AWS::Athena::WorkGroup\"", "\"Identifier\":\"reports|x\""];
@@ -188,14 +189,4 @@ async fn a_closed_fence_stops_deletes_but_not_polls() {
     let mut fresh = self::bench();
     fresh.fence(false);
     assert_eq!(fresh.delete(&Script::new()).await.unwrap_err().kind, ErrorKind::FenceClosed);
-}
-
-/// The state records `provisionedBy = cc-api` for types with a provider too.
-#[tokio::test]
-async fn a_resource_that_cloud_control_created_is_deleted_through_it() {
-    let mut bench = Bench::new("AWS::SQS::Queue", "https://sqs.us-east-1.amazonaws.com/123456789012/orders", json!({}));
-    bench.resource.provisioned_by = ProvisionedBy::CloudControl;
-    let script = Script::new().json(&["CloudApiService.DeleteResource ", "AWS::SQS::Queue"], 200, event("SUCCESS"));
-    assert_eq!(bench.delete(&script).await, Ok(Progress::DELETED));
-    script.assert_done();
 }

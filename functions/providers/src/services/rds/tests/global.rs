@@ -98,19 +98,35 @@ async fn a_closed_fence_keeps_the_cluster_in_its_global_cluster() {
 }
 
 #[tokio::test]
-async fn a_masked_global_cluster_is_not_sent() {
-    let mut bench = Bench::new("AWS::RDS::DBCluster", ID, json!({ "GlobalClusterIdentifier": "***" }));
-    let script = describe(Script::new(), &bench, Some("available"), "");
-    assert!(matches!(bench.next(script).await, Ok(Progress::Skipped { .. })));
+async fn a_global_cluster_with_a_masked_name_is_found_by_its_member() {
+    for recorded in [json!("***"), json!({ "Ref": "World" })] {
+        let all = |bench: &Bench, members: &[&str]| {
+            let list = format!("<GlobalClusters>{}{}</GlobalClusters>", global("moon", &[]), global("world", members));
+            describe(Script::new(), bench, Some("available"), "").query(
+                &["DescribeGlobalClusters"],
+                "DescribeGlobalClusters",
+                &list,
+            )
+        };
+        let mut bench = Bench::new("AWS::RDS::DBCluster", ID, json!({ "GlobalClusterIdentifier": recorded }));
+        let script = leave(members(all(&bench, &[ARN]), true));
+        in_progress(bench.delete(&script).await);
+        assert!(!script.seen()[1].contains("GlobalClusterIdentifier"), "{:?}", script.seen());
+        in_progress(bench.next(delete(all(&bench, &[]), &bench, &[])).await);
+    }
 }
 
-/// They wait until someone removes them from the global cluster.
+/// cdkd creates every member through Cloud Control. The final snapshot is taken after the cluster has left.
 #[tokio::test]
-async fn clusters_of_the_other_families_are_not_removed_from_their_global_cluster() {
-    for new in [CLUSTERS[1], CLUSTERS[2]] {
+async fn a_member_of_every_family_leaves_its_global_cluster_and_gets_its_snapshot() {
+    for new in CLUSTERS {
         let mut bench = new();
-        let script = describe(Script::new(), &bench, Some("available"), LISTED);
-        let script = refuse(script, &bench, "InvalidDBClusterStateFault", "is a part of a global cluster");
-        assert_eq!(in_progress(bench.next(script).await).0, 30);
+        bench.resource.properties.insert("GlobalClusterIdentifier".into(), json!("world"));
+        (bench.resource.provisioned_by, bench.resource.snapshot) = (ebb_core::ProvisionedBy::CloudControl, true);
+        let listed = |bench: &Bench, is_member| members(describe(Script::new(), bench, Some("available"), ""), is_member);
+        assert_eq!(in_progress(bench.next(leave(listed(&bench, true))).await).0, 30);
+        in_progress(bench.next(listed(&bench, false)).await);
+        let script = delete(listed(&bench, false), &bench, &["SkipFinalSnapshot=false", "FinalDBSnapshotIdentifier=orders-"]);
+        in_progress(bench.next(script).await);
     }
 }
