@@ -3,13 +3,16 @@
 
 use std::net::IpAddr;
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use crate::json::items;
-use crate::{Code, Context, DeleteError, Millis, Resource, is_masked, text};
+use crate::{Code, Context, DeleteError, Millis, ProvisionedBy, Resource, is_masked, text};
 
 /// The clocks of a service and of S3 may differ by this much.
 const CLOCKS_DIFFER: Millis = 60_000;
+
+/// The version that AWS gives to a policy without one.
+const DEFAULT_VERSION: &str = "2008-10-17";
 
 /// What AWS says about a resource now. What is not set proves nothing.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -45,13 +48,13 @@ impl Current {
 
     fn check_age(&self, resource: &Resource, deployed_at: Millis) -> Result<(), DeleteError> {
         let recorded = |(attribute, id): &(&str, String)| {
-            let recorded = resource.attributes.get(*attribute)?.as_str().filter(|recorded| !is_masked(recorded))?;
+            let recorded = resource.attributes.get(*attribute)?.as_str().filter(|id| !id.is_empty() && !is_masked(id))?;
             Some(recorded == id)
         };
         let why = match self.unique_id.as_ref().and_then(recorded) {
             Some(true) => return Ok(()),
             Some(false) => "its unique id is not the recorded one".to_owned(),
-            None => match self.created_at.filter(|at| deployed_at > 0 && *at > deployed_at + CLOCKS_DIFFER) {
+            None => match self.created_at.filter(|at| deployed_at > 0 && *at > deployed_at + margin(resource)) {
                 None => return Ok(()),
                 Some(at) => {
                     format!("AWS created it at {}, but the stack's state is from {}", text::iso(at), text::iso(deployed_at))
@@ -62,7 +65,17 @@ impl Current {
     }
 }
 
+/// How much later than the state AWS may date a resource. With `--no-wait`, cdkd writes the state while AWS still creates it. For
+/// Cloud Control, cdkd always waits.
+fn margin(resource: &Resource) -> Millis {
+    match resource.provisioned_by {
+        ProvisionedBy::Sdk => CLOCKS_DIFFER + 1000 * Millis::from(ebb_types::find(&resource.resource_type).dated_late),
+        ProvisionedBy::CloudControl => CLOCKS_DIFFER,
+    }
+}
+
 /// Whether the properties that hold a setting's value are the recorded ones. Properties that are not recorded do not count.
+/// Nor do cdkd's `observedProperties`: `cdkd drift --accept` writes there whatever someone else has set.
 fn has_recorded_value(resource: &Resource, current: &Value) -> bool {
     let Some(setting) = ebb_types::registry::setting(&resource.resource_type) else { return true };
     let mut recorded = setting.value.iter().filter_map(|name| Some((name, resource.properties.get(*name)?)));
@@ -86,7 +99,10 @@ fn is_same(recorded: &Value, current: &Value) -> bool {
                 && current.iter().all(|one| is_of_emptier(one) || recorded.iter().any(|other| is_same(other, one)))
         }
         (Value::Object(one), Value::Object(other)) => {
-            one.keys().chain(other.keys()).all(|name| is_same(&recorded[name], &current[name]))
+            one.keys().chain(other.keys()).all(|name| is_same_member(name, &recorded[name], &current[name]))
+        }
+        (Value::Bool(flag), Value::String(text)) | (Value::String(text), Value::Bool(flag)) => {
+            text.eq_ignore_ascii_case(&flag.to_string())
         }
         // `"Principal": "*"` and `"Principal": {"AWS": "*"}`.
         (Value::Object(one), Value::String(_)) if one.len() == 1 => is_same(&recorded["AWS"], current),
@@ -96,6 +112,31 @@ fn is_same(recorded: &Value, current: &Value) -> bool {
             recorded.eq_ignore_ascii_case(&current) || is_same_principal(&recorded, &current)
         }
     }
+}
+
+/// As [`is_same`], with what AWS does to some parts of a policy.
+fn is_same_member(name: &str, recorded: &Value, current: &Value) -> bool {
+    match name {
+        "Version" if recorded.is_null() && current == DEFAULT_VERSION => true,
+        "Principal" | "NotPrincipal" => is_same(&under_aws(recorded), &under_aws(current)),
+        // A condition on `false` is not the same as no condition.
+        "Condition" => condition_keys(recorded) == condition_keys(current) && is_same(recorded, current),
+        _ => is_same(recorded, current),
+    }
+}
+
+/// The principals with the canonical users among those of `AWS`, where S3 returns them.
+fn under_aws(principals: &Value) -> Value {
+    let mut principals = principals.clone();
+    if let Some(users) = principals.as_object_mut().and_then(|kinds| kinds.remove("CanonicalUser")) {
+        principals["AWS"] =
+            [items(&principals["AWS"]), items(&users)].concat().into_iter().filter(|one| !one.is_null()).collect();
+    }
+    principals
+}
+
+fn condition_keys(condition: &Value) -> usize {
+    condition.as_object().into_iter().flat_map(Map::values).filter_map(Value::as_object).map(Map::len).sum()
 }
 
 /// A missing value and `false` are the same. Route 53 puts spaces between the parts of a long text and shortens addresses.
@@ -111,14 +152,16 @@ fn plain(value: &Value) -> String {
     }
 }
 
-/// AWS returns an account as the ARN of its root, and a deleted role or user as its unique id.
+/// AWS returns an account as the ARN of its root, and a deleted role or user as its unique id. An origin access
+/// identity, which is recorded as a canonical user, also has that form for its first minutes.
 fn is_same_principal(recorded: &str, current: &str) -> bool {
     let account = |text: &str| match text.split_once(":iam::") {
         Some((_, rest)) => rest.strip_suffix(":root").map(str::to_owned),
         None => Some(text.to_owned()),
     };
     let is_unique_id = ["AROA", "AIDA"].iter().any(|kind| current.starts_with(kind)) && !current.contains(':');
-    is_unique_id && recorded.contains(":iam::")
+    let is_canonical_user = recorded.len() == 64 && recorded.bytes().all(|b| b.is_ascii_hexdigit());
+    is_unique_id && (recorded.contains(":iam::") || is_canonical_user && current.starts_with("AIDA"))
         || account(recorded).is_some_and(|id| id.len() == 12 && account(current) == Some(id))
 }
 
@@ -230,6 +273,49 @@ mod tests {
             (json!("123456789012"), json!("210987654321")),
         ] {
             assert!(!is_same(&one, &other), "{one} {other}");
+        }
+    }
+
+    #[test]
+    fn aws_may_date_a_database_instance_an_hour_late_if_cdkd_did_not_wait() {
+        let deployed_at = 1_765_000_000_000;
+        let is_own = |resource: &Resource, late: Millis| {
+            Current::created(Some(deployed_at + late * 1000)).check_age(resource, deployed_at).is_ok()
+        };
+        for name in
+            ["AWS::DocDB::DBInstance", "AWS::ElastiCache::CacheCluster", "AWS::Neptune::DBInstance", "AWS::RDS::DBInstance"]
+        {
+            let instance = resource(name, json!({}), json!({}));
+            assert!(is_own(&instance, 217) && is_own(&instance, 3660) && !is_own(&instance, 3661), "{name}");
+            assert!(!is_own(&Resource { provisioned_by: ProvisionedBy::CloudControl, ..instance }, 61), "{name}");
+        }
+        assert!(!is_own(&resource("AWS::SQS::Queue", json!({}), json!({})), 61));
+    }
+
+    #[test]
+    fn a_policy_is_compared_in_the_form_that_aws_gives_it() {
+        let (user, other) = ("a1".repeat(32), "b2".repeat(32));
+        let to = |principal: Value| policy(json!([{"Effect": "Allow", "Principal": principal}]));
+        let when = |flags: Value| policy(json!([{"Effect": "Deny", "Condition": {"Bool": flags}}]));
+        let of = |version: &str| json!({"Version": version, "Statement": []});
+        for (recorded, current, is_unchanged) in [
+            (to(json!({"CanonicalUser": user})), to(json!({"AWS": user})), true),
+            (to(json!({"CanonicalUser": user})), to(json!({"CanonicalUser": user})), true),
+            (to(json!({"CanonicalUser": user})), to(json!({"AWS": "AIDAEXAMPLEID1234"})), true),
+            (to(json!({"AWS": ROLE, "CanonicalUser": [user]})), to(json!({"AWS": [user, ROLE]})), true),
+            (to(json!({"CanonicalUser": user})), to(json!({"AWS": other})), false),
+            (to(json!({"CanonicalUser": user})), to(json!({"AWS": [user, ROLE]})), false),
+            (to(json!({"CanonicalUser": user})), to(json!({"AWS": "AROAEXAMPLEID1234"})), false),
+            (to(json!({"CanonicalUser": user})), to(json!("*")), false),
+            (when(json!({"aws:SecureTransport": false})), when(json!({"aws:SecureTransport": "false"})), true),
+            (when(json!({"aws:SecureTransport": false})), when(json!({"aws:SecureTransport": "true"})), false),
+            (when(json!({"a": false, "b": true})), when(json!({"b": "true"})), false),
+            (when(json!({"b": true})), when(json!({"a": "false", "b": "true"})), false),
+            (json!({"Statement": []}), of("2008-10-17"), true),
+            (json!({"Statement": []}), of("2012-10-17"), false),
+            (of("2012-10-17"), of("2008-10-17"), false),
+        ] {
+            assert_eq!(is_same(&recorded, &current), is_unchanged, "{recorded} {current}");
         }
     }
 

@@ -18,18 +18,23 @@ pub(crate) fn check_region(of_arn: &str, region: &str) -> Result<()> {
 }
 
 /// Refuses an ARN, or a queue's URL, of another account. The ARN of a subscription names the account of its topic, and the id of
-/// a custom resource can be any ARN.
+/// a custom resource can be any ARN. So can an id that begins with the principal to which the resource grants something.
 pub(crate) fn same_account(resource: &Resource, account: &str) -> Result<(), DeleteError> {
     let id = resource.physical_id.as_str();
     let owner = Arn::parse(id).map(|arn| arn.account).or_else(|| queue_owner(id));
     let can_be_elsewhere = resource.resource_type == "AWS::SNS::Subscription" || is_custom_resource(&resource.resource_type);
     match owner.filter(|owner| is_account(owner) && *owner != account) {
-        Some(owner) if !can_be_elsewhere => {
+        Some(owner) if !can_be_elsewhere && !begins_with_principal(&resource.resource_type) => {
             let message = format!("the recorded ID belongs to account {owner}: no delete issued");
             Err(DeleteError::fatal(Code::WrongAccount, message))
         }
         _ => Ok(()),
     }
+}
+
+fn begins_with_principal(resource_type: &str) -> bool {
+    let registered = ebb_types::registry::find(resource_type).unwrap_or_default();
+    registered.identifier.first().is_some_and(|field| field.starts_with("Principal"))
 }
 
 /// The account in `https://sqs.{region}.amazonaws.com/{account}/{name}`.

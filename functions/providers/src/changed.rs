@@ -141,3 +141,31 @@ async fn cloud_control_says_when_a_resource_was_created() {
     let refused = bench.next(Script::new().json(&["GetResource"], 200, model("2026-01-01T00:00:00Z"))).await.unwrap_err();
     assert_eq!(refused.reason, Code::CreatedAgain);
 }
+
+/// The date alone would allow an instance that was created again within an hour of the deployment.
+#[tokio::test]
+async fn a_database_with_another_resource_id_is_not_the_recorded_one() {
+    for (noun, attribute, tag) in
+        [("DBInstance", "DbiResourceId", "DbiResourceId"), ("DBCluster", "DBClusterResourceId", "DbClusterResourceId")]
+    {
+        let found = format!("<{noun}s><{noun}><{noun}Identifier>orders</{noun}Identifier><{tag}>id-2</{tag}></{noun}></{noun}s>");
+        for (recorded, is_own) in [("id-1", false), ("id-2", true), ("", true)] {
+            let mut bench = Bench::new(&format!("AWS::RDS::{noun}"), "orders", json!({}));
+            bench.deployed_at = 1_764_500_000_000;
+            bench.resource.attributes.insert(attribute.into(), json!(recorded));
+            let script = Script::answers_nothing().answering(&format!("Describe{noun}s"), &found);
+            let answer = bench.delete(&script).await;
+            assert_eq!(answer.is_err_and(|error| error.reason == Code::CreatedAgain), !is_own, "{noun} {recorded}");
+            assert_eq!(script.changes().len(), usize::from(is_own), "{noun} {recorded}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn an_access_entry_for_a_role_of_another_account_is_the_stacks_own() {
+    let mut bench = Bench::new("AWS::EKS::AccessEntry", "arn:aws:iam::210987654321:role/Admin|shop", json!({}));
+    let done = json!({ "ProgressEvent": { "RequestToken": "t", "OperationStatus": "SUCCESS" } });
+    assert_eq!(bench.next(Script::new().json(&["DeleteResource ", "role/Admin"], 200, done)).await, Ok(Progress::DELETED));
+    let mut bench = Bench::new("AWS::S3Tables::Namespace", "arn:aws:s3tables:us-east-1:210987654321:bucket/lake|n", json!({}));
+    assert_eq!(bench.next(Script::new()).await.unwrap_err().reason, Code::WrongAccount);
+}

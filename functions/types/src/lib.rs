@@ -188,6 +188,8 @@ fields! {
     holds_data: bool = false, holds_data() => true;
     /// Whether its provider can compare a resource with its record; see [`is_compared`].
     compared: bool = false, compared() => true;
+    /// Seconds by which its creation time can follow the call that created it, because AWS sets it when the resource is ready.
+    dated_late: u32 = 0, dated_late(seconds: u32) => seconds;
     /// How its final snapshot is taken; without it a `Snapshot` policy is refused.
     snapshot: Option<Snapshot> = None, snapshot(snapshot: Snapshot) => Some(snapshot);
     /// A resource without a `DeletionPolicy` has `Snapshot`, as in CloudFormation.

@@ -3,6 +3,8 @@
 #[cfg(test)]
 mod directory_tests;
 pub(super) mod emptying;
+#[cfg(feature = "all-services")]
+mod identities;
 
 use crate::prelude::*;
 
@@ -19,7 +21,10 @@ fn bucket_of(r: &Resource) -> Result<&str> {
 
 pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.s3().get_bucket_policy().bucket(bucket_of(r)?).expected_bucket_owner(&cx.run.account).send().await?;
-    Ok(Current::setting(found.policy.map(|policy| json!({ "PolicyDocument": policy }))))
+    let Some(policy) = found.policy else { return Ok(Current::default()) };
+    #[cfg(feature = "all-services")]
+    let policy = identities::as_canonical_users(policy, r, cx).await?;
+    Ok(Current::setting([json!({ "PolicyDocument": policy })]))
 }
 
 /// Ebb deletes the policy after the custom resource that empties the bucket, because that resource often gets its access from

@@ -2,6 +2,7 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::ElastiCache::CacheCluster")
         .provider(&["elasticache:CreateSnapshot", "elasticache:DeleteCacheCluster", "elasticache:DescribeCacheClusters"])
         .compared()
+        .dated_late(HOUR)
         .duration(5 * MINUTE, 12 * MINUTE)
         .timeout(HOUR)
         .snapshot(Snapshot::WithDelete)

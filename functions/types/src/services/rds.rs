@@ -33,6 +33,7 @@ pub(super) const fn instance(name: &'static str, actions: &'static [&'static str
     Type::new(name)
         .provider(actions)
         .compared()
+        .dated_late(HOUR)
         .duration(6 * MINUTE, 13 * MINUTE)
         .timeout(HOUR)
         .gone(&["DBInstanceNotFound", "DBInstanceNotFoundFault"])

@@ -17,7 +17,7 @@ pub(super) const TYPES: &[Type] = &[
         .fatal(FATAL),
     Type::new("AWS::S3::BucketPolicy")
         .physical_id(PhysicalId::PolicyHolder)
-        .provider(&["s3:DeleteBucketPolicy", "s3:GetBucketPolicy"])
+        .provider(&["cloudfront:GetCloudFrontOriginAccessIdentity", "s3:DeleteBucketPolicy", "s3:GetBucketPolicy"])
         .compared()
         .always()
         .gone(&["NoSuchBucket", "NoSuchBucketPolicy"])

@@ -20,6 +20,8 @@ pub(super) const SNAPSHOT_EXISTS: [&str; 2] = ["DBClusterSnapshotAlreadyExistsFa
 
 pub(super) struct Database {
     pub(super) created_at: Option<Millis>,
+    /// The attribute that records an id which AWS never uses again, and its value now.
+    pub(super) unique_id: Option<(&'static str, String)>,
     pub(super) deleting: bool,
     pub(super) protected: bool,
     /// What may use the database: the members of a cluster, or the read replicas of an instance.
@@ -103,6 +105,7 @@ fn cluster(c: &DbCluster) -> Database {
     let members = c.db_cluster_members().iter().filter_map(|m| m.db_instance_identifier());
     Database {
         created_at: c.cluster_create_time().and_then(millis),
+        unique_id: c.db_cluster_resource_id().map(|id| ("DBClusterResourceId", id.to_owned())),
         deleting: c.status() == Some("deleting"),
         protected: c.deletion_protection() == Some(true),
         dependents: members.map(|id| format!("{id} (instance)")).collect(),
@@ -117,6 +120,7 @@ fn instance(i: &DbInstance) -> Database {
     let replicas = i.read_replica_db_instance_identifiers().iter().chain(i.read_replica_db_cluster_identifiers());
     Database {
         created_at: i.instance_create_time().and_then(millis),
+        unique_id: i.dbi_resource_id().map(|id| ("DbiResourceId", id.to_owned())),
         deleting: i.db_instance_status() == Some("deleting"),
         protected: i.deletion_protection() == Some(true),
         dependents: replicas.map(|id| format!("{id} (read replica)")).collect(),

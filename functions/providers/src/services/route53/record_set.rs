@@ -27,15 +27,18 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     };
     let Some(zone) = zone else { return Ok(Progress::AlreadyGone) };
     let Some(set) = current_set(&zone, &record, cx).await? else { return Ok(Progress::AlreadyGone) };
-    current(&set).check(r, cx.ctx)?;
+    current(&set, r).check(r, cx.ctx)?;
     delete_sets(&zone, vec![set], cx).await?;
     Ok(Progress::DELETED)
 }
 
-fn current(set: &ResourceRecordSet) -> Current {
+fn current(set: &ResourceRecordSet, r: &Resource) -> Current {
+    let recorded = r.properties.get("AliasTarget").and_then(|target| target["DNSName"].as_str());
     let alias = set.alias_target().map(|target| {
+        // Route 53 returns the name of the target with escapes, too.
+        let name = recorded.filter(|recorded| name::same(recorded, target.dns_name())).unwrap_or(target.dns_name());
         json!({
-            "DNSName": target.dns_name(),
+            "DNSName": name,
             "EvaluateTargetHealth": target.evaluate_target_health(),
             "HostedZoneId": target.hosted_zone_id(),
         })

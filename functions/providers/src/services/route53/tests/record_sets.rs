@@ -45,6 +45,23 @@ async fn a_record_that_was_pointed_elsewhere_stays_if_its_zone_does() {
 }
 
 #[tokio::test]
+async fn an_alias_of_a_wildcard_is_compared_without_escapes() {
+    for (target, is_unchanged) in [("\\052.example.com.", true), ("\\052.example.org.", false)] {
+        let mut bench = api();
+        bench.parent_stays = true;
+        bench.resource.properties.remove("ResourceRecords");
+        bench.resource.properties.insert("AliasTarget".into(), json!({ "DNSName": "*.example.com", "HostedZoneId": "Z1" }));
+        let alias = format!(
+            "<AliasTarget><HostedZoneId>Z1</HostedZoneId><DNSName>{target}</DNSName>\
+             <EvaluateTargetHealth>false</EvaluateTargetHealth></AliasTarget>"
+        );
+        let script = Script::new().on(LIST, 200, page(&[set("api.example.com.", "A", &alias)], None));
+        let answer = bench.next(if is_unchanged { script.on(CHANGE, 200, CHANGED) } else { script }).await;
+        assert_eq!(matches!(answer, Ok(Progress::Skipped { reason: Code::Changed, .. })), !is_unchanged, "{answer:?}");
+    }
+}
+
+#[tokio::test]
 async fn every_form_of_the_id_identifies_the_zone() {
     let with = |zone: &str| json!({ "HostedZoneId": zone, "Name": "API.example.com.", "Type": "a" });
     let odd = json!({ "Name": "a|b.example.com", "Type": "A" });
