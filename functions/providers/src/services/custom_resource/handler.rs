@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use aws_sdk_lambda::types::{LastUpdateStatus, State};
+use aws_sdk_lambda::types::{FunctionConfiguration, LastUpdateStatus, State};
 use ebb_core::service_token;
 
 use super::{HandlerState, READINESS, send};
@@ -18,6 +18,13 @@ pub(super) struct Handler<'a> {
     pub(super) token: &'a str,
     /// The region in the token. `None` means the stack's region.
     pub(super) region: Option<&'a str>,
+}
+
+pub(super) enum Readiness {
+    /// Ebb can invoke the handler now. If it has not answered after `answers_within`, it never will.
+    Ready { answers_within: Option<Millis> },
+    /// Ebb does not invoke the handler in this call.
+    Instead(Progress),
 }
 
 impl<'a> Handler<'a> {
@@ -44,18 +51,19 @@ impl<'a> Handler<'a> {
     }
 
     /// If the function does not exist, the record stays, because what the handler created may still be there. cdkd would remove
-    /// the record. If the function is not ready, Ebb waits. `None` means that Ebb can invoke it now, also if its state cannot be
-    /// read.
-    pub(super) async fn readiness(&self, r: &Resource, cx: &Cx<'_>, state: HandlerState) -> Result<Option<Progress>> {
+    /// the record. If the function is not ready, Ebb waits. A function whose state cannot be read counts as ready.
+    pub(super) async fn readiness(&self, r: &Resource, cx: &Cx<'_>, state: HandlerState) -> Result<Readiness> {
         if self.is_topic {
-            return Ok(None);
+            return Ok(Readiness::Ready { answers_within: None });
         }
         let Ok(found) = self.clients(cx).lambda().get_function().function_name(self.token).send().await.ignore(NOT_FOUND) else {
-            return Ok(None);
+            return Ok(Readiness::Ready { answers_within: None });
         };
         let Some(found) = found else {
             return match ebb_types::is_cdk_helper(&r.resource_type) {
-                true => Ok(Some(Progress::deleted_with("its handler does not exist any more, and it owned nothing"))),
+                true => {
+                    Ok(Readiness::Instead(Progress::deleted_with("its handler does not exist any more, and it owned nothing")))
+                }
                 false => Err(ProviderError::Skip { reason: Code::HandlerGone, message: GONE.into() }),
             };
         };
@@ -65,11 +73,11 @@ impl<'a> Handler<'a> {
         let now = cx.clock.now();
         let since = state.waiting.unwrap_or(now);
         if ready || now.saturating_sub(since) >= READINESS {
-            return Ok(None);
+            return Ok(Readiness::Ready { answers_within: configuration.and_then(|function| answers_within(function, r)) });
         }
         HandlerState { waiting: Some(since), ..state }
             .in_progress(Duration::from_secs(3), "the handler's function is being updated")
-            .map(Some)
+            .map(Readiness::Instead)
     }
 
     /// Invokes the handler once, without retries.
@@ -77,4 +85,14 @@ impl<'a> Handler<'a> {
         let aws = self.clients(cx);
         if self.is_topic { send::publish(&aws, self.token, body).await } else { send::invoke(&aws, self.token, body).await }
     }
+}
+
+/// How long a function can take to answer: until its timeout, or as long as the resource's `ServiceTimeout` says. `None` if something
+/// else may answer later, as the state machine of CDK's provider framework does.
+fn answers_within(function: &FunctionConfiguration, r: &Resource) -> Option<Millis> {
+    let may_hand_over = function.environment().is_some_and(|environment| {
+        environment.error().is_some() || environment.variables().is_some_and(|all| all.contains_key("WAITER_STATE_MACHINE_ARN"))
+    });
+    let seconds = function.timeout().filter(|_| !may_hand_over)?.max(integer(r, "ServiceTimeout").unwrap_or(0));
+    Some(1000 * Millis::try_from(seconds).ok()?)
 }

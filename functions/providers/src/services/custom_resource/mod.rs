@@ -14,7 +14,7 @@ mod tests;
 use answer::{Answer, Payload};
 use ebb_core::ports::provider::{DELIVERIES, holds_mask, request_id};
 use ebb_core::{keys, text};
-use handler::Handler;
+use handler::{Handler, Readiness};
 use response::{Found, Mark};
 use send::Sent;
 use serde::{Deserialize, Serialize};
@@ -32,6 +32,8 @@ const READINESS: Millis = 600_000;
 
 const HANDLER_FAILED: &str = "Delete handler reported FAILED — resource unproven";
 const DID_NOT_COMPLETE: &str = "Delete request to the handler did not complete — resource unproven";
+const NO_RETURN_VALUE: &str = "the handler returned nothing within 45 seconds, and has ended without an answer to its ResponseURL. \
+                               Check whether it has deleted what it created, then name the resource in retainResources";
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -43,6 +45,8 @@ struct HandlerState {
     delivered: Option<Millis>,
     /// When to stop polling.
     until: Option<Millis>,
+    /// How long after its invocation the handler's function has ended. Only kept if Ebb did not get its return value.
+    answers_within: Option<Millis>,
     /// Since when the function is not ready.
     waiting: Option<Millis>,
     /// Since when AWS refuses the invocation.
@@ -58,7 +62,8 @@ impl HandlerState {
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let handler = Handler::of(r)?;
     if holds_mask(&r.properties) {
-        let reason = "a property is masked or dynamic, and the handler would take the mask for data: Delete handler not invoked";
+        let reason = "a property is masked or dynamic, and the handler would take the mask for data: Delete handler not invoked. \
+                      To end the stack without it, name the resource in retainResources";
         return Err(ProviderError::Skip { reason: Code::MaskedAddress, message: reason.into() });
     }
     let state: HandlerState = callback_context::read(cx).unwrap_or_default();
@@ -71,14 +76,17 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         Ok(None) | Err(_) if state.delivered.is_some() => poll(cx, state, state.delivered),
         Err(error) => Err(response::error(error)),
         Ok(None) => match handler.readiness(r, cx, state).await? {
-            Some(progress) => Ok(progress),
-            None => deliver(r, cx, &handler, state, &id, &key).await,
+            Readiness::Instead(progress) => Ok(progress),
+            Readiness::Ready { answers_within } => {
+                deliver(r, cx, &handler, HandlerState { answers_within, ..state }, &id, &key).await
+            }
         },
     }
 }
 
 /// Writes the mark, then invokes the handler. Without its own mark, Ebb never invokes it.
 async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: HandlerState, id: &str, key: &str) -> DeleteResult {
+    let (answers_within, state) = (state.answers_within, HandlerState { answers_within: None, ..state });
     let url = cx.bucket.presign_put(key, Duration::from_millis(URL_LIFETIME)).await.map_err(response::error)?;
     let body = request::body(r, cx.run, id, &url).to_string();
     handler.check_size(body.len())?;
@@ -99,6 +107,7 @@ async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: Handle
     let sent = handler.send_request(cx, body).await;
     let state = HandlerState { delivery: state.delivery, delivered: Some(mark.at), until: None, waiting: None, ..state };
     let until = matches!(sent, Sent::Returned(Payload::Other)).then(|| cx.clock.now() + SHORT_POLL);
+    let answers_within = answers_within.filter(|_| matches!(sent, Sent::Unknown));
     match sent {
         Sent::Returned(Payload::Answered(answer)) => match response::put_answer(cx.bucket, key, &etag, &mark, answer).await {
             Some(answer) => conclude(r, cx, state, answer),
@@ -106,7 +115,7 @@ async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: Handle
         },
         Sent::Returned(_) | Sent::Unknown => match response::find(cx.bucket, key).await {
             Ok(Some(Found { answer: Some(answer), .. })) => conclude(r, cx, state, answer),
-            _ => poll(cx, HandlerState { until, ..state }, state.delivered),
+            _ => poll(cx, HandlerState { until, answers_within, ..state }, state.delivered),
         },
         Sent::Refused(error) => {
             response::remove_mark(cx.bucket, key, &etag).await;
@@ -137,8 +146,12 @@ fn poll(cx: &Cx<'_>, state: HandlerState, delivered: Option<Millis>) -> DeleteRe
     let now = cx.clock.now();
     let delivered = delivered.unwrap_or(now);
     let last = delivered.saturating_add(URL_LIFETIME);
-    let until = state.until.unwrap_or(last).min(last);
+    let ended = state.answers_within.map(|within| delivered.saturating_add(within + SHORT_POLL));
+    let until = state.until.or(ended).unwrap_or(last).min(last);
     let left = until.saturating_sub(now);
+    if left == 0 && ended.is_some() {
+        return Err(ProviderError::Skip { reason: Code::HandlerDidNotComplete, message: NO_RETURN_VALUE.into() });
+    }
     if left == 0 {
         return Err(did_not_complete(None));
     }

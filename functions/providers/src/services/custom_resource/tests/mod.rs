@@ -5,3 +5,4 @@ mod delivery;
 mod marks;
 mod outcomes;
 mod preconditions;
+mod slow;
