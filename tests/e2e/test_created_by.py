@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from app import error, outcome
 from emulator import seed
 from emulator.seed import defaults
-
-from app import error, outcome
 
 
 @pytest.mark.parametrize("database", [defaults.database_instance, defaults.database_cluster])

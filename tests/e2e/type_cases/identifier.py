@@ -32,6 +32,10 @@ def _identifier(row: dict[str, Any]) -> str:
         return "made-up"
     if kind in ARNS and not own.startswith("arn:"):
         return ARNS[kind].format(*own.split("|"), account=ACCOUNT)
+    if kind == "AWS::WAFv2::WebACL":
+        return "|".join([*own.split("/")[-2:], row["properties"]["Scope"]])
+    if kind == "AWS::CodeCommit::Repository":
+        return row["attributes"]["RepositoryId"]
     if len(fields) < 2:
         return own
     known = {field: value for field in fields if isinstance(value := row["properties"].get(field, DEFAULTS.get(field)), str)}
