@@ -201,8 +201,13 @@ fn in_progress(callback_delay: Duration, note: &'static str, state: Emptying) ->
 /// Refuses under the same conditions as the delete.
 pub(crate) async fn preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     let bucket = Bucket::of(r);
-    if may_empty(bucket, r, cx).await? {
-        return Ok(Preflight::Clear);
+    match may_empty(bucket, r, cx).await {
+        Ok(true) => return Ok(Preflight::Clear),
+        Ok(false) => {}
+        // The role in a target account may lack the right to read tags. Ebb then empties nothing, and leaves that to CDK's custom
+        // resource, which reads the tag itself.
+        Err(error) if cx.run.target.is_some() && error.aws_code() == Some("AccessDenied") => return Ok(Preflight::Clear),
+        Err(error) => return Err(error),
     }
     let mut empty = list(bucket, 1, cx).await?.is_empty();
     if empty && bucket.directory {

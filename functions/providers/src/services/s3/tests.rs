@@ -314,3 +314,15 @@ async fn a_bucket_policy_is_deleted_and_a_missing_bucket_counts_as_deleted() {
         assert!(matches!(answer, Ok(Progress::Skipped { reason: c, .. }) if c == code));
     }
 }
+
+#[tokio::test]
+async fn a_target_role_that_cannot_read_tags_deletes_a_bucket_but_no_objects() {
+    let mut bench = Bench::new("AWS::S3::Bucket", "assets", json!({ "Tags": { "aws-cdk:auto-delete-objects": "true" } }));
+    let denied = |script: Script| script.s3_error(&["GET", "?tagging"], 403, "AccessDenied", "no");
+    assert!(matches!(bench.preflight(&denied(Script::new())).await, Preflight::Unknown { .. }), "in the app's own account");
+    bench.run.target = serde_json::from_value(json!({ "roleArn": "arn:aws:iam::123456789012:role/ebb-target" })).unwrap();
+    assert_eq!(bench.preflight(&denied(Script::new())).await, Preflight::Clear);
+    let full = Script::new().s3_error(&["DELETE"], 409, "BucketNotEmpty", "no");
+    assert_eq!(bench.next(denied(full)).await.unwrap_err().reason, Code::Denied);
+    assert_eq!(bench.next(Script::new().on(&["DELETE"], 204, "")).await, Ok(Progress::DELETED));
+}
