@@ -5190,6 +5190,7 @@ Resources:
           - kinesis:DescribeStreamSummary
           - kms:DeleteAlias
           - kms:ListGrants
+          - kms:RetireGrant
           - kms:ScheduleKeyDeletion
           - lambda:DeleteAlias
           - lambda:DeleteEventSourceMapping
@@ -5202,28 +5203,12 @@ Resources:
           - lambda:InvokeFunction
           - lambda:RemovePermission
           - lambda:UpdateFunctionConfiguration
+          - logs:DeleteLogDelivery
           - logs:DeleteLogGroup
           - logs:DeleteMetricFilter
           - logs:DeleteSubscriptionFilter
           - logs:DescribeLogGroups
           - logs:PutLogGroupDeletionProtection
-          - rds:AddTagsToResource
-          - rds:CreateDBClusterSnapshot
-          - rds:CreateDBSnapshot
-          - rds:DeleteDBCluster
-          - rds:DeleteDBInstance
-          - rds:DeleteDBProxy
-          - rds:DeleteDBProxyEndpoint
-          - rds:DeleteDBSubnetGroup
-          - rds:DeregisterDBProxyTargets
-          - rds:DescribeDBClusters
-          - rds:DescribeDBInstances
-          - rds:DescribeDBProxies
-          - rds:DescribeDBProxyEndpoints
-          - rds:DescribeGlobalClusters
-          - rds:ModifyDBCluster
-          - rds:ModifyDBInstance
-          - rds:RemoveFromGlobalCluster
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub:
@@ -5247,6 +5232,23 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - rds:AddTagsToResource
+          - rds:CreateDBClusterSnapshot
+          - rds:CreateDBSnapshot
+          - rds:DeleteDBCluster
+          - rds:DeleteDBInstance
+          - rds:DeleteDBProxy
+          - rds:DeleteDBProxyEndpoint
+          - rds:DeleteDBSubnetGroup
+          - rds:DeregisterDBProxyTargets
+          - rds:DescribeDBClusters
+          - rds:DescribeDBInstances
+          - rds:DescribeDBProxies
+          - rds:DescribeDBProxyEndpoints
+          - rds:DescribeGlobalClusters
+          - rds:ModifyDBCluster
+          - rds:ModifyDBInstance
+          - rds:RemoveFromGlobalCluster
           - redshift:CreateClusterSnapshot
           - redshift:DescribeClusters
           - redshift:DescribeClusterSnapshots

@@ -2936,6 +2936,7 @@ Resources:
           - kinesis:DescribeStreamSummary
           - kms:DeleteAlias
           - kms:ListGrants
+          - kms:RetireGrant
           - kms:ScheduleKeyDeletion
           - lambda:DeleteAlias
           - lambda:DeleteEventSourceMapping
@@ -2948,11 +2949,25 @@ Resources:
           - lambda:InvokeFunction
           - lambda:RemovePermission
           - lambda:UpdateFunctionConfiguration
+          - logs:DeleteLogDelivery
           - logs:DeleteLogGroup
           - logs:DeleteMetricFilter
           - logs:DeleteSubscriptionFilter
           - logs:DescribeLogGroups
           - logs:PutLogGroupDeletionProtection
+          Resource: '*'
+    Condition: HasNewFormsOnly
+  WorkerRolePolicy2:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
           - rds:AddTagsToResource
           - rds:CreateDBClusterSnapshot
           - rds:CreateDBSnapshot
@@ -2970,19 +2985,6 @@ Resources:
           - rds:ModifyDBCluster
           - rds:ModifyDBInstance
           - rds:RemoveFromGlobalCluster
-          Resource: '*'
-    Condition: HasNewFormsOnly
-  WorkerRolePolicy2:
-    Type: AWS::IAM::ManagedPolicy
-    Properties:
-      Roles:
-      - Ref: WorkerRole
-      PolicyDocument:
-        Version: '2012-10-17'
-        Statement:
-        - Sid: Delete
-          Effect: Allow
-          Action:
           - redshift:CreateClusterSnapshot
           - redshift:DescribeClusters
           - redshift:DescribeClusterSnapshots
@@ -8008,6 +8010,7 @@ Resources:
           - kinesis:DescribeStreamSummary
           - kms:DeleteAlias
           - kms:ListGrants
+          - kms:RetireGrant
           - kms:ScheduleKeyDeletion
           - lambda:DeleteAlias
           - lambda:DeleteEventSourceMapping
@@ -8020,11 +8023,27 @@ Resources:
           - lambda:InvokeFunction
           - lambda:RemovePermission
           - lambda:UpdateFunctionConfiguration
+          - logs:DeleteLogDelivery
           - logs:DeleteLogGroup
           - logs:DeleteMetricFilter
           - logs:DeleteSubscriptionFilter
           - logs:DescribeLogGroups
           - logs:PutLogGroupDeletionProtection
+          Resource: '*'
+      ManagedPolicyName:
+        Fn::Sub: ${AWS::StackName}-delete-analytics
+    Condition: KeepsOldForms
+  DeleteApplicationsPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
           - rds:AddTagsToResource
           - rds:CreateDBClusterSnapshot
           - rds:CreateDBSnapshot
@@ -8042,21 +8061,6 @@ Resources:
           - rds:ModifyDBCluster
           - rds:ModifyDBInstance
           - rds:RemoveFromGlobalCluster
-          Resource: '*'
-      ManagedPolicyName:
-        Fn::Sub: ${AWS::StackName}-delete-analytics
-    Condition: KeepsOldForms
-  DeleteApplicationsPolicy:
-    Type: AWS::IAM::ManagedPolicy
-    Properties:
-      Roles:
-      - Ref: WorkerRole
-      PolicyDocument:
-        Version: '2012-10-17'
-        Statement:
-        - Sid: Delete
-          Effect: Allow
-          Action:
           - redshift:CreateClusterSnapshot
           - redshift:DescribeClusters
           - redshift:DescribeClusterSnapshots

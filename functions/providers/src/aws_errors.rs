@@ -100,6 +100,7 @@ fn before(row: &Row) -> (Bench, Script) {
             let versions = "<ListVersionsResult><Version><Key>k</Key></Version></ListVersionsResult>";
             script = not_empty(script).answering("ListObjectVersions", versions);
         }
+        "DeleteRolePolicy" => _ = record("Users", json!([])),
         "DeleteServiceSpecificCredential" => {
             let id = "<ServiceSpecificCredentialId>c1</ServiceSpecificCredentialId>";
             let list = format!("<ServiceSpecificCredentials><member>{id}</member></ServiceSpecificCredentials>");

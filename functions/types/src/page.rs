@@ -37,6 +37,8 @@ find a type, search for the last part of its name.
 
 **Final snapshot**: Ebb takes one if the `DeletionPolicy` is `Snapshot`. It refuses that policy for every other type.
 
+These rules also hold for a resource that cdkd created through Cloud Control.
+
 | type | checked first | final snapshot | how it is deleted |
 | --- | --- | --- | --- |
 {rows}

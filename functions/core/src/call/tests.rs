@@ -343,7 +343,7 @@ fn a_preflight_check_that_fails_is_unknown() {
 
 /// Another resource with the recorded name, found in a comparison.
 fn created_again() -> Option<Result<Current, DeleteError>> {
-    Some(Ok(Current::created(Some(T + 120_000))))
+    Some(Ok(Current::created(Some(T + 7_200_000))))
 }
 
 #[test]

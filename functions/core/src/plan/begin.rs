@@ -12,7 +12,8 @@ use crate::{
 };
 
 /// The handler of a custom resource would use a mask as data.
-const MASKED: &str = "a property is masked or dynamic, so Ebb does not call the handler";
+const MASKED: &str =
+    "a property is masked or dynamic, so Ebb does not call the handler: name it in retainResources to end the stack";
 
 fn refuses(reason: Code, message: &str) -> Preflight {
     Preflight::Refuses { reason, message: text::display(message) }

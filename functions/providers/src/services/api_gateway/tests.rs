@@ -150,11 +150,7 @@ async fn the_role_of_another_stack_is_kept() {
 }
 
 #[tokio::test]
-async fn an_account_that_is_not_found_is_an_error() {
+async fn a_region_without_account_settings_has_no_role_to_remove() {
     let script = Script::new().json_error(&["GET", "/account"], NOT_FOUND, "no");
-    assert_eq!(
-        account().delete(&script).await.map_err(|e| e.reason.to_string()),
-        Err(NOT_FOUND.to_owned()),
-        "says nothing about the role"
-    );
+    assert_eq!(account().delete(&script).await, Ok(Progress::AlreadyGone));
 }

@@ -1,7 +1,7 @@
 //! What a failed request means: first by its error code, then by its message. Ebb retries a passing failure with a new client
 //! token, up to the limit of the type's own rule or of the code.
 
-use ebb_types::{MINUTE, Match, Type};
+use ebb_types::{Guard, MINUTE, Match, Type};
 
 use super::identifier::Identifier;
 use super::request_state::{Failing, RequestState};
@@ -49,6 +49,9 @@ const TEXTS: Type = Type::new("")
     ])
     .protected(&["~deletion protection", "~deletionprotection", "~termination protection", "~may not be terminated"]);
 
+/// The messages of a container that AWS does not delete with its contents.
+const NOT_EMPTY: &[Match] = &["~is not empty", "~still contains images"];
+
 pub(super) fn decide(code: &str, message: &str, id: &Identifier, state: RequestState, cx: &Cx<'_>) -> DeleteResult {
     if code == "NotFound" {
         return Ok(Progress::AlreadyGone);
@@ -75,6 +78,8 @@ pub(super) fn decide(code: &str, message: &str, id: &Identifier, state: RequestS
             format!("{service} refused the call of Cloud Control's handler: the delete role lacks this permission ({message})");
     } else if cx.known.protected.iter().copied().any(is_of_type) {
         error.kind = ErrorKind::Protected;
+    } else if cx.known.guard == Some(Guard::Data) && NOT_EMPTY.iter().copied().any(is_of_type) {
+        error = DeleteError::fatal(Code::DataGuard, message);
     }
     match error.kind {
         ErrorKind::InUse { .. } => retry_or_fail(code, message, &for_seconds(10, in_use), state, cx),

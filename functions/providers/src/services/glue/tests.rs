@@ -54,8 +54,7 @@ async fn tables_of_others_are_only_deleted_with_delete_data() {
     by_cloud_control.resource.provisioned_by = ProvisionedBy::CloudControl;
     let script = Script::new().json(TABLES, 200, tables(&["events"]));
     assert_eq!(by_cloud_control.delete(&script).await.unwrap_err().reason.to_string(), Code::DataGuard.to_string());
-    let missing = json!({ "ProgressEvent": { "RequestToken": "t", "OperationStatus": "SUCCESS" } });
-    let script = Script::new().json(TABLES, 200, tables(&[])).json(&["CloudApiService.DeleteResource "], 200, missing);
+    let script = Script::new().json(TABLES, 200, tables(&[])).json(DELETE_DATABASE, 200, json!({}));
     assert_eq!(by_cloud_control.delete(&script).await, Ok(Progress::DELETED));
 
     let mut consent = database(json!({}));

@@ -22,6 +22,7 @@ async fn a_resource_without_a_usable_handler_is_skipped() {
         let mut custom = custom(properties.clone());
         let (got, text) = skipped(custom.poll().await);
         assert_eq!(got, code, "{properties}");
+        let text = text.trim_end_matches(". To end the stack without it, name the resource in retainResources");
         assert!(text.starts_with(reason) && text.ends_with("not invoked") | text.ends_with("never sent to AWS"), "{text}");
         assert!(custom.bucket.memory.snapshot().is_empty(), "no response object either");
     }

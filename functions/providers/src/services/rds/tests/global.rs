@@ -1,6 +1,6 @@
 //! Clusters in a global cluster: AWS refuses to delete a member.
 
-use ebb_core::{ErrorKind, Progress};
+use ebb_core::ErrorKind;
 
 use super::*;
 use crate::testing::in_progress;
