@@ -7,6 +7,9 @@ import time
 from typing import Any
 from collections.abc import Callable
 
+from emulator import Emulator, seed
+from emulator.seed import defaults as cdk
+
 from follow import Follower, ending, follow, interrupted_row
 from progress import STATE_BUCKET
 from proof import Proof
@@ -159,9 +162,39 @@ def shared(stage: Stage) -> Proof:
     return proof
 
 
+def defaults(stage: Stage) -> Proof:
+    """A stack with CDK's defaults goes without options. Its database leaves a final snapshot, and its retained log group keeps its key."""
+    stack = stage.stack
+    stage.screen.line("  Db: a default database. Logs: a retained log group, encrypted with LogsKey. AccessLogs: a bucket with autoDeleteObjects and logs")
+    found, record = follow(stage, stage.start("demo-defaults"))
+    output = ending(stage, found, record)
+    proof = Proof(stage)
+    proof.that("the execution succeeded with result Deleted", (found["status"], output.get("result")) == ("SUCCEEDED", "Deleted"), output)
+    left, snapshots = cdk.left(stack), cdk.final_snapshots(stack)
+    proof.that(f"of the {len(stack.rows)} resources only the retained log group and its key exist", left == ["Logs", "LogsKey"], left)
+    proof.that(f"RDS has the final snapshot of the database: {', '.join(snapshots)}", len(snapshots) == 1)
+    key = stage.emulator.direct_client("kms").describe_key(KeyId=stack.physical("LogsKey"))["KeyMetadata"]["KeyState"]
+    proof.that("the key is enabled, so the logs can still be read", key == "Enabled", key)
+    proof.that("state.json is deleted", stage.files.state() is None)
+    proof.lock_is_released()
+    proof.neighbour_is_untouched()
+    proof.report(output, "defaults")
+    return proof
+
+
+def _stack_with_defaults(emulator: Emulator) -> seed.StackBuilder:
+    stack = seed.StackBuilder(emulator, "Defaults")
+    cdk.database_instance(stack)
+    cdk.encrypted_log_group(stack)
+    cdk.access_log_bucket(stack, auto_delete=True)
+    return stack
+
+
 SCENARIOS: dict[str, Callable[[Stage], Proof]] = {
-    "": teardown, "stuck": stuck, "held": held, "expired": expired, "stop": stop, "shared": shared,
+    "": teardown, "stuck": stuck, "held": held, "expired": expired, "stop": stop, "shared": shared, "defaults": defaults,
 }
+# The scenarios that have a stack of their own.
+STACKS = {"defaults": _stack_with_defaults}
 
 
 def _foreign_lock(stage: Stage, lease: int) -> bytes:

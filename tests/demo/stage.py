@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -61,8 +61,9 @@ class Stage:
 
 
 @contextmanager
-def stage(screen: Screen, wait_scale: float) -> Iterator[Stage]:
-    """Start the environment, and stop it at the end. `wait_scale` is a factor for the duration of all waits."""
+def stage(screen: Screen, wait_scale: float, make: Callable[[Emulator], seed.StackBuilder] | None = None) -> Iterator[Stage]:
+    """Start the environment, and stop it at the end. `wait_scale` is a factor for the duration of all waits. `make` creates another stack
+    than the usual one."""
     screen.headline("Starting an emulated AWS on this machine")
     began = time.monotonic()
     with Emulator(wait_scale=wait_scale) as emulator:
@@ -78,7 +79,7 @@ def stage(screen: Screen, wait_scale: float) -> Iterator[Stage]:
 
         screen.headline("Creating a stack: resources on the emulated AWS, and a state as cdkd writes it")
         began = time.monotonic()
-        stack = seed.mixed_stack(emulator, RESOURCES)
+        stack = make(emulator) if make else seed.mixed_stack(emulator, RESOURCES)
         stack.write()
         neighbour = _neighbour(emulator)
         kinds = {row["resourceType"] for row in stack.rows.values()}
