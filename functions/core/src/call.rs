@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use ebb_types::{Guard, registry};
 
+use crate::leftovers::snapshot_note::Snapshot;
 use crate::progress::{PassingError, Protection};
 use crate::{CallbackContext, Code, Context, DeleteError, ErrorKind, Millis, Preflight, Progress, Provider, Resource, text};
 
@@ -191,10 +192,10 @@ fn remember(progress: Progress, next: &mut CallbackContext) -> Progress {
         }
         // Something else may have deleted the resource.
         (Progress::AlreadyGone, Some(name)) if next.requested_at.is_none() => {
-            Progress::deleted_with(format!("it did not exist any more: check whether its final snapshot {name} exists"))
+            Progress::deleted_with(Snapshot::Unsure(name).note())
         }
         (Progress::AlreadyGone | Progress::Deleted { note: None }, Some(name)) => {
-            Progress::deleted_with(format!("final snapshot: {name}"))
+            Progress::deleted_with(Snapshot::Taken(name).note())
         }
         (Progress::AlreadyGone, None) if next.requested_at.is_some() => Progress::DELETED,
         (progress, _) => progress,

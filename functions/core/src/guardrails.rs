@@ -161,6 +161,10 @@ impl Guardrails {
         Err(refused("ProtectTag", &what))
     }
 
+    pub fn denies_type(&self, resource_type: &str) -> bool {
+        self.deny_types.is_match(resource_type)
+    }
+
     /// The bucket that the request names, or the app's own. A request for another account does not use the app's own bucket.
     pub fn bucket<'a>(&'a self, named: Option<&'a str>, target: Option<&Target>) -> Option<&'a str> {
         named.or(self.default_bucket.as_deref().filter(|_| target.is_none()))

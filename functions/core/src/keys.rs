@@ -94,6 +94,10 @@ impl StackKey {
     pub fn kept(&self) -> String {
         format!("{}{}/{}.json", kept_folder(&self.prefix), root_of(&self.stack), self.region)
     }
+    /// The list of what the stack's teardowns have left in AWS.
+    pub fn leftovers(&self) -> String {
+        format!("{}{}/{}.json", leftovers_folder(&self.prefix), self.stack, self.region)
+    }
     pub fn stack_ref(&self) -> StackRef {
         StackRef { stack: self.stack.clone(), region: self.region.clone() }
     }
@@ -120,6 +124,10 @@ pub fn own_folder(folder: &str, prefix: &str) -> String {
 /// Says when old history under a prefix was last deleted.
 pub fn history_cleaned(prefix: &str) -> String {
     format!("ebb/index/{prefix}/cleaned.json")
+}
+
+pub fn leftovers_folder(prefix: &str) -> String {
+    own_folder("leftovers", prefix)
 }
 
 pub fn kept_folder(prefix: &str) -> String {

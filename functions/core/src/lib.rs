@@ -18,6 +18,7 @@ pub mod json;
 pub mod json_indent;
 pub mod kept;
 pub mod keys;
+pub mod leftovers;
 pub mod links;
 pub mod lock;
 #[cfg(test)]

@@ -5,7 +5,7 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode as encode
 use crate::ExecutionArn;
 
 /// What is encoded in a name, in an ARN and in a key.
-const NAME: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
+pub(crate) const NAME: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
 const ARN: &AsciiSet = &NAME.remove(b':');
 const KEY: &AsciiSet = &NAME.remove(b'/');
 
@@ -30,7 +30,7 @@ pub fn object(execution: &str, bucket_region: &str, object: &str) -> Option<Stri
     Some(format!("https://{host}/s3/object/{}?region={bucket_region}&prefix={}", encode(bucket, NAME), encode(key, KEY)))
 }
 
-fn host(partition: &str, region: &str) -> Option<String> {
+pub(crate) fn host(partition: &str, region: &str) -> Option<String> {
     let domain = match partition {
         "aws" => "console.aws.amazon.com",
         "aws-cn" => "console.amazonaws.cn",

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::identity::{Hash, Id};
 use crate::json::is_default;
+use crate::leftovers::Traces;
 use crate::{
     CallbackContext, Code, Millis, Preflight, Reason, Run, RunError, RunResult, StateDoc, Status, TaskResult, json, text,
 };
@@ -49,6 +50,9 @@ pub struct RunRecord {
     /// Orphans that the state lists (`stack/LogicalId`): left in AWS by earlier rollbacks, not deleted by this run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub orphans: Vec<String>,
+    /// What the run may leave in AWS, and the deletes of log groups.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub traces: Traces,
     /// What other stacks may use of these stacks.
     #[serde(default)]
     pub exports: Exports,

@@ -9,8 +9,9 @@ use serde_json::Value;
 
 use crate::identity::{Hash, Id, hash, identities};
 use crate::json::is_default;
+use crate::leftovers::log_hashes;
 use crate::state::Import;
-use crate::{Millis, StateDoc, text};
+use crate::{Millis, Row, StateDoc, text};
 
 /// The key of the tag that says whose stack it is, in upper or lower case.
 const OWNER: &str = "owner";
@@ -22,7 +23,12 @@ pub static RULES: LazyLock<Hash> = LazyLock::new(|| {
     let code = [include_str!("arn.rs"), include_str!("identity.rs"), include_str!("json.rs"), include_str!("state/row.rs")];
     let facts = |of: &ebb_types::Type| (of.name, of.physical_id, ebb_types::can_hold_data(of.name), ebb_types::part_of(of.name));
     let entries = format!("{:?}", Vec::from_iter(ebb_types::all().map(facts)));
-    hash(code.into_iter().chain([include_str!("state_summary.rs"), ebb_types::registry::TEXT, &entries]))
+    hash(code.into_iter().chain([
+        include_str!("state_summary.rs"),
+        include_str!("leftovers/default_logs.rs"),
+        ebb_types::registry::TEXT,
+        &entries,
+    ]))
 });
 
 /// What other stacks and sweeps need to know about a state.
@@ -55,6 +61,8 @@ pub struct StateSummary {
     pub identities: Vec<Hash>,
     /// Ids of other stacks' resources that it uses; see [`Id`].
     pub uses: Vec<Hash>,
+    /// The log groups with AWS's default names that it records or uses.
+    pub log_groups: BTreeSet<Hash>,
 }
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -101,10 +109,11 @@ impl StateSummary {
             for (key, value) in row.tags() {
                 summary.tags.entry(key.to_owned()).or_default().add(value);
             }
-            let owner = row.tags().filter(|(key, _)| key.eq_ignore_ascii_case(OWNER));
-            owners.extend(owner.filter_map(|(_, value)| Some(text::brief(value?.as_str()?, MAX_OWNER))));
+            owners.extend(owners_of(&row));
+            summary.log_groups.extend(log_hashes(&row, region));
         }
-        summary.owner = owners.pop_first().filter(|owner| owners.is_empty() && !owner.is_empty());
+        summary.log_groups.extend(doc.orphan_rows().iter().flat_map(|orphan| log_hashes(orphan, region)));
+        summary.owner = only_owner(owners);
         summary.identities = recorded.into_iter().collect();
         summary.identities.sort_unstable();
         summary.uses = named.difference(&own).map(Id::hash).collect();
@@ -112,6 +121,16 @@ impl StateSummary {
         summary.exported = Id::exported(doc, region).intersection(&own).map(Id::hash).collect();
         summary
     }
+}
+
+/// The values of a resource's tag `owner`.
+pub(crate) fn owners_of(row: &Row) -> impl Iterator<Item = String> {
+    let tags = row.tags().filter(|(key, _)| key.eq_ignore_ascii_case(OWNER));
+    tags.filter_map(|(_, value)| Some(text::brief(value?.as_str()?, MAX_OWNER)))
+}
+
+pub(crate) fn only_owner(mut owners: BTreeSet<String>) -> Option<String> {
+    owners.pop_first().filter(|owner| owners.is_empty() && !owner.is_empty())
 }
 
 impl TagSummary {

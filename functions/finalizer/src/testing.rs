@@ -45,6 +45,7 @@ pub(crate) fn record() -> RunRecord {
         stacks: BTreeMap::from([("S".into(), digests)]),
         resources: BTreeMap::new(),
         orphans: Vec::new(),
+        traces: Default::default(),
         exports: Default::default(),
         neighbours_at: 0,
         warnings: Vec::new(),

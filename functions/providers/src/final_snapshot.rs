@@ -4,6 +4,7 @@
 //! (`by_cloud_control`).
 
 use aws_smithy_async::future::pagination_stream::PaginationStream;
+use ebb_core::leftovers::snapshot_note::Snapshot;
 use ebb_core::text;
 use serde::{Deserialize, Serialize};
 
@@ -166,7 +167,7 @@ pub(crate) async fn then_delete(
     let mut progress = delete.await?;
     match &mut progress {
         Progress::InProgress { context, .. } => context.final_snapshot = Some(name),
-        Progress::Deleted { .. } | Progress::AlreadyGone => progress = Progress::deleted_with(format!("final snapshot: {name}")),
+        Progress::Deleted { .. } | Progress::AlreadyGone => progress = Progress::deleted_with(Snapshot::Taken(&name).note()),
         Progress::Skipped { .. } => {}
     }
     Ok(progress)

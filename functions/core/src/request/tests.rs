@@ -30,7 +30,7 @@ fn every_field_is_read() {
     let request = Request::parse(
         r#"{"stack": "A~B1", "region": "us-gov-west-1", "confirm": "A~B1", "dryRun": false, "bucket": "my.bucket-1", "prefix": "",
             "target": {"roleArn": "arn:aws-cn:iam::123456789012:role/teams/ebb-target", "externalId": "a/b"},
-            "removeProtection": true, "deleteData": true, "skipGuarded": true, "skipFinalSnapshot": true,
+            "removeProtection": true, "deleteData": true, "skipGuarded": true, "skipFinalSnapshot": true, "deleteLogs": true,
             "allowNestedChild": true, "trustRegion": true, "purgeEvents": true, "lockWait": 86400, "expectedLastModified": 1786786212123,
             "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID": "arn:aws:states:us-east-1:123456789012:execution:sweep:1"}"#,
     )
@@ -43,6 +43,7 @@ fn every_field_is_read() {
             remove_protection: true,
             delete_data: true,
             delete_retained: false,
+            delete_logs: true,
             skip_guarded: true,
             skip_final_snapshot: true,
             allow_nested_child: true,
