@@ -50,7 +50,7 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
     // Both at the same time, because most tasks are only these two short reads and one call.
     let (open, row) = tokio::join!(
         async { if is_read_only { Ok(()) } else { fence.check().await } },
-        row::read(&blank, &*bucket, key, logical_id, task)
+        row::read(&blank, &*bucket, key, logical_id, task, run)
     );
     if let Err(closed) = open {
         return after(blank, 5_000).because(closed.reason, &closed.message);

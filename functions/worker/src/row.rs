@@ -1,6 +1,7 @@
 //! Reads a task's resource from the current state. If a large state has not changed since the plan, only the part with the
 //! resource is read.
 
+use ebb_core::leftovers::LogGroup;
 use ebb_core::{Bucket, Code, Fate, Resource, Result, Row, Run, RunError, StackKey, Task, TaskOutcome, TaskResult};
 use ebb_store::state_file;
 
@@ -14,6 +15,7 @@ pub(crate) async fn read(
     key: &StackKey,
     logical_id: &str,
     task: &Task,
+    run: &Run,
 ) -> Result<Row, Box<TaskResult>> {
     let unread = |run_error: RunError| Box::new(unavailable(blank.clone(), &run_error));
     if let Some(row) = read_part(bucket, key, logical_id, task).await.map_err(unread)? {
@@ -24,7 +26,8 @@ pub(crate) async fn read(
         after(blank.clone(), 5_000).because(Code::StateNotFound, "the stack's state does not exist, so Ebb deletes nothing")
     })?;
     file.doc.check_region(&key.region).map_err(unread)?;
-    file.doc.row(logical_id).ok_or_else(|| {
+    // No state records a log group that `deleteLogs` deletes.
+    file.doc.row(logical_id).or_else(|| LogGroup::row(run, logical_id)).ok_or_else(|| {
         // The task was called twice, and the planner has already removed the resource from the state.
         let result = TaskResult { outcome: TaskOutcome::Deleted, already: true, ..blank.clone() };
         Box::new(result.because(Code::RecordGone, "the state does not contain it any more"))
@@ -49,6 +52,10 @@ pub(crate) fn check(blank: &TaskResult, row: &Row, key: &StackKey, run: &Run, de
     let role = run.target.as_ref().map(|target| target.role_arn.as_str());
     if let Some(reason) = deps.guardrails.self_protection(&run.bucket, role).reason(row) {
         return Err(failed(Code::OwnResource, reason));
+    }
+    // Ebb refuses a stack that records such a type before its first delete.
+    if LogGroup::row(run, &row.logical_id).is_some() && deps.guardrails.denies_type(&row.resource_type) {
+        return Err(failed(Code::Denied, "the parameter DenyTypes does not let Ebb delete log groups"));
     }
     let fate = match deps.guardrails.check_options(&run.stack, &run.options) {
         // The app's owner may have withdrawn `deleteRetained` since the run began.

@@ -122,7 +122,8 @@ fn budget(record: &RunRecord, tasks: usize) -> Option<Answer> {
 
 /// How many events the last answer adds to the segment's history.
 pub(super) fn events_of(record: &RunRecord) -> u64 {
-    let in_flight = || record.resources.values().filter(|r| r.status == Status::InFlight).count() as u64;
+    let rows = record.resources.values().chain(record.traces.log_deletes.values());
+    let in_flight = || rows.filter(|r| r.status == Status::InFlight).count() as u64;
     PLAN_EVENTS
         + match record.answer.next {
             PlanNext::Wave => WAVE_EVENTS + TASK_EVENTS * in_flight(),

@@ -12,6 +12,7 @@ mod critical_path;
 pub mod disposition;
 mod frontier;
 mod kms_keys;
+mod log_deletes;
 mod parents;
 mod plan_state;
 mod polling;
@@ -31,6 +32,7 @@ pub use begin::begin;
 pub use critical_path::CriticalPath;
 pub use frontier::MAX_TASKS;
 pub use kms_keys::{keep_key, needed_keys, own_keys};
+pub use log_deletes::begins_log_delete;
 use plan_state::PlanState;
 pub use shared::{Neighbour, share};
 pub use tasks::{existence_checks, tasks};
@@ -84,6 +86,9 @@ pub fn advance(
         None => frontier::choose(&mut state, context),
     };
     (record.answer, record.resources) = (answer, resources);
+    if record.answer.next == PlanNext::Finish && record.run.options.delete_logs {
+        record.answer = log_deletes::advance(&mut record, asked, results, context);
+    }
     if record.answer.next == PlanNext::Finish && record.drain_until > record.at {
         record.answer = frontier::wait_until(&record, record.drain_until);
     }

@@ -1,6 +1,8 @@
 //! The tasks for the workers: those of a wave, and after a stop those that look for resources without a result.
 
-use super::{CriticalPath, contents, frontier, parents};
+use std::collections::BTreeMap;
+
+use super::{CriticalPath, contents, frontier, log_deletes, parents};
 use crate::{Graph, ResourceRecord, RunRecord, Status, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
@@ -19,7 +21,17 @@ pub fn existence_checks(record: &RunRecord) -> Vec<Task> {
 
 /// The tasks of the wave that is in flight, the longest remaining path first. A repeated request gets the same ones.
 pub fn tasks(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) -> Vec<Task> {
-    let rows = graph.by_node(&record.resources);
+    [in_flight(record, &record.resources, graph, critical_path), log_deletes::in_flight(record)].concat()
+}
+
+/// `rows` are those of the graph's nodes.
+pub(super) fn in_flight(
+    record: &RunRecord,
+    rows: &BTreeMap<String, ResourceRecord>,
+    graph: &Graph,
+    critical_path: &CriticalPath,
+) -> Vec<Task> {
+    let rows = graph.by_node(rows);
     let in_flight = |&n: &usize| rows[n].is_some_and(|row| row.status == Status::InFlight);
     let mut wave: Vec<usize> = (0..rows.len()).filter(in_flight).collect();
     critical_path.sort(&mut wave);

@@ -133,7 +133,7 @@ pub(crate) struct Fixture {
     pub(super) provider: Arc<FakeProvider>,
     pub(crate) request: DeleteRequest,
     account: Arc<SingleAccount>,
-    deps: Deps,
+    pub(super) deps: Deps,
 }
 
 /// The stack `Orders` with a queue and an open lock of the run.

@@ -4,5 +4,6 @@ mod answers;
 pub(crate) mod bench;
 mod fence;
 mod fuzz;
+mod log_groups;
 mod rows;
 mod spans;
