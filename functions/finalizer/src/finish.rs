@@ -19,7 +19,7 @@ use ebb_store::{results, state_file};
 use crate::responses::remove_responses;
 use crate::settle::{may_settle, settle};
 use crate::verdict::{ReportedError, end_of, had_state, is_clean, verdict};
-use crate::{Deps, answer, events, forecast, report, unprotected};
+use crate::{Deps, answer, events, forecast, left, report, unprotected};
 
 /// The name of the error after which the keeper tries again.
 const LOCK_NOT_RELEASED: &str = "LockNotReleased";
@@ -202,11 +202,24 @@ impl<'a> Finisher<'a> {
             if let Some(digests) = record.stacks.get_mut(&self.run.stack).filter(|_| settled.is_kept) {
                 digests.removed = false;
             }
-            let warnings =
-                settled.warnings.into_iter().chain(responses).chain(results).chain(unprotected::warnings(&record)).collect();
+            // Otherwise the list was written before the state was deleted.
+            let listed = match settled.problem.is_some() || !left::ends_stack(&record) {
+                true => left::write_list(self.bucket, self.clock, &record).await,
+                false => Vec::new(),
+            };
+            let warnings = settled
+                .warnings
+                .into_iter()
+                .chain(listed)
+                .chain(responses)
+                .chain(results)
+                .chain(unprotected::warnings(&record))
+                .collect();
             add_warnings(&mut record, warnings);
             problem = settled.problem;
         }
+        let warnings = left::warnings(&record);
+        add_warnings(&mut record, warnings);
         let (result, message) = verdict(&record, reported, problem.as_ref());
         record.ended = Some(Ended { result, at: self.clock.now().max(record.at), message });
         Ok(self.write(&record, &etag).await?.map(|etag| Recorded { record, etag }))

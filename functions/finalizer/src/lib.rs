@@ -7,6 +7,7 @@ mod close;
 mod events;
 mod finish;
 mod forecast;
+mod left;
 mod notify;
 mod reason;
 pub mod report;

@@ -9,7 +9,7 @@ pub(crate) fn is_unprotected(row: &ResourceRecord) -> bool {
 }
 
 pub(crate) fn warnings(record: &RunRecord) -> Vec<String> {
-    let rows = record.resources.iter().filter(|(_, row)| is_unprotected(row));
+    let rows = record.resources.iter().chain(&record.traces.log_deletes).filter(|(_, row)| is_unprotected(row));
     rows.map(|(id, _)| format!("{}: {WHAT}", text::display(id))).collect()
 }
 

@@ -84,7 +84,8 @@ fn found(record: &RunRecord) -> String {
         (_, true) => [Some(free), named(record, &[guarded, left].concat(), "would be left, with what they need")],
         (_, false) => [named(record, &guarded, "would stop the teardown"), named(record, &left, "would be left")],
     };
-    let parts: Vec<String> = parts.into_iter().flatten().chain(["nothing was changed".to_owned()]).collect();
+    let parts: Vec<String> =
+        parts.into_iter().flatten().chain(log_groups(record)).chain(["nothing was changed".to_owned()]).collect();
     parts.join("; ")
 }
 
@@ -102,8 +103,19 @@ fn summary(record: &RunRecord) -> String {
         named(record, &causes(record, &[Status::Failed]), "failed"),
         named(record, &causes(record, &[Status::Skipped]), "skipped"),
         other(Status::Blocked, "blocked"),
+        log_groups(record),
     ];
     parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
+}
+
+/// What `deleteLogs` has done, or would do.
+fn log_groups(record: &RunRecord) -> Option<String> {
+    let deletes = record.traces.log_deletes.values();
+    let (n, what) = match record.run.dry_run {
+        true => (deletes.len(), "would be deleted if AWS made any"),
+        false => (deletes.filter(|row| row.status == Status::Deleted && !row.already).count(), "deleted"),
+    };
+    (n > 0).then(|| format!("{} {what}", count(n, "log group")))
 }
 
 type Resource<'a> = (&'a String, &'a ResourceRecord);

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_core::importers::{imports_of_unparsed, not_known};
+use ebb_core::leftovers::NamedLogs;
 use ebb_core::lock::Reading;
 use ebb_core::neighbours::{Claims, Overlap};
 use ebb_core::plan::Neighbour;
@@ -11,6 +12,8 @@ use ebb_core::state::Import;
 use ebb_core::{Bucket, Clock, Layout, Node, Result, Run, RunError, RunResult, StackKey, StackRef, StateDoc, root_of, text};
 use ebb_store::{Content, IndexedState, StateIndex, at_once};
 
+use crate::leftovers::named_logs;
+
 const NAMED: usize = 12;
 
 #[derive(Debug, Default)]
@@ -18,6 +21,7 @@ pub(crate) struct Found {
     /// The resources (`stack/LogicalId`) that a neighbour records, too.
     pub(crate) shared: BTreeMap<String, Neighbour>,
     pub(crate) warnings: Vec<String>,
+    pub(crate) log_groups: NamedLogs,
 }
 
 #[derive(Clone, Copy)]
@@ -65,8 +69,10 @@ impl Neighbourhood<'_> {
             let answer = self.check_state(claims, &state).await;
             (state, answer)
         }));
-        let (mut found, mut consumers) = (Found::default(), Vec::new());
-        for (IndexedState { listed, .. }, answer) in answers.await {
+        let answers = answers.await;
+        let log_groups = named_logs(answers.iter().map(|(state, _)| state));
+        let (mut found, mut consumers) = (Found { log_groups, ..Found::default() }, Vec::new());
+        for (IndexedState { listed, .. }, answer) in answers {
             let answer = answer.map_err(|why| not_known(&format!("others use {stack}"), &why))?;
             let name = text::display(&format!("{} in {}", listed.stack, listed.region.as_deref().unwrap_or("an unknown region")));
             found.warnings.extend(answer.warning);

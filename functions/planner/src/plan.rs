@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::leftovers::NamedLogs;
 use ebb_core::lock::FenceView;
 use ebb_core::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_core::plan::{PlanContext, disposition};
@@ -21,7 +22,7 @@ use ebb_store::record_file::{self, Recorded};
 use ebb_store::{at_once, lock, retained};
 
 use crate::survey::{Survey, survey};
-use crate::{Deps, needed_keys};
+use crate::{Deps, leftovers, needed_keys};
 
 /// What a warm container keeps of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -211,7 +212,7 @@ impl Planner<'_> {
             let begins = now.status == Status::Waiting || now.preflight || begins_again;
             begins && next.status == Status::InFlight && !next.preflight
         };
-        !self.run.dry_run && (is_decision || is_old && rows.any(is_begun))
+        !self.run.dry_run && (is_decision || is_old && (rows.any(is_begun) || plan::begins_log_delete(record, next)))
     }
 
     /// During a pause, a person may have decided to keep the stack.
@@ -230,7 +231,10 @@ impl Planner<'_> {
     async fn judge_neighbours(&self, record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath) -> Result<()> {
         let neighbourhood = self.deps.neighbourhood(self.bucket, self.run);
         match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports).await {
-            Ok(found) => plan::share(record, graph, critical_path, &found.shared),
+            Ok(found) => {
+                plan::share(record, graph, critical_path, &found.shared);
+                record.traces.keep_logs_of_others(&found.log_groups, &self.run.region);
+            }
             Err(run_error) if run_error.run_result == RunResult::ActiveImports => _ = record.run_error.get_or_insert(run_error),
             Err(run_error) => return Err(run_error),
         }
@@ -251,8 +255,12 @@ impl Planner<'_> {
     async fn begin(&self, surveyed: Result<Option<Survey>>, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
         // The states that an earlier try has read may be out of date.
         *files = Files::default();
+        let mut logs_of_others = NamedLogs::default();
         let (mut record, graph) = match surveyed {
-            Ok(Some(survey)) => self.first_record(survey, files),
+            Ok(Some(mut survey)) => {
+                logs_of_others = std::mem::take(&mut survey.found.log_groups);
+                self.first_record(survey, files)
+            }
             Err(run_error) if run_error.run_result == RunResult::Error => return Err(run_error),
             nothing => {
                 let graph = Graph::build(Vec::new())?;
@@ -264,6 +272,8 @@ impl Planner<'_> {
         let now = self.deps.services.clock.now();
         let context = PlanContext { now, segment: request.segment, paused: self.deps.guardrails.paused };
         needed_keys::keep(self.bucket, &mut record, &graph).await?;
+        let at = self.deps.neighbourhood(self.bucket, self.run);
+        leftovers::note(at, &self.deps.guardrails, &mut record, &graph, files, &logs_of_others).await?;
         record = plan::advance(record, &graph, &critical_path, &[], context);
         self.write_what_stays(&record, &graph).await?;
         set_digests(&mut record, files);

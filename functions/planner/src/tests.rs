@@ -3,6 +3,7 @@
 mod check;
 mod crashes;
 mod in_progress;
+mod leftovers;
 mod neighbours;
 mod plan;
 mod sweep;

@@ -9,6 +9,7 @@ pub mod history;
 pub mod if_unchanged;
 pub mod index;
 pub mod kept_file;
+pub mod leftovers;
 pub mod lock;
 pub mod reconcile;
 pub mod record_file;

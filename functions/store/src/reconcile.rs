@@ -11,7 +11,7 @@ use futures::future::{join, join3};
 
 use crate::exports::Indexes;
 use crate::state_file::StateFile;
-use crate::{at_once, state_file};
+use crate::{at_once, leftovers, state_file};
 
 /// The state files that this container has read or written, by stack, with the digests of their bodies. A warm container reads
 /// a file again only if the run record does not contain its digest.
@@ -76,6 +76,10 @@ fn has_changes(doc: &StateDoc, record: &RunRecord, stack: &str) -> bool {
 /// Repeating it changes nothing.
 pub async fn reconcile(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, files: &mut Files) -> Result<Vec<String>> {
     let mut warnings = Vec::new();
+    // A state is the last trace of its retained resources, until the list has them.
+    if record.stacks.iter().any(|(stack, digests)| digests.removed && !files.removed.contains(stack)) {
+        warnings = leftovers::write(bucket, clock, record).await?;
+    }
     // Nested stacks first: the parent's state lists a nested stack until that stack's files are deleted.
     for (stack, digests) in record.stacks.iter().rev() {
         let one = OneState { bucket, clock, record, digests, key: record.run.key().sibling(stack) };
@@ -179,7 +183,7 @@ impl OneState<'_> {
             }
         }
         if let Some(file) = file {
-            warnings.extend(state_file::delete_state(bucket, clock, &file).await?);
+            warnings.extend(state_file::delete_state_of(Some(self.record), bucket, clock, &file).await?);
         }
         files.known.remove(&key.stack);
         Ok(warnings)

@@ -10,6 +10,7 @@ use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
     RunResult, Span, StackKey, StateDoc, text,
 };
+pub(crate) use end::delete_state_of;
 pub use end::{delete_journal, delete_ledger, delete_state, ledgers, may_have_journal, read_ledger};
 
 use crate::if_unchanged::{self, ChangeError};

@@ -1,6 +1,7 @@
 //! Tests `finish` with a memory bucket.
 
 mod killed;
+mod leftovers;
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,7 @@
-//! What is still in AWS although nothing failed. After a complete teardown, the state is deleted, so only the report names it.
+//! What is still in AWS although nothing failed. The list of leftovers keeps the lasting part of it longer than the report.
 
+use ebb_core::leftovers::{Kind, LOG_GROUP, LogFate, Update};
+use ebb_core::plan::disposition::Retention;
 use ebb_core::{Code, RunRecord, RunResult, Status, text};
 use serde::Serialize;
 
@@ -8,7 +10,7 @@ use crate::unprotected::{WHAT, is_unprotected};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Default)]
 #[serde(rename_all = "camelCase")]
 pub struct Leftover {
-    /// `retained`, `shared`, `orphan`, `pendingDeletion`, `deregistered`, `underWay`, `unprotected` or `note`.
+    /// `retained`, `shared`, `orphan`, `pendingDeletion`, `deregistered`, `underWay`, `unprotected`, `logGroup`, `backups` or `note`.
     pub kind: &'static str,
     /// `stack/LogicalId`.
     pub id: String,
@@ -39,6 +41,9 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
             (Status::Retained, _) if row.has_reason(Code::HoldsRetained) => {
                 add("retained", format!("it {}; {state}", message()), None);
             }
+            (Status::Retained, _) if row.message.as_ref().is_some_and(|why| *why != Retention::Policy.message()) => {
+                add("retained", format!("{}; {state}", message()), None);
+            }
             (Status::Retained, _) => add("retained", format!("its DeletionPolicy keeps it; {state}"), None),
             (Status::Deleted, name) if ebb_types::is_kms_key(name) => {
                 let what = "AWS deletes the key after a waiting period of 7 to 30 days. Until then you can keep it";
@@ -63,7 +68,37 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
     let what = format!("an earlier rollback left it in AWS, and this run did not delete it; {state}");
     let orphan = Leftover { kind: "orphan", what, ..Leftover::default() };
     left.extend(record.orphans.iter().map(|id| Leftover { id: text::display(id), ..orphan.clone() }));
+    left.extend(made_by_aws(record));
     left
+}
+
+/// Log groups and backups. Ebb does not look whether they exist.
+fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
+    let listed = Update::of(record).left.into_iter().filter_map(|entry| {
+        let (kind, what) = match entry.kind {
+            Kind::LogGroup => ("logGroup", format!("if AWS made this log group, it stays: {}", entry.why)),
+            Kind::Backups => ("backups", entry.why),
+            _ => return None,
+        };
+        Some(Leftover {
+            kind,
+            id: entry.id,
+            resource_type: entry.resource_type,
+            physical_id: entry.physical_id,
+            what,
+            command: None,
+        })
+    });
+    let of_others = record.traces.log_groups.iter().filter(|(_, group)| group.fate(record) == LogFate::OtherStack);
+    let of_others = of_others.map(|(name, group)| Leftover {
+        kind: "logGroup",
+        id: text::display(&group.of),
+        resource_type: LOG_GROUP.into(),
+        physical_id: text::display(name),
+        what: "another stack records or uses this log group, so it stays".into(),
+        command: None,
+    });
+    listed.chain(of_others).collect()
 }
 
 /// Only for an id that is safe to paste into a shell.

@@ -56,6 +56,9 @@ pub struct Report {
     pub plan: Option<Forecast>,
     /// Every resource, in the order in which their deletes began.
     pub resources: Vec<ResourceReport>,
+    /// The log groups that `deleteLogs` has chosen. No state records them, so they do not count as resources.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub log_groups: Vec<ResourceReport>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -118,6 +121,7 @@ impl Report {
             states: record.stacks.iter().map(|(s, l)| StateReport { stack: text::display(s), removed: l.removed }).collect(),
             plan: forecast.cloned(),
             resources: resource::all(record),
+            log_groups: resource::log_groups(record),
         }
     }
 

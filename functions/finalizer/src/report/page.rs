@@ -40,6 +40,7 @@ pub(super) fn page(report: &Report) -> String {
         (plan(report))
         (timeline::timeline(report))
         (resources(report))
+        (log_groups(report))
         (about(report))
     };
     whole_page(&format!("{}: {badge}", run.stack), &body)
@@ -209,6 +210,28 @@ fn resources(report: &Report) -> Markup {
                                 td { (row.resource_type) }
                                 td.bad[row.is_left()] { (outcome(row)) @if let Some(code) = row.code.as_ref().filter(|code| !code.eq_ignore_ascii_case(outcome(row))) { " (" (code) ")" } }
                                 td.number { @if let Some(ms) = row.duration_ms { (duration(ms)) } }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn log_groups(report: &Report) -> Markup {
+    html! {
+        @if !report.log_groups.is_empty() {
+            h2 { "Log groups" }
+            details open[report.log_groups.len() <= MAX_NAMES] {
+                summary { (count(report.log_groups.len(), "log group")) }
+                table {
+                    thead { tr { th { "Name" } th { "Result" } } }
+                    tbody {
+                        @for row in &report.log_groups {
+                            tr {
+                                td { code { (row.physical_id) } }
+                                td.bad[row.is_left()] { @if row.already { "did not exist" } @else { (outcome(row)) } @if let Some(code) = &row.code { " (" (code) ")" } }
                             }
                         }
                     }

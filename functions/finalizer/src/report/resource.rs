@@ -41,6 +41,12 @@ pub(super) fn all(record: &RunRecord) -> Vec<ResourceReport> {
     rows
 }
 
+/// The log groups that `deleteLogs` has chosen, by name.
+pub(super) fn log_groups(record: &RunRecord) -> Vec<ResourceReport> {
+    // The advice is for resources that the state keeps.
+    record.traces.log_deletes.iter().map(|(id, row)| ResourceReport { next_step: None, ..one(record, id, row) }).collect()
+}
+
 fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
     let planned = record.run.dry_run && row.status == Status::Waiting;
     let (code, message) = reason(row);

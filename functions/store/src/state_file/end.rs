@@ -1,13 +1,13 @@
 //! Deletes the files of a stack without resources: the ledgers, then the state, then the rollback journal.
 
 use ebb_core::state::{Belonging, peek_region};
-use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Result, RunError, RunResult, StackKey, text};
+use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Result, RunError, RunRecord, RunResult, StackKey, text};
 use futures::future::join;
 
 use super::StateFile;
 use crate::if_unchanged::{self, ChangeError};
-use crate::purge;
 use crate::versions::purge_listed;
+use crate::{leftovers, purge};
 
 /// What cdkd needs to make the tokens and the names of a stack's resources. These files must not outlive the state: a later
 /// deployment could reuse a token or a name, and take a deleted resource for an existing one.
@@ -42,15 +42,22 @@ fn not_deletable(ledger: &str, why: &str) -> RunError {
 /// Deletes the state that was read, and a legacy state of the same region. The old versions stay, so that the user can restore
 /// them. Returns warnings.
 pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFile) -> Result<Vec<String>> {
+    delete_state_of(None, bucket, clock, file).await
+}
+
+/// The same at the end of a run. Resources that a legacy state lists and the run does not know go into the list of leftovers.
+pub(crate) async fn delete_state_of(
+    record: Option<&RunRecord>,
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    file: &StateFile,
+) -> Result<Vec<String>> {
     let (state, legacy) = (file.object_key(), file.key.legacy_state());
-    let delete = async |key: &str, etag: &str| {
-        if_unchanged::delete(bucket, clock, key, etag).await.map(|()| Vec::new()).map_err(|error| error.run_error(key))
-    };
     if file.layout == Layout::Legacy {
-        return delete(&state, &file.etag).await;
+        return delete_legacy(record, bucket, clock, &file.key, &file.body, &file.etag).await;
     }
-    let (deleted, object) = join(delete(&state, &file.etag), bucket.get(&legacy)).await;
-    deleted?;
+    let (deleted, object) = join(if_unchanged::delete(bucket, clock, &state, &file.etag), bucket.get(&legacy)).await;
+    deleted.map_err(|error| error.run_error(&state))?;
     let object = match object {
         Ok(None) => return Ok(Vec::new()),
         Ok(Some(object)) => object,
@@ -58,12 +65,28 @@ pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFi
     };
     match peek_region(&object.body).map(|region| region.belongs_to(&file.key.region)) {
         // Otherwise cdkd would take it for the state of an existing stack.
-        Ok(Belonging::Ours) => delete(&legacy, &object.etag).await,
+        Ok(Belonging::Ours) => delete_legacy(record, bucket, clock, &file.key, &object.body, &object.etag).await,
         Ok(Belonging::Elsewhere) => Ok(Vec::new()),
         Ok(Belonging::Unclear) | Err(_) => {
             Ok(vec![text::display(&format!("the legacy state {legacy} was not deleted: its region cannot be read"))])
         }
     }
+}
+
+async fn delete_legacy(
+    record: Option<&RunRecord>,
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    key: &StackKey,
+    body: &[u8],
+    etag: &str,
+) -> Result<Vec<String>> {
+    let warnings = match record {
+        Some(record) => leftovers::write_legacy(bucket, clock, record, key, body).await?,
+        None => Vec::new(),
+    };
+    let legacy = key.legacy_state();
+    if_unchanged::delete(bucket, clock, &legacy, etag).await.map(|()| warnings).map_err(|error| error.run_error(&legacy))
 }
 
 /// Whether a rollback journal or an old version of it may exist.

@@ -82,10 +82,12 @@ impl Truth {
         let run = |rest: &str| {
             rest.split_once('/').is_some_and(|(of, rest)| shape.is_ours(of) && rest.starts_with(&format!("{region}/")))
         };
+        let list = |rest: &str| rest.strip_suffix(&format!("/{region}.json")).is_some_and(|of| shape.is_ours(of));
         let belongs = key.strip_prefix("cdkd/").is_some_and(own)
             || key.strip_prefix("ebb/runs/cdkd/").is_some_and(run)
             || (key.starts_with("ebb/sweeps/cdkd/") && actor.name == "planner" && !shape.fleet.is_empty())
             || key.starts_with("custom-resource-responses/ebb-")
+            || key.strip_prefix("ebb/leftovers/cdkd/").is_some_and(list)
             || key.strip_prefix("ebb/results/cdkd/").is_some_and(run)
             || (key == "ebb/index/cdkd/states.json" && actor.name == "planner")
             || (key == "ebb/index/cdkd/cleaned.json" && actor.name == "finalizer")

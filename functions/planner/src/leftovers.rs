@@ -1,0 +1,63 @@
+//! Notes in the first record of a run what it may leave, and which log groups `deleteLogs` must not delete.
+
+use std::collections::BTreeMap;
+
+use ebb_core::leftovers::{Keep, LOG_GROUP, NamedLogs, Traces};
+use ebb_core::{Graph, Guardrails, Result, RunError, RunRecord, RunResult, StackRef};
+use ebb_store::leftovers::{self, LeftoversError};
+use ebb_store::reconcile::Files;
+use ebb_store::{Content, IndexedState};
+
+use crate::neighbours::Neighbourhood;
+
+/// `others` are the log groups of the neighbours. Only a request with `deleteLogs` reads more from the bucket.
+pub(crate) async fn note(
+    at: Neighbourhood<'_>,
+    guardrails: &Guardrails,
+    record: &mut RunRecord,
+    graph: &Graph,
+    files: &Files,
+    others: &NamedLogs,
+) -> Result<()> {
+    let states: BTreeMap<_, _> = files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect();
+    let mut traces = Traces::of(record, graph.nodes(), &states);
+    traces.keep_logs_of_others(others, &at.run.region);
+    if at.run.options.delete_logs && !traces.log_groups.is_empty() {
+        // The neighbours do not include nested stacks that the run does not read, such as a retained one.
+        let is_read = |other: &StackRef| other.region == at.run.region && states.contains_key(other.stack.as_str());
+        let key = at.run.key();
+        let (unread, list) = tokio::join!(at.index.states(at.bucket, &at.run.prefix, is_read), leftovers::read(at.bucket, &key));
+        let mut unread = unread?;
+        // The legacy state of a stack of the run is one of its own.
+        unread.retain(|state| !(state.listed.legacy && states.contains_key(state.listed.stack.as_str())));
+        traces.keep_logs_of_others(&named_logs(&unread), &at.run.region);
+        match list {
+            Ok(list) => traces.keep_logs(&Keep::Earlier, |name| list.retained_logs.contains(name)),
+            Err(LeftoversError::Bucket(error)) if RunError::from(error.clone()).run_result == RunResult::Error => {
+                return Err(error.into());
+            }
+            Err(_) => traces.keep_logs(&Keep::Unknown, |_| true),
+        }
+        if unread.iter().any(|state| matches!(state.content, Content::Withheld(_))) {
+            traces.keep_logs(&Keep::Unknown, |_| true);
+        }
+        if guardrails.denies_type(LOG_GROUP) {
+            traces.keep_logs(&Keep::DenyTypes, |_| true);
+        }
+    }
+    record.traces = traces;
+    Ok(())
+}
+
+/// The log groups with default names that these states record or use.
+pub(crate) fn named_logs<'a>(states: impl IntoIterator<Item = &'a IndexedState>) -> NamedLogs {
+    let mut named = NamedLogs::default();
+    for state in states {
+        match &state.content {
+            Content::Summary(entry) => named.add(&entry.summary.log_groups),
+            Content::Unparsed(body) => named.add_text(&String::from_utf8_lossy(body)),
+            Content::Withheld(_) => {}
+        }
+    }
+    named
+}

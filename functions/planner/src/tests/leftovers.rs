@@ -1,0 +1,225 @@
+//! Whole runs that leave something, with and without `deleteLogs`.
+
+use ebb_core::leftovers::List;
+use ebb_core::payload::PlanNext;
+use ebb_core::{BucketErrorKind, Code, Preflight, Run, TaskOutcome};
+use serde_json::{Value, json};
+
+use crate::testing::*;
+
+const LIST: &str = "ebb/leftovers/cdkd/S/us-east-1.json";
+const GROUP: &str = "/aws/lambda/api";
+const DELETE: &str = "S/logs:/aws/lambda/api";
+
+fn row(resource_type: &str, physical_id: &str, policy: &str) -> Value {
+    json!({"resourceType": resource_type, "physicalId": physical_id, "deletionPolicy": policy, "properties": {}, "dependencies": []})
+}
+
+fn function() -> Value {
+    row("AWS::Lambda::Function", "api", "Delete")
+}
+
+fn put_state(fixture: &Fixture, stack: &str, region: &str, resources: Value) {
+    let state = json!({"version": 9, "stackName": stack, "region": region, "resources": resources, "lastModified": 1});
+    fixture.put(&format!("cdkd/{stack}/{region}/state.json"), &state.to_string());
+}
+
+fn with_function() -> Fixture {
+    let fixture = Fixture::new();
+    put_state(&fixture, "S", "us-east-1", json!({"Fn": function()}));
+    fixture
+}
+
+struct Ended {
+    /// The IDs of the deletes of each wave.
+    waves: Vec<Vec<String>>,
+    output: Value,
+}
+
+fn locked(fixture: &Fixture, run_id: &str, options: Value) -> Run {
+    let run = Run { run_id: run_id.into(), ..run("S", "us-east-1", options) };
+    for stack in ["S", "S~Child"].into_iter().filter(|stack| fixture.object(&run.key().sibling(stack).state()).is_some()) {
+        fixture.put_lock(&run.key().sibling(stack), &run, None);
+    }
+    run
+}
+
+/// Every delete succeeds, except those in `but`.
+async fn tear_down(fixture: &Fixture, run_id: &str, options: Value, but: &[(&str, TaskOutcome)]) -> Ended {
+    go_on(Segment::of(fixture, locked(fixture, run_id, options)), but).await
+}
+
+async fn go_on(mut segment: Segment<'_>, but: &[(&str, TaskOutcome)]) -> Ended {
+    let mut waves = Vec::new();
+    for _ in 0..20 {
+        let answer = segment.plan().await;
+        if answer.next == PlanNext::Finish {
+            return Ended { waves, output: answer.output.unwrap() };
+        }
+        match answer.tasks.iter().all(|task| task.is_preflight()) {
+            true => segment.all(TaskOutcome::Checked(Preflight::Clear), &[]),
+            false => {
+                waves.push(answer.tasks.iter().map(|task| task.id.clone()).collect());
+                segment.all(TaskOutcome::Deleted, but);
+            }
+        }
+    }
+    panic!("the run does not end: {:?}", segment.answer);
+}
+
+fn listed(fixture: &Fixture) -> Vec<String> {
+    let list = fixture.object(LIST).map(|body| List::parse(body.as_bytes()).unwrap()).unwrap_or_default();
+    list.open(T).map(|entry| format!("{}: {}", entry.physical_id, entry.why)).collect()
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stack_that_leaves_nothing_and_a_dry_run_make_no_request_for_the_list() {
+    let fixture = Fixture::new();
+    put_state(&fixture, "S", "us-east-1", json!({"Queue": row("AWS::SQS::Queue", "q", "Delete")}));
+    assert_eq!(tear_down(&fixture, "1", json!({}), &[]).await.output["result"], "Deleted");
+    put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Table": row("AWS::DynamoDB::Table", "S-Table", "Retain")}));
+    let dry = tear_down(&fixture, "2", json!({"dryRun": true}), &[]).await.output;
+    assert!(dry["warnings"][0].as_str().unwrap().contains("retained resources keep: Table."), "{dry}");
+    assert!(!fixture.calls().iter().any(|call| call.contains("ebb/leftovers/")));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_log_group_is_listed_without_a_further_wave_and_a_later_run_deletes_it_last() {
+    let fixture = with_function();
+    assert_eq!(tear_down(&fixture, "1", json!({}), &[]).await.waves, [["S/Fn"]]);
+    assert_eq!(
+        listed(&fixture),
+        [format!("{GROUP}: AWS does not delete it with its resource, and the request did not set deleteLogs")]
+    );
+
+    let mut function = function();
+    function["dependencies"] = json!(["Role"]);
+    put_state(&fixture, "S", "us-east-1", json!({"Fn": function, "Role": row("AWS::IAM::Role", "r", "Delete")}));
+    let dry = tear_down(&fixture, "2", json!({"deleteLogs": true, "dryRun": true}), &[]).await;
+    assert_eq!(
+        dry.output["message"],
+        "2 resources would be deleted; 1 log group would be deleted if AWS made any; nothing was changed"
+    );
+    assert!(dry.waves.is_empty());
+
+    let Ended { waves, output } = tear_down(&fixture, "3", json!({"deleteLogs": true}), &[]).await;
+    assert_eq!(waves, [["S/Fn"], ["S/Role"], [DELETE]]);
+    assert_eq!(
+        (&output["message"], &output["counts"]["deleted"]),
+        (&json!("2 resources deleted; 1 log group deleted"), &json!(2))
+    );
+    assert_eq!(fixture.object(LIST), None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_log_group_that_cannot_be_deleted_is_listed_and_does_not_keep_the_stack() {
+    let protected = Preflight::Refuses { reason: Code::Protected, message: "deletion protection is on".into() };
+    for outcome in [TaskOutcome::Failed, TaskOutcome::Checked(protected)] {
+        let fixture = with_function();
+        let output = tear_down(&fixture, "1", json!({"deleteLogs": true}), &[("api", outcome)]).await.output;
+        assert_eq!((&output["result"], fixture.object("cdkd/S/us-east-1/state.json")), (&json!("Deleted"), None));
+        assert!(output["warnings"][0].as_str().unwrap().contains(GROUP), "{output}");
+        assert!(listed(&fixture)[0].starts_with("/aws/lambda/api: Ebb could not delete it"), "{:?}", listed(&fixture));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn deny_types_keeps_log_groups() {
+    let fixture = Fixture::with(&[("EBB_DENY_TYPES", "AWS::Logs::*")]);
+    put_state(&fixture, "S", "us-east-1", json!({"Fn": function()}));
+    let Ended { waves, output } = tear_down(&fixture, "1", json!({"deleteLogs": true}), &[]).await;
+    assert_eq!(waves, [["S/Fn"]]);
+    assert!(output["warnings"][0].as_str().unwrap().contains("DenyTypes"), "{output}");
+    assert_eq!(listed(&fixture).len(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_log_group_stays_if_another_state_of_its_region_has_it() {
+    let group = || json!({"Logs": row("AWS::Logs::LogGroup", GROUP, "Delete")});
+    for (stack, region, is_deleted) in [("Other", "us-east-1", false), ("S~Child", "us-east-1", false), ("S", "eu-west-1", true)]
+    {
+        let fixture = Fixture::new();
+        put_state(
+            &fixture,
+            "S",
+            "us-east-1",
+            json!({"Fn": function(), "Child": row("AWS::CloudFormation::Stack", "c", "Retain")}),
+        );
+        put_state(&fixture, stack, region, group());
+        let waves = tear_down(&fixture, "1", json!({"deleteLogs": true}), &[]).await.waves;
+        assert_eq!(waves.concat().contains(&DELETE.to_owned()), is_deleted, "{stack}");
+    }
+    let fixture = with_function();
+    fixture.put("cdkd/Newer/us-east-1/state.json", &json!({"version": 999, "resources": group()}).to_string());
+    assert!(!tear_down(&fixture, "1", json!({"deleteLogs": true}), &[]).await.waves.concat().contains(&DELETE.to_owned()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_log_group_stays_if_a_stack_that_records_it_is_deployed_during_the_run() {
+    let fixture = with_function();
+    let mut segment = Segment::of(&fixture, locked(&fixture, "1", json!({"deleteLogs": true})));
+    assert_eq!(segment.plan().await.tasks[0].id, "S/Fn");
+    segment.all(TaskOutcome::Deleted, &[]);
+    put_state(&fixture, "Other", "us-east-1", json!({"Logs": row("AWS::Logs::LogGroup", GROUP, "Delete")}));
+    fixture.wait(11_000).await;
+    assert!(go_on(segment, &[]).await.waves.is_empty());
+    assert_eq!(fixture.object(LIST), None);
+}
+
+/// CDK's `LogRetention` depends on the function, so it is deleted first.
+#[tokio::test(start_paused = true)]
+async fn a_log_retention_keeps_its_group_after_an_earlier_run_has_deleted_it() {
+    let fixture = Fixture::new();
+    let mut retention = row("Custom::LogRetention", GROUP, "Delete");
+    retention["properties"] = json!({"LogGroupName": GROUP, "ServiceToken": "arn:aws:lambda:us-east-1:123456789012:function:h"});
+    retention["dependencies"] = json!(["Fn"]);
+    put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Retention": retention}));
+    assert_eq!(tear_down(&fixture, "1", json!({}), &[("Fn", TaskOutcome::Failed)]).await.output["result"], "Partial");
+    assert!(listed(&fixture).is_empty());
+    assert_eq!(tear_down(&fixture, "2", json!({"deleteLogs": true}), &[]).await.waves, [["S/Fn"]]);
+    assert_eq!(listed(&fixture), [format!("{GROUP}: a resource that an earlier teardown removed from the state retains it")]);
+
+    // The next life of the stack has no such resource.
+    put_state(&fixture, "S", "us-east-1", json!({"Fn": function()}));
+    assert_eq!(tear_down(&fixture, "3", json!({"deleteLogs": true}), &[]).await.waves, [["S/Fn"], [DELETE]]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_list_that_cannot_be_used_keeps_the_log_groups_but_not_the_stack() {
+    let newer = r#"{"version": 2}"#;
+    let fixture = with_function();
+    fixture.put(LIST, newer);
+    let Ended { waves, output } = tear_down(&fixture, "1", json!({"deleteLogs": true}), &[]).await;
+    assert_eq!((waves.len(), &output["result"]), (1, &json!("Deleted")));
+    assert!(output["warnings"][0].as_str().unwrap().contains("it has version 2"), "{output}");
+    assert_eq!(fixture.object(LIST).as_deref(), Some(newer));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_state_of_a_nested_stack_waits_for_the_list() {
+    let fixture = Fixture::new();
+    let mut child = row("AWS::CloudFormation::Stack", "c", "Delete");
+    child["dependencies"] = json!(["Queue"]);
+    put_state(&fixture, "S", "us-east-1", json!({"Child": child, "Queue": row("AWS::SQS::Queue", "q", "Delete")}));
+    put_state(&fixture, "S~Child", "us-east-1", json!({"Photos": row("AWS::S3::Bucket", "photos", "Retain")}));
+    fixture.fail(format!("PUT {LIST}"), 1, BucketErrorKind::Unavailable);
+    let mut segment = Segment::of(&fixture, locked(&fixture, "1", json!({})));
+    assert_eq!(segment.plan().await.next, PlanNext::Wait);
+    assert!(fixture.object("cdkd/S~Child/us-east-1/state.json").is_some());
+    assert_eq!(segment.plan().await.tasks[0].id, "S/Queue");
+    assert_eq!(fixture.object("cdkd/S~Child/us-east-1/state.json"), None);
+    assert_eq!(listed(&fixture), ["photos: kept by its DeletionPolicy"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn resources_that_only_a_legacy_state_lists_are_named() {
+    let fixture = Fixture::new();
+    let queue = |id: &str| row("AWS::SQS::Queue", id, "Delete");
+    put_state(&fixture, "S", "us-east-1", json!({"Queue": queue("q")}));
+    let legacy = json!({"version": 1, "region": "us-east-1", "resources": {"Queue": queue("q"), "Old": queue("old")}});
+    fixture.put("cdkd/S/state.json", &legacy.to_string());
+    let output = tear_down(&fixture, "1", json!({}), &[]).await.output;
+    assert!(output["warnings"][0].as_str().unwrap().ends_with("did not delete them: S/Old (old)"), "{output}");
+    assert_eq!(listed(&fixture), ["old: only an old copy of the state recorded it, and Ebb did not delete it"]);
+    assert_eq!(fixture.object("cdkd/S/state.json"), None);
+}

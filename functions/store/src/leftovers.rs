@@ -1,0 +1,181 @@
+//! Reads and changes the lists of what teardowns have left: one object for each stack under `ebb/leftovers/`. The rules are in
+//! `ebb_core::leftovers`.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use ebb_core::keys::leftovers_folder;
+use ebb_core::leftovers::{Entry, List, ListError, Update};
+use ebb_core::{
+    Bucket, BucketError, BucketErrorKind, Clock, Layout, Result, RunError, RunRecord, RunResult, StackKey, StackRef, StateDoc,
+    text,
+};
+
+use crate::if_unchanged::{self, ChangeError};
+use crate::{at_once, objects_under};
+
+/// How often a change starts again if someone else has changed the list.
+const ROUNDS: usize = 5;
+/// How many resources a warning names.
+const MAX_NAMED: usize = 5;
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum LeftoversError {
+    #[error("{key} cannot be used: {error}")]
+    List { key: String, error: ListError },
+    #[error("others keep changing {key}")]
+    Contended { key: String },
+    #[error(transparent)]
+    Bucket(#[from] BucketError),
+}
+
+impl LeftoversError {
+    fn can_pass(&self) -> bool {
+        match self {
+            LeftoversError::List { .. } => false,
+            LeftoversError::Contended { .. } => true,
+            LeftoversError::Bucket(error) => {
+                error.kind.is_race() || matches!(error.kind, BucketErrorKind::Unavailable | BucketErrorKind::Unknown)
+            }
+        }
+    }
+}
+
+impl From<LeftoversError> for RunError {
+    fn from(error: LeftoversError) -> RunError {
+        match error {
+            LeftoversError::Bucket(error) => error.into(),
+            other => RunResult::Error.because(other.to_string()),
+        }
+    }
+}
+
+/// The list of one stack. It is empty if there is no object.
+pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<List, LeftoversError> {
+    Ok(read_with_etag(bucket, &key.leftovers()).await?.0)
+}
+
+/// Adds what the run has left so far. Returns warnings. It is an error only if another try can help: a list that Ebb may not or
+/// cannot write must not keep a stack.
+pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<Vec<String>> {
+    apply(bucket, clock, &record.run.key(), &Update::of(record)).await
+}
+
+/// Adds the resources that only the legacy state `body` of the stack `key` records, before it is deleted. Returns warnings.
+///
+/// The state is not kept instead: it would look like a stack, and its teardown would delete what the current state retains.
+pub(crate) async fn write_legacy(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    record: &RunRecord,
+    key: &StackKey,
+    body: &[u8],
+) -> Result<Vec<String>> {
+    let what = format!("the legacy state {} was deleted with the stack", key.legacy_state());
+    let Ok(legacy) = StateDoc::parse(body, Layout::Legacy) else {
+        return Ok(vec![text::display(&format!("{what}. Ebb could not read which resources it listed"))]);
+    };
+    let update = Update::of_legacy_state(record, &key.stack, &legacy);
+    let mut warnings = apply(bucket, clock, &record.run.key(), &update).await?;
+    let names: Vec<String> = update.left.iter().map(|entry| format!("{} ({})", entry.id, entry.physical_id)).collect();
+    if !names.is_empty() {
+        let names = text::first(&names, MAX_NAMED, ", ");
+        warnings.push(text::display(&format!("{what}. Only it listed these resources, and Ebb did not delete them: {names}")));
+    }
+    Ok(warnings)
+}
+
+/// Dismisses the entries of a stack that `is_meant` chooses.
+pub async fn dismiss(
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+    key: &StackKey,
+    is_meant: impl Fn(&Entry) -> bool,
+) -> Result<(), LeftoversError> {
+    change(bucket, clock, &key.leftovers(), |list| list.dismiss(&is_meant, clock.now())).await
+}
+
+async fn apply(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, update: &Update) -> Result<Vec<String>> {
+    if !update.is_needed() {
+        return Ok(Vec::new());
+    }
+    match change(bucket, clock, &key.leftovers(), |list| list.apply(update, clock.now())).await {
+        Ok(()) => Ok(Vec::new()),
+        Err(error) if error.can_pass() => Err(RunResult::Error.because(not_written(&error))),
+        Err(error) => Ok(vec![text::display(&not_written(&error))]),
+    }
+}
+
+fn not_written(error: &LeftoversError) -> String {
+    format!("the list of leftovers was not written, so only the report names them: {error}")
+}
+
+async fn change(bucket: &dyn Bucket, clock: &dyn Clock, key: &str, edit: impl Fn(&mut List)) -> Result<(), LeftoversError> {
+    for _ in 0..ROUNDS {
+        let (before, etag) = read_with_etag(bucket, key).await?;
+        let mut list = before.clone();
+        edit(&mut list);
+        let changed = match etag.as_deref() {
+            _ if list == before => Ok(()),
+            Some(etag) if list.is_empty() => if_unchanged::delete(bucket, clock, key, etag).await,
+            etag => if_unchanged::write_json(bucket, clock, key, &list, etag).await.map(drop),
+        };
+        match changed {
+            Ok(()) => return Ok(()),
+            Err(ChangeError::Changed) => {}
+            Err(ChangeError::Failed(error)) => return Err(error.into()),
+        }
+    }
+    Err(LeftoversError::Contended { key: key.to_owned() })
+}
+
+async fn read_with_etag(bucket: &dyn Bucket, key: &str) -> Result<(List, Option<String>), LeftoversError> {
+    let Some(object) = bucket.get(key).await? else { return Ok((List::default(), None)) };
+    let list = List::parse(&object.body).map_err(|error| LeftoversError::List { key: key.to_owned(), error })?;
+    Ok((list, Some(object.etag)))
+}
+
+/// The list of a stack, or why it cannot be read.
+#[derive(Clone, Debug)]
+pub struct StackList {
+    pub stack: StackRef,
+    pub list: Result<Arc<List>, LeftoversError>,
+}
+
+/// Reads the lists of all stacks. It remembers them, and reads a list again only if the listing shows another ETag.
+#[derive(Default)]
+pub struct Lists {
+    /// The ETag and the list, by bucket and key.
+    known: Mutex<HashMap<String, (String, Arc<List>)>>,
+}
+
+impl Lists {
+    /// The lists of the stacks under `prefix`, sorted by their keys.
+    pub async fn all(&self, bucket: &dyn Bucket, prefix: &str) -> Result<Vec<StackList>, BucketError> {
+        let folder = leftovers_folder(prefix);
+        let objects = objects_under(bucket, &folder).await?;
+        let listed = objects.iter().filter_map(|(key, etag)| {
+            let (stack, region) = key.strip_prefix(&folder)?.strip_suffix(".json")?.split_once('/')?;
+            // A deeper key belongs to a longer prefix.
+            (!region.contains('/')).then(|| (StackRef { stack: stack.into(), region: region.into() }, key, etag))
+        });
+        let reads: Vec<_> = listed
+            .map(|(stack, key, etag)| async move { StackList { stack, list: self.one(bucket, key, etag).await } })
+            .collect();
+        Ok(at_once(reads).await)
+    }
+
+    async fn one(&self, bucket: &dyn Bucket, key: &str, etag: &str) -> Result<Arc<List>, LeftoversError> {
+        let (known, name) = (|| self.known.lock().unwrap_or_else(PoisonError::into_inner), format!("{}/{key}", bucket.name()));
+        let remembered = known().get(&name).filter(|(then, _)| then == etag).map(|(_, list)| list.clone());
+        if let Some(list) = remembered {
+            return Ok(list);
+        }
+        let (list, etag) = read_with_etag(bucket, key).await?;
+        let list = Arc::new(list);
+        if let Some(etag) = etag {
+            known().insert(name, (etag, list.clone()));
+        }
+        Ok(list)
+    }
+}
