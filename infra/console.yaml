@@ -39,7 +39,9 @@ x-widgets: &widgets >-
   {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties": {"title": "Running", "endpoint": "${Endpoint}",
   "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "running"}}},
   {"type": "custom", "x": 16, "y": 10, "width": 8, "height": 10, "properties": {"title": "Ended", "endpoint": "${Endpoint}",
-  "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "ended"}}}
+  "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "ended"}}},
+  {"type": "custom", "x": 0, "y": 20, "width": 24, "height": 12, "properties": {"title": "Leftovers", "endpoint": "${Endpoint}",
+  "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "leftovers"}}}
   ]}
 
 x-schedule: &schedule-of-widgets
@@ -120,6 +122,10 @@ x-console: &console
                 Effect: Allow
                 Action: [s3:PutObject, s3:DeleteObject]
                 Resource: !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/ebb/kept/*", *bucket]
+              - Sid: DismissLeftovers
+                Effect: Allow
+                Action: [s3:PutObject, s3:DeleteObject]
+                Resource: !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/ebb/leftovers/*", *bucket]
               - Sid: StartTeardowns
                 Effect: Allow
                 Action: states:StartExecution

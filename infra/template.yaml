@@ -777,6 +777,19 @@ Resources:
                   - HasStateBucket
                   - Ref: StateBucket
                   - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: DismissLeftovers
+            Effect: Allow
+            Action:
+            - s3:PutObject
+            - s3:DeleteObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/leftovers/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
           - Sid: StartTeardowns
             Effect: Allow
             Action: states:StartExecution
@@ -806,7 +819,8 @@ Resources:
           true, "resize": false, "timeRange": false}, "params": {"action": "stacks"${Schedule}}}}, {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties":
           {"title": "Running", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "running"}}}, {"type":
           "custom", "x": 16, "y": 10, "width": 8, "height": 10, "properties": {"title": "Ended", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize":
-          false, "timeRange": false}, "params": {"action": "ended"}}} ]}'
+          false, "timeRange": false}, "params": {"action": "ended"}}}, {"type": "custom", "x": 0, "y": 20, "width": 24, "height": 12, "properties": {"title": "Leftovers",
+          "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "leftovers"}}} ]}'
         - Endpoint:
             Fn::GetAtt:
             - ConsoleFunction
@@ -827,7 +841,8 @@ Resources:
           true, "resize": false, "timeRange": false}, "params": {"action": "stacks"${Schedule}}}}, {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties":
           {"title": "Running", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "running"}}}, {"type":
           "custom", "x": 16, "y": 10, "width": 8, "height": 10, "properties": {"title": "Ended", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize":
-          false, "timeRange": false}, "params": {"action": "ended"}}} ]}'
+          false, "timeRange": false}, "params": {"action": "ended"}}}, {"type": "custom", "x": 0, "y": 20, "width": 24, "height": 12, "properties": {"title": "Leftovers",
+          "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "leftovers"}}} ]}'
         - Endpoint:
             Fn::GetAtt:
             - OperatorFunction

@@ -10,6 +10,7 @@ from pathlib import Path
 from chromium import Chromium, find
 
 IMAGES = Path(__file__).resolve().parents[2] / "docs/images"
+LEFTOVERS = "section:nth-child(4)"
 
 
 class Page:
@@ -65,7 +66,7 @@ def opened() -> Chromium:
 
 
 def walk(address: str) -> int:
-    """Look, keep, tear down with a wrong and with the right name, watch it finish, stop."""
+    """Look, keep, tear down with a wrong and with the right name, watch it finish, dismiss a leftover, stop."""
     with opened() as browser:
         page = Page(browser, address)
         page.see("2 stacks will be deleted tomorrow at")
@@ -93,9 +94,15 @@ def walk(address: str) -> int:
         page.see("has started", "#popup")
         page.close()
         page.wait(r"/Preview-8 us-east-1\s+Deleted/.test(document.body.innerText)")
-        page.click("Report", "section:last-child")
+        page.click("Report", "section:nth-child(3)")
         page.see("Time line", "#popup")
         page.close()
+
+        page.see("Finished-Orders", LEFTOVERS)
+        page.click("Dismiss", LEFTOVERS)
+        page.see("Remove Finished-Orders from this list?", "#question")
+        page.click("Yes", "#question")
+        page.see("Resources 0", LEFTOVERS)
 
         page.click("Stop", row="Shop")
         page.see("Stop Shop?", "#question")

@@ -24,12 +24,16 @@ def stage() -> Iterator[Emulator]:
         bucket = seed.state_bucket(emulator)
         now = int(time.time() * 1000)
 
-        def stack(name: str, days: float, due: str = "", guarded: bool = False, **tags: str) -> seed.StackBuilder:
+        def stack(name: str, days: float, due: str = "", guarded: bool = False, leaves: bool = False, **tags: str) -> seed.StackBuilder:
             made = seed.StackBuilder(emulator, name)
             seed.queue(made, "Jobs")
             seed.parameter(made, "First", needs=["Jobs"])
             if guarded:
                 seed.bucket(made, "Photos", objects=3)
+            if leaves:
+                seed.table(made, "Orders", deletionPolicy="Retain")
+                seed.function(made, "Api", seed.role(made, "Role"))
+                seed.key(made, "Key")
             tags |= {"teardown-after": due} if due else {}
             for row in made.rows.values():
                 row["properties"]["Tags"] = [{"Key": key.replace("_", ":"), "Value": value} for key, value in tags.items()]
@@ -43,7 +47,7 @@ def stage() -> Iterator[Emulator]:
         stack("LedgerData", 200, ebb_protect="true", owner="core")
         stack("Billing", 60, owner="core")
         stack("Mailer", 20)
-        stack("Finished", 9)
+        stack("Finished", 9, leaves=True, owner="li")
         shop = seed.mixed_stack(emulator, 84)
         shop.write(lastModified=int(now - 3 * DAY))
 

@@ -5,6 +5,7 @@ use ebb_core::{Result, RunResult, StackRef, is_region, is_stack_name, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::leftovers::{Dismissal, Tab};
 use crate::schedule::Schedule;
 
 pub(crate) struct Call {
@@ -22,6 +23,11 @@ pub(crate) enum Action {
     },
     Running,
     Ended,
+    Leftovers {
+        #[serde(default)]
+        show: Tab,
+    },
+    Dismiss(Dismissal),
     /// What a stack consists of, and which stacks use it.
     ShowStack(StackRef),
     ShowReport {
@@ -64,7 +70,15 @@ pub(crate) enum Show {
 
 impl Action {
     pub(crate) fn only_shows(&self) -> bool {
-        matches!(self, Action::Stacks { .. } | Action::Running | Action::Ended | Action::ShowStack(_) | Action::ShowReport { .. })
+        matches!(
+            self,
+            Action::Stacks { .. }
+                | Action::Running
+                | Action::Ended
+                | Action::Leftovers { .. }
+                | Action::ShowStack(_)
+                | Action::ShowReport { .. }
+        )
     }
 
     fn stack(&self) -> Option<&StackRef> {
@@ -75,6 +89,7 @@ impl Action {
             | Action::Keep(stack)
             | Action::Release(stack)
             | Action::AskUnlock(stack)
+            | Action::Dismiss(Dismissal { stack, .. })
             | Action::Unlock { stack, .. } => Some(stack),
             _ => None,
         }

@@ -7,6 +7,7 @@ mod announced;
 mod contents;
 mod ended;
 mod keep;
+mod leftovers;
 mod location;
 mod lock;
 mod machines;
@@ -36,6 +37,7 @@ use ebb_core::page::Tone;
 use ebb_core::ports::Services;
 use ebb_core::{Guardrails, Result, Run, RunResult};
 use ebb_store::StateIndex;
+use ebb_store::leftovers::Lists;
 use location::OwnLocation;
 pub use machines::{AwsMachines, Listed, Machine, Machines};
 use maud::Markup;
@@ -45,8 +47,7 @@ use tokio::sync::OnceCell;
 use widget::Widget;
 
 /// What CloudWatch shows beside the editor of a widget's parameters.
-const DESCRIPTION: &str =
-    "## Ebb\n\nShows stacks, running teardowns or recent ends.\n\n```yaml\naction: stacks  # or running, ended\n```\n";
+const DESCRIPTION: &str = "## Ebb\n\nShows stacks, running teardowns, recent ends or leftovers.\n\n```yaml\naction: stacks  # or running, ended, leftovers\n```\n";
 
 /// The console's dependencies, and what a warm container keeps in memory.
 pub struct Deps {
@@ -55,6 +56,7 @@ pub struct Deps {
     machines: Arc<dyn Machines>,
     settings: Settings,
     index: StateIndex,
+    leftovers: Lists,
     location: OnceCell<OwnLocation>,
     /// The runs of executions. Neither they nor the ends below ever change.
     runs: Mutex<HashMap<String, Arc<Run>>>,
@@ -64,7 +66,7 @@ pub struct Deps {
 impl Deps {
     pub fn new(services: Services, guardrails: Guardrails, machines: Arc<dyn Machines>, settings: Settings) -> Self {
         let (index, location, runs, ends) = (StateIndex::default(), OnceCell::new(), Mutex::default(), Mutex::default());
-        Deps { services, guardrails, machines, settings, index, location, runs, ends }
+        Deps { services, guardrails, machines, settings, index, leftovers: Lists::default(), location, runs, ends }
     }
 
     /// The state bucket. The first call looks for it.
@@ -102,6 +104,8 @@ async fn answer(call: &Call, widget: &Widget<'_>, deps: &Deps) -> Result<Markup>
         Action::Stacks { show } => stacks::stacks(*show, context, widget, deps).await,
         Action::Running => running::running(widget, deps).await,
         Action::Ended => ended::ended(widget, deps).await,
+        Action::Leftovers { show } => leftovers::leftovers(*show, context, widget, deps).await,
+        Action::Dismiss(what) => leftovers::dismiss(what, context, widget, deps).await,
         Action::ShowStack(stack) => contents::show(stack, widget, deps).await,
         Action::ShowReport { execution } => report::show(execution, deps).await,
         Action::AskTeardown(stack) => teardown::ask(stack, widget, deps).await,

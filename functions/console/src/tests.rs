@@ -1,3 +1,5 @@
+mod leftovers;
+
 use std::collections::BTreeSet;
 use std::iter::successors;
 
@@ -7,6 +9,7 @@ use serde_json::{Value, json};
 
 use crate::action::{Action, Show};
 use crate::handle;
+use crate::leftovers::{Dismissal, Tab};
 use crate::testing::{Fixture, SECRET, T, run};
 
 const DAY: u64 = 86_400_000;
@@ -376,7 +379,11 @@ fn after(action: &Action) -> Option<Action> {
     Some(match action {
         Action::Stacks { .. } => Action::Running,
         Action::Running => Action::Ended,
-        Action::Ended => Action::ShowStack(stack("Shop")),
+        Action::Ended => Action::Leftovers { show: Tab::All },
+        Action::Leftovers { .. } => {
+            Action::Dismiss(Dismissal { stack: stack("Shop"), run_id: EVIL.to_owned(), entry: None, show: Tab::All })
+        }
+        Action::Dismiss(_) => Action::ShowStack(stack("Shop")),
         Action::ShowStack(_) => Action::ShowReport { execution: EVIL.to_owned() },
         Action::ShowReport { .. } => Action::AskTeardown(stack("Shop")),
         Action::AskTeardown(_) => Action::ShowPlan { name: EVIL.to_owned() },
@@ -403,6 +410,9 @@ async fn no_text_can_break_out_of_an_answer_and_no_answer_has_a_secret() {
     let lock = json!({"owner": EVIL, "timestamp": T, "expiresAt": T + 1000, "operation": EVIL});
     fixture.put("cdkd/Locked/us-east-1/lock.json", &lock);
     fixture.machines.run(EVIL, EVIL);
+    let left = json!({"kind": "retained", "id": EVIL, "type": EVIL, "physicalId": EVIL, "why": EVIL, "link": EVIL, "owner": EVIL,
+        "leftAt": T, "runId": EVIL});
+    fixture.put("ebb/leftovers/cdkd/Shop/us-east-1.json", &json!({"version": 1, "entries": [left]}));
     let partial = json!({"result": "Partial", "stack": "Shop", "region": "us-east-1", "message": EVIL, "left": [{"id": EVIL, "reason": EVIL}]});
     fixture.machines.add("teardown", "ended", &json!({"stack": EVIL}), Some(failed(&partial)));
     let left = json!([{"id": EVIL, "code": EVIL, "reason": EVIL}]);

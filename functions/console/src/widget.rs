@@ -62,6 +62,11 @@ impl Widget<'_> {
         self.action(label, class, action, Display::Popup, Some(question))
     }
 
+    /// The same for an action whose answer replaces the widget.
+    pub(crate) fn in_place_after_question(&self, label: &str, action: &Action, question: &str) -> Markup {
+        self.action(label, "", action, Display::Widget, Some(question))
+    }
+
     pub(crate) fn submit(&self, label: &str, class: &str, action: &Action) -> Markup {
         self.action(label, &format!("button {class}"), action, Display::Popup, None)
     }

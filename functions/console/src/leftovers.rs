@@ -1,0 +1,193 @@
+//! The widget with what teardowns have left in AWS, by teardown, the newest first.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use ebb_core::leftovers::{Entry, Kind, is_console_link};
+use ebb_core::{is_region, is_stack_name};
+use ebb_store::leftovers::{self, StackList};
+use serde::{Deserialize, Serialize};
+
+use crate::prelude::*;
+
+/// How many entries the widget has. The search field finds the others.
+const MAX_ROWS: usize = 200;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Tab {
+    #[default]
+    All,
+    Resources,
+    Snapshots,
+    Keys,
+    LogGroups,
+}
+
+impl Tab {
+    fn has(self, entry: &Entry) -> bool {
+        let own = match entry.kind {
+            Kind::FinalSnapshot | Kind::Backups => Tab::Snapshots,
+            _ if entry.resource_type.starts_with("AWS::KMS::") => Tab::Keys,
+            _ if entry.resource_type == ebb_core::leftovers::LOG_GROUP => Tab::LogGroups,
+            _ => Tab::Resources,
+        };
+        self == Tab::All || self == own
+    }
+}
+
+/// The entries that a person dismisses: one, or all that a run has left in a tab.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Dismissal {
+    #[serde(flatten)]
+    pub(crate) stack: StackRef,
+    pub(crate) run_id: String,
+    pub(crate) entry: Option<String>,
+    #[serde(default)]
+    pub(crate) show: Tab,
+}
+
+/// What one teardown has left in the open tab.
+struct Teardown<'a> {
+    stack: &'a StackRef,
+    /// Any of its entries, for what they have in common.
+    first: &'a Entry,
+    found: Vec<&'a Entry>,
+    /// Whether the search or the length of the list hides some.
+    has_more: bool,
+}
+
+pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+    let location = deps.location().await?;
+    let lists = deps.leftovers.all(&*location.bucket, &location.prefix).await?;
+    let open = |of: &'_ StackList| of.list.iter().flat_map(|list| list.open(widget.now)).cloned().collect::<Vec<_>>();
+    let all: Vec<(&StackRef, Entry)> = lists.iter().flat_map(|of| open(of).into_iter().map(|entry| (&of.stack, entry))).collect();
+    let mut teardowns = teardowns(&all, show, &context.field("find").to_lowercase());
+    let hidden = shorten(&mut teardowns);
+    Ok(html! {
+        @for error in lists.iter().filter_map(|of| of.list.as_ref().err()) { (widget.message(Tone::Bad, &text::display(&format!("a list is missing here: {error}")))) }
+        (tabs(show, &all, context.field("find"), widget))
+        @if all.is_empty() { p.soft { "Nothing is listed. Retained resources, final snapshots, keys and log groups appear here after a teardown." } }
+        @else if teardowns.is_empty() { p.soft { "No entry matches." } }
+        @for teardown in &teardowns { (card(teardown, show, widget)) }
+        @if hidden > 0 { p.soft { (hidden) " more. Find them by name, stack, owner or region." } }
+    })
+}
+
+pub(crate) async fn dismiss(what: &Dismissal, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+    let location = deps.location().await?;
+    let is_meant = |entry: &Entry| {
+        entry.run_id == what.run_id && what.entry.as_ref().map_or(what.show.has(entry), |key| entry.key() == *key)
+    };
+    leftovers::dismiss(&*location.bucket, &*deps.services.clock, &location.key(&what.stack), is_meant).await?;
+    tracing::info!(stack = %what.stack.stack, region = %what.stack.region, "leftovers dismissed");
+    leftovers(what.show, context, widget, deps).await
+}
+
+fn teardowns<'a>(all: &'a [(&'a StackRef, Entry)], show: Tab, find: &str) -> Vec<Teardown<'a>> {
+    let mut by_run: BTreeMap<_, Teardown<'a>> = BTreeMap::new();
+    for (stack, entry) in all.iter().filter(|(_, entry)| show.has(entry)) {
+        let new = || Teardown { stack, first: entry, found: Vec::new(), has_more: false };
+        let teardown = by_run.entry((Reverse(&entry.run_id), *stack)).or_insert_with(new);
+        let Entry { id, resource_type, physical_id, owner, .. } = entry;
+        let words = format!("{id} {} {resource_type} {physical_id} {}", stack.region, owner.as_deref().unwrap_or_default());
+        match words.to_lowercase().contains(find) {
+            true => teardown.found.push(entry),
+            false => teardown.has_more = true,
+        }
+    }
+    by_run.into_values().filter(|teardown| !teardown.found.is_empty()).collect()
+}
+
+/// Sorts the entries, and keeps [`MAX_ROWS`] of them. Returns how many it has removed.
+fn shorten(teardowns: &mut Vec<Teardown<'_>>) -> usize {
+    let (mut room, mut hidden) = (MAX_ROWS, 0);
+    for teardown in teardowns.iter_mut() {
+        teardown.found.sort_by_key(|entry| (entry.kind, &entry.id));
+        let too_many = teardown.found.len().saturating_sub(room);
+        teardown.found.truncate(room);
+        teardown.has_more |= too_many > 0;
+        (room, hidden) = (room - teardown.found.len(), hidden + too_many);
+    }
+    teardowns.retain(|teardown| !teardown.found.is_empty());
+    hidden
+}
+
+fn tabs(show: Tab, all: &[(&StackRef, Entry)], find: &str, widget: &Widget<'_>) -> Markup {
+    let tab = |label: &str, of: Tab| {
+        let label = format!("{label} {}", all.iter().filter(|(_, entry)| of.has(entry)).count());
+        widget.link(&label, if of == show { "tab on" } else { "tab" }, &Action::Leftovers { show: of }, Display::Widget)
+    };
+    html! {
+        form.tabs {
+            (tab("All", Tab::All)) (tab("Resources", Tab::Resources)) (tab("Snapshots", Tab::Snapshots)) (tab("Keys", Tab::Keys))
+            (tab("Log groups", Tab::LogGroups))
+            span.find {
+                input name="find" value=(find) placeholder="Name, stack or owner" aria-label="Name, stack or owner";
+                (widget.link("Find", "button", &Action::Leftovers { show }, Display::Widget))
+            }
+        }
+    }
+}
+
+fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>) -> Markup {
+    let Teardown { stack, first, found, has_more } = teardown;
+    let dismiss = |label: &str, entry: Option<&Entry>, what: &str| {
+        let (stack, run_id) = ((*stack).clone(), first.run_id.clone());
+        let may = widget.settings.operates && is_stack_name(&stack.stack) && is_region(&stack.region);
+        let action = Action::Dismiss(Dismissal { stack, run_id, entry: entry.map(Entry::key), show });
+        let question = format!("Remove {} from this list? Nothing in AWS changes.", text::display(what));
+        html! { @if may { (widget.in_place_after_question(label, &action, &question)) } }
+    };
+    html! {
+        div.leftovers {
+            div.head {
+                span {
+                    b { (text::display(&stack.stack)) } " "
+                    span.small.soft {
+                        (text::display(&stack.region))
+                        @if let Some(owner) = &first.owner { " · owner " (text::display(owner)) }
+                        " · torn down " (widget.when(first.left_at))
+                    }
+                }
+                @if found.len() > 1 && !has_more { span.links { (dismiss("Dismiss all", None, &format!("{} entries", found.len()))) } }
+            }
+            @for entry in found {
+                div.entry {
+                    div { (name(entry, stack)) div.small.soft { (kind(entry)) " · " (origin(entry, stack)) } }
+                    div.why { (sentence(&text::display(&entry.why))) @if entry.unverified { " " span.soft { "Ebb has not checked that it exists." } } }
+                    div.links { (dismiss("Dismiss", Some(entry), shown_name(entry))) }
+                }
+            }
+        }
+    }
+}
+
+/// cdkd makes up the physical ID of a nested stack.
+fn shown_name(entry: &Entry) -> &str {
+    let has_none = entry.physical_id.is_empty() || entry.resource_type == "AWS::CloudFormation::Stack";
+    if has_none { &entry.id } else { &entry.physical_id }
+}
+
+fn name(entry: &Entry, stack: &StackRef) -> Markup {
+    let name = text::display(shown_name(entry));
+    match entry.link.as_ref().filter(|link| is_console_link(link, &stack.region)) {
+        Some(link) => html! { a href=(link) target="_blank" { (name) } },
+        None => html! { b { (name) } },
+    }
+}
+
+fn kind(entry: &Entry) -> String {
+    let short_type = text::display(entry.resource_type.strip_prefix("AWS::").unwrap_or(&entry.resource_type));
+    match entry.kind {
+        Kind::FinalSnapshot => format!("Final snapshot, {short_type}"),
+        Kind::Backups => format!("Backups, {short_type}"),
+        _ => short_type,
+    }
+}
+
+/// `Table`, or `Child/Table` in a nested stack.
+fn origin(entry: &Entry, stack: &StackRef) -> String {
+    text::display(entry.id.strip_prefix(&stack.stack).and_then(|name| name.strip_prefix(['/', '~'])).unwrap_or(&entry.id))
+}
