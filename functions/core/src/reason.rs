@@ -32,19 +32,19 @@ macro_rules! codes {
 
 codes! {
     /// The recorded `ServiceToken` cannot be called.
-    BadServiceToken => "Correct ServiceToken in the state, or remove the resource from the state with `cdkd state orphan`",
+    BadServiceToken => "Delete by hand what its handler created, then name it in retainResources",
     /// A resource that needs it was not deleted.
     Blocked,
     /// The provider has more data for the next call than fits into the run record.
-    CallbackContextTooLarge,
+    CallbackContextTooLarge => "Delete it by hand if it exists, then name it in retainResources",
     /// It is a setting of a resource that stays, and someone has changed it since the deployment.
-    Changed => "Check whether it is still needed. If not, delete it by hand. Then remove it from the state with `cdkd state orphan`",
+    Changed => "Check whether it is still needed. If it is, name it in retainResources. If not, name it in confirmResources",
     /// Resources of the nested stack failed.
     ChildFailed,
     /// Resources of the nested stack were skipped.
     ChildSkipped,
     /// AWS created it after the stack's last deployment, so it is another resource with the same name.
-    CreatedAgain => "Find out who created it. If it belongs to the stack, deploy the stack again, then tear it down",
+    CreatedAgain => "Find out who created it. If it belongs to the stack, name it in confirmResources. If not, name it in retainResources",
     /// It holds data, and the request does not allow to delete data.
     DataGuard => "Save its data. Then empty it, or set deleteData",
     /// The role has no right to delete it.
@@ -60,11 +60,11 @@ codes! {
     /// It is protected or holds data, and the request has `skipGuarded`.
     Guarded => "Save its data. Then set what the reason names: deleteData, removeProtection or skipFinalSnapshot",
     /// The custom resource's handler did not answer.
-    HandlerDidNotComplete => "Read the log of its handler. If the handler cannot answer any more, remove the resource from the state with `cdkd state orphan`",
+    HandlerDidNotComplete => "Read the log of its handler. If the handler cannot answer any more, name the resource in retainResources",
     /// The custom resource's handler reported a failure.
-    HandlerFailed => "Read the log of its handler and fix the error",
+    HandlerFailed => "Read the log of its handler and fix the error. Or name the resource in retainResources, and Ebb deletes the rest",
     /// The custom resource's handler does not exist any more.
-    HandlerGone => "Delete by hand what its handler created, then remove the resource from the state with `cdkd state orphan`",
+    HandlerGone => "Delete by hand what its handler created, then name it in retainResources",
     /// Roles or users may still use the key.
     HasGrants => "Ask who uses the key. Revoke the grants if no one needs them",
     /// A retained resource needs it.
@@ -72,19 +72,19 @@ codes! {
     /// The answer of AWS does not have what the next call needs.
     InvalidResponse,
     /// The recorded physical id cannot be read.
-    MalformedPhysicalId => "Correct its physicalId in the state, or remove the resource from the state with `cdkd state orphan`",
+    MalformedPhysicalId => "Delete it by hand if it exists, then name it in retainResources",
     /// A value that the delete needs is masked or dynamic.
-    MaskedAddress => "Write the real value into the state, or remove the resource from the state with `cdkd state orphan`",
+    MaskedAddress => "Delete it, or what its handler created, by hand. Then name it in retainResources",
     /// A value that the delete needs is not recorded.
-    MissingAddress => "Correct its properties in the state, or remove the resource from the state with `cdkd state orphan`",
+    MissingAddress => "Delete it by hand if it exists, then name it in retainResources",
     /// AWS did not answer.
     NoAnswer,
     /// The custom resource has no properties.
-    NoProperties => "Delete by hand what its handler created, then remove the resource from the state with `cdkd state orphan`",
+    NoProperties => "Delete by hand what its handler created, then name it in retainResources",
     /// Ebb cannot delete resources of this type.
-    NoProvider => "Delete it by hand, or set the app's parameter ExtraDeletePolicyArn",
+    NoProvider => "Delete it by hand, then name it in retainResources. For a type of another vendor, you can set the app's parameter ExtraDeletePolicyArn",
     /// The custom resource has no `ServiceToken`.
-    NoServiceToken => "Delete by hand what its handler created, then remove the resource from the state with `cdkd state orphan`",
+    NoServiceToken => "Delete by hand what its handler created, then name it in retainResources",
     /// Ebb could not check whether it is protected or holds data.
     NotChecked => "Fix the error that the reason names",
     /// This run itself needs it.
@@ -94,7 +94,7 @@ codes! {
     /// The state does not record it any more.
     RecordGone,
     /// The request to the custom resource's handler is too large to be sent.
-    RequestTooLarge,
+    RequestTooLarge => "Delete by hand what its handler created, then name it in retainResources",
     /// Its delete took too long.
     ResourceTimeout => "Check in the AWS console whether AWS is still deleting it",
     /// Its `DeletionPolicy` retains it.
@@ -108,26 +108,91 @@ codes! {
     /// The state, or the role for the delete, could not be used.
     Unavailable,
     /// Its `DeletionPolicy` is not known.
-    UnknownDeletionPolicy => "Correct its DeletionPolicy in the state",
+    UnknownDeletionPolicy => "Deploy the stack with a DeletionPolicy that Ebb knows, or name it in retainResources",
     /// The worker crashed.
     WorkerCrashed => "Read the log of the worker function",
     /// Lambda did not start the worker, because the account has reached its limit of concurrent functions.
     WorkerNotStarted,
     /// It belongs to another account than recorded.
-    WrongAccount => "Correct the physicalId in the state, or remove the resource from the state with `cdkd state orphan`",
+    WrongAccount => "Delete it by hand in its account if no one needs it, then name it in retainResources",
     /// It is in another region than recorded.
-    WrongRegion => "Correct the region in the state",
+    WrongRegion => "Delete it by hand in its region if no one needs it, then name it in retainResources",
+}
+
+/// What ends a stack that a resource keeps. `retainResources` always does, too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WayOut {
+    /// The same request again: the cause can pass, or someone can remove it.
+    Retry,
+    /// This option of a request deletes the resource.
+    Option(&'static str),
+    /// `confirmResources` deletes the resource. Only a person can decide that.
+    Confirm,
+    /// Ebb cannot delete the resource.
+    Retain,
+}
+
+impl WayOut {
+    pub fn option(self) -> Option<&'static str> {
+        match self {
+            WayOut::Option(option) => Some(option),
+            WayOut::Retry | WayOut::Confirm | WayOut::Retain => None,
+        }
+    }
 }
 
 impl Code {
     /// The option of a request that lets Ebb delete the resource nevertheless.
     pub fn option(self) -> Option<&'static str> {
-        match self {
-            Code::DataGuard => Some("deleteData"),
-            Code::FinalSnapshotUnsupported => Some("skipFinalSnapshot"),
-            Code::Protected => Some("removeProtection"),
-            _ => None,
-        }
+        self.way_out()?.option()
+    }
+
+    /// What helps if a run leaves a resource with this code. `None` if it only waits for another resource, or if no request helps.
+    pub fn way_out(self) -> Option<WayOut> {
+        Some(match self {
+            Code::DataGuard => WayOut::Option("deleteData"),
+            Code::FinalSnapshotUnsupported => WayOut::Option("skipFinalSnapshot"),
+            Code::Protected => WayOut::Option("removeProtection"),
+            Code::Changed | Code::CreatedAgain => WayOut::Confirm,
+            Code::BadServiceToken
+            | Code::CallbackContextTooLarge
+            | Code::Guarded
+            | Code::HandlerGone
+            | Code::HoldsRetained
+            | Code::MalformedPhysicalId
+            | Code::MaskedAddress
+            | Code::MissingAddress
+            | Code::NoProperties
+            | Code::NoProvider
+            | Code::NoServiceToken
+            | Code::RequestTooLarge
+            | Code::UnknownDeletionPolicy
+            | Code::WrongAccount
+            | Code::WrongRegion => WayOut::Retain,
+            Code::Denied
+            | Code::FenceClosed
+            | Code::FinalSnapshotFailed
+            | Code::FinalSnapshotTimeout
+            | Code::HandlerDidNotComplete
+            | Code::HandlerFailed
+            | Code::HasGrants
+            | Code::InvalidResponse
+            | Code::NoAnswer
+            | Code::NotChecked
+            | Code::ResourceTimeout
+            | Code::Shared
+            | Code::StateNotFound
+            | Code::Unavailable
+            | Code::WorkerCrashed
+            | Code::WorkerNotStarted => WayOut::Retry,
+            Code::Blocked
+            | Code::ChildFailed
+            | Code::ChildSkipped
+            | Code::OwnResource
+            | Code::RecordGone
+            | Code::Retained
+            | Code::RetainedByRequest => return None,
+        })
     }
 }
 
@@ -202,14 +267,12 @@ mod tests {
         use Code::*;
         let without = [
             Blocked,
-            CallbackContextTooLarge,
             ChildFailed,
             ChildSkipped,
             FenceClosed,
             InvalidResponse,
             NoAnswer,
             RecordGone,
-            RequestTooLarge,
             Retained,
             RetainedByRequest,
             StateNotFound,
@@ -220,6 +283,14 @@ mod tests {
         assert_eq!(found, without);
         assert_eq!(Reason::aws("AccessDenied").advice(), Denied.advice());
         assert_eq!(Reason::aws("Throttling").advice(), None);
+    }
+
+    #[test]
+    fn no_advice_sends_a_person_to_the_state() {
+        for code in Code::ALL {
+            let advice = code.advice().unwrap_or_default();
+            assert!(!advice.contains("the state") && !advice.contains("cdkd state"), "{code}: {advice}");
+        }
     }
 
     #[test]

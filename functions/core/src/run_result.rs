@@ -64,10 +64,10 @@ results! {
     StackNotFound, 1, "refused", "no state of this stack in this bucket, prefix and region", "check stack, region, bucket and prefix";
     BucketNotFound, 1, "refused", "the state bucket does not exist", "name the bucket, or run `cdkd bootstrap`";
     AccessDenied, 1, "refused", "a call that the check needs was denied", "grant the action that the message names";
-    MalformedState, 1, "refused", "the state cannot be read as cdkd writes it", "repair the state file; nothing was changed";
+    MalformedState, 1, "refused", "the state cannot be read as cdkd writes it", "restore the last version of the state that cdkd wrote; nothing was changed";
     UnsupportedVersion, 1, "refused", "the state has a schema version this release does not know", "upgrade Ebb";
-    RegionMismatch, 1, "refused", "the state names another region than its key", "repair the state's region; deleting elsewhere would lose resources";
-    CircularDependency, 1, "refused", "the recorded dependencies form a cycle", "repair the dependencies that the message names";
+    RegionMismatch, 1, "refused", "the state names another region than its key", "restore the last version that cdkd wrote under this key; deleting elsewhere would lose resources";
+    CircularDependency, 1, "refused", "the recorded dependencies form a cycle", "remove a dependency that the message names and deploy, or name one of these resources in retainResources";
     NestedChild, 1, "refused", "the stack is nested in another one", "tear the parent down, or set allowNestedChild";
     Refused, 1, "refused", "deletion protection, data or a guardrail stopped the teardown", "do what the message says, or let the app's owner change the parameter that it names";
     LockHeld, 1, "refused", "someone else holds the stack's lock", "wait for its owner, or do what the message says if the owner does not run any more";

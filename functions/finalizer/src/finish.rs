@@ -23,6 +23,8 @@ use crate::{Deps, answer, events, forecast, left, report, unprotected};
 
 /// The name of the error after which the keeper tries again.
 const LOCK_NOT_RELEASED: &str = "LockNotReleased";
+/// The beginning of the warning for a state that could not be written at the end of a run.
+pub(crate) const STATE_NOT_WRITTEN: &str = "the state still lists deleted resources";
 /// The pauses before the tries to release the locks, in seconds. Without a second try, a lock could stay until it expires.
 const RELEASE_PAUSES: [u64; 3] = [0, 1, 3];
 /// How often `finish` starts again if other calls change the record.
@@ -263,7 +265,7 @@ impl<'a> Finisher<'a> {
             return Ok(Settled { problem: Some(run_error), warnings, is_kept: true });
         }
         // This is only a warning: the next run finds that these resources do not exist any more.
-        warnings.push(format!("the state still lists deleted resources: {}", run_error.message));
+        warnings.push(format!("{STATE_NOT_WRITTEN}: {}", run_error.message));
         Ok(Settled { problem: None, warnings, is_kept: true })
     }
 

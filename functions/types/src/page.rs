@@ -52,7 +52,7 @@ Cloud Control deletes types of third parties, too. The stack parameter `ExtraDel
 ## Types that AWS cannot delete
 
 Cloud Control has no delete handler for these types. Ebb refuses a stack that has one before it deletes anything. Delete the resource
-yourself, then remove it from the state with `cdkd state orphan`.
+yourself, then name it in `retainResources`.
 
 {}",
         by_service(others),

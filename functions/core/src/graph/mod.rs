@@ -14,7 +14,7 @@ mod tests;
 pub(crate) use depends_on::may_name;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 use petgraph::acyclic::Acyclic;
-use petgraph::algo::astar;
+use petgraph::algo::{astar, kosaraju_scc};
 use petgraph::graph::{DiGraph, NodeIndex};
 
 use crate::{Fate, Result, Row, RunResult, StateDoc, text};
@@ -70,6 +70,7 @@ type Edge = (usize, usize);
 
 impl Graph {
     /// Builds the graph of a stack and its nested stacks. Recorded edges that form a cycle are an error, which names the cycle.
+    /// A request opens a cycle if it retains one of its resources.
     pub fn build(nodes: Vec<Node>) -> Result<Graph> {
         let mut by_id: Vec<usize> = (0..nodes.len()).collect();
         by_id.sort_by(|&a, &b| nodes[a].id.cmp(&nodes[b].id));
@@ -80,7 +81,8 @@ impl Graph {
         for _ in &nodes {
             recorded.add_node(());
         }
-        let edges = index.recorded(&nodes, &mut warnings);
+        let mut edges = index.recorded(&nodes, &mut warnings);
+        open_cycles(&nodes, &mut edges);
         let mut known = HashSet::with_capacity(edges.len());
         for (earlier, later) in edges.into_iter().filter(|&edge| known.insert(edge)) {
             needs[earlier].push(later);
@@ -172,6 +174,19 @@ impl Graph {
         }
         waves
     }
+}
+
+/// Removes the edges of a cycle that lead to a resource that a request retains: it has no delete that could come too early.
+fn open_cycles(nodes: &[Node], edges: &mut Vec<Edge>) {
+    if !nodes.iter().any(|node| node.fate.is_retained_by_request()) {
+        return;
+    }
+    let graph = DiGraph::<(), (), usize>::from_edges(edges.iter().copied());
+    let mut component_of = vec![0; nodes.len()];
+    for (component, members) in kosaraju_scc(&graph).into_iter().enumerate() {
+        members.into_iter().for_each(|node| component_of[node.index()] = component);
+    }
+    edges.retain(|&(earlier, later)| component_of[earlier] != component_of[later] || !nodes[later].fate.is_retained_by_request());
 }
 
 /// The shortest cycle through a node. Each node comes before the one that it needs.

@@ -220,7 +220,7 @@ fn what_helps(reasons: &[Code]) -> String {
     let helpful: BTreeSet<&str> = options.iter().copied().flatten().collect();
     match Vec::from_iter(helpful).join(" and ") {
         none if none.is_empty() => "Set skipGuarded to keep these resources and those that they need".into(),
-        _ if options.contains(&None) => "Set skipGuarded: no other option helps for all of them".into(),
+        _ if options.contains(&None) => "Set skipGuarded or retainResources: no option deletes all of them".into(),
         helpful => format!("Set {helpful} to delete them, or skipGuarded to keep them"),
     }
 }

@@ -1,8 +1,16 @@
-//! What to do next: for the run, with the exact input to start with; for a resource, by its code.
+//! What to do after a run: steps for people, and the exact inputs to start with. Programs follow the first input blindly, so it
+//! never gives up a resource while a retry can help, and no input has `confirmResources` or `deleteRetained`.
 
 use ebb_core::output::NextInput;
-use ebb_core::{Code, ResourceRecord, Run, RunRecord, RunResult, Status, is_custom_resource, text};
-use serde_json::{Value, json};
+use ebb_core::reason::WayOut;
+use ebb_core::request::short_id;
+use ebb_core::{Code, ResourceRecord, RunRecord, RunResult, Status, is_custom_resource, text};
+
+use super::next_input::NextRequest;
+use super::obstacles::{Obstacle, needed_by_guarded, obstacles};
+
+/// How many resources a step names.
+const MAX_NAMES: usize = 5;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Advice {
@@ -14,63 +22,120 @@ pub(crate) struct Advice {
 
 impl Advice {
     pub(crate) fn of(record: &RunRecord, result: RunResult) -> Self {
-        let run = &record.run;
-        let input = |effect: &str, more: &[&str]| Some(NextInput { effect: effect.into(), input: next_input(run, more)? });
-        let guarded: Vec<Code> = record.resources.values().filter_map(|row| Some(row.guard()?.0)).collect();
-        if matches!(result, RunResult::DryRun | RunResult::Refused) && !guarded.is_empty() && !run.options.skip_guarded {
-            let delete: Option<Vec<&str>> = guarded.iter().map(|code| code.option()).collect();
-            let inputs = [
-                input("To keep them and delete the rest", &["skipGuarded"]),
-                delete.and_then(|options| input("To delete them too, with their data", &options)),
-            ];
-            let steps = vec!["decide what happens to the resources that stop the teardown".to_owned()];
-            return Advice { steps, inputs: inputs.into_iter().flatten().collect() };
+        let (same, obstacles) = (NextRequest::after(record, result), obstacles(record));
+        let is_guarded = !record.run.options.skip_guarded && record.resources.values().any(|row| row.guard().is_some());
+        let mut advice = match result {
+            RunResult::DryRun | RunResult::Refused if is_guarded => Advice::of_guards(&same, &obstacles),
+            RunResult::DryRun => Advice::of_plan(&same, &obstacles),
+            RunResult::Partial => Advice::of_partial(record, &same, &obstacles),
+            RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => return Advice::default(),
+            _ if result.outcome() == "refused" => Advice::new(result.next_step(), []),
+            _ => Advice::new(result.next_step(), [same.input("To continue")]),
+        };
+        if !advice.inputs.is_empty() {
+            advice.steps.extend(what_to_confirm(record, &obstacles));
+            advice.steps.extend(what_to_repeat(record));
         }
-        let mut advice = Advice { steps: vec![result.next_step().to_owned()], inputs: Vec::new() };
-        match result {
-            RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => advice.steps.clear(),
-            RunResult::DryRun => {
-                advice.steps = vec!["start the teardown".to_owned()];
-                advice.inputs.extend(input("To delete the stack", &[]));
-            }
-            _ if result.outcome() != "refused" => advice.inputs.extend(input("To continue", &[])),
-            _ => {}
-        }
-        let open = record.resources.values().filter(|row| row.is_being_deleted()).count();
-        if result != RunResult::DryRun && open > 0 {
-            advice.steps.push(format!(
-                "tear the stack down again before you deploy it: AWS may still be deleting {open} of its resources, and cdkd would take \
-                 them for existing ones"
-            ));
-        }
-        let skipped = |row: &ResourceRecord| row.status == Status::Skipped && is_custom_resource(&row.resource_type);
-        if record.resources.values().any(skipped) {
-            advice.steps.push(
-                "keep the handlers of skipped custom resources: without its handler a custom resource cannot be deleted".into(),
-            );
-        }
+        advice.steps.extend(warnings(record, result));
         advice
+    }
+
+    fn new(step: &str, inputs: impl IntoIterator<Item = Option<NextInput>>) -> Self {
+        Advice { steps: vec![step.to_owned()], inputs: inputs.into_iter().flatten().collect() }
+    }
+
+    /// The preflight checks refuse the teardown.
+    fn of_guards(same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
+        let inputs = [
+            same.with(["skipGuarded"]).input("To keep them and delete the rest"),
+            deleting(same, obstacles),
+            retaining(same, ids(obstacles)),
+        ];
+        Advice::new("decide what happens to the resources that stop the teardown", inputs)
+    }
+
+    /// A dry run that nothing would refuse.
+    fn of_plan(same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
+        // With `skipGuarded`, only a real run finds out what the guarded resources need.
+        let left = obstacles.iter().filter(|obstacle| obstacle.row.status.is_settled()).map(|obstacle| obstacle.id);
+        Advice::new("start the teardown", [same.input("To delete the stack"), retaining(same, left)])
+    }
+
+    fn of_partial(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
+        // If the list has no room for all, a guarded resource that is not in it goes on holding what it needs.
+        let retain = retaining(same, needed_by_guarded(record).chain(ids(obstacles)));
+        let delete = deleting(same, obstacles);
+        if retain.is_none() || obstacles.iter().any(|obstacle| obstacle.way_out == WayOut::Retry) {
+            return Advice::new(RunResult::Partial.next_step(), [same.input("To continue"), delete, retain]);
+        }
+        let step = "decide what happens to the resources that are left: the same input would leave them again";
+        Advice::new(step, [retain, delete, same.input("To continue after you have removed the causes")])
     }
 }
 
-/// The input for a teardown of the same stack with the same options and some more. `None` if a name in it is not plain ASCII,
-/// because people paste this input.
-fn next_input(run: &Run, more: &[&str]) -> Option<Value> {
-    let mut input =
-        json!({"stack": run.stack, "region": run.region, "confirm": run.stack, "bucket": run.bucket, "prefix": run.prefix});
-    if let Some(target) = &run.target {
-        input["target"] = json!(target.without_external_id());
+fn ids<'a>(obstacles: &[Obstacle<'a>]) -> impl Iterator<Item = &'a str> {
+    obstacles.iter().map(|obstacle| obstacle.id)
+}
+
+fn retaining<'a>(same: &NextRequest<'a>, ids: impl Iterator<Item = &'a str>) -> Option<NextInput> {
+    same.retaining(ids)?.input("To leave them in AWS for good and delete the rest of the stack")
+}
+
+/// The input with the options that delete guarded resources. It retains those for which neither an option nor a retry helps.
+fn deleting<'a>(same: &NextRequest<'a>, obstacles: &[Obstacle<'a>]) -> Option<NextInput> {
+    let options: Vec<&str> = obstacles.iter().filter_map(|obstacle| obstacle.way_out.option()).collect();
+    if options.is_empty() {
+        return None;
     }
-    run.options.given().for_each(|(name, value)| input[name] = value);
-    more.iter().for_each(|name| input[*name] = true.into());
-    let plain =
-        [&run.stack, &run.region, &run.bucket, &run.prefix].iter().all(|name| name.is_empty() || text::ascii(name) == **name);
-    plain.then_some(input)
+    // A guard without an option would refuse this input, too.
+    let stays = |obstacle: &&Obstacle<'_>| match obstacle.way_out {
+        WayOut::Option(_) => false,
+        WayOut::Retry => obstacle.row.guard().is_some(),
+        WayOut::Confirm | WayOut::Retain => true,
+    };
+    let allowed = same.with(options);
+    match allowed.retaining(obstacles.iter().filter(stays).map(|obstacle| obstacle.id)) {
+        Some(retaining) => retaining.input("To delete them with their data, and leave in AWS those that no option deletes"),
+        None => allowed.input("To delete them too, with their data"),
+    }
+}
+
+/// Only a person can know whether a resource that differs from its record is the stack's own.
+fn what_to_confirm(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<String> {
+    let is_open = |obstacle: &&Obstacle<'_>| obstacle.way_out == WayOut::Confirm;
+    let name = |obstacle: &Obstacle<'_>| text::brief(short_id(&record.run.stack, obstacle.id), 100);
+    let names: Vec<String> = obstacles.iter().filter(is_open).map(name).collect();
+    let step = format!("if you have checked that {} may be deleted, use confirmResources", text::first(&names, MAX_NAMES, ", "));
+    (!names.is_empty()).then_some(step)
+}
+
+fn what_to_repeat(record: &RunRecord) -> Option<String> {
+    let run = &record.run;
+    let given = [("confirmResources", !run.confirm_resources.is_empty()), ("deleteRetained", run.options.delete_retained)];
+    let names: Vec<&str> = given.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name).collect();
+    let step = format!("add {} to the next input yourself: without it, those resources stay", names.join(" and "));
+    (!names.is_empty()).then_some(step)
+}
+
+fn warnings(record: &RunRecord, result: RunResult) -> impl Iterator<Item = String> {
+    let open = record.resources.values().filter(|row| row.is_being_deleted()).count();
+    let open = (result != RunResult::DryRun && open > 0).then(|| {
+        format!(
+            "tear the stack down again before you deploy it: AWS may still be deleting {open} of its resources, and cdkd would take \
+             them for existing ones"
+        )
+    });
+    let needs_handler = |row: &ResourceRecord| {
+        row.status == Status::Skipped && is_custom_resource(&row.resource_type) && !row.has_reason(Code::HandlerGone)
+    };
+    let handlers = "keep the handlers of skipped custom resources: without its handler a custom resource cannot be deleted";
+    open.into_iter().chain(record.resources.values().any(needs_handler).then(|| handlers.to_owned()))
 }
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::{Code, Preflight};
+    use ebb_core::Preflight;
+    use serde_json::json;
 
     use super::*;
     use crate::testing::{dry, partial, record};
@@ -88,11 +153,12 @@ mod tests {
     }
 
     #[test]
-    fn a_guard_that_no_option_switches_off_can_only_be_skipped() {
+    fn a_guard_that_no_option_switches_off_can_be_skipped_or_retained() {
         let mut record = dry();
         let found = Preflight::Refuses { reason: Code::NoProvider, message: "nothing deletes it".into() };
         record.resources.get_mut("S/Table").unwrap().preflight_result = Some(found);
-        assert_eq!(Advice::of(&record, RunResult::DryRun).inputs.len(), 1);
+        let [skipping, retaining] = &Advice::of(&record, RunResult::DryRun).inputs[..] else { panic!("two inputs") };
+        assert_eq!((&skipping.input["skipGuarded"], &retaining.input["retainResources"]), (&json!(true), &json!(["Table"])));
         record.run.options.skip_guarded = true;
         assert_eq!(Advice::of(&record, RunResult::DryRun).inputs[0].effect, "To delete the stack");
     }
@@ -107,6 +173,19 @@ mod tests {
         assert_eq!((&advice.inputs[0].input["deleteData"], &advice.inputs[0].input["confirm"]), (&json!(true), &json!("S")));
         assert!(!format!("{advice:?}").contains("hunter2"));
         assert_eq!(Advice::of(&crate::testing::record(), RunResult::Deleted), Advice::default());
+    }
+
+    /// Only the state would remember them, so no input may leave them out to make room.
+    #[test]
+    fn the_resources_that_a_request_retains_stay_in_every_input_if_the_state_was_not_written() {
+        let mut record = partial();
+        record.run.retain_resources = (0..ebb_core::request::MAX_IDS).map(|n| format!("Kept{n}")).collect();
+        let first_ids = |record: &RunRecord| -> Vec<_> {
+            Advice::of(record, RunResult::Partial).inputs.iter().map(|next| next.input["retainResources"][0].clone()).collect()
+        };
+        assert_eq!(first_ids(&record), ["Kept0", "Group"]);
+        record.warnings.push(format!("{}: denied", crate::finish::STATE_NOT_WRITTEN));
+        assert_eq!(first_ids(&record), ["Kept0"]);
     }
 
     #[test]

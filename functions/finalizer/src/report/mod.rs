@@ -5,6 +5,8 @@ mod advice;
 mod leftovers;
 #[cfg(test)]
 mod limits;
+mod next_input;
+mod obstacles;
 mod page;
 mod resource;
 mod timeline;
@@ -76,6 +78,10 @@ pub struct RunInfo {
     pub role: Option<String>,
     pub dry_run: bool,
     pub options: Options,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub retain_resources: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub confirm_resources: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -110,6 +116,8 @@ impl Report {
                 role: run.target.as_ref().map(|target| text::display(&target.role_arn)),
                 dry_run: run.dry_run,
                 options: run.options.clone(),
+                retain_resources: run.retain_resources.clone(),
+                confirm_resources: run.confirm_resources.clone(),
             },
             started_at: record.started_at,
             ended_at,

@@ -109,7 +109,7 @@ async fn a_bucket_that_a_second_stack_adopted_is_neither_emptied_nor_deleted() {
     assert_eq!(fixture.object(&run.key().state()), None, "nothing of this stack is left");
 }
 
-/// The state contains only the emptier, as after `cdkd state orphan` of the bucket.
+/// The state contains only the emptier, not its bucket.
 #[tokio::test(start_paused = true)]
 async fn an_emptier_is_not_called_for_a_neighbours_bucket() {
     let fixture = Fixture::new();

@@ -1,0 +1,55 @@
+//! The resources because of which a stack does not end, without those that only wait for them.
+
+use ebb_core::reason::WayOut;
+use ebb_core::{Code, Preflight, Reason, ResourceRecord, RunRecord, Status};
+
+pub(super) struct Obstacle<'a> {
+    /// `stack/LogicalId`.
+    pub(super) id: &'a str,
+    pub(super) row: &'a ResourceRecord,
+    pub(super) way_out: WayOut,
+}
+
+pub(super) fn obstacles(record: &RunRecord) -> Vec<Obstacle<'_>> {
+    let given: Vec<String> = record.run.options.given().map(|(name, _)| name).collect();
+    let obstacles = record.resources.iter().filter_map(|(id, row)| {
+        let way_out = match way_out(row)? {
+            // The option has not helped, so the cause is another one.
+            WayOut::Option(option) if given.iter().any(|name| name == option) => WayOut::Retry,
+            way_out => way_out,
+        };
+        Some(Obstacle { id, row, way_out })
+    });
+    obstacles.collect()
+}
+
+/// The resources that stay because a guarded one needs them. Whoever keeps that one wants it to go on working.
+pub(super) fn needed_by_guarded(record: &RunRecord) -> impl Iterator<Item = &str> {
+    let is_needed = |row: &ResourceRecord| {
+        let cause = row.waited_for.as_ref().and_then(|id| record.resources.get(id));
+        row.status == Status::Blocked && !is_nested_stack(row) && cause.is_some_and(|cause| cause.has_reason(Code::Guarded))
+    };
+    record.resources.iter().filter(move |(_, row)| is_needed(row)).map(|(id, _)| id.as_str())
+}
+
+/// `None` if the resource is no obstacle.
+fn way_out(row: &ResourceRecord) -> Option<WayOut> {
+    if let Some((code, _)) = row.guard() {
+        return code.way_out();
+    }
+    match (row.status, &row.reason, &row.preflight_result) {
+        (Status::Waiting | Status::InFlight | Status::InProgress | Status::Deleted | Status::Retained, ..) => None,
+        // A nested stack fails by itself only if its state or its policy cannot be read.
+        _ if is_nested_stack(row) => {
+            (row.status == Status::Failed && !row.has_reason(Code::ChildFailed)).then_some(WayOut::Retain)
+        }
+        (Status::Skipped, Some(Reason::Ebb(Code::Guarded)), Some(Preflight::Refuses { reason, .. })) => reason.way_out(),
+        (_, Some(Reason::Ebb(code)), _) => code.way_out(),
+        (Status::Blocked, ..) => None,
+        (Status::Failed | Status::Skipped, ..) => Some(WayOut::Retry),
+    }
+}
+
+fn is_nested_stack(row: &ResourceRecord) -> bool {
+    row.resource_type == "AWS::CloudFormation::Stack"
+}
