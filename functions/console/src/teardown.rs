@@ -5,6 +5,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ebb_core::output::{LeftResource, Plan};
+use ebb_core::reason::WayOut;
+use ebb_core::request::short_id;
 use ebb_core::{Code, Request, RunOutput, links};
 use ebb_store::state_file;
 use serde_json::json;
@@ -91,6 +93,7 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
     let region = dry_run.request.region.clone().unwrap_or_default();
     let contents = Contents::read(&StackRef { stack: stack.clone(), region }, deps).await?;
     let guarded = plan.guarded.len() + plan.more.get("guarded").unwrap_or(&0);
+    let retainable = Retainable::of(stack, output, plan);
     let facts = [
         Some((plan.resources.to_string(), if plan.resources == 1 { "resource" } else { "resources" })),
         plan.longest_path_seconds.map(|seconds| (roughly(seconds * 1000), "it usually takes")),
@@ -111,6 +114,9 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
                         select name="guarded" {
                             option value="" { "Choose…" }
                             option value="keep" { "Keep, and delete the rest" }
+                            @if !retainable.guarded.is_empty() {
+                                option value="retain" { "Leave in AWS for good, and delete the stack" }
+                            }
                             @if let Some(options) = allowing(plan) {
                                 option value="delete" {
                                     "Delete, too. The data is lost"
@@ -126,7 +132,23 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
                 }
             }
             @if !plan.left.is_empty() {
-                div.card.bad { h3 { "Cannot be deleted" } (list(&plan.left, plan.left.len() + plan.more.get("left").unwrap_or(&0))) }
+                div.card.bad {
+                    h3 { "Cannot be deleted" }
+                    (list(&plan.left, plan.left.len() + plan.more.get("left").unwrap_or(&0)))
+                    @if !retainable.left.is_empty() {
+                        label {
+                            span.hidden { "What to do with those that cannot be deleted" }
+                            select name="left" {
+                                option value="" { "Keep in the stack, and delete the rest" }
+                                option value="retain" { "Leave in AWS for good, and delete the stack" }
+                            }
+                        }
+                        p.small.soft { "If you choose to leave them, Ebb names " (text::first(&retainable.left, MAX_NAMES, ", ")) " in retainResources." }
+                    }
+                }
+            }
+            @if plan.guarded.iter().chain(&plan.left).any(|row| code(row).and_then(Code::way_out) == Some(WayOut::Confirm)) {
+                p.small.soft { "Only a request with confirmResources deletes a resource that is not as the stack recorded it. Start that in Step Functions." }
             }
             (contents.lists())
             label { "To delete it, type " (stack) input name="confirm" autocomplete="off"; }
@@ -138,8 +160,27 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
 
 /// The options that let Ebb delete the guarded resources. `None` if one of them cannot be deleted with any option.
 fn allowing(plan: &Plan) -> Option<BTreeSet<&'static str>> {
-    let code = |row: &LeftResource| serde_json::from_value::<Code>(json!(row.code)).ok()?.option();
-    plan.guarded.iter().map(code).collect()
+    plan.guarded.iter().map(|row| code(row)?.option()).collect()
+}
+
+fn code(row: &LeftResource) -> Option<Code> {
+    serde_json::from_value(json!(row.code)).ok()
+}
+
+/// The IDs for `retainResources` with which the stack ends.
+struct Retainable {
+    guarded: Vec<String>,
+    left: Vec<String>,
+}
+
+impl Retainable {
+    /// Takes them from the last input that the dry run offers, which retains every resource that keeps the stack.
+    fn of(stack: &str, output: &RunOutput, plan: &Plan) -> Self {
+        let offered = output.next_inputs.last().and_then(|next| Request::parse(&next.input.to_string()).ok());
+        let is_left = |id: &String| plan.left.iter().any(|row| short_id(stack, &row.id) == id) || plan.guarded.is_empty();
+        let (left, guarded) = offered.into_iter().flat_map(|request| request.retain_resources).partition(is_left);
+        Retainable { guarded, left }
+    }
 }
 
 fn list(rows: &[LeftResource], all: usize) -> Markup {
@@ -167,14 +208,20 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
         "expectedLastModified": request.expected_last_modified,
     });
     let mut wrong = context.wrong_name(&request.stack);
+    let Retainable { guarded, left } = Retainable::of(&request.stack, output, made);
+    let mut retained = if context.field("left") == "retain" { left } else { Vec::new() };
     match (context.field("guarded"), allowing(made)) {
         _ if made.guarded.is_empty() => {}
         ("keep", _) => teardown["skipGuarded"] = true.into(),
+        ("retain", _) if !guarded.is_empty() => retained.extend(guarded),
         ("delete", Some(options)) => options.into_iter().for_each(|option| teardown[option] = true.into()),
         _ => wrong = wrong.or(Some("choose what to do with the resources that are protected or have data".to_owned())),
     }
     if let Some(wrong) = wrong {
         return plan(name, &found, &wrong, widget, deps).await;
+    }
+    if !retained.is_empty() {
+        teardown["retainResources"] = json!(retained);
     }
     // A second press of the button starts nothing, because the name is the same.
     let execution = deps.machines.start_teardown(&format!("from-{name}"), &teardown).await?;

@@ -250,6 +250,30 @@ async fn a_teardown_needs_a_plan_and_the_typed_name() {
     assert_eq!(started().len(), 3);
 }
 
+#[tokio::test(start_paused = true)]
+async fn the_plan_offers_to_retain_what_keeps_the_stack() {
+    let fixture = Fixture::new();
+    fixture.stack("Shop", &json!([]));
+    let guarded = json!([{"id": "Shop/Orders", "code": "CreatedAgain"}]);
+    let left = json!([{"id": "Shop~Child/Seed", "code": "MaskedAddress"}, {"id": "Shop/Database", "code": "Blocked"}]);
+    let input = json!({"stack": "Shop", "confirm": "Shop", "retainResources": ["Orders", "Shop~Child/Seed"]});
+    let (plan, inputs) = (json!({"resources": 3, "guarded": guarded, "left": left}), json!([{"effect": "", "input": input}]));
+    *fixture.machines.plan.lock().unwrap() = json!({"result": "DryRun", "plan": plan, "nextInputs": inputs});
+    let page = fixture.call(stack("askTeardown", "Shop"), json!({})).await;
+    assert!(page.contains("Ebb names Shop~Child/Seed in retainResources") && page.contains("confirmResources"), "{page}");
+    let [teardown] = &actions(&page)[..] else { panic!("{page}") };
+    for (guarded, left, retained) in [
+        ("keep", "", json!(null)),
+        ("retain", "", json!(["Orders"])),
+        ("keep", "retain", json!(["Shop~Child/Seed"])),
+        ("retain", "retain", json!(["Shop~Child/Seed", "Orders"])),
+    ] {
+        fixture.call(teardown.clone(), json!({"confirm": "Shop", "guarded": guarded, "left": left})).await;
+        let started = fixture.machines.calls.lock().unwrap().pop().unwrap();
+        assert_eq!((&started["retainResources"], started.get("skipGuarded").is_some()), (&retained, guarded == "keep"));
+    }
+}
+
 /// The plan lists only the resource without a snapshot, but the option of the request is for the whole stack.
 #[tokio::test(start_paused = true)]
 async fn a_person_learns_if_a_choice_means_that_databases_get_no_final_snapshot() {
