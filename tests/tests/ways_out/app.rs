@@ -1,0 +1,182 @@
+//! Calls the planner, the lock-keeper, the worker and the finalizer as the state machines do.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
+
+use ebb_core::payload::{
+    CheckAnswer, DeleteRequest, FinalizerRequest, FinishAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest,
+};
+use ebb_core::ports::Services;
+use ebb_core::{Code, Execution, Guardrails, Run, RunOutput, RunRecord, Task, TaskOutcome, TaskResult};
+use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+use crate::aws::{Aws, Providers, Trouble};
+
+pub const QUEUE: &str = "AWS::SQS::Queue";
+pub const TABLE: &str = "AWS::DynamoDB::Table";
+pub const STACK: &str = "AWS::CloudFormation::Stack";
+pub const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+const REGION: &str = "us-east-1";
+
+/// A resource of a state. [`App::deploy`] makes its logical ID its physical id, unless `more` has one.
+pub fn row(resource_type: &str, more: Value) -> Value {
+    let mut row = json!({"resourceType": resource_type, "properties": {}});
+    more.as_object().unwrap().iter().for_each(|(name, value)| row[name] = value.clone());
+    row
+}
+
+/// The request for a teardown of the stack `S`.
+pub fn request(mut fields: Value) -> Value {
+    (fields["stack"], fields["region"], fields["confirm"]) = ("S".into(), REGION.into(), "S".into());
+    fields
+}
+
+pub struct App {
+    pub aws: Arc<Aws>,
+    pub bucket: MemoryBucket,
+    account: Arc<SingleAccount>,
+    services: Services,
+    guardrails: Guardrails,
+    executions: AtomicU32,
+}
+
+impl App {
+    /// An app with the stack `S`.
+    pub fn with(resources: Value) -> App {
+        let clock = Arc::new(VirtualClock::starting_at(1_765_000_000_000));
+        let bucket = MemoryBucket::plain("state", clock.clone());
+        let account = SingleAccount::new(Arc::new(bucket.clone()));
+        let (services, executions) = (account.services(clock), AtomicU32::default());
+        let app = App { aws: Arc::default(), bucket, account, services, guardrails: guardrails(&[]), executions };
+        app.deploy("S", resources);
+        app
+    }
+
+    /// Sets the environment variables of the functions.
+    pub fn configured(self, vars: &[(&str, &str)]) -> App {
+        App { guardrails: guardrails(vars), ..self }
+    }
+
+    /// Creates the resources and writes the state.
+    pub fn deploy(&self, stack: &str, mut resources: Value) {
+        for (id, row) in resources.as_object_mut().unwrap() {
+            let physical_id = row.get("physicalId").map_or(id.as_str(), |own| own.as_str().unwrap()).to_owned();
+            if row["resourceType"] != STACK {
+                self.aws.existing.lock().unwrap().insert(physical_id.clone());
+            }
+            row["physicalId"] = physical_id.into();
+        }
+        let state = json!({"version": 9, "stackName": stack, "region": REGION, "resources": resources});
+        self.bucket.raw_put(&state_key(stack), state.to_string());
+    }
+
+    pub fn trouble(&self, physical_id: &str, trouble: Trouble) {
+        self.aws.troubles.lock().unwrap().insert(physical_id.to_owned(), trouble);
+    }
+
+    pub fn repair(&self) {
+        self.aws.troubles.lock().unwrap().clear();
+    }
+
+    /// The physical ids of the resources that exist, sorted.
+    pub fn existing(&self) -> Vec<String> {
+        self.aws.existing.lock().unwrap().iter().cloned().collect()
+    }
+
+    pub fn state(&self, stack: &str) -> Option<Value> {
+        self.bucket.snapshot().get(&state_key(stack)).map(|body| serde_json::from_slice(body).unwrap())
+    }
+
+    pub fn keys(&self, folder: &str) -> Vec<String> {
+        self.bucket.snapshot().into_keys().filter(|key| key.starts_with(folder)).collect()
+    }
+
+    pub fn record(&self, output: &RunOutput) -> RunRecord {
+        let key = format!("ebb/runs/cdkd/S/{REGION}/{}.json", output.run_id.as_deref().unwrap());
+        RunRecord::parse(&self.bucket.snapshot()[&key]).unwrap()
+    }
+
+    /// Tears the stack `S` down with these fields in the request.
+    pub async fn tear_down(&self, fields: Value) -> RunOutput {
+        self.start(&request(fields), |_| false).await
+    }
+
+    /// Runs an execution. It is stopped before the first wave with a task for which `stops` is true.
+    pub async fn start(&self, input: &Value, stops: fn(&Task) -> bool) -> RunOutput {
+        self.services.clock.sleep(Duration::from_secs(1)).await;
+        let number = self.executions.fetch_add(1, Ordering::Relaxed);
+        let execution = format!("arn:aws:states:{REGION}:{}:execution:ebb-teardown:run-{number}", ebb_testing::ACCOUNT);
+        let (input, started_at) = (input.to_string(), self.services.clock.now());
+        self.account.executes(Ok(Some(Execution { input, started_at, running: true, redriven: false, end: None })));
+        let checked: CheckAnswer = self.planner(PlannerRequest::Check { execution: execution.clone() }).await;
+        let Some(run) = checked.run else { return serde_json::from_str(&checked.fail.cause.unwrap()).unwrap() };
+        self.keeper(&run, KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }).await;
+        let mut request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
+        loop {
+            let plan: PlanAnswer = self.planner(PlannerRequest::Plan(Box::new(request.clone()))).await;
+            (request.step, request.results) = (plan.step, Vec::new());
+            match plan.next {
+                PlanNext::Wave if plan.tasks.iter().any(stops) => return self.stop(run).await,
+                PlanNext::Wave => {
+                    for task in plan.tasks {
+                        request.results.push(self.worker(&run, task).await);
+                    }
+                }
+                PlanNext::Wait => self.services.clock.sleep(Duration::from_secs(plan.seconds.unwrap())).await,
+                PlanNext::Again => request.segment += 1,
+                PlanNext::Finish => return parsed(plan.output.unwrap()),
+                PlanNext::Stop => panic!("{:?}", plan.fail),
+            }
+            self.keeper(&run, KeeperRequest::Renew { execution: execution.clone(), run: Some(Box::new(run.clone())) }).await;
+        }
+    }
+
+    /// Each call has a cold container, so that nothing depends on what a planner remembers.
+    async fn planner<T: DeserializeOwned>(&self, request: PlannerRequest) -> T {
+        let deps = ebb_planner::Deps::new(self.services.clone(), self.guardrails.clone());
+        parsed(ebb_planner::handle(request, &deps).await.unwrap())
+    }
+
+    async fn keeper(&self, run: &Run, request: KeeperRequest) {
+        if !run.dry_run {
+            let (services, guardrails) = (self.services.clone(), self.guardrails.clone());
+            let answer =
+                ebb_lock_keeper::handle(request, &ebb_lock_keeper::Deps { services, guardrails, home_region: None }).await;
+            assert_ne!(answer.unwrap()["next"], "refuse");
+        }
+    }
+
+    async fn worker(&self, run: &Run, task: Task) -> TaskResult {
+        let logical_id = task.id.split_once('/').unwrap().1;
+        if matches!(self.aws.troubles.lock().unwrap().get(logical_id), Some(Trouble::Crashes)) {
+            return TaskResult::new(&task.id, task.step, TaskOutcome::InProgress).because(Code::WorkerCrashed, "Lambda.Unknown");
+        }
+        let providers = Arc::new(Providers(self.aws.clone()));
+        let deps = ebb_worker::Deps { services: self.services.clone(), providers, guardrails: self.guardrails.clone() };
+        ebb_worker::handle(DeleteRequest { run: run.clone(), task, retry: 0 }, &deps).await.unwrap()
+    }
+
+    async fn stop(&self, run: Run) -> RunOutput {
+        let deps = ebb_finalizer::Deps { services: self.services.clone(), app: "ebb".into(), history_days: 90 };
+        ebb_finalizer::handle(FinalizerRequest::Close { run: run.clone() }, &deps).await.unwrap();
+        let finish = FinalizerRequest::Finish { run, error: None, cause: None, last: true };
+        parsed(parsed::<FinishAnswer>(ebb_finalizer::handle(finish, &deps).await.unwrap()).output)
+    }
+}
+
+pub fn state_key(stack: &str) -> String {
+    format!("cdkd/{stack}/{REGION}/state.json")
+}
+
+fn guardrails(vars: &[(&str, &str)]) -> Guardrails {
+    let value =
+        |name: &str| vars.iter().chain(&[("EBB_APP", "ebb")]).find(|(known, _)| *known == name).map(|(_, v)| (*v).to_owned());
+    Guardrails::from_vars(value).unwrap()
+}
+
+fn parsed<T: DeserializeOwned>(answer: Value) -> T {
+    serde_json::from_value(answer).unwrap()
+}

@@ -1,0 +1,114 @@
+//! The resources of an account, and what goes wrong with them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress, Provider, Reason, Resource, Result, Run};
+use ebb_worker::ProviderFactory;
+use serde_json::json;
+
+#[derive(Clone, Debug)]
+pub enum Trouble {
+    /// Its delete fails.
+    Fails(Reason),
+    /// The provider cannot address it, or cannot tell whether it is deleted.
+    Skips(Code),
+    /// The preflight check refuses it, unless the request passes this test.
+    Refuses(Code, fn(&Run, &Resource) -> bool),
+    Protected,
+    CreatedAgain,
+    Changed,
+    /// The preflight check gets no answer.
+    Unchecked,
+    /// Its delete never ends.
+    Hangs,
+    /// The provider returns more than a run record can hold.
+    Chatters,
+    /// Its worker does not answer.
+    Crashes,
+}
+
+/// Everything is by physical id.
+#[derive(Default)]
+pub struct Aws {
+    pub existing: Mutex<BTreeSet<String>>,
+    pub troubles: Mutex<BTreeMap<String, Trouble>>,
+    /// The resources for which a provider was called.
+    pub called: Mutex<BTreeSet<String>>,
+}
+
+impl Aws {
+    fn trouble(&self, resource: &Resource) -> Option<Trouble> {
+        self.called.lock().unwrap().insert(resource.physical_id.clone());
+        self.troubles.lock().unwrap().get(&resource.physical_id).cloned()
+    }
+}
+
+#[async_trait]
+impl Provider for Aws {
+    async fn delete(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Progress, DeleteError> {
+        match self.trouble(resource) {
+            Some(Trouble::Fails(reason)) => Err(DeleteError::fatal(reason, "it failed")),
+            Some(Trouble::Skips(code)) => Ok(Progress::skipped(code, "it was skipped")),
+            Some(Trouble::Refuses(code, allows)) if !allows(ctx.run, resource) => Err(DeleteError::fatal(code, "it was refused")),
+            Some(Trouble::Protected) => Err(DeleteError::fatal(Code::Protected, "it is protected")),
+            Some(Trouble::Hangs) => Ok(Progress::in_progress(Duration::from_secs(60), "it is being deleted")),
+            Some(Trouble::Chatters) => Ok(Progress::in_progress_with(Duration::ZERO, "more", json!("x".repeat(600)))),
+            _ => Ok(Progress::gone(!self.existing.lock().unwrap().remove(&resource.physical_id))),
+        }
+    }
+
+    async fn current(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Current, DeleteError> {
+        let trouble = self.trouble(resource);
+        if !self.existing.lock().unwrap().contains(&resource.physical_id) {
+            return Err(DeleteError {
+                kind: ebb_core::ErrorKind::AlreadyGone,
+                ..DeleteError::fatal(Reason::aws("NotFound"), "")
+            });
+        }
+        Ok(match trouble {
+            Some(Trouble::CreatedAgain) => Current::created(Some(ctx.deployed_at + 3_600_000)),
+            Some(Trouble::Changed) => Current::setting([json!({"PolicyDocument": "another one"})]),
+            _ => Current::default(),
+        })
+    }
+
+    async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {
+        match self.trouble(resource) {
+            Some(Trouble::Refuses(reason, allows)) if !allows(ctx.run, resource) => {
+                Ok(Preflight::Refuses { reason, message: "it is refused".into() })
+            }
+            Some(Trouble::Unchecked) => Err(DeleteError::fatal(Reason::aws("InternalFailure"), "no answer")),
+            _ => Ok(Preflight::Clear),
+        }
+    }
+
+    async fn protection(&self, resource: &Resource, _: &Context<'_>) -> Result<Option<String>, DeleteError> {
+        Ok(matches!(self.trouble(resource), Some(Trouble::Protected)).then(|| "true".to_owned()))
+    }
+
+    async fn set_protection(
+        &self,
+        resource: &Resource,
+        _: &Context<'_>,
+        to: Option<&str>,
+    ) -> Result<Option<Progress>, DeleteError> {
+        let mut troubles = self.troubles.lock().unwrap();
+        match to {
+            Some(_) => troubles.insert(resource.physical_id.clone(), Trouble::Protected),
+            None => troubles.remove(&resource.physical_id),
+        };
+        Ok(None)
+    }
+}
+
+pub struct Providers(pub Arc<Aws>);
+
+#[async_trait]
+impl ProviderFactory for Providers {
+    async fn provider(&self, _: &Run, _: &str, _: Arc<dyn Bucket>) -> Result<Arc<dyn Provider>> {
+        Ok(self.0.clone())
+    }
+}

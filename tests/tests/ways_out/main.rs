@@ -1,0 +1,10 @@
+//! A stack goes in one pass, or Ebb says why and offers an input that finishes it. These tests run the real functions on a
+//! bucket in memory.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "tests")]
+
+mod app;
+mod aws;
+mod codes;
+mod delete_retained;
+mod named_resources;
