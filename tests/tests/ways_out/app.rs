@@ -15,28 +15,28 @@ use serde_json::{Value, json};
 
 use crate::aws::{Aws, Providers, Trouble};
 
-pub const QUEUE: &str = "AWS::SQS::Queue";
-pub const TABLE: &str = "AWS::DynamoDB::Table";
-pub const STACK: &str = "AWS::CloudFormation::Stack";
-pub const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+pub(crate) const QUEUE: &str = "AWS::SQS::Queue";
+pub(crate) const TABLE: &str = "AWS::DynamoDB::Table";
+pub(crate) const STACK: &str = "AWS::CloudFormation::Stack";
+pub(crate) const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 const REGION: &str = "us-east-1";
 
 /// A resource of a state. [`App::deploy`] makes its logical ID its physical id, unless `more` has one.
-pub fn row(resource_type: &str, more: Value) -> Value {
+pub(crate) fn row(resource_type: &str, more: Value) -> Value {
     let mut row = json!({"resourceType": resource_type, "properties": {}});
     more.as_object().unwrap().iter().for_each(|(name, value)| row[name] = value.clone());
     row
 }
 
 /// The request for a teardown of the stack `S`.
-pub fn request(mut fields: Value) -> Value {
+pub(crate) fn request(mut fields: Value) -> Value {
     (fields["stack"], fields["region"], fields["confirm"]) = ("S".into(), REGION.into(), "S".into());
     fields
 }
 
-pub struct App {
-    pub aws: Arc<Aws>,
-    pub bucket: MemoryBucket,
+pub(crate) struct App {
+    pub(crate) aws: Arc<Aws>,
+    pub(crate) bucket: MemoryBucket,
     account: Arc<SingleAccount>,
     services: Services,
     guardrails: Guardrails,
@@ -45,7 +45,7 @@ pub struct App {
 
 impl App {
     /// An app with the stack `S`.
-    pub fn with(resources: Value) -> App {
+    pub(crate) fn with(resources: Value) -> App {
         let clock = Arc::new(VirtualClock::starting_at(1_765_000_000_000));
         let bucket = MemoryBucket::plain("state", clock.clone());
         let account = SingleAccount::new(Arc::new(bucket.clone()));
@@ -56,12 +56,12 @@ impl App {
     }
 
     /// Sets the environment variables of the functions.
-    pub fn configured(self, vars: &[(&str, &str)]) -> App {
+    pub(crate) fn configured(self, vars: &[(&str, &str)]) -> App {
         App { guardrails: guardrails(vars), ..self }
     }
 
     /// Creates the resources and writes the state.
-    pub fn deploy(&self, stack: &str, mut resources: Value) {
+    pub(crate) fn deploy(&self, stack: &str, mut resources: Value) {
         for (id, row) in resources.as_object_mut().unwrap() {
             let physical_id = row.get("physicalId").map_or(id.as_str(), |own| own.as_str().unwrap()).to_owned();
             if row["resourceType"] != STACK {
@@ -73,39 +73,39 @@ impl App {
         self.bucket.raw_put(&state_key(stack), state.to_string());
     }
 
-    pub fn trouble(&self, physical_id: &str, trouble: Trouble) {
+    pub(crate) fn trouble(&self, physical_id: &str, trouble: Trouble) {
         self.aws.troubles.lock().unwrap().insert(physical_id.to_owned(), trouble);
     }
 
-    pub fn repair(&self) {
+    pub(crate) fn repair(&self) {
         self.aws.troubles.lock().unwrap().clear();
     }
 
     /// The physical ids of the resources that exist, sorted.
-    pub fn existing(&self) -> Vec<String> {
+    pub(crate) fn existing(&self) -> Vec<String> {
         self.aws.existing.lock().unwrap().iter().cloned().collect()
     }
 
-    pub fn state(&self, stack: &str) -> Option<Value> {
+    pub(crate) fn state(&self, stack: &str) -> Option<Value> {
         self.bucket.snapshot().get(&state_key(stack)).map(|body| serde_json::from_slice(body).unwrap())
     }
 
-    pub fn keys(&self, folder: &str) -> Vec<String> {
+    pub(crate) fn keys(&self, folder: &str) -> Vec<String> {
         self.bucket.snapshot().into_keys().filter(|key| key.starts_with(folder)).collect()
     }
 
-    pub fn record(&self, output: &RunOutput) -> RunRecord {
+    pub(crate) fn record(&self, output: &RunOutput) -> RunRecord {
         let key = format!("ebb/runs/cdkd/S/{REGION}/{}.json", output.run_id.as_deref().unwrap());
         RunRecord::parse(&self.bucket.snapshot()[&key]).unwrap()
     }
 
     /// Tears the stack `S` down with these fields in the request.
-    pub async fn tear_down(&self, fields: Value) -> RunOutput {
+    pub(crate) async fn tear_down(&self, fields: Value) -> RunOutput {
         self.start(&request(fields), |_| false).await
     }
 
     /// Runs an execution. It is stopped before the first wave with a task for which `stops` is true.
-    pub async fn start(&self, input: &Value, stops: fn(&Task) -> bool) -> RunOutput {
+    pub(crate) async fn start(&self, input: &Value, stops: fn(&Task) -> bool) -> RunOutput {
         self.services.clock.sleep(Duration::from_secs(1)).await;
         let number = self.executions.fetch_add(1, Ordering::Relaxed);
         let execution = format!("arn:aws:states:{REGION}:{}:execution:ebb-teardown:run-{number}", ebb_testing::ACCOUNT);
@@ -167,7 +167,7 @@ impl App {
     }
 }
 
-pub fn state_key(stack: &str) -> String {
+pub(crate) fn state_key(stack: &str) -> String {
     format!("cdkd/{stack}/{REGION}/state.json")
 }
 

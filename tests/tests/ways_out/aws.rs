@@ -10,7 +10,7 @@ use ebb_worker::ProviderFactory;
 use serde_json::json;
 
 #[derive(Clone, Debug)]
-pub enum Trouble {
+pub(crate) enum Trouble {
     /// Its delete fails.
     Fails(Reason),
     /// The provider cannot address it, or cannot tell whether it is deleted.
@@ -32,11 +32,11 @@ pub enum Trouble {
 
 /// Everything is by physical id.
 #[derive(Default)]
-pub struct Aws {
-    pub existing: Mutex<BTreeSet<String>>,
-    pub troubles: Mutex<BTreeMap<String, Trouble>>,
+pub(crate) struct Aws {
+    pub(crate) existing: Mutex<BTreeSet<String>>,
+    pub(crate) troubles: Mutex<BTreeMap<String, Trouble>>,
     /// The resources for which a provider was called.
-    pub called: Mutex<BTreeSet<String>>,
+    pub(crate) called: Mutex<BTreeSet<String>>,
 }
 
 impl Aws {
@@ -104,7 +104,7 @@ impl Provider for Aws {
     }
 }
 
-pub struct Providers(pub Arc<Aws>);
+pub(crate) struct Providers(pub(crate) Arc<Aws>);
 
 #[async_trait]
 impl ProviderFactory for Providers {
