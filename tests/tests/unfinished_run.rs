@@ -41,7 +41,7 @@ async fn the_segment_goes_on_to_the_end() {
         if plan["next"] == "finish" {
             break;
         }
-        tokio::time::sleep(Duration::from_secs(plan["seconds"].as_u64().unwrap_or(0))).await;
+        app.services.clock.sleep(Duration::from_secs(plan["seconds"].as_u64().unwrap_or(0))).await;
         request["step"] = plan["step"].clone();
         let tasks = plan["tasks"].as_array().into_iter().flatten();
         workers = tasks.map(|task| json!({"action": "delete", "run": request["run"], "task": task, "retry": 0})).collect();
@@ -60,7 +60,7 @@ async fn the_keeper_settles_it_after_a_stop() {
     let finalizer = async |request: Value| ebb_finalizer::handle(from_value(request).unwrap(), &deps).await.unwrap();
     let run = &app.machine["lastPlanRequest"]["run"];
     finalizer(json!({"action": "close", "run": run})).await;
-    tokio::time::sleep(Duration::from_secs(75)).await;
+    app.services.clock.sleep(Duration::from_secs(75)).await;
     finalizer(json!({"action": "finish", "run": run, "last": true})).await;
 
     // A worker of d5b45fc has deleted `Quick`, and only its result in the bucket says so.
