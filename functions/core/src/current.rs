@@ -38,8 +38,11 @@ impl Current {
         Current { values: values.into_iter().collect(), ..Current::default() }
     }
 
-    /// Refuses a resource that is not the recorded one.
+    /// Refuses a resource that is not the recorded one, unless the request confirms it.
     pub fn check(&self, resource: &Resource, ctx: &Context<'_>) -> Result<(), DeleteError> {
+        if ctx.run.confirms(resource) {
+            return Ok(());
+        }
         self.check_age(resource, ctx.deployed_at)?;
         let is_changed = ctx.parent_stays && self.values.iter().any(|value| !has_recorded_value(resource, value));
         let message = "someone has changed it since the deployment, so Ebb leaves it as it is";

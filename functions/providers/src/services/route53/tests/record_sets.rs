@@ -45,6 +45,14 @@ async fn a_record_that_was_pointed_elsewhere_stays_if_its_zone_does() {
 }
 
 #[tokio::test]
+async fn a_record_that_was_pointed_elsewhere_is_deleted_if_the_request_confirms_it() {
+    let mut bench = api();
+    bench.parent_stays = true;
+    bench.run.confirm_resources = vec!["Logical".into()];
+    assert_eq!(bench.next(live().on(CHANGE, 200, CHANGED)).await, Ok(Progress::DELETED));
+}
+
+#[tokio::test]
 async fn an_alias_of_a_wildcard_is_compared_without_escapes() {
     for (target, is_unchanged) in [("\\052.example.com.", true), ("\\052.example.org.", false)] {
         let mut bench = api();
