@@ -67,6 +67,8 @@ codes! {
     HandlerGone => "Delete by hand what its handler created, then name it in retainResources",
     /// Roles or users may still use the key.
     HasGrants => "Ask who uses the key. Revoke the grants if no one needs them",
+    /// It is a backup vault with recovery points.
+    HasRecoveryPoints => "Copy the recovery points that you need. Then set deleteData and name the vault in confirmResources. To keep the vault, name it in retainResources",
     /// A retained resource needs it.
     HoldsRetained => "Nothing, if it may stay: a retained resource needs it. To delete it, set the DeletionPolicy of that resource to Delete and deploy, or delete both by hand",
     /// The answer of AWS does not have what the next call needs.
@@ -87,6 +89,8 @@ codes! {
     NoServiceToken => "Delete by hand what its handler created, then name it in retainResources",
     /// Ebb could not check whether it is protected or holds data.
     NotChecked => "Fix the error that the reason names",
+    /// AWS does not delete it while it has contents, and Ebb does not remove them.
+    NotEmpty => "Remove what the reason names. To keep it, name it in retainResources",
     /// This run itself needs it.
     OwnResource => "Tear this stack down from another app: Ebb needs this resource for its own work",
     /// Its deletion protection is on.

@@ -59,6 +59,11 @@ pub struct Task {
     pub mode: TaskMode,
     /// For a container, such as a hosted zone: how many of the things in it can be the run's own. `None` if that is unknown.
     pub own_contents: Option<usize>,
+    /// The run also deletes what it is a part of: the VPC of a subnet, or the cluster of a database instance.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub whole_goes: bool,
+    /// For an ECS cluster: the fingerprints of the run's task definitions and services. `None` if they are unknown.
+    pub own_workloads: Option<Vec<String>>,
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]
     pub callback_context: CallbackContext,
     /// How long the worker may wait for the delete, in milliseconds, before it returns that the delete is in progress.

@@ -110,6 +110,10 @@ pub(crate) struct Bench {
     pub(crate) parent_stays: bool,
     /// How many of the things in the container are the run's own.
     pub(crate) own_contents: Option<usize>,
+    /// The run also deletes what the resource is a part of.
+    pub(crate) whole_goes: bool,
+    /// The fingerprints of the run's task definitions and services.
+    pub(crate) own_workloads: Option<Vec<String>>,
 }
 
 impl Bench {
@@ -148,6 +152,8 @@ impl Bench {
             deployed_at: 0,
             parent_stays: false,
             own_contents: None,
+            whole_goes: false,
+            own_workloads: None,
         }
     }
 
@@ -173,6 +179,8 @@ impl Bench {
             deployed_at: self.deployed_at,
             parent_stays: self.parent_stays,
             own_contents: self.own_contents,
+            whole_goes: self.whole_goes,
+            own_workloads: self.own_workloads.as_deref(),
             callback_context: &self.callback_context,
             fence: &*self.fence,
             clock: &*self.clock,

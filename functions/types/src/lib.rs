@@ -73,6 +73,16 @@ pub enum Guard {
     DeletionProtection,
     /// Data in it that only a request with `deleteData` deletes.
     Data,
+    /// Things in it with which AWS refuses its delete, and which `deleteData` alone does not remove.
+    Contents,
+}
+
+/// What a resource is a part of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Whole {
+    pub resource_type: &'static str,
+    /// The property of the part that names it.
+    pub property: &'static str,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -174,8 +184,8 @@ fields! {
     /// Cloud Control never stands in for the provider, because it cannot delete the type or deletes something else. For other
     /// types it deletes a resource that it created, if the provider cannot read the record.
     always_by_provider: bool = false, always() => true;
-    /// IAM actions that the provider calls.
-    actions: &'static [&'static str] = &[];
+    /// IAM actions that the provider calls. For a type that Cloud Control deletes: those that check it or empty it.
+    actions: &'static [&'static str] = &[], calls(list: &'static [&'static str]) => list;
     /// How long its delete takes; see [`Type::times_of`].
     times: Times = Times { p50: 3, p90: 8, timeout: 30 * MINUTE };
     variant: Option<Variant> = None;
@@ -206,10 +216,13 @@ fields! {
     protected: &'static [Match] = &[], protected(list: &'static [Match]) => list;
     /// How many deletes may begin at once.
     rate_limit: Option<RateLimit> = None;
-    /// Types that its delete deletes with it.
+    /// Types that its delete deletes with it, or that it must not contain any more.
     contains: &'static [&'static str] = &[], contains(list: &'static [&'static str]) => list;
     /// Types that belong to it and without which it does not work. They stay if a guard keeps it.
     members: &'static [&'static str] = &[], members(list: &'static [&'static str]) => list;
+    /// What it is a part of. Its delete may change that only if the run deletes it, too.
+    whole: Option<Whole> = None,
+        within(resource_type: &'static str, property: &'static str) => Some(Whole { resource_type, property });
     /// Resources that stay need it, although AWS deletes it while they use it.
     needed_while_used: bool = false, needed_while_used() => true;
     /// Types that are deleted after it, and how it names them.
@@ -331,12 +344,18 @@ pub fn is_compared(name: &str) -> bool {
 
 pub fn can_hold_data(name: &str) -> bool {
     let known = find(name);
-    known.guard.is_some() || known.snapshot.is_some() || known.holds_data
+    known.guard.is_some_and(|guard| guard != Guard::Contents) || known.snapshot.is_some() || known.holds_data
 }
 
 /// Whether a resource of the type is checked before the run deletes anything.
 pub fn has_preflight(name: &str) -> bool {
     find(name).guard.is_some() || registry::can_be_protected(name) || is_third_party(name)
+}
+
+/// Whether its check can refuse a request that has both `removeProtection` and `deleteData`. For the type of another vendor, Ebb
+/// may have no rights.
+pub fn is_always_checked(name: &str) -> bool {
+    find(name).guard == Some(Guard::Contents) || is_third_party(name)
 }
 
 #[cfg(test)]

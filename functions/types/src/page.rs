@@ -69,6 +69,7 @@ fn row(entry: &Type) -> String {
     let guard = match entry.guard {
         Some(Guard::DeletionProtection) => "deletion protection",
         Some(Guard::Data) => "data",
+        Some(Guard::Contents) => "contents",
         None => "",
     };
     let snapshot = match (entry.snapshot, entry.snapshot_by_default) {

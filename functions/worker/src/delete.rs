@@ -64,10 +64,22 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
         Err(run_error) => return unavailable(blank, &run_error),
     };
 
-    let &Task { started_at, deployed_at, parent_stays, own_contents, ref callback_context, .. } = task;
+    let &Task { started_at, deployed_at, parent_stays, own_contents, whole_goes, ref callback_context, .. } = task;
     let ctx = {
         let (fence, clock, soft_deadline) = (&ReadOnly, &**clock, started + SOFT_BUDGET);
-        Context { run, started_at, deployed_at, parent_stays, own_contents, callback_context, fence, clock, soft_deadline }
+        Context {
+            run,
+            started_at,
+            deployed_at,
+            parent_stays,
+            own_contents,
+            whole_goes,
+            own_workloads: task.own_workloads.as_deref(),
+            callback_context,
+            fence,
+            clock,
+            soft_deadline,
+        }
     };
     if matches!(task.mode, TaskMode::Check | TaskMode::CheckAndDelete) {
         let preflight = with_fence(Arc::new(ReadOnly), call::preflight(&*provider, &resource, &ctx)).await;

@@ -137,6 +137,8 @@ impl Bench {
             deployed_at,
             parent_stays,
             own_contents: None,
+            whole_goes: false,
+            own_workloads: None,
             callback_context,
             fence: &Open,
             clock,

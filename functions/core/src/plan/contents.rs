@@ -15,7 +15,7 @@ pub(super) fn own_contents(graph: &Graph, node: usize) -> Option<usize> {
     Some(nodes.iter().filter(|other| is_counted(&other.row.resource_type)).count())
 }
 
-fn is_needed_by_custom_resource(graph: &Graph, node: usize) -> bool {
+pub(super) fn is_needed_by_custom_resource(graph: &Graph, node: usize) -> bool {
     let (mut seen, mut next) = (vec![false; graph.nodes().len()], vec![node]);
     while let Some(n) = next.pop() {
         if !std::mem::replace(&mut seen[n], true) {

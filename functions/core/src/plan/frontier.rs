@@ -152,9 +152,8 @@ fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
     if run.dry_run && record.deployed_at > 0 && ebb_types::is_compared(&row.resource_type) {
         return true;
     }
-    // With both options, only the types of other vendors can be refused: Ebb may have no rights for them.
     let all = run.dry_run || !(run.options.remove_protection && run.options.delete_data);
-    ebb_types::has_preflight(&row.resource_type) && (all || ebb_types::is_third_party(&row.resource_type))
+    ebb_types::has_preflight(&row.resource_type) && (all || ebb_types::is_always_checked(&row.resource_type))
 }
 
 /// Whether a recent preflight check found nothing that refuses the delete.

@@ -19,6 +19,7 @@ mod polling;
 mod rate_limit;
 mod results;
 mod shared;
+mod surroundings;
 mod tasks;
 mod waiting;
 mod warm_up;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{CriticalPath, contents, frontier, log_deletes, parents};
+use super::{CriticalPath, contents, frontier, log_deletes, parents, surroundings};
 use crate::{Graph, ResourceRecord, RunRecord, Status, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
@@ -35,7 +35,7 @@ pub(super) fn in_flight(
     let in_flight = |&n: &usize| rows[n].is_some_and(|row| row.status == Status::InFlight);
     let mut wave: Vec<usize> = (0..rows.len()).filter(in_flight).collect();
     critical_path.sort(&mut wave);
-    let tasks = wave.into_iter().filter_map(|n| {
+    let tasks = wave.iter().filter_map(|&n| {
         let row = rows[n]?;
         Some(Task {
             parent_stays: parents::parent_stays(graph, &rows, n),
@@ -46,6 +46,8 @@ pub(super) fn in_flight(
             },
             // Later, the graph lacks what is deleted, and the delete itself finds what others have put into the container.
             own_contents: if row.preflight { contents::own_contents(graph, n) } else { None },
+            whole_goes: surroundings::whole_goes(graph, &rows, n),
+            own_workloads: surroundings::own_workloads(record, graph, &wave, n),
             max_wait_ms: row.max_wait_ms,
             ..task(record, &graph.nodes()[n].id, row)
         })

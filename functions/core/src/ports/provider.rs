@@ -112,6 +112,10 @@ pub struct Context<'a> {
     pub parent_stays: bool,
     /// For a container: how many of the things in it can be the run's own. `None` if that is unknown.
     pub own_contents: Option<usize>,
+    /// The run also deletes what the resource is a part of: the VPC of a subnet, or the cluster of a database instance.
+    pub whole_goes: bool,
+    /// For an ECS cluster: the [`fingerprint`] of each task definition and service of the run. `None` if they are unknown.
+    pub own_workloads: Option<&'a [String]>,
     pub callback_context: &'a CallbackContext,
     /// To be checked before every mutating call of a loop.
     pub fence: &'a dyn Fence,
@@ -133,6 +137,11 @@ impl Context<'_> {
     pub fn token(&self, resource: &Resource, purpose: &str) -> String {
         token(self.run, &resource.stack, &resource.logical_id, purpose)
     }
+}
+
+/// A short form of a name, or of the name at the end of an ARN. The names themselves would not fit into the payload of a wave.
+pub fn fingerprint(id: &str) -> String {
+    text::digest(id.rsplit('/').next().unwrap_or(id).as_bytes())[..16].to_owned()
 }
 
 fn token(run: &Run, stack: &str, logical_id: &str, purpose: &str) -> String {

@@ -65,6 +65,7 @@ pub(super) const TYPES: &[Type] = &[
         ],
     )
     .duration(6 * MINUTE, 15 * MINUTE)
+    .within("AWS::RDS::DBCluster", "DBClusterIdentifier")
     .guard(Guard::DeletionProtection)
     .snapshot(Snapshot::WithDelete)
     .snapshot_by_default(),

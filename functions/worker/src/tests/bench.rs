@@ -157,6 +157,8 @@ pub(crate) fn fixture() -> Fixture {
         parent_stays: false,
         mode: TaskMode::Delete,
         own_contents: None,
+        whole_goes: false,
+        own_workloads: None,
         callback_context: CallbackContext::default(),
         max_wait_ms: 0,
         span: None,
