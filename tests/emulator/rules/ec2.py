@@ -13,6 +13,7 @@ from ..protocol import Reply
 from . import Aws, Refused, answers, refuses, watches
 
 _LIVE_NAT = ("pending", "available", "deleting")
+_PROTECTIONS = ("Termination", "Stop")
 
 
 def _has_dependencies(kind: str, ident: str) -> Refused:
@@ -158,29 +159,37 @@ def _snapshot(aws: Aws, p: dict[str, Any]) -> None:
             raise Refused("InvalidSnapshot.InUse", f"The snapshot {ident} is currently in use by {image['ImageId']}")
 
 
+def _protected(aws: Aws, against: str) -> set[str]:
+    """The instances that are protected against `Termination` or `Stop`."""
+    instances: set[str] = aws.memory.setdefault(f"protected_against_{against}", set())
+    return instances
+
+
 @watches("ec2", "RunInstances")
 def _instances_started(aws: Aws, p: dict[str, Any], body: bytes) -> None:
-    if p.get("DisableApiTermination") == "true":
-        protected = aws.memory.setdefault("protected_instances", set())
-        protected.update(i.decode() for i in re.findall(rb"<instanceId>([^<]+)<", body))
+    for against in _PROTECTIONS:
+        if p.get(f"DisableApi{against}") == "true":
+            _protected(aws, against).update(i.decode() for i in re.findall(rb"<instanceId>([^<]+)<", body))
 
 
 @answers("ec2", "ModifyInstanceAttribute")
 def _modify_instance(aws: Aws, p: dict[str, Any]) -> Reply | None:
-    value = p.get("DisableApiTermination.Value")
-    if value is None:
+    against = next((one for one in _PROTECTIONS if f"DisableApi{one}.Value" in p), None)
+    if against is None:
         return None
-    protected = aws.memory.setdefault("protected_instances", set())
-    (protected.add if value == "true" else protected.discard)(p["InstanceId"])
+    protected = _protected(aws, against)
+    (protected.add if p[f"DisableApi{against}.Value"] == "true" else protected.discard)(p["InstanceId"])
     body = b"<ModifyInstanceAttributeResponse><requestId>emulator</requestId><return>true</return></ModifyInstanceAttributeResponse>"
     return Reply(200, [("Content-Type", "text/xml")], body)
 
 
 @answers("ec2", "DescribeInstanceAttribute")
 def _instance_attribute(aws: Aws, p: dict[str, Any]) -> Reply | None:
-    if p.get("Attribute") != "disableApiTermination" or p["InstanceId"] not in aws.memory.get("protected_instances", ()):
+    against = p.get("Attribute", "").removeprefix("disableApi")
+    is_on = against in _PROTECTIONS and p["InstanceId"] in _protected(aws, against)
+    if not is_on and against != "Stop":  # MiniStack does not know stop protection
         return None
-    value = "<disableApiTermination><value>true</value></disableApiTermination>"
+    value = f"<disableApi{against}><value>{str(is_on).lower()}</value></disableApi{against}>"
     body = f"<DescribeInstanceAttributeResponse><instanceId>{p['InstanceId']}</instanceId>{value}</DescribeInstanceAttributeResponse>"
     return Reply(200, [("Content-Type", "text/xml")], body.encode())
 
@@ -188,8 +197,9 @@ def _instance_attribute(aws: Aws, p: dict[str, Any]) -> Reply | None:
 @refuses("ec2", "TerminateInstances")
 def _terminate(aws: Aws, p: dict[str, Any]) -> None:
     for name, ident in p.items():
-        if name.startswith("InstanceId") and ident in aws.memory.get("protected_instances", ()):
-            raise Refused(
-                "OperationNotPermitted",
-                f"The instance '{ident}' may not be terminated. Modify its 'disableApiTermination' instance attribute and try again.",
-            )
+        for against in _PROTECTIONS:
+            if name.startswith("InstanceId") and ident in _protected(aws, against):
+                raise Refused(
+                    "OperationNotPermitted",
+                    f"The instance '{ident}' may not be terminated. Modify its 'disableApi{against}' instance attribute and try again.",
+                )

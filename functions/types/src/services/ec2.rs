@@ -34,7 +34,8 @@ pub(super) const TYPES: &[Type] = &[
         .duration(45, 90)
         .guard(Guard::DeletionProtection)
         .gone(&["InvalidInstanceID.NotFound"])
-        .retry(&[("IncorrectInstanceState", 5, 2 * MINUTE)]),
+        .retry(&[("IncorrectInstanceState", 5, 2 * MINUTE)])
+        .note("stop protection counts as deletion protection"),
     Type::new("AWS::EC2::InternetGateway")
         .provider(&["ec2:DeleteInternetGateway", "ec2:DescribeInternetGateways"])
         .duration(2, 20)
@@ -99,13 +100,19 @@ pub(super) const TYPES: &[Type] = &[
         .gone(GONE)
         .before(&[("AWS::EC2::SecurityGroup", &[By::Property("GroupId"), By::OptionalProperty("SourceSecurityGroupId")])]),
     Type::new("AWS::EC2::Subnet")
-        .provider(&["ec2:DeleteNetworkInterface", "ec2:DeleteSubnet", "ec2:DescribeNetworkInterfaces"])
+        .provider(&[
+            "ec2:DeleteNetworkInterface",
+            "ec2:DeleteSubnet",
+            "ec2:DeleteVpcEndpoints",
+            "ec2:DescribeNetworkInterfaces",
+            "ec2:DescribeVpcEndpoints",
+        ])
         .duration(2, 2 * MINUTE)
         .gone(&["InvalidSubnetID.NotFound", "InvalidSubnetId.NotFound"])
         .in_use(&[("DependencyViolation", 5, 30 * MINUTE), ("~has dependencies", 5, 30 * MINUTE)])
         .within("AWS::EC2::VPC", "VpcId")
         .before(&[("AWS::EC2::VPC", &[By::Property("VpcId")])])
-        .note("network interfaces that Lambda left in it are deleted first"),
+        .note("network interfaces that Lambda left in it are deleted first, and GuardDuty's endpoint if the run deletes the VPC"),
     Type::new("AWS::EC2::SubnetNetworkAclAssociation")
         .provider(&["ec2:DescribeNetworkAcls", "ec2:ReplaceNetworkAclAssociation"])
         .duration(1, 3)
@@ -118,10 +125,18 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::EC2::TransitGateway").duration(90, 4 * MINUTE),
     Type::new("AWS::EC2::TransitGatewayAttachment").duration(MINUTE, 3 * MINUTE),
     Type::new("AWS::EC2::VPC")
-        .provider(&["ec2:DeleteVpc", "ec2:DescribeNetworkInterfaces", "ec2:DescribeSecurityGroups", "ec2:DescribeVpcEndpoints"])
+        .provider(&[
+            "ec2:DeleteSecurityGroup",
+            "ec2:DeleteVpc",
+            "ec2:DeleteVpcEndpoints",
+            "ec2:DescribeNetworkInterfaces",
+            "ec2:DescribeSecurityGroups",
+            "ec2:DescribeVpcEndpoints",
+        ])
         .duration(2, MINUTE)
         .gone(&["InvalidVpcID.NotFound"])
-        .in_use(&[("DependencyViolation", 5, 225), ("~has dependencies", 5, 225)]),
+        .in_use(&[("DependencyViolation", 5, 225), ("~has dependencies", 5, 225)])
+        .note("GuardDuty's endpoint and security group are deleted first"),
     Type::new("AWS::EC2::VPCEndpoint")
         .provider(&["ec2:DeleteVpcEndpoints", "ec2:DescribeVpcEndpoints"])
         .duration(MINUTE, 4 * MINUTE)

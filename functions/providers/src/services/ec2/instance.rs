@@ -1,6 +1,7 @@
 //! AWS still lists a terminated instance for about an hour. Volumes without DeleteOnTermination outlive their instance.
 
 use aws_sdk_ec2::types::{AttributeBooleanValue, InstanceAttributeName, InstanceStateName};
+use ebb_core::progress::Protection;
 
 use crate::prelude::*;
 
@@ -9,18 +10,75 @@ pub(crate) async fn instance(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(delete_and_poll(terminate, delete_state(r, cx), cx).await?.unwrap_or(cx.deleting("the instance is shutting down")))
 }
 
-/// An instance that is being terminated has no protection to read.
-pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
-    let attribute = InstanceAttributeName::DisableApiTermination;
-    let describe = cx.aws.ec2().describe_instance_attribute().instance_id(&r.physical_id).attribute(attribute);
-    let answer = describe.send().await.ignore(&["IncorrectInstanceState"])?;
-    Ok(on(answer.and_then(|a| a.disable_api_termination).is_some_and(|value| value.value == Some(true))))
+/// AWS refuses to terminate an instance with either of its two protections.
+#[derive(Clone, Copy)]
+enum Against {
+    Termination,
+    Stop,
 }
 
-/// The change may need half a minute to take effect.
+/// The values of the protection: which of the two are on.
+const TERMINATION: &str = "on";
+const STOP: &str = "stop";
+const BOTH: &str = "termination and stop";
+
+pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
+    let value = match (is_on(Against::Termination, r, cx).await?, is_on(Against::Stop, r, cx).await?) {
+        (true, true) => BOTH,
+        (true, false) => TERMINATION,
+        (false, true) => STOP,
+        (false, false) => return Ok(None),
+    };
+    Ok(Some(value.to_owned()))
+}
+
+/// An instance that is being terminated has no protection to read, and some kinds of instances cannot have one.
+async fn is_on(against: Against, r: &Resource, cx: &Cx<'_>) -> Result<bool> {
+    let describe = cx.aws.ec2().describe_instance_attribute().instance_id(&r.physical_id).attribute(match against {
+        Against::Termination => InstanceAttributeName::DisableApiTermination,
+        Against::Stop => InstanceAttributeName::DisableApiStop,
+    });
+    let answer = describe.send().await.ignore(&["IncorrectInstanceState", "UnsupportedOperation"])?;
+    let value = answer.and_then(|answer| match against {
+        Against::Termination => answer.disable_api_termination,
+        Against::Stop => answer.disable_api_stop,
+    });
+    Ok(value.is_some_and(|value| value.value == Some(true)))
+}
+
+/// Switches off only what the callback context holds, so that Ebb can switch it on again. The change may need half a minute to
+/// take effect.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
-    let value = AttributeBooleanValue::builder().value(to.is_some()).build();
-    cx.aws.ec2().modify_instance_attribute().instance_id(&r.physical_id).disable_api_termination(value).send().await?;
+    let stored = match &cx.callback_context.protection {
+        Some(Protection::Removed { was, .. }) => Some(was.as_str()),
+        _ => None,
+    };
+    let on = to.is_some();
+    match to.or(stored) {
+        Some(STOP) => switch(Against::Stop, on, r, cx).await,
+        Some(BOTH) => {
+            switch(Against::Termination, on, r, cx).await?;
+            let second = switch(Against::Stop, on, r, cx).await;
+            // After an error, the caller takes the whole protection to be on. If a part stays off, the delete goes on: AWS
+            // refuses it, and the caller switches both on again.
+            if second.is_err() && !on && switch(Against::Termination, true, r, cx).await.is_err() {
+                return Ok(());
+            }
+            second
+        }
+        _ => switch(Against::Termination, on, r, cx).await,
+    }
+}
+
+async fn switch(against: Against, on: bool, r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    let value = AttributeBooleanValue::builder().value(on).build();
+    let modify = cx.aws.ec2().modify_instance_attribute().instance_id(&r.physical_id);
+    let modify = match against {
+        Against::Termination => modify.disable_api_termination(value),
+        Against::Stop => modify.disable_api_stop(value),
+    };
+    cx.fence.check().await?;
+    modify.send().await?;
     Ok(())
 }
 

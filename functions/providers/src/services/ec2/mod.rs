@@ -1,11 +1,12 @@
 //! EC2: networks and the resources in them, instances and volumes; one file per kind of resource. A delete function only
-//! changes its own resource and Lambda's detached interfaces (`interfaces.rs`). The message names everything else that uses
-//! the resource, because a delete function does not know the plan.
+//! changes its own resource, Lambda's detached interfaces (`interfaces.rs`) and what GuardDuty has put into a VPC that is
+//! deleted (`guard_duty.rs`). The message names everything else that uses the resource.
 
 pub(super) mod address;
 pub(crate) mod dependents;
 pub(super) mod endpoint;
 pub(super) mod gateway;
+mod guard_duty;
 pub(super) mod instance;
 pub(crate) mod interfaces;
 pub(super) mod nat_gateway;

@@ -1,4 +1,4 @@
-//! Instances with termination protection. `slow.rs` tests how instances are deleted.
+//! Instances with termination protection and stop protection. `slow.rs` tests how instances are deleted.
 
 use ebb_core::{ErrorKind, Preflight};
 use serde_json::json;
@@ -15,11 +15,22 @@ fn bench(remove_protection: bool) -> Bench {
     bench
 }
 
-fn attribute(on: bool) -> String {
-    format!(
-        "<DescribeInstanceAttributeResponse><instanceId>i-1</instanceId><disableApiTermination><value>{on}</value>\
-         </disableApiTermination></DescribeInstanceAttributeResponse>"
-    )
+const TERMINATION: &str = "Termination";
+const STOP: &str = "Stop";
+
+/// Adds the reads of both protections. Those in `on` are on.
+fn reads(script: Script, on: &[&str]) -> Script {
+    [TERMINATION, STOP].into_iter().fold(script, |script, against| {
+        let value = format!("<disableApi{against}><value>{}</value></disableApi{against}>", on.contains(&against));
+        let answer = format!("<DescribeInstanceAttributeResponse>{value}</DescribeInstanceAttributeResponse>");
+        script.on(&["DescribeInstanceAttribute", &format!("Attribute=disableApi{against}"), "InstanceId=i-1"], 200, answer)
+    })
+}
+
+fn sets(script: Script, which: &[&str], on: bool) -> Script {
+    which.iter().fold(script, |script, against| {
+        script.on(&["ModifyInstanceAttribute", &format!("DisableApi{against}.Value={on}")], 200, done("ModifyInstanceAttribute"))
+    })
 }
 
 /// Contract 5.5: Ebb does not remove a protection by default.
@@ -41,16 +52,22 @@ fn an_instance_that_changes_its_state_is_retried() {
 }
 
 #[tokio::test]
-async fn termination_protection_is_switched_off_and_on_again_after_a_failure() {
-    let reads = |script: Script, on| {
-        script.on(&["DescribeInstanceAttribute", "Attribute=disableApiTermination", "InstanceId=i-1"], 200, attribute(on))
-    };
-    let sets = |script: Script, on: bool| {
-        let value = format!("DisableApiTermination.Value={on}");
-        script.on(&["ModifyInstanceAttribute", &value], 200, done("ModifyInstanceAttribute"))
-    };
+async fn only_the_protections_that_were_on_are_switched_off_and_on_again_after_a_failure() {
     let fails = |script: Script| script.ec2_error(&["TerminateInstances"], "UnauthorizedOperation", "no");
-    assert_protection(|| bench(false), &reads, &sets, &fails).await;
-    let ending = Script::new().ec2_error(&["DescribeInstanceAttribute"], "IncorrectInstanceState", "it is terminated");
+    for which in [&[TERMINATION][..], &[STOP], &[TERMINATION, STOP]] {
+        let reads = |script, on| reads(script, if on { which } else { &[] });
+        assert_protection(|| bench(false), &reads, &|script, on| sets(script, which, on), &fails).await;
+    }
+    let ending = Script::fails("IncorrectInstanceState", "it is terminated");
     assert_eq!(bench(false).preflight(&ending).await, Preflight::Clear);
+}
+
+#[test]
+fn termination_protection_is_on_again_if_stop_protection_cannot_be_switched_off() {
+    let (mut bench, both) = (bench(true), [TERMINATION, STOP]);
+    in_progress(next(&mut bench, reads(Script::new(), &both)));
+    let script =
+        sets(reads(Script::new(), &both), &[TERMINATION], false).ec2_error(&["DisableApiStop"], "InvalidParameterValue", "no");
+    assert_eq!(next(&mut bench, sets(script, &[TERMINATION], true)).unwrap_err().kind, ErrorKind::Fatal);
+    assert!(!bench.callback_context.is_unprotected());
 }

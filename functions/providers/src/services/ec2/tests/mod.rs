@@ -3,6 +3,7 @@
 mod acl_associations;
 mod addresses;
 mod blocked;
+mod guard_duty;
 mod instances;
 mod lambda_interfaces;
 mod plain;
