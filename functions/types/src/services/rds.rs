@@ -11,7 +11,9 @@ pub(super) const fn cluster(name: &'static str) -> Type {
             "rds:DescribeGlobalClusters",
             "rds:ModifyDBCluster",
             "rds:RemoveFromGlobalCluster",
+            "rds:StartDBCluster",
         ])
+        .note("started first if it is stopped")
         .compared()
         .duration(3 * MINUTE, 10 * MINUTE)
         .timeout(HOUR)
@@ -39,7 +41,7 @@ pub(super) const fn instance(name: &'static str, actions: &'static [&'static str
         .gone(&["DBInstanceNotFound", "DBInstanceNotFoundFault"])
         .retry(&[("InvalidDBInstanceState~already being deleted", 10, HOUR), ("InvalidDBClusterStateFault", 20, 30 * MINUTE)])
         .in_use(&[("InvalidDBInstanceState", 30, HOUR)])
-        .fatal(&["SnapshotQuotaExceeded", "DBSnapshotAlreadyExists"])
+        .fatal(&["SnapshotQuotaExceeded", "DBSnapshotAlreadyExists", "InvalidDBClusterStateFault~in stopped state"])
         .protected(PROTECTED)
 }
 
@@ -60,8 +62,10 @@ pub(super) const TYPES: &[Type] = &[
             "rds:AddTagsToResource",
             "rds:CreateDBSnapshot",
             "rds:DeleteDBInstance",
+            "rds:DescribeDBClusters",
             "rds:DescribeDBInstances",
             "rds:ModifyDBInstance",
+            "rds:StartDBCluster",
         ],
     )
     .duration(6 * MINUTE, 15 * MINUTE)

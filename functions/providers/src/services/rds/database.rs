@@ -1,8 +1,8 @@
 //! How Ebb deletes a database: it removes the database from its global cluster, deletes it with a final snapshot, and polls
 //! until it does not exist. Every call reads the database first, so that Ebb sends no second delete.
 
-use super::global;
 use super::kind::{Database, Kind, SNAPSHOT_EXISTS};
+use super::{global, stopped};
 use crate::final_snapshot::{self, LONGEST};
 use crate::prelude::*;
 
@@ -42,7 +42,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
     // The data of a member belongs to its cluster, and AWS rejects a snapshot of a member or a read replica. AWS decides
     // whether an instance is a member, because the state may be out of date.
-    if !r.snapshot || database.member || database.replica {
+    if !r.snapshot || database.cluster.is_some() || database.replica {
         let mut progress = send_delete(kind, r, None, &database, cx).await?;
         if let Progress::InProgress { context, .. } = &mut progress
             && r.snapshot
@@ -68,8 +68,9 @@ async fn send_delete(kind: &Kind, r: &Resource, snapshot: Option<&str>, database
         Err(call) if call.is(&SNAPSHOT_EXISTS) && (kind.cluster || cx.is_requested()) => {
             Ok(final_snapshot::plan(id, LONGEST, cx))
         }
-        Err(call) if is_in_use(&call, cx.known) => Err(call.in_use_by(database.dependents.clone()).into()),
-        Err(call) => Err(call.into()),
+        Err(call) => {
+            stopped::start(&call, database, r, cx).await?.ok_or_else(|| call.in_use_by(database.dependents.clone()).into())
+        }
     }
 }
 
@@ -88,5 +89,15 @@ pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<Strin
 
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let kind = Kind::of(r);
-    Ok(kind.protect(kind.id(r, cx)?, to.is_some(), cx).await?)
+    let id = kind.id(r, cx)?;
+    let Err(refused) = kind.protect(id, to.is_some(), cx).await else { return Ok(()) };
+    if kind.cluster
+        && to.is_none()
+        && refused.is(&["InvalidDBClusterStateFault"])
+        && let Some(database) = kind.find(id, cx).await?
+    {
+        // The type's rules repeat the refused call until the cluster runs.
+        stopped::start(&refused, &database, r, cx).await?;
+    }
+    Err(refused.into())
 }

@@ -23,12 +23,13 @@ pub(super) struct Database {
     /// The attribute that records an id which AWS never uses again, and its value now.
     pub(super) unique_id: Option<(&'static str, String)>,
     pub(super) deleting: bool,
+    pub(super) stopped: bool,
     pub(super) protected: bool,
     /// What may use the database: the members of a cluster, or the read replicas of an instance.
     pub(super) dependents: Vec<String>,
     pub(super) global: Option<String>,
-    /// The instance is a member of a cluster, which has its data.
-    pub(super) member: bool,
+    /// The cluster of which the instance is a member, and which has its data.
+    pub(super) cluster: Option<String>,
     /// The database is a read replica, so AWS takes no final snapshot of it.
     pub(super) replica: bool,
 }
@@ -107,10 +108,11 @@ fn cluster(c: &DbCluster) -> Database {
         created_at: c.cluster_create_time().and_then(millis),
         unique_id: c.db_cluster_resource_id().map(|id| ("DBClusterResourceId", id.to_owned())),
         deleting: c.status() == Some("deleting"),
+        stopped: c.status() == Some("stopped"),
         protected: c.deletion_protection() == Some(true),
         dependents: members.map(|id| format!("{id} (instance)")).collect(),
         global: c.global_cluster_identifier().filter(|id| !id.is_empty()).map(str::to_owned),
-        member: false,
+        cluster: None,
         replica: false,
     }
 }
@@ -122,10 +124,11 @@ fn instance(i: &DbInstance) -> Database {
         created_at: i.instance_create_time().and_then(millis),
         unique_id: i.dbi_resource_id().map(|id| ("DbiResourceId", id.to_owned())),
         deleting: i.db_instance_status() == Some("deleting"),
+        stopped: i.db_instance_status() == Some("stopped"),
         protected: i.deletion_protection() == Some(true),
         dependents: replicas.map(|id| format!("{id} (read replica)")).collect(),
         global: None,
-        member: named(i.db_cluster_identifier()),
+        cluster: i.db_cluster_identifier().filter(|id| !id.is_empty()).map(str::to_owned),
         replica: named(i.read_replica_source_db_instance_identifier()) || named(i.read_replica_source_db_cluster_identifier()),
     }
 }

@@ -5,6 +5,7 @@ pub(super) mod database;
 mod global;
 mod kind;
 pub(super) mod proxy;
+mod stopped;
 pub(super) mod subnet_group;
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ mod global;
 mod parts;
 mod protection;
 mod snapshots;
+mod stopped;
 
 use serde_json::json;
 
