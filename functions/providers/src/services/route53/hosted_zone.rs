@@ -131,8 +131,16 @@ pub(crate) async fn preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
         return Ok(Preflight::Refuses { reason: Code::DataGuard, message });
     }
     let Some(limit) = contents::limit(cx) else { return Ok(Preflight::Clear) };
-    let records = foreign(id, &zone, cx).await?;
-    Ok(contents::preflight(records.iter().filter(|set| !validates(set)).count(), limit, "records"))
+    let (mut count, mut list) = (0, cx.aws.route53().list_resource_record_sets().hosted_zone_id(id));
+    loop {
+        let page = list.clone().send().await?;
+        count += page.resource_record_sets.iter().filter(|set| !is_apex(set, &zone) && !validates(set)).count();
+        if count > limit || !page.is_truncated {
+            return Ok(contents::preflight(count, limit, "records"));
+        }
+        list = list.set_start_record_name(page.next_record_name).set_start_record_type(page.next_record_type);
+        list = list.set_start_record_identifier(page.next_record_identifier);
+    }
 }
 
 /// Whether ACM asked for the record to validate a certificate.
