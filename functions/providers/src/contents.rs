@@ -7,6 +7,7 @@ use ebb_core::{Code, DeleteError, ErrorKind, Preflight};
 
 use crate::Cx;
 use crate::call::{ProviderError, Result};
+use crate::classify::classify;
 
 /// How many things the container may have. `None` if the delete does not need to be refused, or only the delete can tell.
 pub(crate) fn limit(cx: &Cx<'_>) -> Option<usize> {
@@ -27,6 +28,18 @@ pub(crate) fn preflight(count: usize, limit: usize, found: &str) -> Preflight {
 pub(crate) fn not_empty(reason: Code, message: impl Into<String>) -> ProviderError {
     let kind = ErrorKind::Retry { after: Duration::from_secs(3), give_up: Some(Duration::from_secs(60)) };
     DeleteError { kind, ..DeleteError::fatal(reason, message) }.into()
+}
+
+/// `None` if the role may not make the call. Only for a call without which AWS itself refuses the delete: the role of an older
+/// release lacks the right, and must still delete what it could delete before.
+pub(crate) fn unless_denied<T>(answer: Result<T>, cx: &Cx<'_>) -> Result<Option<T>> {
+    match answer {
+        Err(ProviderError::Call(call)) if classify(&call, cx.known).kind == ErrorKind::Denied => {
+            tracing::warn!(code = call.code, "the role may not look into the resource or empty it: AWS decides about its delete");
+            Ok(None)
+        }
+        answer => answer.map(Some),
+    }
 }
 
 /// Counts the items of a list until there are more than `limit`.

@@ -143,7 +143,7 @@ async fn the_delete_of_a_listener_counts_as_a_change() {
 async fn every_guard_is_checked_by_a_preflight_call() {
     for entry in providers().filter(|entry| entry.guard.is_some()) {
         let (mut bench, script) = (bench(entry), Script::fails("AccessDenied", "no"));
-        bench.own_contents = Some(0);
+        (bench.own_contents, bench.own_workloads) = (Some(0), Some(Vec::new()));
         let answer = bench.preflight(&script).await;
         assert!(!script.seen().is_empty(), "{}: {answer:?}", entry.name);
     }

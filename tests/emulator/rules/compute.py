@@ -12,6 +12,8 @@ from . import Aws, Refused, refuses
 def _ecs_cluster(aws: Aws, p: dict[str, Any]) -> None:
     if aws("ecs").list_services(cluster=p["cluster"])["serviceArns"]:
         raise Refused("ClusterContainsServicesException", "The Cluster cannot be deleted while Services are active.")
+    if aws("ecs").list_tasks(cluster=p["cluster"])["taskArns"]:
+        raise Refused("ClusterContainsTasksException", "The Cluster cannot be deleted while Tasks are active.")
 
 
 @refuses("ecs", "DeleteService")

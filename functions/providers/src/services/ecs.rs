@@ -2,6 +2,7 @@
 //! task definition as INACTIVE.
 
 pub(super) mod service;
+pub(super) mod workloads;
 
 use crate::prelude::*;
 
@@ -11,6 +12,11 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let answer = match cx.aws.ecs().delete_cluster().cluster(cluster).send().await.map_err(CallError::from) {
         Ok(answer) => answer,
         Err(call) if is_in_use(&call, cx.known) => {
+            if call.is(&["ClusterContainsServicesException", "ClusterContainsTasksException"])
+                && let Some(progress) = workloads::clear(cluster, cx).await?
+            {
+                return Ok(progress);
+            }
             let by = named("the contents of the cluster", contents(cluster, &call, cx).await);
             return Err(call.in_use_by(by).into());
         }
@@ -20,7 +26,7 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if answer.cluster().and_then(|c| c.status()) == Some("DEPROVISIONING") {
         return Ok(Progress::in_progress(Duration::from_secs(5), "the cluster is DEPROVISIONING"));
     }
-    Ok(Progress::DELETED)
+    Ok(workloads::deleted(cx))
 }
 
 async fn contents(cluster: &str, error: &CallError, cx: &Cx<'_>) -> Result<Vec<String>> {

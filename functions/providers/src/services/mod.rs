@@ -195,7 +195,7 @@ functions! {
         "AWS::DocDB::DBInstance" => delete(rds::database::delete) current(rds::database::current);
         "AWS::DocDB::DBSubnetGroup" => delete(rds::subnet_group::subnet_group);
         "AWS::ECR::Repository" => delete(ecr::repository) current(ecr::current) preflight(ecr::preflight);
-        "AWS::ECS::Cluster" => delete(ecs::cluster);
+        "AWS::ECS::Cluster" => delete(ecs::cluster) preflight(ecs::workloads::preflight);
         "AWS::ECS::Service" => delete(ecs::service::service) current(ecs::service::current);
         "AWS::ECS::TaskDefinition" => delete(ecs::task_definition);
         "AWS::EMR::Cluster" => delete(emr::cluster) protection(emr);
@@ -267,7 +267,7 @@ mod tests {
                 let r = &bench.resource;
                 (preflight(r, cx).is_some(), protection(r, cx).is_some(), set_protection(r, cx, None).is_some())
             });
-            assert_eq!(data, known.guard == Some(Guard::Data), "{}", known.name);
+            assert_eq!(data, matches!(known.guard, Some(Guard::Data | Guard::Contents)), "{}", known.name);
             assert_eq!((protection, switch), (known.guard == Some(Guard::DeletionProtection), protection), "{}", known.name);
         }
     }

@@ -4,10 +4,15 @@ pub(super) const TYPES: &[Type] = &[
         .provider(&[
             "ecs:DeleteCluster",
             "ecs:DescribeClusters",
+            "ecs:DescribeServices",
+            "ecs:DescribeTasks",
             "ecs:ListContainerInstances",
             "ecs:ListServices",
             "ecs:ListTasks",
+            "ecs:StopTask",
         ])
+        .guard(Guard::Contents)
+        .note("tasks of the stack's task definitions are stopped first; other tasks and services keep it")
         .duration(2, 30)
         .gone(&["ClusterNotFoundException"])
         .retry(&[("UpdateInProgressException", 10, 10 * MINUTE)])

@@ -1,4 +1,5 @@
 mod service;
+mod workloads;
 
 use ebb_core::{Code, DeleteError, ErrorKind, Progress};
 use serde_json::json;
