@@ -96,7 +96,7 @@ SETTINGS: dict[str, tuple[list[str], list[str]]] = {
     "AWS::SecretsManager::ResourcePolicy": (["SecretId"], ["ResourcePolicy"]),
 }
 
-PROTECTION = re.compile(r"(Deletion|Delete|Termination)Protect(ion|ed)(Enabled)?")
+PROTECTION = re.compile(r"(Deletion|Delete|Mutation|Termination)Protect(ion|ed)(Enabled)?")
 ON = {True, "ACTIVE", "ENABLED"}
 OFF = {False, "INACTIVE", "DISABLED"}
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use aws_smithy_async::future::pagination_stream::PaginationStream;
-use ebb_core::{Code, DeleteError, ErrorKind, Preflight};
+use ebb_core::{Code, DeleteError, ErrorKind, Preflight, Progress};
 
 use crate::Cx;
 use crate::call::{ProviderError, Result};
@@ -39,6 +39,20 @@ pub(crate) fn unless_denied<T>(answer: Result<T>, cx: &Cx<'_>) -> Result<Option<
             Ok(None)
         }
         answer => answer.map(Some),
+    }
+}
+
+/// The result of a check for what AWS itself refuses. `refusal` is the message, if the check has found something.
+pub(crate) fn checked(reason: Code, refusal: Result<Option<String>>, cx: &Cx<'_>) -> Result<Preflight> {
+    Ok(unless_denied(refusal, cx)?.flatten().map_or(Preflight::Clear, |message| Preflight::Refuses { reason, message }))
+}
+
+/// The result of a delete that overrides a refusal of AWS. `None` leaves the resource to Cloud Control: it has rights of its own,
+/// and it tells whether the resource still exists.
+pub(crate) fn forced<T>(answer: Result<T, impl Into<ProviderError>>, cx: &Cx<'_>) -> Result<Option<Progress>> {
+    match answer.map_err(Into::into) {
+        Err(ProviderError::Call(call)) if classify(&call, cx.known).kind == ErrorKind::AlreadyGone => Ok(None),
+        answer => Ok(unless_denied(answer, cx)?.map(|_| Progress::DELETED)),
     }
 }
 

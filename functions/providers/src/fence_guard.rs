@@ -52,7 +52,7 @@ impl Intercept for FenceGuard {
 
 /// Reads need no fence. An operation counts as a change unless its name says that it reads.
 fn is_read(operation: &str) -> bool {
-    ["BatchGet", "Describe", "List", "Get", "Head"].iter().any(|verb| operation.starts_with(verb))
+    ["BatchGet", "Describe", "List", "Get", "Head", "Search"].iter().any(|verb| operation.starts_with(verb))
 }
 
 #[cfg(test)]
@@ -66,6 +66,7 @@ mod tests {
     #[test]
     fn an_operation_without_a_reading_name_counts_as_a_change() {
         assert!(is_read("DescribeVpcs") && is_read("ListObjectVersions") && is_read("GetRole") && is_read("HeadBucket"));
+        assert!(is_read("SearchImageSets"));
         assert!(!is_read("DeleteRole") && !is_read("Invoke") && !is_read("SetTopicAttributes") && !is_read(""));
     }
 

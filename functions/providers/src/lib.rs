@@ -73,7 +73,7 @@ impl Provider for Providers {
         let cx = self.cx(resource, ctx);
         match self.method(resource, &cx)? {
             Method::Provider => by_provider(resource, &cx).await,
-            Method::CloudControl => concluded(cloud_control::delete(resource, &cx).await, &cloud_control::ERRORS),
+            Method::CloudControl => concluded(cloud_control::forced::delete(resource, &cx).await, &cloud_control::ERRORS),
             Method::CustomResource => concluded(services::custom_resource::delete(resource, &cx).await, cx.known),
             Method::RecordOnly | Method::NestedStack => Ok(Progress::DELETED),
         }

@@ -33,7 +33,8 @@ find a type, search for the last part of its name.
 ## Types with special rules
 
 **Checked first**: Ebb checks these resources before it deletes anything. If one has deletion protection, the request needs
-`removeProtection`. If one holds data, the request needs `deleteData`.
+`removeProtection`. If one holds data, the request needs `deleteData`. One with contents must be empty, unless its row says what Ebb
+removes. Other types are deleted with the data in them, as in CloudFormation.
 
 **Final snapshot**: Ebb takes one if the `DeletionPolicy` is `Snapshot`. It refuses that policy for every other type.
 

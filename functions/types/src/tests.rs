@@ -20,7 +20,8 @@ fn an_entry_is_unique_not_empty_and_in_the_registry() {
 fn a_provider_needs_rights() {
     for entry in all() {
         let calls = matches!(entry.method, Method::Provider | Method::CustomResource);
-        assert_eq!(entry.actions.is_empty(), !calls, "{}", entry.name);
+        let may_call = calls || entry.guard.is_some();
+        assert!(if entry.actions.is_empty() { !calls } else { may_call }, "{}", entry.name);
         assert!(entry.actions.is_sorted_by(|a, b| a < b), "{}: its actions are not sorted", entry.name);
     }
 }
@@ -72,10 +73,16 @@ fn a_rule_with_a_text_is_tried_before_one_without() {
 
 #[test]
 fn a_type_with_a_guard_is_checked_first() {
-    for name in ["AWS::S3::Bucket", "AWS::RDS::DBInstance", "AWS::EKS::Cluster", "Acme::Web::Site"] {
+    for name in [
+        "AWS::S3::Bucket",
+        "AWS::RDS::DBInstance",
+        "AWS::EKS::Cluster",
+        "AWS::Route53Resolver::FirewallRuleGroupAssociation",
+        "Acme::Web::Site",
+    ] {
         assert!(has_preflight(name), "{name}");
     }
-    for name in ["AWS::SQS::Queue", "AWS::Athena::WorkGroup", "AWS::AppMesh::Mesh", "Custom::Seed", "AWS::CDK::Metadata"] {
+    for name in ["AWS::SQS::Queue", "AWS::Athena::NamedQuery", "AWS::AppMesh::Mesh", "Custom::Seed", "AWS::CDK::Metadata"] {
         assert!(!has_preflight(name), "{name}");
     }
 }

@@ -1,5 +1,7 @@
 //! CodeBuild. The delete of a missing project succeeds too. Running builds continue.
 
+pub(super) mod reports;
+
 use crate::prelude::*;
 
 pub(crate) async fn project(r: &Resource, cx: &Cx<'_>) -> DeleteResult {

@@ -22,8 +22,11 @@ cfg_if::cfg_if! {
         mod acm;
         mod api_gateway;
         mod api_gateway_v2;
+        mod app_config;
         mod app_sync;
+        mod athena;
         mod auto_scaling;
+        mod backup;
         mod budgets;
         mod cloudfront;
         mod code_build;
@@ -37,6 +40,7 @@ cfg_if::cfg_if! {
         mod fsx;
         pub(crate) mod glue;
         mod kinesis;
+        mod only_if_empty;
         mod rds;
         mod redshift;
         mod route53;
@@ -57,13 +61,22 @@ type Call<'a, T> = Option<BoxFuture<'a, Result<T>>>;
 /// Each list of types is built only under its condition. `protection` names a module with `protection` and `set_protection`.
 macro_rules! functions {
     ($(#[$built:meta] { $(
-        $name:literal => $(delete($delete:path))? $(current($current:path))? $(preflight($preflight:path))?
+        $name:literal => $(delete($delete:path))? $(force($force:path))? $(current($current:path))? $(preflight($preflight:path))?
             $(protection($($module:ident)::+))?;
     )* })*) => {
         /// Makes the next change on the way to the deletion of a resource. `ebb-types` has everything else about the type.
         pub(crate) fn delete<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Call<'a, Progress> {
             match r.resource_type.as_str() {
                 $($($(#[$built] $name => Some(Box::pin($delete(r, cx))),)?)*)*
+                _ => None,
+            }
+        }
+
+        /// For a type that Cloud Control deletes: does what its handler has no parameter for, if the stack or the request allows
+        /// it. With `None`, Cloud Control deletes the resource.
+        pub(crate) fn force<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Call<'a, Option<Progress>> {
+            match r.resource_type.as_str() {
+                $($($(#[$built] $name => Some(Box::pin($force(r, cx))),)?)*)*
                 _ => None,
             }
         }
@@ -178,22 +191,30 @@ functions! {
         "AWS::ApiGatewayV2::Integration" => delete(api_gateway_v2::integration);
         "AWS::ApiGatewayV2::Route" => delete(api_gateway_v2::route);
         "AWS::ApiGatewayV2::Stage" => delete(api_gateway_v2::stage);
+        "AWS::AppConfig::ConfigurationProfile" => force(app_config::force) protection(app_config);
+        "AWS::AppConfig::Environment" => force(app_config::force) protection(app_config);
         "AWS::AppSync::ApiKey" => delete(app_sync::api_key);
         "AWS::AppSync::DataSource" => delete(app_sync::data_source);
         "AWS::AppSync::GraphQLApi" => delete(app_sync::graphql_api);
         "AWS::AppSync::Resolver" => delete(app_sync::resolver);
+        "AWS::Athena::WorkGroup" => force(athena::force) preflight(athena::preflight);
         "AWS::AutoScaling::AutoScalingGroup" =>
             delete(auto_scaling::group) current(auto_scaling::current) protection(auto_scaling);
+        "AWS::Backup::BackupVault" => force(backup::empty) preflight(backup::preflight);
+        "AWS::Backup::LogicallyAirGappedBackupVault" => preflight(backup::air_gapped_preflight);
         "AWS::Budgets::Budget" => delete(budgets::budget);
         "AWS::CertificateManager::Certificate" => delete(acm::certificate);
         "AWS::CloudFront::CloudFrontOriginAccessIdentity" => delete(cloudfront::identity);
         "AWS::CloudFront::Distribution" => delete(cloudfront::distribution);
         "AWS::CloudFront::OriginAccessControl" => delete(cloudfront::control);
+        "AWS::CodeArtifact::Domain" => preflight(only_if_empty::artifact_domain);
         "AWS::CodeBuild::Project" => delete(code_build::project) current(code_build::current);
+        "AWS::CodeBuild::ReportGroup" => force(code_build::reports::force) preflight(code_build::reports::preflight);
         "AWS::Cognito::UserPool" => delete(cognito::user_pool) protection(cognito);
         "AWS::DocDB::DBCluster" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
         "AWS::DocDB::DBInstance" => delete(rds::database::delete) current(rds::database::current);
         "AWS::DocDB::DBSubnetGroup" => delete(rds::subnet_group::subnet_group);
+        "AWS::ECR::PublicRepository" => preflight(only_if_empty::public_repository);
         "AWS::ECR::Repository" => delete(ecr::repository) current(ecr::current) preflight(ecr::preflight);
         "AWS::ECS::Cluster" => delete(ecs::cluster) preflight(ecs::workloads::preflight);
         "AWS::ECS::Service" => delete(ecs::service::service) current(ecs::service::current);
@@ -220,12 +241,15 @@ functions! {
         "AWS::Glue::Table" => delete(glue::catalog::table);
         "AWS::Glue::Trigger" => delete(glue::running::trigger);
         "AWS::Glue::Workflow" => delete(glue::workflow);
+        "AWS::HealthImaging::Datastore" => preflight(only_if_empty::imaging_datastore);
         "AWS::Kinesis::Stream" => delete(kinesis::stream) current(kinesis::current);
         "AWS::Kinesis::StreamConsumer" => delete(kinesis::consumer);
         "AWS::KinesisFirehose::DeliveryStream" => delete(firehose::delivery_stream) current(firehose::current);
         "AWS::Neptune::DBCluster" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
         "AWS::Neptune::DBInstance" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
         "AWS::Neptune::DBSubnetGroup" => delete(rds::subnet_group::subnet_group);
+        "AWS::Omics::ReferenceStore" => preflight(only_if_empty::reference_store);
+        "AWS::Omics::SequenceStore" => preflight(only_if_empty::sequence_store);
         "AWS::RDS::DBCluster" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
         "AWS::RDS::DBInstance" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
         "AWS::RDS::DBProxy" => delete(rds::proxy::proxy);
@@ -248,6 +272,7 @@ functions! {
         "AWS::ServiceDiscovery::PrivateDnsNamespace" => delete(service_discovery::namespace::namespace);
         "AWS::ServiceDiscovery::PublicDnsNamespace" => delete(service_discovery::namespace::namespace);
         "AWS::ServiceDiscovery::Service" => delete(service_discovery::service);
+        "AWS::Timestream::Database" => preflight(only_if_empty::timestream_database);
     }
 }
 

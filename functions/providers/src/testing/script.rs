@@ -44,7 +44,7 @@ struct Shared {
     operations: Vec<String>,
     /// The requests of `seen` that change something.
     changes: Vec<String>,
-    if_matches: Vec<String>,
+    headers: Vec<(String, String)>,
     may_end_early: bool,
 }
 
@@ -142,6 +142,11 @@ impl Script {
         self.on(wants, 200, format!("<{action}Response><{action}Result>{result}</{action}Result></{action}Response>"))
     }
 
+    /// A delete through Cloud Control that succeeds at once.
+    pub(crate) fn cloud_control_deletes(self) -> Self {
+        self.json(&[".DeleteResource "], 200, json!({ "ProgressEvent": { "RequestToken": "t", "OperationStatus": "SUCCESS" } }))
+    }
+
     /// An error of S3.
     pub(crate) fn s3_error(self, wants: &[&str], status: u16, code: &str, message: &str) -> Self {
         let body = format!("<Error><Code>{code}</Code><Message>{message}</Message><RequestId>r</RequestId></Error>");
@@ -206,7 +211,12 @@ impl Script {
 
     /// The `If-Match` headers of the requests that had one.
     pub(crate) fn if_matches(&self) -> Vec<String> {
-        self.shared().if_matches.clone()
+        self.headers("if-match")
+    }
+
+    /// The values of a header in the requests that had it.
+    pub(crate) fn headers(&self, name: &str) -> Vec<String> {
+        self.shared().headers.iter().filter(|(other, _)| other == name).map(|(_, value)| value.clone()).collect()
     }
 
     /// Allows the last expected calls to stay out. Only for a test that itself asserts where the calls end.
@@ -267,7 +277,7 @@ impl HttpConnector for Script {
             shared.seen.push(text.clone());
             shared.operations.push(operation::of(&request).to_owned());
             shared.changes.extend((!operation::reads(&request)).then(|| text.clone()));
-            shared.if_matches.extend(request.headers().get("if-match").map(str::to_owned));
+            shared.headers.extend(request.headers().iter().map(|(name, value)| (name.to_owned(), value.to_owned())));
             shared.calls.pop_front()
         };
         let expected = expected.or_else(|| self.for_operation(&request, &body));

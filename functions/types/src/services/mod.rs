@@ -16,8 +16,11 @@ macro_rules! services {
 services! {
     apigateway
     apigatewayv2
+    appconfig
     appsync
+    athena
     autoscaling
+    backup
     bedrockagentcore
     budgets
     cdk

@@ -1,18 +1,30 @@
+/// A container that AWS deletes only when it is empty. The check looks into it with `actions`.
+const fn only_if_empty(name: &'static str, actions: &'static [&'static str]) -> Type {
+    Type::new(name).calls(actions).guard(Guard::Contents).holds_data()
+}
+
 /// The services that need no file of their own, because Cloud Control deletes all their types.
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::AmazonMQ::Broker").holds_data().duration(4 * MINUTE, 10 * MINUTE).timeout(HOUR),
-    Type::new("AWS::Athena::NamedQuery")
-        .duration(3, 6)
-        .before(&[("AWS::Athena::WorkGroup", &[By::OptionalProperty("WorkGroup")])]),
+    Type::new("AWS::APS::Workspace").holds_data(),
     Type::new("AWS::Batch::ComputeEnvironment").duration(MINUTE, 3 * MINUTE),
     Type::new("AWS::Batch::JobQueue").duration(20, MINUTE),
     Type::new("AWS::Bedrock::Agent").duration(10, 40),
     Type::new("AWS::Bedrock::KnowledgeBase").duration(15, MINUTE),
+    Type::new("AWS::Cassandra::Keyspace").holds_data(),
     Type::new("AWS::Cassandra::Table").holds_data(),
+    only_if_empty("AWS::CodeArtifact::Domain", &["cloudformation:ListResources", "codeartifact:ListRepositories"])
+        .contains(&["AWS::CodeArtifact::Repository"]),
+    Type::new("AWS::CodeArtifact::Repository")
+        .holds_data()
+        .before(&[("AWS::CodeArtifact::Domain", &[By::Property("DomainName")])]),
     Type::new("AWS::CodeCommit::Repository").holds_data(),
+    Type::new("AWS::Connect::DataTable").holds_data(),
+    Type::new("AWS::CustomerProfiles::Domain").holds_data(),
     Type::new("AWS::DMS::ReplicationConfig").duration(MINUTE, 5 * MINUTE),
     Type::new("AWS::DocDBElastic::Cluster").holds_data(),
     Type::new("AWS::DSQL::Cluster").holds_data().duration(30, 2 * MINUTE),
+    only_if_empty("AWS::ECR::PublicRepository", &["ecr-public:DescribeImages"]).gone(&["RepositoryNotFoundException"]),
     Type::new("AWS::EFS::FileSystem").holds_data().duration(5, 30),
     // Until it is deleted, it uses a network interface in its subnet.
     Type::new("AWS::EFS::MountTarget").duration(50, 2 * MINUTE),
@@ -21,22 +33,35 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::EKS::FargateProfile").duration(2 * MINUTE, 5 * MINUTE),
     Type::new("AWS::EKS::Nodegroup").duration(4 * MINUTE, 8 * MINUTE),
     Type::new("AWS::GlobalAccelerator::Accelerator").duration(MINUTE, 3 * MINUTE),
+    only_if_empty("AWS::HealthImaging::Datastore", &["medical-imaging:SearchImageSets"]).gone(&["ResourceNotFoundException"]),
+    Type::new("AWS::KinesisVideo::Stream").holds_data(),
+    Type::new("AWS::Lightsail::Domain").holds_data(),
     Type::new("AWS::MemoryDB::Cluster").holds_data(),
     Type::new("AWS::MSK::Cluster").holds_data().duration(5 * MINUTE, 15 * MINUTE).timeout(HOUR),
     Type::new("AWS::MSK::ServerlessCluster").holds_data().duration(4 * MINUTE, 10 * MINUTE).timeout(HOUR),
     Type::new("AWS::NeptuneGraph::Graph").holds_data().duration(2 * MINUTE, 5 * MINUTE).timeout(HOUR),
     Type::new("AWS::NetworkFirewall::Firewall").duration(5 * MINUTE, 10 * MINUTE).timeout(HOUR),
+    only_if_empty("AWS::Omics::ReferenceStore", &["omics:ListReferences"]).gone(&["ResourceNotFoundException"]),
+    only_if_empty("AWS::Omics::SequenceStore", &["omics:ListReadSets"]).gone(&["ResourceNotFoundException"]),
     Type::new("AWS::OpenSearchServerless::Collection").holds_data(),
     Type::new("AWS::OpenSearchService::Domain").holds_data().duration(18 * MINUTE, 30 * MINUTE).timeout(HOUR),
     Type::new("AWS::Pipes::Pipe").duration(35, 95),
     Type::new("AWS::RedshiftServerless::Namespace").holds_data(),
+    Type::new("AWS::Rekognition::Collection").holds_data(),
     Type::new("AWS::Route53Resolver::ResolverEndpoint").duration(90, 4 * MINUTE),
     Type::new("AWS::Route53Resolver::ResolverRule").duration(5, 20),
     Type::new("AWS::SageMaker::Domain").holds_data().duration(4 * MINUTE, 10 * MINUTE).timeout(HOUR),
     Type::new("AWS::SageMaker::Endpoint").duration(15, MINUTE),
+    Type::new("AWS::SageMaker::FeatureGroup").holds_data(),
+    Type::new("AWS::SES::ContactList").holds_data(),
     Type::new("AWS::Synthetics::Canary").duration(20, 90),
+    only_if_empty(
+        "AWS::Timestream::Database",
+        &["cloudformation:ListResources", "timestream:DescribeEndpoints", "timestream:ListTables"],
+    )
+    .contains(&["AWS::Timestream::Table"]),
     Type::new("AWS::Timestream::InfluxDBInstance").holds_data(),
-    Type::new("AWS::Timestream::Table").holds_data(),
+    Type::new("AWS::Timestream::Table").holds_data().before(&[("AWS::Timestream::Database", &[By::Property("DatabaseName")])]),
     Type::new("AWS::Transfer::Server").duration(20, 2 * MINUTE),
     Type::new("AWS::WAFv2::IPSet").duration(3, 15),
     Type::new("AWS::WAFv2::RuleGroup").duration(3, 15),

@@ -3,6 +3,7 @@
 
 pub(crate) mod current;
 mod failure;
+pub(crate) mod forced;
 mod guard;
 mod identifier;
 pub(crate) mod protection;

@@ -1,0 +1,89 @@
+//! AWS Backup. AWS refuses to delete a vault with recovery points. They may be the last copy of anything in the account, so
+//! `deleteData` alone does not delete them: the request must also name the vault in `confirmResources`.
+
+use aws_sdk_backup::types::{RecoveryPointByBackupVault, RecoveryPointStatus};
+
+use crate::prelude::*;
+
+const NOT_ALLOWED: &str =
+    "the vault has recovery points: Ebb deletes them only if the request sets deleteData and names the vault in confirmResources";
+const LOCKED: &str = "the vault is locked, so AWS keeps its recovery points until they expire or the lock is removed";
+const EXPIRED: &str = "AWS Backup could not delete the vault's expired recovery points: its console shows why";
+
+fn may_empty(r: &Resource, cx: &Cx<'_>) -> bool {
+    cx.run.options.delete_data && cx.run.confirms(r)
+}
+
+pub(crate) async fn preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
+    let vault = name_of(r, "backup-vault:", cx)?;
+    // For a vault that does not exist, AWS Backup denies the call, too.
+    if contents::unless_denied(has_points(vault, cx).await, cx)? != Some(true) {
+        return Ok(Preflight::Clear);
+    }
+    Ok(if cx.aws.backup().describe_backup_vault().backup_vault_name(vault).send().await?.locked == Some(true) {
+        Preflight::Refuses { reason: Code::NotEmpty, message: LOCKED.into() }
+    } else if may_empty(r, cx) {
+        Preflight::Clear
+    } else {
+        Preflight::Refuses { reason: Code::HasRecoveryPoints, message: NOT_ALLOWED.into() }
+    })
+}
+
+/// Such a vault is always locked.
+pub(crate) async fn air_gapped_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
+    let found = has_points(name_of(r, "backup-vault:", cx)?, cx).await;
+    let refusal = found.map(|found| found.then(|| "AWS keeps the vault's recovery points until they expire".to_owned()));
+    contents::checked(Code::NotEmpty, refusal, cx)
+}
+
+/// Points that are being deleted do not count.
+async fn has_points(vault: &str, cx: &Cx<'_>) -> Result<bool> {
+    let mut points =
+        cx.aws.backup().list_recovery_points_by_backup_vault().backup_vault_name(vault).into_paginator().items().send();
+    while let Some(point) = points.try_next().await? {
+        if is_in(vault, &point) && point.status != Some(RecoveryPointStatus::Deleting) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+fn is_in(vault: &str, point: &RecoveryPointByBackupVault) -> bool {
+    point.backup_vault_name() == Some(vault)
+}
+
+/// Deletes the recovery points, a page in each call. `None` when none is left, or if the request does not allow it.
+pub(crate) async fn empty(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
+    if !may_empty(r, cx) {
+        return Ok(None);
+    }
+    let vault = name_of(r, "backup-vault:", cx)?;
+    let page = cx.aws.backup().list_recovery_points_by_backup_vault().backup_vault_name(vault).send().await;
+    let page = contents::unless_denied(page.ignore(cx.known.gone), cx)?.flatten();
+    let mut points = page.and_then(|page| page.recovery_points).unwrap_or_default();
+    points.retain(|point| is_in(vault, point));
+    if points.is_empty() {
+        return Ok(None);
+    }
+    // AWS deletes a composite point only after its children.
+    if points.iter().any(|point| !point.is_parent) {
+        points.retain(|point| !point.is_parent);
+    }
+    let is_busy = |point: &&RecoveryPointByBackupVault| {
+        matches!(point.status, Some(RecoveryPointStatus::Creating | RecoveryPointStatus::Deleting))
+    };
+    for point in points.iter().filter(|point| !is_busy(point)).filter_map(RecoveryPointByBackupVault::recovery_point_arn) {
+        cx.remove(cx.aws.backup().delete_recovery_point().backup_vault_name(vault).recovery_point_arn(point).send()).await?;
+        if !cx.has_time() {
+            return Ok(Some(Progress::in_progress(Duration::ZERO, "deleting the vault's recovery points")));
+        }
+    }
+    // AWS accepts the delete of a point that its role cannot delete, and then shows it as expired.
+    if points.iter().all(|point| point.status == Some(RecoveryPointStatus::Expired)) {
+        return Err(contents::not_empty(Code::NotEmpty, EXPIRED));
+    }
+    Ok(Some(Progress::in_progress(Duration::from_secs(5), "deleting the vault's recovery points")))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,14 @@
+const fn protected(name: &'static str, actions: &'static [&'static str]) -> Type {
+    Type::new(name)
+        .calls(actions)
+        .guard(Guard::DeletionProtection)
+        .gone(&["ResourceNotFoundException"])
+        .retry(&[("ConflictException", 10, 10 * MINUTE)])
+        .protected(&["~is actively being used"])
+        .note("protected if `DeletionProtectionCheck` is `APPLY`, or if it is not `BYPASS` and the account's protection is on")
+}
+
+pub(super) const TYPES: &[Type] = &[
+    protected("AWS::AppConfig::ConfigurationProfile", &["appconfig:DeleteConfigurationProfile", "appconfig:GetAccountSettings"]),
+    protected("AWS::AppConfig::Environment", &["appconfig:DeleteEnvironment", "appconfig:GetAccountSettings"]),
+];
