@@ -79,6 +79,8 @@ KINDS: dict[str, Kind] = dict([
     _keep("bedrock-agentcore-control", "AWS::BedrockAgentCore::Runtime", lambda c, i: c.get_agent_runtime(agentRuntimeId=i),
           lambda c, i: c.delete_agent_runtime(agentRuntimeId=i), lambda c: c.list_agent_runtimes()["agentRuntimes"],
           "agentRuntimeId"),
+    _keep("backup", "AWS::Backup::BackupVault", lambda c, i: {"BackupVaultName": c.describe_backup_vault(BackupVaultName=i)["BackupVaultName"]},
+          lambda c, i: c.delete_backup_vault(BackupVaultName=i), lambda c: c.list_backup_vaults()["BackupVaultList"], "BackupVaultName"),
     _keep("s3", "AWS::S3::Bucket", lambda c, i: c.head_bucket(Bucket=i) and {"BucketName": i},
           lambda c, i: c.delete_bucket(Bucket=i), lambda c: c.list_buckets()["Buckets"], "Name"),
     _keep("sqs", "AWS::SQS::Queue",

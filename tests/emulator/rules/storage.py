@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..protocol import Reply
+from ..protocol import Reply, json_reply
 from . import Aws, Refused, answers, refuses
 
 
@@ -24,6 +24,13 @@ def _instance(aws: Aws, p: dict[str, Any]) -> None:
     without = str(p.get("SkipFinalSnapshot")).lower() != "true" and not p.get("FinalDBSnapshotIdentifier")
     if found and not found[0].get("DBClusterIdentifier") and without:
         raise Refused("InvalidParameterCombination", "FinalDBSnapshotIdentifier is required unless SkipFinalSnapshot is specified.")
+
+
+@refuses("rds", "DeleteDBCluster", "ModifyDBCluster")
+def _stopped_cluster(aws: Aws, p: dict[str, Any]) -> None:
+    name = p["DBClusterIdentifier"]
+    if aws("rds").describe_db_clusters(DBClusterIdentifier=name)["DBClusters"][0]["Status"] == "stopped":
+        raise Refused("InvalidDBClusterStateFault", f"Db cluster {name} is in stopped state")
 
 
 @answers("rds", "DeleteDBCluster")
@@ -57,6 +64,32 @@ def _session(aws: Aws, _: dict[str, Any]) -> Reply:
 def _backup_plan(aws: Aws, p: dict[str, Any]) -> None:
     if aws("backup").list_backup_selections(BackupPlanId=p["backupPlanId"])["BackupSelectionsList"]:
         raise Refused("InvalidRequestException", "Related backup plan selections must be deleted prior to backup plan deletion")
+
+
+def _recovery_points(aws: Aws, vault: str) -> list[dict[str, Any]]:
+    """The points of the vault's backup jobs. MiniStack keeps the jobs, but no points."""
+    deleted = aws.memory.get("deleted_recovery_points", ())
+    jobs = aws("backup").list_backup_jobs()["BackupJobs"]
+    arns = [job["RecoveryPointArn"] for job in jobs if job["BackupVaultName"] == vault]
+    return [{"RecoveryPointArn": arn, "BackupVaultName": vault, "Status": "COMPLETED"} for arn in arns if arn not in deleted]
+
+
+@answers("backup", "ListRecoveryPointsByBackupVault")
+def _list_recovery_points(aws: Aws, p: dict[str, Any]) -> Reply | None:
+    points = _recovery_points(aws, p["backupVaultName"])
+    return json_reply({"RecoveryPoints": points}, content_type="application/json") if points else None
+
+
+@answers("backup", "DeleteRecoveryPoint")
+def _delete_recovery_point(aws: Aws, p: dict[str, Any]) -> Reply:
+    aws.memory.setdefault("deleted_recovery_points", set()).add(p["recoveryPointArn"])
+    return json_reply({}, content_type="application/json")
+
+
+@refuses("backup", "DeleteBackupVault")
+def _backup_vault(aws: Aws, p: dict[str, Any]) -> None:
+    if _recovery_points(aws, p["backupVaultName"]):
+        raise Refused("InvalidRequestException", "Backup vault cannot be deleted because it contains recovery points.")
 
 
 @refuses("s3tables", "DeleteTableBucket")
