@@ -5,6 +5,7 @@ use ebb_core::progress::Protection;
 use ebb_core::{ErrorKind, Progress};
 use serde_json::{Value, json};
 
+use super::event;
 use crate::testing::{Bench, Script, assert_protection};
 
 const GET: &[&str] = &["CloudApiService.GetResource ", "\"Identifier\":\"main\""];
@@ -108,4 +109,17 @@ async fn a_slow_change_of_the_protection_is_polled() {
     let error = bench.next(polled(second, "SUCCESS")).await.unwrap_err();
     assert_eq!(error.reason.to_string(), "UnauthorizedTaggingOperation");
     assert_eq!(bench.callback_context.protection, Some(Protection::Restored));
+}
+
+#[tokio::test]
+async fn the_mutation_protection_of_a_dns_firewall_counts_as_deletion_protection() {
+    let bench = || Bench::new("AWS::Route53Resolver::FirewallRuleGroupAssociation", "rslvr-frgassoc-1", json!({}));
+    let word = |on| if on { "ENABLED" } else { "DISABLED" };
+    let reads = |script: Script, on| {
+        let model = json!({ "MutationProtection": word(on) }).to_string();
+        script.json(&["GetResource "], 200, json!({ "ResourceDescription": { "Properties": model } }))
+    };
+    let sets = |script: Script, on| script.json(&["UpdateResource", "/MutationProtection", word(on)], 200, event("SUCCESS"));
+    let fails = |script: Script| script.json_error(&["DeleteResource"], "AccessDeniedException", "no");
+    assert_protection(bench, &reads, &sets, &fails).await;
 }
