@@ -4239,6 +4239,7 @@ Resources:
           - route53resolver:ListResolverQueryLogConfigs
           - route53resolver:ListTagsForResource
           - route53resolver:UntagResource
+          - route53resolver:UpdateFirewallRuleGroupAssociation
           - route53resolver:UpdateResolverConfig
           - route53resolver:UpdateResolverDnssecConfig
           - rtbfabric:DeleteInboundExternalLink
@@ -5007,18 +5008,30 @@ Resources:
           - apigateway:DELETE
           - apigateway:GET
           - apigateway:PATCH
+          - appconfig:DeleteConfigurationProfile
+          - appconfig:DeleteEnvironment
+          - appconfig:GetAccountSettings
           - appsync:DeleteApiKey
           - appsync:DeleteDataSource
           - appsync:DeleteGraphqlApi
           - appsync:DeleteResolver
+          - athena:DeleteWorkGroup
+          - athena:ListNamedQueries
+          - athena:ListNotebookMetadata
+          - athena:ListPreparedStatements
+          - athena:ListQueryExecutions
           - autoscaling:DeleteAutoScalingGroup
           - autoscaling:DescribeAutoScalingGroups
           - autoscaling:UpdateAutoScalingGroup
+          - backup:DeleteRecoveryPoint
+          - backup:DescribeBackupVault
+          - backup:ListRecoveryPointsByBackupVault
           - budgets:ModifyBudget
           - cloudformation:DeleteResource
           - cloudformation:GetResource
           - cloudformation:GetResourceRequestStatus
           - cloudformation:ListResourceRequests
+          - cloudformation:ListResources
           - cloudformation:UpdateResource
           - cloudfront:DeleteCloudFrontOriginAccessIdentity
           - cloudfront:DeleteDistribution
@@ -5032,8 +5045,11 @@ Resources:
           - cloudwatch:DeleteAlarms
           - cloudwatch:DeleteAnomalyDetector
           - cloudwatch:DeleteDashboards
+          - codeartifact:ListRepositories
           - codebuild:BatchGetProjects
           - codebuild:DeleteProject
+          - codebuild:DeleteReportGroup
+          - codebuild:ListReportsForReportGroup
           - cognito-idp:DeleteUserPool
           - cognito-idp:DeleteUserPoolDomain
           - cognito-idp:DescribeUserPool
@@ -5081,6 +5097,7 @@ Resources:
           - ec2:RevokeSecurityGroupEgress
           - ec2:RevokeSecurityGroupIngress
           - ec2:TerminateInstances
+          - ecr-public:DescribeImages
           - ecr:DeleteRepository
           - ecr:DescribeRepositories
           - ecr:ListImages
@@ -5090,9 +5107,11 @@ Resources:
           - ecs:DeregisterTaskDefinition
           - ecs:DescribeClusters
           - ecs:DescribeServices
+          - ecs:DescribeTasks
           - ecs:ListContainerInstances
           - ecs:ListServices
           - ecs:ListTasks
+          - ecs:StopTask
           - ecs:UpdateService
           - elasticache:CreateSnapshot
           - elasticache:DeleteCacheCluster
@@ -5203,12 +5222,6 @@ Resources:
           - lambda:InvokeFunction
           - lambda:RemovePermission
           - lambda:UpdateFunctionConfiguration
-          - logs:DeleteLogDelivery
-          - logs:DeleteLogGroup
-          - logs:DeleteMetricFilter
-          - logs:DeleteSubscriptionFilter
-          - logs:DescribeLogGroups
-          - logs:PutLogGroupDeletionProtection
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub:
@@ -5232,6 +5245,15 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - logs:DeleteLogDelivery
+          - logs:DeleteLogGroup
+          - logs:DeleteMetricFilter
+          - logs:DeleteSubscriptionFilter
+          - logs:DescribeLogGroups
+          - logs:PutLogGroupDeletionProtection
+          - medical-imaging:SearchImageSets
+          - omics:ListReadSets
+          - omics:ListReferences
           - rds:AddTagsToResource
           - rds:CreateDBClusterSnapshot
           - rds:CreateDBSnapshot
@@ -5249,6 +5271,7 @@ Resources:
           - rds:ModifyDBCluster
           - rds:ModifyDBInstance
           - rds:RemoveFromGlobalCluster
+          - rds:StartDBCluster
           - redshift:CreateClusterSnapshot
           - redshift:DescribeClusters
           - redshift:DescribeClusterSnapshots
@@ -5308,6 +5331,8 @@ Resources:
           - states:DeleteStateMachine
           - states:DescribeActivity
           - states:DescribeStateMachine
+          - timestream:DescribeEndpoints
+          - timestream:ListTables
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub:

@@ -2768,18 +2768,30 @@ Resources:
           - apigateway:DELETE
           - apigateway:GET
           - apigateway:PATCH
+          - appconfig:DeleteConfigurationProfile
+          - appconfig:DeleteEnvironment
+          - appconfig:GetAccountSettings
           - appsync:DeleteApiKey
           - appsync:DeleteDataSource
           - appsync:DeleteGraphqlApi
           - appsync:DeleteResolver
+          - athena:DeleteWorkGroup
+          - athena:ListNamedQueries
+          - athena:ListNotebookMetadata
+          - athena:ListPreparedStatements
+          - athena:ListQueryExecutions
           - autoscaling:DeleteAutoScalingGroup
           - autoscaling:DescribeAutoScalingGroups
           - autoscaling:UpdateAutoScalingGroup
+          - backup:DeleteRecoveryPoint
+          - backup:DescribeBackupVault
+          - backup:ListRecoveryPointsByBackupVault
           - budgets:ModifyBudget
           - cloudformation:DeleteResource
           - cloudformation:GetResource
           - cloudformation:GetResourceRequestStatus
           - cloudformation:ListResourceRequests
+          - cloudformation:ListResources
           - cloudformation:UpdateResource
           - cloudfront:DeleteCloudFrontOriginAccessIdentity
           - cloudfront:DeleteDistribution
@@ -2793,8 +2805,11 @@ Resources:
           - cloudwatch:DeleteAlarms
           - cloudwatch:DeleteAnomalyDetector
           - cloudwatch:DeleteDashboards
+          - codeartifact:ListRepositories
           - codebuild:BatchGetProjects
           - codebuild:DeleteProject
+          - codebuild:DeleteReportGroup
+          - codebuild:ListReportsForReportGroup
           - cognito-idp:DeleteUserPool
           - cognito-idp:DeleteUserPoolDomain
           - cognito-idp:DescribeUserPool
@@ -2842,6 +2857,7 @@ Resources:
           - ec2:RevokeSecurityGroupEgress
           - ec2:RevokeSecurityGroupIngress
           - ec2:TerminateInstances
+          - ecr-public:DescribeImages
           - ecr:DeleteRepository
           - ecr:DescribeRepositories
           - ecr:ListImages
@@ -2851,9 +2867,11 @@ Resources:
           - ecs:DeregisterTaskDefinition
           - ecs:DescribeClusters
           - ecs:DescribeServices
+          - ecs:DescribeTasks
           - ecs:ListContainerInstances
           - ecs:ListServices
           - ecs:ListTasks
+          - ecs:StopTask
           - ecs:UpdateService
           - elasticache:CreateSnapshot
           - elasticache:DeleteCacheCluster
@@ -2964,12 +2982,6 @@ Resources:
           - lambda:InvokeFunction
           - lambda:RemovePermission
           - lambda:UpdateFunctionConfiguration
-          - logs:DeleteLogDelivery
-          - logs:DeleteLogGroup
-          - logs:DeleteMetricFilter
-          - logs:DeleteSubscriptionFilter
-          - logs:DescribeLogGroups
-          - logs:PutLogGroupDeletionProtection
           Resource: '*'
     Condition: HasNewFormsOnly
   WorkerRolePolicy2:
@@ -2983,6 +2995,15 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - logs:DeleteLogDelivery
+          - logs:DeleteLogGroup
+          - logs:DeleteMetricFilter
+          - logs:DeleteSubscriptionFilter
+          - logs:DescribeLogGroups
+          - logs:PutLogGroupDeletionProtection
+          - medical-imaging:SearchImageSets
+          - omics:ListReadSets
+          - omics:ListReferences
           - rds:AddTagsToResource
           - rds:CreateDBClusterSnapshot
           - rds:CreateDBSnapshot
@@ -3000,6 +3021,7 @@ Resources:
           - rds:ModifyDBCluster
           - rds:ModifyDBInstance
           - rds:RemoveFromGlobalCluster
+          - rds:StartDBCluster
           - redshift:CreateClusterSnapshot
           - redshift:DescribeClusters
           - redshift:DescribeClusterSnapshots
@@ -3059,6 +3081,8 @@ Resources:
           - states:DeleteStateMachine
           - states:DescribeActivity
           - states:DescribeStateMachine
+          - timestream:DescribeEndpoints
+          - timestream:ListTables
           Resource: '*'
     Condition: HasNewFormsOnly
   DeleteRole1:
@@ -6946,6 +6970,7 @@ Resources:
           - route53resolver:ListResolverQueryLogConfigs
           - route53resolver:ListTagsForResource
           - route53resolver:UntagResource
+          - route53resolver:UpdateFirewallRuleGroupAssociation
           - route53resolver:UpdateResolverConfig
           - route53resolver:UpdateResolverDnssecConfig
           - rtbfabric:DeleteInboundExternalLink
@@ -7842,18 +7867,30 @@ Resources:
           - apigateway:DELETE
           - apigateway:GET
           - apigateway:PATCH
+          - appconfig:DeleteConfigurationProfile
+          - appconfig:DeleteEnvironment
+          - appconfig:GetAccountSettings
           - appsync:DeleteApiKey
           - appsync:DeleteDataSource
           - appsync:DeleteGraphqlApi
           - appsync:DeleteResolver
+          - athena:DeleteWorkGroup
+          - athena:ListNamedQueries
+          - athena:ListNotebookMetadata
+          - athena:ListPreparedStatements
+          - athena:ListQueryExecutions
           - autoscaling:DeleteAutoScalingGroup
           - autoscaling:DescribeAutoScalingGroups
           - autoscaling:UpdateAutoScalingGroup
+          - backup:DeleteRecoveryPoint
+          - backup:DescribeBackupVault
+          - backup:ListRecoveryPointsByBackupVault
           - budgets:ModifyBudget
           - cloudformation:DeleteResource
           - cloudformation:GetResource
           - cloudformation:GetResourceRequestStatus
           - cloudformation:ListResourceRequests
+          - cloudformation:ListResources
           - cloudformation:UpdateResource
           - cloudfront:DeleteCloudFrontOriginAccessIdentity
           - cloudfront:DeleteDistribution
@@ -7867,8 +7904,11 @@ Resources:
           - cloudwatch:DeleteAlarms
           - cloudwatch:DeleteAnomalyDetector
           - cloudwatch:DeleteDashboards
+          - codeartifact:ListRepositories
           - codebuild:BatchGetProjects
           - codebuild:DeleteProject
+          - codebuild:DeleteReportGroup
+          - codebuild:ListReportsForReportGroup
           - cognito-idp:DeleteUserPool
           - cognito-idp:DeleteUserPoolDomain
           - cognito-idp:DescribeUserPool
@@ -7916,6 +7956,7 @@ Resources:
           - ec2:RevokeSecurityGroupEgress
           - ec2:RevokeSecurityGroupIngress
           - ec2:TerminateInstances
+          - ecr-public:DescribeImages
           - ecr:DeleteRepository
           - ecr:DescribeRepositories
           - ecr:ListImages
@@ -7925,9 +7966,11 @@ Resources:
           - ecs:DeregisterTaskDefinition
           - ecs:DescribeClusters
           - ecs:DescribeServices
+          - ecs:DescribeTasks
           - ecs:ListContainerInstances
           - ecs:ListServices
           - ecs:ListTasks
+          - ecs:StopTask
           - ecs:UpdateService
           - elasticache:CreateSnapshot
           - elasticache:DeleteCacheCluster
@@ -8038,12 +8081,6 @@ Resources:
           - lambda:InvokeFunction
           - lambda:RemovePermission
           - lambda:UpdateFunctionConfiguration
-          - logs:DeleteLogDelivery
-          - logs:DeleteLogGroup
-          - logs:DeleteMetricFilter
-          - logs:DeleteSubscriptionFilter
-          - logs:DescribeLogGroups
-          - logs:PutLogGroupDeletionProtection
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub: ${AWS::StackName}-delete-analytics
@@ -8059,6 +8096,15 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - logs:DeleteLogDelivery
+          - logs:DeleteLogGroup
+          - logs:DeleteMetricFilter
+          - logs:DeleteSubscriptionFilter
+          - logs:DescribeLogGroups
+          - logs:PutLogGroupDeletionProtection
+          - medical-imaging:SearchImageSets
+          - omics:ListReadSets
+          - omics:ListReferences
           - rds:AddTagsToResource
           - rds:CreateDBClusterSnapshot
           - rds:CreateDBSnapshot
@@ -8076,6 +8122,7 @@ Resources:
           - rds:ModifyDBCluster
           - rds:ModifyDBInstance
           - rds:RemoveFromGlobalCluster
+          - rds:StartDBCluster
           - redshift:CreateClusterSnapshot
           - redshift:DescribeClusters
           - redshift:DescribeClusterSnapshots
@@ -8135,6 +8182,8 @@ Resources:
           - states:DeleteStateMachine
           - states:DescribeActivity
           - states:DescribeStateMachine
+          - timestream:DescribeEndpoints
+          - timestream:ListTables
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub: ${AWS::StackName}-delete-applications
