@@ -1,7 +1,7 @@
 //! The tasks and services in a cluster. A task that a schedule or a state machine started is in no state, and keeps its cluster.
 //! Ebb stops it if it runs one of the stack's task definitions. It changes nothing else in the cluster, and does not wait for it.
 
-use aws_sdk_ecs::types::Task;
+use aws_sdk_ecs::types::{LaunchType, Task};
 use ebb_core::ports::provider::fingerprint;
 use ebb_core::text;
 
@@ -12,14 +12,14 @@ use crate::prelude::*;
 /// In the callback context: this delete has stopped tasks.
 const STOPPED: &str = "stoppedTasks";
 
-/// Names what would keep the cluster. A task on a container instance does not count here: it may end with the stack's instance.
+/// Names what would keep the cluster. A task on an EC2 instance does not count here: it may end with the stack's instance.
 pub(crate) async fn preflight(r: &Resource, cx: &Cx<'_>) -> Result<Preflight> {
     let Some(own) = cx.own_workloads else { return Ok(Preflight::Clear) };
     name_of(r, "cluster/", cx)?;
     let Some(found) = contents::unless_denied(Workloads::find(&r.physical_id, own, cx).await, cx)? else {
         return Ok(Preflight::Clear);
     };
-    let lasting = found.foreign_tasks.iter().filter(|task| task.container_instance_arn().is_none());
+    let lasting = found.foreign_tasks.iter().filter(|task| task.launch_type() != Some(&LaunchType::Ec2));
     Ok(refusal(&found.foreign_services, lasting)
         .map_or(Preflight::Clear, |message| Preflight::Refuses { reason: Code::NotEmpty, message }))
 }

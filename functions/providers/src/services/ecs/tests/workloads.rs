@@ -91,7 +91,7 @@ async fn what_is_ending_is_waited_for() {
     let stopping = [with(task("b2", "report:1"), "desiredStatus", "STOPPED")];
     assert_eq!(cluster().preflight(&runs(Script::new(), Some("DRAINING"), &stopping)).await, Preflight::Clear);
     in_progress(cluster().next(names_task(runs(refused(), Some("DRAINING"), &stopping))).await);
-    let on_instance = [with(task("b2", "report:1"), "containerInstanceArn", "instance")];
+    let on_instance = [with(task("b2", "report:1"), "launchType", "EC2")];
     assert_eq!(cluster().preflight(&runs(Script::new(), None, &on_instance)).await, Preflight::Clear);
 }
 
