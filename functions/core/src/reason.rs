@@ -157,7 +157,7 @@ impl Code {
             Code::DataGuard => WayOut::Option("deleteData"),
             Code::FinalSnapshotUnsupported => WayOut::Option("skipFinalSnapshot"),
             Code::Protected => WayOut::Option("removeProtection"),
-            Code::Changed | Code::CreatedAgain => WayOut::Confirm,
+            Code::Changed | Code::CreatedAgain | Code::HasRecoveryPoints => WayOut::Confirm,
             Code::BadServiceToken
             | Code::CallbackContextTooLarge
             | Code::Guarded
@@ -169,6 +169,7 @@ impl Code {
             | Code::NoProperties
             | Code::NoProvider
             | Code::NoServiceToken
+            | Code::NotEmpty
             | Code::RequestTooLarge
             | Code::UnknownDeletionPolicy
             | Code::WrongAccount

@@ -66,6 +66,10 @@ fn case(code: Code) -> Case {
         Code::HandlerFailed => Passing(handler!(HandlerFailed)),
         Code::HandlerGone => Lasting(handler!(HandlerGone)),
         Code::HasGrants => Passing(fails!(HasGrants)),
+        Code::HasRecoveryPoints => Doubtful(|| {
+            let refuses = Trouble::Refuses(Code::HasRecoveryPoints, |run, it| run.options.delete_data && run.confirms(it));
+            troubled("AWS::Backup::BackupVault", refuses)
+        }),
         Code::HoldsRetained => Lasting(|| {
             let stream = row("AWS::Logs::LogStream", json!({"deletionPolicy": "Retain", "dependencies": ["It"]}));
             App::with(json!({"It": row("AWS::Logs::LogGroup", json!({})), "Stream": stream, "Other": row(QUEUE, json!({}))}))
@@ -79,6 +83,7 @@ fn case(code: Code) -> Case {
         Code::NoProvider => Lasting(|| stack(row("AWS::Not::Known", json!({})))),
         Code::NoServiceToken => Lasting(|| custom(json!({"Name": "seed"}))),
         Code::NotChecked => Passing(|| troubled(TABLE, Trouble::Unchecked)),
+        Code::NotEmpty => Lasting(|| troubled("AWS::Timestream::Database", Trouble::Refuses(Code::NotEmpty, |_, _| false))),
         Code::OwnResource => OnlyRefused("a run that deleted a part of Ebb would stop and keep its lock", || {
             stack(row("AWS::Lambda::Function", json!({"properties": {"FunctionName": "ebb-worker"}})))
         }),
