@@ -148,7 +148,7 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
                 }
             }
             @if plan.guarded.iter().chain(&plan.left).any(|row| code(row).and_then(Code::way_out) == Some(WayOut::Confirm)) {
-                p.small.soft { "Only a request with confirmResources deletes a resource that is not as the stack recorded it. Start that in Step Functions." }
+                p.small.soft { "Only a request with confirmResources deletes a resource that is not as the stack recorded it, or, with deleteData, a vault's recovery points. Start that in Step Functions." }
             }
             (contents.lists())
             label { "To delete it, type " (stack) input name="confirm" autocomplete="off"; }

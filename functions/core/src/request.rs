@@ -43,7 +43,8 @@ pub struct Request {
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub retain_resources: Vec<String>,
     /// Resources that Ebb deletes although they were created again or changed since the deployment. The IDs are as in
-    /// `retainResources`. Every other check still applies.
+    /// `retainResources`. Every other check still applies. With `deleteData`, a backup vault that is named here loses its
+    /// recovery points.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub confirm_resources: Vec<String>,

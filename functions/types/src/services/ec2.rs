@@ -110,8 +110,8 @@ pub(super) const TYPES: &[Type] = &[
         .duration(2, 2 * MINUTE)
         .gone(&["InvalidSubnetID.NotFound", "InvalidSubnetId.NotFound"])
         .in_use(&[("DependencyViolation", 5, 30 * MINUTE), ("~has dependencies", 5, 30 * MINUTE)])
-        .within("AWS::EC2::VPC", "VpcId")
         .before(&[("AWS::EC2::VPC", &[By::Property("VpcId")])])
+        .within("AWS::EC2::VPC", "VpcId")
         .note("network interfaces that Lambda left in it are deleted first, and GuardDuty's endpoint if the run deletes the VPC"),
     Type::new("AWS::EC2::SubnetNetworkAclAssociation")
         .provider(&["ec2:DescribeNetworkAcls", "ec2:ReplaceNetworkAclAssociation"])
