@@ -20,6 +20,7 @@ pub(super) struct Handler<'a> {
     pub(super) region: Option<&'a str>,
 }
 
+#[expect(clippy::large_enum_variant, reason = "it is returned once and never stored")]
 pub(super) enum Readiness {
     /// Ebb can invoke the handler now. If it has not answered after `answers_within`, it never will.
     Ready { answers_within: Option<Millis> },
