@@ -301,7 +301,8 @@ mod tests {
         let (bucket, clock, record, _) = removing().await;
         reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
         bucket.raw_put(&record.run.key().legacy_state(), STATE.replace("Queue", "Other"));
-        reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
-        assert!(bucket.snapshot().is_empty());
+        let warnings = reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
+        assert!(warnings.len() == 1 && warnings[0].ends_with("S/Other (q)"), "{warnings:?}");
+        assert_eq!(Vec::from_iter(bucket.snapshot().into_keys()), [record.run.key().leftovers()]);
     }
 }
