@@ -53,7 +53,7 @@ pub struct Row {
     pub resource_type: String,
     pub times: Times,
     pub is_custom: bool,
-    /// Its deletion policy is a kind of `Retain`, or it is the key of a final snapshot.
+    /// Its deletion policy is a kind of `Retain`, or it is the key or the password of data that stays.
     pub retained: bool,
     /// Its deletion policy is `Snapshot`.
     pub snapshot: bool,
@@ -88,11 +88,11 @@ impl Shape {
         self.refused.is_none() && !self.rows.iter().any(|row| row.masked || row.broken)
     }
 
-    /// Whether a retained resource may keep another one: its container, or the key that encrypts it.
+    /// Whether a retained resource may keep its container.
     pub fn keeps_for_retained(&self) -> bool {
         let keeps = |row: &Row, id: &String| {
             let needed = self.rows.iter().find(|needed| needed.id == *id).map(|needed| ebb_types::find(&needed.resource_type));
-            needed.is_some_and(|known| known.needed_while_used || known.contains.contains(&row.resource_type.as_str()))
+            needed.is_some_and(|known| known.contains.contains(&row.resource_type.as_str()))
         };
         self.rows.iter().filter(|row| row.retained).any(|row| row.needs.iter().any(|id| keeps(row, id)))
     }
@@ -260,16 +260,22 @@ fn rows(files: &[File]) -> Vec<Row> {
             });
         }
     }
-    keep_keys_of_snapshots(&mut rows);
+    keep_keys_and_passwords(&mut rows);
     rows
 }
 
-/// The deletion policy `Snapshot` also keeps the key that encrypts the snapshot.
-fn keep_keys_of_snapshots(rows: &mut [Row]) {
+/// The deletion policy `Snapshot` also keeps the key that encrypts the snapshot. A retained resource keeps its keys and secrets.
+fn keep_keys_and_passwords(rows: &mut [Row]) {
     let takes_snapshot = |row: &&Row| row.snapshot || ebb_types::find(&row.resource_type).snapshot_by_default;
-    let used: BTreeSet<String> = rows.iter().filter(takes_snapshot).flat_map(|row| row.needs.clone()).collect();
-    for row in rows.iter_mut().filter(|row| used.contains(&row.id)) {
-        row.retained |= ebb_types::find(&row.resource_type).needed_while_used;
+    let of_snapshots: BTreeSet<String> = rows.iter().filter(takes_snapshot).flat_map(|row| row.needs.clone()).collect();
+    for row in rows.iter_mut().filter(|row| of_snapshots.contains(&row.id)) {
+        row.retained |= ebb_types::is_kms_key(&row.resource_type);
+    }
+    loop {
+        let used: BTreeSet<String> = rows.iter().filter(|row| row.retained).flat_map(|row| row.needs.clone()).collect();
+        let is_kept = |row: &&mut Row| used.contains(&row.id) && ebb_types::find(&row.resource_type).needed_while_used;
+        let Some(row) = rows.iter_mut().filter(|row| !row.retained).find(is_kept) else { return };
+        row.retained = true;
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::kms_keys::keep_keys;
+use super::kept_with::keep_needed;
 use crate::ports::provider::holds_mask;
 use crate::record::{RECORD_VERSION, StateDigests};
 use crate::state::NoAddress;
@@ -38,7 +38,7 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
     let in_order = graph.by_id().iter().map(|&n| &graph.nodes()[n]);
     let mut resources = in_order.map(|node| (node.id.clone(), first_record(&run, node, now))).collect();
     let unchanged = |digest: String| StateDigests { before: digest.clone(), after: digest, removed: false };
-    keep_keys(&run, graph, &mut resources, now);
+    keep_needed(&run, graph, &mut resources, now);
     RunRecord {
         record_version: RECORD_VERSION,
         run,

@@ -5,7 +5,6 @@ use std::collections::HashMap;
 
 use super::blocking::{BlockingState, blocking_state, blocking_states};
 use super::plan_state::PlanState;
-use super::shared;
 use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status, text};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.
@@ -105,7 +104,7 @@ impl Settling<'_, '_> {
         };
         let direct = self.state.graph.needed_by(node).iter().copied().find(blocks);
         let contained = || self.contained_resources(node).first().copied();
-        direct.or_else(contained).or_else(|| self.user(node)).or_else(|| self.guarded_whole(node))
+        direct.or_else(contained).or_else(|| self.guarded_whole(node))
     }
 
     /// The guarded resource that does not work without `node`, for example a protected cluster without its instance. AWS does not
@@ -116,18 +115,6 @@ impl Settling<'_, '_> {
         let is_guarded = |of| self.state.row(of).is_some_and(|resource| resource.has_reason(Code::Guarded));
         let has_member = |of: usize| self.state.critical_path.entries[of].members.contains(&resource_type);
         graph.needs(node).iter().copied().find(|&of| has_member(of) && is_guarded(of))
-    }
-
-    /// The first retained resource that uses `node`, if it is useless without it: nothing can decrypt a retained bucket whose key is
-    /// deleted.
-    fn user(&self, node: usize) -> Option<usize> {
-        let graph = self.state.graph;
-        // `shared` decides about the resources that another stack records, too.
-        let is_retained = |by| self.state.status(by) == Some(Status::Retained) && !shared::is_shared(self.state, by);
-        let is_given_up = |by: usize| graph.nodes()[by].fate.is_retained() && !graph.nodes()[by].holds();
-        let uses = |&&by: &&usize| is_retained(by) && !is_given_up(by) && !graph.is_only_depends_on(by, node);
-        let entry = self.state.critical_path.entries[node];
-        graph.needed_by(node).iter().find(uses).copied().filter(|_| entry.needed_while_used)
     }
 
     /// The resources that stay although AWS would delete them together with `node`. They can also be in the parent stack or in a

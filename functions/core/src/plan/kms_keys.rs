@@ -5,43 +5,15 @@ use std::collections::BTreeMap;
 use ebb_types::is_kms_key;
 use serde_json::Value;
 
-use super::shared::names;
+use super::kept_with::{keeps_its_keys, with_aliases};
 use crate::{Code, Fate, Graph, Millis, Node, ResourceRecord, Run, RunRecord, Status, final_snapshot, text};
 
-/// Retains each key that encrypts a final snapshot of this run, or automated backups that stay. Also retains the key of a retained
-/// resource in another stack of the run: when the state of a nested stack is deleted, no state shows any more that the resource
-/// needs the key.
-pub(super) fn keep_keys(run: &Run, graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>, now: Millis) {
-    let nodes = graph.nodes();
-    let staying: Vec<(&Node, String)> = nodes.iter().filter_map(|by| Some((by, why_needed(run, by)?))).collect();
-    for (node, of) in nodes.iter().enumerate().filter(|(_, of)| is_kms_key(&of.row.resource_type)) {
-        let key = with_aliases(graph, node);
-        let users =
-            key.iter().flat_map(|&key| graph.needed_by(key).iter().filter(move |&&by| !graph.is_only_depends_on(by, key)));
-        // A retained user blocks the key instead, so that both stay in the state.
-        let by_edge = users.map(|&by| &nodes[by]).filter(|by| !by.fate.is_retained()).find_map(|by| why_needed(run, by));
-        // No edge leads from a resource of a nested stack to a key of the parent, but its properties name the key or an alias.
-        let ids: Vec<&str> = key.iter().filter_map(|&n| nodes[n].row.physical_id.as_deref()).collect();
-        let names_key = |by: &Node| by.row.properties.values().any(|value| ids.iter().any(|id| names(value, id)));
-        let by_name = || staying.iter().find(|(by, _)| by.stack != of.stack && names_key(by)).map(|(_, why)| why.clone());
-        if let Some(why) = by_edge.or_else(by_name) {
-            keep_key(resources, &of.id, &why, now);
-        }
-    }
-}
-
-/// Retains the key `stack/LogicalId`, unless it is settled already.
+/// Retains the key or the secret `stack/LogicalId`, unless it is settled already.
 pub fn keep_key(resources: &mut BTreeMap<String, ResourceRecord>, id: &str, why: &str, now: Millis) {
     if let Some(key) = resources.get_mut(id).filter(|key| key.status == Status::Waiting) {
         (key.status, key.ended_at) = (Status::Retained, now);
         (key.reason, key.message) = (Some(Code::HoldsRetained.into()), Some(text::display(why)));
     }
-}
-
-/// A key and its aliases. A resource that names an alias uses the key, too.
-fn with_aliases(graph: &Graph, key: usize) -> Vec<usize> {
-    let aliases = graph.needed_by(key).iter().copied().filter(|&by| graph.nodes()[by].row.resource_type == "AWS::KMS::Alias");
-    std::iter::once(key).chain(aliases).collect()
 }
 
 /// The keys of the run's stacks, once with the ID and once with each alias.
@@ -56,10 +28,14 @@ pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
 pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String> {
     let status = |node: &Node| record.resources.get(&node.id).map(|row| row.status);
     let stays_in_state = |node: &Node| matches!(status(node), Some(Status::Skipped | Status::Blocked | Status::Failed));
+    let why_needed = |node: &Node| match record.resources.get(&node.id).is_some_and(|row| keeps_its_keys(node, row)) {
+        true => Some(format!("is used by {}, which is retained", node.id)),
+        false => why_copy_stays(&record.run, node),
+    };
     let mut needed = BTreeMap::new();
     // A policy names keys, but has no data.
     for node in graph.nodes().iter().filter(|node| !node.row.resource_type.starts_with("AWS::IAM::")) {
-        let Some(why) = why_needed(&record.run, node).filter(|_| !stays_in_state(node)) else { continue };
+        let Some(why) = why_needed(node).filter(|_| !stays_in_state(node)) else { continue };
         let ids = node.row.properties.iter().flat_map(|(name, value)| key_ids(name, value));
         needed.extend(ids.map(|id| (id.to_owned(), why.clone())));
     }
@@ -70,12 +46,11 @@ pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String
     needed
 }
 
-fn why_needed(run: &Run, node: &Node) -> Option<String> {
+/// Why data of a resource stays although the resource is deleted.
+pub(super) fn why_copy_stays(run: &Run, node: &Node) -> Option<String> {
     let Node { id, row, fate, .. } = node;
     let is_asked = *fate == Fate::Snapshot && ebb_types::find(&row.resource_type).snapshot.is_some();
-    if fate.is_retained() {
-        node.holds().then(|| format!("is used by {id}, which is retained"))
-    } else if !run.options.skip_final_snapshot && (is_asked || final_snapshot::is_taken_anyway(node)) {
+    if !run.options.skip_final_snapshot && (is_asked || final_snapshot::is_taken_anyway(node)) {
         Some(format!("encrypts the final snapshot of {id}"))
     } else {
         final_snapshot::keeps_backups(&row.properties).then(|| format!("encrypts the automated backups of {id}"))

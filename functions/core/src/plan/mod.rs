@@ -11,6 +11,7 @@ mod contents;
 mod critical_path;
 pub mod disposition;
 mod frontier;
+mod kept_with;
 mod kms_keys;
 mod log_deletes;
 mod parents;

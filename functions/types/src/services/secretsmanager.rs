@@ -7,6 +7,7 @@ pub(super) const TYPES: &[Type] = &[
         ])
         .duration(1, 3)
         .holds_data()
+        .needed_while_used()
         .gone(&["ResourceNotFoundException"])
         .retry(&[
             ("InvalidParameterException~replica regions", 10, 5 * MINUTE),
@@ -16,5 +17,6 @@ pub(super) const TYPES: &[Type] = &[
         .note("deleted without a recovery window"),
     Type::new("AWS::SecretsManager::SecretTargetAttachment")
         .method(Method::RecordOnly)
+        .needed_while_used()
         .note("the secret keeps the address of its database: Ebb reads and writes no secrets"),
 ];

@@ -100,9 +100,9 @@ fn a_failed_resource_blocks_what_its_properties_may_name() {
     }
 }
 
-// AWS would delete the rule, the record and the policy with them. The bucket cannot be read without its key.
+// AWS would delete the rule, the record and the policy with them.
 #[test]
-fn a_retained_resource_keeps_its_container_and_its_key() {
+fn a_retained_resource_keeps_its_container() {
     for (kept, holder, properties) in [
         ("AWS::Events::Rule", "AWS::Events::EventBus", json!({"EventBusName": "holder"})),
         ("AWS::Route53::RecordSet", "AWS::Route53::HostedZone", json!({"HostedZoneId": "holder"})),
@@ -114,8 +114,6 @@ fn a_retained_resource_keeps_its_container_and_its_key() {
         ("AWS::IAM::Policy", "AWS::IAM::User", json!({"Users": ["holder"]})),
         ("AWS::IAM::UserPolicy", "AWS::IAM::User", json!({"UserName": "holder"})),
         ("AWS::IAM::AccessKey", "AWS::IAM::User", json!({"UserName": "holder"})),
-        ("AWS::S3::Bucket", "AWS::KMS::Key", json!({"BucketEncryption": {"KMSMasterKeyID": "holder"}})),
-        ("AWS::S3::Bucket", "AWS::KMS::ReplicaKey", json!({"BucketEncryption": {"KMSMasterKeyID": "holder"}})),
         ("AWS::S3::Bucket", "AWS::SQS::Queue", json!({"Queue": "holder"})),
     ] {
         let mut nodes =
@@ -159,7 +157,7 @@ fn automated_backups_that_stay_keep_their_key() {
 #[test]
 fn data_that_names_an_alias_keeps_its_key() {
     for (name, policy, expected) in [
-        ("AWS::S3::Bucket", "Retain", (Status::Blocked, Status::Blocked)),
+        ("AWS::S3::Bucket", "Retain", (Status::Retained, Status::Retained)),
         ("AWS::RDS::DBCluster", "Snapshot", (Status::Waiting, Status::Retained)),
     ] {
         let mut nodes = rows(json!([
