@@ -178,8 +178,22 @@ pub struct ResourceRecord {
     pub wave: u64,
     /// Another stack that records it, too.
     pub shared: Option<Shared>,
+    /// For a retained resource that keeps others from being deleted: whether it still exists.
+    pub existence: Option<Existence>,
     /// How long all its calls took, in milliseconds.
     pub ms: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Existence {
+    NotAsked,
+    /// The question is in the current wave.
+    Asked,
+    Exists,
+    Gone,
+    /// AWS did not say, so it counts as existing.
+    Unknown,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -232,6 +246,15 @@ impl ResourceRecord {
 
     fn shared_stage(&self) -> Option<SharedStage> {
         self.shared.as_ref().map(|shared| shared.stage)
+    }
+
+    pub fn is_in_wave(&self) -> bool {
+        self.status == Status::InFlight || self.existence == Some(Existence::Asked)
+    }
+
+    /// Whether it is retained and may still exist.
+    pub fn is_retained(&self) -> bool {
+        self.status == Status::Retained && self.existence != Some(Existence::Gone)
     }
 
     pub fn is_being_deleted(&self) -> bool {

@@ -34,6 +34,8 @@ pub enum TaskMode {
     Delete,
     /// The run was stopped during the delete: read whether the resource still exists, and change nothing.
     CheckExists,
+    /// It is retained and keeps other resources: read whether it still exists, and change nothing.
+    CheckRetained,
 }
 
 #[serde_with::skip_serializing_none]
@@ -75,7 +77,7 @@ pub struct Task {
 
 impl Task {
     pub fn is_preflight(&self) -> bool {
-        self.mode == TaskMode::Check
+        matches!(self.mode, TaskMode::Check | TaskMode::CheckRetained)
     }
 }
 

@@ -92,6 +92,11 @@ impl Provider for Providers {
         }
     }
 
+    async fn exists(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
+        self.check_location(resource, ctx)?;
+        services::existence::exists(resource, &self.cx(resource, ctx)).await
+    }
+
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {
         let cx = self.cx(resource, ctx);
         if let Err(error) = self.method(resource, &cx) {

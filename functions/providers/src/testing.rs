@@ -221,6 +221,12 @@ impl Bench {
         answer
     }
 
+    /// Reads against `script` whether it exists, with a closed fence.
+    pub(crate) async fn exists(&self, script: &Script) -> Result<bool, DeleteError> {
+        self.fence(false);
+        with_fence(self.fence.clone(), ebb_core::Provider::exists(&self.providers(script), &self.resource, &self.context())).await
+    }
+
     /// The preflight check against `script`.
     pub(crate) async fn preflight(&self, script: &Script) -> Preflight {
         let providers = self.providers(script);

@@ -10,6 +10,7 @@ use ebb_providers::with_fence;
 
 use crate::fence::{LockFence, ReadOnly};
 use crate::outcome::{after, of_delete, of_preflight, unavailable};
+use crate::retained::{self, Retained};
 use crate::{Deps, row};
 
 /// After this time the worker returns, unless the planner allows a longer wait for a delete in progress.
@@ -42,7 +43,7 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
         Ok(bucket) => bucket,
         Err(run_error) => return unavailable(blank, &run_error),
     };
-    let is_read_only = matches!(task.mode, TaskMode::Check | TaskMode::CheckExists);
+    let is_read_only = matches!(task.mode, TaskMode::Check | TaskMode::CheckExists | TaskMode::CheckRetained);
     let fence: Arc<dyn Fence> = match is_read_only {
         true => Arc::new(ReadOnly),
         false => Arc::new(LockFence::new(bucket.clone(), clock.clone(), key.clone(), run.clone())),
@@ -54,6 +55,9 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
     );
     if let Err(closed) = open {
         return after(blank, 5_000).because(closed.reason, &closed.message);
+    }
+    if let (TaskMode::CheckRetained, Ok(row)) = (task.mode, &row) {
+        return retained::check(Retained { run, task, key, row }, bucket, deps, started + SOFT_BUDGET).await;
     }
     let resource = match row.and_then(|row| row::check(&blank, &row, key, run, deps)) {
         Ok(resource) => resource,

@@ -6,6 +6,7 @@ mod delete;
 mod fence;
 mod outcome;
 mod redact;
+mod retained;
 mod row;
 #[cfg(test)]
 mod tests;

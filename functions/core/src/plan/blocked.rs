@@ -1,10 +1,12 @@
 //! Changes of status without a call: deletes that take too long, resources that a failure blocks, and nested stacks whose
 //! resources are settled.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use super::blocking::{BlockingState, blocking_state, blocking_states};
+use super::holds::{Hold, holds};
 use super::plan_state::PlanState;
+use crate::record::Existence;
 use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status, text};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.
@@ -52,7 +54,7 @@ fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, time
     let last = if last.is_empty() { String::new() } else { format!("; last: {}", last.join(": ")) };
     let message = format!("not deleted after {} min{last}", timeout / 60_000);
     // AWS does not delete a resource that is in use, so another run would not help.
-    let by = state.graph.needed_by(node).iter().find(|&&by| state.status(by) == Some(Status::Retained));
+    let by = state.graph.needed_by(node).iter().find(|&&by| state.row(by).is_some_and(ResourceRecord::is_retained));
     let Some(&by) = by.filter(|_| is_in_use(resource)) else { return DeleteError::fatal(Code::ResourceTimeout, message) };
     DeleteError::fatal(Code::HoldsRetained, format!("{message}; {} is retained and needs it", text::display(state.id(by))))
 }
@@ -66,7 +68,10 @@ fn is_in_use(resource: &ResourceRecord) -> bool {
 /// That can delete their states, so it is not for a dry run, and comes only after the preflight checks.
 pub(super) fn settle(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
     let graph = state.graph;
-    let mut settling = Settling { blocking_states: blocking_states(state), roots: HashMap::new(), state };
+    // `shared` decides about the resources that another stack records, too.
+    let retained = state.rows().filter(|(_, row)| row.is_retained() && row.shared.is_none()).map(|(node, _)| node);
+    let holds = holds(graph, retained);
+    let mut settling = Settling { blocking_states: blocking_states(state), holds, roots: HashMap::new(), state };
     for &node in graph.in_order() {
         if settling.state.status(node) == Some(Status::Blocked) {
             // A resource that needs this one may have been settled just now.
@@ -90,6 +95,7 @@ pub(super) fn settle(state: &mut PlanState<'_>, nested_too: bool) -> Vec<Blockin
 struct Settling<'a, 'b> {
     state: &'a mut PlanState<'b>,
     blocking_states: Vec<BlockingState>,
+    holds: BTreeMap<usize, Hold>,
     /// For each blocked resource: the resource that caused it, if it was searched for.
     roots: HashMap<usize, usize>,
 }
@@ -104,7 +110,8 @@ impl Settling<'_, '_> {
         };
         let direct = self.state.graph.needed_by(node).iter().copied().find(blocks);
         let contained = || self.contained_resources(node).first().copied();
-        direct.or_else(contained).or_else(|| self.guarded_whole(node))
+        let holder = || Some(self.holds.get(&node)?.holder);
+        direct.or_else(contained).or_else(holder).or_else(|| self.guarded_whole(node))
     }
 
     /// The guarded resource that does not work without `node`, for example a protected cluster without its instance. AWS does not
@@ -143,6 +150,7 @@ impl Settling<'_, '_> {
         match (nodes[by].row.is_nested_stack(), self.state.status(by)) {
             // Ebb does not read the state of a retained stack, so it may contain any type.
             (true, Some(Status::Retained)) => vec![by],
+            (false, _) if self.state.row(by).is_some_and(|row| row.existence == Some(Existence::Gone)) => Vec::new(),
             (true, _) => {
                 let members = self.state.graph.needed_by(by).iter().filter(|&&member| nodes[member].stack != nodes[by].stack);
                 members.flat_map(|&member| self.staying(member, types)).collect()
@@ -154,12 +162,16 @@ impl Settling<'_, '_> {
         }
     }
 
-    /// A retained resource of `stack`, and its container in another stack, which a later run could delete.
+    /// A retained resource of `stack`, and its container or its network in another stack, which a later run could delete.
     fn retained_in_container(&self, stack: &str) -> Option<(usize, usize)> {
         let nodes = self.state.graph.nodes();
         let is_left = |row: &ResourceRecord| !matches!(row.status, Status::Deleted | Status::Retained);
         let mut others = self.state.rows().filter(|&(n, row)| is_left(row) && nodes[n].stack != stack);
-        others.find_map(|(n, _)| Some((self.contained_resources(n).into_iter().find(|&kept| nodes[kept].stack == stack)?, n)))
+        others.find_map(|(n, _)| {
+            let holding = self.holds.get(&n).into_iter().flat_map(|hold| [hold.holder, hold.named_by]);
+            let mut kept = self.contained_resources(n).into_iter().chain(holding);
+            Some((kept.find(|&kept| nodes[kept].stack == stack)?, n))
+        })
     }
 
     fn block(&mut self, node: usize, by: usize) {
@@ -171,6 +183,10 @@ impl Settling<'_, '_> {
             true => format!("needed by {}, which waits for {}", name(by), name(root)),
             false if self.contained_resources(node).is_empty() => format!("needed by {}, which stays", name(by)),
             false => format!("needed by {}, which stays and would be deleted with it", name(by)),
+        };
+        let reason = match self.state.row(root).and_then(|row| row.existence) {
+            Some(Existence::Unknown) => format!("{reason}; AWS did not say whether {} still exists", name(root)),
+            _ => reason,
         };
         let code = if self.state.status(root) == Some(Status::Retained) { Code::HoldsRetained } else { Code::Blocked };
         self.state.waited_for(node, Some(root));

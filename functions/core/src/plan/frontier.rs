@@ -86,11 +86,8 @@ pub(super) fn end(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
 /// Starts a wave, unless the app is paused or the history is full. `waits` says how long workers may wait for their deletes.
 fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>, is_preflight: bool, waits: &Waits) -> Answer {
     let answer = |next, seconds| Answer { next, seconds };
-    if context.paused && !state.record.run.dry_run {
-        return budget(state.record, 0).unwrap_or(answer(PlanNext::Wait, PAUSED_WAIT));
-    }
-    if let Some(again) = budget(state.record, tasks.len().min(MAX_TASKS)) {
-        return again;
+    if let Some(later) = not_now(state.record, context, tasks.len().min(MAX_TASKS)) {
+        return later;
     }
     state.critical_path.sort(&mut tasks);
     tasks.truncate(MAX_TASKS);
@@ -114,6 +111,14 @@ fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>,
     answer(PlanNext::Wave, 0)
 }
 
+/// What comes instead of a wave while the app is paused or the history is full.
+pub(super) fn not_now(record: &RunRecord, context: PlanContext, tasks: usize) -> Option<Answer> {
+    if context.paused && !record.run.dry_run {
+        return Some(budget(record, 0).unwrap_or(Answer { next: PlanNext::Wait, seconds: PAUSED_WAIT }));
+    }
+    budget(record, tasks)
+}
+
 /// Continues in a new segment before the history is full.
 fn budget(record: &RunRecord, tasks: usize) -> Option<Answer> {
     let next = PLAN_EVENTS + WAIT_EVENTS + WAVE_EVENTS + TASK_EVENTS * tasks as u64;
@@ -123,7 +128,7 @@ fn budget(record: &RunRecord, tasks: usize) -> Option<Answer> {
 /// How many events the last answer adds to the segment's history.
 pub(super) fn events_of(record: &RunRecord) -> u64 {
     let rows = record.resources.values().chain(record.traces.log_deletes.values());
-    let in_flight = || rows.filter(|r| r.status == Status::InFlight).count() as u64;
+    let in_flight = || rows.filter(|r| r.is_in_wave()).count() as u64;
     PLAN_EVENTS
         + match record.answer.next {
             PlanNext::Wave => WAVE_EVENTS + TASK_EVENTS * in_flight(),

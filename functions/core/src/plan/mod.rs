@@ -10,7 +10,9 @@ mod blocking;
 mod contents;
 mod critical_path;
 pub mod disposition;
+mod existence;
 mod frontier;
+mod holds;
 mod kept_with;
 mod kms_keys;
 mod log_deletes;
@@ -82,11 +84,14 @@ pub fn advance(
     let mut state = PlanState::of(&mut record, &mut resources, graph, critical_path);
     let in_progress = results::apply(&mut state, asked, results);
     blocked::deadlines(&mut state, in_progress);
-    blocked::settle(&mut state, false);
-    let answer = match state.record.run_error {
-        Some(_) => frontier::end(&mut state, context),
-        None => frontier::choose(&mut state, context),
-    };
+    existence::apply(&mut state, asked, results);
+    let answer = existence::ask(&mut state, context).unwrap_or_else(|| {
+        blocked::settle(&mut state, false);
+        match state.record.run_error {
+            Some(_) => frontier::end(&mut state, context),
+            None => frontier::choose(&mut state, context),
+        }
+    });
     (record.answer, record.resources) = (answer, resources);
     if record.answer.next == PlanNext::Finish && record.run.options.delete_logs {
         record.answer = log_deletes::advance(&mut record, asked, results, context);

@@ -32,7 +32,7 @@ pub(super) fn in_flight(
     critical_path: &CriticalPath,
 ) -> Vec<Task> {
     let rows = graph.by_node(rows);
-    let in_flight = |&n: &usize| rows[n].is_some_and(|row| row.status == Status::InFlight);
+    let in_flight = |&n: &usize| rows[n].is_some_and(ResourceRecord::is_in_wave);
     let mut wave: Vec<usize> = (0..rows.len()).filter(in_flight).collect();
     critical_path.sort(&mut wave);
     let tasks = wave.iter().filter_map(|&n| {
@@ -40,6 +40,7 @@ pub(super) fn in_flight(
         Some(Task {
             parent_stays: parents::parent_stays(graph, &rows, n),
             mode: match row.preflight {
+                _ if row.status == Status::Retained => TaskMode::CheckRetained,
                 true => TaskMode::Check,
                 false if frontier::needs_check(record, row) => TaskMode::CheckAndDelete,
                 false => TaskMode::Delete,

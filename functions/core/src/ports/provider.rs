@@ -173,6 +173,11 @@ pub trait Provider: Send + Sync {
     /// Reads what AWS says about the resource now, for the comparison with its record.
     async fn current(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Current, DeleteError>;
 
+    /// Reads whether a retained resource still exists. `false` only if AWS says so. The fence must be closed.
+    async fn exists(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<bool, DeleteError> {
+        Ok(true)
+    }
+
     /// Checks whether the delete would be refused, because the resource holds data or Ebb cannot delete it. Reads only.
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError>;
 

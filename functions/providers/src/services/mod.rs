@@ -6,6 +6,7 @@ pub(crate) mod custom_resource;
 mod dynamodb;
 pub(crate) mod ec2;
 mod events;
+pub(crate) mod existence;
 mod iam;
 mod kms;
 mod lambda;

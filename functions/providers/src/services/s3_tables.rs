@@ -36,6 +36,21 @@ pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.s3tables().delete_table().table_bucket_arn(bucket).namespace(namespace).name(name).send().await.deleted()
 }
 
+/// Fails if the namespace or the table does not exist.
+pub(crate) async fn read(r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    let id = r.physical_id.as_str();
+    if r.resource_type == "AWS::S3Tables::Namespace" {
+        let [bucket, namespace] = parts(r, "tableBucketARN|namespace", cx)?;
+        cx.aws.s3tables().get_namespace().table_bucket_arn(bucket).namespace(namespace).send().await?;
+    } else if id.starts_with("arn:") && !id.contains('|') {
+        cx.aws.s3tables().get_table().table_arn(id).send().await?;
+    } else {
+        let [bucket, namespace, name] = parts(r, "tableBucketARN|namespace|name", cx)?;
+        cx.aws.s3tables().get_table().table_bucket_arn(bucket).namespace(namespace).name(name).send().await?;
+    }
+    Ok(())
+}
+
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let [bucket] = parts(r, "a table bucket's ARN", cx)?;
     let found = cx.aws.s3tables().get_table_bucket().table_bucket_arn(bucket).send().await?;

@@ -65,23 +65,46 @@ pub(crate) async fn registry_preflight(r: &Resource, cx: &Cx<'_>) -> Result<Pref
     Ok(contents::preflight(contents::count(schemas, limit).await?, limit, "schemas"))
 }
 
-/// cdkd's own id is `database|table`. A table's name may contain `|`.
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    if let Some([catalog, database, table]) = registry_fields(r, ["CatalogId", "DatabaseName", "Name"])? {
-        return cx.aws.glue().delete_table().catalog_id(catalog).database_name(database).name(table).send().await.deleted();
+    let Table { catalog, database, name } = Table::of(r, cx)?;
+    cx.aws.glue().delete_table().set_catalog_id(catalog).database_name(database).name(name).send().await.deleted()
+}
+
+/// Fails if the table does not exist.
+pub(crate) async fn read_table(r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    let Table { catalog, database, name } = Table::of(r, cx)?;
+    cx.aws.glue().get_table().set_catalog_id(catalog).database_name(database).name(name).send().await?;
+    Ok(())
+}
+
+struct Table<'r> {
+    catalog: Option<String>,
+    database: &'r str,
+    name: &'r str,
+}
+
+impl<'r> Table<'r> {
+    fn of(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
+        if let Some([catalog, database, name]) = registry_fields(r, ["CatalogId", "DatabaseName", "Name"])? {
+            return Ok(Table { catalog: Some(catalog.to_owned()), database, name });
+        }
+        let (database, name) = database_and_table(r)?;
+        Ok(Table { catalog: catalog(r, cx)?, database, name })
     }
+}
+
+/// cdkd's own id is `database|table`. A table's name may contain `|`.
+fn database_and_table(r: &Resource) -> Result<(&str, &str)> {
     let recorded = r.address("DatabaseName")?;
     let prefixed = recorded.and_then(|db| Some((db, r.physical_id.strip_prefix(db)?.strip_prefix('|')?)));
     let input = r.properties.get("TableInput").and_then(|input| input.get("Name")).and_then(Value::as_str);
     let usable = |&(database, table): &(&str, &str)| !database.is_empty() && !table.is_empty();
-    let (database, table) = prefixed
+    prefixed
         .or_else(|| r.physical_id.split_once('|'))
         .filter(usable)
         .or_else(|| Some((recorded?, input.filter(|name| !is_masked(name))?)))
         .filter(usable)
-        .ok_or_else(|| ProviderError::malformed_id("database|table"))?;
-    let delete = cx.aws.glue().delete_table().database_name(database).name(table);
-    delete.set_catalog_id(catalog(r, cx)?).send().await.deleted()
+        .ok_or_else(|| ProviderError::malformed_id("database|table"))
 }
 
 pub(crate) async fn connection(r: &Resource, cx: &Cx<'_>) -> DeleteResult {

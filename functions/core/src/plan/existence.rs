@@ -1,0 +1,72 @@
+//! Asks whether a retained resource still exists, if it would keep others from being deleted. That is the first wave of a run.
+//! So a person can delete the resource by hand, and the next run deletes what it held.
+
+use std::collections::BTreeMap;
+
+use super::frontier::{self, MAX_TASKS};
+use super::plan_state::PlanState;
+use super::{PlanContext, holds};
+use crate::record::{Answer, Existence, PlanNext};
+use crate::{Graph, Preflight, ResourceRecord, Status, TaskOutcome, TaskResult};
+
+/// Marks the retained resources that hold a resource which the run would delete, or that can be in one.
+pub(super) fn mark(graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>) {
+    let nodes = graph.nodes();
+    let has_status = |node: usize, status| resources.get(&nodes[node].id).is_some_and(|row| row.status == status);
+    let retained: Vec<usize> = (0..nodes.len()).filter(|&node| has_status(node, Status::Retained)).collect();
+    if retained.is_empty() {
+        return;
+    }
+    let waiting = (0..nodes.len()).filter(|&node| has_status(node, Status::Waiting));
+    let contents: Vec<&str> =
+        waiting.flat_map(|node| ebb_types::find(&nodes[node].row.resource_type).contains).copied().collect();
+    let mut marked = holds::holders(graph, retained.clone(), |node| has_status(node, Status::Waiting));
+    marked.extend(retained.into_iter().filter(|&node| contents.contains(&nodes[node].row.resource_type.as_str())));
+    for node in marked {
+        if let Some(row) = resources.get_mut(&nodes[node].id) {
+            row.existence = Some(Existence::NotAsked);
+        }
+    }
+}
+
+/// Records the answers of the wave `asked`. Only an answer of AWS makes a resource gone.
+pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) {
+    for node in with(state, Existence::Asked) {
+        let id = state.id(node);
+        let result = results.iter().find(|result| result.step == asked && result.id == id);
+        let existence = match result.filter(|result| result.outcome == TaskOutcome::Checked(Preflight::Clear)) {
+            Some(result) if result.already => Existence::Gone,
+            Some(_) => Existence::Exists,
+            None => Existence::Unknown,
+        };
+        if let Some(row) = state.row_mut(node) {
+            row.existence = Some(existence);
+            if existence == Existence::Gone {
+                (row.already, row.message) = (true, Some("it does not exist any more".into()));
+            }
+        }
+    }
+}
+
+/// Starts a wave for the resources that are not asked yet. `None` if there is none.
+pub(super) fn ask(state: &mut PlanState<'_>, context: PlanContext) -> Option<Answer> {
+    let mut due = with(state, Existence::NotAsked);
+    due.truncate(MAX_TASKS);
+    if due.is_empty() || state.record.run_error.is_some() {
+        return None;
+    }
+    if let Some(later) = frontier::not_now(state.record, context, due.len()) {
+        return Some(later);
+    }
+    state.record.wave += 1;
+    for node in due {
+        if let Some(row) = state.row_mut(node) {
+            row.existence = Some(Existence::Asked);
+        }
+    }
+    Some(Answer { next: PlanNext::Wave, seconds: 0 })
+}
+
+fn with(state: &PlanState<'_>, existence: Existence) -> Vec<usize> {
+    state.rows().filter(|(_, row)| row.existence == Some(existence)).map(|(node, _)| node).collect()
+}

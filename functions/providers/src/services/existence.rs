@@ -1,0 +1,80 @@
+//! Reads whether a retained resource still exists: one that holds a network, or one that is in a container. Only an answer of AWS
+//! counts as a no.
+
+use ebb_core::Context;
+use ebb_types::Method;
+
+use super::cloud_control;
+use crate::classified;
+use crate::prelude::*;
+
+pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool, DeleteError> {
+    // Their providers take a snapshot, and Cloud Control does the rest.
+    let ends_in_cloud_control = matches!(&*r.resource_type, "AWS::ElastiCache::ReplicationGroup" | "AWS::Redshift::Cluster");
+    let answer = if cx.known.method == Method::Provider && !ends_in_cloud_control {
+        by_service(r, cx).await.map_err(|error| classified(error, cx.known))
+    } else {
+        by_cloud_control(r, cx).await.map_err(|error| classified(error, &cloud_control::ERRORS))
+    };
+    answer.or_else(|error| if error.kind == ErrorKind::AlreadyGone { Ok(false) } else { Err(error) })
+}
+
+async fn by_cloud_control(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
+    same_region(&r.physical_id, cx)?;
+    cloud_control::current::model(r, cx).await.map(|_| true)
+}
+
+/// The types whose delete does not read first have a read of their own.
+async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
+    let id = unmasked_id(r)?;
+    same_region(id, cx)?;
+    match r.resource_type.as_str() {
+        "AWS::EC2::NetworkAcl" => found(cx.aws.ec2().describe_network_acls().network_acl_ids(id).send().await),
+        "AWS::EC2::RouteTable" => found(cx.aws.ec2().describe_route_tables().route_table_ids(id).send().await),
+        "AWS::EC2::SecurityGroup" if id.starts_with("sg-") => {
+            found(cx.aws.ec2().describe_security_groups().group_ids(id).send().await)
+        }
+        "AWS::EC2::Subnet" => found(cx.aws.ec2().describe_subnets().subnet_ids(id).send().await),
+        "AWS::IAM::AccessKey" => {
+            let keys = cx.aws.iam().list_access_keys().user_name(required(r, "UserName")?).send().await?;
+            Ok(keys.is_truncated() || keys.access_key_metadata().iter().any(|key| key.access_key_id() == Some(id)))
+        }
+        "AWS::IAM::Policy" => Ok(!super::iam::current::policy(r, cx).await?.values.is_empty()),
+        "AWS::Lambda::Function" => found(cx.aws.lambda().get_function().function_name(id).send().await),
+        #[cfg(feature = "all-services")]
+        "AWS::ElasticLoadBalancingV2::LoadBalancer" => super::elb::protection(r, cx).await.map(|_| true),
+        #[cfg(feature = "all-services")]
+        "AWS::Glue::Table" => super::glue::catalog::read_table(r, cx).await.map(|()| true),
+        #[cfg(feature = "all-services")]
+        "AWS::S3Tables::Namespace" | "AWS::S3Tables::Table" => super::s3_tables::read(r, cx).await.map(|()| true),
+        #[cfg(feature = "all-services")]
+        "AWS::Scheduler::Schedule" => super::scheduler::current(r, cx).await.map(|_| true),
+        _ => poll(r, cx).await,
+    }
+}
+
+fn found<T>(answer: Result<T, impl Into<ProviderError>>) -> Result<bool> {
+    answer.map(|_| true).map_err(Into::into)
+}
+
+/// Polls as if AWS had accepted a delete. If the resource exists, the closed fence ends the call before it changes anything.
+async fn poll(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
+    if cx.fence.is_open() {
+        return Err(ProviderError::refuse(Code::Retained, "Ebb reads a retained resource only behind a closed fence"));
+    }
+    let requested = CallbackContext { requested_at: Some(cx.clock.now()), ..CallbackContext::default() };
+    let ctx = Context { callback_context: &requested, ..*cx.ctx };
+    let cx = Cx { ctx: &ctx, ..*cx };
+    let Some(poll) = super::delete(r, &cx) else {
+        return Err(ProviderError::refuse(Code::NoProvider, "this build of Ebb cannot read the type"));
+    };
+    match poll.await {
+        Ok(progress) => Ok(!matches!(progress, Progress::AlreadyGone | Progress::Deleted { .. })),
+        Err(ProviderError::Call(call)) if call.fence_closed => Ok(true),
+        Err(ProviderError::Ours(error)) if matches!(error.kind, ErrorKind::FenceClosed | ErrorKind::Protected) => Ok(true),
+        Err(error) => Err(error),
+    }
+}
+
+#[cfg(test)]
+mod tests;

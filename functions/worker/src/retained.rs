@@ -1,0 +1,46 @@
+//! Reads whether a retained resource still exists. It changes nothing.
+
+use std::sync::Arc;
+
+use ebb_core::{Bucket, Context, Millis, Preflight, Row, Run, StackKey, Task, TaskOutcome, TaskResult};
+use ebb_providers::with_fence;
+
+use crate::Deps;
+use crate::fence::ReadOnly;
+use crate::outcome::{of_preflight, unavailable};
+
+pub(crate) struct Retained<'a> {
+    pub(crate) run: &'a Run,
+    pub(crate) task: &'a Task,
+    pub(crate) key: &'a StackKey,
+    pub(crate) row: &'a Row,
+}
+
+/// The result has `already` only if AWS says that the resource does not exist.
+pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps: &Deps, soft_deadline: Millis) -> TaskResult {
+    let Retained { run, task, key, row } = retained;
+    let blank = TaskResult::new(&task.id, task.step, TaskOutcome::InProgress);
+    let resource = match row.to_resource(key, true) {
+        Ok(resource) => resource,
+        Err(none) => return blank.because(none.code, none.reason),
+    };
+    let provider = match deps.providers.provider(run, &key.region, bucket).await {
+        Ok(provider) => provider,
+        Err(run_error) => return unavailable(blank, &run_error),
+    };
+    let ctx = Context {
+        run,
+        started_at: task.started_at,
+        deployed_at: 0,
+        parent_stays: false,
+        own_contents: None,
+        callback_context: &task.callback_context,
+        fence: &ReadOnly,
+        clock: &*deps.services.clock,
+        soft_deadline,
+    };
+    match with_fence(Arc::new(ReadOnly), provider.exists(&resource, &ctx)).await {
+        Ok(exists) => TaskResult { already: !exists, ..of_preflight(blank, &resource, Preflight::Clear) },
+        Err(error) => of_preflight(blank, &resource, Preflight::Unknown { reason: error.reason, message: error.message }),
+    }
+}
