@@ -180,6 +180,8 @@ pub struct ResourceRecord {
     pub shared: Option<Shared>,
     /// For a retained resource that keeps others from being deleted: whether it still exists.
     pub existence: Option<Existence>,
+    /// It is a helper of CDK whose handler has failed. It waits for the delete of its bucket or repository, and blocks nothing.
+    pub goes_with_target: bool,
     /// How long all its calls took, in milliseconds.
     pub ms: u64,
 }

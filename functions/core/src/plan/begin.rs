@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::existence;
 use super::kept_with::keep_needed;
+use super::{existence, helpers};
 use crate::ports::provider::holds_mask;
 use crate::record::{RECORD_VERSION, StateDigests};
 use crate::state::NoAddress;
@@ -40,6 +40,7 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
     let mut resources = in_order.map(|node| (node.id.clone(), first_record(&run, node, now))).collect();
     let unchanged = |digest: String| StateDigests { before: digest.clone(), after: digest, removed: false };
     keep_needed(&run, graph, &mut resources, now);
+    helpers::defer_masked(graph, &mut resources);
     existence::mark(graph, &mut resources);
     RunRecord {
         record_version: RECORD_VERSION,

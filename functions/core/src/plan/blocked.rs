@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, HashMap};
 use super::blocking::{BlockingState, blocking_state, blocking_states};
 use super::holds::{Hold, holds};
 use super::plan_state::PlanState;
+use super::{helpers, parents};
 use crate::record::Existence;
 use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status, text};
 
@@ -67,11 +68,23 @@ fn is_in_use(resource: &ResourceRecord) -> bool {
 /// Blocks the resources that a failed or blocked resource needs. With `nested_too`, also settles nested stacks after their resources.
 /// That can delete their states, so it is not for a dry run, and comes only after the preflight checks.
 pub(super) fn settle(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
+    helpers::settle(state);
+    loop {
+        let blocking_states = settle_once(state, nested_too);
+        // If the bucket of a helper is blocked now, the helper needs its handler again.
+        if !helpers::settle(state) {
+            return blocking_states;
+        }
+    }
+}
+
+fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
     let graph = state.graph;
     // `shared` decides about the resources that another stack records, too.
     let retained = state.rows().filter(|(_, row)| row.is_retained() && row.shared.is_none()).map(|(node, _)| node);
     let holds = holds(graph, retained);
-    let mut settling = Settling { blocking_states: blocking_states(state), holds, roots: HashMap::new(), state };
+    let guarded = state.rows().filter(|(_, row)| row.has_reason(Code::Guarded)).map(|(node, _)| node).collect();
+    let mut settling = Settling { blocking_states: blocking_states(state), holds, guarded, roots: HashMap::new(), state };
     for &node in graph.in_order() {
         if settling.state.status(node) == Some(Status::Blocked) {
             // A resource that needs this one may have been settled just now.
@@ -96,6 +109,8 @@ struct Settling<'a, 'b> {
     state: &'a mut PlanState<'b>,
     blocking_states: Vec<BlockingState>,
     holds: BTreeMap<usize, Hold>,
+    /// The resources that a guard keeps.
+    guarded: Vec<usize>,
     /// For each blocked resource: the resource that caused it, if it was searched for.
     roots: HashMap<usize, usize>,
 }
@@ -111,7 +126,7 @@ impl Settling<'_, '_> {
         let direct = self.state.graph.needed_by(node).iter().copied().find(blocks);
         let contained = || self.contained_resources(node).first().copied();
         let holder = || Some(self.holds.get(&node)?.holder);
-        direct.or_else(contained).or_else(holder).or_else(|| self.guarded_whole(node))
+        direct.or_else(contained).or_else(holder).or_else(|| self.guarded_whole(node)).or_else(|| self.guarded_parent(node))
     }
 
     /// The guarded resource that does not work without `node`, for example a protected cluster without its instance. AWS does not
@@ -122,6 +137,11 @@ impl Settling<'_, '_> {
         let is_guarded = |of| self.state.row(of).is_some_and(|resource| resource.has_reason(Code::Guarded));
         let has_member = |of: usize| self.state.critical_path.entries[of].members.contains(&resource_type);
         graph.needs(node).iter().copied().find(|&of| has_member(of) && is_guarded(of))
+    }
+
+    /// The guarded resource that `node` configures, or that its delete could empty.
+    fn guarded_parent(&self, node: usize) -> Option<usize> {
+        self.guarded.iter().copied().find(|&parent| parents::belongs_to(self.state.graph, node, parent))
     }
 
     /// The resources that stay although AWS would delete them together with `node`. They can also be in the parent stack or in a
@@ -179,6 +199,7 @@ impl Settling<'_, '_> {
         self.roots.insert(node, root);
         let name = |n: usize| text::display(self.state.id(n));
         let reason = match self.blocking_states[by].blocks() {
+            _ if self.guarded_parent(node) == Some(by) => format!("it belongs to {}, which stays", name(by)),
             true if root == by => format!("needed by {}", name(by)),
             true => format!("needed by {}, which waits for {}", name(by), name(root)),
             false if self.contained_resources(node).is_empty() => format!("needed by {}, which stays", name(by)),

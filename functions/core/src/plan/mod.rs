@@ -12,6 +12,7 @@ mod critical_path;
 pub mod disposition;
 mod existence;
 mod frontier;
+mod helpers;
 mod holds;
 mod kept_with;
 mod kms_keys;

@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
-use super::DRAIN;
 use super::plan_state::PlanState;
 use super::polling::{poll_delay, spread};
+use super::{DRAIN, helpers};
 use crate::{Code, Millis, Preflight, Reason, RunRecord, Status, TaskOutcome, TaskResult, text};
 
 /// How often the worker of a resource may crash. After one more crash, the resource has failed.
@@ -72,9 +72,12 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
     if let Some(context) = &result.callback_context {
         resource.callback_context.clone_from(context);
     }
+    if helpers::defer(state, node, result) {
+        return None;
+    }
     match result.outcome {
         TaskOutcome::Deleted => {
-            resource.already = result.already;
+            state.row_mut(node)?.already = result.already;
             state.set(node, Status::Deleted);
         }
         TaskOutcome::Skipped => state.set(node, Status::Skipped),

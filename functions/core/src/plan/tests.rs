@@ -9,6 +9,7 @@ mod disposition;
 mod drain;
 mod first_record;
 mod golden;
+mod helpers;
 mod holds;
 mod kept;
 mod kept_with;

@@ -8,6 +8,7 @@ mod handler;
 mod request;
 mod response;
 mod send;
+mod target;
 #[cfg(test)]
 mod tests;
 
@@ -60,6 +61,15 @@ impl HandlerState {
 }
 
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    match by_handler(r, cx).await {
+        Err(ProviderError::Skip { .. }) if target::is_gone(r, cx).await => {
+            Ok(Progress::deleted_with("its handler did not delete it, but its bucket or repository does not exist any more"))
+        }
+        answer => answer,
+    }
+}
+
+async fn by_handler(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let handler = Handler::of(r)?;
     if holds_mask(&r.properties) {
         let reason = "a property is masked or dynamic, and the handler would take the mask for data: Delete handler not invoked. \

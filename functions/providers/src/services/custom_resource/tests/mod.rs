@@ -2,6 +2,7 @@
 
 mod bench;
 mod delivery;
+mod helpers;
 mod marks;
 mod outcomes;
 mod preconditions;

@@ -1,0 +1,22 @@
+//! The bucket or repository of one of CDK's helpers. Without it, the helper's handler fails on every run.
+
+use ebb_types::helpers;
+
+use crate::prelude::*;
+
+/// Whether the resource is such a helper, and AWS says that its target does not exist.
+pub(super) async fn is_gone(r: &Resource, cx: &Cx<'_>) -> bool {
+    let Some(target) = helpers::target(&r.resource_type) else { return false };
+    let Some(name) = r.address(target.property).ok().flatten().filter(|name| fits_path(name)) else { return false };
+    match target.resource_type {
+        "AWS::S3::Bucket" => {
+            matches!(cx.aws.s3().get_bucket_location().bucket(name).send().await.ignore(&["NoSuchBucket"]), Ok(None))
+        }
+        #[cfg(feature = "all-services")]
+        "AWS::ECR::Repository" => {
+            let found = cx.aws.ecr().describe_repositories().repository_names(name).send().await;
+            matches!(found.ignore(&["RepositoryNotFoundException"]), Ok(None))
+        }
+        _ => false,
+    }
+}

@@ -1,0 +1,69 @@
+"""CDK's helpers of a bucket: a failing one blocks nothing if its bucket goes, and none empties a bucket that a guard keeps."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+
+from app import App, error, outcome
+from emulator import seed
+
+Name = Callable[[str], str]
+HELPERS = {
+    "Custom::S3AutoDeleteObjects": "BucketName",
+    "Custom::S3BucketNotifications": "BucketName",
+    "Custom::CDKBucketDeployment": "DestinationBucketName",
+}
+
+
+def add_helpers(stack: seed.StackBuilder, bucket: str, needs: list[str]) -> set[str]:
+    """Add the helpers with a handler that fails. They own nothing but what is in the bucket, so `survivors` does not find them."""
+    seed.handler(stack)
+    for kind, naming in HELPERS.items():
+        helper = seed.custom_resource(stack, kind.removeprefix("Custom::"), "Handler", "fail", kind, needs, **{naming: bucket})
+        stack.client("ssm").delete_parameter(Name=stack.physical(helper))
+    return {kind.removeprefix("Custom::") for kind in HELPERS}
+
+
+@pytest.mark.parametrize(("tagged", "options"), [(True, {}), (False, {"deleteData": True})])
+def test_failing_helpers_go_with_a_bucket_that_ebb_may_empty(app: App, name: Name, tagged: bool, options: dict[str, bool]) -> None:
+    stack = seed.StackBuilder(app.emulator, name("Helpers"))
+    seed.bucket(stack, "Site", objects=3, auto_delete=tagged)
+    seed.bucket_policy(stack, "SitePolicy", "Site")
+    add_helpers(stack, stack.physical("Site"), ["Site", "SitePolicy"])
+    stack.write()
+    assert outcome(app.tear_down(stack.name, **options)) == ("SUCCEEDED", "Deleted")
+    assert stack.survivors() == [] and app.state(stack.name) is None
+
+
+def test_failing_helpers_of_another_stacks_bucket_stay_until_the_bucket_is_gone(app: App, name: Name) -> None:
+    owner = seed.StackBuilder(app.emulator, name("Owner"))
+    bucket = owner.physical(seed.bucket(owner, "Site"))
+    stack = seed.StackBuilder(app.emulator, name("Helpers"))
+    helpers = add_helpers(stack, bucket, [])
+    stack.write()
+    assert error(app.tear_down(stack.name, deleteData=True)) == ("FAILED", "Partial")
+    state = app.state(stack.name)
+    assert state and helpers <= set(state["resources"]) and "Handler" in stack.survivors()
+
+    owner.client("s3").delete_bucket(Bucket=bucket)
+    assert outcome(app.tear_down(stack.name)) == ("SUCCEEDED", "Deleted")
+    assert stack.survivors() == []
+
+
+def test_a_bucket_that_skip_guarded_keeps_is_not_emptied_by_the_stacks_cleaner(app: App, name: Name) -> None:
+    stack = seed.StackBuilder(app.emulator, name("Cleaner"))
+    bucket = stack.physical(seed.bucket(stack, "Photos", objects=3))
+    seed.bucket_policy(stack, "PhotosPolicy", "Photos")
+    seed.handler(stack)
+    seed.custom_resource(stack, "Cleaner", "Handler", needs=["Photos"], BucketName=bucket)
+    seed.custom_resource(stack, "Other", "Handler")
+    stack.write()
+    assert error(app.tear_down(stack.name, skipGuarded=True)) == ("FAILED", "Partial")
+    assert stack.client("s3").list_objects_v2(Bucket=bucket)["KeyCount"] == 3
+    left = set(stack.survivors())
+    assert {"Photos", "PhotosPolicy", "Cleaner", "Handler"} <= left and "Other" not in left
+
+    assert outcome(app.tear_down(stack.name, deleteData=True)) == ("SUCCEEDED", "Deleted")
+    assert stack.survivors() == []
