@@ -70,7 +70,7 @@ codes! {
     /// It is a backup vault with recovery points.
     HasRecoveryPoints => "Copy the recovery points that you need. Then set deleteData and name the vault in confirmResources. To keep the vault, name it in retainResources",
     /// A retained resource needs it.
-    HoldsRetained => "Nothing, if it may stay: a retained resource needs it. To delete it, set the DeletionPolicy of that resource to Delete and deploy, or delete both by hand",
+    HoldsRetained => "A retained resource needs it. To delete it, delete that resource by hand or with deleteRetained, then start again. To keep it and end the teardown, name it in retainResources",
     /// The answer of AWS does not have what the next call needs.
     InvalidResponse,
     /// The recorded physical id cannot be read.
