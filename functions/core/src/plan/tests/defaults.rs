@@ -1,12 +1,12 @@
 //! States that cdkd wrote for CDK's default constructs, and a way to plan their whole teardown.
 
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::{Bench, CLEAR, run};
 use crate::graph::testing::nodes;
 use crate::payload::PlanNext;
 use crate::state::samples::doc;
-use crate::{Fate, Graph, Layout, Node, Status, Task, TaskOutcome, TaskResult};
+use crate::{Graph, Layout, Node, Status, Task, TaskOutcome, TaskResult};
 
 pub(super) const API: &str = include_str!("../../../../../tests/states/defaults/api.json");
 pub(super) const AURORA: &str = include_str!("../../../../../tests/states/defaults/aurora.json");
@@ -21,9 +21,7 @@ pub(super) fn sample(state: &str) -> Vec<Node> {
 /// Gives these resources the policy `Retain`.
 pub(super) fn retaining(mut nodes: Vec<Node>, logical_ids: &[&str]) -> Vec<Node> {
     for id in logical_ids {
-        let node = nodes.iter_mut().find(|node| node.row.logical_id == *id).expect(id);
-        node.row.deletion_policy = Some(json!("Retain"));
-        node.fate = Fate::recorded(&node.row);
+        nodes.iter_mut().find(|node| node.row.logical_id == *id).expect(id).set_policy("Retain");
     }
     nodes
 }
@@ -40,14 +38,19 @@ impl Bench {
 
     /// Plans until the run ends. `answer` is the worker.
     pub(super) fn finished(mut self, mut answer: impl FnMut(&Task) -> TaskResult) -> Self {
-        loop {
-            let results: Vec<TaskResult> = self.tasks().iter().map(&mut answer).collect();
+        for _ in 0..1_000 {
+            let tasks = self.tasks();
+            let results: Vec<TaskResult> = tasks.iter().map(&mut answer).collect();
+            // A worker uses its time only for a delete that does not end.
+            let waits = tasks.iter().zip(&results).filter(|(_, result)| result.outcome == TaskOutcome::InProgress);
+            self.now += waits.map(|(task, _)| task.max_wait_ms).max().unwrap_or(0);
             if self.plan(&results) == PlanNext::Finish {
                 assert_eq!(self.record.run_error, None);
                 return self;
             }
             self.now += 1_000 * self.seconds();
         }
+        panic!("the run does not end");
     }
 
     /// The ids with this status, without the stack's name when it is `S`.

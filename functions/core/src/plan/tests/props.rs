@@ -244,8 +244,11 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
         } else if !row.has_reason(Code::Guarded) {
             // A preflight check waits for nothing, so it can fail a resource that would be blocked later.
             let failed_by_preflights = row.has_reason(Code::WorkerCrashed) && row.wave == 0;
+            // Its handler could empty a guarded resource.
+            let is_guarded = |other: &crate::ResourceRecord| other.has_reason(Code::Guarded);
+            let may_be_kept = node.row.resource_type == "Custom::Seed" && bench.record.resources.values().any(is_guarded);
             prop_assert!(
-                (row.status == Status::Blocked) != free || failed_by_preflights,
+                (row.status == Status::Blocked) != free || failed_by_preflights || may_be_kept && row.status == Status::Blocked,
                 "{}: {:?}, free {free}",
                 node.id,
                 row.status
