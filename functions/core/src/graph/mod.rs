@@ -189,6 +189,12 @@ fn open_cycles(nodes: &[Node], edges: &mut Vec<Edge>) {
     edges.retain(|&(earlier, later)| component_of[earlier] != component_of[later] || !nodes[later].fate.is_retained_by_request());
 }
 
+/// Whether a resource is settled only after those that need it. One that gets no call is settled from the start, and a key may be.
+fn waits_for_its_users(node: &Node) -> bool {
+    let is_addressed = node.row.address().is_ok() || node.row.is_nested_stack();
+    node.fate.is_deleted() && is_addressed && !ebb_types::find(&node.row.resource_type).needed_while_used
+}
+
 /// The shortest cycle through a node. Each node comes before the one that it needs.
 fn cycle(graph: &DiGraph<(), ()>, node: NodeIndex) -> impl Iterator<Item = usize> {
     let back = |next| astar(graph, next, |reached| reached == node, |_| 1, |_| 0);
@@ -271,7 +277,7 @@ impl<'a> Index<'a> {
         // The resources that need each nested stack. A nested stack inside another one inherits them.
         let mut users: HashMap<usize, Vec<usize>> = HashMap::new();
         for &(a, b) in edges.iter() {
-            if self.stack_of[a] == self.stack_of[b] {
+            if self.stack_of[a] == self.stack_of[b] && waits_for_its_users(&nodes[a]) {
                 needed_in_stack.insert(b);
             }
             if nodes[b].row.is_nested_stack() {

@@ -193,3 +193,14 @@ fn a_retained_resource_keeps_its_container_two_levels_down() {
     assert_eq!(bench.delete_all(), PlanNext::Finish);
     assert_eq!((bench.code("S~N~M/Db"), bench.status("S~N~M/User")), (Some("HoldsRetained"), Status::Deleted));
 }
+
+// The retained resource is settled from the start, so it does not make the queue wait.
+#[test]
+fn what_only_a_retained_resource_needs_is_deleted_after_the_users_of_the_nested_stack() {
+    let mut nodes = rows_in("S~N", json!([["Kept", QUEUE, null, {}, ["Jobs"]], ["Jobs", QUEUE]]));
+    nodes[0].set_policy("Retain");
+    nodes.extend(rows_in("S", json!([["User", QUEUE, null, {}, ["N"]], ["N", NESTED]])));
+    let mut bench = Bench::of(Graph::build(nodes).unwrap(), run(json!({})));
+    assert_eq!((bench.plan(&[]), bench.wave()), (PlanNext::Wave, vec!["User".to_owned()]));
+    assert_eq!((bench.delete_all(), bench.status("S~N/Jobs")), (PlanNext::Finish, Status::Deleted));
+}
