@@ -34,6 +34,8 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         deployed_at: 0,
         parent_stays: false,
         own_contents: None,
+        whole_goes: false,
+        own_workloads: None,
         callback_context: &task.callback_context,
         fence: &ReadOnly,
         clock: &*deps.services.clock,

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::entry::is_whole_address;
-use crate::{Node, RunRecord, StateDoc, Status, text};
+use crate::{Node, RunRecord, StateDoc, text};
 
 /// cdkd takes an existing resource of these types for the one that it wanted to create.
 const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];
@@ -43,8 +43,7 @@ fn letters(name: &str) -> impl Iterator<Item = char> {
 
 /// The warning for a run after which no state records its retained resources.
 pub fn name_warning(record: &RunRecord) -> Option<String> {
-    let is_left =
-        |id: &&String| record.resources.get(*id).is_some_and(|row| row.status == Status::Retained && row.shared.is_none());
+    let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.shared.is_none());
     let short = |id: &String| text::brief(id.split_once('/').map_or(id.as_str(), |(_, name)| name), 40);
     let names: Vec<String> = record.traces.fixed_names.iter().filter(is_left).map(short).collect();
     let fix = "Before you deploy again, delete them or import them with `cdkd import`";

@@ -107,7 +107,9 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     let of = |kind, why: &str| Some(entry(record, kind, id, &row.resource_type, &row.physical_id, why));
     match row.status {
         // The other stack's state is the trace of a shared resource.
-        Status::Retained if row.shared.is_none() && record.is_state_removed(id) && is_in_aws(&row.resource_type) => {
+        Status::Retained
+            if row.is_retained() && row.shared.is_none() && record.is_state_removed(id) && is_in_aws(&row.resource_type) =>
+        {
             of(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))
         }
         Status::Deleted if ebb_types::is_kms_key(&row.resource_type) && !row.already => {
