@@ -64,7 +64,20 @@ const FAULTS: &[&str] = &[
     "teardown stopped",
 ];
 
-const CHECKED: &[&str] = &["fence", "neighbour", "once", "order", "payload", "progress", "record", "release", "secrets", "truth"];
+const CHECKED: &[&str] = &[
+    "advice",
+    "fence",
+    "neighbour",
+    "once",
+    "order",
+    "payload",
+    "progress",
+    "record",
+    "release",
+    "retained",
+    "secrets",
+    "truth",
+];
 
 /// The same events happen at the same times.
 #[test]

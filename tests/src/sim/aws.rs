@@ -8,8 +8,9 @@ use std::time::Duration;
 use ebb_core::Millis;
 use tokio::sync::oneshot;
 
+use super::request::Asked;
 use super::scenario::{Sabotage, Scenario};
-use super::shapes::Row;
+use super::shapes::{Row, keep_keys_and_passwords};
 use super::world::{Sim, actor};
 
 /// How a resource reacts to a delete.
@@ -185,6 +186,31 @@ impl Aws {
         }
     }
 
+    /// From now on, what a request retains may stay, with its helpers, keys and passwords.
+    pub fn may_stay(&self, asked: &Asked) {
+        if asked.0.get("retainResources").is_none() {
+            return;
+        }
+        let mut resources = self.resources();
+        let mut rows: Vec<Row> = resources.values().map(|resource| resource.row.clone()).collect();
+        for row in &mut rows {
+            row.retained |= asked.retains(&row.id) || row.target.as_ref().is_some_and(|target| asked.retains(target));
+        }
+        keep_keys_and_passwords(&mut rows);
+        resources.values_mut().zip(rows).for_each(|(resource, row)| resource.row = row);
+    }
+
+    /// Deletes every retained resource that could keep another one, as a person would.
+    pub fn delete_holders(&self, now: Millis) {
+        let mut resources = self.resources();
+        let contents = resources.values().flat_map(|resource| ebb_types::find(&resource.row.resource_type).contains);
+        let contents: Vec<&str> = contents.copied().collect();
+        let can_keep = |name: &str| ebb_types::holds::is_holder(name) || contents.contains(&name);
+        for resource in resources.values_mut().filter(|resource| resource.row.retained && can_keep(&resource.row.resource_type)) {
+            resource.mark_deleted(now);
+        }
+    }
+
     /// Whether a resource exists.
     pub fn exists(&self, id: &str, now: Millis) -> bool {
         self.resources().get(id).is_some_and(|resource| resource.exists(now))
@@ -206,7 +232,8 @@ impl Aws {
     fn dependents(&self, id: &str, now: Millis) -> Vec<String> {
         let resources = self.resources();
         let Some(resource) = resources.get(id) else { return Vec::new() };
-        let blocks = |id: &&String| resources.get(id.as_str()).is_some_and(|other| other.exists(now) && !other.row.stays());
+        let needs_it = |other: &SimResource| other.exists(now) && (!other.row.stays() || other.row.holds(&resource.row));
+        let blocks = |id: &&String| resources.get(id.as_str()).is_some_and(needs_it);
         resource.dependents.iter().filter(blocks).cloned().collect()
     }
 
@@ -294,6 +321,9 @@ impl Aws {
             let takes = ((sim.rng.aws.log_normal(times.p50.into(), times.p90.into()) * 1000.0) as u64).min(most);
             let seen = if sim.rng.aws.chance(sim.fault_rate(30)) { sim.rng.aws.between(500, 40_000) } else { 0 };
             resource.state = ResourceState::Deleting { deleted_at: now + takes, hidden_at: now + takes + seen };
+            for helper in resources.values_mut().filter(|other| other.row.target.as_deref() == Some(id) && other.exists(now)) {
+                helper.mark_deleted(now + takes);
+            }
         }
         Ok(())
     }

@@ -11,6 +11,7 @@ use super::asl::{Machine, machines};
 use super::invariants::Invariant;
 use super::log::brief;
 use super::machine::{Fault, Runner};
+use super::request::Asked;
 use super::scenario::{EventDelivery, Sabotage};
 use super::world::{SECRET, Sim};
 
@@ -124,6 +125,9 @@ impl Executions {
         sim.event(|| format!("start {arn} {}", brief(&input)));
         if kind == Kind::Keeper && sim.scenario.sabotage == Some(Sabotage::NoKeeper) {
             return Ok(arn);
+        }
+        if kind == Kind::Teardown {
+            sim.aws.may_stay(&Asked(input.clone()));
         }
         let start_at = kind.machine().start_at.clone();
         self.all().push(Execution {

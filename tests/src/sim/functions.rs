@@ -181,6 +181,7 @@ impl Functions {
     pub fn new(sim: &Arc<Sim>) -> Self {
         let var = |name: &str| match name {
             "EBB_APP" => Some("ebb-app".to_owned()),
+            "EBB_ALLOW_DELETE_RETAINED" => Some("*".to_owned()),
             "EBB_MAX_STACKS" => Some("500".to_owned()),
             _ => None,
         };

@@ -21,8 +21,11 @@ pub enum Invariant {
     /// (a) A call starts only if the lock was just read and its lease lasts at least another 60 s. (b) No call starts more than
     /// 10 s after the lock was closed, released or removed. (c) No call ends more than 75 s after that.
     Fence,
-    /// Every existing resource is in the state, unless its deletion policy retains it.
+    /// Every existing resource is in the state, unless it is retained.
     Record,
+    /// Ebb makes no call for a retained resource, or for its key or password. What a request retains stays retained in later runs,
+    /// and `deleteRetained` deletes only what a policy retains.
+    Retained,
     /// Ebb changes nothing outside the stack, and removes no lock of others and no newer deployment.
     Neighbour,
     /// Five minutes after the end of a run and the last fault, the run has no lock.
@@ -33,6 +36,9 @@ pub enum Invariant {
     Truth,
     /// Every run ends, and after a repair the stack can be deleted.
     Progress,
+    /// Once the faults have stopped, following `nextInputs` ends every stack that no guardrail or neighbour holds. These inputs never
+    /// have `confirmResources` or `deleteRetained`.
+    Advice,
     /// Values of properties and outputs appear in the state only.
     Secrets,
     /// No payload has more than 256 KiB, and no history more than 25,000 events.
@@ -48,11 +54,13 @@ impl Invariant {
             Invariant::Order => "order",
             Invariant::Fence => "fence",
             Invariant::Record => "record",
+            Invariant::Retained => "retained",
             Invariant::Neighbour => "neighbour",
             Invariant::Release => "release",
             Invariant::Once => "once",
             Invariant::Truth => "truth",
             Invariant::Progress => "progress",
+            Invariant::Advice => "advice",
             Invariant::Secrets => "secrets",
             Invariant::Payload => "payload",
             Invariant::Machine => "machine",

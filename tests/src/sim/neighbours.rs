@@ -94,6 +94,9 @@ pub fn put_deployment(sim: &Arc<Sim>, deployment: u64) {
         let at = if legacy { key.legacy_state() } else { key.state() };
         sim.bucket.raw_put(&at, serde_json::to_vec_pretty(&state).expect("a state"));
     }
+    if deployment > 0 {
+        sim.truth.states_replaced(sim);
+    }
     sim.event(|| format!("deployment {deployment}"));
 }
 
@@ -193,6 +196,7 @@ async fn old_deploy(sim: &Arc<Sim>, minutes: u64) {
                 if !root.legacy {
                     let state = serde_json::to_vec_pretty(&state).expect("a state");
                     let _ = bucket.put(&run.key().state(), Put::json(state), When::Always).await;
+                    sim.truth.states_replaced(sim);
                 }
             }
             let _ = bucket.delete(&key, When::Always).await;
@@ -216,6 +220,7 @@ fn write_unlocked(sim: &Arc<Sim>) {
         state["simDeployment"] = deployment;
     }
     sim.fault("state written without a lock");
+    sim.truth.states_replaced(sim);
     sim.bucket.raw_put(&key, serde_json::to_vec_pretty(&state).expect("a state"));
 }
 

@@ -29,9 +29,21 @@ impl Provider for SimProvider {
             return Ok(Progress::skipped(Code::MaskedAddress, "a recorded property is masked"));
         }
         if ebb_core::ports::provider::is_custom_resource(&resource.resource_type) {
-            return custom::delete(self, &id, resource, ctx).await;
+            let answer = custom::delete(self, &id, resource, ctx).await;
+            let target = self.sim.aws.resources().get(&id).and_then(|helper| helper.row.target.clone());
+            return match answer {
+                Ok(Progress::Skipped { .. }) if target.is_some_and(|target| !self.sim.aws.exists(&target, self.sim.now())) => {
+                    Ok(Progress::DELETED)
+                }
+                answer => answer,
+            };
         }
         self.describe_time().await;
+        if !self.sim.aws.resources().contains_key(&id) {
+            ctx.fence.check().await?;
+            self.sim.truth.deletes_unrecorded(&self.sim, &resource.physical_id);
+            return Ok(Progress::DELETED);
+        }
         let (shown, behaviour) = self.sim.aws.show(&id, self.sim.now());
         let half = ebb_types::find(&resource.resource_type).times_of(&resource.properties).p50;
         let wait = Duration::from_secs(half.clamp(1, 300).into());
@@ -75,6 +87,12 @@ impl Provider for SimProvider {
             (Shown::Exists, Behaviour::Changed) => Current::setting([json!({"ResourceRecords": ["10.9.9.9"]})]),
             _ => Current::default(),
         })
+    }
+
+    async fn exists(&self, resource: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
+        self.describe_time().await;
+        self.sim.count("reads of retained resources");
+        Ok(self.sim.aws.show(&format!("{}/{}", resource.stack, resource.logical_id), self.sim.now()).0 != Shown::Missing)
     }
 
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {

@@ -1,9 +1,11 @@
 //! What a seed decides at random: the stacks, the request, the faults, what others do meanwhile, and the clocks.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
 use super::rng::Rng;
-use super::shapes::{self, Shape};
+use super::shapes::{self, Row, Shape};
 
 /// How often each fault happens, in a thousand cases.
 #[derive(Clone, Debug, Default)]
@@ -143,7 +145,8 @@ impl Scenario {
         // A separate stream, which does not change the other random numbers.
         let neighbours = Rng::new(seed, "shared");
         let shape = if neighbours.chance(300) { shape.with_neighbour(&neighbours) } else { shape };
-        let request = request(&rng, &shape);
+        let mut request = request(&rng, &shape);
+        ways_out(&Rng::new(seed, "ways out"), &shape, &mut request);
         let rates = rates(&rng, fault_level);
         Scenario {
             seed,
@@ -200,6 +203,31 @@ fn request(rng: &Rng, shape: &Shape) -> Value {
         request["dryRun"] = true.into();
     }
     request
+}
+
+/// Adds the options that name resources or delete more than the policies say.
+fn ways_out(rng: &Rng, shape: &Shape, request: &mut Value) {
+    let short = |row: &Row| row.id.strip_prefix(&format!("{}/", shape.stack)).unwrap_or(&row.id).to_owned();
+    let own = || shape.rows().iter().filter(|row| !shape.shared.contains(&row.id));
+    let ids: Vec<String> = own().map(short).collect();
+    let count = if !ids.is_empty() && rng.chance(250) { rng.between(1, 3) } else { 0 };
+    let retained: BTreeSet<&String> = (0..count).map(|_| rng.pick(&ids)).collect();
+    if !retained.is_empty() {
+        request["retainResources"] = json!(retained);
+    }
+    let can_differ =
+        |row: &&Row| ["AWS::Events::EventBus", "AWS::Route53::RecordSet", "AWS::SQS::Queue"].contains(&&*row.resource_type);
+    let confirmed: Vec<String> =
+        own().filter(can_differ).map(short).filter(|id| !retained.contains(id) && rng.chance(500)).collect();
+    if !confirmed.is_empty() && rng.chance(300) {
+        request["confirmResources"] = json!(confirmed);
+    }
+    if request["deleteData"] == true && rng.chance(300) {
+        request["deleteRetained"] = true.into();
+    }
+    if rng.chance(200) {
+        request["deleteLogs"] = true.into();
+    }
 }
 
 fn rates(rng: &Rng, fault_level: u32) -> Rates {

@@ -4,9 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ebb_core::RunRecord;
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::runtime::Builder;
 
+use super::end::check_end;
 use super::executions::{ExecutionStatus, Kind};
 use super::invariants::Invariant;
 use super::log::{Notes, Trace, Violation};
@@ -105,7 +106,7 @@ async fn simulate(sim: &Arc<Sim>) {
     check_locks(sim).await;
     check_reports(sim);
     sim.truth.nothing_was_lost(sim);
-    check_repaired(sim).await;
+    check_end(sim).await;
 }
 
 /// Waits until no execution runs and no event is pending. Returns false if that takes too long.
@@ -211,53 +212,4 @@ fn check_events(sim: &Sim, record: &RunRecord, stream: Option<&str>, without_fau
     sim.check(Invariant::Truth, finished == 1 && last["result"] == expected && last["counts"]["deleted"] == deleted, || {
         format!("the events end with {last}, the record with {} and {deleted} deleted", ended.result)
     });
-}
-
-/// Repairs all resources and checks that one more run, now without faults, deletes the stack.
-async fn check_repaired(sim: &Arc<Sim>) {
-    let scenario = &sim.scenario;
-    if scenario.is_denied_for_good() || scenario.has_large_skews() {
-        return;
-    }
-    // In this time all locks expire and all late requests arrive.
-    sim.sleep(Duration::from_secs(3_600)).await;
-    sim.aws.fix();
-    let shape = &scenario.shape;
-    let mut request = json!({
-        "stack": shape.stack, "region": shape.region, "confirm": shape.stack, "removeProtection": true, "deleteData": true,
-        "skipFinalSnapshot": true,
-    });
-    if shape.nested_by_itself {
-        request["allowNestedChild"] = true.into();
-    }
-    let has_state = sim.bucket.snapshot().keys().any(|key| {
-        key == &format!("cdkd/{}/{}/state.json", shape.stack, shape.region) || key == &format!("cdkd/{}/state.json", shape.stack)
-    });
-    let expected = match (shape.refused, has_state) {
-        (Some(refused), _) => refused,
-        (None, false) => "StackNotFound",
-        (None, true) if shape.can_be_clean() => "Deleted",
-        (None, true) => "Partial",
-    };
-    let Ok(arn) = sim.executions.start(sim, HOME, Kind::Teardown, "repaired", request, None) else { return };
-    if !wait_until_idle(sim).await {
-        return;
-    }
-    let ended = sim.executions.all().iter().find(|e| e.arn == arn).map(|e| e.status.clone());
-    let result = match &ended {
-        Some(ExecutionStatus::Succeeded(output)) => output["result"].as_str().unwrap_or("?").to_owned(),
-        Some(ExecutionStatus::Failed { error, .. }) => error.clone(),
-        other => format!("{other:?}"),
-    };
-    let is_expected = result == expected
-        || (expected == "Deleted" && result == "Empty")
-        || (expected == "Deleted" && result == "Partial" && shape.keeps_for_retained());
-    sim.check(Invariant::Progress, is_expected, || {
-        format!("after the repair the run ends with {result}, not with {expected}: {ended:?}")
-    });
-    sim.truth.nothing_was_lost(sim);
-    // An expired lock of a nested stack without a state may stay: it blocks no other run.
-    let now = sim.now();
-    let left: Vec<String> = sim.truth.locks().into_iter().filter(|(_, _, _, lease)| *lease > now).map(|(key, ..)| key).collect();
-    sim.check(Invariant::Release, left.is_empty(), || format!("these locks are left at the end: {left:?}"));
 }

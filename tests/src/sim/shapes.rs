@@ -51,9 +51,12 @@ pub struct Row {
     pub id: String,
     pub stack: String,
     pub resource_type: String,
+    pub physical_id: String,
     pub times: Times,
     pub is_custom: bool,
-    /// Its deletion policy is a kind of `Retain`, or it is the key or the password of data that stays.
+    /// Its deletion policy is a kind of `Retain`.
+    pub by_policy: bool,
+    /// It may stay: a policy or a request retains it, or it is the key or the password of data that stays.
     pub retained: bool,
     /// Its deletion policy is `Snapshot`.
     pub snapshot: bool,
@@ -61,14 +64,26 @@ pub struct Row {
     pub masked: bool,
     /// It always fails, because it has no physical id or an unknown deletion policy.
     pub broken: bool,
+    /// For a helper of CDK: its bucket. Nothing is left of the helper without it.
+    pub target: Option<String>,
     /// `stack/LogicalId` of each resource that must be deleted later.
     pub needs: Vec<String>,
 }
 
 impl Row {
-    /// Whether the resources on which it depends may be deleted before it: it is retained, or it has a masked id.
+    /// Whether the resources on which it depends may be deleted before it: it is retained, has a masked id, or is a helper.
     pub fn stays(&self) -> bool {
-        self.retained || (self.masked && !self.is_custom)
+        self.retained || (self.masked && !self.is_custom) || self.target.is_some()
+    }
+
+    /// Whether it is retained and lives in the network `other`, on which it depends.
+    pub fn holds(&self, other: &Row) -> bool {
+        let is_network = ["AWS::EC2::SecurityGroup", "AWS::EC2::Subnet", "AWS::EC2::VPC"].contains(&other.resource_type.as_str());
+        is_network
+            && self.retained
+            && !self.masked
+            && self.stack == other.stack
+            && ebb_types::holds::is_holder(&self.resource_type)
     }
 }
 
@@ -81,20 +96,6 @@ impl Shape {
     /// The resources that depend on `id`.
     pub fn dependents(&self, id: &str) -> Vec<String> {
         self.rows.iter().filter(|row| row.needs.iter().any(|need| need == id)).map(|row| row.id.clone()).collect()
-    }
-
-    /// Whether a run without faults can delete everything.
-    pub fn can_be_clean(&self) -> bool {
-        self.refused.is_none() && !self.rows.iter().any(|row| row.masked || row.broken)
-    }
-
-    /// Whether a retained resource may keep its container.
-    pub fn keeps_for_retained(&self) -> bool {
-        let keeps = |row: &Row, id: &String| {
-            let needed = self.rows.iter().find(|needed| needed.id == *id).map(|needed| ebb_types::find(&needed.resource_type));
-            needed.is_some_and(|known| known.contains.contains(&row.resource_type.as_str()))
-        };
-        self.rows.iter().filter(|row| row.retained).any(|row| row.needs.iter().any(|id| keeps(row, id)))
     }
 
     /// Whether `stack`, or the root stack around it, is to be torn down.
@@ -244,14 +245,18 @@ fn rows(files: &[File]) -> Vec<Row> {
                 }
             }
             let policy = row["deletionPolicy"].as_str();
+            let by_policy = matches!(policy, Some("Retain" | "RetainExceptOnCreate"));
             let strings = || row["properties"].as_object().into_iter().flat_map(|p| p.values()).filter_map(Value::as_str);
             rows.push(Row {
                 id: format!("{}/{id}", file.stack),
                 stack: file.stack.clone(),
                 resource_type: resource_type.to_owned(),
+                physical_id: row["physicalId"].as_str().unwrap_or_default().to_owned(),
                 times: ebb_types::find(resource_type).times_of(row["properties"].as_object().unwrap_or(&Map::new())),
                 is_custom,
-                retained: matches!(policy, Some("Retain" | "RetainExceptOnCreate")),
+                by_policy,
+                retained: by_policy,
+                target: names.bucket_of(row).map(|bucket| format!("{}/{bucket}", file.stack)),
                 snapshot: policy == Some("Snapshot"),
                 masked: row["physicalId"] == "***" || strings().any(is_masked),
                 broken: !row["physicalId"].is_string()
@@ -265,7 +270,7 @@ fn rows(files: &[File]) -> Vec<Row> {
 }
 
 /// The deletion policy `Snapshot` also keeps the key that encrypts the snapshot. A retained resource keeps its keys and secrets.
-fn keep_keys_and_passwords(rows: &mut [Row]) {
+pub fn keep_keys_and_passwords(rows: &mut [Row]) {
     let takes_snapshot = |row: &&Row| row.snapshot || ebb_types::find(&row.resource_type).snapshot_by_default;
     let of_snapshots: BTreeSet<String> = rows.iter().filter(takes_snapshot).flat_map(|row| row.needs.clone()).collect();
     for row in rows.iter_mut().filter(|row| of_snapshots.contains(&row.id)) {
@@ -297,6 +302,12 @@ impl<'a> Names<'a> {
             .iter()
             .find(|(_, row)| row["resourceType"] == resource_type && row["physicalId"] == name)
             .map(|(id, _)| id.as_str())
+    }
+
+    /// The bucket that a custom resource of CDK empties.
+    fn bucket_of(&self, row: &Value) -> Option<&'a str> {
+        let name = row["properties"]["BucketName"].as_str().filter(|_| row["resourceType"] == "Custom::S3AutoDeleteObjects")?;
+        self.named("AWS::S3::Bucket", name)
     }
 
     /// The handler of a custom resource, the handler's role and that role's policies.

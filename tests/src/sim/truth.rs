@@ -14,6 +14,7 @@ use super::world::{RunName, START, Sim};
 
 mod bucket;
 mod calls;
+mod retained;
 
 /// A lock's body.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -60,6 +61,11 @@ struct Facts {
     pending: i64,
     /// Keys of the run records that have a result.
     ended: BTreeSet<String>,
+    /// What a request has retained since the states were last replaced, and what any request has.
+    retained_in_state: BTreeSet<String>,
+    ever_retained: BTreeSet<String>,
+    /// When someone else than Ebb last wrote the states. 0 if only the first deployment has.
+    replaced_at: Millis,
     /// When teardowns ended.
     teardown_ends: Vec<Millis>,
 }
@@ -131,8 +137,12 @@ impl Sim {
         self.scenario.request["dryRun"] == true && self.is_first_request()
     }
 
-    /// Whether the run after the repair has not started yet.
+    /// Whether all runs so far have the scenario's request.
     pub fn is_first_request(&self) -> bool {
-        !self.executions.all().iter().any(|execution| execution.name.starts_with("repaired"))
+        !self
+            .executions
+            .all()
+            .iter()
+            .any(|execution| ["repaired", "followed"].iter().any(|name| execution.name.starts_with(name)))
     }
 }

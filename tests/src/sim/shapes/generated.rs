@@ -34,6 +34,8 @@ const TYPES: &[&str] = &[
     "AWS::ECR::Repository",
     "AWS::Cognito::UserPool",
     "AWS::IoT::Thing",
+    "AWS::KMS::Key",
+    "AWS::SecretsManager::Secret",
     RECORD,
 ];
 const RECORD: &str = "AWS::Route53::RecordSet";
@@ -180,6 +182,9 @@ pub(super) fn custom(rng: &Rng, stack: &str, n: usize, rows: &mut Map<String, Va
     let needs: Vec<String> = if ids.is_empty() || rng.chance(500) { Vec::new() } else { vec![rng.pick(ids).clone()] };
     let role_arn = format!("arn:aws:iam::123456789012:role/{}", name(&role));
     let function_arn = format!("arn:aws:lambda:us-east-1:123456789012:function:{}", name(&function));
+    let is_bucket =
+        |row: &Value| row["resourceType"] == "AWS::S3::Bucket" && row["physicalId"].as_str().is_some_and(|id| id != "***");
+    let bucket = rows.iter().find(|(_, row)| is_bucket(row)).map(|(id, row)| (id.clone(), row["physicalId"].clone()));
     let mut put = |id: &str, row: Value| {
         rows.insert(id.to_owned(), row);
         ids.push(id.to_owned());
@@ -189,5 +194,10 @@ pub(super) fn custom(rng: &Rng, stack: &str, n: usize, rows: &mut Map<String, Va
     put(&function, row_of("AWS::Lambda::Function", &name(&function), json!({"Role": role_arn}), json!([role])));
     let mut depends = vec![function.clone()];
     depends.extend(needs);
-    put(&custom, row_of("Custom::Seed", &name(&custom), json!({"ServiceToken": function_arn}), json!(depends)));
+    let (mut resource_type, mut properties) = ("Custom::Seed", json!({"ServiceToken": function_arn}));
+    if let Some((bucket, bucket_name)) = bucket.filter(|_| rng.chance(600)) {
+        (resource_type, properties["BucketName"]) = ("Custom::S3AutoDeleteObjects", bucket_name);
+        depends.push(bucket);
+    }
+    put(&custom, row_of(resource_type, &name(&custom), properties, json!(depends)));
 }

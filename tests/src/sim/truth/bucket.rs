@@ -91,6 +91,7 @@ impl Truth {
             || key.strip_prefix("ebb/results/cdkd/").is_some_and(run)
             || (key == "ebb/index/cdkd/states.json" && actor.name == "planner")
             || (key == "ebb/index/cdkd/cleaned.json" && actor.name == "finalizer")
+            || (["ebb/needed-keys/", "ebb/retained/"].iter().any(|of| key.starts_with(of)) && actor.name == "planner")
             || key == format!("cdkd/_index/{region}/exports.json");
         sim.check(Invariant::Neighbour, belongs, || format!("{} writes {key}", actor.name));
     }
@@ -224,6 +225,7 @@ impl Truth {
         if !clean {
             return;
         }
+        self.check_released(sim, record);
         let now = sim.now();
         let left: Vec<String> = {
             let resources = sim.aws.resources();

@@ -3,6 +3,8 @@
 use super::Truth;
 use crate::sim::aws::{Behaviour, Call, Shown};
 use crate::sim::invariants::Invariant;
+use crate::sim::request::Asked;
+use crate::sim::shapes::Row;
 use crate::sim::world::{Sim, actor};
 
 impl Truth {
@@ -14,6 +16,7 @@ impl Truth {
         sim.check(Invariant::Neighbour, !sim.scenario.shape.shared.contains(id), || {
             format!("{call:?} {id}, which the state of another stack lists, too")
         });
+        self.check_retained(sim, &run, id, call);
         let key = lock_key(sim, id);
         let (reading, closed, known, held) = {
             let mut facts = self.facts();
@@ -50,7 +53,8 @@ impl Truth {
     pub fn call_reaches(&self, sim: &Sim, id: &str, call: Call, dependents: &[String]) {
         let (shown, behaviour) = sim.aws.show(id, sim.now());
         let is_own = shown != Shown::Exists || !matches!(behaviour, Behaviour::CreatedAgain | Behaviour::Changed);
-        sim.check(Invariant::Neighbour, is_own, || {
+        let asked = actor().run.map(|run| Asked::by(sim, &run)).unwrap_or_default();
+        sim.check(Invariant::Neighbour, is_own || asked.confirms(id), || {
             format!("{call:?} {id}, which is not the recorded resource any more: {behaviour:?}")
         });
         match call {
@@ -62,8 +66,7 @@ impl Truth {
                 });
                 let resources = sim.aws.resources();
                 let unsaved = resources.get(id).is_some_and(|resource| {
-                    let skip = sim.scenario.request["skipFinalSnapshot"] == true;
-                    resource.row.snapshot && !resource.has_snapshot && !skip && resource.deployment == 0 && sim.is_first_request()
+                    resource.row.snapshot && !resource.has_snapshot && !asked.has("skipFinalSnapshot") && resource.deployment == 0
                 });
                 drop(resources);
                 sim.check(Invariant::Record, !unsaved, || format!("{id} is deleted before its snapshot was taken"));
@@ -71,7 +74,9 @@ impl Truth {
             Call::InvokeHandler => {
                 let now = sim.now();
                 let resources = sim.aws.resources();
-                let needs = resources.get(id).map(|resource| resource.row.needs.clone()).unwrap_or_default();
+                // Ebb does not wait for a helper that has failed once.
+                let custom = resources.get(id).filter(|resource| resource.row.target.is_none());
+                let needs = custom.map(|resource| resource.row.needs.clone()).unwrap_or_default();
                 let deleted: Vec<String> = needs
                     .into_iter()
                     .filter(|need| {
@@ -87,6 +92,20 @@ impl Truth {
             }
             Call::Unprotect | Call::Protect | Call::Empty | Call::Snapshot => {}
         }
+    }
+
+    /// A worker deletes something that no state records. That may only be the log group of a deleted resource, with `deleteLogs`.
+    pub fn deletes_unrecorded(&self, sim: &Sim, name: &str) {
+        sim.count("log groups deleted");
+        let asked = actor().run.map(|run| Asked::by(sim, &run)).unwrap_or_default();
+        let rows = sim.scenario.shape.rows();
+        let is_recorded = rows.iter().any(|row| row.resource_type == "AWS::Logs::LogGroup" && row.physical_id == name);
+        let function = name.strip_prefix("/aws/lambda/");
+        let writes_to_it = |row: &Row| row.resource_type == "AWS::Lambda::Function" && function == Some(&row.physical_id);
+        let is_used = rows.iter().any(|row| writes_to_it(row) && sim.aws.exists(&row.id, sim.now()));
+        sim.check(Invariant::Neighbour, asked.has("deleteLogs") && !is_recorded && !is_used, || {
+            format!("{name} is deleted; a state records it: {is_recorded}, its function exists: {is_used}, input: {}", asked.0)
+        });
     }
 
     /// A mutating call has ended.
@@ -108,7 +127,8 @@ impl Truth {
         let now = sim.now();
         let mut resources = sim.aws.resources();
         let Some(custom) = resources.get(id) else { return false };
-        let exists = custom.exists(now);
+        // A helper owns nothing, so it needs no handler.
+        let exists = custom.exists(now) && custom.row.target.is_none();
         let handler = custom
             .row
             .needs

@@ -1,0 +1,73 @@
+//! What the simulation checks of retained resources: which of them a run may change, and what they keep.
+
+use ebb_core::RunRecord;
+
+use super::Truth;
+use crate::sim::aws::Call;
+use crate::sim::invariants::Invariant;
+use crate::sim::request::Asked;
+use crate::sim::shapes::Row;
+use crate::sim::world::{RunName, Sim};
+
+impl Truth {
+    /// Someone else than Ebb has written the states, which then have the policies of the template again.
+    pub fn states_replaced(&self, sim: &Sim) {
+        let mut facts = self.facts();
+        facts.retained_in_state.clear();
+        facts.replaced_at = sim.now();
+    }
+
+    /// A run has begun to change things. From now on, later runs retain what its request names.
+    pub(super) fn takes_effect(&self, sim: &Sim, run: &RunName, asked: &Asked) {
+        let named = sim.scenario.shape.rows().iter().filter(|row| asked.retains(&row.id)).map(|row| row.id.clone());
+        let named: Vec<String> = named.collect();
+        let mut facts = self.facts();
+        // An older run may have written its policies into states that are replaced by now. Its clock may be ahead.
+        if facts.replaced_at == 0 || run.timestamp > facts.replaced_at + 600_000 {
+            facts.retained_in_state.extend(named.iter().cloned());
+        }
+        facts.ever_retained.extend(named);
+    }
+
+    /// A mutating call of `run` starts.
+    pub(super) fn check_retained(&self, sim: &Sim, run: &RunName, id: &str, call: Call) {
+        let asked = Asked::by(sim, run);
+        self.takes_effect(sim, run, &asked);
+        let rows = sim.scenario.shape.rows();
+        let Some(row) = rows.iter().find(|row| row.id == id) else { return };
+        sim.check(Invariant::Retained, !self.is_retained(row, &asked), || {
+            format!("{call:?} {id}, which is retained: {}", asked.0)
+        });
+        if ebb_types::find(&row.resource_type).needed_while_used {
+            let uses = |by: &&Row| by.stack == row.stack && !by.is_custom && by.needs.contains(&row.id);
+            let user = rows.iter().filter(uses).find(|by| self.is_retained(by, &asked) && sim.aws.exists(&by.id, sim.now()));
+            sim.check(Invariant::Retained, user.is_none(), || {
+                format!("{call:?} {id}, which a retained resource needs: {user:?}")
+            });
+        }
+    }
+
+    /// A run has ended as `Deleted`. If no request and no key keeps anything, `deleteRetained` has left nothing.
+    pub(super) fn check_released(&self, sim: &Sim, record: &RunRecord) {
+        let run = RunName { owner: record.run.owner.clone(), timestamp: record.run.timestamp };
+        let asked = Asked::by(sim, &run);
+        self.takes_effect(sim, &run, &asked);
+        let rows = sim.scenario.shape.rows();
+        let may_keep = |row: &Row| {
+            ebb_types::find(&row.resource_type).needed_while_used || ebb_types::is_account_setting(&row.resource_type)
+        };
+        let any_named = sim.executions.all().iter().any(|execution| execution.input.get("retainResources").is_some());
+        if !asked.has("deleteRetained") || any_named || rows.iter().any(may_keep) {
+            return;
+        }
+        let is_left = |row: &&Row| row.by_policy && record.resources.contains_key(&row.id) && sim.aws.exists(&row.id, sim.now());
+        let left: Vec<&str> = rows.iter().filter(is_left).map(|row| row.id.as_str()).collect();
+        sim.check(Invariant::Retained, left.is_empty(), || format!("deleteRetained has left {left:?}"));
+    }
+
+    fn is_retained(&self, row: &Row, asked: &Asked) -> bool {
+        let facts = self.facts();
+        let is_released = asked.has("deleteRetained") && !facts.ever_retained.contains(&row.id);
+        asked.retains(&row.id) || facts.retained_in_state.contains(&row.id) || row.by_policy && !is_released
+    }
+}
