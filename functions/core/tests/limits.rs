@@ -81,9 +81,6 @@ fn run(stack: &str) -> Run {
         "bucketRegion": "ap-southeast-1", "prefix": "p".repeat(256), "stack": stack, "region": "ap-southeast-1", "dryRun": false,
         "target": {"roleArn": format!("arn:aws:iam::210987654321:role/{}", "r".repeat(512)), "externalId": "x".repeat(1224)},
         "options": {"removeProtection": true, "deleteData": true, "lockWait": 86_400},
-        // As many IDs as both lists can have, and as many bytes.
-        "retainResources": vec!["r".repeat(MAX_ID_BYTES.div_ceil(2 * MAX_IDS)); MAX_IDS],
-        "confirmResources": vec!["c".repeat(MAX_ID_BYTES.div_ceil(2 * MAX_IDS)); MAX_IDS],
     }))
     .unwrap()
 }
@@ -150,14 +147,26 @@ fn ten_thousand_resources_are_deleted() {
     assert!(size < 5_000_000, "{size}");
 }
 
-/// A hundred tasks with the longest names and callback contexts, and the largest results, in the request for the next plan.
 #[test]
 fn the_largest_wave_fits_into_a_payload() {
+    assert_eq!(largest_wave(Vec::new()), MAX_TASKS);
+}
+
+#[test]
+fn a_wave_leaves_room_for_the_longest_lists_of_resources() {
+    let ids = vec!["r".repeat(MAX_ID_BYTES.div_ceil(2 * MAX_IDS)); MAX_IDS];
+    assert_eq!(largest_wave(ids), MAX_TASKS - 3);
+}
+
+/// Checks that tasks with the longest names and callback contexts, and the largest results, fit into the request for the next
+/// plan. Both lists of the run have `ids`. Returns the number of tasks.
+fn largest_wave(ids: Vec<String>) -> usize {
     // A nested stack's longest name, and CloudFormation's longest logical id and type.
     let stack = format!("S~{}", "c".repeat(510));
     let graph = ten_thousand(&stack, |n| format!("{n:0>255}"), &format!("Custom::{}", "T".repeat(52)));
     let critical_path = CriticalPath::of(&graph);
-    let mut record = plan::begin(run(&stack), &graph, BTreeMap::new(), Vec::new(), T);
+    let run = Run { retain_resources: ids.clone(), confirm_resources: ids, ..run(&stack) };
+    let mut record = plan::begin(run, &graph, BTreeMap::new(), Vec::new(), T);
     let callback_context: CallbackContext = json!({"token": "m".repeat(TaskResult::MAX_CONTEXT_BYTES - 25)}).into();
     let context = PlanContext { now: T, segment: 1, paused: false };
     record = plan::advance(record, &graph, &critical_path, &[], context);
@@ -191,7 +200,7 @@ fn the_largest_wave_fits_into_a_payload() {
         let etag = format!("\"{}\"", "e".repeat(Span::LONGEST_ETAG - 2));
         task.span = Some(Span { etag, first: MAX_BYTES as u64, last: MAX_BYTES as u64 });
     }
-    assert_eq!(tasks.len(), MAX_TASKS);
+    let size = tasks.len();
     assert!(tasks.iter().all(|task| !task.callback_context.is_empty()));
     let results: Vec<TaskResult> = tasks.iter().map(small).collect();
     let one = DeleteRequest { run: record.run.clone(), task: tasks[0].clone(), retry: 0 };
@@ -211,4 +220,5 @@ fn the_largest_wave_fits_into_a_payload() {
     let between = json!({"run": record.run, "segment": 1, "plan": answer, "results": request.results}).to_string().len();
     println!("{between} bytes between two states");
     assert!(between < MAX_PAYLOAD, "{between}");
+    size
 }

@@ -124,10 +124,7 @@ async fn a_retained_nested_stack_keeps_its_resources_and_its_state() {
 async fn retained_data_keeps_its_key_for_good() {
     let table = row(TABLE, json!({"properties": {"SSESpecification": {"KMSMasterKeyId": KEY}}, "dependencies": ["Key"]}));
     let app = App::with(json!({"Orders": table, "Key": row("AWS::KMS::Key", json!({"physicalId": KEY}))}));
-    let mut output = app.tear_down(json!({"retainResources": ["Orders"]})).await;
-    if let Some(next) = output.next_inputs.first() {
-        output = app.start(&next.input.clone(), |_| false).await;
-    }
+    let output = app.tear_down(json!({"retainResources": ["Orders"]})).await;
     assert_eq!((output.result, app.existing()), (RunResult::Deleted, vec![KEY.to_owned(), "Orders".to_owned()]));
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::frontier::{self, MAX_TASKS};
+use super::frontier;
 use super::plan_state::PlanState;
 use super::{PlanContext, holds};
 use crate::record::{Answer, Existence, PlanNext};
@@ -51,7 +51,7 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
 /// Starts a wave for the resources that are not asked yet. `None` if there is none.
 pub(super) fn ask(state: &mut PlanState<'_>, context: PlanContext) -> Option<Answer> {
     let mut due = with(state, Existence::NotAsked);
-    due.truncate(MAX_TASKS);
+    due.truncate(frontier::max_tasks(&state.record.run));
     if due.is_empty() || state.record.run_error.is_some() {
         return None;
     }

@@ -7,10 +7,12 @@ use super::plan_state::PlanState;
 use super::waiting::Waits;
 use super::{EVENT_BUDGET, PlanContext, blocked, shared, waiting};
 use crate::record::{Answer, PlanNext};
-use crate::{Code, DeleteError, Millis, Preflight, ResourceRecord, RunRecord, RunResult, Status, text};
+use crate::{Code, DeleteError, Millis, Preflight, ResourceRecord, Run, RunRecord, RunResult, Status, text};
 
 /// The largest wave: a hundred items and their results fit a state's payload.
 pub const MAX_TASKS: usize = 100;
+/// How many of them take as much room as the longest `retainResources` and `confirmResources`, which are in the same payload.
+const ROOM_FOR_IDS: usize = 3;
 /// Polls that fall this close together share a wave.
 const TOGETHER: Millis = 500;
 /// The longest single wait. After it, the planner reads the lock.
@@ -83,14 +85,19 @@ pub(super) fn end(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
     }
 }
 
+/// The largest wave of this run.
+pub(super) fn max_tasks(run: &Run) -> usize {
+    if run.retain_resources.is_empty() && run.confirm_resources.is_empty() { MAX_TASKS } else { MAX_TASKS - ROOM_FOR_IDS }
+}
+
 /// Starts a wave, unless the app is paused or the history is full. `waits` says how long workers may wait for their deletes.
 fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>, is_preflight: bool, waits: &Waits) -> Answer {
     let answer = |next, seconds| Answer { next, seconds };
-    if let Some(later) = not_now(state.record, context, tasks.len().min(MAX_TASKS)) {
+    if let Some(later) = not_now(state.record, context, tasks.len().min(max_tasks(&state.record.run))) {
         return later;
     }
     state.critical_path.sort(&mut tasks);
-    tasks.truncate(MAX_TASKS);
+    tasks.truncate(max_tasks(&state.record.run));
     state.record.wave += 1;
     let (at, wave) = (state.record.at, state.record.wave);
     for node in tasks {
