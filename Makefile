@@ -25,6 +25,7 @@ NOT_OPTIMISED := $(foreach crate,core finalizer planner store testing types work
 EMULATOR := infra/requirements.txt tests/emulator/requirements.txt
 REQUIREMENTS := $(EMULATOR) tests/requirements.txt
 CHECKERS := .ci/requirements.txt
+UNTAGGABLE := (cd infra/cdk && JSII_DEPRECATED=quiet node --require ts-node/register/transpile-only untaggable.ts)
 COMPILE := $(PYTHON) .ci/compile.py
 
 SCENARIO ?=
@@ -158,6 +159,7 @@ release: ## make a folder to publish: zips for both architectures, templates, ch
 cdk: ## test the CDK construct of infra/cdk and synthesize its example (needs Node 20)
 	@EBB_PROFILE=dev infra/build
 	@cd infra/cdk && npm ci --silent && export RELEASE="$(CARGO_TARGET_DIR)/dist/build" && npm test && npm run synth
+	@$(UNTAGGABLE) | diff - functions/types/untaggable.txt || { echo "aws-cdk-lib has changed: make untaggable" >&2; exit 1; }
 
 .PHONY: workflows
 workflows: .ci/node/node_modules ## check the GitHub workflows with actionlint and zizmor (needs Node 20)
@@ -179,6 +181,11 @@ type: setup ## write the first version of a native delete, with its test: NAME=A
 .PHONY: registry
 registry: setup ## update functions/types/registry.json from the CloudFormation schemas of the pinned cfn-lint
 	@$(PYTHON) functions/types/registry.py
+
+.PHONY: untaggable
+untaggable: ## update functions/types/untaggable.txt: the types that Tags.of of the pinned aws-cdk-lib does not reach (needs Node 20)
+	@cd infra/cdk && npm ci --silent
+	@$(UNTAGGABLE) > functions/types/untaggable.txt
 
 .PHONY: schemas
 schemas: ## update the JSON schemas of the inputs (events/*.schema.json) and the tables of fields in the docs

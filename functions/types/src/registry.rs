@@ -1,12 +1,15 @@
 //! What AWS says about each type: `registry.json`, which `make registry` writes from the CloudFormation schemas. The text is
 //! part of the program. A line is parsed when its type is needed.
 
+use std::collections::HashSet;
 use std::sync::LazyLock;
 
 use serde::Deserialize;
 use serde_json::Value;
 
 pub static TEXT: &str = include_str!("../registry.json");
+/// The types whose L1 construct `Tags.of` does not reach, one on each line. `make untaggable` writes them from aws-cdk-lib.
+pub static UNTAGGABLE: &str = include_str!("../untaggable.txt");
 
 /// What the CloudFormation registry says about a type.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
@@ -84,6 +87,12 @@ pub fn is_compared(name: &str) -> bool {
 pub fn setting(name: &str) -> Option<Setting> {
     line(name).filter(|line| line.contains("\"setting\""))?;
     find(name)?.setting
+}
+
+/// Whether CDK's `Tags.of` leaves a resource of the type without tags. `false` for a type that CDK does not know.
+pub fn is_untaggable(name: &str) -> bool {
+    static NAMES: LazyLock<HashSet<&str>> = LazyLock::new(|| UNTAGGABLE.lines().collect());
+    NAMES.contains(name)
 }
 
 pub fn names() -> impl Iterator<Item = &'static str> {
