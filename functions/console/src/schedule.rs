@@ -62,7 +62,7 @@ impl Schedule {
         if is_protected && self.input["removeProtection"] != true {
             return Err(RunResult::Refused.because("it was deployed with terminationProtection: true"));
         }
-        Ok(())
+        tree.facts.as_ref().ok().and_then(|facts| facts.needs_cdkd.clone()).map_or(Ok(()), Err)
     }
 
     /// Which of the listed stacks its sweep chooses. `None` if it starts no sweep of them.

@@ -37,6 +37,11 @@ async fn the_list_says_what_happens_next_to_each_stack() {
         .stack("Protected", &json!([{"Key": "teardown-after", "Value": "2026-12-01"}, {"Key": "ebb:protect", "Value": "true"}]));
     fixture.stack("NoMore", &json!([{"Key": "teardown-after", "Value": "2026-12-01"}, {"Key": "ebb:protect", "Value": "false"}]));
     fixture.stack("Later", &json!([{"Key": "teardown-after", "Value": "2999-01-01"}]));
+    fixture.stack("Undated", &json!([{"Key": "teardown-after", "Value": "31.12.2020"}]));
+    fixture.stack("Replaced", &due);
+    let mut replaced = fixture.object("cdkd/Replaced/us-east-1/state.json").await.unwrap();
+    replaced["supersededResources"] = json!([{"logicalId": "Old"}]);
+    fixture.put("cdkd/Replaced/us-east-1/state.json", &replaced);
     fixture.put("ebb/kept/cdkd/Kept/us-east-1.json", &json!(Kept::new(T + DAY, "Ana", "load test", T)));
     fixture.put("ebb/kept/cdkd/Due/us-east-1.json", &json!(Kept::new(T, "Ana", "is over", T)));
     let lock = json!({"owner": "sam@build-7:1", "timestamp": T, "expiresAt": T + 1000, "operation": "deploy"});
@@ -59,6 +64,8 @@ async fn the_list_says_what_happens_next_to_each_stack() {
         ("Part", "1 of 4 resources is left</b><div class=\"small soft\"><b>Jobs</b>: Access denied."),
         ("Protected", "a resource has the tag ebb:protect"),
         ("Later", "2 Jan 2999"),
+        ("Undated", "a value that is not a date"),
+        ("Replaced", "only cdkd can delete Replaced"),
     ] {
         assert!(row(name).to_lowercase().contains(&text.to_lowercase()), "{}", row(name));
     }

@@ -161,7 +161,9 @@ impl Detail {
             Subject::Teardown(_) => (0, 0, ""),
             Subject::Sweep(sweep) => (sweep.counts.chosen.saturating_sub(sweep.counts.deleted), sweep.counts.chosen, "stacks"),
         };
+        let problems = if let Subject::Sweep(sweep) = &self.subject { sweep.counts.problems } else { 0 };
         match (self.result, self.result.outcome()) {
+            (RunResult::Partial, _) if problems > 0 && left.0 == 0 => crate::sweep::summary::need_attention(problems),
             (RunResult::DryRun, _) => "dry run, nothing was changed".to_owned(),
             (RunResult::NothingToDo, _) => "nothing to delete".to_owned(),
             (_, "completed") => "deleted".to_owned(),

@@ -11,12 +11,15 @@ use crate::identity::{Hash, Id, hash, identities};
 use crate::json::is_default;
 use crate::leftovers::log_hashes;
 use crate::state::Import;
-use crate::{Millis, Row, StateDoc, text};
+use crate::sweep::Deployment;
+use crate::{Millis, Row, StateDoc, text, unfinished};
 
 /// The key of the tag that says whose stack it is, in upper or lower case.
 const OWNER: &str = "owner";
 /// The longest owner, in bytes.
 const MAX_OWNER: usize = 64;
+/// How many of the resources that lack a tag are named.
+pub(crate) const MAX_NAMED: usize = 10;
 
 /// A hash of the code and the facts that make a summary of a state. If they change, the stored summaries are not used any more.
 pub static RULES: LazyLock<Hash> = LazyLock::new(|| {
@@ -26,7 +29,10 @@ pub static RULES: LazyLock<Hash> = LazyLock::new(|| {
     hash(code.into_iter().chain([
         include_str!("state_summary.rs"),
         include_str!("leftovers/default_logs.rs"),
+        include_str!("sweep/deployment.rs"),
+        include_str!("unfinished.rs"),
         ebb_types::registry::TEXT,
+        ebb_types::registry::UNTAGGABLE,
         &entries,
     ]))
 });
@@ -39,8 +45,12 @@ pub struct StateSummary {
     pub region: Option<String>,
     /// When it was last written, according to the state.
     pub last_modified: Option<Millis>,
+    /// What the metadata of a state that was torn down in part says. Whoever reads the object sets this.
+    pub before_teardown: Option<Deployment>,
     pub nested: bool,
     pub termination_protection: bool,
+    /// Why only cdkd can delete it, as far as the state itself says so.
+    pub needs_cdkd: Option<String>,
     /// Whether it has outputs, which other stacks may import.
     pub has_outputs: bool,
     #[serde_with(skip_apply)]
@@ -51,9 +61,11 @@ pub struct StateSummary {
     pub imports: Vec<Import>,
     /// Weak reads of other stacks' outputs.
     pub output_reads: Vec<Import>,
-    /// How many resources have tags or hold data. All of them need the tag with the due date.
+    /// How many resources need the tag with the due date.
     #[serde_with(skip_apply)]
     pub tagged: usize,
+    /// The first of them, if the tag may be in another state of the same stack only.
+    pub first_tagged: Vec<String>,
     pub tags: BTreeMap<String, TagSummary>,
     /// The value of the tag `owner`, if all resources with that tag have the same.
     pub owner: Option<String>,
@@ -69,6 +81,7 @@ pub struct StateSummary {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct TagSummary {
+    /// How many of the resources that need the tag with the due date have this one.
     #[serde_with(skip_apply)]
     pub resources: usize,
     /// Whether one of them has another value than `false`. If this is the protecting tag, it then protects the stack.
@@ -77,41 +90,33 @@ pub struct TagSummary {
     pub dates: BTreeSet<String>,
     /// Whether it has other values, too.
     pub others: bool,
+    /// For a tag with dates: the first resources that need it and do not have it.
+    pub lacking: Vec<String>,
 }
 
 impl StateSummary {
     pub fn of(doc: &StateDoc, region: &str) -> StateSummary {
+        let (mut recorded, mut own, mut named) = (HashSet::new(), BTreeSet::new(), BTreeSet::new());
+        let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
+        let tags = StateSummary::read_tags(doc, |row| {
+            recorded.extend(identities(row, region).iter().map(|identity| identity.hash()));
+            own.extend(Id::of_row(row, region));
+            row.properties.values().for_each(|value| Id::all(value, region, &mut named));
+            owners.extend(owners_of(row));
+            log_groups.extend(log_hashes(row, region));
+        });
         let mut summary = StateSummary {
             region: doc.region.text().map(str::to_owned),
-            last_modified: doc.last_modified(),
             nested: doc.parent().is_some(),
             termination_protection: doc.has_termination_protection(),
+            needs_cdkd: unfinished::in_state(doc).map(str::to_owned),
             has_outputs: !doc.output_names().is_empty(),
             resources: doc.resource_count(),
             imports: doc.imports(),
             output_reads: doc.output_reads(),
-            ..StateSummary::default()
+            ..tags
         };
-        let (mut recorded, mut own, mut named) = (HashSet::new(), BTreeSet::new(), BTreeSet::new());
-        let mut owners = BTreeSet::new();
-        for row in doc.rows() {
-            recorded.extend(identities(&row, region).iter().map(|identity| identity.hash()));
-            own.extend(Id::of_row(&row, region));
-            row.properties.values().for_each(|value| Id::all(value, region, &mut named));
-            // CDK's own helpers have no tags, even if the app tags the whole stack.
-            let holds_data = ebb_types::can_hold_data(&row.resource_type);
-            summary.tagged += usize::from(holds_data || row.tags().next().is_some());
-            for key in row.tags().map(|(key, _)| key).collect::<BTreeSet<_>>() {
-                let tag = summary.tags.entry(key.to_owned()).or_default();
-                tag.resources += 1;
-                tag.protects |= row.protected_by(key);
-            }
-            for (key, value) in row.tags() {
-                summary.tags.entry(key.to_owned()).or_default().add(value);
-            }
-            owners.extend(owners_of(&row));
-            summary.log_groups.extend(log_hashes(&row, region));
-        }
+        summary.log_groups.extend(log_groups);
         summary.log_groups.extend(doc.orphan_rows().iter().flat_map(|orphan| log_hashes(orphan, region)));
         summary.owner = only_owner(owners);
         summary.identities = recorded.into_iter().collect();
@@ -121,6 +126,65 @@ impl StateSummary {
         summary.exported = Id::exported(doc, region).intersection(&own).map(Id::hash).collect();
         summary
     }
+
+    /// Only the time and the tags, which is much faster.
+    pub fn of_tags(doc: &StateDoc) -> StateSummary {
+        StateSummary::read_tags(doc, |_| {})
+    }
+
+    /// When cdkd last wrote the state.
+    pub fn deployed_at(&self) -> Option<Millis> {
+        self.before_teardown.as_ref().map(|deployment| deployment.at).or(self.last_modified)
+    }
+
+    /// Passes each resource on to `also`, so that it is parsed only once.
+    fn read_tags(doc: &StateDoc, mut also: impl FnMut(&Row)) -> StateSummary {
+        let mut tags: BTreeMap<String, TagSummary> = BTreeMap::new();
+        let mut needing: Vec<(String, BTreeSet<String>)> = Vec::new();
+        let mut has_other_states = doc.parent().is_some();
+        for row in doc.rows() {
+            also(&row);
+            has_other_states |= row.is_nested_stack();
+            let keys: BTreeSet<String> = row.tags().map(|(key, _)| key.to_owned()).collect();
+            for key in &keys {
+                tags.entry(key.clone()).or_default().protects |= row.protected_by(key);
+            }
+            for (key, value) in row.tags() {
+                tags.entry(key.to_owned()).or_default().add(value);
+            }
+            if needs_due_tag(&row) {
+                needing.push((row.logical_id, keys));
+            }
+        }
+        let lacking = |key: Option<&str>| -> Vec<String> {
+            let lacking = needing.iter().filter(|(_, keys)| !key.is_some_and(|key| keys.contains(key)));
+            lacking.take(MAX_NAMED).map(|(id, _)| text::brief(id, 255)).collect()
+        };
+        for (key, tag) in &mut tags {
+            tag.resources = needing.iter().filter(|(_, keys)| keys.contains(key)).count();
+            if !tag.dates.is_empty() {
+                tag.lacking = lacking(Some(key));
+            }
+        }
+        let first_tagged = if has_other_states { lacking(None) } else { Vec::new() };
+        StateSummary { last_modified: doc.last_modified(), tagged: needing.len(), first_tagged, tags, ..StateSummary::default() }
+    }
+}
+
+/// A resource needs the tag if it has tags or can hold data, and `Tags.of` reaches it. CDK's own helpers have no tags, even if the
+/// app tags the whole stack.
+fn needs_due_tag(row: &Row) -> bool {
+    let kind = row.resource_type.as_str();
+    let is_unreachable = ebb_types::is_custom_resource(kind) || ebb_types::registry::is_untaggable(kind);
+    (ebb_types::can_hold_data(kind) || row.tags().next().is_some()) && (!is_unreachable || may_be_table_v2(row))
+}
+
+/// `Tags.of` reaches the global table of a `TableV2`, but no `CfnGlobalTable`. Only the logical ID tells them apart: CDK ends it
+/// with a hash for a resource inside another construct.
+fn may_be_table_v2(row: &Row) -> bool {
+    let hash = row.logical_id.as_bytes().last_chunk::<8>();
+    row.resource_type == "AWS::DynamoDB::GlobalTable"
+        && hash.is_some_and(|hash| hash.iter().all(|byte| matches!(byte, b'0'..=b'9' | b'A'..=b'F')))
 }
 
 /// The values of a resource's tag `owner`.

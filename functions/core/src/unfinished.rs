@@ -4,8 +4,9 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::{Result, RunResult, StackKey, StateDoc, json, root_of, text};
+use crate::{Result, RunError, RunResult, StackKey, StateDoc, json, root_of, text};
 
+const ONLY_CDKD: &str = "only cdkd can delete";
 const MOVING: &str = "`cdkd refactor` has not finished moving resources to another stack. Run it again";
 
 /// Fields of a state that must be missing or an empty list. A state of any version can have them.
@@ -18,11 +19,25 @@ const FIELDS: &[(&str, &str)] = &[
 /// Refuses a stack with something that only cdkd can finish. `moves` lists the moves of `cdkd refactor`, and `journal` what failed
 /// deployments of this stack did.
 pub fn refuse(key: &StackKey, state: &StateDoc, moves: Option<&[u8]>, journal: Option<&[u8]>) -> Result<()> {
-    let field = FIELDS.iter().find(|(field, _)| state.member(field).is_some_and(|value| value != Value::Array(Vec::new())));
-    let why = field.map(|(_, why)| (*why).to_owned());
+    let why = in_state(state).map(str::to_owned);
     let why = why.or_else(|| moves.filter(|body| is_moved(key, body)).map(|_| MOVING.to_owned()));
     let Some(why) = why.or_else(|| left_by_a_deployment(state, journal?)) else { return Ok(()) };
-    Err(RunResult::Refused.because(format!("only cdkd can delete {} completely: {why}", text::brief(&key.stack, 255))))
+    Err(refusal(&key.stack, &why))
+}
+
+/// Why only cdkd can delete a stack, as far as its state says so.
+pub fn in_state(state: &StateDoc) -> Option<&'static str> {
+    let is_set = |field: &str| state.member(field).is_some_and(|value| value != Value::Array(Vec::new()));
+    FIELDS.iter().find(|(field, _)| is_set(field)).map(|(_, why)| *why)
+}
+
+pub fn refusal(stack: &str, why: &str) -> RunError {
+    RunResult::Refused.because(format!("{ONLY_CDKD} {} completely: {why}", text::brief(stack, 255)))
+}
+
+/// Whether [`refusal`] made this error. Its result is that of a guardrail, but nobody wants such a stack to stay.
+pub fn is_refusal(run_error: &RunError) -> bool {
+    run_error.run_result == RunResult::Refused && run_error.message.starts_with(ONLY_CDKD)
 }
 
 /// Whether one of the moves is from or to the stack. `true` if the list cannot be read.

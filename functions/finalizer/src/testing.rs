@@ -42,6 +42,7 @@ pub(crate) fn record() -> RunRecord {
         drain_until: 0,
         checks_from: 0,
         deployed_at: 0,
+        deployment: None,
         stacks: BTreeMap::from([("S".into(), digests)]),
         resources: BTreeMap::new(),
         orphans: Vec::new(),

@@ -5,6 +5,7 @@ use serde_json::Value;
 
 use super::mail::Mail;
 use super::{Detail, Finished, Notification, Subject, interrupted, output, request, subject};
+use crate::sweep::select::Excluded;
 use crate::sweep::summary::{Counts, LocationReport, StackReport, SweepOutput};
 use crate::{RunOutput, RunResult, run_id, text};
 
@@ -45,18 +46,20 @@ pub(super) fn notification(finished: &Finished, app: &str, input: &Value) -> Not
     Notification { detail_type: "Ebb Sweep Ended", subject: subject(&what, &detail), text: mail(&what, &detail, &output), detail }
 }
 
-/// Problems come first: locations that could not be read, then stacks that are not deleted.
+/// Problems come first: stacks that need attention, locations that could not be read, then stacks that are not deleted.
 fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
     let more = |name: &str| output.more.get(name).copied().unwrap_or(0);
     let (left, done): (Vec<&StackReport>, Vec<&StackReport>) = output.stacks.iter().partition(|stack| !stack.is_done());
     let (unread, read): (Vec<&LocationReport>, Vec<&LocationReport>) =
         output.locations.iter().partition(|location| location.error.is_some());
     let counts = &output.counts;
-    let undone = counts.failed + counts.blocked + counts.waiting + output.guarded + output.partly;
+    let undone = counts.undone() + output.guarded + output.partly;
     let (left_title, done_title) =
         if output.dry_run { ("Would not be deleted", "Would be deleted") } else { ("Not deleted", "Deleted") };
 
     let mut mail = Mail::new(what, detail);
+    let problems: Vec<&Excluded> = output.excluded.iter().filter(|stack| stack.problem.is_some()).collect();
+    mail.list("Need attention", &problems, counts.problems, problem_line);
     mail.list("Could not be read", &unread, output.unreadable, |location| {
         with_reason(location.place(), location.error.as_deref().unwrap_or_default(), location.message.as_deref())
     });
@@ -74,6 +77,13 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
     mail.links(detail);
     mail.fact("Sweep", output.sweep_id.as_ref());
     mail.end()
+}
+
+fn problem_line(stack: &&Excluded) -> String {
+    let region = if stack.region.is_empty() { "an unknown region" } else { &stack.region };
+    let account = stack.account.as_ref().map(|account| format!(" of account {account}")).unwrap_or_default();
+    let problem = stack.problem.map(|problem| problem.to_string()).unwrap_or_default();
+    with_reason(format!("{} in {region}{account}", stack.stack), &problem, Some(&stack.reason))
 }
 
 fn stack_line(stack: &&StackReport) -> String {

@@ -3,7 +3,9 @@
 //! There is no I/O here: the planner reads and writes, and the state machine starts the teardowns.
 
 mod age;
+pub mod deployment;
 mod due;
+mod excluded;
 pub mod group;
 pub mod order;
 pub mod payload;
@@ -15,6 +17,7 @@ pub mod tree;
 #[cfg(test)]
 mod testing;
 
+pub use deployment::Deployment;
 pub use group::Group;
 pub use request::SweepRequest;
 pub use select::{Chosen, Selection};
@@ -42,6 +45,9 @@ pub struct Sweep {
     /// The sweep announces what it will delete, and waits until then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice_until: Option<Millis>,
+    /// The guardrail `MaxStacks`, if a dry run chose more stacks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub over_max_stacks: Option<usize>,
     #[serde(default)]
     pub options: Options,
     pub locations: Vec<Location>,
@@ -93,7 +99,8 @@ pub struct Select {
     pub older_than: Option<u64>,
     /// Only stacks whose date in this tag is over, for example `teardown-after` with the value `2026-11-30`. The day ends in
     /// UTC, unless the value has a zone (`2026-11-30+01:00`). An instant such as `2026-11-30T18:00:00Z` works, too. Every resource
-    /// that has tags must have this one, and so must every resource that can hold data: use `Tags.of(stack).add(…)`.
+    /// that has tags must have this one, and so must every resource that can hold data: use `Tags.of(stack).add(…)`. Types
+    /// that it does not reach need no tag.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub due_tag: Option<String>,
     /// Never stacks that match one of these patterns, in upper or lower case.
@@ -130,6 +137,7 @@ impl Sweep {
             timestamp: started_at,
             dry_run: request.dry_run,
             notice_until: (notice > 0 && !request.dry_run).then_some(started_at + notice),
+            over_max_stacks: None,
             locations: request.locations(default_prefix)?,
             name: request.name,
             options: request.options,

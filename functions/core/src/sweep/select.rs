@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use globset::GlobSet;
 use serde::{Deserialize, Serialize};
 
-use super::due::Due;
+use super::due::Verdict;
+use super::excluded::ExclusionReason;
+pub use super::excluded::{Excluded, Problem};
 use super::order::{self, Edge};
 use super::tree::{Facts, Reads, Tree, normal};
 use super::{RECORD_VERSION, Select, Sweep};
@@ -56,46 +58,6 @@ pub struct Chosen {
     pub forecast: Forecast,
 }
 
-/// A stack that was not chosen.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Excluded {
-    /// The stack; display-safe.
-    pub stack: String,
-    /// Its region; display-safe, empty when it is not known.
-    pub region: String,
-    /// Why, for machines: [`ExclusionReason`] or the name of an [`RunResult`].
-    pub code: String,
-    /// Why, for people.
-    pub reason: String,
-}
-
-/// Why a stack was not chosen, besides the errors of a teardown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum ExclusionReason {
-    NotNamed,
-    Excluded,
-    OtherRegion,
-    TooYoung,
-    NotDue,
-    OverLimit,
-}
-
-impl Excluded {
-    fn new(tree: &Tree, code: &str, reason: &str) -> Excluded {
-        let (stack, region) = (text::display(&tree.stack), text::display(&tree.region));
-        Excluded { stack, region, code: code.to_owned(), reason: text::cut(reason, 400) }
-    }
-
-    fn why(tree: &Tree, why: ExclusionReason, reason: &str) -> Excluded {
-        Excluded::new(tree, &format!("{why:?}"), reason)
-    }
-
-    fn refused(tree: &Tree, run_error: &RunError) -> Excluded {
-        Excluded::new(tree, run_error.run_result.name(), &run_error.message)
-    }
-}
-
 /// The numbers of the trees that meet every condition, and all others with the first condition that they do not meet.
 pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Excluded>) {
     let names = glob::exact(&select.names);
@@ -106,9 +68,9 @@ pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Ex
         let matches = |names: &GlobSet| names.is_match(&tree.stack);
         let named = unnamed || select.stacks.contains(&tree.stack) || names.as_ref().is_ok_and(matches);
         // A pattern that cannot be read excludes every stack.
-        match check_conditions(tree, select, named, exclude.as_ref().map_or(true, matches), now) {
-            Ok(()) => picked.push(n),
-            Err(why) => excluded.push(why),
+        match unmet_condition(tree, select, named, exclude.as_ref().map_or(true, matches), now) {
+            None => picked.push(n),
+            Some(why) => excluded.push(why),
         }
     }
     for stack in select.stacks.iter().filter(|stack| !trees.iter().any(|tree| tree.stack == **stack)) {
@@ -119,8 +81,8 @@ pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Ex
     (picked, excluded)
 }
 
-fn check_conditions(tree: &Tree, select: &Select, named: bool, excluded: bool, now: Millis) -> Result<(), Excluded> {
-    let why = |why, reason: &str| Err(Excluded::why(tree, why, reason));
+fn unmet_condition(tree: &Tree, select: &Select, named: bool, excluded: bool, now: Millis) -> Option<Excluded> {
+    let why = |why, reason: &str| Some(Excluded::why(tree, why, reason));
     if !named {
         return why(ExclusionReason::NotNamed, "neither `stacks` lists it nor `names` matches it");
     }
@@ -130,37 +92,51 @@ fn check_conditions(tree: &Tree, select: &Select, named: bool, excluded: bool, n
     if !is_region(&tree.region) || !is_stack_name(&tree.stack) {
         let message = "its key has no valid stack name or no valid region. If the state names no region, tear the stack down by \
                        itself, with `region`";
-        return Err(Excluded::refused(tree, &RunResult::InvalidRequest.because(message)));
+        let invalid = RunResult::InvalidRequest.because(message);
+        // The region of a legacy state is in its body.
+        return Some(if tree.facts.is_err() { Excluded::unreadable(tree, &invalid) } else { Excluded::refused(tree, &invalid) });
     }
     if !select.regions.is_empty() && !select.regions.contains(&tree.region) {
         return why(ExclusionReason::OtherRegion, "`regions` does not list its region");
     }
-    let facts = tree.facts.as_ref().map_err(|run_error| Excluded::refused(tree, run_error))?;
+    let facts = match &tree.facts {
+        Ok(facts) => facts,
+        Err(run_error) => return Some(Excluded::unreadable(tree, run_error)),
+    };
     if let Some(why) = &tree.reads.withheld {
-        return Err(Excluded::refused(tree, why));
+        return Some(Excluded::unreadable(tree, why));
     }
     if facts.nested || tree.stack.contains('~') {
         let run_error = RunResult::NestedChild.because("it is nested in another stack, whose state does not exist");
-        return Err(Excluded::refused(tree, &run_error));
+        return Some(Excluded::refused(tree, &run_error));
     }
     if let Some(age) = select.older_than {
-        let Some(at) = facts.last_modified else {
-            return why(ExclusionReason::TooYoung, "its state does not say when it was written");
+        let Some(at) = facts.deployed_at else {
+            let unknown = Excluded::why(tree, ExclusionReason::TooYoung, "its state does not say when it was written");
+            return Some(unknown.with(Problem::UnreadableDate));
         };
         if now.saturating_sub(at) < age.saturating_mul(1000) {
             let reason = format!("it was deployed on {} UTC, which is not long enough ago", day_and_time(at));
             return why(ExclusionReason::TooYoung, &reason);
         }
     }
-    if let Some(tag) = &select.due_tag {
-        match &facts.due {
-            Due::Untagged => return why(ExclusionReason::NotDue, &format!("no resource has the tag {tag}")),
-            Due::Never(reason) => return why(ExclusionReason::NotDue, reason),
-            Due::At(at) if *at > now => return why(ExclusionReason::NotDue, &format!("it is due on {} UTC", day_and_time(*at))),
-            Due::At(_) => {}
-        }
+    not_due(tree, facts, select.due_tag.as_ref()?, now)
+}
+
+fn not_due(tree: &Tree, facts: &Facts, tag: &str, now: Millis) -> Option<Excluded> {
+    if let Some(run_error) = &facts.unreadable_nested {
+        return Some(Excluded::unreadable(tree, run_error));
     }
-    Ok(())
+    let reason = match facts.due.verdict(tag, facts.deployed_at) {
+        Verdict::At(at) if at <= now => return None,
+        Verdict::Unknown(problem, reason) => return Some(Excluded::problem(tree, problem, &reason)),
+        Verdict::At(at) => format!("it is due on {} UTC", day_and_time(at)),
+        Verdict::Untagged if facts.is_trimmed => {
+            format!("it was torn down in part, and no resource that is left has the tag {tag}. Tear it down by its name")
+        }
+        Verdict::Untagged => format!("no resource has the tag {tag}"),
+    };
+    Some(Excluded::why(tree, ExclusionReason::NotDue, &reason))
 }
 
 /// Puts the picked trees in order. Leaves out those that `judged` refuses, that import in a cycle, from which a stack that
@@ -176,7 +152,7 @@ pub fn settle(
     for (n, verdict) in judged {
         match verdict {
             Ok(forecast) => drop(forecasts.insert(n, forecast)),
-            Err(run_error) => excluded.push(Excluded::refused(&trees[n], &run_error)),
+            Err(run_error) => excluded.push(Excluded::judged(&trees[n], &run_error)),
         }
     }
     let edges = edges(trees);
@@ -197,7 +173,7 @@ pub fn settle(
         let may_be_read = |n: &usize| trees[*n].facts.as_ref().is_ok_and(|facts| facts.exports);
         for n in forecasts.keys().copied().filter(may_be_read).collect::<Vec<usize>>() {
             forecasts.remove(&n);
-            excluded.push(Excluded::refused(&trees[n], &run_error));
+            excluded.push(Excluded::unreadable(&trees[n], &run_error));
         }
     }
     // If a stack stays, the stacks that it imports from stay, too, and so on.
@@ -217,7 +193,7 @@ pub fn settle(
     let strong: BTreeSet<Edge> = strong.into_iter().collect();
     let kept: Vec<Edge> = all.into_iter().filter(|edge| strong.contains(edge) || !in_one(edge)).collect();
 
-    let age = |n: usize| trees[n].facts.as_ref().ok().and_then(|facts| facts.last_modified);
+    let age = |n: usize| trees[n].facts.as_ref().ok().and_then(|facts| facts.deployed_at);
     let nodes: Vec<usize> = forecasts.keys().copied().collect();
     let mut in_order = order::sorted(&nodes, &kept, |n| (age(n), n));
     // The order has consumers first, so a stack over the limit never imports from a chosen one.
@@ -298,5 +274,7 @@ fn names(trees: &[Tree], of: &[usize]) -> String {
     of.iter().take(12).map(name).collect::<Vec<_>>().join(", ")
 }
 
+#[cfg(test)]
+mod problem_tests;
 #[cfg(test)]
 mod tests;

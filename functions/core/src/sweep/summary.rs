@@ -1,11 +1,13 @@
 //! The summary of a sweep: one output for the execution, and a report for each location.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::Sweep;
 use super::group::Status;
 use super::payload::Selected;
-use super::select::Excluded;
+use super::select::{Excluded, Problem};
 use crate::RunResult;
 use crate::fit::{More, fit, shorten_longest};
 
@@ -16,6 +18,7 @@ mod words;
 
 pub use location::{LocationOutcome, LocationReport};
 pub use stack::{NoResult, StackEnd, StackPlan, StackReport};
+pub(crate) use words::need_attention;
 
 /// The largest output in bytes of JSON. A Cause has at most 32 KiB, and the reports have everything.
 const MAX_OUTPUT: usize = 16 * 1024;
@@ -50,6 +53,8 @@ pub struct SweepOutput {
     /// How many stacks would stay in part, according to a dry run.
     #[serde(default)]
     pub partly: usize,
+    /// The parameter `MaxStacks`, if a dry run chose more stacks. The sweep itself would be refused.
+    pub over_max_stacks: Option<usize>,
     /// What happened.
     #[serde(default)]
     pub message: String,
@@ -65,7 +70,7 @@ pub struct SweepOutput {
     /// The chosen stacks, those that are not deleted first.
     #[serde(default)]
     pub stacks: Vec<StackReport>,
-    /// The stacks that were not chosen.
+    /// The stacks that were not chosen, those that need attention first.
     #[serde(default)]
     pub excluded: Vec<Excluded>,
     /// For a sweep that was refused: where the lists of chosen stacks are.
@@ -97,6 +102,8 @@ pub struct Counts {
     pub waiting: usize,
     /// Not chosen.
     pub excluded: usize,
+    /// Those of the stacks that were not chosen that need attention.
+    pub problems: usize,
 }
 
 /// Typical times in seconds.
@@ -148,6 +155,7 @@ impl SweepOutput {
             _ if unreadable == locations.len() && unreadable > 0 && counts.chosen == 0 => first_error(locations),
             dry_run => result(dry_run, &counts, unreadable),
         };
+        let excluded = excluded(sweep, locations);
         let mut output = SweepOutput {
             sweep_id: Some(sweep.sweep_id.clone()),
             name: Some(sweep.name.clone()),
@@ -156,10 +164,11 @@ impl SweepOutput {
             unreadable,
             guarded: plans.refused,
             partly: plans.partly,
-            next_step: Some(words::next_step(sweep, result, unreadable, plans)),
+            over_max_stacks: sweep.over_max_stacks,
+            next_step: Some(words::next_step(sweep, &counts, result, unreadable, plans, &problems(&excluded))),
             estimate: sweep.dry_run.then(|| Estimate::of(locations)),
-            excluded: excluded(locations),
-            ..SweepOutput::new(result, words::message(&counts, result, plans, &reports[..unreadable]))
+            excluded,
+            ..SweepOutput::new(result, words::message(sweep, &counts, result, plans, &reports[..unreadable]))
         };
         (output.locations, output.stacks) = (reports, stacks);
         fit(&mut output, MAX_OUTPUT, |o, _| {
@@ -182,6 +191,7 @@ impl SweepReport {
         let stacks = StackReport::all(sweep, location);
         let plans = Plans::of(sweep, &stacks);
         let result = result(sweep.dry_run, &counts, 0);
+        let excluded = excluded(sweep, std::slice::from_ref(location));
         Some(SweepReport {
             record_version: super::RECORD_VERSION,
             sweep_id: sweep.sweep_id.clone(),
@@ -189,12 +199,12 @@ impl SweepReport {
             execution: sweep.execution.clone(),
             dry_run: sweep.dry_run,
             result,
-            message: words::message(&counts, result, plans, &[]),
-            next_step: words::next_step(sweep, result, 0, plans),
+            message: words::message(sweep, &counts, result, plans, &[]),
+            next_step: words::next_step(sweep, &counts, result, 0, plans, &problems(&excluded)),
             account: location.account(sweep),
             counts,
             stacks,
-            excluded: excluded(std::slice::from_ref(location)),
+            excluded,
             warnings: selection.warnings.clone(),
             started_at: sweep.timestamp,
         })
@@ -208,7 +218,9 @@ impl SweepReport {
 impl Counts {
     fn of(location: &LocationOutcome) -> Self {
         let Selected { chosen, excluded, .. } = location.selected;
-        let mut counts = Counts { chosen, excluded, ..Counts::default() };
+        let not_chosen = location.read.iter().flat_map(|(selection, _)| &selection.excluded);
+        let problems = not_chosen.filter(|stack| stack.problem.is_some()).count();
+        let mut counts = Counts { chosen, excluded, problems, ..Counts::default() };
         let rows = location.read.iter().flat_map(|(_, groups)| groups).flat_map(|group| &group.stacks);
         for row in rows {
             match (&row.status, &row.result) {
@@ -223,12 +235,17 @@ impl Counts {
         counts.waiting = chosen.saturating_sub(counts.blocked + counts.planned + counts.deleted + counts.failed);
         counts
     }
+
+    /// How many of the chosen stacks are not deleted.
+    pub(crate) fn undone(&self) -> usize {
+        self.failed + self.blocked + self.waiting
+    }
 }
 
 fn result(dry_run: bool, counts: &Counts, unreadable: usize) -> RunResult {
     match dry_run {
         true => RunResult::DryRun,
-        false if counts.failed + counts.blocked + counts.waiting + unreadable > 0 => RunResult::Partial,
+        false if counts.undone() + counts.problems + unreadable > 0 => RunResult::Partial,
         false if counts.chosen == 0 => RunResult::NothingToDo,
         false => RunResult::Deleted,
     }
@@ -274,12 +291,20 @@ impl Estimate {
     }
 }
 
-/// Stacks that the request does not name come last, because they are the least important.
-fn excluded(locations: &[LocationOutcome]) -> Vec<Excluded> {
-    let all = locations.iter().filter_map(|location| location.read.as_ref()).flat_map(|(selection, _)| &selection.excluded);
-    let mut list: Vec<Excluded> = all.cloned().collect();
-    list.sort_by_key(|excluded| excluded.code == "NotNamed");
+/// Stacks that need attention come first. Those that the request does not name come last, because they are the least important.
+fn excluded(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<Excluded> {
+    let mut list = Vec::new();
+    for location in locations {
+        let with_account =
+            |stack: &Excluded| Excluded { account: stack.problem.map(|_| location.account(sweep)), ..stack.clone() };
+        list.extend(location.read.iter().flat_map(|(selection, _)| &selection.excluded).map(with_account));
+    }
+    list.sort_by_key(|excluded| (excluded.problem.is_none(), excluded.code == "NotNamed"));
     list
+}
+
+fn problems(excluded: &[Excluded]) -> BTreeSet<Problem> {
+    excluded.iter().filter_map(|stack| stack.problem).collect()
 }
 
 #[cfg(test)]

@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use super::group::Group;
 use super::select::{Forecast, Selection, pick, settle};
 use super::tree::{ListedState, Tree, trees};
-use super::{BucketLocation, Location, Select, Sweep};
-use crate::{Layout, RunError, RunResult};
+use super::{BucketLocation, Deployment, Location, Select, Sweep};
+use crate::{Layout, RunError, RunResult, StateDoc, StateSummary};
 
 pub(super) const NOW: u64 = 1_786_786_212_123;
 pub(super) const REGION: &str = "us-east-1";
@@ -21,12 +21,13 @@ pub(super) struct Stack {
     pub(super) region: &'static str,
     body: Value,
     withheld: Option<RunError>,
+    before_teardown: Option<Deployment>,
 }
 
 pub(super) fn stack(name: &str) -> Stack {
     let rows = json!({"Queue": {"physicalId": "q", "resourceType": "AWS::SQS::Queue", "properties": {}, "dependencies": []}});
     let body = json!({"version": 9, "stackName": name, "region": REGION, "resources": rows, "outputs": {}, "lastModified": NOW - 100 * HOUR});
-    Stack { name: name.to_owned(), region: REGION, body, withheld: None }
+    Stack { name: name.to_owned(), region: REGION, body, withheld: None, before_teardown: None }
 }
 
 impl Stack {
@@ -82,6 +83,16 @@ impl Stack {
         self
     }
 
+    /// Torn down in part just now. It was deployed so many hours ago, and was due by these tags.
+    pub(super) fn trimmed(self, hours_ago: u64, due: &[(&str, u64)]) -> Stack {
+        let due = due.iter().map(|(tag, at)| ((*tag).to_owned(), *at)).collect();
+        Stack { before_teardown: Some(Deployment { at: NOW - hours_ago * HOUR, due }), ..self.written(0) }
+    }
+
+    pub(super) fn doc(&self) -> StateDoc {
+        StateDoc::parse(self.body.to_string().as_bytes(), Layout::Regional).unwrap()
+    }
+
     pub(super) fn in_region(mut self, region: &'static str) -> Stack {
         self.region = region;
         self.with("region", region.into())
@@ -114,6 +125,10 @@ pub(super) fn fleet(stacks: &[Stack], due_tag: Option<&str>) -> Vec<Tree> {
         let (stack, region) = (s.name.clone(), Some(s.region.to_owned()));
         match &s.withheld {
             Some(why) => ListedState::unreadable(stack, region, why.clone()),
+            None if s.before_teardown.is_some() => {
+                let summary = StateSummary { before_teardown: s.before_teardown.clone(), ..StateSummary::of(&s.doc(), s.region) };
+                ListedState::new(stack, region, &summary, due_tag)
+            }
             None => ListedState::of(stack, region, s.body.to_string().as_bytes(), Layout::Regional, due_tag),
         }
     };
@@ -132,6 +147,7 @@ pub(super) fn sweep(select: Select, dry_run: bool) -> Sweep {
         timestamp: NOW,
         dry_run,
         notice_until: None,
+        over_max_stacks: None,
         options: crate::Options::default(),
         locations: vec![Location {
             target: None,

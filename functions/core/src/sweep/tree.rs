@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::due::Due;
 use crate::state::{Import, imports_of};
-use crate::{Layout, Millis, Result, RunError, StateDoc, StateSummary, root_of, text};
+use crate::{Layout, Millis, Result, RunError, StateDoc, StateSummary, root_of, text, unfinished};
 
 #[derive(Clone, Debug)]
 pub struct ListedState {
@@ -22,7 +22,15 @@ pub struct Facts {
     pub nested: bool,
     pub termination_protection: bool,
     pub last_modified: Option<Millis>,
+    /// When it was last deployed. A teardown in part changes `last_modified`, but not this.
+    pub deployed_at: Option<Millis>,
+    /// Whether a teardown has deleted a part of it since.
+    pub is_trimmed: bool,
     pub due: Due,
+    /// Why the state of a nested stack cannot be read. Its tags are unknown then.
+    pub unreadable_nested: Option<RunError>,
+    /// The refusal of a stack whose state says that only cdkd can delete it.
+    pub needs_cdkd: Option<RunError>,
     /// Whether it has outputs, which other stacks may import.
     pub exports: bool,
 }
@@ -67,11 +75,16 @@ impl ListedState {
     pub fn new(stack: String, region: Option<String>, summary: &StateSummary, due_tag: Option<&str>) -> ListedState {
         let strong = Read::all(summary.imports.iter().cloned(), true);
         let known = strong.chain(Read::all(summary.output_reads.iter().cloned(), false)).collect();
+        let prefix = if stack.contains('~') { format!("{}/", text::brief(&stack, 255)) } else { String::new() };
         let facts = Facts {
             nested: summary.nested,
             termination_protection: summary.termination_protection,
             last_modified: summary.last_modified,
-            due: due_tag.map_or(Due::Untagged, |tag| Due::of(summary, tag)),
+            deployed_at: summary.deployed_at(),
+            is_trimmed: summary.before_teardown.is_some(),
+            due: due_tag.map(|tag| Due::of(summary, &prefix, tag)).unwrap_or_default(),
+            unreadable_nested: None,
+            needs_cdkd: summary.needs_cdkd.as_ref().map(|why| unfinished::refusal(&stack, why)),
             exports: summary.has_outputs,
         };
         ListedState { stack, region, facts: Ok(facts), reads: Reads { known, ..Reads::default() } }
@@ -131,11 +144,15 @@ pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {
         match (&mut tree.facts, state.facts) {
             (Ok(tree), Ok(facts)) => {
                 tree.last_modified = tree.last_modified.max(facts.last_modified);
+                tree.deployed_at = tree.deployed_at.max(facts.deployed_at);
+                tree.needs_cdkd = tree.needs_cdkd.take().or(facts.needs_cdkd);
                 tree.due = std::mem::take(&mut tree.due).and(facts.due);
                 tree.exports |= facts.exports;
             }
-            // A nested stack that cannot be read does not exclude the tree, but its tags are unknown.
-            (Ok(tree), Err(_)) => tree.due = Due::Never(format!("the state of {} cannot be read", text::display(&state.stack))),
+            (Ok(tree), Err(why)) => {
+                let message = format!("the state of {} cannot be read: {}", text::brief(&state.stack, 255), why.message);
+                tree.unreadable_nested = Some(why.run_result.because(message));
+            }
             (Err(_), _) => {}
         }
     }

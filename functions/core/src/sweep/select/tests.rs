@@ -73,7 +73,9 @@ fn a_stack_is_due_when_its_day_is_over() {
     let due = Select { due_tag: Some("teardown-after".into()), ..Select::default() };
     let selected = selection(&stacks, &due);
     assert_eq!(chosen(&selected), ["Map", "PastInstant", "Yesterday"]);
-    assert!(selected.excluded.iter().all(|excluded| excluded.code == "NotDue"));
+    for (name, code) in excluded(&selected) {
+        assert_eq!(code, if matches!(name, "Odd" | "Masked" | "Number") { "UnreadableDate" } else { "NotDue" }, "{name}");
+    }
     let reason =
         |name: &str| selected.excluded.iter().find(|excluded| excluded.stack == name).map(|excluded| excluded.reason.as_str());
     assert_eq!(reason("Plain"), Some("no resource has the tag teardown-after"));
@@ -111,17 +113,19 @@ fn a_stack_is_due_when_all_its_resources_are() {
     ];
     let selected = selection(&stacks, &Select { due_tag: Some("teardown-after".into()), ..Select::default() });
     assert_eq!(chosen(&selected), ["AllTagged", "CannotHaveTags", "GlobalTable", "Helper"]);
-    let reasons: Vec<_> = selected.excluded.iter().map(|excluded| (excluded.stack.as_str(), excluded.reason.as_str())).collect();
+    let (unreadable, others): (Vec<_>, Vec<_>) = selected.excluded.iter().partition(|excluded| excluded.stack == "Unreadable");
+    assert!(unreadable[0].reason.starts_with("the state of Unreadable~Child cannot be read: "), "{unreadable:?}");
+    assert_eq!(unreadable[0].problem, Some(Problem::UnreadableState));
+    let reasons: Vec<_> = others.iter().map(|excluded| (excluded.stack.as_str(), excluded.reason.as_str())).collect();
     assert_eq!(
         reasons,
         [
             ("Later", "it is due on Wed, 2 Jan 2030, 00:00 UTC"),
-            ("NoTags", "a resource with tags or data does not have the tag teardown-after"),
-            ("OtherTags", "a resource with tags or data does not have the tag teardown-after"),
-            ("Parent", "a resource with tags or data does not have the tag teardown-after"),
-            ("Search", "a resource with tags or data does not have the tag teardown-after"),
-            ("Unreadable", "the state of Unreadable~Child cannot be read"),
-            ("Volume", "a resource with tags or data does not have the tag teardown-after"),
+            ("NoTags", "a resource with tags or data does not have the tag teardown-after: Other"),
+            ("OtherTags", "a resource with tags or data does not have the tag teardown-after: Other"),
+            ("Parent", "a resource with tags or data does not have the tag teardown-after: Parent~Child/Queue"),
+            ("Search", "a resource with tags or data does not have the tag teardown-after: Other"),
+            ("Volume", "a resource with tags or data does not have the tag teardown-after: Other"),
         ]
     );
 }

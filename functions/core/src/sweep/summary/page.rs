@@ -2,13 +2,15 @@
 
 use maud::{Markup, html};
 
-use super::{StackReport, SweepReport};
+use super::{Excluded, StackReport, SweepReport};
 use crate::page::{Tone, count, day_and_time, duration, headline, page as whole_page, sentence};
 use crate::{RunResult, links};
 
 pub(super) fn page(report: &SweepReport) -> String {
     let (done, left): (Vec<&StackReport>, Vec<&StackReport>) = report.stacks.iter().partition(|stack| stack.is_done());
-    let (badge, tone) = match (report.dry_run, left.len()) {
+    let (problems, excluded): (Vec<&Excluded>, Vec<&Excluded>) =
+        report.excluded.iter().partition(|stack| stack.problem.is_some());
+    let (badge, tone) = match (report.dry_run, problems.len() + left.len()) {
         (true, 0) => ("Dry run".to_owned(), Tone::Note),
         (true, n) => (format!("Dry run: {n} to check"), Tone::Note),
         (false, 0) => (report.result.name().to_owned(), Tone::Good),
@@ -17,10 +19,11 @@ pub(super) fn page(report: &SweepReport) -> String {
     let started = day_and_time(report.started_at);
     let body = html! {
         (headline(&format!("Sweep {}", report.name), &badge, tone, &report.message, &format!("account {} · started {started} UTC", report.account)))
+        @for stack in &problems { (problem_card(stack, tone)) }
         @for stack in &left { (card(stack, tone)) }
         @if report.result == RunResult::Partial || report.dry_run {
             h2 { "What to do next" }
-            @if report.dry_run { p { (sentence(&report.next_step)) } }
+            @if report.dry_run || !problems.is_empty() { p { (sentence(&report.next_step)) } }
             @else { p { "Fix what is listed above. Then start the sweep again with the same input." } }
         }
         @if !done.is_empty() {
@@ -31,14 +34,14 @@ pub(super) fn page(report: &SweepReport) -> String {
             h2 { "Warnings" }
             ul { @for warning in &report.warnings { li { (warning) } } }
         }
-        @if !report.excluded.is_empty() {
+        @if !excluded.is_empty() {
             h2 { "Not chosen" }
             details {
-                summary { (count(report.excluded.len(), "stack")) }
+                summary { (count(excluded.len(), "stack")) }
                 table {
                     thead { tr { th { "Stack" } th { "Region" } th { "Why" } } }
                     tbody {
-                        @for stack in &report.excluded {
+                        @for stack in &excluded {
                             tr { td { b { (stack.stack) } } td { (stack.region) } td { (stack.reason) " " span.soft { "(" (stack.code) ")" } } }
                         }
                     }
@@ -53,6 +56,15 @@ pub(super) fn page(report: &SweepReport) -> String {
         }
     };
     whole_page(&format!("Sweep {}: {badge}", report.name), &body)
+}
+
+fn problem_card(stack: &Excluded, tone: Tone) -> Markup {
+    html! {
+        div.card.(tone.class()) {
+            h3 { (stack.stack) " " span.soft { (stack.region) @if let Some(problem) = stack.problem { " · " (problem) } } }
+            p { (sentence(&stack.reason)) }
+        }
+    }
 }
 
 fn card(stack: &StackReport, tone: Tone) -> Markup {

@@ -99,6 +99,12 @@ impl StackReport {
         let region = location.selected.bucket_location.as_ref().map(|found| found.bucket_region.as_str());
         let one = |(n, chosen): (usize, &Chosen)| {
             let stack = StackReport::of(chosen, rows.iter().find(|row| row.n == n).copied(), selection);
+            let stack = match stack.result {
+                StackEnd::NoResult(NoResult::NotStarted) if sweep.over_max_stacks.is_some() => {
+                    StackReport { message: Some("its resources were not checked: choose fewer stacks".to_owned()), ..stack }
+                }
+                _ => stack,
+            };
             let url = region.zip(stack.report.as_ref()).and_then(|(region, page)| links::object(&sweep.execution, region, page));
             StackReport { account: account.clone(), url, ..stack }
         };

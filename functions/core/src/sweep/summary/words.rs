@@ -1,12 +1,31 @@
 //! The message about a sweep, and its next step.
 
-use super::{Counts, LocationReport, Plans};
+use std::collections::BTreeSet;
+
+use super::{Counts, LocationReport, Plans, Problem};
 use crate::RunResult;
 use crate::page::count;
 use crate::sweep::Sweep;
 
 /// What happened. `unreadable` are the locations that could not be read.
-pub(super) fn message(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> String {
+pub(super) fn message(sweep: &Sweep, counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> String {
+    let problems = (counts.problems > 0).then(|| need_attention(counts.problems));
+    let too_many =
+        sweep.over_max_stacks.map(|max| format!("the sweep would be refused, because MaxStacks allows {}", count(max, "stack")));
+    let chosen = about_chosen(counts, without_problems(counts, result, unreadable.len()), plans, unreadable);
+    problems.into_iter().chain(too_many).chain([chosen]).collect::<Vec<_>>().join("; ")
+}
+
+pub(crate) fn need_attention(stacks: usize) -> String {
+    format!("{} {} attention", count(stacks, "stack"), if stacks == 1 { "needs" } else { "need" })
+}
+
+/// The result that the sweep would have if no stack needed attention.
+fn without_problems(counts: &Counts, result: RunResult, unreadable: usize) -> RunResult {
+    if result == RunResult::Partial { super::result(false, &Counts { problems: 0, ..*counts }, unreadable) } else { result }
+}
+
+fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> String {
     let all = count(counts.chosen + counts.excluded, "stack");
     let locations =
         (unreadable.len(), if unreadable.len() == 1 { "location could not be read" } else { "locations could not be read" });
@@ -43,7 +62,29 @@ pub(super) fn message(counts: &Counts, result: RunResult, plans: Plans, unreadab
     }
 }
 
-pub(super) fn next_step(sweep: &Sweep, result: RunResult, unreadable: usize, plans: Plans) -> String {
+pub(super) fn next_step(
+    sweep: &Sweep,
+    counts: &Counts,
+    result: RunResult,
+    unreadable: usize,
+    plans: Plans,
+    problems: &BTreeSet<Problem>,
+) -> String {
+    let mut steps: Vec<String> = problems.iter().map(|problem| format!("for {problem}, {}", problem.advice())).collect();
+    if !problems.is_empty() {
+        steps.push("if such a stack is to stay, keep it or name it in `exclude`".to_owned());
+    }
+    if let Some(max) = sweep.over_max_stacks {
+        steps.push(format!("set `limit` or choose fewer stacks, so that there are at most {max}"));
+    }
+    let result = without_problems(counts, result, unreadable);
+    if steps.is_empty() || !matches!(result, RunResult::Deleted | RunResult::NothingToDo) {
+        steps.push(step_for_chosen(sweep, result, unreadable, plans));
+    }
+    steps.join("; ")
+}
+
+fn step_for_chosen(sweep: &Sweep, result: RunResult, unreadable: usize, plans: Plans) -> String {
     let again = format!(r#"start the sweep again with "confirm": "{}" instead of "dryRun": true"#, sweep.name);
     match result {
         RunResult::Partial => {

@@ -1,0 +1,115 @@
+//! Why a sweep does not choose a stack. Most reasons are what someone wants: the request, a guardrail, a date in the future. The
+//! others are a [`Problem`]: the stack would stay for ever, although nobody has decided that.
+
+use serde::{Deserialize, Serialize};
+
+use super::tree::Tree;
+use crate::{RunError, RunResult, text, unfinished};
+
+/// The longest reason, in bytes. That of a problem can name resources, and may be longer.
+const MAX_REASON: usize = 400;
+
+/// A stack that was not chosen.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Excluded {
+    /// The stack; display-safe.
+    pub stack: String,
+    /// Its region; display-safe, empty when it is not known.
+    pub region: String,
+    /// Why, for machines: [`ExclusionReason`], a [`Problem`] or the name of a [`RunResult`].
+    pub code: String,
+    /// Why, for people.
+    pub reason: String,
+    /// Set if the stack needs attention, and makes the sweep `Partial`.
+    pub problem: Option<Problem>,
+    /// The account of a stack that needs attention.
+    pub account: Option<String>,
+}
+
+/// Why a stack needs attention.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub enum Problem {
+    /// Ebb cannot read or use its state, or a state that may import from it.
+    UnreadableState,
+    /// Ebb cannot read its due date, or the time of its deployment.
+    UnreadableDate,
+    /// Only some of the resources that need the due tag have it.
+    PartlyTagged,
+    /// It meets every condition, but only cdkd can delete it.
+    NeedsCdkd,
+}
+
+impl Problem {
+    /// What a person does about it.
+    pub(super) fn advice(self) -> &'static str {
+        match self {
+            Problem::UnreadableState => {
+                "let Ebb read the state, upgrade Ebb if a newer cdkd wrote it, or delete the stack with `cdkd destroy`"
+            }
+            Problem::UnreadableDate => "deploy the stack again, with a due date such as 2026-11-30 if it has one",
+            Problem::PartlyTagged => "tag the whole stack with `Tags.of(stack).add(...)` and deploy it",
+            Problem::NeedsCdkd => "run the command of cdkd that the reason names",
+        }
+    }
+}
+
+/// Why a stack was not chosen, besides problems and the errors of a teardown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ExclusionReason {
+    NotNamed,
+    Excluded,
+    OtherRegion,
+    TooYoung,
+    NotDue,
+    OverLimit,
+}
+
+impl Excluded {
+    pub(super) fn new(tree: &Tree, code: &str, reason: &str) -> Excluded {
+        let (stack, region) = (text::display(&tree.stack), text::display(&tree.region));
+        Excluded { stack, region, code: code.to_owned(), reason: text::cut(reason, MAX_REASON), problem: None, account: None }
+    }
+
+    pub(super) fn why(tree: &Tree, why: ExclusionReason, reason: &str) -> Excluded {
+        Excluded::new(tree, &format!("{why:?}"), reason)
+    }
+
+    pub(super) fn problem(tree: &Tree, problem: Problem, reason: &str) -> Excluded {
+        Excluded { reason: text::display(reason), ..Excluded::new(tree, &problem.to_string(), "") }.with(problem)
+    }
+
+    pub(super) fn refused(tree: &Tree, run_error: &RunError) -> Excluded {
+        Excluded::new(tree, run_error.run_result.name(), &run_error.message)
+    }
+
+    /// The code is the error's name, which says more than the problem's.
+    pub(super) fn unreadable(tree: &Tree, run_error: &RunError) -> Excluded {
+        Excluded::refused(tree, run_error).with(Problem::UnreadableState)
+    }
+
+    /// A stack that meets every condition, and whose teardown would end with `run_error`.
+    pub(super) fn judged(tree: &Tree, run_error: &RunError) -> Excluded {
+        use RunResult::{AccessDenied, CircularDependency, Error, MalformedState, RegionMismatch, UnsupportedVersion};
+        match run_error.run_result {
+            _ if unfinished::is_refusal(run_error) => Excluded::problem(tree, Problem::NeedsCdkd, &run_error.message),
+            AccessDenied | CircularDependency | Error | MalformedState | RegionMismatch | UnsupportedVersion => {
+                Excluded::unreadable(tree, run_error)
+            }
+            _ => Excluded::refused(tree, run_error),
+        }
+    }
+
+    pub(super) fn with(self, problem: Problem) -> Excluded {
+        Excluded { problem: Some(problem), ..self }
+    }
+
+    /// A guardrail or a keep holds the stack whatever its problem is, so it needs no attention.
+    pub fn held_by(&mut self, refusal: &RunError) {
+        if self.problem.take().is_some_and(|problem| self.code == problem.to_string()) {
+            (self.code, self.reason) = (refusal.run_result.name().to_owned(), text::cut(&refusal.message, MAX_REASON));
+        }
+    }
+}
