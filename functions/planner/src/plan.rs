@@ -9,6 +9,7 @@ use ebb_core::lock::FenceView;
 use ebb_core::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_core::plan::{PlanContext, disposition};
 use ebb_core::run::summary;
+use ebb_core::sweep::Deployment;
 use ebb_core::{
     Bucket, Code, CriticalPath, FailState, Graph, Millis, Node, ResourceRecord, Result, Run, RunError, RunRecord, RunResult,
     StackKey, Status, plan, text,
@@ -284,6 +285,7 @@ impl Planner<'_> {
         let mut digests = BTreeMap::new();
         // The newest one: a deployment that was killed may have written only the state of a nested stack.
         let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
+        let deployment = Deployment::of(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
         for (stack, file) in survey.files {
             digests.insert(stack.clone(), files.remember(&stack, file));
         }
@@ -291,6 +293,7 @@ impl Planner<'_> {
         // The neighbours' warnings are first, because the execution's output shows only the first ones.
         record.warnings.splice(0..0, survey.found.warnings);
         record.exports = survey.exports;
+        record.deployment = deployment;
         (record.neighbours_at, record.deployed_at) = (record.at, deployed_at);
         plan::share(&mut record, &survey.graph, &CriticalPath::of(&survey.graph), &survey.found.shared);
         for (id, run_error) in survey.broken {

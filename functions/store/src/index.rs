@@ -11,6 +11,7 @@ use ebb_core::keys::{StateKey, parse_state_key, states_index};
 use ebb_core::neighbours::reads_by_use;
 use ebb_core::state::peek_region;
 use ebb_core::state_summary::RULES;
+use ebb_core::sweep::Deployment;
 use ebb_core::sweep::tree::ListedState;
 use ebb_core::{Bucket, BucketError, Layout, Put, RunError, StackRef, StateDoc, StateSummary, When, json};
 use serde::{Deserialize, Serialize};
@@ -130,7 +131,8 @@ async fn read_state(bucket: &dyn Bucket, state: &StateKey, key: &str) -> Option<
     let layout = if matches!(state, StateKey::Legacy(_)) { Layout::Legacy } else { Layout::Regional };
     let Ok(doc) = StateDoc::parse(&object.body, layout) else { return Some(Content::Unparsed(object.body)) };
     let region = if let StateKey::Regional(stack) = state { &stack.region } else { doc.region.text().unwrap_or_default() };
-    Some(Content::Summary(Arc::new(Entry { etag: object.etag, summary: StateSummary::of(&doc, region) })))
+    let summary = StateSummary { before_teardown: Deployment::from_metadata(&object.metadata), ..StateSummary::of(&doc, region) };
+    Some(Content::Summary(Arc::new(Entry { etag: object.etag, summary })))
 }
 
 fn stack_of(state: StateKey, key: String, content: &Content) -> ListedStack {

@@ -122,10 +122,12 @@ impl OneState<'_> {
         if digest(&body) != self.digests.after {
             return Err(self.conflict("the run record does not match the state in the bucket"));
         }
-        let written = state_file::write_trimmed(self.bucket, self.clock, file, body.clone()).await;
+        let before_teardown = self.record.deployment.clone().or_else(|| file.before_teardown.clone());
+        let file = StateFile { before_teardown, ..file.clone() };
+        let written = state_file::write_trimmed(self.bucket, self.clock, &file, body.clone()).await;
         let written = written.map_err(|error| error.run_error(&self.key.state()))?;
         let doc = StateDoc::parse(&body, Layout::Regional)?;
-        let file = StateFile { layout: Layout::Regional, etag: written.etag, body, doc, ..file.clone() };
+        let file = StateFile { layout: Layout::Regional, etag: written.etag, body, doc, ..file };
         files.remember(stack, file);
         Ok(written.warnings)
     }

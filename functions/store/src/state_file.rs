@@ -6,6 +6,7 @@ mod end;
 
 use bytes::Bytes;
 use ebb_core::state::{Belonging, peek_region};
+use ebb_core::sweep::deployment::{DEPLOYED_AT, Deployment};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
     RunResult, Span, StackKey, StateDoc, text,
@@ -18,9 +19,6 @@ use crate::if_unchanged::{self, ChangeError};
 /// A state below this size, in bytes, is always read whole: reading a part of it is not faster.
 const LARGE: usize = 256 << 10;
 
-/// In the metadata of a trimmed state: when cdkd wrote the state, because S3's own date is that of the trim.
-const DEPLOYED_AT: &str = "ebb-deployed-at";
-
 #[derive(Clone, derive_more::Debug)]
 pub struct StateFile {
     pub key: StackKey,
@@ -29,6 +27,8 @@ pub struct StateFile {
     pub etag: String,
     /// When cdkd wrote it, by the clock of S3.
     pub deployed_at: Option<Millis>,
+    /// The stack's age and due dates, for a state that a teardown has trimmed or is about to trim.
+    pub before_teardown: Option<Deployment>,
     /// ARN of the KMS key that encrypts it, if a customer's key does.
     pub kms_key: Option<String>,
     #[debug("{} bytes", body.len())]
@@ -108,7 +108,8 @@ pub async fn write_trimmed(
     body: Bytes,
 ) -> Result<Written, ChangeError> {
     let expected = (file.layout == Layout::Regional).then_some(file.etag.as_str());
-    let metadata = file.deployed_at.map(|at| (DEPLOYED_AT.to_owned(), at.to_string())).into_iter().collect();
+    let mut metadata = file.before_teardown.as_ref().map(Deployment::metadata).unwrap_or_default();
+    metadata.extend(file.deployed_at.map(|at| (DEPLOYED_AT.to_owned(), at.to_string())));
     let etag = if_unchanged::write(bucket, clock, &file.key.state(), Put { metadata, ..Put::json(body) }, expected).await?;
     let mut warnings = Vec::new();
     if file.layout == Layout::Legacy
@@ -122,8 +123,9 @@ pub async fn write_trimmed(
 fn parsed(key: &StackKey, layout: Layout, object: Object) -> Result<StateFile> {
     let doc = StateDoc::parse(&object.body, layout)?;
     let deployed_at = object.metadata.get(DEPLOYED_AT).and_then(|at| at.parse().ok()).or(object.last_modified);
+    let before_teardown = Deployment::from_metadata(&object.metadata);
     let Object { etag, kms_key, body, .. } = object;
-    Ok(StateFile { key: key.clone(), layout, etag, deployed_at, kms_key, body, doc })
+    Ok(StateFile { key: key.clone(), layout, etag, deployed_at, before_teardown, kms_key, body, doc })
 }
 
 async fn get(bucket: &dyn Bucket, key: &str) -> Result<Option<Object>> {
