@@ -68,7 +68,7 @@ def test_old_and_due_stacks_are_deleted_and_each_refusal_names_its_guardrail(gua
     assert outcome(found) == ("SUCCEEDED", "Deleted")
     assert fleet.deleted([*stacks, live, protected, *others]) == [one.name for one in stacks]
     assert found["output"]["counts"] | {"excluded": 0} == {
-        "chosen": 6, "deleted": 6, "planned": 0, "failed": 0, "blocked": 0, "waiting": 0, "excluded": 0}
+        "chosen": 6, "deleted": 6, "planned": 0, "failed": 0, "blocked": 0, "waiting": 0, "excluded": 0, "problems": 0}
     assert fleet.left(found) == {
         "Preview-live": "Refused", "Preview-kept": "Refused", "Preview-young": "TooYoung", "Preview-later": "NotDue",
         "Preview-untagged": "NotDue", "Preview-out": "Excluded"}
@@ -227,6 +227,9 @@ def test_a_sweep_of_too_many_stacks_is_refused_before_the_first_delete(guardrail
     assert message(found).startswith("MaxStacks: 9 stacks were chosen, at most 8 are allowed")
     assert found["cause"]["selections"][0].startswith(f"s3://{STATE_BUCKET}/ebb/sweeps/")
     assert guardrails_app.changes(mark) == [] and fleet.deleted(stacks) == []
+    dry_run = guardrails_app.sweep({"name": "many", "dryRun": True, "select": {"names": ["Many-*"]}})
+    assert outcome(dry_run) == ("SUCCEEDED", "DryRun") and dry_run["output"]["overMaxStacks"] == 8
+    assert dry_run["output"]["counts"]["planned"] == 9 and dry_run["output"]["locations"][0]["report"]
     limited = guardrails_app.sweep({"name": "many", "confirm": "many", "select": {"names": ["Many-*"], "limit": 8}})
     assert outcome(limited) == ("SUCCEEDED", "Deleted")
     assert len(fleet.deleted(stacks)) == 8 and list(fleet.left(limited).values()) == ["OverLimit"]

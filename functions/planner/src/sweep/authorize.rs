@@ -2,7 +2,7 @@
 
 use ebb_core::notification::announcement;
 use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
-use ebb_core::sweep::request::refuse_overlap;
+use ebb_core::sweep::request::{MAX_STACKS, refuse_overlap};
 use ebb_core::sweep::{Sweep, SweepRequest};
 use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, compat, text};
 use ebb_runtime::Failure;
@@ -57,8 +57,20 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
         }
     }
     let chosen = request.selected.iter().map(|selected| selected.chosen).sum();
+    let allowed = match deps.guardrails.check_sweep(chosen) {
+        // A person needs the report of a dry run most when it chooses too much.
+        Err(_) if sweep.dry_run => {
+            sweep.over_max_stacks = Some(deps.guardrails.max_stacks);
+            // The state machine has no room for more results. The report still lists every stack.
+            if chosen > MAX_STACKS {
+                groups.clear();
+            }
+            Ok(())
+        }
+        allowed => allowed,
+    };
     // Two entries of the request may have found the same bucket.
-    if let Err(run_error) = refuse_overlap(&sweep.locations).and_then(|()| deps.guardrails.check_sweep(chosen)) {
+    if let Err(run_error) = refuse_overlap(&sweep.locations).and(allowed) {
         tracing::warn!(sweep = %sweep.sweep_id, cause = %run_error.message, "sweep refused");
         let fail = FailState::new(&run_error, with_selections(&sweep));
         return Ok(AuthorizeAnswer { next: SweepNext::Refuse, sweep, groups: Vec::new(), notice: None, fail });

@@ -12,6 +12,7 @@ use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::listed_states;
 use ebb_store::{Content, IndexedState, at_once};
 
+use super::problems::Problems;
 use super::{location_of, open, read, run_of};
 use crate::Deps;
 use crate::retry::retry_transient;
@@ -81,7 +82,9 @@ async fn select(
         async move { (n, judged(&run, bucket, deps).await) }
     };
     let judged = at_once(picked.into_iter().map(judge)).await;
-    Ok(settle(sweep, &location.select, &trees, judged, excluded))
+    let mut selection = settle(sweep, &location.select, &trees, judged, excluded);
+    Problems { sweep, prefix: &location.prefix, bucket, deps }.drop_held(&mut selection.excluded, &trees).await;
+    Ok(selection)
 }
 
 /// All states of a location. Tries again if the bucket cannot return some of them for the moment.

@@ -2,6 +2,7 @@
 
 mod authorize;
 mod choose;
+mod problems;
 mod summarize;
 mod wave;
 

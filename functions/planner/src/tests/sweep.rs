@@ -1,5 +1,7 @@
 //! Tests the planner's part of a sweep.
 
+mod problems;
+
 use ebb_core::kept::Kept;
 use ebb_core::sweep::Sweep;
 use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, SweepNext, WaveAnswer, WaveNext};

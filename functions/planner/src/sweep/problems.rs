@@ -1,0 +1,63 @@
+//! A stack that a guardrail or a keep holds needs no attention, whatever else is wrong with it. The choice meets a problem before
+//! it asks the guardrails, so they are asked here.
+
+use std::collections::BTreeMap;
+
+use ebb_core::sweep::select::Excluded;
+use ebb_core::sweep::{Sweep, Tree};
+use ebb_core::{Bucket, Result, RunResult, StackKey, StateDoc};
+use ebb_store::kept_file::check_kept;
+use ebb_store::{at_once, state_file};
+
+use crate::Deps;
+use crate::retry::retry_transient;
+
+/// The states under one prefix.
+pub(super) struct Problems<'a> {
+    pub(super) sweep: &'a Sweep,
+    pub(super) prefix: &'a str,
+    pub(super) bucket: &'a dyn Bucket,
+    pub(super) deps: &'a Deps,
+}
+
+impl Problems<'_> {
+    /// Takes the problem from each stack that has to stay anyway. If that cannot be found out, the problem stands.
+    pub(super) async fn drop_held(&self, excluded: &mut [Excluded], trees: &[Tree]) {
+        let by_name: BTreeMap<(&str, &str), &Tree> = trees.iter().map(|tree| ((&*tree.stack, &*tree.region), tree)).collect();
+        let mut checks = Vec::new();
+        for (n, stack) in excluded.iter().enumerate().filter(|(_, stack)| stack.problem.is_some()) {
+            if let Some(&tree) = by_name.get(&(&*stack.stack, &*stack.region)) {
+                checks.push(async move { (n, self.check_guardrails(tree).await) });
+            }
+        }
+        for (n, checked) in at_once(checks).await {
+            if let Some(refusal) = checked.err().filter(|run_error| run_error.run_result == RunResult::Refused) {
+                excluded[n].held_by(&refusal);
+            }
+        }
+    }
+
+    async fn check_guardrails(&self, tree: &Tree) -> Result<()> {
+        let (guardrails, clock) = (&self.deps.guardrails, &*self.deps.services.clock);
+        guardrails.check_stack(&tree.stack)?;
+        if tree.region.is_empty() {
+            return Ok(());
+        }
+        guardrails.check_region(&tree.region)?;
+        let root = StackKey::new(self.prefix, &tree.stack, &tree.region);
+        retry_transient(clock, || check_kept(self.bucket, clock, &root)).await?;
+        if tree.facts.is_err() {
+            return Ok(());
+        }
+        let mut docs: Vec<StateDoc> = Vec::new();
+        for stack in tree.written.keys() {
+            let key = root.sibling(stack);
+            let Ok(Some(file)) = retry_transient(clock, || state_file::read(self.bucket, &key)).await else { continue };
+            if *stack == tree.stack {
+                file.doc.refuse_protected(self.sweep.options.remove_protection)?;
+            }
+            docs.push(file.doc);
+        }
+        guardrails.check_state(&Vec::from_iter(&docs))
+    }
+}

@@ -1,0 +1,95 @@
+"""A sweep that leaves a stack: the same input deletes the rest later, and a stack that needs a person is named."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+
+import fleet
+from app import REGION, error, outcome
+from emulator import seed
+
+DUE = {"teardown-after": "2020-01-01"}
+CONDITIONS = {"TooYoung": {"olderThan": "72h"}, "NotDue": {"dueTag": "teardown-after"}}
+
+
+def asked(names, **select):
+    return {"name": "night", "confirm": "night", "select": {"stacks": names, **select}}
+
+
+def chain(app, title):
+    """An old, due stack. Its only tagged resource is deleted first, then `First`, then `Last`."""
+    stack = seed.StackBuilder(app.emulator, title)
+    seed.parameter(stack, "Last")
+    seed.parameter(stack, "First", needs=["Last"])
+    seed.queue(stack, "Jobs", needs=["First"])
+    stack.rows["Jobs"]["properties"]["Tags"] = [{"Key": key, "Value": value} for key, value in DUE.items()]
+    stack.write(lastModified=int(time.time() * 1000) - 100 * fleet.HOUR)
+    return stack
+
+
+def deny(app, stack, logical_ids):
+    app.emulator.remove_faults()
+    rule = {"service": "ssm", "action": "DeleteParameter", "agent": "rust", "forever": True, "code": "AccessDeniedException", "status": 400}
+    app.emulator.add_faults(*(rule | {"match": f"/{stack.name}/{logical}"} for logical in logical_ids))
+
+
+@pytest.mark.parametrize("reason", CONDITIONS)
+def test_the_same_input_deletes_what_two_sweeps_have_left(fast_app, name, reason):
+    stack = chain(fast_app, name("Left"))
+    request = asked([stack.name], **CONDITIONS[reason])
+    for left in (["Last", "First"], ["Last"]):
+        deny(fast_app, stack, left)
+        found = fast_app.sweep(request)
+        assert (error(found), fleet.results(found)) == (("FAILED", "Partial"), {stack.name: "Partial"})
+        assert stack.survivors() == left
+
+    fast_app.emulator.remove_faults()
+    assert outcome(fast_app.sweep(request)) == ("SUCCEEDED", "Deleted")
+    assert stack.survivors() == [] and fast_app.state(stack.name) is None
+
+
+def test_a_new_deployment_ends_the_old_age_and_date(fast_app, name):
+    stack = chain(fast_app, name("Again"))
+    before = fast_app.state(stack.name)
+    deny(fast_app, stack, ["Last", "First"])
+    assert error(fast_app.tear_down(stack.name)) == ("FAILED", "Partial")
+    fast_app.emulator.remove_faults()
+    stale = fast_app.tear_down(stack.name, expectedLastModified=before["lastModified"])
+    assert error(stale) == ("FAILED", "Refused"), "the state counts as changed"
+
+    # cdkd keeps the members of a state that it does not know, and writes no metadata.
+    fast_app.put(f"cdkd/{stack.name}/{REGION}/state.json", fast_app.state(stack.name) | {"lastModified": int(time.time() * 1000)})
+    for reason, condition in CONDITIONS.items():
+        found = fast_app.sweep(asked([stack.name], **condition))
+        assert (outcome(found), fleet.left(found)) == (("SUCCEEDED", "NothingToDo"), {stack.name: reason})
+    assert stack.survivors() == ["Last", "First"]
+
+
+def test_stacks_that_need_attention_fail_the_sweep_and_are_first_in_the_mail(fast_app, name):
+    emulator = fast_app.emulator
+    fine = fleet.stack(emulator, name("Fine"), tags=DUE)
+    partly = fleet.stack(emulator, name("Partly"), tags=DUE)
+    seed.table(partly, "Carts")
+    partly.write()
+    stuck = {
+        "UnreadableState": fleet.stack(emulator, name("Newer"), tags=DUE, version=99),
+        "UnreadableDate": fleet.stack(emulator, name("Date"), tags={"teardown-after": "31.12.2020"}),
+        "PartlyTagged": partly,
+        "NeedsCdkd": fleet.stack(emulator, name("Replaced"), tags=DUE, supersededResources=[{"logicalId": "Old"}]),
+    }
+    names = [stack.name for stack in stuck.values()]
+    found = fast_app.sweep(asked([fine.name, *names], dueTag="teardown-after"))
+    assert error(found) == ("FAILED", "Partial")
+    assert fleet.deleted([fine, *stuck.values()]) == [fine.name]
+
+    sent = fast_app.notification(found["executionArn"])
+    assert (sent["subject"], sent["detail"]["counts"]["problems"]) == ("ebb: sweep night: 4 stacks need attention", 4)
+    first_list = sent["text"].split("\n\n")[2].splitlines()
+    assert first_list[0] == "Need attention:"
+    for problem, stack in stuck.items():
+        assert any(line.startswith(f"  {stack.name} in {REGION}") and f": {problem} - " in line for line in first_list), first_list
+
+    excluded = fast_app.sweep(asked(names, dueTag="teardown-after", exclude=names))
+    assert outcome(excluded) == ("SUCCEEDED", "NothingToDo")
