@@ -67,8 +67,8 @@ def test_old_and_due_stacks_are_deleted_and_each_refusal_names_its_guardrail(gua
     found = guardrails_app.sweep(asked("due", names=["Preview-*"], olderThan="72h", dueTag="teardown-after", exclude=["*-out"]))
     assert outcome(found) == ("SUCCEEDED", "Deleted")
     assert fleet.deleted([*stacks, live, protected, *others]) == [one.name for one in stacks]
-    assert found["output"]["counts"] | {"excluded": 0} == {
-        "chosen": 6, "deleted": 6, "planned": 0, "failed": 0, "blocked": 0, "waiting": 0, "excluded": 0, "problems": 0}
+    counts = {"chosen": 6, "deleted": 6, "planned": 0, "failed": 0, "blocked": 0, "waiting": 0, "problems": 0}
+    assert {name: found["output"]["counts"][name] for name in counts} == counts
     assert fleet.left(found) == {
         "Preview-live": "Refused", "Preview-kept": "Refused", "Preview-young": "TooYoung", "Preview-later": "NotDue",
         "Preview-untagged": "NotDue", "Preview-out": "Excluded"}
