@@ -156,7 +156,7 @@ async fn a_missing_or_invalid_run_record_ends_the_run() {
     let key = run.key().run_record(&run.run_id);
     let record = fixture.object(&key).unwrap();
     for body in
-        [record.replace("nightly-7", "nightly-8"), "{".into(), record.replacen("\"recordVersion\":1", "\"recordVersion\":2", 1)]
+        [record.replace("nightly-7", "nightly-8"), "{".into(), record.replacen("\"recordVersion\":", "\"recordVersion\":9", 1)]
     {
         fixture.put(&key, &body);
         stopped(&fixture.plan(&segment.request).await, RunResult::RunRecordLost);
