@@ -1,6 +1,7 @@
 //! What a worker must know about other resources of the run before it removes something that no state records, such as
 //! GuardDuty's endpoint in a subnet or a task in a cluster. A worker reads only its own resource.
 
+use super::MAX_TASKS;
 use super::contents::is_needed_by_custom_resource;
 use super::parents::ends;
 use crate::ports::provider::fingerprint;
@@ -8,8 +9,10 @@ use crate::{Graph, ResourceRecord, Row, RunRecord};
 
 const CLUSTER: &str = "AWS::ECS::Cluster";
 const SERVICES: [&str; 2] = ["AWS::ECS::ExpressGatewayService", "AWS::ECS::Service"];
-/// How many fingerprints fit into the payload of a wave, next to everything else.
-const MOST_FINGERPRINTS: usize = 1_500;
+/// The longest `stack/LogicalId`. A wave of such ids just fits into a payload, so only shorter ones leave room for fingerprints.
+const LONGEST_ID: usize = 768;
+/// With quotes and a comma.
+const FINGERPRINT_BYTES: usize = 19;
 
 /// Whether the run deletes what the node is a part of: the VPC of a subnet, or the cluster of a database instance.
 pub(super) fn whole_goes(graph: &Graph, rows: &[Option<&ResourceRecord>], node: usize) -> bool {
@@ -52,7 +55,8 @@ pub(super) fn own_workloads(record: &RunRecord, graph: &Graph, wave: &[usize], n
     };
     let own: Vec<String> =
         record.resources.values().filter(is_own).map(|row| fingerprint(without_cluster(&row.physical_id))).collect();
-    (own.len() * wave.iter().filter(|n| is_cluster(n)).count() <= MOST_FINGERPRINTS).then_some(own)
+    let room = (MAX_TASKS * LONGEST_ID).saturating_sub(wave.iter().map(|&n| graph.nodes()[n].id.len()).sum());
+    (FINGERPRINT_BYTES * own.len() * wave.iter().filter(|n| is_cluster(n)).count() <= room).then_some(own)
 }
 
 /// Cloud Control records a service together with its cluster.

@@ -114,7 +114,15 @@ fn a_cluster_learns_the_task_definitions_and_services_of_the_run() {
     let keeps_web = || workloads(None).with("Web", |row| row.status = Status::Retained);
     assert_eq!(keeps_web().own(1), Some(vec![job]));
     assert_eq!(keeps_web().with("Cluster", |row| row.preflight = true).own(1), both);
-    assert_eq!(workloads(None).own(MOST_FINGERPRINTS), None);
+}
+
+#[test]
+fn a_wave_gets_no_more_fingerprints_than_fit_into_its_payload() {
+    let mut stack = workloads(None);
+    assert!(stack.own(MAX_TASKS).is_some());
+    let job = stack.record.resources["S/Job"].clone();
+    stack.record.resources.extend((0..500).map(|n| (format!("S/Job{n}"), job.clone())));
+    assert!(stack.own(1).is_some() && stack.own(MAX_TASKS).is_none());
 }
 
 #[test]
