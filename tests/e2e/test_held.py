@@ -53,7 +53,8 @@ def test_the_network_of_a_retained_database_goes_after_the_database(fast_app: Ap
     assert not tried & {stack.physical(logical) for logical in [*held, "Db"]}
 
     stack.client("rds").delete_db_instance(DBInstanceIdentifier=stack.physical("Db"), SkipFinalSnapshot=True)
-    app.emulator.add_faults({"service": "rds", "action": "DescribeDBInstances", "match": stack.physical("Db"), "forever": True, "code": "AccessDenied"})
+    denied = {"service": "rds", "action": "DescribeDBInstances", "match": stack.physical("Db"), "code": "AccessDenied"}
+    app.emulator.add_faults({**denied, "forever": True})
     assert error(app.tear_down(stack.name)) == ("FAILED", "Partial"), "AWS does not say that the database is gone"
     assert existing(app, network) == held
 
