@@ -116,12 +116,18 @@ mod tests {
         let answer = of_record(&ended(record, RunResult::Partial, Some("1 failed")), written(), None);
         assert_eq!((answer.next, answer.fail.error.as_deref()), (FinishNext::Fail, Some("Partial")));
         let input = json!({"stack": "S", "region": "us-west-2", "confirm": "S", "bucket": "state", "prefix": "cdkd"});
+        let mut retaining = input.clone();
+        retaining["retainResources"] = json!(["A"]);
+        let inputs = json!([
+            {"effect": "To continue", "input": input},
+            {"effect": "To leave them in AWS for good and delete the rest of the stack", "input": retaining},
+        ]);
         let output = json!({
             "result": "Partial", "exitCode": 2, "runId": "20261206T051640000Z-1a2b3c4d",
             "stack": "S", "region": "us-west-2", "account": "123456789012",
             "counts": {"deleted": 0, "retained": 0, "skipped": 0, "failed": 1, "blocked": 0},
             "report": {"json": "s3://state/r.json", "html": null}, "message": "1 failed",
-            "nextStep": RunResult::Partial.next_step(), "nextInputs": [{"effect": "To continue", "input": input}],
+            "nextStep": RunResult::Partial.next_step(), "nextInputs": inputs,
             "left": [{"id": "S/A"}],
         });
         assert_eq!(answer.output, output);

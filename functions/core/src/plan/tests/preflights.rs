@@ -272,7 +272,7 @@ fn a_problem_that_the_state_shows_refuses_the_run() {
     let seed = "S/Seed (NoServiceToken: no ServiceToken in state)";
     for (options, named, helps) in [
         (json!({}), vec![queue, seed], "Set skipGuarded or retainResources: no option deletes all of them"),
-        (json!({"deleteData": true, "removeProtection": true}), vec![queue, seed], "no other option helps for all of them"),
+        (json!({"deleteData": true, "removeProtection": true}), vec![queue, seed], "no option deletes all of them"),
         (json!({"skipFinalSnapshot": true}), vec![seed], "Set skipGuarded to keep these resources and those that they need"),
     ] {
         let mut bench = with_known_problems(options);
