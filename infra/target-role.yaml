@@ -5084,6 +5084,7 @@ Resources:
           - ec2:DescribeSecurityGroupRules
           - ec2:DescribeSecurityGroups
           - ec2:DescribeSnapshots
+          - ec2:DescribeSubnets
           - ec2:DescribeVolumes
           - ec2:DescribeVpcEndpoints
           - ec2:DescribeVpnGateways
@@ -5153,6 +5154,7 @@ Resources:
           - glue:GetCrawler
           - glue:GetDatabase
           - glue:GetJob
+          - glue:GetTable
           - glue:GetTables
           - glue:GetTrigger
           - glue:ListSchemas
@@ -5211,17 +5213,6 @@ Resources:
           - kms:ListGrants
           - kms:RetireGrant
           - kms:ScheduleKeyDeletion
-          - lambda:DeleteAlias
-          - lambda:DeleteEventSourceMapping
-          - lambda:DeleteFunction
-          - lambda:DeleteFunctionEventInvokeConfig
-          - lambda:DeleteFunctionUrlConfig
-          - lambda:DeleteLayerVersion
-          - lambda:GetEventSourceMapping
-          - lambda:GetFunction
-          - lambda:InvokeFunction
-          - lambda:RemovePermission
-          - lambda:UpdateFunctionConfiguration
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub:
@@ -5245,6 +5236,17 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - lambda:DeleteAlias
+          - lambda:DeleteEventSourceMapping
+          - lambda:DeleteFunction
+          - lambda:DeleteFunctionEventInvokeConfig
+          - lambda:DeleteFunctionUrlConfig
+          - lambda:DeleteLayerVersion
+          - lambda:GetEventSourceMapping
+          - lambda:GetFunction
+          - lambda:InvokeFunction
+          - lambda:RemovePermission
+          - lambda:UpdateFunctionConfiguration
           - logs:DeleteLogDelivery
           - logs:DeleteLogGroup
           - logs:DeleteMetricFilter
@@ -5297,6 +5299,7 @@ Resources:
           - s3tables:DeleteNamespace
           - s3tables:DeleteTable
           - s3tables:DeleteTableBucket
+          - s3tables:GetNamespace
           - s3tables:GetTable
           - s3tables:GetTableBucket
           - s3tables:ListNamespaces

@@ -2844,6 +2844,7 @@ Resources:
           - ec2:DescribeSecurityGroupRules
           - ec2:DescribeSecurityGroups
           - ec2:DescribeSnapshots
+          - ec2:DescribeSubnets
           - ec2:DescribeVolumes
           - ec2:DescribeVpcEndpoints
           - ec2:DescribeVpnGateways
@@ -2913,6 +2914,7 @@ Resources:
           - glue:GetCrawler
           - glue:GetDatabase
           - glue:GetJob
+          - glue:GetTable
           - glue:GetTables
           - glue:GetTrigger
           - glue:ListSchemas
@@ -2971,17 +2973,6 @@ Resources:
           - kms:ListGrants
           - kms:RetireGrant
           - kms:ScheduleKeyDeletion
-          - lambda:DeleteAlias
-          - lambda:DeleteEventSourceMapping
-          - lambda:DeleteFunction
-          - lambda:DeleteFunctionEventInvokeConfig
-          - lambda:DeleteFunctionUrlConfig
-          - lambda:DeleteLayerVersion
-          - lambda:GetEventSourceMapping
-          - lambda:GetFunction
-          - lambda:InvokeFunction
-          - lambda:RemovePermission
-          - lambda:UpdateFunctionConfiguration
           Resource: '*'
     Condition: HasNewFormsOnly
   WorkerRolePolicy2:
@@ -2995,6 +2986,17 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - lambda:DeleteAlias
+          - lambda:DeleteEventSourceMapping
+          - lambda:DeleteFunction
+          - lambda:DeleteFunctionEventInvokeConfig
+          - lambda:DeleteFunctionUrlConfig
+          - lambda:DeleteLayerVersion
+          - lambda:GetEventSourceMapping
+          - lambda:GetFunction
+          - lambda:InvokeFunction
+          - lambda:RemovePermission
+          - lambda:UpdateFunctionConfiguration
           - logs:DeleteLogDelivery
           - logs:DeleteLogGroup
           - logs:DeleteMetricFilter
@@ -3047,6 +3049,7 @@ Resources:
           - s3tables:DeleteNamespace
           - s3tables:DeleteTable
           - s3tables:DeleteTableBucket
+          - s3tables:GetNamespace
           - s3tables:GetTable
           - s3tables:GetTableBucket
           - s3tables:ListNamespaces
@@ -7943,6 +7946,7 @@ Resources:
           - ec2:DescribeSecurityGroupRules
           - ec2:DescribeSecurityGroups
           - ec2:DescribeSnapshots
+          - ec2:DescribeSubnets
           - ec2:DescribeVolumes
           - ec2:DescribeVpcEndpoints
           - ec2:DescribeVpnGateways
@@ -8012,6 +8016,7 @@ Resources:
           - glue:GetCrawler
           - glue:GetDatabase
           - glue:GetJob
+          - glue:GetTable
           - glue:GetTables
           - glue:GetTrigger
           - glue:ListSchemas
@@ -8070,17 +8075,6 @@ Resources:
           - kms:ListGrants
           - kms:RetireGrant
           - kms:ScheduleKeyDeletion
-          - lambda:DeleteAlias
-          - lambda:DeleteEventSourceMapping
-          - lambda:DeleteFunction
-          - lambda:DeleteFunctionEventInvokeConfig
-          - lambda:DeleteFunctionUrlConfig
-          - lambda:DeleteLayerVersion
-          - lambda:GetEventSourceMapping
-          - lambda:GetFunction
-          - lambda:InvokeFunction
-          - lambda:RemovePermission
-          - lambda:UpdateFunctionConfiguration
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub: ${AWS::StackName}-delete-analytics
@@ -8096,6 +8090,17 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - lambda:DeleteAlias
+          - lambda:DeleteEventSourceMapping
+          - lambda:DeleteFunction
+          - lambda:DeleteFunctionEventInvokeConfig
+          - lambda:DeleteFunctionUrlConfig
+          - lambda:DeleteLayerVersion
+          - lambda:GetEventSourceMapping
+          - lambda:GetFunction
+          - lambda:InvokeFunction
+          - lambda:RemovePermission
+          - lambda:UpdateFunctionConfiguration
           - logs:DeleteLogDelivery
           - logs:DeleteLogGroup
           - logs:DeleteMetricFilter
@@ -8148,6 +8153,7 @@ Resources:
           - s3tables:DeleteNamespace
           - s3tables:DeleteTable
           - s3tables:DeleteTableBucket
+          - s3tables:GetNamespace
           - s3tables:GetTable
           - s3tables:GetTableBucket
           - s3tables:ListNamespaces
