@@ -15,6 +15,15 @@ def _rule(aws: Aws, p: dict[str, Any]) -> None:
         raise Refused("ValidationException", "Rule can't be deleted since it has targets.")
 
 
+@refuses("events", "ListTargetsByRule")
+def _missing_rule(aws: Aws, p: dict[str, Any]) -> None:
+    events, bus = aws("events"), p.get("EventBusName") or "default"
+    try:
+        events.describe_rule(Name=p["Rule"], EventBusName=bus)
+    except events.exceptions.ResourceNotFoundException:
+        raise Refused("ResourceNotFoundException", f"Rule {p['Rule']} does not exist on EventBus {bus}.") from None
+
+
 @refuses("events", "DeleteEventBus")
 def _event_bus(aws: Aws, p: dict[str, Any]) -> None:
     if aws("events").list_rules(EventBusName=p["Name"])["Rules"]:

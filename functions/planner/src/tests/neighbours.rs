@@ -72,7 +72,8 @@ async fn to_the_end(segment: &mut Segment<'_>) -> Vec<String> {
             deleted.sort();
             return deleted;
         }
-        deleted.extend(answer.tasks.iter().map(|task| task.id.clone()));
+        let tasks = answer.tasks.iter().filter(|task| task.mode != ebb_core::TaskMode::CheckRetained);
+        deleted.extend(tasks.map(|task| task.id.clone()));
         segment.all(TaskOutcome::Deleted, &[]);
     }
     panic!("no end: {deleted:?}");
