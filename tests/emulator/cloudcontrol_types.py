@@ -50,8 +50,13 @@ def _delete_endpoint(ec2: Any, ident: str) -> None:
     ec2.delete_vpc_endpoints(VpcEndpointIds=[ident])
 
 
+def _web_acl_fields(ident: str) -> dict[str, str]:
+    """Cloud Control takes the fields of an identifier as JSON, or joined by bars."""
+    return json.loads(ident) if ident.startswith("{") else dict(zip(("Name", "Id", "Scope"), ident.split("|")))
+
+
 def _web_acl(c: Any, ident: str) -> dict[str, Any]:
-    return c.get_web_acl(**json.loads(ident))
+    return c.get_web_acl(**_web_acl_fields(ident))
 
 
 def _repositories(c: Any) -> list[dict[str, Any]]:
@@ -149,7 +154,7 @@ KINDS: dict[str, Kind] = dict([
     _keep("pipes", "AWS::Pipes::Pipe", lambda c, i: c.describe_pipe(Name=i), lambda c, i: c.delete_pipe(Name=i),
           lambda c: c.list_pipes()["Pipes"], "Name"),
     _keep("wafv2", "AWS::WAFv2::WebACL", lambda c, i: _web_acl(c, i)["WebACL"],
-          lambda c, i: c.delete_web_acl(**json.loads(i), LockToken=_web_acl(c, i)["LockToken"]),
+          lambda c, i: c.delete_web_acl(**_web_acl_fields(i), LockToken=_web_acl(c, i)["LockToken"]),
           lambda c: [f"{a['Name']}|{a['Id']}|REGIONAL" for a in c.list_web_acls(Scope="REGIONAL")["WebACLs"]]),
     _keep("redshift", "AWS::Redshift::Cluster", lambda c, i: c.describe_clusters(ClusterIdentifier=i)["Clusters"][0],
           lambda c, i: c.delete_cluster(ClusterIdentifier=i, SkipFinalClusterSnapshot=True),
