@@ -74,7 +74,7 @@ def stage(screen: Screen, wait_scale: float, make: Callable[[Emulator], seed.Sta
         began = time.monotonic()
         seed.state_bucket(emulator)
         outputs = emulator.deploy(ROOT / "infra/template.yaml", {}, TARGET / "debug")
-        machines = [arn.rpartition(":")[2] for key, arn in outputs.items() if key.endswith("StateMachineArn")]
+        machines = dict.fromkeys(arn.rpartition(":")[2] for key, arn in outputs.items() if key.endswith("StateMachineArn"))
         screen.line(f"  6 functions, {len(machines)} state machines ({', '.join(machines)})   {time.monotonic() - began:.1f} s")
 
         screen.headline("Creating a stack: resources on the emulated AWS, and a state as cdkd writes it")
