@@ -10,6 +10,7 @@ use ebb_core::payload::{
 use ebb_core::ports::Services;
 use ebb_core::{Code, Execution, Guardrails, Run, RunOutput, RunRecord, Task, TaskOutcome, TaskResult};
 use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
+use futures::future::LocalBoxFuture;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -71,6 +72,7 @@ impl App {
         }
         let state = json!({"version": 9, "stackName": stack, "region": REGION, "resources": resources});
         self.bucket.raw_put(&state_key(stack), state.to_string());
+        self.bucket.written_at(self.services.clock.now());
     }
 
     pub(crate) fn trouble(&self, physical_id: &str, trouble: Trouble) {
@@ -105,7 +107,12 @@ impl App {
     }
 
     /// Runs an execution. It is stopped before the first wave with a task for which `stops` is true.
-    pub(crate) async fn start(&self, input: &Value, stops: fn(&Task) -> bool) -> RunOutput {
+    pub(crate) fn start<'a>(&'a self, input: &'a Value, stops: fn(&Task) -> bool) -> LocalBoxFuture<'a, RunOutput> {
+        // The future is too large for the stack of a test that starts many.
+        Box::pin(self.execute(input, stops))
+    }
+
+    async fn execute(&self, input: &Value, stops: fn(&Task) -> bool) -> RunOutput {
         self.services.clock.sleep(Duration::from_secs(1)).await;
         let number = self.executions.fetch_add(1, Ordering::Relaxed);
         let execution = format!("arn:aws:states:{REGION}:{}:execution:ebb-teardown:run-{number}", ebb_testing::ACCOUNT);

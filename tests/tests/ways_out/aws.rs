@@ -49,6 +49,7 @@ impl Aws {
 #[async_trait]
 impl Provider for Aws {
     async fn delete(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Progress, DeleteError> {
+        let exists = self.existing.lock().unwrap().contains(&resource.physical_id);
         match self.trouble(resource) {
             Some(Trouble::Fails(reason)) => Err(DeleteError::fatal(reason, "it failed")),
             Some(Trouble::Skips(code)) => Ok(Progress::skipped(code, "it was skipped")),
@@ -56,7 +57,12 @@ impl Provider for Aws {
             Some(Trouble::Protected) => Err(DeleteError::fatal(Code::Protected, "it is protected")),
             Some(Trouble::Hangs) => Ok(Progress::in_progress(Duration::from_secs(60), "it is being deleted")),
             Some(Trouble::Chatters) => Ok(Progress::in_progress_with(Duration::ZERO, "more", json!("x".repeat(600)))),
-            _ => Ok(Progress::gone(!self.existing.lock().unwrap().remove(&resource.physical_id))),
+            _ if !exists => Ok(Progress::AlreadyGone),
+            _ => {
+                ctx.fence.check().await?;
+                self.existing.lock().unwrap().remove(&resource.physical_id);
+                Ok(Progress::DELETED)
+            }
         }
     }
 
@@ -69,7 +75,7 @@ impl Provider for Aws {
             });
         }
         Ok(match trouble {
-            Some(Trouble::CreatedAgain) => Current::created(Some(ctx.deployed_at + 3_600_000)),
+            Some(Trouble::CreatedAgain) => Current::created(Some(ctx.deployed_at + 86_400_000)),
             Some(Trouble::Changed) => Current::setting([json!({"PolicyDocument": "another one"})]),
             _ => Current::default(),
         })

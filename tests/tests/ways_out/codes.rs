@@ -1,7 +1,10 @@
 //! For every reason code that can leave a resource: whoever follows Ebb's advice ends the stack.
 
+use std::panic::AssertUnwindSafe;
+
 use ebb_core::output::NextInput;
 use ebb_core::{Code, Preflight, Reason, ResourceRecord, RunOutput, RunResult};
+use futures::FutureExt;
 use serde_json::{Value, json};
 
 use crate::app::{App, QUEUE, STACK, TABLE, row, state_key};
@@ -41,7 +44,7 @@ fn case(code: Code) -> Case {
         };
     }
     match code {
-        Code::BadServiceToken => Lasting(|| custom(json!({"ServiceToken": "arn:aws:sqs:us-east-1:123456789012:q"}))),
+        Code::BadServiceToken => Lasting(|| custom(json!({"ServiceToken": 7}))),
         Code::Blocked => Passing(|| troubled(QUEUE, Trouble::Fails(Reason::aws("DependencyViolation")))),
         Code::CallbackContextTooLarge => Lasting(|| troubled(QUEUE, Trouble::Chatters)),
         Code::Changed => Doubtful(|| {
@@ -143,7 +146,7 @@ async fn first_run(app: &App, code: Code) -> RunOutput {
     let has_code = |row: &ResourceRecord| {
         row.has_reason(code) || matches!(row.preflight_result, Some(Preflight::Refuses { reason, .. }) if reason == code)
     };
-    assert!(app.record(&output).resources.values().any(has_code) && app.state("S").is_some(), "{code}: {output:#?}");
+    assert!(app.record(&output).resources.values().any(has_code) && app.state("S").is_some(), "{code}: {output:?}");
     output
 }
 
@@ -152,7 +155,7 @@ async fn follow(app: &App, mut output: RunOutput, code: Code, choose: impl Fn(&[
     for _ in 1..MAX_RUNS {
         let offered = json!(output.next_inputs).to_string();
         assert!(!offered.contains("confirmResources") && !offered.contains("deleteRetained"), "{code}: {offered}");
-        let next = choose(&output.next_inputs).unwrap_or_else(|| panic!("{code}: no such input in {output:#?}"));
+        let next = choose(&output.next_inputs).unwrap_or_else(|| panic!("{code}: no such input in {output:?}"));
         output = app.start(&next.input, |_| false).await;
         if output.result == RunResult::Deleted {
             assert_eq!(app.keys("cdkd/S/us-east-1/state.json"), [""; 0], "{code}");
@@ -160,7 +163,7 @@ async fn follow(app: &App, mut output: RunOutput, code: Code, choose: impl Fn(&[
             return;
         }
     }
-    panic!("{code}: the stack has not ended: {output:#?}");
+    panic!("{code}: the stack has not ended: {output:?}");
 }
 
 fn with_field<'a>(inputs: &'a [NextInput], field: &str) -> Option<&'a NextInput> {
@@ -178,49 +181,57 @@ async fn check_lasting(code: Code, make: fn() -> App) {
 async fn check_retaining(code: Code, make: fn() -> App) {
     let app = make();
     let output = first_run(&app, code).await;
-    let retaining = with_field(&output.next_inputs, "retainResources").unwrap_or_else(|| panic!("{code}: {output:#?}"));
+    let retaining = with_field(&output.next_inputs, "retainResources").unwrap_or_else(|| panic!("{code}: {output:?}"));
     assert_eq!(app.start(&retaining.input, |_| false).await.result, RunResult::Deleted, "{code}: in one more run");
     assert!(app.existing().contains(&"It".to_owned()) && app.state("S").is_none(), "{code}");
 }
 
 #[tokio::test(start_paused = true)]
 async fn whoever_follows_the_advice_ends_the_stack() {
+    let mut failed = Vec::new();
     for &code in Code::ALL {
-        match case(code) {
-            Case::Passing(make) => {
-                let app = make();
-                let output = first_run(&app, code).await;
-                app.repair();
-                app.bucket.raw_delete(&state_key("Neighbour"));
-                follow(&app, output, code, |inputs| inputs.first()).await;
-                assert_eq!(app.existing(), [""; 0], "{code}: nothing is given up while a retry helps");
-                check_retaining(code, make).await;
-            }
-            Case::Lasting(make) => check_lasting(code, make).await,
-            Case::Guarded(option, make) => {
-                check_lasting(code, make).await;
-                let app = make();
-                follow(&app, first_run(&app, code).await, code, |inputs| with_field(inputs, option)).await;
-                assert_eq!(app.existing(), [""; 0], "{code}");
-            }
-            Case::Doubtful(make) => {
-                check_lasting(code, make).await;
-                let app = make();
-                let step = first_run(&app, code).await.next_step.unwrap();
-                assert!(step.contains("that It may be deleted, use confirmResources"), "{code}: {step}");
-                let confirmed = app.tear_down(json!({"confirmResources": ["It"], "deleteData": true})).await;
-                assert_eq!((confirmed.result, app.existing()), (RunResult::Deleted, vec![]), "{code}");
-            }
-            Case::OnlyRefused(why, make) => {
-                let (app, before) = (make(), make().existing());
-                for fields in [json!({}), json!({"retainResources": ["It"]}), json!({"confirmResources": ["It"]})] {
-                    let output = app.tear_down(fields).await;
-                    assert_eq!((output.result, output.next_inputs.len()), (RunResult::Refused, 0), "{code}: {why}");
-                }
-                assert_eq!(app.existing(), before);
-            }
-            Case::NeverLeft(why) => assert_ne!(code.way_out(), Some(ebb_core::reason::WayOut::Retain), "{code}: {why}"),
+        if AssertUnwindSafe(check(code)).catch_unwind().await.is_err() {
+            failed.push(code);
         }
+    }
+    assert!(failed.is_empty(), "{failed:?}");
+}
+
+async fn check(code: Code) {
+    match case(code) {
+        Case::Passing(make) => {
+            let app = make();
+            let output = first_run(&app, code).await;
+            app.repair();
+            app.bucket.raw_delete(&state_key("Neighbour"));
+            follow(&app, output, code, |inputs| inputs.first()).await;
+            assert_eq!(app.existing(), [""; 0], "{code}: nothing is given up while a retry helps");
+            check_retaining(code, make).await;
+        }
+        Case::Lasting(make) => check_lasting(code, make).await,
+        Case::Guarded(option, make) => {
+            check_lasting(code, make).await;
+            let app = make();
+            follow(&app, first_run(&app, code).await, code, |inputs| with_field(inputs, option)).await;
+            assert_eq!(app.existing(), [""; 0], "{code}");
+        }
+        Case::Doubtful(make) => {
+            check_lasting(code, make).await;
+            let app = make();
+            let step = first_run(&app, code).await.next_step.unwrap();
+            assert!(step.contains("that It may be deleted, use confirmResources"), "{code}: {step}");
+            let confirmed = app.tear_down(json!({"confirmResources": ["It"], "deleteData": true})).await;
+            assert_eq!((confirmed.result, app.existing()), (RunResult::Deleted, vec![]), "{code}");
+        }
+        Case::OnlyRefused(why, make) => {
+            let (app, before) = (make(), make().existing());
+            for fields in [json!({}), json!({"retainResources": ["It"]}), json!({"confirmResources": ["It"]})] {
+                let output = app.tear_down(fields).await;
+                assert_eq!((output.result, output.next_inputs.len()), (RunResult::Refused, 0), "{code}: {why}");
+            }
+            assert_eq!(app.existing(), before);
+        }
+        Case::NeverLeft(why) => assert_ne!(code.way_out(), Some(ebb_core::reason::WayOut::Retain), "{code}: {why}"),
     }
 }
 
