@@ -189,7 +189,11 @@ untaggable: ## update functions/types/untaggable.txt: the types that Tags.of of 
 
 .PHONY: schemas
 schemas: ## update the JSON schemas of the inputs (events/*.schema.json) and the tables of fields in the docs
-	@EBB_WRITE_SCHEMAS=1 cargo test --quiet --package ebb-core --lib schemas
+	@EBB_WRITE_SCHEMAS=1 cargo test --quiet --package ebb-core --lib -- schemas forms
+
+.PHONY: fixtures
+fixtures: binaries ## after a stored form got a new version: record what the functions store, in tests/released/next
+	EBB_WRITE_FIXTURES=1 $(PYTEST) -q tests/e2e/test_stored_forms.py
 
 .PHONY: types policies
 types: ## update docs/supported-types.md, the delete policies and the templates from the resource types

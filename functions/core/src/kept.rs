@@ -8,6 +8,7 @@ const VERSION: u64 = 1;
 
 /// Who keeps a stack, until when, and why. `ebb/kept/…` in the state bucket has one object for each kept stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Kept {
     version: u64,
     /// When the stack may be deleted again, in milliseconds since 1970.

@@ -72,6 +72,7 @@ impl Progress {
 /// What one call stores for the next. It is part of the run record, and the report uses it.
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct CallbackContext {
     /// When AWS accepted the delete.
@@ -124,6 +125,7 @@ impl From<Value> for CallbackContext {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Protection {
     /// It is off, or will be in a moment.
@@ -133,6 +135,7 @@ pub enum Protection {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct PassingError {
     pub reason: Reason,
@@ -142,6 +145,7 @@ pub struct PassingError {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum ErrorKind {
     /// The service reports that this resource does not exist.
@@ -165,6 +169,7 @@ pub enum ErrorKind {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[error("{reason}: {message}")]
 pub struct DeleteError {
     pub reason: Reason,
@@ -196,6 +201,7 @@ impl DeleteError {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Preflight {
     /// Ebb found nothing that would refuse the delete.

@@ -7,6 +7,7 @@ use crate::text;
 macro_rules! codes {
     ($($(#[$doc:meta])* $name:ident $(=> $advice:literal)?,)*) => {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+        #[cfg_attr(test, derive(schemars::JsonSchema))]
         pub enum Code {
             $($(#[$doc])* $name,)*
         }
@@ -202,6 +203,7 @@ impl Code {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, derive_more::Display, derive_more::From)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Reason {
     #[from]

@@ -17,6 +17,7 @@ pub const RECORD_VERSION: u64 = 2;
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RunRecord {
     pub record_version: u64,
@@ -73,6 +74,7 @@ pub struct RunRecord {
 
 /// What the stacks of a run exported when it began.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default)]
 pub struct Exports {
     /// The stacks from which others may import.
@@ -96,6 +98,7 @@ impl Exports {
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Answer {
     pub next: PlanNext,
@@ -104,6 +107,7 @@ pub struct Answer {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum PlanNext {
     Wave,
@@ -118,6 +122,7 @@ pub enum PlanNext {
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Ended {
     pub result: RunResult,
@@ -129,6 +134,7 @@ pub struct Ended {
 
 /// The digests of a state file, by which a run recognises its own writes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct StateDigests {
     /// sha256 of the file before the write of this plan.
@@ -142,6 +148,7 @@ pub struct StateDigests {
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct ResourceRecord {
     #[serde(rename = "type")]
@@ -189,6 +196,7 @@ pub struct ResourceRecord {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Existence {
     NotAsked,
@@ -201,6 +209,7 @@ pub enum Existence {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Shared {
     /// The logical id there and the stack, display-safe.
     pub with: String,
@@ -209,6 +218,7 @@ pub struct Shared {
 
 /// How far a stack has given up a resource that another one records, too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum SharedStage {
     #[default]

@@ -30,6 +30,7 @@ impl Target {
 /// One teardown of one stack. `owner` and `timestamp` come from the execution.
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Run {
     /// The run's id, in the form of cdkd: start time, `-`, eight hex digits of the execution's hash.

@@ -96,6 +96,7 @@ impl RunResult {
 
 /// Why a run stops: its result and a display-safe message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 #[error("{run_result}: {message}")]
 pub struct RunError {

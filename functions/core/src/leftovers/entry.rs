@@ -9,6 +9,7 @@ const DAY: Millis = 86_400_000;
 const LONGEST_WAITING_PERIOD: Millis = 30 * DAY;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Kind {
     /// A resource that its policy, the request or other data retains.
@@ -26,6 +27,7 @@ pub enum Kind {
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Entry {
     pub kind: Kind,

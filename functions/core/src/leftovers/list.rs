@@ -12,6 +12,7 @@ const VERSION: u64 = 1;
 const RUN_IS_OVER: Millis = 7 * 86_400_000;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct List {
     version: u64,

@@ -15,6 +15,7 @@ const TASK_PREFIX: &str = "logs:";
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct LogGroup {
     /// The resource (`stack/LogicalId`) for which AWS makes it.
@@ -28,6 +29,7 @@ pub struct LogGroup {
 
 /// Why `deleteLogs` leaves a group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum Keep {
     /// It is this resource or orphan of the run, whose own policy decides.

@@ -16,6 +16,7 @@ use crate::{
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct Traces {
     /// The value of the tag `owner`, if all resources with that tag have the same.
@@ -36,6 +37,7 @@ pub struct Traces {
 
 /// A resource in AWS. The texts are display-safe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Address {
     /// `stack/LogicalId`.

@@ -21,6 +21,7 @@ const MAX_DUE: usize = 1_536;
 
 /// The last deployment of a stack with its nested stacks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct Deployment {
     /// The newest `lastModified` that cdkd wrote.

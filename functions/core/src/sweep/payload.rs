@@ -180,6 +180,7 @@ struct FailedExecution {
 /// The result for a stack. At most 2 KiB.
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct StackResult {
     /// The number of the stack, as in its [`Item`].

@@ -30,6 +30,7 @@ pub struct Forecast {
 
 /// Which stacks of a location were chosen, in which order, and why the others were not.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Selection {
     pub record_version: u64,
@@ -43,6 +44,7 @@ pub struct Selection {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Chosen {
     pub stack: String,

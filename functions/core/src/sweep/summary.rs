@@ -119,6 +119,7 @@ pub struct Estimate {
 
 /// The report of a location, for the location's own bucket. It has everything for which the output has no room.
 #[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SweepReport {
     pub record_version: u64,

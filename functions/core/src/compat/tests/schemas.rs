@@ -21,6 +21,10 @@ fn offers(schema: &Value, path: &str, found: &mut BTreeSet<String>) {
     for (name, property) in schema["properties"].as_object().into_iter().flatten() {
         offers(property, &format!("{path}.{name}"), found);
     }
+    // The values of a map.
+    if schema["additionalProperties"].is_object() {
+        offers(&schema["additionalProperties"], &format!("{path}.*"), found);
+    }
     items(&schema["items"]).iter().for_each(|item| offers(item, path, found));
     ["anyOf", "oneOf"].iter().flat_map(|keyword| items(&schema[keyword])).for_each(|choice| offers(choice, path, found));
 }
@@ -29,6 +33,11 @@ fn offered(schema: &Value) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     offers(schema, "", &mut found);
     found
+}
+
+/// Without the values, because a new reason code is no new form.
+pub(super) fn fields(schema: &Value) -> BTreeSet<String> {
+    offered(schema).into_iter().filter(|line| !line.is_empty() && !line.contains(": ")).collect()
 }
 
 #[test]

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use super::{at, leaves, parsed, released};
 use crate::compat::{group, selection};
 use crate::kept::Kept;
+use crate::leftovers::List;
 use crate::progress::Protection;
 use crate::record::RECORD_VERSION;
 use crate::sweep::group::Status as GroupStatus;
@@ -29,12 +30,13 @@ fn every_stored_object_of_every_release_opens_whole() {
     let mut opened = 0;
     for (file, body) in released("bucket/ebb").into_iter().chain(released("unfinished/bucket/ebb/runs")) {
         let today = match file.rsplit('/').next().unwrap() {
-            // Ebb reads no report. The index is a cache, and the store's tests open it.
-            name if name.ends_with("report.json") || file.contains("/index/") => continue,
+            // Ebb reads no report, and of a mark it needs only that it exists. The store's tests open the index.
+            name if name.ends_with("report.json") || file.contains("/retained/") || file.contains("/index/") => continue,
             "selection.json" => json!(selection(&body).unwrap()),
             name if name.starts_with("group-") => json!(group(&body).unwrap()),
             _ if file.contains("/ebb/runs/") => json!(RunRecord::parse(&body).unwrap()),
             _ if file.contains("/ebb/kept/") => json!(Kept::parse(&body).unwrap()),
+            _ if file.contains("/ebb/leftovers/") => json!(List::parse(&body).unwrap()),
             _ => panic!("this test does not open {file}"),
         };
         for (path, value) in leaves(&parsed(&body)).into_iter().filter(|(path, _)| path[0] != "recordVersion") {

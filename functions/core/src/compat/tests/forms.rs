@@ -1,0 +1,60 @@
+//! A stored form that changes gets a new version and a fixture. `tests/released/forms` lists the fields of each version.
+
+use std::fs;
+
+use serde_json::Value;
+
+use super::schemas::fields;
+use super::{released, repository};
+use crate::kept::Kept;
+use crate::leftovers::List;
+use crate::record::RECORD_VERSION;
+use crate::schemas::schema;
+use crate::sweep::summary::SweepReport;
+use crate::sweep::{self, Group, Selection};
+use crate::{RunRecord, json};
+
+struct Form {
+    name: &'static str,
+    version: u64,
+    schema: Value,
+    /// A part of the keys of its objects.
+    key: &'static str,
+}
+
+fn forms() -> [Form; 6] {
+    let version = |object: Value| object["version"].as_u64().unwrap();
+    let (kept, list) = (serde_json::json!(Kept::new(0, "", "", 0)), serde_json::json!(List::default()));
+    [
+        Form { name: "run-record", version: RECORD_VERSION, schema: schema::<RunRecord>(), key: "/ebb/runs/" },
+        Form { name: "selection", version: sweep::RECORD_VERSION, schema: schema::<Selection>(), key: "/selection.json" },
+        Form { name: "group", version: sweep::RECORD_VERSION, schema: schema::<Group>(), key: "/group-" },
+        Form { name: "sweep-report", version: sweep::RECORD_VERSION, schema: schema::<SweepReport>(), key: "/report.json" },
+        Form { name: "keep", version: version(kept), schema: schema::<Kept>(), key: "/ebb/kept/" },
+        Form { name: "leftovers", version: version(list), schema: schema::<List>(), key: "/ebb/leftovers/" },
+    ]
+}
+
+#[test]
+fn the_fields_of_a_version_never_change() {
+    for Form { name, version, schema, .. } in forms() {
+        let path = repository().join(format!("tests/released/forms/{name}-{version}.txt"));
+        let today: String = fields(&schema).into_iter().map(|field| field + "\n").collect();
+        if !path.exists() && std::env::var_os("EBB_WRITE_SCHEMAS").is_some() {
+            fs::write(&path, &today).unwrap();
+        }
+        let listed = fs::read_to_string(&path).unwrap_or_else(|_| panic!("{name} has a new version: run `make schemas`"));
+        assert_eq!(today, listed, "the form of {name} has changed: tests/released/README.md says what to do");
+    }
+}
+
+#[test]
+fn todays_version_of_each_form_has_a_fixture() {
+    let objects = released("bucket/ebb");
+    for Form { name, version, key, .. } in forms() {
+        let has_version =
+            |body: &[u8]| ["recordVersion", "version"].iter().any(|field| json::member(body, field) == Some(version));
+        let found = objects.iter().any(|(file, body)| file.contains(key) && has_version(body));
+        assert!(found, "version {version} of {name} has no fixture: run `make fixtures`");
+    }
+}
