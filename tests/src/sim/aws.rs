@@ -193,7 +193,10 @@ impl Aws {
         }
         let mut resources = self.resources();
         let mut rows: Vec<Row> = resources.values().map(|resource| resource.row.clone()).collect();
+        let is_container = |row: &&Row| matches!(row.resource_type.as_str(), "AWS::S3::Bucket" | "AWS::ECR::Repository");
+        let containers: Vec<String> = rows.iter().filter(is_container).map(|row| row.id.clone()).collect();
         for row in &mut rows {
+            row.retained |= row.is_custom && row.needs.iter().any(|id| containers.contains(id) && asked.retains(id));
             row.retained |= asked.retains(&row.id) || row.target.as_ref().is_some_and(|target| asked.retains(target));
         }
         keep_keys_and_passwords(&mut rows);

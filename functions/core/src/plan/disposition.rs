@@ -9,13 +9,6 @@ use super::shared::names;
 use crate::graph::may_name;
 use crate::{Code, Node, Policy, Row, Run, RunRecord, Status};
 
-/// CDK's custom resources whose delete empties another resource, each with the property that names it.
-const EMPTIERS: [(&str, &str); 3] = [
-    ("Custom::CDKBucketDeployment", "DestinationBucketName"),
-    ("Custom::ECRAutoDeleteImages", "RepositoryName"),
-    ("Custom::S3AutoDeleteObjects", "BucketName"),
-];
-
 /// What a teardown does with a resource.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fate {
@@ -35,7 +28,7 @@ pub enum Retention {
     Policy,
     /// `retainResources` names it, or has named it in an earlier run.
     Request,
-    /// Its delete would empty this resource (`stack/LogicalId`), which a request retains.
+    /// Its delete could empty this resource (`stack/LogicalId`), which a request retains.
     Emptier(String),
     /// By its `DeletionPolicy`, although the request has `deleteRetained`. The text says why.
     Spared(String),
@@ -93,7 +86,7 @@ impl Retention {
         match self {
             Retention::Policy => "kept by its DeletionPolicy".to_owned(),
             Retention::Request => "kept by retainResources".to_owned(),
-            Retention::Emptier(id) => format!("kept, because its handler would empty {id}, which retainResources keeps"),
+            Retention::Emptier(id) => format!("kept, because its handler could empty {id}, which retainResources keeps"),
             Retention::Spared(why) => format!("kept in spite of deleteRetained: {why}"),
         }
     }
@@ -187,22 +180,25 @@ fn uses(by: &Node, other: &Node) -> bool {
     depends && may_name(&by.row.properties, &other.row) || ids.any(|id| by.row.properties.values().any(|value| names(value, id)))
 }
 
-/// Whoever retains a bucket wants its objects, too.
+/// A request that retains a bucket or a repository wants its contents, too.
 fn retain_emptiers(nodes: &mut [Node]) {
-    let retained: Vec<usize> = (0..nodes.len()).filter(|&n| nodes[n].fate.is_retained_by_request()).collect();
+    let is_container = |row: &Row| matches!(row.resource_type.as_str(), "AWS::S3::Bucket" | "AWS::ECR::Repository");
+    let is_retained = |&n: &usize| nodes[n].fate.is_retained_by_request() && is_container(&nodes[n].row);
+    let retained: Vec<usize> = (0..nodes.len()).filter(is_retained).collect();
     for n in 0..nodes.len() {
-        let Some(name) = emptied_by(&nodes[n].row).filter(|_| nodes[n].fate.is_deleted()) else { continue };
-        let is_emptied = |of: &&Node| {
-            matches!(of.row.resource_type.as_str(), "AWS::S3::Bucket" | "AWS::ECR::Repository")
-                && of.row.physical_id.as_deref() == Some(name)
-        };
+        let is_emptied = |of: &&Node| nodes[n].fate.is_deleted() && may_empty(&nodes[n].row, &of.row);
         if let Some(emptied) = retained.iter().map(|&of| &nodes[of]).find(is_emptied) {
             nodes[n].fate = Fate::Retain(Retention::Emptier(emptied.id.clone()));
         }
     }
 }
 
-fn emptied_by(row: &Row) -> Option<&str> {
-    let (_, property) = EMPTIERS.iter().find(|(resource_type, _)| *resource_type == row.resource_type)?;
-    row.properties.get(*property)?.as_str()
+/// Ebb knows what CDK's handlers do. Any other handler may empty a container that its properties name.
+fn may_empty(row: &Row, container: &Row) -> bool {
+    let Some(id) = container.physical_id.as_deref() else { return false };
+    match ebb_types::helpers::target(&row.resource_type) {
+        _ if row.resource_type == "Custom::S3BucketNotifications" => false,
+        Some(target) => row.properties.get(target.property).is_some_and(|name| name == id),
+        None => ebb_types::is_custom_resource(&row.resource_type) && row.properties.values().any(|value| names(value, id)),
+    }
 }

@@ -81,8 +81,14 @@ fn a_bucket_that_the_request_retains_is_not_emptied() {
         "KeptSite": row("Custom::CDKBucketDeployment", "d", "Delete", json!({"DestinationBucketName": "kept"}), &[]),
         "Other": row("AWS::S3::Bucket", "other", "Delete", json!({}), &[]),
         "OtherEmptier": emptier("other"),
+        "Notifications": row("Custom::S3BucketNotifications", "n", "Delete", json!({"BucketName": "kept"}), &[]),
+        "OwnCleaner": row("Custom::Cleaner", "c", "Delete", json!({"Buckets": ["kept"]}), &[]),
+        "OtherCleaner": row("Custom::Cleaner", "o", "Delete", json!({"Buckets": ["other"]}), &[]),
     });
-    assert_eq!(retained(nodes(&[("S", &rows)]), &retaining(&["Kept"]), &Marks::new()), ["S/Kept", "S/KeptEmptier", "S/KeptSite"]);
+    assert_eq!(
+        retained(nodes(&[("S", &rows)]), &retaining(&["Kept"]), &Marks::new()),
+        ["S/Kept", "S/KeptEmptier", "S/KeptSite", "S/OwnCleaner"]
+    );
 }
 
 #[test]
