@@ -8,7 +8,7 @@ use super::{Detail, Finished, Notification, Subject, interrupted, output, reques
 use crate::fit::More;
 use crate::output::LeftResource;
 use crate::record::Counts;
-use crate::{ReportFiles, RunOutput, RunResult, account_of_role, is_account, is_region, is_stack_name, run_id};
+use crate::{ReportFiles, RunOutput, RunResult, account_of_role, is_account, is_region, is_stack_name, run_id, text};
 
 /// The members that only the event of a teardown has.
 #[serde_with::skip_serializing_none]
@@ -56,17 +56,24 @@ pub(super) fn notification(finished: &Finished, app: &str, input: &Value, home: 
         _ => "a request that names no stack".to_owned(),
     };
     let report = output.report.as_ref().and_then(|report| report.url.clone());
+    let warnings = output.warnings.clone();
     let detail = Detail::new(finished, app, output, report, Subject::Teardown(detail));
-    Notification { detail_type: "Ebb Teardown Ended", subject: subject(&what, &detail), text: mail(&what, &detail), detail }
+    Notification {
+        detail_type: "Ebb Teardown Ended",
+        subject: subject(&what, &detail),
+        text: mail(&what, &detail, &warnings),
+        detail,
+    }
 }
 
-fn mail(what: &str, detail: &Detail) -> String {
+fn mail(what: &str, detail: &Detail, warnings: &[String]) -> String {
     let mut mail = Mail::new(what, detail);
     if let Subject::Teardown(teardown) = &detail.subject {
         mail.list("Not deleted", &teardown.left, teardown.left.len() + teardown.more.get("left").unwrap_or(&0), |resource| {
             let parts = [Some(resource.id.as_str()), resource.code.as_deref(), resource.reason.as_deref()];
             parts.into_iter().flatten().collect::<Vec<_>>().join(": ")
         });
+        mail.list("Warnings", warnings, warnings.len(), |warning| text::display(warning));
         mail.gap();
         mail.fact("Report", detail.links.report.as_ref().or(teardown.report.as_ref().and_then(|report| report.html.as_ref())));
         mail.links(detail);

@@ -34,6 +34,13 @@ fn detail(finished: &Finished) -> Value {
     serde_json::to_value(notify(finished).detail).unwrap()
 }
 
+#[test]
+fn the_mail_of_a_teardown_has_its_warnings() {
+    let output = json!({"result": "Deleted", "warnings": ["the next deployment will fail"]}).to_string();
+    let mail = notify(&Finished { output: Some(output), ..finished("teardown", "SUCCEEDED", request()) }).text;
+    assert!(mail.contains("\nWarnings:\n  the next deployment will fail\n"), "{mail}");
+}
+
 /// Other programs rely on these members. A change here needs a new version of the detail.
 #[test]
 fn a_clean_teardown_is_reported_with_its_counts_and_links() {

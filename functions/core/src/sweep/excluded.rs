@@ -49,7 +49,9 @@ impl Problem {
             Problem::UnreadableState => {
                 "let Ebb read the state, upgrade Ebb if a newer cdkd wrote it, or delete the stack with `cdkd destroy`"
             }
-            Problem::UnreadableDate => "deploy the stack again, with a due date such as 2026-11-30 if it has one",
+            Problem::UnreadableDate => {
+                "deploy the stack again; if it has a due tag, first correct that to a date such as 2026-11-30"
+            }
             Problem::PartlyTagged => "tag the whole stack with `Tags.of(stack).add(...)` and deploy it",
             Problem::NeedsCdkd => "run the command of cdkd that the reason names",
         }
