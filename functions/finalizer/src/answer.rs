@@ -26,7 +26,7 @@ pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Optio
     let mut output = RunOutput {
         counts: Some(record.counts()),
         report: Some(report),
-        next_step: (!advice.steps.is_empty()).then(|| advice.steps.join(". ")),
+        next_step: (!advice.steps.is_empty()).then(|| advice.steps.join("; ")),
         next_inputs: advice.inputs,
         left: causes(record, if is_dry_run { &[] } else { &[Status::Failed, Status::Skipped] }).into_iter().map(left).collect(),
         warnings: record.warnings.iter().map(|warning| text::brief(warning, MAX_REASON)).collect(),
