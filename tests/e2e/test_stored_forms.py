@@ -6,7 +6,6 @@ import re
 import shutil
 
 from emulator import Emulator, seed
-
 from test_released import EXECUTIONS, RELEASED, replay
 
 # Names of stacks and resources are keys of these objects.
