@@ -44,12 +44,12 @@ def test_with_skip_guarded_the_other_resources_are_deleted(app: App, guarded: se
     found = app.tear_down(guarded.name, skipGuarded=True)
     assert error(found) == ("FAILED", "Partial"), found
     assert found["cause"]["counts"]["skipped"] == 2
-    assert set(guarded.survivors()) == {"Photos", "Accounts"}
+    assert set(guarded.survivors()) == {"Photos", "PhotosPolicy", "Accounts"}, "a guarded bucket keeps its policy"
     assert app.emulator.direct_client("s3").list_objects_v2(Bucket=guarded.physical("Photos")).get("KeyCount") == 0, "only delete markers are current"
     versions = app.emulator.direct_client("s3").list_object_versions(Bucket=guarded.physical("Photos"))
     assert len(versions.get("Versions", [])) == 4, "all versions in the guarded bucket exist"
     state = app.state(guarded.name)
-    assert state and set(state["resources"]) == {"Photos", "Accounts"}
+    assert state and set(state["resources"]) == {"Photos", "PhotosPolicy", "Accounts"}
 
 
 def test_one_option_allows_one_kind_of_guard(app: App, guarded: seed.StackBuilder) -> None:
