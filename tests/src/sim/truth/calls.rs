@@ -129,6 +129,8 @@ impl Truth {
         let Some(custom) = resources.get(id) else { return false };
         // A helper owns nothing, so it needs no handler.
         let exists = custom.exists(now) && custom.row.target.is_none();
+        // One that a request retained holds nothing. A deployment can put it back into the state without its handler.
+        let is_given_up = custom.row.retained && !custom.row.by_policy;
         let handler = custom
             .row
             .needs
@@ -142,7 +144,7 @@ impl Truth {
             custom.mark_deleted(now);
         }
         drop(resources);
-        sim.check(Invariant::Order, vanished || !exists, || format!("{handler} was deleted before {id}"));
+        sim.check(Invariant::Order, vanished || is_given_up || !exists, || format!("{handler} was deleted before {id}"));
         true
     }
 
