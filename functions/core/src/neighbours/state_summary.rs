@@ -23,14 +23,15 @@ pub(crate) const MAX_NAMED: usize = 10;
 
 /// A hash of the code and the facts that make a summary of a state. If they change, the stored summaries are not used any more.
 pub static RULES: LazyLock<Hash> = LazyLock::new(|| {
-    let code = [include_str!("arn.rs"), include_str!("identity.rs"), include_str!("json.rs"), include_str!("state/row.rs")];
+    let code =
+        [include_str!("../arn.rs"), include_str!("identity.rs"), include_str!("../json.rs"), include_str!("../state/row.rs")];
     let facts = |of: &ebb_types::Type| (of.name, of.physical_id, ebb_types::can_hold_data(of.name), ebb_types::part_of(of.name));
     let entries = format!("{:?}", Vec::from_iter(ebb_types::all().map(facts)));
     hash(code.into_iter().chain([
         include_str!("state_summary.rs"),
-        include_str!("leftovers/default_logs.rs"),
-        include_str!("sweep/deployment.rs"),
-        include_str!("unfinished.rs"),
+        include_str!("../leftovers/default_logs.rs"),
+        include_str!("../sweep/deployment.rs"),
+        include_str!("../unfinished.rs"),
         ebb_types::registry::TEXT,
         ebb_types::registry::UNTAGGABLE,
         &entries,
