@@ -2,6 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
+/// The folder of cdkd's registry markers.
+pub const REGISTRY_FOLDER: &str = "_cdkd-registry/";
+
 /// A stack in a region. It has one state and one lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct StackRef {
@@ -71,6 +74,10 @@ impl StackKey {
     /// The moves of `cdkd refactor` that have not ended, for all stacks under the prefix.
     pub fn pending_moves(&self) -> String {
         format!("{}/_refactor/pending.json", self.prefix)
+    }
+    /// cdkd's note of the prefix under which the stack is deployed. It lies outside all prefixes. A nested stack has its root's.
+    pub fn registry_marker(&self) -> String {
+        format!("{REGISTRY_FOLDER}{}/{}.json", self.region, root_of(&self.stack))
     }
     /// Ebb's run record; `.json` and `.html` reports lie beside it.
     pub fn run_record(&self, run_id: &str) -> String {

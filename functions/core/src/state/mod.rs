@@ -5,6 +5,7 @@ mod defects;
 mod members;
 mod parse;
 mod region;
+mod registry_marker;
 mod row;
 mod trim;
 
@@ -23,6 +24,7 @@ pub use members::Members;
 pub(crate) use parse::reads;
 pub use parse::{MAX_BYTES, MAX_DEPTH, MAX_INDENTED, NEWEST_VERSION, imports_of, peek_region};
 pub use region::{Belonging, BodyRegion, RegionNote};
+pub use registry_marker::marked_prefix;
 pub use row::{NoAddress, Policy, Row};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
