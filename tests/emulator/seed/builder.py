@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import time
+import uuid
 from collections.abc import Iterable
 from email.utils import formatdate
 from typing import TYPE_CHECKING, Any
@@ -14,7 +15,12 @@ from .exists import exists
 if TYPE_CHECKING:
     from ..emulator import Emulator
 
-VERSION = 11
+# What cdkd writes for an ordinary stack. Only a state with certain fields gets a higher version.
+VERSION = 16
+# The version since which a state can have a field.
+SINCE = {"stackIdFromInstance": 16, "stackInstanceId": 13, "exportNames": 9}
+# These fields of a resource came without a version of their own. The older forms here are from before them.
+UNVERSIONED = ("constructPath", "typedPayloadLeaves")
 STATE_BUCKET = "cdkd-state-000000000000"
 Row = dict[str, Any]
 
@@ -40,7 +46,10 @@ class StackBuilder:
         row: Row = {"physicalId": physical, "resourceType": kind, "properties": properties}
         if attributes:
             row["attributes"] = attributes
-        row |= {"dependencies": list(needs), "provisionedBy": by, **fields}
+        row |= {"dependencies": list(needs), "provisionedBy": by, "constructPath": f"{self.name.replace('~', '/')}/{logical}/Resource"}
+        if kind.startswith("Custom::") or kind == "AWS::CloudFormation::CustomResource":
+            row["typedPayloadLeaves"] = []
+        row |= fields
         if logical in self.rows:
             raise ValueError(f"{self.name} already has a resource {logical}")
         self.rows[logical] = row
@@ -78,7 +87,11 @@ def state_bucket(emulator: Emulator, name: str = STATE_BUCKET, versioned: bool =
 
 
 def put_state(emulator: Emulator, bucket: str, prefix: str, stack: str, region: str, rows: dict[str, Row], **fields: Any) -> str:
-    """Write a stack's `state.json`; `fields` replace or add fields of the document. Answers its key."""
+    """Write a stack's `state.json`; `fields` replace or add fields of the document. Answers its key.
+
+    With an older `version`, the state lacks the fields that cdkd did not write then.
+    """
+    key = f"{prefix}/{stack}/{region}/state.json"
     document = {
         "version": VERSION,
         "stackName": stack,
@@ -86,12 +99,14 @@ def put_state(emulator: Emulator, bucket: str, prefix: str, stack: str, region: 
         "resources": rows,
         "outputs": {},
         "exportNames": [],
-        "imports": [],
-        "outputReads": [],
+        "stackInstanceId": str(uuid.UUID(bytes=uuid.uuid5(uuid.NAMESPACE_URL, f"s3://{bucket}/{key}").bytes, version=4)),
+        "stackIdFromInstance": True,
         "lastModified": int(time.time() * 1000),
-        **fields,
     }
-    key = f"{prefix}/{stack}/{region}/state.json"
-    body = json.dumps(document, indent=2, ensure_ascii=False).encode()
+    version = fields.get("version")
+    if isinstance(version, int) and version < VERSION:
+        document = {name: value for name, value in document.items() if SINCE.get(name, 0) <= version}
+        document["resources"] = {logical: {name: row[name] for name in row if name not in UNVERSIONED} for logical, row in rows.items()}
+    body = json.dumps(document | fields, indent=2, ensure_ascii=False).encode()
     emulator.client("s3").put_object(Bucket=bucket, Key=key, Body=body, ContentType="application/json")
     return key

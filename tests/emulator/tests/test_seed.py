@@ -18,7 +18,7 @@ def test_a_mixed_stack_exists_has_a_state_and_can_be_deleted_in_order(emulator: 
     assert len(stack.rows) >= 75
     assert stack.survivors() == list(stack.rows)
     state = json.loads(emulator.client("s3").get_object(Bucket="cdkd-state-000000000000", Key=stack.write())["Body"].read())
-    assert (state["version"], state["stackName"], state["region"]) == (11, "Shop", "us-east-1")
+    assert (state["version"], state["stackName"], state["region"]) == (16, "Shop", "us-east-1")
     assert state["resources"] == stack.rows
     for row in stack.rows.values():
         assert row["physicalId"] and isinstance(row["properties"], dict) and set(row["dependencies"]) <= set(stack.rows)
