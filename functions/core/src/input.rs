@@ -14,6 +14,16 @@ use crate::{Result, RunError, RunResult, text};
 /// Step Functions asks state machines to add this field when they start an execution. The console then links the two executions.
 pub(crate) const STARTED_BY: &str = "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID";
 
+/// Fields that every input may have, for people and for editors. Ebb does not read them.
+pub(crate) const NOTES: [&str; 2] = ["Comment", "$schema"];
+
+/// Which state machine has got an input.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Teardown,
+    Sweep,
+}
+
 /// The members of an input, and the names of the fields that were read so far.
 pub(crate) struct Input<'a> {
     members: Members<'a>,
@@ -29,11 +39,35 @@ impl<'a> Input<'a> {
             false => invalid(format!("the input is not an object such as {example}")),
         })?;
         members.entries.shift_remove(STARTED_BY);
+        for note in NOTES {
+            let is_text = members.entries.shift_remove(note).is_none_or(|value| value.get().starts_with('"'));
+            require(is_text, note, "must be a string")?;
+        }
         // The console's default input is {"Comment": "Insert your JSON here"}.
-        if members.entries.keys().all(|name| name == "Comment") {
+        if members.entries.is_empty() {
             return Err(invalid(format!("the input is empty. The smallest one is {example}")));
         }
         Ok(Input { members, known: Vec::new(), example })
+    }
+
+    /// Refuses an input that is meant for another state machine or function, and says for which.
+    pub(crate) fn refuse_misplaced(&self, kind: Kind) -> Result<()> {
+        let has = |name: &str| self.members.entries.contains_key(name);
+        let is_sweep = ["select", "accounts", "noticeHours"].into_iter().any(has);
+        let (what, machine) = match kind {
+            _ if self.members.string("action").as_deref() == Some("force-unlock") => {
+                return Err(invalid(
+                    "this input removes a lock: invoke the app's function ebb-lock-keeper with it, or press Unlock in the dashboard",
+                ));
+            }
+            Kind::Teardown if is_sweep && !has("stack") => ("a sweep", "sweep"),
+            Kind::Sweep if has("stack") && !is_sweep => ("a teardown of one stack", "teardown"),
+            _ => return Ok(()),
+        };
+        Err(invalid(format!(
+            "this is the input of {what}: start the app's state machine ebb-{machine} with it. If it is the app's ScheduleInput, set \
+             ScheduleStarts={machine}"
+        )))
     }
 
     pub(crate) fn take(&mut self, name: &str) -> Option<&'a str> {
@@ -47,6 +81,7 @@ impl<'a> Input<'a> {
 
     /// Reads the other fields, and refuses a field that no struct has.
     pub(crate) fn rest<T: DeserializeOwned>(mut self) -> Result<T> {
+        self.known.extend(NOTES);
         self.read(true)
     }
 

@@ -7,7 +7,7 @@ pub use crate::record::PlanNext;
 use crate::request::ForceUnlockRequest;
 use crate::run::summary;
 use crate::sweep::payload as sweep;
-use crate::{FailState, Millis, Run, RunError, RunResult, Task, TaskResult};
+use crate::{FailState, Millis, Run, RunError, RunOutput, RunResult, Task, TaskResult};
 
 /// The number of the last plan. It makes sure that Ebb uses every plan and every result only once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,7 +59,7 @@ pub struct CheckAnswer {
     pub plan: PlanCursor,
     /// An item for each worker to warm up.
     pub workers: Vec<usize>,
-    /// The output of a dry run that was refused.
+    /// The output of a dry run that was refused, or of a request for a stack that is gone.
     pub output: Option<Value>,
     #[serde(flatten)]
     pub fail: FailState,
@@ -72,7 +72,7 @@ pub enum CheckNext {
     /// Plan without a lock and change nothing.
     DryRun,
     Refuse,
-    /// End a dry run with its output, which says why a teardown would be refused.
+    /// Succeed with the output: why a teardown would be refused, or that the stack is gone.
     Answer,
 }
 
@@ -81,6 +81,20 @@ impl CheckAnswer {
         let next = if run.dry_run { CheckNext::DryRun } else { CheckNext::Lock };
         let (workers, fail) = ((0..workers).collect(), FailState::default());
         CheckAnswer { next, run: Some(run), workers, segment: 1, plan: PlanCursor::default(), output: None, fail }
+    }
+
+    /// End the execution with success, without a lock.
+    pub fn succeed(output: &RunOutput) -> Self {
+        let (output, fail) = (Some(serde_json::json!(output)), FailState::default());
+        CheckAnswer {
+            next: CheckNext::Answer,
+            run: None,
+            workers: Vec::new(),
+            segment: 1,
+            plan: PlanCursor::default(),
+            output,
+            fail,
+        }
     }
 
     /// End the execution: a teardown fails with `run_error`, and a dry run has it as its answer.

@@ -12,7 +12,7 @@ pub use options::{MAX_LOCK_WAIT, Options};
 pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id, split_id};
 use serde::Deserialize;
 
-use crate::input::{Input, invalid, require};
+use crate::input::{Input, Kind, invalid, require};
 use crate::{Millis, Result, Target};
 
 pub const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
@@ -33,6 +33,9 @@ pub struct Request {
     /// Answer what a teardown would delete and what would make it refuse. Change nothing, and do not take the stack's lock.
     #[serde(default)]
     pub dry_run: bool,
+    /// Succeed with `NothingToDo` if the stack is gone: the state bucket exists, and no region has a state of the stack.
+    #[serde(default)]
+    pub if_exists: bool,
     /// What is allowed beyond a plain teardown.
     #[serde(skip)]
     #[cfg_attr(test, schemars(!skip, flatten))]
@@ -75,6 +78,7 @@ impl Request {
     pub fn parse(json: &str) -> Result<Self> {
         let mut input = Input::parse(json, EXAMPLE)?;
         let Some(request) = input.take("request") else { return Self::read(input) };
+        input.refuse_misplaced(Kind::Teardown)?;
         // EventBridge adds the account of the event. A request must not have this field itself.
         let Sender { requested_by } = input.rest()?;
         require(is_account(&requested_by), "requestedBy", "must be the id of the account that the event came from")?;
@@ -82,6 +86,7 @@ impl Request {
     }
 
     fn read(mut input: Input<'_>) -> Result<Self> {
+        input.refuse_misplaced(Kind::Teardown)?;
         let options: Options = input.part()?;
         let request = Request { options, ..input.rest()? };
         let Request { stack, region, bucket, prefix, target, .. } = &request;
@@ -108,5 +113,7 @@ pub(crate) fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, of
     )))
 }
 
+#[cfg(test)]
+mod misplaced_tests;
 #[cfg(test)]
 mod tests;

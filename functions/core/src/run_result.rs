@@ -51,7 +51,7 @@ macro_rules! results {
 results! {
     Deleted, 0, "completed", "every resource is deleted or retained by its policy; the state is deleted", "nothing";
     Empty, 0, "completed", "the stack had no resources; its state is deleted", "nothing";
-    NothingToDo, 0, "completed", "the stack's state was deleted between the check and the lock", "nothing";
+    NothingToDo, 0, "completed", "the stack is gone: the request has `ifExists`, or the state was deleted between the check and the lock", "nothing";
     DryRun, 0, "completed", "the plan was made and nothing was changed", "start again with `confirm` to delete";
     Partial, 2, "partial", "some resources failed, were skipped or are blocked; they stay in the state", "fix the problems that the report lists, then start again";
     LockLost, 2, "failed", "the stack's lock was taken, removed or closed while the run worked", "find out who holds the stack, then start again";

@@ -9,6 +9,7 @@ use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
 use crate::compat::schemas::with_old_names;
+use crate::input::NOTES;
 use crate::notification::Detail;
 use crate::request::ForceUnlockRequest;
 use crate::sweep::SweepRequest;
@@ -60,6 +61,11 @@ pub(crate) fn schema<T: JsonSchema>() -> Value {
 fn input<T: JsonSchema>() -> Value {
     let mut schema = schema::<T>();
     forbid_null(&mut schema);
+    let meanings =
+        ["A note for people. Ebb does not read it.", "The address of the JSON schema, for your editor. Ebb does not read it."];
+    for (note, meaning) in NOTES.into_iter().zip(meanings) {
+        schema["properties"][note] = json!({"description": meaning, "type": "string"});
+    }
     schema
 }
 

@@ -1,14 +1,14 @@
 //! Checks whether an execution may tear down its stack. Changes nothing.
 
 use ebb_core::payload::CheckAnswer;
-use ebb_core::{Execution, Request, Result, Run, RunError, plan};
+use ebb_core::{Execution, Request, Result, Run, RunError, RunResult, plan};
 use ebb_runtime::Failure;
-use ebb_runtime::runs::{new_run, parse_arn, started};
+use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_store::not_found;
 
-use crate::Deps;
 use crate::retry::retry_transient;
 use crate::survey::survey;
+use crate::{Deps, if_exists};
 
 /// The run, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, Failure> {
@@ -23,10 +23,21 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     };
     let run = || async {
         deps.guardrails.check_request(&request, home)?;
-        new_run(&deps.services, &deps.guardrails, &request, execution, started_at).await
+        let run = requested_run(&deps.services, &deps.guardrails, &request, execution, started_at).await?;
+        // The first check used the account in the role's ARN. This is the account that STS returned.
+        deps.guardrails.check_requester(request.requested_by.as_deref(), &run.account)?;
+        Ok(run)
     };
-    let run = match retry_transient(&*deps.services.clock, run).await {
+    let requested = match retry_transient(&*deps.services.clock, run).await {
         Ok(run) => run,
+        Err(run_error) => return Ok(refuse(&run_error, None, request.dry_run)),
+    };
+    let run = match retry_transient(&*deps.services.clock, || with_region(&deps.services, requested.clone())).await {
+        Ok(run) => run,
+        Err(run_error) if request.if_exists && run_error.run_result == RunResult::StackNotFound => {
+            let answer = if_exists::without_state(&requested, deps).await;
+            return Ok(answer.unwrap_or_else(|run_error| refuse(&run_error, None, request.dry_run)));
+        }
         Err(run_error) => return Ok(refuse(&run_error, None, request.dry_run)),
     };
     let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps).await };
@@ -39,11 +50,11 @@ fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer
 }
 
 async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
-    // The first check used the account in the role's ARN. This is the account that STS returned.
-    deps.guardrails.check_requester(request.requested_by.as_deref(), &run.account)?;
     let bucket = deps.services.accounts.bucket(run).await?;
     let survey = || survey(deps.neighbourhood(&*bucket, run), &deps.guardrails, request.region.is_some());
-    let Some(survey) = retry_transient(&*deps.services.clock, survey).await? else { return Err(not_found(&*bucket, run).await) };
+    let Some(survey) = retry_transient(&*deps.services.clock, survey).await? else {
+        return if request.if_exists { if_exists::without_state(run, deps).await } else { Err(not_found(&*bucket, run).await) };
+    };
     tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, dry_run = run.dry_run, "check passed");
     Ok(CheckAnswer::go(run.clone(), plan::workers_to_warm_up(&survey.graph)))
 }

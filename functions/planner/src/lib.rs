@@ -3,6 +3,7 @@
 //! `ebb_core`. Of AWS, it calls only S3, STS and DescribeExecution.
 
 mod check;
+mod if_exists;
 mod leftovers;
 mod named_resources;
 mod needed_keys;

@@ -14,6 +14,8 @@ use crate::survey::is_invalid_state;
 const MAX_RECORDS: usize = 50;
 /// How many IDs an error names if none is similar.
 const NAMED: usize = 8;
+/// The length of the hash with which CDK ends a logical ID.
+const HASH: usize = 8;
 
 /// An ID of the request.
 struct Named<'a> {
@@ -94,7 +96,12 @@ fn not_found(named: &Named<'_>, run: &Run, nodes: &[Node]) -> RunError {
     let shown = |id: &str| text::brief(short_id(&run.stack, id), 200);
     // CDK adds a hash to the name of a construct, which people leave out.
     let logical_ids: BTreeSet<&str> = nodes.iter().map(|node| node.row.logical_id.as_str()).collect();
-    let begins = logical_ids.iter().copied().filter(|id| id.starts_with(named.logical_id));
+    // `Subnet10` is another resource than `Subnet1`, with or without a hash.
+    let is_meant = |id: &&str| {
+        id.strip_prefix(named.logical_id)
+            .is_some_and(|rest| rest.len() == HASH || !rest.starts_with(|c: char| c.is_ascii_digit()))
+    };
+    let begins = logical_ids.iter().copied().filter(is_meant);
     let near = begins.chain(nearest(named.logical_id, logical_ids.iter().copied())).next();
     let of_that_name = nodes.iter().filter(|node| Some(node.row.logical_id.as_str()) == near);
     let hint = match of_that_name.min_by_key(|node| node.stack != named.stack) {

@@ -2,6 +2,7 @@
 
 mod check;
 mod crashes;
+mod if_exists;
 mod in_progress;
 mod leftovers;
 mod neighbours;

@@ -21,6 +21,17 @@ pub async fn new_run(
     execution_arn: &str,
     started_at: Millis,
 ) -> Result<Run> {
+    with_region(services, requested_run(services, guardrails, request, execution_arn, started_at).await?).await
+}
+
+/// The first half of [`new_run`]. The region is empty if the request has none.
+pub async fn requested_run(
+    services: &Services,
+    guardrails: &Guardrails,
+    request: &Request,
+    execution_arn: &str,
+    started_at: Millis,
+) -> Result<Run> {
     let run_id = run_id(execution_arn, started_at);
     let target = request.target.as_ref();
     let account = services.accounts.account(target, &run_id).await?;
@@ -28,7 +39,7 @@ pub async fn new_run(
     let at = Caller { target, run_id: &run_id, account: &account };
     let state_bucket = services.accounts.find_bucket(at, name, request.region.as_deref()).await?;
     state_bucket.warnings.iter().for_each(|warning| tracing::warn!(run = %run_id, warning, "state bucket"));
-    let mut run = Run {
+    Ok(Run {
         owner: parse_arn(execution_arn)?.owner(),
         run_id,
         execution: execution_arn.to_owned(),
@@ -45,7 +56,11 @@ pub async fn new_run(
         options: request.options.clone(),
         retain_resources: request.retain_resources.clone(),
         confirm_resources: request.confirm_resources.clone(),
-    };
+    })
+}
+
+/// The second half of [`new_run`]: finds the stack's region, if the run has none.
+pub async fn with_region(services: &Services, mut run: Run) -> Result<Run> {
     if run.region.is_empty() {
         run.region = only_region(&*services.accounts.bucket(&run).await?, &run).await?;
     }

@@ -9,6 +9,7 @@ pub mod history;
 pub mod if_unchanged;
 pub mod index;
 pub mod kept_file;
+pub mod last_deletion;
 pub mod leftovers;
 pub mod lock;
 pub mod reconcile;

@@ -8,6 +8,8 @@ use ebb_core::nearest::nearest;
 use ebb_core::state::peek_region;
 use ebb_core::{Bucket, BucketError, Run, RunError, RunResult, StackKey, StackRef, is_region, is_stack_name, text};
 
+use crate::last_deletion::last_deletion;
+
 const PAGE: usize = 1000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,14 +42,23 @@ pub async fn regions_of(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Resul
     Ok(regions)
 }
 
-/// The error `StackNotFound` for a stack without state. Suggests stacks with a similar name.
+/// The error `StackNotFound` for a stack without state. Says when Ebb deleted the stack, or else suggests similar ones.
 pub async fn not_found(bucket: &dyn Bucket, run: &Run) -> RunError {
+    let folder = format!("{}/", run.prefix);
+    let (keys, deletion) = tokio::join!(keys_under(bucket, &folder), last_deletion(bucket, run));
+    let hint = match deletion {
+        // The name was right, so every other stack is somebody else's.
+        Some(deletion) => format!(". {deletion}"),
+        // An error of the listing must not replace `StackNotFound`.
+        None => suggest(&run.stack, &run.prefix, &keys.unwrap_or_default()),
+    };
+    RunResult::StackNotFound.because(no_state(run) + &hint)
+}
+
+/// Says where Ebb has looked for the run's stack.
+pub fn no_state(run: &Run) -> String {
     let region = if run.region.is_empty() { String::new() } else { format!(" in {}", run.region) };
-    let (stack, prefix) = (text::display(&run.stack), text::display(&run.prefix));
-    // An error of this listing must not replace `StackNotFound`.
-    let keys = keys_under(bucket, &format!("{}/", run.prefix)).await.unwrap_or_default();
-    let suggestion = suggest(&run.stack, &run.prefix, &keys);
-    RunResult::StackNotFound.because(format!("no state of {stack}{region} under {prefix}/ in bucket {}{suggestion}", run.bucket))
+    format!("no state of {}{region} under {}/ in bucket {}", text::display(&run.stack), text::display(&run.prefix), run.bucket)
 }
 
 /// Suggests the same stack in other regions, or else stacks with similar names. Leaves out stacks that a request cannot name.

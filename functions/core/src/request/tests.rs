@@ -109,15 +109,13 @@ fn an_unknown_field_is_named_with_the_nearest_known_one() {
         ("lockwait", "lockWait"),
         ("expectedLastModifed", "expectedLastModified"),
         ("regions", "region"),
+        ("comment", "Comment"),
+        ("if_exists", "ifExists"),
     ] {
         let message = run_error(&with(field, json!(true)));
         assert_eq!(message, format!("`{field}` is not a field here; did you mean `{near}`?"));
     }
     assert!(run_error(&with("zzz", json!(true))).contains("the fields are removeProtection, deleteData"));
-    assert!(
-        run_error(&with("Comment", json!("x"))).starts_with("`Comment` is not a field"),
-        "next to other fields it is not the console's default"
-    );
     let message = run_error(&with("target", json!({"roleARN": "x"})));
     assert_eq!(message, "`target.roleARN` is not a field here; did you mean `roleArn`?");
     assert!(run_error(r#"{"stack":"A","stack":"B","confirm":"B"}"#).contains("`stack` is given twice"));

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use super::{Location, Select};
-use crate::input::{Input, invalid, require};
+use crate::input::{Input, Kind, invalid, require};
 use crate::request::{check_confirm, check_location, check_target};
 use crate::{Options, Result, Target, account_of_role, is_account, is_region, is_stack_name};
 
@@ -91,6 +91,7 @@ impl SweepRequest {
     }
 
     fn read(mut input: Input<'_>) -> Result<Self> {
+        input.refuse_misplaced(Kind::Sweep)?;
         for field in ["retainResources", "confirmResources"] {
             let rule = "is not possible in a sweep, because it names resources of one stack: start a teardown of that stack";
             require(input.take(field).is_none(), field, rule)?;

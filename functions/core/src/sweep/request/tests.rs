@@ -90,7 +90,7 @@ fn every_bad_field_is_named_with_what_to_write_instead() {
     for (input, expected) in [
         (json!({}), "the input is empty. The smallest one is {"),
         (json!({"Comment": "Insert your JSON here"}), "the input is empty"),
-        (json!({"stack": "A", "confirm": "A"}), "`stack` is not a field here; the fields are removeProtection"),
+        (json!({"stack": "A", "confirm": "A"}), "this is the input of a teardown of one stack"),
         (json!({"select": {"names": ["*"]}}), "`name` is missing"),
         (with("name", json!("")), "`name` must be 1 to 64"),
         (with("name", json!("a b")), "`name` must be 1 to 64"),
