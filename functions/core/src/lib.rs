@@ -35,6 +35,7 @@ pub mod record;
 pub mod request;
 pub mod run;
 pub mod run_result;
+pub mod schedule;
 #[cfg(test)]
 mod schemas;
 pub mod self_protection;

@@ -17,7 +17,7 @@ mod testing;
 #[cfg(test)]
 mod tests;
 
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 
 use ebb_core::payload::PlannerRequest;
 use ebb_core::ports::Services;
@@ -28,18 +28,19 @@ use ebb_runtime::lambda::write;
 use ebb_store::StateIndex;
 use neighbours::Neighbourhood;
 use serde_json::Value;
+pub use sweep::forecast::{Choice, Forecaster};
 
 /// The planner's dependencies, and what a warm container keeps in memory.
 pub struct Deps {
     services: Services,
     guardrails: Guardrails,
     warm: Mutex<plan::Warm>,
-    index: StateIndex,
+    index: Arc<StateIndex>,
 }
 
 impl Deps {
     pub fn new(services: Services, guardrails: Guardrails) -> Self {
-        Deps { services, guardrails, warm: Mutex::default(), index: StateIndex::default() }
+        Deps { services, guardrails, warm: Mutex::default(), index: Arc::default() }
     }
 
     fn neighbourhood<'a>(&'a self, bucket: &'a dyn Bucket, run: &'a Run) -> Neighbourhood<'a> {

@@ -33,12 +33,18 @@ pub(crate) async fn check(execution_arn: &str, deps: &Deps) -> Result<SweepAnswe
 
 fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &Deps) -> Result<Sweep> {
     let sweep = Sweep::begin(SweepRequest::parse(input)?, execution_arn, started_at, &deps.guardrails.default_prefix)?;
+    check_sweep(&sweep, deps)?;
+    Ok(sweep)
+}
+
+/// The guardrails that need no state.
+pub(super) fn check_sweep(sweep: &Sweep, deps: &Deps) -> Result<()> {
     deps.guardrails.check_start()?;
     for location in &sweep.locations {
         deps.guardrails.check_target(location.target.as_ref())?;
         location.select.regions.iter().try_for_each(|region| deps.guardrails.check_region(region))?;
     }
-    Ok(sweep)
+    Ok(())
 }
 
 fn refuse(run_error: &RunError) -> SweepAnswer {

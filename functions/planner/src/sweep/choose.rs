@@ -57,7 +57,7 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation,
     }
 }
 
-async fn find(sweep: &Sweep, location: &Location, deps: &Deps) -> Result<BucketLocation> {
+pub(super) async fn find(sweep: &Sweep, location: &Location, deps: &Deps) -> Result<BucketLocation> {
     let (accounts, target) = (&deps.services.accounts, location.target.as_ref());
     let account = accounts.account(target, &sweep.sweep_id).await?;
     let name = deps.guardrails.bucket(location.bucket.as_deref(), target);
@@ -66,7 +66,7 @@ async fn find(sweep: &Sweep, location: &Location, deps: &Deps) -> Result<BucketL
     Ok(BucketLocation { account, bucket: bucket.name, bucket_region: bucket.region })
 }
 
-async fn select(
+pub(super) async fn select(
     sweep: &Sweep,
     location: &Location,
     found: &BucketLocation,

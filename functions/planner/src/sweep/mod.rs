@@ -2,6 +2,7 @@
 
 mod authorize;
 mod choose;
+pub(crate) mod forecast;
 mod problems;
 mod summarize;
 mod wave;

@@ -1,0 +1,73 @@
+//! What a sweep would choose at a later time. It runs the code of a sweep with a clock that shows that time, and stores no
+//! selection.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use ebb_core::ports::Services;
+use ebb_core::sweep::{Location, Selection, Sweep};
+use ebb_core::{Clock, Guardrails, Millis, Result};
+use ebb_store::{StateIndex, at_once};
+
+use super::authorize::check_sweep;
+use super::choose::{find, select};
+use super::open;
+use crate::Deps;
+
+/// The choice in one location of a sweep.
+pub struct Choice {
+    pub account: String,
+    pub selection: Result<Selection>,
+}
+
+pub struct Forecaster<'a> {
+    pub services: &'a Services,
+    pub guardrails: &'a Guardrails,
+    pub index: &'a Arc<StateIndex>,
+}
+
+impl Forecaster<'_> {
+    /// The choices at `sweep.timestamp` in the locations that are `wanted`, or why the whole sweep would be refused.
+    pub async fn choices(&self, sweep: &Sweep, wanted: impl Fn(&Location) -> bool) -> Result<Vec<Choice>> {
+        let clock = self.services.clock.clone();
+        let ahead = Ahead { by: sweep.timestamp.saturating_sub(clock.now()), clock };
+        let services = Services { clock: Arc::new(ahead), ..self.services.clone() };
+        let deps = &Deps { index: self.index.clone(), ..Deps::new(services, self.guardrails.clone()) };
+        check_sweep(sweep, deps)?;
+        let locations = sweep.locations.iter().enumerate().filter(|(_, location)| wanted(location));
+        let choices: Vec<_> = locations.map(|(n, location)| choice(sweep, n, location, deps)).collect();
+        let choices = at_once(choices).await;
+        let chosen = choices.iter().filter_map(|choice| choice.selection.as_ref().ok()).map(|selection| selection.chosen.len());
+        match self.guardrails.check_sweep(chosen.sum()) {
+            Err(refusal) if !sweep.dry_run => Err(refusal),
+            _ => Ok(choices),
+        }
+    }
+}
+
+async fn choice(sweep: &Sweep, n: usize, location: &Location, deps: &Deps) -> Choice {
+    let selection = async {
+        let found = find(sweep, location, deps).await?;
+        let bucket = open(deps, sweep, location, &found).await?;
+        select(sweep, location, &found, &*bucket, deps).await
+    };
+    Choice { account: sweep.account(n), selection: selection.await }
+}
+
+/// With it, a keep that ends before the start holds nothing.
+struct Ahead {
+    clock: Arc<dyn Clock>,
+    by: Millis,
+}
+
+#[async_trait]
+impl Clock for Ahead {
+    fn now(&self) -> Millis {
+        self.clock.now() + self.by
+    }
+
+    async fn sleep(&self, duration: Duration) {
+        self.clock.sleep(duration).await;
+    }
+}
