@@ -35,7 +35,7 @@ x-console-function: &console-function
 x-widgets: &widgets >-
   {"widgets": [
   {"type": "custom", "x": 0, "y": 0, "width": 16, "height": 20, "properties": {"title": "Stacks", "endpoint": "${Endpoint}",
-  "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "stacks"${Schedule}}}},
+  "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "stacks"}}},
   {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties": {"title": "Running", "endpoint": "${Endpoint}",
   "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "running"}}},
   {"type": "custom", "x": 16, "y": 10, "width": 8, "height": 10, "properties": {"title": "Ended", "endpoint": "${Endpoint}",
@@ -43,12 +43,6 @@ x-widgets: &widgets >-
   {"type": "custom", "x": 0, "y": 20, "width": 24, "height": 12, "properties": {"title": "Leftovers", "endpoint": "${Endpoint}",
   "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "leftovers"}}}
   ]}
-
-x-schedule: &schedule-of-widgets
-  Fn::If:
-    - HasSchedule
-    - !Sub ', "schedule": {"when": "${ScheduleExpression} ${ScheduleTimezone}", "noticeHours": ${ScheduleNoticeHours}, "input": ${ScheduleInput}}'
-    - ""
 
 x-console: &console
   ConsoleFunction:
@@ -79,7 +73,7 @@ x-console: &console
         - PolicyName: console
           PolicyDocument:
             Version: "2012-10-17"
-            Statement: [*WriteLogs, *ReadStacks, *WriteIndex, *ListStateBucket, *UseBucketKey, *ReadExecutions, *ListExecutions]
+            Statement: [*WriteLogs, *ReadStacks, *WriteIndex, *ListStateBucket, *UseBucketKey, *ReadExecutions, *ListExecutions, *ReadSchedules]
 
   OperatorFunction:
     Type: AWS::Lambda::Function
@@ -118,6 +112,7 @@ x-console: &console
               - *UseBucketKey
               - *ReadExecutions
               - *ListExecutions
+              - *ReadSchedules
               - Sid: KeepAndReleaseStacks
                 Effect: Allow
                 Action: [s3:PutObject, s3:DeleteObject]
@@ -146,13 +141,13 @@ x-console: &console
     Type: AWS::CloudWatch::Dashboard
     Properties:
       DashboardName: !Sub "${AWS::StackName}-${AWS::Region}"
-      DashboardBody: !Sub [*widgets, {Endpoint: !GetAtt ConsoleFunction.Arn, Schedule: *schedule-of-widgets}]
+      DashboardBody: !Sub [*widgets, {Endpoint: !GetAtt ConsoleFunction.Arn}]
 
   OperatorDashboard:
     Type: AWS::CloudWatch::Dashboard
     Properties:
       DashboardName: !Sub "${AWS::StackName}-${AWS::Region}-operate"
-      DashboardBody: !Sub [*widgets, {Endpoint: !GetAtt OperatorFunction.Arn, Schedule: *schedule-of-widgets}]
+      DashboardBody: !Sub [*widgets, {Endpoint: !GetAtt OperatorFunction.Arn}]
 
   ViewerPolicy:
     Type: AWS::IAM::ManagedPolicy

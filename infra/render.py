@@ -4,7 +4,7 @@
     render.py               writes template.yaml and target-role.yaml beside this file
     render.py DIRECTORY     writes DIRECTORY/template.json and DIRECTORY/target-role.json
 
-The sources are YAML with two additions: parts.yaml and console.yaml hold what the sources insert with a *, and policies/delete-policies.json
+The sources are YAML with two additions: the files in PARTS hold what the sources insert with a *, and policies/delete-policies.json
 lists the actions that deletes need. Each of its inner lists becomes a managed policy of the worker or of a delete role.
 compat/templates.py adds what installations of older releases need.
 """
@@ -18,7 +18,7 @@ import yaml
 from compat import templates as compat
 
 HERE = pathlib.Path(__file__).resolve().parent
-PARTS = ("parts.yaml", "console.yaml")
+PARTS = ("parts.yaml", "schedules.yaml", "console.yaml")
 # Each template, and the role in it that deletes resources without a delete role.
 ROLES = {"template.yaml": "WorkerRole", "target-role.yaml": "TargetRole"}
 

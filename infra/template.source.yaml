@@ -249,7 +249,7 @@ Conditions:
   HasAlarmTopic: !Not [!Equals [!Ref AlarmTopicArn, ""]]
 
 Resources:
-  <<: *console
+  <<: [*console, *schedules]
 
   # ---------------------------------------------------------------- functions
 

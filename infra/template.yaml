@@ -397,6 +397,54 @@ Conditions:
     Fn::Not:
     - Condition: BusHasOldId
 Resources:
+  ScheduleGroup:
+    Type: AWS::Scheduler::ScheduleGroup
+    Properties:
+      Name:
+        Ref: AWS::StackName
+  ScheduleRole:
+    Type: AWS::IAM::Role
+    Properties:
+      PermissionsBoundary:
+        Fn::If:
+        - HasPermissionsBoundary
+        - Ref: PermissionsBoundaryArn
+        - Ref: AWS::NoValue
+      RoleName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-schedule
+      AssumeRolePolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Effect: Allow
+          Principal:
+            Service: scheduler.amazonaws.com
+          Action: sts:AssumeRole
+          Condition:
+            StringEquals:
+              aws:SourceAccount:
+                Ref: AWS::AccountId
+              aws:SourceArn:
+                Fn::GetAtt:
+                - ScheduleGroup
+                - Arn
+      Policies:
+      - PolicyName: schedule
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: StartExecutions
+            Effect: Allow
+            Action: states:StartExecution
+            Resource:
+            - Ref: TeardownStateMachine
+            - Ref: SweepStateMachine
+          - Sid: KeepUndelivered
+            Effect: Allow
+            Action: sqs:SendMessage
+            Resource:
+              Fn::GetAtt:
+              - UndeliveredQueue
+              - Arn
   ConsoleFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -580,6 +628,12 @@ Resources:
             Resource:
             - Ref: TeardownStateMachine
             - Ref: SweepStateMachine
+          - Sid: ReadSchedules
+            Effect: Allow
+            Action:
+            - scheduler:ListSchedules
+            - scheduler:GetSchedule
+            Resource: '*'
   OperatorFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -764,6 +818,12 @@ Resources:
             Resource:
             - Ref: TeardownStateMachine
             - Ref: SweepStateMachine
+          - Sid: ReadSchedules
+            Effect: Allow
+            Action:
+            - scheduler:ListSchedules
+            - scheduler:GetSchedule
+            Resource: '*'
           - Sid: KeepAndReleaseStacks
             Effect: Allow
             Action:
@@ -816,7 +876,7 @@ Resources:
       DashboardBody:
         Fn::Sub:
         - '{"widgets": [ {"type": "custom", "x": 0, "y": 0, "width": 16, "height": 20, "properties": {"title": "Stacks", "endpoint": "${Endpoint}", "updateOn": {"refresh":
-          true, "resize": false, "timeRange": false}, "params": {"action": "stacks"${Schedule}}}}, {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties":
+          true, "resize": false, "timeRange": false}, "params": {"action": "stacks"}}}, {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties":
           {"title": "Running", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "running"}}}, {"type":
           "custom", "x": 16, "y": 10, "width": 8, "height": 10, "properties": {"title": "Ended", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize":
           false, "timeRange": false}, "params": {"action": "ended"}}}, {"type": "custom", "x": 0, "y": 20, "width": 24, "height": 12, "properties": {"title": "Leftovers",
@@ -825,11 +885,6 @@ Resources:
             Fn::GetAtt:
             - ConsoleFunction
             - Arn
-          Schedule:
-            Fn::If:
-            - HasSchedule
-            - Fn::Sub: ', "schedule": {"when": "${ScheduleExpression} ${ScheduleTimezone}", "noticeHours": ${ScheduleNoticeHours}, "input": ${ScheduleInput}}'
-            - ''
   OperatorDashboard:
     Type: AWS::CloudWatch::Dashboard
     Properties:
@@ -838,7 +893,7 @@ Resources:
       DashboardBody:
         Fn::Sub:
         - '{"widgets": [ {"type": "custom", "x": 0, "y": 0, "width": 16, "height": 20, "properties": {"title": "Stacks", "endpoint": "${Endpoint}", "updateOn": {"refresh":
-          true, "resize": false, "timeRange": false}, "params": {"action": "stacks"${Schedule}}}}, {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties":
+          true, "resize": false, "timeRange": false}, "params": {"action": "stacks"}}}, {"type": "custom", "x": 16, "y": 0, "width": 8, "height": 10, "properties":
           {"title": "Running", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize": false, "timeRange": false}, "params": {"action": "running"}}}, {"type":
           "custom", "x": 16, "y": 10, "width": 8, "height": 10, "properties": {"title": "Ended", "endpoint": "${Endpoint}", "updateOn": {"refresh": true, "resize":
           false, "timeRange": false}, "params": {"action": "ended"}}}, {"type": "custom", "x": 0, "y": 20, "width": 24, "height": 12, "properties": {"title": "Leftovers",
@@ -847,11 +902,6 @@ Resources:
             Fn::GetAtt:
             - OperatorFunction
             - Arn
-          Schedule:
-            Fn::If:
-            - HasSchedule
-            - Fn::Sub: ', "schedule": {"when": "${ScheduleExpression} ${ScheduleTimezone}", "noticeHours": ${ScheduleNoticeHours}, "input": ${ScheduleInput}}'
-            - ''
   ViewerPolicy:
     Type: AWS::IAM::ManagedPolicy
     Properties:

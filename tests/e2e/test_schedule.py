@@ -58,9 +58,7 @@ def test_a_disabled_schedule_starts_nothing() -> None:
         deployed(emulator, ScheduleExpression="rate(1 day)", ScheduleState="DISABLED", ScheduleTimezone="Europe/Berlin")
         schedule = emulator.client("scheduler").get_schedule(Name="ebb-nightly")
         assert (schedule["State"], schedule["FlexibleTimeWindow"]["Mode"]) == ("DISABLED", "OFF")
-    # The emulator does not keep the time zone, so this checks the template.
-    properties = render("template.yaml")["Resources"]["NightlySchedule"]["Properties"]
-    assert properties["ScheduleExpressionTimezone"] == {"Ref": "ScheduleTimezone"}
+        assert schedule["ScheduleExpressionTimezone"] == "Europe/Berlin"
 
 
 def test_an_event_on_the_apps_bus_starts_a_teardown_for_the_senders_account() -> None:
