@@ -1,0 +1,123 @@
+//! What the next start of each schedule does with the stacks in the dashboard.
+
+use std::collections::BTreeMap;
+
+use ebb_core::sweep::Selection;
+use ebb_core::{Millis, Result, StackRef, text};
+use ebb_store::at_once;
+
+use super::start::Start;
+use super::{INCOMPLETE, Stored, find};
+use crate::Deps;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Deletion {
+    pub(crate) schedule: String,
+    /// When the deletes begin.
+    pub(crate) at: Millis,
+    /// When its sweep announces it, if it does.
+    pub(crate) announced_at: Option<Millis>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Fate {
+    Deleted(Deletion),
+    Stays(String),
+}
+
+#[derive(Default)]
+pub(crate) struct Fates {
+    of: BTreeMap<StackRef, Fate>,
+    /// Schedules that are off, or whose start would be refused.
+    pub(crate) notes: Vec<String>,
+    /// Whether a schedule may delete a stack, and Ebb could not find out.
+    pub(crate) is_uncertain: bool,
+}
+
+impl Fates {
+    pub(crate) async fn read(deps: &Deps) -> Fates {
+        let mut fates = Fates::default();
+        let found = match find(deps).await {
+            Ok(found) => found,
+            Err(error) => return fates.uncertain(format!("the schedules cannot be read: {}", error.message)),
+        };
+        if found.is_incomplete {
+            fates = fates.uncertain(INCOMPLETE.to_owned());
+        }
+        let forecasts: Vec<_> = found.schedules.iter().map(|stored| forecast(stored, deps)).collect();
+        for (stored, forecast) in found.schedules.iter().zip(at_once(forecasts).await) {
+            let name = text::display(&stored.name);
+            match forecast {
+                Forecast::Unknown(why) => {
+                    fates = fates.uncertain(format!("Ebb cannot tell what the schedule {name} deletes: {why}"))
+                }
+                Forecast::Nothing(why) => fates.notes.push(format!("the schedule {name} deletes nothing: {why}")),
+                Forecast::Selections(deletion, selections) => selections.into_iter().for_each(|one| fates.add(&deletion, one)),
+            }
+        }
+        fates
+    }
+
+    /// `None` if no schedule names the stack.
+    pub(crate) fn of(&self, stack: &StackRef) -> Option<&Fate> {
+        self.of.get(stack)
+    }
+
+    pub(crate) fn deletion(&self, stack: &StackRef) -> Option<&Deletion> {
+        if let Some(Fate::Deleted(deletion)) = self.of(stack) { Some(deletion) } else { None }
+    }
+
+    fn uncertain(mut self, why: String) -> Self {
+        self.notes.push(why);
+        Fates { is_uncertain: true, ..self }
+    }
+
+    /// The earliest deletion counts, and otherwise the first reason to stay.
+    fn add(&mut self, deletion: &Deletion, selection: Selection) {
+        for chosen in selection.chosen {
+            let stack = StackRef { stack: chosen.stack, region: chosen.region };
+            if self.deletion(&stack).is_none_or(|other| deletion.at < other.at) {
+                self.of.insert(stack, Fate::Deleted(deletion.clone()));
+            }
+        }
+        for excluded in selection.excluded.into_iter().filter(|excluded| excluded.code != "NotNamed") {
+            let reason = format!("{} (schedule {})", excluded.reason, deletion.schedule);
+            self.of.entry(StackRef { stack: excluded.stack, region: excluded.region }).or_insert(Fate::Stays(reason));
+        }
+    }
+}
+
+enum Forecast {
+    Unknown(String),
+    Nothing(String),
+    Selections(Deletion, Vec<Selection>),
+}
+
+async fn forecast(stored: &Stored, deps: &Deps) -> Forecast {
+    let at = match stored.next(deps.services.clock.now()) {
+        Ok(Some(at)) => at,
+        Ok(None) => {
+            return Forecast::Nothing(if stored.enabled { "it does not start again" } else { "it is disabled" }.to_owned());
+        }
+        Err(unreadable) => return Forecast::Unknown(unreadable.message),
+    };
+    let own = match deps.location().await {
+        Ok(own) => own,
+        Err(error) => return Forecast::Unknown(error.message),
+    };
+    let start = match Start::at(at, &stored.definition, deps) {
+        Ok(start) if start.sweep.dry_run => return Forecast::Nothing("it starts a dry run".to_owned()),
+        Ok(start) => start,
+        Err(invalid) => return Forecast::Nothing(format!("its input is not valid: {}", invalid.message)),
+    };
+    let choices = match start.choices(|at| own.lists(at.target.as_ref(), at.bucket.as_deref(), &at.prefix), deps).await {
+        Ok(choices) => choices,
+        Err(refusal) => return Forecast::Nothing(refusal.message),
+    };
+    let deletion =
+        Deletion { schedule: text::display(&stored.name), at: at + start.notice, announced_at: (start.notice > 0).then_some(at) };
+    match choices.into_iter().map(|choice| choice.selection).collect::<Result<Vec<Selection>>>() {
+        Ok(selections) => Forecast::Selections(deletion, selections),
+        Err(error) => Forecast::Unknown(error.message),
+    }
+}

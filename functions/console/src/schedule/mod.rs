@@ -1,0 +1,67 @@
+//! The schedules that start the app, and what they will delete.
+
+mod fates;
+mod preview;
+mod scheduler;
+mod start;
+mod when;
+
+use ebb_core::schedule::{Listed, Schedules, Starts};
+use ebb_core::{Millis, Result};
+pub(crate) use fates::{Deletion, Fate, Fates};
+pub(crate) use preview::{check, preview};
+pub use scheduler::{AwsScheduler, Found, Scheduler, Stored};
+use start::Start;
+use when::When;
+
+use crate::Deps;
+
+const INCOMPLETE: &str = "this account has too many schedules to look at all, so one that Ebb did not make may be missing";
+
+/// The schedules, each with the reason why its next start would be refused. It reads no state.
+pub(crate) async fn list(deps: &Deps) -> Result<Schedules> {
+    let found = find(deps).await?;
+    let mut schedules = Vec::new();
+    for stored in found.schedules {
+        let next = stored.next(deps.services.clock.now());
+        let problem = match &next {
+            Ok(Some(at)) => refusal(*at, &stored, deps).await.err(),
+            Ok(None) => None,
+            Err(unreadable) => Some(unreadable.clone()),
+        };
+        let Stored { name, group, definition, enabled, .. } = stored;
+        schedules.push(Listed {
+            starts: definition.starts.unwrap_or_else(|| Starts::of(&definition.input)),
+            expression: definition.expression,
+            timezone: definition.timezone,
+            next_start: next.ok().flatten(),
+            problem: problem.map(|problem| problem.message),
+            name,
+            group,
+            enabled,
+        });
+    }
+    Ok(Schedules { schedules, warnings: found.is_incomplete.then(|| INCOMPLETE.to_owned()).into_iter().collect() })
+}
+
+async fn refusal(at: Millis, stored: &Stored, deps: &Deps) -> Result<()> {
+    Start::at(at, &stored.definition, deps)?.choices(|_| false, deps).await.map(drop)
+}
+
+async fn find(deps: &Deps) -> Result<Found> {
+    match &deps.scheduler {
+        Some(scheduler) => scheduler.find().await,
+        None => Ok(Found::default()),
+    }
+}
+
+impl Stored {
+    /// `None` if it is disabled, or does not start again.
+    fn next(&self, now: Millis) -> Result<Option<Millis>> {
+        if !self.enabled {
+            return Ok(None);
+        }
+        let when = When::parse(&self.definition.expression, &self.definition.timezone)?;
+        Ok(when.next(now, self.first).filter(|at| self.last.is_none_or(|last| *at <= last)))
+    }
+}

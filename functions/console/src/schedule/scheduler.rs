@@ -1,0 +1,121 @@
+//! Finds the schedules that start the app's state machines, whoever made them.
+
+use std::collections::BTreeMap;
+
+use async_trait::async_trait;
+use aws_sdk_scheduler::operation::list_schedules::builders::ListSchedulesFluentBuilder;
+use aws_sdk_scheduler::types::ScheduleState;
+use aws_types::SdkConfig;
+use ebb_core::schedule::{Definition, Starts};
+use ebb_core::{Millis, Result, RunResult};
+use ebb_runtime::executions::millis;
+use ebb_store::s3::code_and_message;
+use ebb_store::try_at_once;
+
+use crate::Settings;
+
+/// An account can have millions of schedules, and a page lists a hundred.
+const MAX_PAGES: usize = 10;
+
+/// A schedule as Scheduler has it.
+#[derive(Clone, Debug, Default)]
+pub struct Stored {
+    pub name: String,
+    pub group: String,
+    pub definition: Definition,
+    pub enabled: bool,
+    /// No start is before this time, and a rate counts from it.
+    pub first: Millis,
+    pub last: Option<Millis>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Found {
+    pub schedules: Vec<Stored>,
+    /// Whether the account has too many schedules to look at all. Those that Ebb made are found anyway.
+    pub is_incomplete: bool,
+}
+
+#[async_trait]
+pub trait Scheduler: Send + Sync {
+    async fn find(&self) -> Result<Found>;
+}
+
+pub struct AwsScheduler {
+    client: aws_sdk_scheduler::Client,
+    app: String,
+    settings: Settings,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Name {
+    group: String,
+    name: String,
+}
+
+impl AwsScheduler {
+    /// `config` must have the app's region.
+    pub fn new(config: &SdkConfig, app: &str, settings: &Settings) -> Self {
+        AwsScheduler { client: aws_sdk_scheduler::Client::new(config), app: app.to_owned(), settings: settings.clone() }
+    }
+
+    /// Adds the app's schedules of a listing to `found`. Answers whether the listing has ended.
+    async fn list(&self, call: ListSchedulesFluentBuilder, found: &mut BTreeMap<Name, Starts>) -> Result<bool> {
+        let mut token = None;
+        for _ in 0..MAX_PAGES {
+            let page = call.clone().max_results(100).set_next_token(token).send().await;
+            let page = page.map_err(|error| RunResult::Error.because(format!("ListSchedules: {}", code_and_message(&error))))?;
+            for schedule in page.schedules() {
+                let starts = match schedule.target().map(|target| target.arn()) {
+                    Some(arn) if arn == self.settings.teardown_machine => Starts::Teardown,
+                    Some(arn) if arn == self.settings.sweep_machine => Starts::Sweep,
+                    _ => continue,
+                };
+                let (group, name) = (schedule.group_name().unwrap_or("default"), schedule.name().unwrap_or_default());
+                found.insert(Name { group: group.to_owned(), name: name.to_owned() }, starts);
+            }
+            token = page.next_token;
+            if token.is_none() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// `None` if it was removed meanwhile.
+    async fn get(&self, Name { group, name }: Name, starts: Starts) -> Result<Option<Stored>> {
+        let schedule = match self.client.get_schedule().group_name(&group).name(&name).send().await {
+            Ok(schedule) => schedule,
+            Err(error) if error.as_service_error().is_some_and(|error| error.is_resource_not_found_exception()) => {
+                return Ok(None);
+            }
+            Err(error) => return Err(RunResult::Error.because(format!("GetSchedule: {}", code_and_message(&error)))),
+        };
+        let window = schedule.flexible_time_window().and_then(|window| window.maximum_window_in_minutes());
+        let definition = Definition {
+            expression: schedule.schedule_expression().unwrap_or_default().to_owned(),
+            timezone: schedule.schedule_expression_timezone().unwrap_or("UTC").to_owned(),
+            window_minutes: window.map_or(0, |minutes| minutes.unsigned_abs().into()),
+            starts: Some(starts),
+            input: schedule.target().and_then(|target| target.input()).unwrap_or("{}").to_owned(),
+            waits_first: false,
+        };
+        let first = schedule.start_date().or(schedule.last_modification_date()).and_then(millis).unwrap_or_default();
+        let enabled = schedule.state() != Some(&ScheduleState::Disabled);
+        Ok(Some(Stored { name, group, definition, enabled, first, last: schedule.end_date().and_then(millis) }))
+    }
+}
+
+#[async_trait]
+impl Scheduler for AwsScheduler {
+    async fn find(&self) -> Result<Found> {
+        let (mut names, all) = (BTreeMap::new(), || self.client.list_schedules());
+        let is_incomplete = !self.list(all(), &mut names).await?;
+        if is_incomplete {
+            self.list(all().group_name(&self.app), &mut names).await?;
+            self.list(all().group_name("default").name_prefix(format!("{}-nightly", self.app)), &mut names).await?;
+        }
+        let schedules: Vec<_> = names.into_iter().map(|(name, starts)| self.get(name, starts)).collect();
+        Ok(Found { schedules: try_at_once(schedules).await?.into_iter().flatten().collect(), is_incomplete })
+    }
+}

@@ -1,0 +1,68 @@
+//! One start of a schedule. A teardown is forecast as a sweep that names its stack, so both have the same checks.
+
+use ebb_core::schedule::{Definition, Starts};
+use ebb_core::sweep::{Location, Select, Sweep, SweepRequest};
+use ebb_core::{Millis, Request, Result, RunResult};
+use ebb_planner::{Choice, Forecaster};
+
+use crate::Deps;
+
+/// Scheduler starts within the minute.
+const PRECISION: Millis = 60_000;
+
+pub(super) struct Start {
+    pub(super) starts: Starts,
+    pub(super) sweep: Sweep,
+    /// The time between the start and the first delete.
+    pub(super) notice: Millis,
+    request: Option<Request>,
+}
+
+impl Start {
+    /// Reads the input. Ages and dates are judged at the latest moment of the start, so that no stack goes that was said to stay.
+    pub(super) fn at(at: Millis, definition: &Definition, deps: &Deps) -> Result<Start> {
+        let starts = definition.starts.unwrap_or_else(|| Starts::of(&definition.input));
+        let latest = at + definition.window_minutes.min(1_440) * 60_000 + PRECISION;
+        let execution = format!("{}:forecast", deps.settings.sweep_machine.replacen(":stateMachine:", ":execution:", 1));
+        let prefix = &deps.guardrails.default_prefix;
+        if starts == Starts::Sweep {
+            let sweep = Sweep::begin(SweepRequest::parse(&definition.input)?, &execution, latest, prefix)?;
+            let notice = sweep.notice_until.map_or(0, |until| until - latest);
+            return Ok(Start { starts, sweep, notice, request: None });
+        }
+        let request = Request::parse(&definition.input)?;
+        let select = Select {
+            stacks: vec![request.stack.clone()],
+            regions: request.region.iter().cloned().collect(),
+            ..Select::default()
+        };
+        let (target, bucket, prefix) =
+            (request.target.clone(), request.bucket.clone(), request.prefix.as_ref().unwrap_or(prefix).clone());
+        let sweep = Sweep {
+            sweep_id: ebb_core::run_id(&execution, latest),
+            execution,
+            timestamp: latest,
+            dry_run: request.dry_run,
+            options: request.options.clone(),
+            locations: vec![Location { target, bucket, prefix, select, bucket_location: None }],
+            ..Sweep::default()
+        };
+        Ok(Start { starts, sweep, notice: 0, request: Some(request) })
+    }
+
+    /// What it chooses in the locations that are `wanted`, or why it would be refused as a whole.
+    pub(super) async fn choices(&self, wanted: impl Fn(&Location) -> bool, deps: &Deps) -> Result<Vec<Choice>> {
+        let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
+        let choices = forecaster.choices(&self.sweep, wanted).await?;
+        let chosen = choices.iter().filter_map(|choice| choice.selection.as_ref().ok()).map(|selection| selection.chosen.len());
+        if self.request.is_some() && chosen.sum::<usize>() > 1 {
+            return Err(RunResult::InvalidRequest.because("the stack is in several regions: set `region`"));
+        }
+        Ok(choices)
+    }
+
+    /// Whether it tears down a nested stack alone, which no sweep does.
+    pub(super) fn is_of_nested_stack(&self) -> bool {
+        self.request.as_ref().is_some_and(|request| request.stack.contains('~'))
+    }
+}
