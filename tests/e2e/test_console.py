@@ -104,7 +104,7 @@ def test_a_sweep_deletes_only_announced_stacks_that_were_not_kept_or_deployed_ag
     emulator = notice_app.emulator
     kept, deployed, gone = (fleet.stack(emulator, name, tags=DUE) for name in ("Kept", "Deployed", "Gone"))
     operator = Dashboard(emulator, notice_app.outputs["DashboardName"])
-    assert operator.show("Stacks").text.count("Is deleted 1 hour after the schedule runs") == 3
+    assert operator.show("Stacks").text.count("By the schedule ebb-nightly, which announces it") == 3
     scheduled = emulator.client("scheduler").get_schedule(Name="ebb-nightly")["Target"]["Input"]
     execution = emulator.start(notice_app.outputs["SweepStateMachineArn"], json.loads(scheduled))
     until(lambda: any(e["type"] == "WaitStateEntered" for e in emulator.history(execution)))

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::leftovers::{Dismissal, Tab};
-use crate::schedule::Schedule;
 
 pub(crate) struct Call {
     pub(crate) action: Action,
@@ -102,8 +101,6 @@ pub(crate) struct Context {
     /// The dashboard's time zone, as its distance from UTC in minutes.
     pub(crate) offset: i32,
     fields: Value,
-    /// The schedule of the app, from the parameters of the widget in the dashboard.
-    pub(crate) schedule: Option<Schedule>,
 }
 
 impl Call {
@@ -113,7 +110,6 @@ impl Call {
         let context = Context {
             dark: context["theme"] == "dark",
             offset: context["timezone"]["offsetISO"].as_str().and_then(minutes).unwrap_or(0),
-            schedule: Schedule::deserialize(&context["params"]["schedule"]).ok(),
             fields: context["forms"]["all"].clone(),
         };
         let action = payload["action"].as_str().unwrap_or_default().to_owned();

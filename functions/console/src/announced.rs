@@ -10,20 +10,27 @@ pub(crate) struct Announced {
     pub(crate) execution: String,
     pub(crate) name: String,
     pub(crate) until: Millis,
+    /// Those that the dashboard lists.
     pub(crate) stacks: Vec<Chosen>,
+    /// Those under other prefixes.
+    pub(crate) unlisted: Vec<Chosen>,
 }
 
 impl Announced {
     /// Whether it deletes a stack: it has named it, and no state of the stack was written since.
     pub(crate) fn deletes(&self, tree: &Tree) -> bool {
-        self.stacks.iter().any(|row| (&row.stack, &row.region, &row.written) == (&tree.stack, &tree.region, &tree.written))
+        self.stacks.iter().any(|row| is_as_chosen(row, tree))
     }
+}
+
+pub(crate) fn is_as_chosen(row: &Chosen, tree: &Tree) -> bool {
+    (&row.stack, &row.region, &row.written) == (&tree.stack, &tree.region, &tree.written)
 }
 
 pub(crate) async fn announced(deps: &Deps) -> Result<Vec<Announced>> {
     let listed = deps.machines.list(Machine::Sweep, true, MAX_RUNNING).await?;
     let sweeps = try_at_once(listed.into_iter().map(|listed| read(listed, deps))).await?;
-    Ok(sweeps.into_iter().flatten().filter(|sweep| !sweep.stacks.is_empty()).collect())
+    Ok(sweeps.into_iter().flatten().filter(|sweep| !sweep.stacks.is_empty() || !sweep.unlisted.is_empty()).collect())
 }
 
 /// `None` if the sweep announces nothing, or if the notice is over.
@@ -37,13 +44,14 @@ async fn read(listed: Listed, deps: &Deps) -> Result<Option<Announced>> {
     };
     let now = deps.services.clock.now();
     let Some(until) = sweep.notice_until.filter(|until| *until > now) else { return Ok(None) };
-    let bucket = &*deps.location().await?.bucket;
+    let location = deps.location().await?;
     let own = (0..sweep.locations.len()).filter(|n| sweep.account(*n) == deps.settings.account);
-    let mut stacks = Vec::new();
+    let (mut stacks, mut unlisted) = (Vec::new(), Vec::new());
     for n in own {
-        let selection = bucket.get(&sweep.selection_key(n)).await?;
+        let selection = location.bucket.get(&sweep.selection_key(n)).await?;
         let selection = selection.and_then(|object| compat::selection(&object.body));
-        stacks.extend(selection.into_iter().flat_map(|selection| selection.chosen));
+        let list = if sweep.locations[n].prefix == location.prefix { &mut stacks } else { &mut unlisted };
+        list.extend(selection.into_iter().flat_map(|selection| selection.chosen));
     }
-    Ok(Some(Announced { execution: listed.execution, name: sweep.name, until, stacks }))
+    Ok(Some(Announced { execution: listed.execution, name: sweep.name, until, stacks, unlisted }))
 }

@@ -6,6 +6,7 @@ use std::sync::{Arc, PoisonError};
 use ebb_core::notification::{Detail, Finished, Subject, notification};
 
 use crate::prelude::*;
+use crate::stopped::{self, Knowledge};
 
 const MAX_LISTED: i32 = 100;
 const MAX_READ: usize = 25;
@@ -56,21 +57,28 @@ pub(crate) async fn detail(execution: &str, deps: &Deps) -> Result<Option<Arc<De
     }
     let described = deps.services.executions.describe(execution).await?;
     let Some(finished) = described.and_then(|described| Finished::of(execution, described)) else { return Ok(None) };
-    let detail = notification(&finished, &deps.guardrails.app).map(|notification| Arc::new(notification.detail));
-    if let Some(detail) = &detail {
+    let Some(mut detail) = notification(&finished, &deps.guardrails.app).map(|notification| notification.detail) else {
+        return Ok(None);
+    };
+    let knowledge = match detail.result {
+        RunResult::Interrupted if detail.report().is_none() => stopped::complete(&mut detail, finished.started_at, deps).await?,
+        _ => Knowledge::Final,
+    };
+    let detail = Arc::new(detail);
+    if knowledge == Knowledge::Final {
         known().insert(execution.to_owned(), detail.clone());
     }
-    Ok(detail)
+    Ok(Some(detail))
 }
 
 fn end(row: &Ended, widget: &Widget<'_>) -> Markup {
-    let (detail, tone) = (&row.detail, tone(row.detail.result));
-    let (name, region) = name(&detail.subject);
+    let (detail, tone) = (&row.detail, tone(&row.detail));
+    let (name, place) = name(&detail.subject);
     html! {
         div.end {
             i.dot.(tone.class()) {}
             div.what {
-                b { (name) } " " span.small.soft { (region) }
+                b { (name) } " " span.small.soft { (place) }
                 div.(tone.class()) { (sentence(&detail.in_short())) }
                 @if tone != Tone::Good { (why(detail)) }
             }
@@ -92,19 +100,28 @@ pub(crate) fn report(detail: &Detail, widget: &Widget<'_>) -> Markup {
     }
 }
 
-fn tone(result: RunResult) -> Tone {
-    match result.outcome() {
+pub(crate) fn tone(detail: &Detail) -> Tone {
+    match detail.result.outcome() {
+        "partial" if kept_on_request(detail) => Tone::Note,
         "completed" => Tone::Good,
         "refused" | "interrupted" => Tone::Note,
         _ => Tone::Bad,
     }
 }
 
+/// Whether only guarded resources are left, which the request asked to keep.
+fn kept_on_request(detail: &Detail) -> bool {
+    let Subject::Teardown(teardown) = &detail.subject else { return false };
+    let has = |code: &str| teardown.left.iter().any(|row| row.code.as_deref() == Some(code));
+    teardown.counts.is_some_and(|counts| counts.failed == 0) && has("Guarded")
+}
+
 fn name(subject: &Subject) -> (String, String) {
     let shown = |name: &Option<String>| name.as_deref().map(text::display);
     match subject {
         Subject::Teardown(of) => {
-            (shown(&of.stack).unwrap_or("A request without a stack".to_owned()), shown(&of.region).unwrap_or_default())
+            let place: Vec<String> = [shown(&of.region), shown(&of.account)].into_iter().flatten().collect();
+            (shown(&of.stack).unwrap_or("A request without a stack".to_owned()), place.join(" · "))
         }
         Subject::Sweep(sweep) => (format!("Sweep {}", shown(&sweep.name).unwrap_or_default()), String::new()),
     }

@@ -20,6 +20,7 @@ mod schedule;
 mod settings;
 mod stacks;
 mod stop;
+mod stopped;
 mod teardown;
 mod widget;
 
@@ -41,6 +42,7 @@ use ebb_store::leftovers::Lists;
 use location::OwnLocation;
 pub use machines::{AwsMachines, Listed, Machine, Machines};
 use maud::Markup;
+pub use schedule::{AwsScheduler, Found, Scheduler, Stored};
 use serde_json::{Value, json};
 pub use settings::Settings;
 use tokio::sync::OnceCell;
@@ -55,7 +57,8 @@ pub struct Deps {
     guardrails: Guardrails,
     machines: Arc<dyn Machines>,
     settings: Settings,
-    index: StateIndex,
+    scheduler: Option<Arc<dyn Scheduler>>,
+    index: Arc<StateIndex>,
     leftovers: Lists,
     location: OnceCell<OwnLocation>,
     /// The runs of executions. Neither they nor the ends below ever change.
@@ -65,8 +68,24 @@ pub struct Deps {
 
 impl Deps {
     pub fn new(services: Services, guardrails: Guardrails, machines: Arc<dyn Machines>, settings: Settings) -> Self {
-        let (index, location, runs, ends) = (StateIndex::default(), OnceCell::new(), Mutex::default(), Mutex::default());
-        Deps { services, guardrails, machines, settings, index, leftovers: Lists::default(), location, runs, ends }
+        let (index, location, runs, ends) = (Arc::default(), OnceCell::new(), Mutex::default(), Mutex::default());
+        Deps {
+            services,
+            guardrails,
+            machines,
+            settings,
+            scheduler: None,
+            index,
+            leftovers: Lists::default(),
+            location,
+            runs,
+            ends,
+        }
+    }
+
+    /// Without a scheduler, no schedule is known.
+    pub fn with_scheduler(self, scheduler: Arc<dyn Scheduler>) -> Self {
+        Deps { scheduler: Some(scheduler), ..self }
     }
 
     /// The state bucket. The first call looks for it.

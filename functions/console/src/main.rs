@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ebb_console::{AwsMachines, Deps, Settings, handle};
+use ebb_console::{AwsMachines, AwsScheduler, Deps, Settings, handle};
 use ebb_core::Guardrails;
 use ebb_runtime::{aws, serve};
 
@@ -12,6 +12,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let settings = Settings::from_vars(|name| std::env::var(name).ok())?;
     let (services, sessions) = aws::services().await;
     let machines = Arc::new(AwsMachines::new(sessions.own(), &settings));
-    let deps = Deps::new(services, guardrails, machines, settings);
+    let scheduler = Arc::new(AwsScheduler::new(sessions.own(), &guardrails.app, &settings));
+    let deps = Deps::new(services, guardrails, machines, settings).with_scheduler(scheduler);
     serve(async |payload| Ok(handle(payload, &deps).await)).await
 }

@@ -1,4 +1,4 @@
-//! What happens next to each stack, decided from the state bucket, the executions and the schedule.
+//! What happens next to each stack, decided from the state bucket, the executions and the schedules.
 
 use std::collections::BTreeMap;
 
@@ -12,17 +12,25 @@ use ebb_store::index::listed_states;
 use ebb_store::{Content, IndexedState, keys_under, objects_under};
 
 use crate::action::Show;
-use crate::announced::{Announced, announced};
+use crate::announced::{Announced, announced, is_as_chosen};
 use crate::ended::{Ended, partial};
 use crate::prelude::*;
 use crate::progress::{Teardown, teardowns};
-use crate::schedule::{Fate, Schedule};
+use crate::schedule::{Deletion, Fate, Fates};
 
 pub(crate) struct Row<'a> {
     pub(crate) stack: StackRef,
     pub(crate) changed: Option<Millis>,
     pub(crate) summary: Summary,
     pub(crate) next: Next<'a>,
+    /// What deletes it after its lock, its keep or its last teardown.
+    pub(crate) then: Option<Then<'a>>,
+    pub(crate) is_readable: bool,
+}
+
+pub(crate) enum Then<'a> {
+    Announced(&'a Announced),
+    Scheduled(&'a Deletion),
 }
 
 /// What the states of a stack and of its nested stacks have in common.
@@ -42,16 +50,14 @@ pub(crate) enum Next<'a> {
     /// A person keeps it. `None` if the object cannot be read.
     Kept(Option<Kept>),
     /// The last teardown deleted it only in part.
-    Left {
-        ended: &'a Ended,
-        /// Whether the schedule deletes the rest.
-        is_scheduled: bool,
-    },
-    /// The schedule deletes it when it runs next.
-    Scheduled(&'a Schedule),
+    Left(&'a Ended),
+    /// A schedule deletes it when it starts next.
+    Scheduled(&'a Deletion),
     /// A guardrail refuses every teardown.
     Protected(String),
     Stays(String),
+    /// Ebb cannot tell what a schedule does.
+    Unknown,
 }
 
 impl Next<'_> {
@@ -60,23 +66,23 @@ impl Next<'_> {
         match self {
             Next::Running(_) => 0,
             Next::Announced(_) => 1,
-            Next::Left { .. } => 2,
+            Next::Left(_) => 2,
             Next::Scheduled(_) => 3,
             Next::Locked(_) => 4,
             Next::Kept(_) => 5,
-            Next::Stays(_) => 6,
+            Next::Stays(_) | Next::Unknown => 6,
             Next::Protected(_) => 7,
         }
     }
+}
 
+impl Row<'_> {
     pub(crate) fn is_shown(&self, show: Show) -> bool {
         match show {
             Show::All => true,
-            Show::Next => {
-                matches!(self, Next::Running(_) | Next::Announced(_) | Next::Scheduled(_) | Next::Left { is_scheduled: true, .. })
-            }
-            Show::Left => matches!(self, Next::Left { .. }),
-            Show::Kept => matches!(self, Next::Kept(_)),
+            Show::Next => matches!(self.next, Next::Running(_) | Next::Announced(_) | Next::Scheduled(_)) || self.then.is_some(),
+            Show::Left => matches!(self.next, Next::Left(_)),
+            Show::Kept => matches!(self.next, Next::Kept(_)),
         }
     }
 }
@@ -89,41 +95,50 @@ pub(crate) struct Known {
     running: Vec<Teardown>,
     announced: Vec<Announced>,
     partial: Vec<Ended>,
-    fates: BTreeMap<StackRef, Fate>,
+    pub(crate) fates: Fates,
 }
 
 impl Known {
-    pub(crate) async fn read(context: &Context, deps: &Deps) -> Result<Known> {
+    pub(crate) async fn read(deps: &Deps) -> Result<Known> {
         let ((states, locks), kept, running, announced, partial) =
             tokio::try_join!(states_and_locks(deps), all_kept(deps), teardowns(deps), announced(deps), partial(deps))?;
-        let (location, schedule) = (deps.location().await?, context.schedule.as_ref());
-        let due_tag = schedule.and_then(|schedule| schedule.select(location, &deps.guardrails)?.due_tag);
         let summaries = summaries(&states, &deps.guardrails.protect_tag);
-        let trees = trees(listed_states(states, due_tag.as_deref()));
-        let fates = |schedule: &Schedule| schedule.fates(&trees, location, &deps.guardrails, deps.services.clock.now());
-        let fates = schedule.map(fates).unwrap_or_default();
+        let trees = trees(listed_states(states, None));
+        // After the states, so that each schedule finds them in the index.
+        let fates = Fates::read(deps).await;
         Ok(Known { trees, summaries, locks, kept, running, announced, partial, fates })
     }
 
     /// All stacks, the most urgent first.
-    pub(crate) fn rows<'a>(&'a self, context: &'a Context, deps: &Deps) -> Vec<Row<'a>> {
-        let schedule = context.schedule.as_ref();
+    pub(crate) fn rows<'a>(&'a self, deps: &Deps) -> Vec<Row<'a>> {
         let row = |tree: &'a Tree| {
             let stack = StackRef { stack: tree.stack.clone(), region: tree.region.clone() };
             let summary = self.summaries.get(&stack).cloned().unwrap_or_default();
-            let next = self.next(&stack, tree, &summary, deps).unwrap_or_else(|| match (schedule, self.fates.get(&stack)) {
-                (Some(schedule), Some(Fate::Ok(()))) => Next::Scheduled(schedule),
-                (_, Some(Fate::Err(reason))) => Next::Stays(reason.clone()),
-                _ => Next::Stays("no schedule deletes it".to_owned()),
-            });
-            Row { changed: changed(tree), summary, next, stack }
+            let next = self.next(&stack, tree, &summary, deps).unwrap_or_else(|| self.scheduled(&stack, tree));
+            let then = self.then(&stack, tree).filter(|_| matches!(next, Next::Locked(_) | Next::Kept(_) | Next::Left(_)));
+            Row { changed: changed(tree), is_readable: tree.facts.is_ok(), summary, next, then, stack }
         };
         let mut rows: Vec<Row<'_>> = self.trees.iter().map(row).collect();
         rows.sort_by(|a, b| (a.next.order(), &a.stack).cmp(&(b.next.order(), &b.stack)));
         rows
     }
 
-    /// What happens to a stack whatever the schedule says.
+    fn scheduled(&self, stack: &StackRef, tree: &Tree) -> Next<'_> {
+        match (self.fates.of(stack), &tree.facts) {
+            (Some(Fate::Deleted(deletion)), _) => Next::Scheduled(deletion),
+            (_, Err(unreadable)) => Next::Stays(format!("Ebb cannot read its state: {}", unreadable.message)),
+            _ if self.fates.is_uncertain => Next::Unknown,
+            (Some(Fate::Stays(reason)), _) => Next::Stays(reason.clone()),
+            (None, _) => Next::Stays("no schedule deletes it".to_owned()),
+        }
+    }
+
+    fn then(&self, stack: &StackRef, tree: &Tree) -> Option<Then<'_>> {
+        let announced = self.announced.iter().find(|sweep| sweep.deletes(tree) && !is_kept_at(&self.kept, stack, sweep.until));
+        announced.map(Then::Announced).or_else(|| self.fates.deletion(stack).map(Then::Scheduled))
+    }
+
+    /// What happens to a stack whatever the schedules say.
     fn next(&self, stack: &StackRef, tree: &Tree, summary: &Summary, deps: &Deps) -> Option<Next<'_>> {
         if let Some(teardown) = self.running.iter().find(|teardown| teardown.is_of(stack)) {
             return Some(Next::Running(teardown));
@@ -146,9 +161,29 @@ impl Known {
         }
         // A stack that was deployed since is whole again.
         let ended = self.partial.iter().find(|ended| is_of(ended, stack, &deps.settings.account))?;
-        let is_scheduled = matches!(self.fates.get(stack), Some(Fate::Ok(())));
-        changed(tree).is_some_and(|changed| changed <= ended.at).then_some(Next::Left { ended, is_scheduled })
+        changed(tree).is_some_and(|changed| changed <= ended.at).then_some(Next::Left(ended))
     }
+}
+
+/// The sweeps that wait, without the stacks that were kept, changed or deleted since their announcement.
+pub(crate) async fn still_announced(deps: &Deps) -> Result<Vec<Announced>> {
+    let mut sweeps = announced(deps).await?;
+    if sweeps.is_empty() {
+        return Ok(sweeps);
+    }
+    let ((states, _), kept) = tokio::try_join!(states_and_locks(deps), all_kept(deps))?;
+    let trees = trees(listed_states(states, None));
+    for Announced { stacks, until, .. } in &mut sweeps {
+        stacks.retain(|row| {
+            let stack = StackRef { stack: row.stack.clone(), region: row.region.clone() };
+            trees.iter().any(|tree| is_as_chosen(row, tree)) && !is_kept_at(&kept, &stack, *until)
+        });
+    }
+    Ok(sweeps)
+}
+
+fn is_kept_at(kept: &BTreeMap<StackRef, Option<Kept>>, stack: &StackRef, at: Millis) -> bool {
+    kept.get(stack).is_some_and(|kept| kept.as_ref().is_none_or(|kept| kept.holds(at)))
 }
 
 fn is_of(ended: &Ended, stack: &StackRef, account: &str) -> bool {

@@ -61,7 +61,7 @@ impl Teardown {
 pub(crate) async fn teardowns(deps: &Deps) -> Result<Vec<Teardown>> {
     let listed = deps.machines.list(Machine::Teardown, true, MAX_RUNNING).await?;
     let read = listed.into_iter().map(|listed| async move {
-        let Some(run) = run_of(&listed, deps).await? else { return Ok(None) };
+        let Some(run) = run_of(&listed.execution, listed.started_at, deps).await? else { return Ok(None) };
         let is_listed = deps.location().await?.lists(run.target.as_ref(), Some(&run.bucket), &run.prefix);
         let progress = progress(&run, deps).await?;
         Ok(Some(Teardown { run, started_at: listed.started_at, is_listed, progress }))
@@ -70,16 +70,16 @@ pub(crate) async fn teardowns(deps: &Deps) -> Result<Vec<Teardown>> {
 }
 
 /// The run of an execution, as its keeper has it. A dry run has no keeper.
-async fn run_of(listed: &Listed, deps: &Deps) -> Result<Option<Arc<Run>>> {
+pub(crate) async fn run_of(execution: &str, started_at: Millis, deps: &Deps) -> Result<Option<Arc<Run>>> {
     let known = || deps.runs.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(run) = known().get(&listed.execution).cloned() {
+    if let Some(run) = known().get(execution).cloned() {
         return Ok(Some(run));
     }
-    let Some(arn) = ExecutionArn::parse(&listed.execution) else { return Ok(None) };
+    let Some(arn) = ExecutionArn::parse(execution) else { return Ok(None) };
     let keeper = deps.services.executions.describe(&arn.keeper()).await?;
-    let run = keeper.and_then(|keeper| run_in(&keeper)).filter(|run| run.is_of(&arn, &listed.execution, listed.started_at));
+    let run = keeper.and_then(|keeper| run_in(&keeper)).filter(|run| run.is_of(&arn, execution, started_at));
     let Some(run) = run.map(Arc::from) else { return Ok(None) };
-    known().insert(listed.execution.clone(), Arc::clone(&run));
+    known().insert(execution.to_owned(), Arc::clone(&run));
     Ok(Some(run))
 }
 

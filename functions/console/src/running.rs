@@ -2,7 +2,8 @@
 
 use ebb_core::links;
 
-use crate::announced::{Announced, announced};
+use crate::announced::Announced;
+use crate::next::still_announced;
 use crate::prelude::*;
 use crate::progress::{Progress, Teardown, teardowns};
 use crate::stop;
@@ -11,7 +12,7 @@ const MAX_ACTIVE: usize = 5;
 const MAX_STACKS: usize = 10;
 
 pub(crate) async fn running(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let (teardowns, announced) = tokio::try_join!(teardowns(deps), announced(deps))?;
+    let (teardowns, announced) = tokio::try_join!(teardowns(deps), still_announced(deps))?;
     Ok(html! {
         @if teardowns.is_empty() && announced.is_empty() { p.soft { "Nothing is being deleted, and no sweep has announced anything." } }
         @for sweep in &announced { (notice(sweep, widget)) }
@@ -20,12 +21,13 @@ pub(crate) async fn running(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> 
 }
 
 fn notice(sweep: &Announced, widget: &Widget<'_>) -> Markup {
+    let stacks: Vec<_> = sweep.stacks.iter().chain(&sweep.unlisted).collect();
     let left: Millis = sweep.until.saturating_sub(widget.now);
     html! {
         div.card.note {
-            h3 { (count(sweep.stacks.len(), "stack")) " will be deleted " (widget.when(sweep.until)) }
+            h3 { (count(stacks.len(), "stack")) " will be deleted " (widget.when(sweep.until)) }
             p.small.soft { "In " (roughly(left)) ", by the sweep " (sweep.name) ". A stack that is kept or changed before then stays." }
-            (bullets(&sweep.stacks, MAX_STACKS, |stack| html! {
+            (bullets(&stacks, MAX_STACKS, |stack| html! {
                 b { (text::display(&stack.stack)) } " " span.small.soft { (text::display(&stack.region)) }
             }))
             p.links {

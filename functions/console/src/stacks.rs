@@ -4,27 +4,28 @@ use ebb_core::lock::CLOSED;
 use ebb_core::{is_region, is_stack_name};
 
 use crate::action::Show;
-use crate::ended::{report, why};
-use crate::next::{Known, Next, Row};
+use crate::ended::{report, tone, why};
+use crate::next::{Known, Next, Row, Then};
 use crate::prelude::*;
-use crate::schedule::Schedule;
+use crate::schedule::Deletion;
 use crate::stop;
 
 /// How many stacks the list has. The search field finds the others.
 const MAX_ROWS: usize = 300;
 
 pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let known = Known::read(context, deps).await?;
-    let all = known.rows(context, deps);
+    let known = Known::read(deps).await?;
+    let all = known.rows(deps);
     let find = context.field("find").to_lowercase();
     let is_found = |row: &Row<'_>| {
         let owner = row.summary.owner.as_deref().unwrap_or_default();
         format!("{} {} {owner}", row.stack.stack, row.stack.region).to_lowercase().contains(&find)
     };
-    let rows: Vec<&Row<'_>> = all.iter().filter(|row| row.next.is_shown(show) && is_found(row)).collect();
+    let rows: Vec<&Row<'_>> = all.iter().filter(|row| row.is_shown(show) && is_found(row)).collect();
     let owners = all.iter().any(|row| row.summary.owner.is_some());
     Ok(html! {
         @if let Err(paused) = deps.guardrails.check_start() { (widget.message(Tone::Note, &paused.message)) }
+        @else { @for note in &known.fates.notes { (widget.message(Tone::Note, note)) } }
         (tabs(show, &all, context.field("find"), widget))
         @if all.is_empty() { p.soft { "There are no stacks in the state bucket. Stacks appear here after cdkd has deployed them." } }
         @else if rows.is_empty() { p.soft { "No stack matches." } }
@@ -40,8 +41,8 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
                             td { (name(row, widget)) div.small.soft { (text::display(&row.stack.region)) } }
                             @if owners { td.fact { (row.summary.owner.as_deref().unwrap_or("–")) } }
                             td.fact { (row.changed.map_or_else(String::new, |at| widget.ago(at))) }
-                            td.fact.number { (row.summary.resources) }
-                            td.next { (next(&row.next, widget)) }
+                            td.fact.number { @if row.is_readable { (row.summary.resources) } @else { "?" } }
+                            td.next { (next(&row.next, widget)) @if let Some(then) = &row.then { (later(then, widget)) } }
                             @if widget.settings.operates { td.links { (actions(row, widget)) } }
                         }
                     }
@@ -54,7 +55,7 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
 
 fn tabs(show: Show, all: &[Row<'_>], find: &str, widget: &Widget<'_>) -> Markup {
     let tab = |label: &str, of: Show| {
-        let label = format!("{label} {}", all.iter().filter(|row| row.next.is_shown(of)).count());
+        let label = format!("{label} {}", all.iter().filter(|row| row.is_shown(of)).count());
         widget.link(&label, if of == show { "tab on" } else { "tab" }, &Action::Stacks { show: of }, Display::Widget)
     };
     html! {
@@ -87,15 +88,14 @@ fn next(next: &Next<'_>, widget: &Widget<'_>) -> Markup {
             b.note { "Will be deleted " (widget.when(sweep.until)) }
             div.small.soft { "In " (roughly(sweep.until.saturating_sub(widget.now))) ", by the sweep " (sweep.name) ", unless it is kept or changed before." }
         },
-        Next::Left { ended, is_scheduled } => html! {
-            b.bad { (sentence(&ended.detail.in_short()).trim_end_matches('.')) }
+        Next::Left(ended) => html! {
+            b.(tone(&ended.detail).class()) { (sentence(&ended.detail.in_short()).trim_end_matches('.')) }
             (why(&ended.detail))
-            @if *is_scheduled { div.small { b.note { "The schedule deletes what is left" } } }
             div.small { (report(&ended.detail, widget)) }
         },
-        Next::Scheduled(Schedule { when, notice_hours, .. }) => html! {
-            b.note { "Is deleted " @if *notice_hours > 0 { (count(*notice_hours as usize, "hour")) " after" } @else { "when" } " the schedule runs" }
-            div.small.soft { (when) }
+        Next::Scheduled(Deletion { schedule, at, announced_at }) => html! {
+            b.note { "Is deleted " (widget.when(*at)) }
+            div.small.soft { "By the schedule " (schedule) @if let Some(at) = announced_at { ", which announces it " (widget.when(*at)) } "." }
         },
         Next::Locked(lock) => html! {
             b { @if lock.operation == "deploy" { "Is being deployed" } @else { "Is locked" } }
@@ -111,7 +111,19 @@ fn next(next: &Next<'_>, widget: &Widget<'_>) -> Markup {
         },
         Next::Kept(None) => html! { b.good { "Is kept" } div.small.soft { "The object that says until when cannot be read." } },
         Next::Stays(reason) => html! { "Stays" div.small.soft { (sentence(reason)) } },
+        Next::Unknown => html! { "Is not known" div.small.soft { "A schedule may delete it: see above." } },
         Next::Protected(reason) => html! { "Is protected" div.small.soft { (sentence(reason)) } },
+    }
+}
+
+fn later(then: &Then<'_>, widget: &Widget<'_>) -> Markup {
+    html! {
+        div.small { b.note {
+            @match then {
+                Then::Announced(sweep) => { "The sweep " (sweep.name) " deletes it " (widget.when(sweep.until)) }
+                Then::Scheduled(deletion) => { "The schedule " (deletion.schedule) " deletes it " (widget.when(deletion.at)) }
+            }
+        } }
     }
 }
 
@@ -125,11 +137,17 @@ fn actions(row: &Row<'_>, widget: &Widget<'_>) -> Markup {
         Next::Running(teardown) => stop::button(&teardown.run.execution, &stack.stack, widget),
         Next::Kept(_) => {
             let question = format!("Release {}? It can then be deleted.", stack.stack);
-            widget.after_question("Release", "", &Action::Release(stack.clone()), &question)
+            html! {
+                (link("Keep longer", "", Action::AskKeep(stack.clone())))
+                (widget.after_question("Release", "", &Action::Release(stack.clone()), &question))
+            }
         }
         // Ebb removes the lock of a stopped teardown, and needs it until then.
         Next::Locked(lock) if lock.operation == CLOSED => html! {},
-        Next::Locked(_) => link("Unlock", "", Action::AskUnlock(stack.clone())),
+        Next::Locked(_) => html! {
+            (link("Keep", "", Action::AskKeep(stack.clone())))
+            (link("Unlock", "", Action::AskUnlock(stack.clone())))
+        },
         Next::Protected(_) => html! {},
         _ => html! {
             (link("Keep", "", Action::AskKeep(stack.clone())))

@@ -53,7 +53,7 @@ pub(crate) async fn show_plan(name: &str, widget: &Widget<'_>, deps: &Deps) -> R
         }
     };
     match found {
-        Some(found) => plan(name, &found, "", widget, deps).await,
+        Some(found) => plan(name, &found, &Form::default(), widget, deps).await,
         None => Ok(html! {
             p { "Ebb is still making the plan." }
             (widget.submit("Show the plan", "", &Action::ShowPlan { name: name.to_owned() }))
@@ -81,8 +81,16 @@ async fn read(name: &str, deps: &Deps) -> Result<Option<DryRun>> {
     Ok(Some(DryRun { request, started_at: execution.started_at, output }))
 }
 
-/// The plan, with the form that starts the teardown. `wrong` says what was wrong with the form.
-async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
+/// What the person has chosen in a form that was not accepted, and what was wrong with it.
+#[derive(Default)]
+struct Form<'a> {
+    guarded: &'a str,
+    left: &'a str,
+    wrong: &'a str,
+}
+
+/// The plan, with the form that starts the teardown.
+async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let (stack, output) = (&dry_run.request.stack, &dry_run.output);
     let Some(plan) = output.plan.as_ref().filter(|_| output.result == RunResult::DryRun) else {
         return Ok(html! {
@@ -102,7 +110,7 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
     Ok(html! {
         h2 { "Tear down " (stack) "?" }
         (contents.subtitle(widget))
-        @if !wrong.is_empty() { (widget.wrong(wrong)) }
+        @if !form.wrong.is_empty() { (widget.wrong(form.wrong)) }
         (numbers(&facts.into_iter().flatten().collect::<Vec<_>>()))
         form {
             @if guarded > 0 {
@@ -113,12 +121,12 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
                         span.hidden { "What to do with them" }
                         select name="guarded" {
                             option value="" { "Choose…" }
-                            option value="keep" { "Keep, and delete the rest" }
+                            option value="keep" selected[form.guarded == "keep"] { "Keep, and delete the rest" }
                             @if !retainable.guarded.is_empty() {
-                                option value="retain" { "Leave in AWS for good, and delete the stack" }
+                                option value="retain" selected[form.guarded == "retain"] { "Leave in AWS for good, and delete the stack" }
                             }
                             @if let Some(options) = allowing(plan) {
-                                option value="delete" {
+                                option value="delete" selected[form.guarded == "delete"] {
                                     "Delete, too. The data is lost"
                                     // This option of a request is for all resources, also for databases that are not in the list.
                                     @if options.contains("skipFinalSnapshot") { ", and no resource of the stack gets a final snapshot" }
@@ -140,7 +148,7 @@ async fn plan(name: &str, dry_run: &DryRun, wrong: &str, widget: &Widget<'_>, de
                             span.hidden { "What to do with those that cannot be deleted" }
                             select name="left" {
                                 option value="" { "Keep in the stack, and delete the rest" }
-                                option value="retain" { "Leave in AWS for good, and delete the stack" }
+                                option value="retain" selected[form.left == "retain"] { "Leave in AWS for good, and delete the stack" }
                             }
                         }
                         p.small.soft { "If you choose to leave them, Ebb names " (text::first(&retainable.left, MAX_NAMES, ", ")) " in retainResources." }
@@ -218,7 +226,8 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
         _ => wrong = wrong.or(Some("choose what to do with the resources that are protected or have data".to_owned())),
     }
     if let Some(wrong) = wrong {
-        return plan(name, &found, &wrong, widget, deps).await;
+        let form = Form { guarded: context.field("guarded"), left: context.field("left"), wrong: &wrong };
+        return plan(name, &found, &form, widget, deps).await;
     }
     if !retained.is_empty() {
         teardown["retainResources"] = json!(retained);

@@ -5,11 +5,12 @@ use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
 use ebb_core::ports::Services;
+use ebb_core::schedule::Definition;
 use ebb_core::{Bucket, BucketError, End, Execution, ExecutionArn, Executions, Guardrails, Millis, Run, RunError, run_id};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};
 
-use crate::{Deps, Listed, Machine, Machines, Settings, handle};
+use crate::{Deps, Found, Listed, Machine, Machines, Scheduler, Settings, Stored, handle};
 
 /// Thu, 17 Dec 2026, 13:31 UTC.
 pub(crate) const T: Millis = 1_797_514_260_000;
@@ -97,6 +98,22 @@ impl Machines for FakeMachines {
     }
 }
 
+/// The schedules, or why they cannot be read.
+pub(crate) struct FakeScheduler(pub(crate) Mutex<Result<Found, RunError>>);
+
+#[async_trait]
+impl Scheduler for FakeScheduler {
+    async fn find(&self) -> Result<Found, RunError> {
+        self.0.lock().unwrap().clone()
+    }
+}
+
+/// A schedule that starts every day at 22:00 UTC.
+pub(crate) fn nightly(input: &Value) -> Stored {
+    let definition = Definition { expression: "cron(0 22 * * ? *)".into(), input: input.to_string(), ..Definition::default() };
+    Stored { name: "nightly".into(), group: "ebb".into(), definition, enabled: true, ..Stored::default() }
+}
+
 /// Records the requests to the bucket.
 #[derive(Default)]
 pub(crate) struct Requests(Mutex<Vec<String>>);
@@ -117,6 +134,7 @@ pub(crate) struct Fixture {
     pub(crate) deps: Deps,
     pub(crate) bucket: Arc<FaultyBucket<Requests>>,
     pub(crate) machines: Arc<FakeMachines>,
+    pub(crate) scheduler: Arc<FakeScheduler>,
 }
 
 impl Fixture {
@@ -141,13 +159,20 @@ impl Fixture {
             sweep_machine: format!("{MACHINE}sweep"),
             lock_keeper: "ebb-lock-keeper".into(),
         };
-        Fixture { deps: Deps::new(services, guardrails, machines.clone(), settings), bucket, machines }
+        let scheduler = Arc::new(FakeScheduler(Mutex::new(Ok(Found::default()))));
+        let deps = Deps::new(services, guardrails, machines.clone(), settings).with_scheduler(scheduler.clone());
+        Fixture { deps, bucket, machines, scheduler }
+    }
+
+    pub(crate) fn schedule(&self, schedules: impl IntoIterator<Item = Stored>) {
+        *self.scheduler.0.lock().unwrap() = Ok(Found { schedules: schedules.into_iter().collect(), is_incomplete: false });
     }
 
     /// Replaces the container with a new one, which has nothing in memory.
     pub(crate) fn restart(&mut self) {
         let Deps { services, guardrails, machines, settings, .. } = &self.deps;
-        self.deps = Deps::new(services.clone(), guardrails.clone(), machines.clone(), settings.clone());
+        self.deps = Deps::new(services.clone(), guardrails.clone(), machines.clone(), settings.clone())
+            .with_scheduler(self.scheduler.clone());
     }
 
     pub(crate) fn put(&self, key: &str, body: &Value) {
@@ -179,13 +204,8 @@ impl Fixture {
     }
 
     /// Calls the function as CloudWatch does, with the fields that a person filled in. Returns the HTML.
-    pub(crate) async fn call(&self, action: Value, fields: Value) -> String {
-        self.call_with(action, fields, json!({})).await
-    }
-
-    /// The same, with parameters of the widget.
-    pub(crate) async fn call_with(&self, mut action: Value, fields: Value, params: Value) -> String {
-        action["widgetContext"] = json!({"theme": "light", "forms": {"all": fields}, "params": params});
+    pub(crate) async fn call(&self, mut action: Value, fields: Value) -> String {
+        action["widgetContext"] = json!({"theme": "light", "forms": {"all": fields}});
         handle(action, &self.deps).await.as_str().unwrap().to_owned()
     }
 }

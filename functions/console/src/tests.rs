@@ -1,4 +1,5 @@
 mod leftovers;
+mod schedules;
 
 use std::collections::BTreeSet;
 use std::iter::successors;
@@ -8,9 +9,9 @@ use ebb_core::{End, Run, StackRef};
 use serde_json::{Value, json};
 
 use crate::action::{Action, Show};
-use crate::handle;
 use crate::leftovers::{Dismissal, Tab};
-use crate::testing::{Fixture, SECRET, T, run};
+use crate::testing::{Fixture, SECRET, T, nightly, run};
+use crate::{Stored, handle};
 
 const DAY: u64 = 86_400_000;
 
@@ -52,13 +53,13 @@ async fn the_list_says_what_happens_next_to_each_stack() {
     fixture.machines.add("teardown", "y", &json!({"stack": "Part"}), Some(failed(&partial)));
 
     let input = json!({"name": "due", "confirm": "due", "select": {"dueTag": "teardown-after"}});
-    let params = json!({"schedule": {"when": "cron(0 22 * * ? *) UTC", "input": input}});
-    let page = fixture.call_with(json!({"action": "stacks"}), json!({}), params.clone()).await;
+    fixture.schedule([nightly(&input)]);
+    let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
     let row = |name: &str| page.split("<tr>").find(|row| row.contains(&format!(">{name}</a>"))).unwrap().to_owned();
     for (name, text) in [
         ("Running", "Is being deleted"),
-        ("Due", "Is deleted when the schedule runs"),
-        ("NoMore", "Is deleted when the schedule runs"),
+        ("Due", "Is deleted today at 22:00 UTC"),
+        ("NoMore", "Is deleted today at 22:00 UTC"),
         ("Kept", "Is kept until tomorrow at 13:31 UTC</b><div class=\"small soft\">Ana: Load test."),
         ("Locked", "Is being deployed</b><div class=\"small soft\">sam@build-7:1 holds the lock, since today at 13:31 UTC."),
         ("Part", "1 of 4 resources is left</b><div class=\"small soft\"><b>Jobs</b>: Access denied."),
@@ -69,7 +70,7 @@ async fn the_list_says_what_happens_next_to_each_stack() {
     ] {
         assert!(row(name).to_lowercase().contains(&text.to_lowercase()), "{}", row(name));
     }
-    let next = fixture.call_with(json!({"action": "stacks", "show": "next"}), json!({"find": "RUN"}), params).await;
+    let next = fixture.call(json!({"action": "stacks", "show": "next"}), json!({"find": "RUN"})).await;
     assert!(next.contains(">Running</a>") && !next.contains(">Due</a>"), "{next}");
 }
 
@@ -105,9 +106,9 @@ async fn the_list_shows_what_the_schedule_does_in_the_apps_own_bucket() {
     ] {
         let mut input = json!({"name": "old", "confirm": "old", "select": {"names": ["*"]}});
         input[field] = value;
-        let params = json!({"schedule": {"when": "rate(1 day) UTC", "input": input}});
-        let page = fixture.call_with(json!({"action": "stacks"}), json!({}), params).await;
-        assert_eq!(page.contains("Is deleted when the schedule runs"), is_deleted, "{page}");
+        fixture.schedule([nightly(&input)]);
+        let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
+        assert_eq!(page.contains("Is deleted today at 22:00 UTC"), is_deleted, "{page}");
     }
 }
 
@@ -118,12 +119,12 @@ async fn a_stack_with_termination_protection_stays_unless_the_schedule_removes_p
         "resources": {}});
     fixture.put("cdkd/Shop/us-east-1/state.json", &state);
     for (remove_protection, text) in
-        [(false, "It was deployed with terminationProtection: true"), (true, "Is deleted when the schedule runs")]
+        [(false, "It was deployed with terminationProtection: true"), (true, "Is deleted today at 22:00 UTC")]
     {
         let select = json!({"names": ["*"]});
         let input = json!({"name": "old", "confirm": "old", "select": select, "removeProtection": remove_protection});
-        let params = json!({"schedule": {"when": "rate(1 day) UTC", "input": input}});
-        let page = fixture.call_with(json!({"action": "stacks"}), json!({}), params).await;
+        fixture.schedule([nightly(&input)]);
+        let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
         assert!(page.contains(text), "{page}");
     }
 }
@@ -137,9 +138,9 @@ async fn the_list_says_whether_the_schedule_deletes_what_a_stopped_teardown_has_
     fixture.machines.add("teardown", "x", &json!({"stack": "Shop", "region": "us-east-1", "confirm": "Shop"}), Some(stopped));
     for (tag, is_deleted) in [("teardown-after", true), ("another", false)] {
         let input = json!({"name": "due", "confirm": "due", "select": {"dueTag": tag}});
-        let params = json!({"schedule": {"when": "rate(1 day) UTC", "input": input}});
-        let page = fixture.call_with(json!({"action": "stacks", "show": "next"}), json!({}), params).await;
-        assert_eq!(page.contains("The schedule deletes what is left"), is_deleted, "{page}");
+        fixture.schedule([nightly(&input)]);
+        let page = fixture.call(json!({"action": "stacks", "show": "next"}), json!({})).await;
+        assert_eq!(page.contains("The schedule nightly deletes it today"), is_deleted, "{page}");
     }
 }
 
@@ -456,12 +457,13 @@ async fn no_text_can_break_out_of_an_answer_and_no_answer_has_a_secret() {
         Some(end(&plan.to_string())),
     );
 
-    let params = json!({"schedule": {"when": EVIL, "input": {"stack": "Shop", "confirm": "Shop"}}});
+    let named = |input: Value| Stored { name: EVIL.into(), ..nightly(&input) };
+    fixture.schedule([named(json!({"stack": "Shop", "confirm": "Shop"})), named(json!({"stack": EVIL}))]);
     let all = successors(Some(Action::Stacks { show: Show::All }), after).map(|action| json!(action));
     let mut tags = BTreeSet::new();
     for action in all.chain([json!({"action": EVIL}), stack("askKeep", EVIL)]) {
         for fields in [json!({}), json!({"find": EVIL, "confirm": EVIL, "who": EVIL, "why": EVIL})] {
-            let page = fixture.call_with(action.clone(), fields, params.clone()).await;
+            let page = fixture.call(action.clone(), fields).await;
             assert!(!page.contains(SECRET), "{action}: {page}");
             let body = page.split_once("</style>").unwrap().1;
             tags.extend(

@@ -1,0 +1,35 @@
+//! A stopped execution has no output. Its keeper finishes the run, and the run record then says what was deleted.
+
+use ebb_core::notification::{Detail, Subject};
+use ebb_core::page::count;
+use ebb_core::{Millis, ReportFiles, Result};
+use ebb_store::record_file;
+
+use crate::Deps;
+use crate::progress::run_of;
+
+/// Whether more will be known later.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Knowledge {
+    Final,
+    Pending,
+}
+
+/// Adds the counts and the report to the end of a stopped teardown.
+pub(crate) async fn complete(detail: &mut Detail, started_at: Millis, deps: &Deps) -> Result<Knowledge> {
+    let Subject::Teardown(teardown) = &mut detail.subject else { return Ok(Knowledge::Final) };
+    let Some(run) = run_of(&detail.execution, started_at, deps).await? else { return Ok(Knowledge::Final) };
+    let bucket = &*deps.location().await?.bucket;
+    if run.bucket != bucket.name() {
+        return Ok(Knowledge::Final);
+    }
+    let record = record_file::read(bucket, &run).await.ok().flatten().map(|recorded| recorded.record);
+    let Some(record) = record.filter(|record| record.ended.is_some()) else { return Ok(Knowledge::Pending) };
+    let (counts, key) = (record.counts(), run.key());
+    let file = |key: String| Some(format!("s3://{}/{key}", run.bucket));
+    teardown.report =
+        Some(ReportFiles { json: file(key.report_json(&run.run_id)), html: file(key.report_html(&run.run_id)), url: None });
+    teardown.counts = Some(counts);
+    detail.message = format!("Ebb had deleted {} of {}", counts.deleted, count(record.resources.len(), "resource"));
+    Ok(Knowledge::Final)
+}
