@@ -7,10 +7,12 @@ const stack = new Stack(app, "ebb");
 new Ebb(stack, "Ebb", {
   release: app.node.getContext("release"),
   guardrails: { allowStacks: ["Dev*", "Preview*"], maxResources: 200 },
-  schedule: {
-    expression: "cron(0 22 ? * MON-FRI *)",
-    timezone: "Europe/Berlin",
-    starts: "sweep",
-    input: { name: "due-stacks", confirm: "due-stacks", select: { dueTag: "teardown-after" } },
-  },
+  schedules: [
+    {
+      name: "due-stacks",
+      expression: "cron(0 22 ? * MON-FRI *)",
+      timezone: "Europe/Berlin",
+      input: { name: "due-stacks", confirm: "due-stacks", select: { dueTag: "teardown-after" } },
+    },
+  ],
 });

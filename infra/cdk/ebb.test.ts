@@ -28,6 +28,24 @@ test("settings reach the functions and the schedule, and the code comes from the
   ebb.hasResourceProperties("AWS::Scheduler::Schedule", { ScheduleExpression: "rate(1 day)", Target: Match.objectLike({ Input: { "Fn::If": ["GivesNotice", scheduled, '{"name":"nightly"}'] } }) });
 });
 
+test("each schedule of the list is in Ebb's group and starts the machine of its input", () => {
+  const sweep = { name: "due", confirm: "due", select: { dueTag: "until" } };
+  const nightly = { name: "nightly", expression: "cron(0 22 * * ? *)", noticeHours: 24, input: sweep };
+  const demo = { name: "demo", expression: "rate(7 days)", enabled: false, input: { stack: "Demo", confirm: "Demo" } };
+  const ebb = template({ schedules: [nightly, demo] });
+  const has = (properties: object, machine: string, input: object) =>
+    ebb.hasResourceProperties("AWS::Scheduler::Schedule", {
+      ...properties,
+      GroupName: { Ref: "ScheduleGroup" },
+      Target: Match.objectLike({ Arn: { Ref: machine }, Input: JSON.stringify(input) }),
+    });
+  has({ Name: "nightly", State: "ENABLED" }, "SweepStateMachine", { noticeHours: 24, request: sweep });
+  has({ Name: "demo", State: "DISABLED" }, "TeardownStateMachine", demo.input);
+  assert.throws(() => template({ schedules: [demo, demo] }), /"demo" is the name of two schedules/);
+  assert.throws(() => template({ schedules: [{ ...demo, input: { stack: "Demo" } }] }), /`confirm` repeats its `stack`/);
+  assert.throws(() => template({ schedules: [{ ...demo, noticeHours: 1 }] }), /only a sweep/);
+});
+
 test("deleteRetained and a history without end reach the functions", () => {
   const ebb = template({ guardrails: { allowDeleteRetained: ["Preview-*"] }, parameters: { HistoryDays: 0 } });
   const variables = { EBB_ALLOW_DELETE_RETAINED: { "Fn::Join": [",", ["Preview-*"]] }, EBB_HISTORY_DAYS: "0" };

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { Stack, Validations } from "aws-cdk-lib";
 import { CfnFunction } from "aws-cdk-lib/aws-lambda";
 import { Asset } from "aws-cdk-lib/aws-s3-assets";
+import { CfnSchedule } from "aws-cdk-lib/aws-scheduler";
 import { CfnStateMachine } from "aws-cdk-lib/aws-stepfunctions";
 import { CfnInclude } from "aws-cdk-lib/cloudformation-include";
 import { Construct } from "constructs";
@@ -46,13 +47,24 @@ export interface Schedule {
   readonly input: Record<string, unknown>;
 }
 
+/** One of several schedules. */
+export interface NamedSchedule extends Omit<Schedule, "starts"> {
+  /** Up to 64 letters, digits, dots, hyphens and underscores. */
+  readonly name: string;
+  /** Default: true. */
+  readonly enabled?: boolean;
+}
+
 export interface EbbProps {
   /** An unpacked release, or the folder that `make build` makes. */
   readonly release: string;
   /** Default: arm64, unless the release has functions for x86_64 only. */
   readonly architecture?: "arm64" | "x86_64";
   readonly guardrails?: Guardrails;
+  /** The schedule of the template's parameters. */
   readonly schedule?: Schedule;
+  /** More schedules. An input that names a `stack` starts a teardown, and any other a sweep. */
+  readonly schedules?: NamedSchedule[];
   /** Other parameters of the template, by name, such as `ResultTopicArn`. */
   readonly parameters?: Record<string, string | number | string[]>;
 }
@@ -94,6 +106,38 @@ export class Ebb extends Construct {
       const { s3BucketName, s3ObjectKey } = asset(`${name.toLowerCase()}.asl.json`);
       (this.template.getResource(`${name}StateMachine`) as CfnStateMachine).definitionS3Location = { bucket: s3BucketName, key: s3ObjectKey };
     }
+    for (const schedule of props.schedules ?? []) this.addSchedule(schedule);
+  }
+
+  private addSchedule({ name, expression, timezone, windowMinutes, noticeHours, enabled = true, input }: NamedSchedule): void {
+    const refuse = (why: string): never => {
+      throw new Error(`schedules: ${JSON.stringify(name)} ${why}`);
+    };
+    const id = `Schedule-${name}`;
+    const isTeardown = "stack" in input;
+    const confirmed = isTeardown ? "stack" : "name";
+    if (!/^[\w.-]{1,64}$/.test(name)) refuse("is no name of up to 64 letters, digits, dots, hyphens and underscores");
+    if (this.node.tryFindChild(id)) refuse("is the name of two schedules");
+    if (!/^(cron|rate|at)\(.+\)$/.test(expression)) refuse("needs an expression such as cron(0 22 ? * MON-FRI *) or rate(1 day)");
+    if (!input[confirmed]) refuse("needs an input with `stack` for a teardown, or with `name` for a sweep");
+    if (input.dryRun !== true && input.confirm !== input[confirmed]) refuse(`needs an input whose \`confirm\` repeats its \`${confirmed}\``);
+    if (noticeHours && isTeardown) refuse("cannot have noticeHours, because only a sweep announces what it will delete");
+    const resource = (logicalId: string) => this.template.getResource(logicalId);
+    new CfnSchedule(this, id, {
+      name,
+      groupName: resource("ScheduleGroup").ref,
+      scheduleExpression: expression,
+      scheduleExpressionTimezone: timezone,
+      state: enabled ? "ENABLED" : "DISABLED",
+      flexibleTimeWindow: windowMinutes ? { mode: "FLEXIBLE", maximumWindowInMinutes: windowMinutes } : { mode: "OFF" },
+      target: {
+        arn: resource(isTeardown ? "TeardownStateMachine" : "SweepStateMachine").ref,
+        roleArn: resource("ScheduleRole").getAtt("Arn").toString(),
+        input: Stack.of(this).toJsonString(noticeHours ? { noticeHours, request: input } : input),
+        deadLetterConfig: { arn: resource("UndeliveredQueue").getAtt("Arn").toString() },
+        retryPolicy: { maximumEventAgeInSeconds: 3600, maximumRetryAttempts: 30 },
+      },
+    });
   }
 }
 
