@@ -56,7 +56,7 @@ async fn the_segment_goes_on_to_the_end() {
 #[tokio::test(start_paused = true)]
 async fn the_keeper_settles_it_after_a_stop() {
     let app = Upgraded::new().await;
-    let deps = ebb_finalizer::Deps { services: app.services.clone(), app: "ebb".into(), history_days: 365 };
+    let deps = ebb_finalizer::Deps { services: app.services.clone(), app: "ebb".into(), history_days: 365, guardrails: None };
     let finalizer = async |request: Value| ebb_finalizer::handle(from_value(request).unwrap(), &deps).await.unwrap();
     let run = &app.machine["lastPlanRequest"]["run"];
     finalizer(json!({"action": "close", "run": run})).await;

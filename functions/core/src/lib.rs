@@ -1,6 +1,7 @@
 //! The rules and the data of a teardown: states, locks, plans, requests and reports. No I/O, no clock, no AWS crate. Every
 //! other crate depends on this one; it depends on `ebb-types` only.
 
+pub mod answer;
 mod arn;
 pub mod call;
 pub mod compat;

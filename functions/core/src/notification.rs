@@ -16,6 +16,7 @@ mod teardown;
 pub use announcement::announcement;
 pub use sweep::SweepDetail;
 pub use teardown::TeardownDetail;
+pub(crate) use teardown::teardown_output;
 
 /// The version of the detail. Members may be added under the same version; none is renamed or removed.
 pub const DETAIL_VERSION: u64 = 1;

@@ -61,6 +61,9 @@ pub struct Request {
     pub prefix: Option<String>,
     /// The role that Ebb assumes, if the stack is in another account.
     pub target: Option<Target>,
+    /// For a request by event: Ebb writes the result through `target` to `ebb/answers/{answerId}.json` in the sender's state
+    /// bucket. The time in UTC and 8 random hexadecimal digits, such as `20260815T093012123Z-1a2b3c4d`.
+    pub answer_id: Option<String>,
     /// The account that an event came from; `None` when no event started the execution.
     #[serde(skip)]
     pub requested_by: Option<String>,
@@ -77,18 +80,18 @@ impl Request {
     /// Reads an execution's input: a request, or an event's `{requestedBy, request}`.
     pub fn parse(json: &str) -> Result<Self> {
         let mut input = Input::parse(json, EXAMPLE)?;
-        let Some(request) = input.take("request") else { return Self::read(input) };
+        let Some(request) = input.take("request") else { return Self::read(input, None) };
         input.refuse_misplaced(Kind::Teardown)?;
         // EventBridge adds the account of the event. A request must not have this field itself.
         let Sender { requested_by } = input.rest()?;
         require(is_account(&requested_by), "requestedBy", "must be the id of the account that the event came from")?;
-        Ok(Request { requested_by: Some(requested_by), ..Self::read(Input::parse(request, EXAMPLE)?)? })
+        Self::read(Input::parse(request, EXAMPLE)?, Some(requested_by))
     }
 
-    fn read(mut input: Input<'_>) -> Result<Self> {
+    fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
         input.refuse_misplaced(Kind::Teardown)?;
         let options: Options = input.part()?;
-        let request = Request { options, ..input.rest()? };
+        let request = Request { options, requested_by, ..input.rest()? };
         let Request { stack, region, bucket, prefix, target, .. } = &request;
         names::check_stack(stack, region.as_deref(), bucket.as_deref(), prefix.as_deref(), target.as_ref())?;
         check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;
@@ -96,6 +99,7 @@ impl Request {
         resource_ids::check(stack, &request.retain_resources, &request.confirm_resources)?;
         let last_modified = request.expected_last_modified.is_none_or(|at| at <= MAX_LAST_MODIFIED);
         require(last_modified, "expectedLastModified", "must be milliseconds since 1970")?;
+        crate::answer::check(&request)?;
         Ok(request)
     }
 }

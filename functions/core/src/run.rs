@@ -150,6 +150,16 @@ pub fn run_id(execution_arn: &str, started_at: Millis) -> String {
     format!("{instant}-{hex}")
 }
 
+/// Whether `id` has the format of cdkd's run IDs, which sort by time. Files with other names are never deleted for their age.
+pub fn is_run_id(id: &str) -> bool {
+    let form = |text: &str, mask: &str| {
+        text.len() == mask.len()
+            && text.bytes().zip(mask.bytes()).all(|(c, m)| if m == b'0' { c.is_ascii_digit() } else { c == m })
+    };
+    let hex = |text: &str| text.len() == 8 && text.bytes().all(|c| c.is_ascii_hexdigit());
+    id.split_once('-').is_some_and(|(instant, suffix)| form(instant, "00000000T000000000Z") && hex(suffix))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -19,6 +19,7 @@ mod verdict;
 #[cfg(test)]
 mod testing;
 
+use ebb_core::Guardrails;
 use ebb_core::payload::FinalizerRequest;
 use ebb_core::ports::Services;
 use ebb_runtime::Failure;
@@ -33,6 +34,8 @@ pub struct Deps {
     pub services: Services,
     pub app: String,
     pub history_days: u32,
+    /// Only answers to other accounts need them. Without them, runs still end.
+    pub guardrails: Option<Guardrails>,
 }
 
 pub async fn handle(request: FinalizerRequest, deps: &Deps) -> Result<Value, Failure> {

@@ -1,3 +1,4 @@
+use ebb_core::Guardrails;
 use ebb_finalizer::{Deps, handle};
 use ebb_runtime::aws::services;
 use ebb_runtime::lambda::read;
@@ -8,6 +9,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let (services, _) = services().await;
     let app = std::env::var("EBB_APP").unwrap_or_else(|_| "ebb".to_owned());
     let history_days = std::env::var("EBB_HISTORY_DAYS").map_or(Ok(365), |days| days.parse())?;
-    let deps = Deps { services, app, history_days };
+    let guardrails = Guardrails::from_vars(|name| std::env::var(name).ok()).ok();
+    let deps = Deps { services, app, history_days, guardrails };
     serve(async |payload| Ok(deps.services.compatibility.answer(handle(read(payload)?, &deps).await?))).await
 }

@@ -1,8 +1,10 @@
-//! `notify` writes the notification about an execution that has ended. The state machine sends it.
+//! `notify` writes the notification about an execution that has ended. The state machine sends it. If an event asked for
+//! an answer, `notify` writes that, too.
 
-use ebb_core::RunResult;
+use ebb_core::answer::{Address, Answer};
 use ebb_core::notification::{Finished, Notification, notification};
-use ebb_runtime::Failure;
+use ebb_core::{RunResult, run_id};
+use ebb_runtime::{Failure, answers};
 
 use crate::Deps;
 
@@ -13,6 +15,9 @@ pub(crate) async fn notify(execution_arn: &str, deps: &Deps) -> Result<Notificat
         finished.ok_or(RunResult::Error.because("DescribeExecution does not know yet that the execution has ended"))?;
     let invalid = RunResult::InvalidRequest.because("`execution` is not the ARN of an execution");
     let notification = notification(&finished, &deps.app).ok_or(invalid)?;
+    if let Some(sender) = deps.guardrails.as_ref().and_then(|guardrails| Address::of(&finished.input, guardrails)) {
+        answers::send(&deps.services, &sender, &run_id(execution_arn, finished.started_at), &Answer::ended(&finished)).await;
+    }
     tracing::info!(execution = %execution_arn, outcome = %notification.detail.result, "notification written");
     Ok(notification)
 }

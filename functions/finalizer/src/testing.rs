@@ -238,7 +238,7 @@ impl Fixture {
         let bucket = Arc::new(FaultyBucket { memory, rules: Faults::default() });
         let account = SingleAccount::new(bucket.clone());
         Fixture {
-            deps: Deps { services: account.services(clock), app: "ebb".into(), history_days: 365 },
+            deps: Deps { services: account.services(clock), app: "ebb".into(), history_days: 365, guardrails: None },
             bucket,
             run: run(),
             account,

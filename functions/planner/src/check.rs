@@ -1,9 +1,10 @@
-//! Checks whether an execution may tear down its stack. Changes nothing.
+//! Checks whether an execution may tear down its stack. Changes nothing, but tells the sender of an event that its request was accepted.
 
+use ebb_core::answer::{Address, Answer};
 use ebb_core::payload::CheckAnswer;
 use ebb_core::{Execution, Request, Result, Run, RunError, RunResult, plan};
-use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
+use ebb_runtime::{Failure, answers};
 use ebb_store::not_found;
 
 use crate::retry::retry_transient;
@@ -41,6 +42,12 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
         Err(run_error) => return Ok(refuse(&run_error, None, request.dry_run)),
     };
     let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps).await };
+    if judged.is_ok()
+        && let Some(sender) = Address::of(&input, &deps.guardrails)
+    {
+        // So that the sender can tell a long teardown from an event that never arrived.
+        answers::send(&deps.services, &sender, &run.run_id, &Answer::accepted(&run)).await;
+    }
     Ok(judged.unwrap_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run)))
 }
 

@@ -1,6 +1,7 @@
 //! Connects the functions to AWS: sessions, accounts, executions, the clock, the Lambda runtime and the log.
 
 pub mod accounts;
+pub mod answers;
 pub mod aws;
 pub mod executions;
 pub mod lambda;

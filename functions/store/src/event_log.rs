@@ -8,6 +8,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
+use ebb_core::run::is_run_id;
 use ebb_core::{Bucket, BucketError, Millis, Put, StackKey, When, text};
 pub use event::{Counts, Event, EventError, EventResult, EventType};
 
@@ -81,16 +82,6 @@ async fn remove(bucket: &dyn Bucket, folder: &str, which: impl Fn(&str) -> bool)
         }
     }
     warnings
-}
-
-/// Whether `id` has the format of cdkd's run IDs, which sort by time. Files with other names are never deleted for their age.
-pub(crate) fn is_run_id(id: &str) -> bool {
-    let form = |text: &str, mask: &str| {
-        text.len() == mask.len()
-            && text.bytes().zip(mask.bytes()).all(|(c, m)| if m == b'0' { c.is_ascii_digit() } else { c == m })
-    };
-    let hex = |text: &str| text.len() == 8 && text.bytes().all(|c| c.is_ascii_hexdigit());
-    id.split_once('-').is_some_and(|(instant, suffix)| form(instant, "00000000T000000000Z") && hex(suffix))
 }
 
 fn warning(what: &str, error: &BucketError) -> String {

@@ -1,14 +1,14 @@
-//! Deletes history that is older than the app's owner wants to keep it: run records, reports, the objects of sweeps, and the
+//! Deletes history that is older than the app's owner wants to keep it: run records, reports, answers, the objects of sweeps, and the
 //! deployment events of stacks that do not exist any more. Once a day for each bucket and prefix.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use ebb_core::keys::{history_cleaned, own_folder};
-use ebb_core::{Bucket, BucketError, Clock, Millis, Put, StackKey, Version, When, run_id};
+use ebb_core::run::is_run_id;
+use ebb_core::{Bucket, BucketError, Clock, Millis, Put, StackKey, Version, When, answer, run_id};
 use serde_json::json;
 
-use crate::event_log::is_run_id;
 use crate::{at_once, objects_under, purge, try_at_once};
 
 const DAY: Millis = 24 * 3_600_000;
@@ -31,6 +31,7 @@ pub async fn delete_old(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, da
             for (folder, depth) in [("runs", 2), ("results", 2), ("sweeps", 0)] {
                 old.delete_runs(&own_folder(folder, prefix), depth).await?;
             }
+            old.delete_runs(answer::FOLDER, 0).await?;
             old.delete_events(prefix).await?;
         }
         Ok::<_, BucketError>(())

@@ -222,7 +222,12 @@ impl Functions {
                 guardrails,
                 home_region: Some("us-east-1".into()),
             })),
-            _ => Container::Finalizer(Arc::new(ebb_finalizer::Deps { services, app: "ebb".into(), history_days: 365 })),
+            _ => Container::Finalizer(Arc::new(ebb_finalizer::Deps {
+                services,
+                app: "ebb".into(),
+                history_days: 365,
+                guardrails: None,
+            })),
         }
     }
 

@@ -167,7 +167,7 @@ impl App {
     }
 
     async fn stop(&self, run: Run) -> RunOutput {
-        let deps = ebb_finalizer::Deps { services: self.services.clone(), app: "ebb".into(), history_days: 90 };
+        let deps = ebb_finalizer::Deps { services: self.services.clone(), app: "ebb".into(), history_days: 90, guardrails: None };
         ebb_finalizer::handle(FinalizerRequest::Close { run: run.clone() }, &deps).await.unwrap();
         let finish = FinalizerRequest::Finish { run, error: None, cause: None, last: true };
         parsed(parsed::<FinishAnswer>(ebb_finalizer::handle(finish, &deps).await.unwrap()).output)

@@ -41,7 +41,7 @@ pub struct TeardownDetail {
 }
 
 pub(super) fn notification(finished: &Finished, app: &str, input: &Value, home: &str) -> Notification {
-    let output = output(finished).unwrap_or_else(|| without_output(finished, input));
+    let output = teardown_output(finished);
     let detail = TeardownDetail {
         run_id: output.run_id.clone(),
         counts: output.counts,
@@ -64,6 +64,11 @@ pub(super) fn notification(finished: &Finished, app: &str, input: &Value, home: 
         text: mail(&what, &detail, &warnings),
         detail,
     }
+}
+
+/// How a teardown ended, also if its execution has no output.
+pub(crate) fn teardown_output(finished: &Finished) -> RunOutput {
+    output(finished).unwrap_or_else(|| without_output(finished, &serde_json::from_str(&finished.input).unwrap_or_default()))
 }
 
 fn mail(what: &str, detail: &Detail, warnings: &[String]) -> String {

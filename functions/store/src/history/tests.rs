@@ -34,6 +34,7 @@ async fn runs_and_sweeps_are_deleted_after_the_days_that_the_owner_has_set() {
             format!("ebb/runs/cdkd/S/us-east-1/{run}.report.html"),
             format!("ebb/results/cdkd/S/us-east-1/{run}/4/S/Queue"),
             format!("ebb/sweeps/cdkd/{run}.0/report.json"),
+            answer::key(&run),
         ]
     };
     let others = ["ebb/index/cdkd/states.json", "ebb/kept/cdkd/S/us-east-1.json", "ebb/runs/cdkd/S/us-east-1/notes.txt"];
