@@ -56,11 +56,12 @@ pub fn is_stack_name(name: &str) -> bool {
         && levels.all(|level| !level.is_empty() && level.chars().all(|c| c.is_ascii_alphanumeric()))
 }
 
-/// `us-west-2`, `us-gov-east-1`: tested before it becomes part of an endpoint or a key.
+/// `us-west-2`, `us-gov-east-1`, `eusc-de-east-1`: tested before it becomes part of an endpoint or a key.
 pub fn is_region(name: &str) -> bool {
     let [words @ .., number] = &name.split('-').collect::<Vec<_>>()[..] else { return false };
     let are_words = words.iter().all(|word| !word.is_empty() && word.chars().all(|c| c.is_ascii_lowercase()));
-    name.len() <= 32 && words.len() >= 2 && words[0].len() == 2 && are_words && matches!(number.as_bytes(), [b'0'..=b'9'])
+    let has_area = matches!(words, [area, _, ..] if area.len() == 2 || *area == "eusc");
+    name.len() <= 32 && has_area && are_words && matches!(number.as_bytes(), [b'0'..=b'9'])
 }
 
 /// S3's general rule for names.

@@ -159,7 +159,7 @@ fn invalid_names_are_refused_and_not_repeated_in_the_error() {
         assert!(!is_region(region), "{region}");
         assert!(run_error(&with("region", json!(region))).starts_with("`region` is not"), "{region}");
     }
-    for region in ["us-west-2", "eu-central-1", "us-gov-east-1", "us-iso-east-1", "mx-central-1"] {
+    for region in ["us-west-2", "eu-central-1", "us-gov-east-1", "us-iso-east-1", "mx-central-1", "eusc-de-east-1"] {
         assert!(is_region(region), "{region}");
     }
     for prefix in ["ebb", "ebb/", "ebb/runs", "a\u{1}", "a\u{7f}"] {

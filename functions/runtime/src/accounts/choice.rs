@@ -2,6 +2,9 @@
 
 use ebb_core::{Result, RunError, RunResult};
 
+/// The roles may use no bucket but that of the parameter, so `bucket` alone does not help.
+const OTHER_BUCKET: &str = "A bucket with another name needs the parameter StateBucket: that of the app, or that of the target role together with `bucket`";
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Probe {
     Exists,
@@ -36,6 +39,7 @@ pub(super) fn probing_region(home: &str) -> &'static str {
     match home {
         home if home.starts_with("cn-") => "cn-north-1",
         home if home.starts_with("us-gov-") => "us-gov-west-1",
+        home if home.starts_with("eusc-") => "eusc-de-east-1",
         _ => "us-east-1",
     }
 }
@@ -62,7 +66,7 @@ impl Candidates {
             (Denied, _) => return Err(denied(current, account)),
             (Absent, Denied) => return Err(denied(legacy, account)),
             (Absent, Absent) => {
-                let why = format!("neither {current} nor {legacy} exists: run `cdkd bootstrap`, or name the bucket in `bucket`");
+                let why = format!("neither {current} nor {legacy} exists: run `cdkd bootstrap`. {OTHER_BUCKET}");
                 return Err(RunResult::BucketNotFound.because(why));
             }
         };
@@ -73,7 +77,7 @@ impl Candidates {
 /// The bucket exists, but it belongs to another account or access is denied.
 pub(super) fn denied(bucket: &str, account: &str) -> RunError {
     let why = format!(
-        "access to bucket {bucket} is denied: it does not belong to account {account}, or s3:GetBucketLocation and s3:ListBucket are not granted"
+        "access to bucket {bucket} is denied: it does not belong to account {account}, or s3:GetBucketLocation and s3:ListBucket are not granted. {OTHER_BUCKET}"
     );
     RunResult::AccessDenied.because(why)
 }
@@ -122,6 +126,7 @@ mod tests {
         ] {
             let error = Candidates::of("1", "r").choose(found, false, "1").unwrap_err();
             assert!(error.run_result == result && error.message.contains(message), "{found:?}: {error}");
+            assert!(error.message.contains("the parameter StateBucket"), "{error}");
         }
     }
 
@@ -129,6 +134,7 @@ mod tests {
     fn head_bucket_is_sent_to_the_same_partition() {
         assert_eq!(probing_region("eu-west-1"), "us-east-1");
         assert_eq!(probing_region("cn-northwest-1"), "cn-north-1");
+        assert_eq!(probing_region("eusc-de-east-1"), "eusc-de-east-1");
         assert_eq!(probing_region("us-gov-east-1"), "us-gov-west-1");
     }
 }
