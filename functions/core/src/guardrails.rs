@@ -29,6 +29,8 @@ pub struct Guardrails {
     pub max_resources: usize,
     pub protect_tag: String,
     pub max_stacks: usize,
+    /// Whether the roles of the app's own account may delete the types that govern an account.
+    pub extended_rights: bool,
     allow: GlobSet,
     deny: GlobSet,
     deny_types: GlobSet,
@@ -77,6 +79,7 @@ impl Guardrails {
             default_bucket,
             default_prefix,
             paused,
+            extended_rights: text("EBB_EXTENDED_RIGHTS").is_none_or(|granted| granted != "false"),
             max_resources: limit("EBB_MAX_RESOURCES", "MaxResources", 1000)?,
             max_stacks: limit("EBB_MAX_STACKS", "MaxStacks", 50)?.min(MAX_STACKS),
             protect_tag: text("EBB_PROTECT_TAG").unwrap_or_else(|| DEFAULT_PROTECT_TAG.to_owned()),

@@ -49,7 +49,7 @@ codes! {
     /// It holds data, and the request does not allow to delete data.
     DataGuard => "Save its data. Then empty it, or set deleteData",
     /// The role has no right to delete it.
-    Denied => "Allow the action that the reason names for the role that the run works with",
+    Denied => "If the reason names an explicit deny, look for the protect tag on the resource in AWS: remove it there, or name the resource in retainResources. Otherwise allow the action with the parameter ExtraDeletePolicyArn",
     /// The lock is not ours, closed, or about to end.
     FenceClosed,
     /// No final snapshot could be taken.

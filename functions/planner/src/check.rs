@@ -9,7 +9,7 @@ use ebb_store::not_found;
 
 use crate::retry::retry_transient;
 use crate::survey::survey;
-use crate::{Deps, if_exists};
+use crate::{Deps, extended_rights, if_exists};
 
 /// The run, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, Failure> {
@@ -62,6 +62,7 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
     let Some(survey) = retry_transient(&*deps.services.clock, survey).await? else {
         return if request.if_exists { if_exists::without_state(run, deps).await } else { Err(not_found(&*bucket, run).await) };
     };
+    extended_rights::check(survey.graph.nodes(), run, deps).await?;
     tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, dry_run = run.dry_run, "check passed");
     Ok(CheckAnswer::go(run.clone(), plan::workers_to_warm_up(&survey.graph)))
 }

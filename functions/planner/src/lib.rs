@@ -1,8 +1,9 @@
 //! The planner. For a teardown, it checks whether the execution may start (`check`) and says what to do next (`plan`). For a
 //! sweep, it chooses the stacks and their order, and reports the results. It reads and writes the bucket; the decisions are in
-//! `ebb_core`. Of AWS, it calls only S3, STS and DescribeExecution.
+//! `ebb_core`. Of AWS, it calls only S3, STS, DescribeExecution and GetRole.
 
 mod check;
+mod extended_rights;
 mod if_exists;
 mod leftovers;
 mod named_resources;

@@ -148,6 +148,19 @@ impl Accounts for AwsAccounts {
         self.state_bucket(at, name, warnings).await
     }
 
+    async fn role_tag(&self, target: &Target, run_id: &str, key: &str) -> Result<Option<String>> {
+        let config = self.sessions.config(Some(target), run_id, self.sessions.home_region()).await?;
+        let name = target.role_arn.rsplit('/').next().unwrap_or_default();
+        let answer = aws_sdk_iam::Client::new(&config).get_role().role_name(name).send().await.map_err(|error| {
+            let is_denied = error.raw_response().is_some_and(|response| response.status().as_u16() == 403);
+            let run_result = if is_denied { RunResult::AccessDenied } else { RunResult::Error };
+            let what = error.code().map_or_else(|| text_of(&error), str::to_owned);
+            run_result.because(format!("iam:GetRole of {}: {what}", target.role_arn))
+        })?;
+        let tags = answer.role.and_then(|role| role.tags).unwrap_or_default();
+        Ok(tags.into_iter().find(|tag| tag.key == key).map(|tag| tag.value))
+    }
+
     async fn open_bucket(&self, at: Caller<'_>, name: &str, region: &str) -> Result<Arc<dyn Bucket>> {
         let bucket = S3Bucket::of(self.client(at, region).await?, name, at.account);
         Ok(Arc::new(bucket.presigning_with(self.sessions.fresh(at.target, at.run_id))))

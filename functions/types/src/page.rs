@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::{Guard, Type, all, cannot_delete, find, registry, rights};
+use crate::{Guard, Type, all, cannot_delete, extended_rights, find, registry, rights};
 
 pub const FILE: &str = "docs/supported-types.md";
 
@@ -50,6 +50,12 @@ Types in *italics* can have deletion protection: Ebb checks it first, and remove
 {}
 Cloud Control deletes types of third parties, too. The stack parameter `ExtraDeletePolicyArn` gives it the rights that they need.
 
+## Types that need extended rights
+
+Their deletes need rights that govern an account, or wide rights that few types need. With the parameter
+[`ExtendedRights=false`](security.md#extended-rights), Ebb refuses to delete them.
+
+{}
 ## Types that AWS cannot delete
 
 Cloud Control has no delete handler for these types. Ebb refuses a stack that has one before it deletes anything. Delete the resource
@@ -57,6 +63,7 @@ yourself, then name it in `retainResources`.
 
 {}",
         by_service(others),
+        by_service(registry::names().filter(|name| extended_rights::needed_by(name).is_some())),
         by_service(without),
     )
 }

@@ -1,10 +1,11 @@
 //! Which IAM actions Ebb needs: those of the worker, and those of the delete roles that Cloud Control works with.
 //! `infra/policies/delete-policies.json` is made here.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
+use crate::extended_rights::is_extended;
 use crate::{Method, all, find, registry};
 
 pub const FILE: &str = "infra/policies/delete-policies.json";
@@ -28,7 +29,7 @@ const PARTS: &[&str] = &["AWS::ECR", "AWS::P"];
 /// Characters of a managed policy that are left for actions. IAM allows 6,144 and does not count white space.
 const POLICY: usize = 6_000;
 
-/// Managed policies, as lists of IAM actions. A role can have ten; the worker's role keeps one free for `ExtraDeletePolicyArn`.
+/// Managed policies, as lists of IAM actions. A role can have ten; each keeps one free for `ExtraDeletePolicyArn`.
 #[derive(Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct DeletePolicies {
@@ -36,6 +37,10 @@ pub struct DeletePolicies {
     pub worker: Vec<Vec<&'static str>>,
     /// Those of each delete role, the first role first.
     pub delete_roles: Vec<Vec<Vec<&'static str>>>,
+    /// The actions in these policies that a role has only with the parameter `ExtendedRights`.
+    pub extended: BTreeSet<&'static str>,
+    /// The types that the worker deletes with its own rights. A test compares these rights with AWS's schemas.
+    pub native_types: BTreeSet<&'static str>,
 }
 
 /// The number, from 1, of the delete role that Cloud Control needs to delete a type. `None` for a type that it does not
@@ -54,7 +59,10 @@ pub fn policies() -> DeletePolicies {
             roles[usize::from(role) - 1].extend(actions);
         }
     }
-    DeletePolicies { worker: packed(called.copied()), delete_roles: roles.into_iter().map(packed).collect() }
+    let (worker, delete_roles) = (packed(called.copied()), roles.into_iter().map(packed).collect::<Vec<_>>());
+    let extended = delete_roles.iter().flatten().chain(&worker).flatten().copied().filter(|action| is_extended(action)).collect();
+    let native_types = all().filter(|entry| entry.method == Method::Provider).map(|entry| entry.name).collect();
+    DeletePolicies { worker, delete_roles, extended, native_types }
 }
 
 /// The actions that a type's delete needs and its role lacks.
@@ -70,7 +78,7 @@ pub fn text() -> serde_json::Result<String> {
 
 /// What Cloud Control's handlers call to read and delete a type and to switch its protection off, if a resource of the type is ever
 /// deleted there.
-fn handler_actions(name: &str) -> Option<Vec<&'static str>> {
+pub(crate) fn handler_actions(name: &str) -> Option<Vec<&'static str>> {
     let entry = find(name);
     let reaches_cloud_control = match entry.method {
         Method::CloudControl => true,
@@ -118,7 +126,7 @@ mod tests {
 
     #[test]
     fn each_role_has_room_for_its_policies() {
-        let DeletePolicies { worker, delete_roles } = policies();
+        let DeletePolicies { worker, delete_roles, .. } = policies();
         for role in delete_roles.iter().chain([&worker]) {
             assert!(role.len() <= 9, "{} policies: add a name to PARTS", role.len());
             for policy in role {
@@ -137,7 +145,7 @@ mod tests {
 
     #[test]
     fn an_action_has_no_wildcard() {
-        let DeletePolicies { worker, delete_roles } = policies();
+        let DeletePolicies { worker, delete_roles, .. } = policies();
         for action in delete_roles.iter().flatten().chain(&worker).flatten() {
             assert!(action.split_once(':').is_some_and(|(_, name)| !name.is_empty()) && !action.contains('*'), "{action}");
         }

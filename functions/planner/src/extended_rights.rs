@@ -1,0 +1,80 @@
+//! Refuses a stack whose delete needs rights that the owner of the roles has switched off. IAM would deny the delete anyway, but
+//! only after the rest of the stack is gone.
+
+use ebb_core::{Node, Result, Run, RunResult, text};
+use ebb_types::extended_rights::needed_by;
+
+use crate::Deps;
+use crate::retry::retry_transient;
+
+/// The tag in which a target role shows its parameter `ExtendedRights`. A role without it has these rights.
+const ROLE_TAG: &str = "ebb:extended-rights";
+
+pub(crate) async fn check(nodes: &[Node], run: &Run, deps: &Deps) -> Result<()> {
+    let mut deleted = nodes.iter().filter(|node| node.fate.is_deleted());
+    let Some((node, action)) = deleted.find_map(|node| Some((node, needed_by(&node.row.resource_type)?))) else { return Ok(()) };
+    if are_granted(run, deps).await? {
+        return Ok(());
+    }
+    let owner = match run.target {
+        Some(_) => "The owner of the target role grants it with the parameter ExtendedRights=true of that role's template",
+        None => "The app's owner grants it with the parameter ExtendedRights=true",
+    };
+    let (id, resource_type) = (text::brief(&node.id, 255), &node.row.resource_type);
+    Err(RunResult::Refused.because(format!(
+        "ExtendedRights: {id} is of the type {resource_type}, whose delete needs {action}. {owner}. To leave the resource in AWS \
+         and delete the rest, name it in retainResources"
+    )))
+}
+
+async fn are_granted(run: &Run, deps: &Deps) -> Result<bool> {
+    let Some(target) = &run.target else { return Ok(deps.guardrails.extended_rights) };
+    let read = || deps.services.accounts.role_tag(target, &run.run_id, ROLE_TAG);
+    match retry_transient(&*deps.services.clock, read).await {
+        Ok(value) => Ok(value.is_none_or(|value| value != "false")),
+        // A permissions boundary may deny the call. IAM still denies what the role may not do.
+        Err(error) if error.run_result == RunResult::AccessDenied => {
+            tracing::warn!(run = %run.run_id, cause = %error.message, "the tags of the target role cannot be read");
+            Ok(true)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ebb_core::payload::{CheckAnswer, CheckNext};
+    use serde_json::{Value, json};
+
+    use crate::testing::{Fixture, NETWORK, edit};
+
+    async fn check(rights: &'static str, policy: &str, options: Value) -> CheckAnswer {
+        let fixture = Fixture::with(&[("EBB_EXTENDED_RIGHTS", rights)]);
+        let trail = json!({"resourceType": "AWS::CloudTrail::Trail", "physicalId": "audit", "deletionPolicy": policy});
+        fixture.put("cdkd/EdgeNetwork/us-east-1/state.json", &edit(NETWORK, |state| state["resources"]["Trail"] = trail));
+        let mut request = json!({"stack": "EdgeNetwork", "region": "us-east-1", "confirm": "EdgeNetwork"});
+        request.as_object_mut().unwrap().extend(options.as_object().unwrap().clone());
+        fixture.check(request).await
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_type_that_needs_extended_rights_is_refused_without_them() {
+        let answer = check("false", "Delete", json!({})).await;
+        let cause = answer.fail.cause.unwrap();
+        assert_eq!(answer.fail.error.as_deref(), Some("Refused"));
+        for part in ["ExtendedRights: EdgeNetwork/Trail", "cloudtrail:DeleteTrail", "ExtendedRights=true", "retainResources"] {
+            assert!(cause.contains(part), "{cause}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_parameter_or_a_retained_resource_lets_the_stack_go() {
+        for (rights, policy, options) in [
+            ("true", "Delete", json!({})),
+            ("false", "Retain", json!({})),
+            ("false", "Delete", json!({"retainResources": ["Trail"]})),
+        ] {
+            assert_eq!(check(rights, policy, options).await.next, CheckNext::Lock, "{rights} {policy}");
+        }
+    }
+}
