@@ -54,6 +54,8 @@ MEMBERS = {
     "notify": {"execution", "topic", "notification", "crash"},
 }
 INTRINSICS = {"States.Format", "States.MathAdd", "States.JsonToString"}
+# The longest values in a policy. The names of roles leave 46 characters for app and region together.
+LONGEST = {"AWS::Partition": 10, "AWS::AccountId": 12, "AWS::StackName": 33, "AWS::Region": 13, "Bucket": 63, "ArtifactBucket": 63, "Name": 54, "ProtectTag": 128}
 EVENTS = HERE.parent / "events"
 
 
@@ -246,7 +248,8 @@ def passed_to(role):
 
 
 def characters(document):
-    return len(re.sub(r"\s", "", json.dumps(resolved(document))))
+    filled = resolved(document)
+    return len(re.sub(r"\s", "", filled if isinstance(filled, str) else json.dumps(filled)))
 
 
 def resolved(value):
@@ -259,7 +262,7 @@ def resolved(value):
         return resolved(value["Fn::If"][1])
     if "Fn::Sub" in value:
         text = value["Fn::Sub"] if isinstance(value["Fn::Sub"], str) else value["Fn::Sub"][0]
-        return re.sub(r"\$\{(.+?)\}", lambda name: "x" * {"AWS::Partition": 3, "AWS::AccountId": 12}.get(name[1], 30), text)
+        return re.sub(r"\$\{(.+?)\}", lambda name: "x" * LONGEST.get(name[1], 30), text)
     if "Ref" in value or "Fn::GetAtt" in value:
         return "x" * 100
     return {key: resolved(inner) for key, inner in value.items()}

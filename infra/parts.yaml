@@ -12,9 +12,16 @@ x-parameters:
     ConstraintDescription: a bucket's name, or nothing
   - &ExtraDeletePolicyArn
     Type: String
-    Description: A managed policy with the rights to delete third-party resource types. Empty - none.
+    Description: A managed policy with more rights for every role that deletes, for example for third-party resource types. Empty - none.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
+  - &ExtendedRights
+    Type: String
+    Description: >-
+      Whether the roles get the rights that govern an account, such as closing it or deleting its trails, and wide rights that only rare types need.
+      Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/supported-types.md lists.
+    Default: "true"
+    AllowedValues: ["true", "false"]
   - &PermissionsBoundaryArn
     Type: String
     Description: A managed policy that is set as the permissions boundary of every role of this template. Empty - none.
@@ -24,6 +31,7 @@ x-parameters:
 x-conditions: &conditions
   HasStateBucket: !Not [!Equals [!Ref StateBucket, ""]]
   HasExtraDeletePolicy: !Not [!Equals [!Ref ExtraDeletePolicyArn, ""]]
+  HasExtendedRights: !Equals [!Ref ExtendedRights, "true"]
   HasPermissionsBoundary: !Not [!Equals [!Ref PermissionsBoundaryArn, ""]]
 
 # ----------------------------------------------------------------------- roles
@@ -43,6 +51,8 @@ x-delete-role: &delete-role
         Principal:
           Service: cloudformation.amazonaws.com
         Action: sts:AssumeRole
+  ManagedPolicyArns:
+    - !If [HasExtraDeletePolicy, !Ref ExtraDeletePolicyArn, !Ref AWS::NoValue]
 
 # ------------------------------------------------------------------ statements
 
@@ -68,7 +78,52 @@ x-statements:
     Resource: "*"
     Condition:
       StringLike:
-        kms:ViaService: !Sub "s3.*.${AWS::URLSuffix}"
+        # KMS names a service with this suffix in every partition.
+        kms:ViaService: s3.*.amazonaws.com
+
+  # Services that use a resource's key with the rights of whoever reads or deletes the resource.
+  - &ReadRulesOfEncryptedBuses
+    Sid: ReadRulesOfEncryptedBuses
+    Effect: Allow
+    Action: kms:Decrypt
+    Resource: "*"
+    Condition:
+      StringLike:
+        kms:EncryptionContext:aws:events:event-bus:arn: !Sub "arn:${AWS::Partition}:events:*:${AWS::AccountId}:event-bus/*"
+  - &ReadEncryptedSettings
+    Sid: ReadEncryptedSettings
+    Effect: Allow
+    Action: kms:Decrypt
+    Resource: "*"
+    Condition:
+      StringLike:
+        kms:ViaService: [cognito-idp.*.amazonaws.com, scheduler.*.amazonaws.com]
+  # Without the context, Lambda would also decrypt the variables of functions.
+  - &ReadEncryptedFilters
+    Sid: ReadEncryptedFilters
+    Effect: Allow
+    Action: kms:Decrypt
+    Resource: "*"
+    Condition:
+      StringLike:
+        kms:ViaService: lambda.*.amazonaws.com
+        kms:EncryptionContext:aws:lambda:EventSourceArn: "arn:*"
+  - &DescribeKeys
+    Sid: DescribeKeys
+    Effect: Allow
+    Action: kms:DescribeKey
+    Resource: "*"
+    Condition:
+      StringLike:
+        kms:ViaService: [cognito-idp.*.amazonaws.com, dynamodb.*.amazonaws.com, ecs.*.amazonaws.com, firehose.*.amazonaws.com]
+  - &EndGrants
+    Sid: EndGrants
+    Effect: Allow
+    Action: [kms:RetireGrant, kms:RevokeGrant]
+    Resource: "*"
+    Condition:
+      StringLike:
+        kms:ViaService: [ecr.*.amazonaws.com, firehose.*.amazonaws.com]
 
   # A distribution with Lambda@Edge functions is disabled before it is deleted. AWS checks these rights for such a change, and wants the *.
   - &ChangeEdgeFunctions
@@ -95,7 +150,7 @@ x-statements:
   - &KeepStateBucket
     Sid: KeepStateBucket
     Effect: Deny
-    Action: [s3:DeleteBucket, s3:DeleteBucketPolicy]
+    Action: [s3:DeleteBucket, s3:DeleteBucketPolicy, s3:PutBucketPolicy]
     Resource: !Sub ["arn:${AWS::Partition}:s3:::${Bucket}", *bucket]
   - &KeepState
     Sid: KeepState
@@ -105,6 +160,12 @@ x-statements:
       - !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/*/state.json", *bucket]
       - !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/*/lock.json", *bucket]
       - !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/ebb/*", *bucket]
+  # Whoever writes a state chooses what Ebb deletes.
+  - &WriteNoState
+    Sid: WriteNoState
+    Effect: Deny
+    Action: s3:PutObject
+    Resource: !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/*", *bucket]
   - &KeepSecretValues
     Sid: KeepSecretValues
     Effect: Deny
@@ -141,6 +202,7 @@ x-function: &function
       EBB_ALLOWED_TARGET_ROLES: !Join [",", !Ref AllowedTargetRoles]
       EBB_TRUSTED_REQUESTERS: !Join [",", !Ref TrustedRequesters]
       EBB_COMPATIBLE_WITH: !Ref CompatibleWith
+      EBB_EXTENDED_RIGHTS: !Ref ExtendedRights
       EBB_EXTRA_DELETE_POLICY: !If [HasExtraDeletePolicy, "1", "0"]
       # The ARN of a delete role of this account, without the number at its end. In a target account it is
       # {ARN of the target role}-delete-{number}.
@@ -179,39 +241,101 @@ x-function-statements:
         Action: [sts:AssumeRole, sts:TagSession]
         Resource: !Ref AllowedTargetRoles
       - !Ref AWS::NoValue
+  # These statements have the app's exact names, so a stack whose name begins like the app's can be deleted. A * stands for partition
+  # and account, because IAM limits the size of a role's policies.
+  - &KeepAppRoles
+    Sid: KeepAppRoles
+    Effect: Deny
+    Action: &change-role [iam:DeleteRole, iam:DeleteRolePolicy, iam:DetachRolePolicy, iam:UntagRole]
+    Resource:
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-planner"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-worker"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-lock-keeper"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-finalizer"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-console"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-operator"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-teardown-machine"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-segment-machine"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-keeper-machine"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-sweep-machine"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-notify-machine"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-trigger"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-schedule"
+      - !Sub "arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-delete-?"
   - &KeepApp
     Sid: KeepApp
     Effect: Deny
     Action:
+      - cloudformation:DeleteStack
+      - cloudformation:RollbackStack
+      - cloudformation:UpdateStack
       - events:DeleteEventBus
       - events:DeleteRule
       - events:RemoveTargets
-      - iam:DeleteRole
-      - iam:DeleteRolePolicy
-      - iam:DetachRolePolicy
       - lambda:DeleteFunction
       - lambda:InvokeFunction
+      - lambda:PutResourcePolicy
       - lambda:UpdateFunctionConfiguration
       - logs:DeleteLogGroup
       - scheduler:DeleteSchedule
+      - scheduler:DeleteScheduleGroup
       - sqs:DeleteQueue
       - states:DeleteStateMachine
     Resource:
-      - !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}"
-      - !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-*"
-      - !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}/*"
-      - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-*"
-      - !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-planner"
-      - !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-worker"
-      - !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-lock-keeper"
-      - !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-finalizer"
-      - !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console"
-      - !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator"
-      - !Sub "arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*"
-      - !Sub "arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/vendedlogs/states/${AWS::StackName}*"
-      - !Sub "arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/default/${AWS::StackName}-*"
-      - !Sub "arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered"
-      - !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*"
+      - !Sub "arn:*:cloudformation:${AWS::Region}:*:stack/${AWS::StackName}/*"
+      - !Sub "arn:*:cloudformation:${AWS::Region}:*:stack/ebb-artifacts/*"
+      - !Sub "arn:*:events:${AWS::Region}:*:event-bus/${AWS::StackName}"
+      - !Sub "arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended"
+      - !Sub "arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended-badly"
+      - !Sub "arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}/${AWS::StackName}-requested"
+      # An ARN without a version or an alias does not cover one with it.
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner:*"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker:*"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper:*"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer:*"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console:*"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator:*"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query"
+      - !Sub "arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query:*"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner:*"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker:*"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper:*"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer:*"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console:*"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator:*"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query:*"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}"
+      - !Sub "arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}:*"
+      - !Sub "arn:*:scheduler:${AWS::Region}:*:schedule/default/${AWS::StackName}-nightly"
+      - !Sub "arn:*:scheduler:${AWS::Region}:*:schedule/${AWS::StackName}/*"
+      - !Sub "arn:*:scheduler:${AWS::Region}:*:schedule-group/${AWS::StackName}"
+      - !Sub "arn:*:sqs:${AWS::Region}:*:${AWS::StackName}-undelivered"
+      - !Sub "arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-teardown"
+      - !Sub "arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-segment"
+      - !Sub "arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-keeper"
+      - !Sub "arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-sweep"
+      - !Sub "arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-notify"
+  - &KeepCode
+    Sid: KeepCode
+    Effect: Deny
+    Action: [s3:DeleteBucket, s3:DeleteBucketPolicy, s3:DeleteObject, s3:DeleteObjectVersion, s3:PutBucketPolicy, s3:PutObject]
+    Resource:
+      - !Sub "arn:${AWS::Partition}:s3:::${ArtifactBucket}"
+      - !Sub "arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip"
+      - !Sub "arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json"
 
 x-function-policies:
   # For planner, lock-keeper and finalizer.
@@ -226,12 +350,6 @@ x-function-policies:
         - *ListStateBucket
         - *UseBucketKey
         - *WorkInTargetAccounts
-  # For the worker, and for the delete roles, to which the worker's own Deny statements do not apply.
-  - &keep-app-and-state
-    PolicyName: keep-app-and-state
-    PolicyDocument:
-      Version: "2012-10-17"
-      Statement: [*KeepStateBucket, *KeepState, *KeepSecretValues, *KeepApp]
 
 x-log-group: &log-group
   RetentionInDays: !Ref LogRetentionDays

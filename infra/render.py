@@ -6,7 +6,7 @@
 
 The sources are YAML with two additions: the files in PARTS hold what the sources insert with a *, and policies/delete-policies.json
 lists the actions that deletes need. Each of its inner lists becomes a managed policy of the worker or of a delete role.
-compat/templates.py adds what installations of older releases need.
+protect_tag.py adds the Deny for resources with the protect tag, and compat/templates.py adds what installations of older releases need.
 """
 import copy
 import json
@@ -15,6 +15,7 @@ import sys
 
 import yaml
 
+import protect_tag
 from compat import templates as compat
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -55,12 +56,19 @@ def render(name):
     template = {key: value for key, value in yaml.load(text, Loader).items() if not key.startswith("x-")}
     resources = template["Resources"]
     actions = json.loads((HERE / "policies/delete-policies.json").read_text())
-    add_policies(resources, ROLES[name], actions["worker"])
+    extended = set(actions["extended"])
+    documents = [allowing(listed, extended) for listed in actions["worker"]] + [protect_tag.for_worker()]
+    if statements := resources[ROLES[name]]["Properties"].pop("x-managed", None):
+        documents.append({"Version": "2012-10-17", "Statement": statements})
+    add_policies(resources, ROLES[name], documents)
     pattern = resources.pop("DeleteRole")
     for number, policies in enumerate(actions["deleteRoles"], 1):
         role = resources[f"DeleteRole{number}"] = copy.deepcopy(pattern)
         role["Properties"]["RoleName"] = json.loads(json.dumps(role["Properties"]["RoleName"]).replace("{number}", str(number)))
-        add_policies(resources, f"DeleteRole{number}", policies)
+        add_policies(resources, f"DeleteRole{number}", [allowing(listed, extended) for listed in policies])
+        # Inline and only for the role's own actions, because IAM limits both the number and the size of its policies.
+        allowed = {action for listed in policies for action in listed}
+        role["Properties"]["Policies"].append({"PolicyName": "keep-protected", "PolicyDocument": protect_tag.for_delete_role(allowed)})
     (compat.extend_app if name == "template.yaml" else compat.extend_target_role)(template)
     return template
 
@@ -80,12 +88,17 @@ def outdated() -> list[str]:
     return [name for name in ROLES if yaml.load((HERE / name).read_text(), Loader) != render(name)]
 
 
-def add_policies(resources, role, policies):
-    for number, actions in enumerate(policies, 1):
-        statement = {"Sid": "Delete", "Effect": "Allow", "Action": actions, "Resource": "*"}
+def allowing(actions: list[str], extended: set[str]) -> dict[str, object]:
+    """A policy that allows actions. The extended ones stay in their places, so the parameter adds no policy to a role."""
+    listed = [{"Fn::If": ["HasExtendedRights", one, {"Ref": "AWS::NoValue"}]} if one in extended else one for one in actions]
+    return {"Version": "2012-10-17", "Statement": [{"Sid": "Delete", "Effect": "Allow", "Action": listed, "Resource": "*"}]}
+
+
+def add_policies(resources, role, documents):
+    for number, document in enumerate(documents, 1):
         resources[f"{role}Policy{number}"] = {
             "Type": "AWS::IAM::ManagedPolicy",
-            "Properties": {"Roles": [{"Ref": role}], "PolicyDocument": {"Version": "2012-10-17", "Statement": [statement]}},
+            "Properties": {"Roles": [{"Ref": role}], "PolicyDocument": document},
         }
 
 

@@ -11,7 +11,7 @@ Metadata:
       - Label: {default: Which app may use the role}
         Parameters: [AppAccount, AppRegion, AppName, ExternalId, OrganizationId]
       - Label: {default: What the role may do}
-        Parameters: [RoleName, StateBucket, PermissionsBoundaryArn, ExtraDeletePolicyArn]
+        Parameters: [RoleName, StateBucket, ProtectTag, ExtendedRights, PermissionsBoundaryArn, ExtraDeletePolicyArn]
 
 Parameters:
   AppAccount:
@@ -22,7 +22,7 @@ Parameters:
     Type: String
     Description: The region that Ebb runs in. Empty - the region of this stack.
     Default: ""
-    AllowedPattern: ^$|^[a-z]{2}(-[a-z]+)+-[0-9]$
+    AllowedPattern: ^$|^([a-z]{2}|eusc)(-[a-z]+)+-[0-9]$
     ConstraintDescription: the name of a region such as us-west-2
   AppName:
     Type: String
@@ -45,6 +45,12 @@ Parameters:
     Default: ""
     AllowedPattern: ^[A-Za-z0-9+=,.@_-]{0,54}$
   StateBucket: *StateBucket
+  ProtectTag:
+    Type: String
+    Description: The key of the app's protect tag. IAM denies to delete keys, secrets and data stores that have this tag, or ebb:protect.
+    Default: ebb:protect
+    AllowedPattern: ^[A-Za-z0-9 _.:/=+@-]{1,128}$
+  ExtendedRights: *ExtendedRights
   PermissionsBoundaryArn: *PermissionsBoundaryArn
   ExtraDeletePolicyArn: *ExtraDeletePolicyArn
 
@@ -70,6 +76,8 @@ Resources:
       RoleName: *role-name
       Description: Ebb uses this role to tear down stacks of this account
       MaxSessionDuration: 3600
+      # The app cannot see this template's parameters. Its check reads the tag.
+      Tags: [{Key: "ebb:extended-rights", Value: !Ref ExtendedRights}]
       AssumeRolePolicyDocument:
         Version: "2012-10-17"
         Statement:
@@ -112,15 +120,20 @@ Resources:
                 Resource: !Sub ["arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*", *name]
                 Condition: *to-cloud-control
               - *PassMessageRoles
+              - *ReadRulesOfEncryptedBuses
+              - *ReadEncryptedSettings
+              - *ReadEncryptedFilters
+              - *DescribeKeys
+              - *EndGrants
               - *KeepStateBucket
               - *KeepSecretValues
               - &KeepRoles
                 Sid: KeepRoles
                 Effect: Deny
-                Action: [iam:DeleteRole, iam:DeleteRolePolicy, iam:DetachRolePolicy]
+                Action: *change-role
                 Resource:
                   - !Sub ["arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}", *name]
-                  - !Sub ["arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*", *name]
+                  - !Sub ["arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-?", *name]
 
   # render.py makes DeleteRole1, DeleteRole2, … from this role. Each gets the managed policies for some of the resource types.
   DeleteRole:
@@ -132,9 +145,51 @@ Resources:
         - PolicyName: keep-state-and-roles
           PolicyDocument:
             Version: "2012-10-17"
-            Statement: [*KeepStateBucket, *KeepState, *KeepSecretValues, *KeepRoles]
+            Statement:
+              - *KeepStateBucket
+              - *KeepState
+              - *WriteNoState
+              - *KeepSecretValues
+              - *KeepRoles
+              - Sid: KeepThisStack
+                Effect: Deny
+                Action: [cloudformation:DeleteStack, cloudformation:RollbackStack, cloudformation:UpdateStack]
+                Resource: !Sub "arn:${AWS::Partition}:cloudformation:${AWS::Region}:${AWS::AccountId}:stack/${AWS::StackName}/*"
+
+  # IAM cannot limit the input of states:StartExecution, so a pipeline of this account sends an event, which says who sent it.
+  SenderPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      ManagedPolicyName: !Sub ["${Name}-sender", *name]
+      Description: Ask Ebb in another account to tear down stacks of this account, and read its answers
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+          - Sid: Ask
+            Effect: Allow
+            Action: events:PutEvents
+            Resource: !Sub ["arn:${AWS::Partition}:events:${Region}:${AppAccount}:event-bus/${AppName}", *region]
+            Condition:
+              StringEquals:
+                events:detail-type: Ebb Teardown Requested
+          - Sid: ReadAnswersAndReports
+            Effect: Allow
+            Action: s3:GetObject
+            Resource:
+              - !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/ebb/answers/*", *bucket]
+              - !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/ebb/runs/*", *bucket]
+          # Without the right to list, S3 denies the read of an answer that is not there yet.
+          - Sid: FindStateBucket
+            Effect: Allow
+            Action: [s3:GetBucketLocation, s3:ListBucket]
+            Resource: !Sub ["arn:${AWS::Partition}:s3:::${Bucket}", *bucket]
+          - <<: *UseBucketKey
+            Action: kms:Decrypt
 
 Outputs:
   RoleArn:
     Description: For the app's AllowedTargetRoles and a request's target.roleArn
     Value: !GetAtt TargetRole.Arn
+  SenderPolicyArn:
+    Description: Attach this policy to the role of a pipeline in this account that asks for teardowns
+    Value: !Ref SenderPolicy

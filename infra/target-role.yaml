@@ -18,6 +18,8 @@ Metadata:
       Parameters:
       - RoleName
       - StateBucket
+      - ProtectTag
+      - ExtendedRights
       - PermissionsBoundaryArn
       - ExtraDeletePolicyArn
 Parameters:
@@ -29,7 +31,7 @@ Parameters:
     Type: String
     Description: The region that Ebb runs in. Empty - the region of this stack.
     Default: ''
-    AllowedPattern: ^$|^[a-z]{2}(-[a-z]+)+-[0-9]$
+    AllowedPattern: ^$|^([a-z]{2}|eusc)(-[a-z]+)+-[0-9]$
     ConstraintDescription: the name of a region such as us-west-2
   AppName:
     Type: String
@@ -57,6 +59,19 @@ Parameters:
     Default: ''
     AllowedPattern: ^$|^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
     ConstraintDescription: a bucket's name, or nothing
+  ProtectTag:
+    Type: String
+    Description: The key of the app's protect tag. IAM denies to delete keys, secrets and data stores that have this tag, or ebb:protect.
+    Default: ebb:protect
+    AllowedPattern: ^[A-Za-z0-9 _.:/=+@-]{1,128}$
+  ExtendedRights:
+    Type: String
+    Description: Whether the roles get the rights that govern an account, such as closing it or deleting its trails, and wide rights that only rare types need. Ordinary
+      stacks need none of them. With false, Ebb refuses to delete the types that docs/supported-types.md lists.
+    Default: 'true'
+    AllowedValues:
+    - 'true'
+    - 'false'
   PermissionsBoundaryArn:
     Type: String
     Description: A managed policy that is set as the permissions boundary of every role of this template. Empty - none.
@@ -64,7 +79,7 @@ Parameters:
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
   ExtraDeletePolicyArn:
     Type: String
-    Description: A managed policy with the rights to delete third-party resource types. Empty - none.
+    Description: A managed policy with more rights for every role that deletes, for example for third-party resource types. Empty - none.
     Default: ''
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
 Conditions:
@@ -78,6 +93,10 @@ Conditions:
     - Fn::Equals:
       - Ref: ExtraDeletePolicyArn
       - ''
+  HasExtendedRights:
+    Fn::Equals:
+    - Ref: ExtendedRights
+    - 'true'
   HasPermissionsBoundary:
     Fn::Not:
     - Fn::Equals:
@@ -122,6 +141,10 @@ Resources:
           - Fn::Sub: ${AppName}-target
       Description: Ebb uses this role to tear down stacks of this account
       MaxSessionDuration: 3600
+      Tags:
+      - Key: ebb:extended-rights
+        Value:
+          Ref: ExtendedRights
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
         Statement:
@@ -259,8 +282,7 @@ Resources:
             Resource: '*'
             Condition:
               StringLike:
-                kms:ViaService:
-                  Fn::Sub: s3.*.${AWS::URLSuffix}
+                kms:ViaService: s3.*.amazonaws.com
           - Sid: ChangeEdgeFunctions
             Effect: Allow
             Action:
@@ -294,11 +316,59 @@ Resources:
             Condition:
               StringEquals:
                 iam:PassedToService: cognito-idp.amazonaws.com
+          - Sid: ReadRulesOfEncryptedBuses
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:EncryptionContext:aws:events:event-bus:arn:
+                  Fn::Sub: arn:${AWS::Partition}:events:*:${AWS::AccountId}:event-bus/*
+          - Sid: ReadEncryptedSettings
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                - cognito-idp.*.amazonaws.com
+                - scheduler.*.amazonaws.com
+          - Sid: ReadEncryptedFilters
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService: lambda.*.amazonaws.com
+                kms:EncryptionContext:aws:lambda:EventSourceArn: arn:*
+          - Sid: DescribeKeys
+            Effect: Allow
+            Action: kms:DescribeKey
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                - cognito-idp.*.amazonaws.com
+                - dynamodb.*.amazonaws.com
+                - ecs.*.amazonaws.com
+                - firehose.*.amazonaws.com
+          - Sid: EndGrants
+            Effect: Allow
+            Action:
+            - kms:RetireGrant
+            - kms:RevokeGrant
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                - ecr.*.amazonaws.com
+                - firehose.*.amazonaws.com
           - Sid: KeepStateBucket
             Effect: Deny
             Action:
             - s3:DeleteBucket
             - s3:DeleteBucketPolicy
+            - s3:PutBucketPolicy
             Resource:
               Fn::Sub:
               - arn:${AWS::Partition}:s3:::${Bucket}
@@ -321,6 +391,7 @@ Resources:
             - iam:DeleteRole
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
+            - iam:UntagRole
             Resource:
             - Fn::Sub:
               - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}
@@ -333,7 +404,7 @@ Resources:
                     - ebb-target
                     - Fn::Sub: ${AppName}-target
             - Fn::Sub:
-              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-?
               - Name:
                   Fn::If:
                   - HasRoleName
@@ -342,6 +413,76 @@ Resources:
                     - HasAppRegion
                     - ebb-target
                     - Fn::Sub: ${AppName}-target
+  SenderPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      ManagedPolicyName:
+        Fn::Sub:
+        - ${Name}-sender
+        - Name:
+            Fn::If:
+            - HasRoleName
+            - Ref: RoleName
+            - Fn::If:
+              - HasAppRegion
+              - ebb-target
+              - Fn::Sub: ${AppName}-target
+      Description: Ask Ebb in another account to tear down stacks of this account, and read its answers
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Ask
+          Effect: Allow
+          Action: events:PutEvents
+          Resource:
+            Fn::Sub:
+            - arn:${AWS::Partition}:events:${Region}:${AppAccount}:event-bus/${AppName}
+            - Region:
+                Fn::If:
+                - HasAppRegion
+                - Ref: AppRegion
+                - Ref: AWS::Region
+          Condition:
+            StringEquals:
+              events:detail-type: Ebb Teardown Requested
+        - Sid: ReadAnswersAndReports
+          Effect: Allow
+          Action: s3:GetObject
+          Resource:
+          - Fn::Sub:
+            - arn:${AWS::Partition}:s3:::${Bucket}/ebb/answers/*
+            - Bucket:
+                Fn::If:
+                - HasStateBucket
+                - Ref: StateBucket
+                - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Fn::Sub:
+            - arn:${AWS::Partition}:s3:::${Bucket}/ebb/runs/*
+            - Bucket:
+                Fn::If:
+                - HasStateBucket
+                - Ref: StateBucket
+                - Fn::Sub: cdkd-state-${AWS::AccountId}*
+        - Sid: FindStateBucket
+          Effect: Allow
+          Action:
+          - s3:GetBucketLocation
+          - s3:ListBucket
+          Resource:
+            Fn::Sub:
+            - arn:${AWS::Partition}:s3:::${Bucket}
+            - Bucket:
+                Fn::If:
+                - HasStateBucket
+                - Ref: StateBucket
+                - Fn::Sub: cdkd-state-${AWS::AccountId}*
+        - Sid: UseBucketKey
+          Effect: Allow
+          Action: kms:Decrypt
+          Resource: '*'
+          Condition:
+            StringLike:
+              kms:ViaService: s3.*.amazonaws.com
   DeleteRole1:
     Type: AWS::IAM::Role
     Properties:
@@ -358,6 +499,11 @@ Resources:
           Principal:
             Service: cloudformation.amazonaws.com
           Action: sts:AssumeRole
+      ManagedPolicyArns:
+      - Fn::If:
+        - HasExtraDeletePolicy
+        - Ref: ExtraDeletePolicyArn
+        - Ref: AWS::NoValue
       RoleName:
         Fn::Sub:
         - ${Name}-delete-1
@@ -379,6 +525,7 @@ Resources:
             Action:
             - s3:DeleteBucket
             - s3:DeleteBucketPolicy
+            - s3:PutBucketPolicy
             Resource:
               Fn::Sub:
               - arn:${AWS::Partition}:s3:::${Bucket}
@@ -414,6 +561,17 @@ Resources:
                   - HasStateBucket
                   - Ref: StateBucket
                   - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: WriteNoState
+            Effect: Deny
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
           - Sid: KeepSecretValues
             Effect: Deny
             Action:
@@ -428,6 +586,7 @@ Resources:
             - iam:DeleteRole
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
+            - iam:UntagRole
             Resource:
             - Fn::Sub:
               - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}
@@ -440,7 +599,7 @@ Resources:
                     - ebb-target
                     - Fn::Sub: ${AppName}-target
             - Fn::Sub:
-              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-?
               - Name:
                   Fn::If:
                   - HasRoleName
@@ -449,6 +608,17 @@ Resources:
                     - HasAppRegion
                     - ebb-target
                     - Fn::Sub: ${AppName}-target
+          - Sid: KeepThisStack
+            Effect: Deny
+            Action:
+            - cloudformation:DeleteStack
+            - cloudformation:RollbackStack
+            - cloudformation:UpdateStack
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:cloudformation:${AWS::Region}:${AWS::AccountId}:stack/${AWS::StackName}/*
+      - PolicyName: keep-protected
+        PolicyDocument:
+          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","secretsmanager:DeleteSecret","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","secretsmanager:DeleteSecret","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
   DeleteRole1Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -460,8 +630,14 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
-          - access-analyzer:DeleteAnalyzer
-          - access-analyzer:DeleteArchiveRule
+          - Fn::If:
+            - HasExtendedRights
+            - access-analyzer:DeleteAnalyzer
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - access-analyzer:DeleteArchiveRule
+            - Ref: AWS::NoValue
           - access-analyzer:GetArchiveRule
           - account-access:DeleteApplication
           - account-access:DeleteEntitlement
@@ -692,10 +868,22 @@ Resources:
           - athena:GetWorkGroup
           - athena:ListTagsForResource
           - athena:UntagResource
-          - auditmanager:DeleteAssessment
-          - auditmanager:DeleteAssessmentFramework
-          - auditmanager:DeleteControl
-          - auditmanager:UntagResource
+          - Fn::If:
+            - HasExtendedRights
+            - auditmanager:DeleteAssessment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - auditmanager:DeleteAssessmentFramework
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - auditmanager:DeleteControl
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - auditmanager:UntagResource
+            - Ref: AWS::NoValue
           - autoscaling-plans:DeleteScalingPlan
           - autoscaling-plans:DescribeScalingPlans
           - autoscaling:DeleteAutoScalingGroup
@@ -992,12 +1180,21 @@ Resources:
           - cloud9:DeleteEnvironment
           - cloud9:DescribeEnvironments
           - cloudformation:BatchDescribeTypeConfigurations
-          - cloudformation:DeactivateType
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeactivateType
+            - Ref: AWS::NoValue
           - cloudformation:DeleteChangeSet
           - cloudformation:DeleteGeneratedTemplate
           - cloudformation:DeleteStack
-          - cloudformation:DeleteStackInstances
-          - cloudformation:DeleteStackSet
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeleteStackInstances
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeleteStackSet
+            - Ref: AWS::NoValue
           - cloudformation:DeregisterType
           - cloudformation:DescribeChangeSet
           - cloudformation:DescribeGeneratedTemplate
@@ -1006,9 +1203,15 @@ Resources:
           - cloudformation:DescribeStackSet
           - cloudformation:DescribeStackSetOperation
           - cloudformation:DescribeType
-          - cloudformation:EnableOrganizationsAccess
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:EnableOrganizationsAccess
+            - Ref: AWS::NoValue
           - cloudformation:ListStackSetOperationResults
-          - cloudformation:SetTypeConfiguration
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:SetTypeConfiguration
+            - Ref: AWS::NoValue
           - cloudformation:UntagResource
           - cloudfront:DeleteAnycastIpList
           - cloudfront:DeleteCachePolicy
@@ -1056,12 +1259,30 @@ Resources:
           - cloudfront:UpdateDistributionTenant
           - cloudhsm:DeleteCluster
           - cloudhsm:DescribeClusters
-          - cloudtrail:DeleteChannel
-          - cloudtrail:DeleteDashboard
-          - cloudtrail:DeleteEventDataStore
-          - cloudtrail:DeleteResourcePolicy
-          - cloudtrail:DeleteTrail
-          - cloudtrail:DisableFederation
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteChannel
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteDashboard
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteEventDataStore
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteResourcePolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteTrail
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DisableFederation
+            - Ref: AWS::NoValue
           - cloudtrail:GetDashboard
           - cloudtrail:GetEventConfiguration
           - cloudtrail:GetEventDataStore
@@ -1070,8 +1291,14 @@ Resources:
           - cloudtrail:ListDashboards
           - cloudtrail:ListEventDataStores
           - cloudtrail:ListTags
-          - cloudtrail:UpdateDashboard
-          - cloudtrail:UpdateEventDataStore
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:UpdateDashboard
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:UpdateEventDataStore
+            - Ref: AWS::NoValue
           - cloudwatch:DeleteAlarmMuteRule
           - cloudwatch:DeleteAlarms
           - cloudwatch:DeleteDashboards
@@ -1195,24 +1422,60 @@ Resources:
           - comprehend:DescribeEntityRecognizer
           - comprehend:DescribeFlywheel
           - comprehend:ListTagsForResource
-          - config:DeleteAggregationAuthorization
-          - config:DeleteConfigRule
-          - config:DeleteConfigurationAggregator
-          - config:DeleteConfigurationRecorder
-          - config:DeleteConformancePack
-          - config:DeleteConnector
-          - config:DeleteDeliveryChannel
-          - config:DeleteOrganizationConfigRule
-          - config:DeleteOrganizationConformancePack
-          - config:DeleteRemediationConfiguration
-          - config:DeleteStoredQuery
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteAggregationAuthorization
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConfigRule
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConfigurationAggregator
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConfigurationRecorder
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConformancePack
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConnector
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteDeliveryChannel
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteOrganizationConfigRule
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteOrganizationConformancePack
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteRemediationConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteStoredQuery
+            - Ref: AWS::NoValue
           - config:DescribeAggregationAuthorizations
           - config:DescribeConfigRules
           - config:DescribeConformancePackStatus
           - config:DescribeOrganizationConfigRuleStatuses
           - config:DescribeOrganizationConformancePackStatuses
           - config:GetOrganizationConformancePackDetailedStatus
-          - config:UntagResource
+          - Fn::If:
+            - HasExtendedRights
+            - config:UntagResource
+            - Ref: AWS::NoValue
           - connect-campaigns:DeleteCampaign
           - connect-campaigns:DeleteCampaignChannelSubtypeConfig
           - connect-campaigns:DeleteCampaignCommunicationLimits
@@ -1275,9 +1538,18 @@ Resources:
           - connect:ReleasePhoneNumber
           - connect:UntagResource
           - connect:UpdateUserHierarchyStructure
-          - controltower:DeleteLandingZone
-          - controltower:DisableBaseline
-          - controltower:DisableControl
+          - Fn::If:
+            - HasExtendedRights
+            - controltower:DeleteLandingZone
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - controltower:DisableBaseline
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - controltower:DisableControl
+            - Ref: AWS::NoValue
           - controltower:GetBaselineOperation
           - controltower:GetControlOperation
           - controltower:GetEnabledControl
@@ -1380,9 +1652,18 @@ Resources:
           - deadline:ListTagsForResource
           - deadline:UpdateQueueFleetAssociation
           - deadline:UpdateQueueLimitAssociation
-          - detective:DeleteGraph
-          - detective:DeleteMembers
-          - detective:DisableOrganizationAdminAccount
+          - Fn::If:
+            - HasExtendedRights
+            - detective:DeleteGraph
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - detective:DeleteMembers
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - detective:DisableOrganizationAdminAccount
+            - Ref: AWS::NoValue
           - detective:ListGraphs
           - detective:ListOrganizationAdminAccount
           - devicefarm:DeleteDevicePool
@@ -1797,20 +2078,38 @@ Resources:
           - mq:DescribeBroker
           - mq:RebootBroker
           - mq:UpdateBroker
-          - organizations:AttachPolicy
-          - organizations:DeletePolicy
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:AttachPolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeletePolicy
+            - Ref: AWS::NoValue
           - organizations:DescribeAccount
           - organizations:DescribeOrganization
           - organizations:DescribePolicy
-          - organizations:DetachPolicy
-          - organizations:EnableAWSServiceAccess
-          - organizations:EnablePolicyType
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DetachPolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:EnableAWSServiceAccess
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:EnablePolicyType
+            - Ref: AWS::NoValue
           - organizations:ListAWSServiceAccessForOrganization
           - organizations:ListDelegatedAdministrators
           - organizations:ListPoliciesForTarget
           - organizations:ListRoots
           - organizations:ListTargetsForPolicy
-          - organizations:UpdatePolicy
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:UpdatePolicy
+            - Ref: AWS::NoValue
           - profile:DeleteCalculatedAttributeDefinition
           - profile:DeleteDomain
           - profile:DeleteDomainObjectType
@@ -1850,10 +2149,19 @@ Resources:
           - s3:GetBucketAcl
           - s3:GetBucketLocation
           - s3:GetBucketPolicy
-          - s3:getObject
+          - Fn::If:
+            - HasExtendedRights
+            - s3:getObject
+            - Ref: AWS::NoValue
           - s3:ListBucket
-          - s3:PutBucketPolicy
-          - s3:PutObject
+          - Fn::If:
+            - HasExtendedRights
+            - s3:PutBucketPolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - s3:PutObject
+            - Ref: AWS::NoValue
           - secretsmanager:DeleteSecret
           - secretsmanager:TagResource
           - secretsmanager:UntagResource
@@ -1877,22 +2185,49 @@ Resources:
           - ssm:DeleteParameter
           - ssm:DescribeAssociation
           - ssm:ListAssociations
-          - sso:AssociateProfile
-          - sso:DeleteApplication
-          - sso:DeleteApplicationAccessScope
-          - sso:DeleteApplicationAssignment
-          - sso:DeleteApplicationAuthenticationMethod
-          - sso:DeleteApplicationGrant
-          - sso:DeleteManagedApplicationInstance
+          - Fn::If:
+            - HasExtendedRights
+            - sso:AssociateProfile
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplication
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAccessScope
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAssignment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAuthenticationMethod
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationGrant
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteManagedApplicationInstance
+            - Ref: AWS::NoValue
           - sso:DescribeApplication
           - sso:DescribeInstance
-          - sso:DisassociateProfile
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DisassociateProfile
+            - Ref: AWS::NoValue
           - sso:GetPeregrineStatus
           - sso:GetProfile
           - sso:ListDirectoryAssociations
           - sso:ListInstances
           - sso:ListProfiles
-          - sso:PutApplicationAssignmentConfiguration
+          - Fn::If:
+            - HasExtendedRights
+            - sso:PutApplicationAssignmentConfiguration
+            - Ref: AWS::NoValue
           - sts:GetWebIdentityToken
           - sts:TagGetWebIdentityToken
           - vpc-lattice:DeleteResourceConfiguration
@@ -1918,6 +2253,11 @@ Resources:
           Principal:
             Service: cloudformation.amazonaws.com
           Action: sts:AssumeRole
+      ManagedPolicyArns:
+      - Fn::If:
+        - HasExtraDeletePolicy
+        - Ref: ExtraDeletePolicyArn
+        - Ref: AWS::NoValue
       RoleName:
         Fn::Sub:
         - ${Name}-delete-2
@@ -1939,6 +2279,7 @@ Resources:
             Action:
             - s3:DeleteBucket
             - s3:DeleteBucketPolicy
+            - s3:PutBucketPolicy
             Resource:
               Fn::Sub:
               - arn:${AWS::Partition}:s3:::${Bucket}
@@ -1974,6 +2315,17 @@ Resources:
                   - HasStateBucket
                   - Ref: StateBucket
                   - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: WriteNoState
+            Effect: Deny
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
           - Sid: KeepSecretValues
             Effect: Deny
             Action:
@@ -1988,6 +2340,7 @@ Resources:
             - iam:DeleteRole
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
+            - iam:UntagRole
             Resource:
             - Fn::Sub:
               - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}
@@ -2000,7 +2353,7 @@ Resources:
                     - ebb-target
                     - Fn::Sub: ${AppName}-target
             - Fn::Sub:
-              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-?
               - Name:
                   Fn::If:
                   - HasRoleName
@@ -2009,6 +2362,17 @@ Resources:
                     - HasAppRegion
                     - ebb-target
                     - Fn::Sub: ${AppName}-target
+          - Sid: KeepThisStack
+            Effect: Deny
+            Action:
+            - cloudformation:DeleteStack
+            - cloudformation:RollbackStack
+            - cloudformation:UpdateStack
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:cloudformation:${AWS::Region}:${AWS::AccountId}:stack/${AWS::StackName}/*
+      - PolicyName: keep-protected
+        PolicyDocument:
+          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
   DeleteRole2Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -2314,11 +2678,26 @@ Resources:
           - firehose:DescribeDeliveryStream
           - fis:DeleteExperimentTemplate
           - fis:DeleteTargetAccountConfiguration
-          - fms:DeleteAppsList
-          - fms:DeleteNotificationChannel
-          - fms:DeletePolicy
-          - fms:DeleteProtocolsList
-          - fms:DeleteResourceSet
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeleteAppsList
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeleteNotificationChannel
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeletePolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeleteProtocolsList
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeleteResourceSet
+            - Ref: AWS::NoValue
           - fms:GetNotificationChannel
           - forecast:DeleteDataset
           - forecast:DeleteDatasetGroup
@@ -2491,19 +2870,55 @@ Resources:
           - groundstation:DeleteMissionProfile
           - groundstation:GetDataflowEndpointGroup
           - groundstation:GetMissionProfile
-          - guardduty:DeleteCustomDetectionRuleAssociation
-          - guardduty:DeleteDetector
-          - guardduty:DeleteFilter
-          - guardduty:DeleteIPSet
-          - guardduty:DeleteMalwareProtectionPlan
-          - guardduty:DeleteMembers
-          - guardduty:DeletePublishingDestination
-          - guardduty:DeleteThreatEntitySet
-          - guardduty:DeleteThreatIntelSet
-          - guardduty:DeleteTrustedEntitySet
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteCustomDetectionRuleAssociation
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteDetector
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteFilter
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteIPSet
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteMalwareProtectionPlan
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteMembers
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeletePublishingDestination
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteThreatEntitySet
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteThreatIntelSet
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteTrustedEntitySet
+            - Ref: AWS::NoValue
           - guardduty:DescribePublishingDestination
-          - guardduty:DisassociateFromMasterAccount
-          - guardduty:DisassociateMembers
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DisassociateFromMasterAccount
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DisassociateMembers
+            - Ref: AWS::NoValue
           - guardduty:GetCustomDetectionRuleAssociation
           - guardduty:GetDetector
           - guardduty:GetFilter
@@ -2548,9 +2963,18 @@ Resources:
           - iam:GetUserPolicy
           - iam:ListEntitiesForPolicy
           - iam:ListPolicyVersions
-          - identitystore:DeleteGroup
-          - identitystore:DeleteGroupMembership
-          - identitystore:DeleteUser
+          - Fn::If:
+            - HasExtendedRights
+            - identitystore:DeleteGroup
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - identitystore:DeleteGroupMembership
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - identitystore:DeleteUser
+            - Ref: AWS::NoValue
           - identitystore:DescribeGroup
           - identitystore:DescribeGroupMembership
           - identitystore:DescribeUser
@@ -2574,12 +2998,30 @@ Resources:
           - imagebuilder:GetLifecyclePolicy
           - imagebuilder:GetWorkflow
           - imagebuilder:UntagResource
-          - inspector2:DeleteCisScanConfiguration
-          - inspector2:DeleteCodeSecurityIntegration
-          - inspector2:DeleteCodeSecurityScanConfiguration
-          - inspector2:DeleteConnector
-          - inspector2:DeleteFilter
-          - inspector2:Disable
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteCisScanConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteCodeSecurityIntegration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteCodeSecurityScanConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteConnector
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteFilter
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:Disable
+            - Ref: AWS::NoValue
           - inspector2:GetCodeSecurityIntegration
           - inspector2:GetCodeSecurityScanConfiguration
           - inspector2:ListAccountPermissions
@@ -2587,7 +3029,10 @@ Resources:
           - inspector2:ListCodeSecurityScanConfigurations
           - inspector2:ListConnectors
           - inspector2:ListFilters
-          - inspector2:UntagResource
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:UntagResource
+            - Ref: AWS::NoValue
           - inspector:DeleteAssessmentTarget
           - inspector:DeleteAssessmentTemplate
           - interconnect:DeleteConnection
@@ -2926,7 +3371,10 @@ Resources:
           - lambda:GetWebFunctionEndpoint
           - lambda:GetWebFunctionRevision
           - lambda:ListTags
-          - lambda:PutResourcePolicy
+          - Fn::If:
+            - HasExtendedRights
+            - lambda:PutResourcePolicy
+            - Ref: AWS::NoValue
           - lambda:RemoveLayerVersionPermission
           - lambda:RemovePermission
           - launchwizard:DeleteDeployment
@@ -3066,11 +3514,26 @@ Resources:
           - m2:GetDeployment
           - m2:GetEnvironment
           - m2:ListDeployments
-          - macie2:DeleteAllowList
-          - macie2:DeleteCustomDataIdentifier
-          - macie2:DeleteFindingsFilter
-          - macie2:DeleteMember
-          - macie2:DisableMacie
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DeleteAllowList
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DeleteCustomDataIdentifier
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DeleteFindingsFilter
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DeleteMember
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DisableMacie
+            - Ref: AWS::NoValue
           - macie2:GetMember
           - macie2:ListTagsForResource
           - managedblockchain:DeleteAccessor
@@ -3368,13 +3831,31 @@ Resources:
           - omics:ListAnnotationStores
           - omics:ListTagsForResource
           - omics:ListVariantStores
-          - organizations:CloseAccount
-          - organizations:DeleteOrganization
-          - organizations:DeleteOrganizationalUnit
-          - organizations:DeletePolicy
-          - organizations:DeleteResourcePolicy
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:CloseAccount
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeleteOrganization
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeleteOrganizationalUnit
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeletePolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeleteResourcePolicy
+            - Ref: AWS::NoValue
           - organizations:DescribeOrganization
-          - organizations:DetachPolicy
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DetachPolicy
+            - Ref: AWS::NoValue
           - organizations:ListDelegatedAdministrators
           - organizations:ListTargetsForPolicy
           - osis:DeletePipeline
@@ -3439,9 +3920,15 @@ Resources:
           - s3:GetAccessPoint
           - s3:GetBucketLocation
           - s3:GetBucketPolicy
-          - s3:GetObject
+          - Fn::If:
+            - HasExtendedRights
+            - s3:GetObject
+            - Ref: AWS::NoValue
           - s3:ListBucket
-          - s3:PutBucketPolicy
+          - Fn::If:
+            - HasExtendedRights
+            - s3:PutBucketPolicy
+            - Ref: AWS::NoValue
           - schemas:DeleteDiscoverer
           - schemas:DeleteRegistry
           - schemas:DeleteResourcePolicy
@@ -3465,20 +3952,44 @@ Resources:
           - sqs:ListQueues
           - sqs:ListQueueTags
           - ssm:DeleteParameter
-          - ssm:GetParameter
+          - Fn::If:
+            - HasExtendedRights
+            - ssm:GetParameter
+            - Ref: AWS::NoValue
           - sso-directory:DescribeGroup
           - sso-directory:DescribeUser
           - sso-directory:SearchGroups
           - sso-directory:SearchUsers
-          - sso:DeleteApplication
-          - sso:DeleteApplicationAccessScope
-          - sso:DeleteApplicationAssignment
-          - sso:DeleteApplicationAuthenticationMethod
-          - sso:DeleteApplicationGrant
-          - sso:DeleteManagedApplicationInstance
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplication
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAccessScope
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAssignment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAuthenticationMethod
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationGrant
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteManagedApplicationInstance
+            - Ref: AWS::NoValue
           - sso:DescribeInstance
           - sso:DescribeRegisteredRegions
-          - sso:DisassociateProfile
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DisassociateProfile
+            - Ref: AWS::NoValue
           - sso:GetManagedApplicationInstance
           - sso:GetProfile
           - sso:ListApplicationAssignments
@@ -3511,6 +4022,11 @@ Resources:
           Principal:
             Service: cloudformation.amazonaws.com
           Action: sts:AssumeRole
+      ManagedPolicyArns:
+      - Fn::If:
+        - HasExtraDeletePolicy
+        - Ref: ExtraDeletePolicyArn
+        - Ref: AWS::NoValue
       RoleName:
         Fn::Sub:
         - ${Name}-delete-3
@@ -3532,6 +4048,7 @@ Resources:
             Action:
             - s3:DeleteBucket
             - s3:DeleteBucketPolicy
+            - s3:PutBucketPolicy
             Resource:
               Fn::Sub:
               - arn:${AWS::Partition}:s3:::${Bucket}
@@ -3567,6 +4084,17 @@ Resources:
                   - HasStateBucket
                   - Ref: StateBucket
                   - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: WriteNoState
+            Effect: Deny
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
           - Sid: KeepSecretValues
             Effect: Deny
             Action:
@@ -3581,6 +4109,7 @@ Resources:
             - iam:DeleteRole
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
+            - iam:UntagRole
             Resource:
             - Fn::Sub:
               - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}
@@ -3593,7 +4122,7 @@ Resources:
                     - ebb-target
                     - Fn::Sub: ${AppName}-target
             - Fn::Sub:
-              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-*
+              - arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${Name}-delete-?
               - Name:
                   Fn::If:
                   - HasRoleName
@@ -3602,6 +4131,17 @@ Resources:
                     - HasAppRegion
                     - ebb-target
                     - Fn::Sub: ${AppName}-target
+          - Sid: KeepThisStack
+            Effect: Deny
+            Action:
+            - cloudformation:DeleteStack
+            - cloudformation:RollbackStack
+            - cloudformation:UpdateStack
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:cloudformation:${AWS::Region}:${AWS::AccountId}:stack/${AWS::StackName}/*
+      - PolicyName: keep-protected
+        PolicyDocument:
+          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["ec2:DeleteVolume","kms:DisableKey","kms:ScheduleKeyDeletion","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["ec2:DeleteVolume","kms:DisableKey","kms:ScheduleKeyDeletion","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
   DeleteRole3Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -3645,8 +4185,14 @@ Resources:
           - chime:DescribeAppInstance
           - chime:ListAppInstanceUsers
           - cloudformation:DeleteStack
-          - cloudformation:DeleteStackInstances
-          - cloudformation:DeleteStackSet
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeleteStackInstances
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeleteStackSet
+            - Ref: AWS::NoValue
           - cloudformation:DescribeStackInstance
           - cloudformation:DescribeStacks
           - cloudformation:DescribeStackSet
@@ -3656,20 +4202,38 @@ Resources:
           - cloudformation:ListStackSetOperationResults
           - cloudformation:ListStackSetOperations
           - cloudformation:ListStackSets
-          - cloudformation:RollbackStack
-          - cloudformation:StopStackSetOperation
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:RollbackStack
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:StopStackSetOperation
+            - Ref: AWS::NoValue
           - cloudformation:TagResource
           - cloudformation:UntagResource
-          - cloudformation:UpdateStack
-          - cloudformation:UpdateStackSet
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:UpdateStack
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:UpdateStackSet
+            - Ref: AWS::NoValue
           - cognito-idp:AssociateWebACL
           - cognito-idp:DescribeUserPool
           - cognito-idp:DisassociateWebACL
           - cognito-idp:GetWebACLForResource
           - cognito-idp:ListUserPoolClients
-          - config:DeleteServiceLinkedConfigurationRecorder
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteServiceLinkedConfigurationRecorder
+            - Ref: AWS::NoValue
           - config:GetConnector
-          - config:PutThirdPartyServiceLinkedConfigurationRecorder
+          - Fn::If:
+            - HasExtendedRights
+            - config:PutThirdPartyServiceLinkedConfigurationRecorder
+            - Ref: AWS::NoValue
           - ds:DescribeDirectories
           - ds:UnauthorizeApplication
           - ds:UpdateAuthorizedApplication
@@ -3759,7 +4323,10 @@ Resources:
           - iam:ListAttachedRolePolicies
           - iam:ListRolePolicies
           - iam:ListRoles
-          - identitystore:DeleteIdentityStore
+          - Fn::If:
+            - HasExtendedRights
+            - identitystore:DeleteIdentityStore
+            - Ref: AWS::NoValue
           - identitystore:DescribeUser
           - identitystore:ListUsers
           - kms:CancelKeyDeletion
@@ -3822,16 +4389,25 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
-          - organizations:DeregisterDelegatedAdministrator
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeregisterDelegatedAdministrator
+            - Ref: AWS::NoValue
           - organizations:DescribeOrganization
           - organizations:DescribeOrganizationalUnit
-          - organizations:EnableAWSServiceAccess
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:EnableAWSServiceAccess
+            - Ref: AWS::NoValue
           - organizations:ListAccountsForParent
           - organizations:ListAWSServiceAccessForOrganization
           - organizations:ListDelegatedAdministrators
           - organizations:ListDelegatedServicesForAccount
           - organizations:ListRoots
-          - organizations:RegisterDelegatedAdministrator
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:RegisterDelegatedAdministrator
+            - Ref: AWS::NoValue
           - panorama:DeletePackage
           - panorama:DeregisterPackageVersion
           - panorama:DescribeApplicationInstance
@@ -4301,12 +4877,21 @@ Resources:
           - s3:GetMultiRegionAccessPoint
           - s3:GetMultiRegionAccessPointPolicy
           - s3:GetMultiRegionAccessPointPolicyStatus
-          - s3:GetObject
-          - s3:GetObjectVersion
+          - Fn::If:
+            - HasExtendedRights
+            - s3:GetObject
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - s3:GetObjectVersion
+            - Ref: AWS::NoValue
           - s3:ListBucket
           - s3:ListBucketVersions
           - s3:PutBucketLogging
-          - s3:PutBucketPolicy
+          - Fn::If:
+            - HasExtendedRights
+            - s3:PutBucketPolicy
+            - Ref: AWS::NoValue
           - s3:PutMultiRegionAccessPointPolicy
           - s3express:DeleteAccessPoint
           - s3express:DeleteAccessPointPolicy
@@ -4478,25 +5063,67 @@ Resources:
           - securityagent:GetSecurityRequirementPack
           - securityagent:ListSecurityRequirements
           - securityagent:ListTagsForResource
-          - securityhub:BatchDeleteAutomationRules
-          - securityhub:BatchDisableStandards
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:BatchDeleteAutomationRules
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:BatchDisableStandards
+            - Ref: AWS::NoValue
           - securityhub:BatchGetAutomationRules
           - securityhub:BatchGetSecurityControls
-          - securityhub:DeleteActionTarget
-          - securityhub:DeleteAggregatorV2
-          - securityhub:DeleteAutomationRuleV2
-          - securityhub:DeleteConfigurationPolicy
-          - securityhub:DeleteConnector
-          - securityhub:DeleteConnectorV2
-          - securityhub:DeleteFindingAggregator
-          - securityhub:DeleteInsight
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteActionTarget
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteAggregatorV2
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteAutomationRuleV2
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteConfigurationPolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteConnector
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteConnectorV2
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteFindingAggregator
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteInsight
+            - Ref: AWS::NoValue
           - securityhub:DescribeOrganizationConfiguration
           - securityhub:DescribeSecurityHubV2
           - securityhub:DescribeStandardsControls
-          - securityhub:DisableImportFindingsForProduct
-          - securityhub:DisableOrganizationAdminAccount
-          - securityhub:DisableSecurityHub
-          - securityhub:DisableSecurityHubV2
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DisableImportFindingsForProduct
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DisableOrganizationAdminAccount
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DisableSecurityHub
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DisableSecurityHubV2
+            - Ref: AWS::NoValue
           - securityhub:GetAutomationRuleV2
           - securityhub:GetConfigurationPolicy
           - securityhub:GetConfigurationPolicyAssociation
@@ -4507,14 +5134,38 @@ Resources:
           - securityhub:ListConnectorsV2
           - securityhub:ListEnabledProductsForImport
           - securityhub:ListFindingAggregators
-          - securityhub:StartConfigurationPolicyDisassociation
-          - securityhub:UpdateOrganizationConfiguration
-          - securityhub:UpdateSecurityControl
-          - securityhub:UpdateStandardsControl
-          - securitylake:DeleteAwsLogSource
-          - securitylake:DeleteDataLake
-          - securitylake:DeleteSubscriber
-          - securitylake:DeleteSubscriberNotification
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:StartConfigurationPolicyDisassociation
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:UpdateOrganizationConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:UpdateSecurityControl
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:UpdateStandardsControl
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securitylake:DeleteAwsLogSource
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securitylake:DeleteDataLake
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securitylake:DeleteSubscriber
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securitylake:DeleteSubscriberNotification
+            - Ref: AWS::NoValue
           - securitylake:GetSubscriber
           - securitylake:ListDataLakeExceptions
           - securitylake:ListDataLakes
@@ -4736,24 +5387,54 @@ Resources:
           - ssm:ListResourceDataSync
           - ssm:ListTagsForResource
           - ssm:ResetServiceSetting
-          - ssm:StartAssociationsOnce
-          - ssm:StartAutomationExecution
+          - Fn::If:
+            - HasExtendedRights
+            - ssm:StartAssociationsOnce
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - ssm:StartAutomationExecution
+            - Ref: AWS::NoValue
           - ssm:UpdateAssociation
           - ssm:UpdateResourceDataSync
-          - sso:DeleteAccountAssignment
-          - sso:DeleteApplication
-          - sso:DeleteApplicationAssignment
-          - sso:DeleteInstance
-          - sso:DeleteInstanceAccessControlAttributeConfiguration
-          - sso:DeleteManagedApplicationInstance
-          - sso:DeletePermissionSet
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteAccountAssignment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplication
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAssignment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteInstance
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteInstanceAccessControlAttributeConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteManagedApplicationInstance
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeletePermissionSet
+            - Ref: AWS::NoValue
           - sso:DescribeAccountAssignmentDeletionStatus
           - sso:DescribeApplication
           - sso:DescribeInstance
           - sso:DescribeInstanceAccessControlAttributeConfiguration
           - sso:ListAccountAssignments
           - sso:ListInstances
-          - sso:UntagResource
+          - Fn::If:
+            - HasExtendedRights
+            - sso:UntagResource
+            - Ref: AWS::NoValue
           - states:DeleteActivity
           - states:DeleteStateMachine
           - states:DeleteStateMachineAlias
@@ -5211,7 +5892,6 @@ Resources:
           - kinesis:DescribeStreamSummary
           - kms:DeleteAlias
           - kms:ListGrants
-          - kms:RetireGrant
           - kms:ScheduleKeyDeletion
           Resource: '*'
       ManagedPolicyName:
@@ -5246,7 +5926,10 @@ Resources:
           - lambda:GetFunction
           - lambda:InvokeFunction
           - lambda:RemovePermission
-          - lambda:UpdateFunctionConfiguration
+          - Fn::If:
+            - HasExtendedRights
+            - lambda:UpdateFunctionConfiguration
+            - Ref: AWS::NoValue
           - logs:DeleteLogDelivery
           - logs:DeleteLogGroup
           - logs:DeleteMetricFilter
@@ -5348,6 +6031,30 @@ Resources:
               - HasAppRegion
               - ebb-target
               - Fn::Sub: ${AppName}-target
+  DeleteComputePolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: TargetRole
+      PolicyDocument:
+        Fn::Sub:
+        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
+        - Bucket:
+            Fn::If:
+            - HasStateBucket
+            - Ref: StateBucket
+            - Fn::Sub: cdkd-state-${AWS::AccountId}*
+      ManagedPolicyName:
+        Fn::Sub:
+        - ${Role}-delete-compute
+        - Role:
+            Fn::If:
+            - HasRoleName
+            - Ref: RoleName
+            - Fn::If:
+              - HasAppRegion
+              - ebb-target
+              - Fn::Sub: ${AppName}-target
 Outputs:
   RoleArn:
     Description: For the app's AllowedTargetRoles and a request's target.roleArn
@@ -5355,3 +6062,7 @@ Outputs:
       Fn::GetAtt:
       - TargetRole
       - Arn
+  SenderPolicyArn:
+    Description: Attach this policy to the role of a pipeline in this account that asks for teardowns
+    Value:
+      Ref: SenderPolicy

@@ -23,7 +23,7 @@ Metadata:
       - Label: {default: Operation}
         Parameters: [MaxConcurrency, SweepConcurrency, WorkerReservedConcurrency, HistoryDays, LogRetentionDays]
       - Label: {default: Rights}
-        Parameters: [PermissionsBoundaryArn, ExtraDeletePolicyArn]
+        Parameters: [ExtendedRights, PermissionsBoundaryArn, ExtraDeletePolicyArn]
       - Label: {default: Upgrades - filled in by make deploy}
         Parameters: [CompatibleWith, BusLogicalId]
       - Label: {default: Code - filled in by make deploy}
@@ -66,7 +66,7 @@ Parameters:
     Type: CommaDelimitedList
     Description: Regions whose stacks may be torn down, for example eu-west-1,us-east-1. Empty - all.
     Default: ""
-    AllowedPattern: ^$|^[a-z]{2}(-[a-z]+)+-[0-9]$
+    AllowedPattern: ^$|^([a-z]{2}|eusc)(-[a-z]+)+-[0-9]$
     ConstraintDescription: names of regions such as us-west-2
   ProtectTag:
     Type: String
@@ -89,7 +89,9 @@ Parameters:
     MaxValue: 500
   AllowedTargetRoles:
     Type: CommaDelimitedList
-    Description: ARNs, * and ? allowed, of the roles that a request may use in other accounts. Empty - this account only.
+    Description: >-
+      ARNs of the roles that a request may use in other accounts. About 60 fit; for more, use * and ?, as in arn:aws:iam::*:role/ebb-target.
+      Empty - this account only.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9*?]+:role/[A-Za-z0-9*?+=.@_/-]+$
     ConstraintDescription: role ARNs such as arn:aws:iam::123456789012:role/ebb-target
@@ -99,6 +101,7 @@ Parameters:
     Default: ""
     AllowedPattern: ^$|^[0-9]{12}$
     ConstraintDescription: account ids of 12 digits
+  ExtendedRights: *ExtendedRights
   ExtraDeletePolicyArn: *ExtraDeletePolicyArn
   PermissionsBoundaryArn: *PermissionsBoundaryArn
   ScheduleExpression:
@@ -154,7 +157,7 @@ Parameters:
     ConstraintDescription: account ids of 12 digits, separated by commas
   MaxConcurrency:
     Type: Number
-    Description: How many resources of one stack Ebb deletes at the same time.
+    Description: How many resources of one stack Ebb deletes at the same time. Step Functions runs 40 at most, also with a higher value.
     Default: 40
     MinValue: 1
     MaxValue: 100
@@ -335,7 +338,17 @@ Resources:
                 Resource: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-${AWS::Region}-delete-*"
                 Condition: *to-cloud-control
               - *PassMessageRoles
-        - *keep-app-and-state
+              - *ReadRulesOfEncryptedBuses
+              - *ReadEncryptedSettings
+              - *ReadEncryptedFilters
+              - *DescribeKeys
+              - *EndGrants
+        - PolicyName: keep-app-and-state
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement: [*KeepStateBucket, *KeepState, *KeepSecretValues, *KeepAppRoles]
+      # render.py makes a managed policy of these. The role's own policies have to leave room for AllowedTargetRoles.
+      x-managed: [*KeepApp, *KeepCode]
 
   # render.py makes DeleteRole1, DeleteRole2, … from this role. Each gets the managed policies for some of the resource types.
   DeleteRole:
@@ -344,7 +357,11 @@ Resources:
       <<: *delete-role
       RoleName: !Sub "${AWS::StackName}-${AWS::Region}-delete-{number}"
       Policies:
-        - *keep-app-and-state
+        # The worker's own Deny statements do not apply to a role that it passes.
+        - PolicyName: keep-app-and-state
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement: [*KeepStateBucket, *KeepState, *WriteNoState, *KeepSecretValues, *KeepAppRoles, *KeepApp, *KeepCode]
 
   LockKeeperFunction:
     Type: AWS::Lambda::Function
@@ -596,7 +613,7 @@ Resources:
                   Resource: "*"
                   Condition:
                     StringLike:
-                      kms:ViaService: !Sub "sns.*.${AWS::URLSuffix}"
+                      kms:ViaService: sns.*.amazonaws.com
                 - !Ref AWS::NoValue
 
   MachineLogs:
@@ -791,6 +808,29 @@ Resources:
                   - !GetAtt EndedRule.Arn
                   - !If [TakesRequestsByEvent, !GetAtt RequestedRule.Arn, !Ref AWS::NoValue]
 
+  PipelinePolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      ManagedPolicyName: !Sub "${AWS::StackName}-${AWS::Region}-pipeline"
+      Description: List, plan, tear down, sweep, watch and stop with the command ebb
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+          - Sid: Start
+            Effect: Allow
+            Action: [states:ListExecutions, states:StartExecution]
+            Resource: [!Ref TeardownStateMachine, !Ref SweepStateMachine]
+          - Sid: WatchAndStop
+            Effect: Allow
+            Action: [states:DescribeExecution, states:StopExecution]
+            Resource:
+              - !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-teardown:*"
+              - !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-sweep:*"
+          - Sid: ReadStacksAndProgress
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query"
+
   # ------------------------------------------------------------------- alarms
 
   TeardownFailedAlarm:
@@ -864,6 +904,9 @@ Outputs:
   SweepStateMachineArn:
     Description: Start an execution of this state machine to tear many stacks down
     Value: !Ref SweepStateMachine
+  PipelinePolicyArn:
+    Description: Attach this policy to the role of a pipeline in this account
+    Value: !Ref PipelinePolicy
   SegmentStateMachineArn:
     Description: Deletes the resources of a teardown, wave after wave. The teardown starts it
     Value: !Ref SegmentStateMachine

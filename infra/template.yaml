@@ -55,6 +55,7 @@ Metadata:
     - Label:
         default: Rights
       Parameters:
+      - ExtendedRights
       - PermissionsBoundaryArn
       - ExtraDeletePolicyArn
     - Label:
@@ -111,7 +112,7 @@ Parameters:
     Type: CommaDelimitedList
     Description: Regions whose stacks may be torn down, for example eu-west-1,us-east-1. Empty - all.
     Default: ''
-    AllowedPattern: ^$|^[a-z]{2}(-[a-z]+)+-[0-9]$
+    AllowedPattern: ^$|^([a-z]{2}|eusc)(-[a-z]+)+-[0-9]$
     ConstraintDescription: names of regions such as us-west-2
   ProtectTag:
     Type: String
@@ -133,7 +134,8 @@ Parameters:
     MaxValue: 500
   AllowedTargetRoles:
     Type: CommaDelimitedList
-    Description: ARNs, * and ? allowed, of the roles that a request may use in other accounts. Empty - this account only.
+    Description: ARNs of the roles that a request may use in other accounts. About 60 fit; for more, use * and ?, as in arn:aws:iam::*:role/ebb-target. Empty - this
+      account only.
     Default: ''
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9*?]+:role/[A-Za-z0-9*?+=.@_/-]+$
     ConstraintDescription: role ARNs such as arn:aws:iam::123456789012:role/ebb-target
@@ -143,9 +145,17 @@ Parameters:
     Default: ''
     AllowedPattern: ^$|^[0-9]{12}$
     ConstraintDescription: account ids of 12 digits
+  ExtendedRights:
+    Type: String
+    Description: Whether the roles get the rights that govern an account, such as closing it or deleting its trails, and wide rights that only rare types need. Ordinary
+      stacks need none of them. With false, Ebb refuses to delete the types that docs/supported-types.md lists.
+    Default: 'true'
+    AllowedValues:
+    - 'true'
+    - 'false'
   ExtraDeletePolicyArn:
     Type: String
-    Description: A managed policy with the rights to delete third-party resource types. Empty - none.
+    Description: A managed policy with more rights for every role that deletes, for example for third-party resource types. Empty - none.
     Default: ''
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
   PermissionsBoundaryArn:
@@ -208,7 +218,7 @@ Parameters:
     ConstraintDescription: account ids of 12 digits, separated by commas
   MaxConcurrency:
     Type: Number
-    Description: How many resources of one stack Ebb deletes at the same time.
+    Description: How many resources of one stack Ebb deletes at the same time. Step Functions runs 40 at most, also with a higher value.
     Default: 40
     MinValue: 1
     MaxValue: 100
@@ -322,6 +332,10 @@ Conditions:
     - Fn::Equals:
       - Ref: ExtraDeletePolicyArn
       - ''
+  HasExtendedRights:
+    Fn::Equals:
+    - Ref: ExtendedRights
+    - 'true'
   HasPermissionsBoundary:
     Fn::Not:
     - Fn::Equals:
@@ -501,6 +515,8 @@ Resources:
             - Ref: TrustedRequesters
           EBB_COMPATIBLE_WITH:
             Ref: CompatibleWith
+          EBB_EXTENDED_RIGHTS:
+            Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
             Fn::If:
             - HasExtraDeletePolicy
@@ -613,8 +629,7 @@ Resources:
             Resource: '*'
             Condition:
               StringLike:
-                kms:ViaService:
-                  Fn::Sub: s3.*.${AWS::URLSuffix}
+                kms:ViaService: s3.*.amazonaws.com
           - Sid: ReadExecutions
             Effect: Allow
             Action: states:DescribeExecution
@@ -690,6 +705,8 @@ Resources:
             - Ref: TrustedRequesters
           EBB_COMPATIBLE_WITH:
             Ref: CompatibleWith
+          EBB_EXTENDED_RIGHTS:
+            Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
             Fn::If:
             - HasExtraDeletePolicy
@@ -803,8 +820,7 @@ Resources:
             Resource: '*'
             Condition:
               StringLike:
-                kms:ViaService:
-                  Fn::Sub: s3.*.${AWS::URLSuffix}
+                kms:ViaService: s3.*.amazonaws.com
           - Sid: ReadExecutions
             Effect: Allow
             Action: states:DescribeExecution
@@ -1004,6 +1020,8 @@ Resources:
             - Ref: TrustedRequesters
           EBB_COMPATIBLE_WITH:
             Ref: CompatibleWith
+          EBB_EXTENDED_RIGHTS:
+            Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
             Fn::If:
             - HasExtraDeletePolicy
@@ -1111,8 +1129,7 @@ Resources:
             Resource: '*'
             Condition:
               StringLike:
-                kms:ViaService:
-                  Fn::Sub: s3.*.${AWS::URLSuffix}
+                kms:ViaService: s3.*.amazonaws.com
           - Fn::If:
             - HasTargetRoles
             - Sid: WorkInTargetAccounts
@@ -1179,6 +1196,8 @@ Resources:
             - Ref: TrustedRequesters
           EBB_COMPATIBLE_WITH:
             Ref: CompatibleWith
+          EBB_EXTENDED_RIGHTS:
+            Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
             Fn::If:
             - HasExtraDeletePolicy
@@ -1314,8 +1333,7 @@ Resources:
             Resource: '*'
             Condition:
               StringLike:
-                kms:ViaService:
-                  Fn::Sub: s3.*.${AWS::URLSuffix}
+                kms:ViaService: s3.*.amazonaws.com
           - Fn::If:
             - HasTargetRoles
             - Sid: WorkInTargetAccounts
@@ -1350,6 +1368,53 @@ Resources:
             Condition:
               StringEquals:
                 iam:PassedToService: cognito-idp.amazonaws.com
+          - Sid: ReadRulesOfEncryptedBuses
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:EncryptionContext:aws:events:event-bus:arn:
+                  Fn::Sub: arn:${AWS::Partition}:events:*:${AWS::AccountId}:event-bus/*
+          - Sid: ReadEncryptedSettings
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                - cognito-idp.*.amazonaws.com
+                - scheduler.*.amazonaws.com
+          - Sid: ReadEncryptedFilters
+            Effect: Allow
+            Action: kms:Decrypt
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService: lambda.*.amazonaws.com
+                kms:EncryptionContext:aws:lambda:EventSourceArn: arn:*
+          - Sid: DescribeKeys
+            Effect: Allow
+            Action: kms:DescribeKey
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                - cognito-idp.*.amazonaws.com
+                - dynamodb.*.amazonaws.com
+                - ecs.*.amazonaws.com
+                - firehose.*.amazonaws.com
+          - Sid: EndGrants
+            Effect: Allow
+            Action:
+            - kms:RetireGrant
+            - kms:RevokeGrant
+            Resource: '*'
+            Condition:
+              StringLike:
+                kms:ViaService:
+                - ecr.*.amazonaws.com
+                - firehose.*.amazonaws.com
       - PolicyName: keep-app-and-state
         PolicyDocument:
           Version: '2012-10-17'
@@ -1359,6 +1424,7 @@ Resources:
             Action:
             - s3:DeleteBucket
             - s3:DeleteBucketPolicy
+            - s3:PutBucketPolicy
             Resource:
               Fn::Sub:
               - arn:${AWS::Partition}:s3:::${Bucket}
@@ -1402,38 +1468,38 @@ Resources:
             - secretsmanager:PutSecretValue
             - secretsmanager:UpdateSecret
             Resource: '*'
-          - Sid: KeepApp
+          - Sid: KeepAppRoles
             Effect: Deny
             Action:
-            - events:DeleteEventBus
-            - events:DeleteRule
-            - events:RemoveTargets
             - iam:DeleteRole
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
-            - lambda:DeleteFunction
-            - lambda:InvokeFunction
-            - lambda:UpdateFunctionConfiguration
-            - logs:DeleteLogGroup
-            - scheduler:DeleteSchedule
-            - sqs:DeleteQueue
-            - states:DeleteStateMachine
+            - iam:UntagRole
             Resource:
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}/*
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-planner
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-worker
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-lock-keeper
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-finalizer
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
-            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/vendedlogs/states/${AWS::StackName}*
-            - Fn::Sub: arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/default/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered
-            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-planner
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-worker
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-lock-keeper
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-finalizer
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-console
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-operator
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-teardown-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-segment-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-keeper-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-sweep-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-notify-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-trigger
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-schedule
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-delete-?
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-planner
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-worker
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-teardown-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-keeper-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-sweep-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-trigger
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-drive-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-announce-machine
   LockKeeperFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -1490,6 +1556,8 @@ Resources:
             - Ref: TrustedRequesters
           EBB_COMPATIBLE_WITH:
             Ref: CompatibleWith
+          EBB_EXTENDED_RIGHTS:
+            Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
             Fn::If:
             - HasExtraDeletePolicy
@@ -1597,8 +1665,7 @@ Resources:
             Resource: '*'
             Condition:
               StringLike:
-                kms:ViaService:
-                  Fn::Sub: s3.*.${AWS::URLSuffix}
+                kms:ViaService: s3.*.amazonaws.com
           - Fn::If:
             - HasTargetRoles
             - Sid: WorkInTargetAccounts
@@ -1665,6 +1732,8 @@ Resources:
             - Ref: TrustedRequesters
           EBB_COMPATIBLE_WITH:
             Ref: CompatibleWith
+          EBB_EXTENDED_RIGHTS:
+            Ref: ExtendedRights
           EBB_EXTRA_DELETE_POLICY:
             Fn::If:
             - HasExtraDeletePolicy
@@ -1772,8 +1841,7 @@ Resources:
             Resource: '*'
             Condition:
               StringLike:
-                kms:ViaService:
-                  Fn::Sub: s3.*.${AWS::URLSuffix}
+                kms:ViaService: s3.*.amazonaws.com
           - Fn::If:
             - HasTargetRoles
             - Sid: WorkInTargetAccounts
@@ -2316,8 +2384,7 @@ Resources:
               Resource: '*'
               Condition:
                 StringLike:
-                  kms:ViaService:
-                    Fn::Sub: sns.*.${AWS::URLSuffix}
+                  kms:ViaService: sns.*.amazonaws.com
             - Ref: AWS::NoValue
     Condition: HasNewFormsOnly
   MachineLogs:
@@ -2637,6 +2704,36 @@ Resources:
                   - RequestedRule
                   - Arn
                 - Ref: AWS::NoValue
+  PipelinePolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      ManagedPolicyName:
+        Fn::Sub: ${AWS::StackName}-${AWS::Region}-pipeline
+      Description: List, plan, tear down, sweep, watch and stop with the command ebb
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Start
+          Effect: Allow
+          Action:
+          - states:ListExecutions
+          - states:StartExecution
+          Resource:
+          - Ref: TeardownStateMachine
+          - Ref: SweepStateMachine
+        - Sid: WatchAndStop
+          Effect: Allow
+          Action:
+          - states:DescribeExecution
+          - states:StopExecution
+          Resource:
+          - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-teardown:*
+          - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${AWS::StackName}-sweep:*
+        - Sid: ReadStacksAndProgress
+          Effect: Allow
+          Action: lambda:InvokeFunction
+          Resource:
+            Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query
   TeardownFailedAlarm:
     Type: AWS::CloudWatch::Alarm
     Properties:
@@ -3021,7 +3118,6 @@ Resources:
           - kinesis:DescribeStreamSummary
           - kms:DeleteAlias
           - kms:ListGrants
-          - kms:RetireGrant
           - kms:ScheduleKeyDeletion
           Resource: '*'
     Condition: HasNewFormsOnly
@@ -3046,7 +3142,10 @@ Resources:
           - lambda:GetFunction
           - lambda:InvokeFunction
           - lambda:RemovePermission
-          - lambda:UpdateFunctionConfiguration
+          - Fn::If:
+            - HasExtendedRights
+            - lambda:UpdateFunctionConfiguration
+            - Ref: AWS::NoValue
           - logs:DeleteLogDelivery
           - logs:DeleteLogGroup
           - logs:DeleteMetricFilter
@@ -3138,6 +3237,106 @@ Resources:
           - timestream:ListTables
           Resource: '*'
     Condition: HasNewFormsOnly
+  WorkerRolePolicy3:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Fn::Sub:
+        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
+        - Bucket:
+            Fn::If:
+            - HasStateBucket
+            - Ref: StateBucket
+            - Fn::Sub: cdkd-state-${AWS::AccountId}*
+    Condition: HasNewFormsOnly
+  WorkerRolePolicy4:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: KeepApp
+          Effect: Deny
+          Action:
+          - cloudformation:DeleteStack
+          - cloudformation:RollbackStack
+          - cloudformation:UpdateStack
+          - events:DeleteEventBus
+          - events:DeleteRule
+          - events:RemoveTargets
+          - lambda:DeleteFunction
+          - lambda:InvokeFunction
+          - lambda:PutResourcePolicy
+          - lambda:UpdateFunctionConfiguration
+          - logs:DeleteLogGroup
+          - scheduler:DeleteSchedule
+          - scheduler:DeleteScheduleGroup
+          - sqs:DeleteQueue
+          - states:DeleteStateMachine
+          Resource:
+          - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/${AWS::StackName}/*
+          - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/ebb-artifacts/*
+          - Fn::Sub: arn:*:events:${AWS::Region}:*:event-bus/${AWS::StackName}
+          - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended
+          - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended-badly
+          - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}/${AWS::StackName}-requested
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}:*
+          - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/default/${AWS::StackName}-nightly
+          - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/${AWS::StackName}/*
+          - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule-group/${AWS::StackName}
+          - Fn::Sub: arn:*:sqs:${AWS::Region}:*:${AWS::StackName}-undelivered
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-teardown
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-segment
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-keeper
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-sweep
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-notify
+        - Sid: KeepCode
+          Effect: Deny
+          Action:
+          - s3:DeleteBucket
+          - s3:DeleteBucketPolicy
+          - s3:DeleteObject
+          - s3:DeleteObjectVersion
+          - s3:PutBucketPolicy
+          - s3:PutObject
+          Resource:
+          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
+          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
+          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
+    Condition: HasNewFormsOnly
   DeleteRole1:
     Type: AWS::IAM::Role
     Properties:
@@ -3154,6 +3353,11 @@ Resources:
           Principal:
             Service: cloudformation.amazonaws.com
           Action: sts:AssumeRole
+      ManagedPolicyArns:
+      - Fn::If:
+        - HasExtraDeletePolicy
+        - Ref: ExtraDeletePolicyArn
+        - Ref: AWS::NoValue
       RoleName:
         Fn::Sub: ${AWS::StackName}-${AWS::Region}-delete-1
       Policies:
@@ -3166,6 +3370,7 @@ Resources:
             Action:
             - s3:DeleteBucket
             - s3:DeleteBucketPolicy
+            - s3:PutBucketPolicy
             Resource:
               Fn::Sub:
               - arn:${AWS::Partition}:s3:::${Bucket}
@@ -3201,6 +3406,17 @@ Resources:
                   - HasStateBucket
                   - Ref: StateBucket
                   - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: WriteNoState
+            Effect: Deny
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
           - Sid: KeepSecretValues
             Effect: Deny
             Action:
@@ -3209,38 +3425,118 @@ Resources:
             - secretsmanager:PutSecretValue
             - secretsmanager:UpdateSecret
             Resource: '*'
-          - Sid: KeepApp
+          - Sid: KeepAppRoles
             Effect: Deny
             Action:
-            - events:DeleteEventBus
-            - events:DeleteRule
-            - events:RemoveTargets
             - iam:DeleteRole
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
+            - iam:UntagRole
+            Resource:
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-planner
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-worker
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-lock-keeper
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-finalizer
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-console
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-operator
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-teardown-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-segment-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-keeper-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-sweep-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-notify-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-trigger
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-schedule
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-delete-?
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-planner
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-worker
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-teardown-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-keeper-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-sweep-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-trigger
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-drive-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-announce-machine
+          - Sid: KeepApp
+            Effect: Deny
+            Action:
+            - cloudformation:DeleteStack
+            - cloudformation:RollbackStack
+            - cloudformation:UpdateStack
+            - events:DeleteEventBus
+            - events:DeleteRule
+            - events:RemoveTargets
             - lambda:DeleteFunction
             - lambda:InvokeFunction
+            - lambda:PutResourcePolicy
             - lambda:UpdateFunctionConfiguration
             - logs:DeleteLogGroup
             - scheduler:DeleteSchedule
+            - scheduler:DeleteScheduleGroup
             - sqs:DeleteQueue
             - states:DeleteStateMachine
             Resource:
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}/*
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-planner
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-worker
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-lock-keeper
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-finalizer
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
-            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/vendedlogs/states/${AWS::StackName}*
-            - Fn::Sub: arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/default/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered
-            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+            - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/${AWS::StackName}/*
+            - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/ebb-artifacts/*
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:event-bus/${AWS::StackName}
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended-badly
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}/${AWS::StackName}-requested
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}:*
+            - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/default/${AWS::StackName}-nightly
+            - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/${AWS::StackName}/*
+            - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule-group/${AWS::StackName}
+            - Fn::Sub: arn:*:sqs:${AWS::Region}:*:${AWS::StackName}-undelivered
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-teardown
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-segment
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-keeper
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-sweep
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-notify
+          - Sid: KeepCode
+            Effect: Deny
+            Action:
+            - s3:DeleteBucket
+            - s3:DeleteBucketPolicy
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            - s3:PutBucketPolicy
+            - s3:PutObject
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
+      - PolicyName: keep-protected
+        PolicyDocument:
+          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","secretsmanager:DeleteSecret","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","secretsmanager:DeleteSecret","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
   DeleteRole1Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -3252,8 +3548,14 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
-          - access-analyzer:DeleteAnalyzer
-          - access-analyzer:DeleteArchiveRule
+          - Fn::If:
+            - HasExtendedRights
+            - access-analyzer:DeleteAnalyzer
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - access-analyzer:DeleteArchiveRule
+            - Ref: AWS::NoValue
           - access-analyzer:GetArchiveRule
           - account-access:DeleteApplication
           - account-access:DeleteEntitlement
@@ -3484,10 +3786,22 @@ Resources:
           - athena:GetWorkGroup
           - athena:ListTagsForResource
           - athena:UntagResource
-          - auditmanager:DeleteAssessment
-          - auditmanager:DeleteAssessmentFramework
-          - auditmanager:DeleteControl
-          - auditmanager:UntagResource
+          - Fn::If:
+            - HasExtendedRights
+            - auditmanager:DeleteAssessment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - auditmanager:DeleteAssessmentFramework
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - auditmanager:DeleteControl
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - auditmanager:UntagResource
+            - Ref: AWS::NoValue
           - autoscaling-plans:DeleteScalingPlan
           - autoscaling-plans:DescribeScalingPlans
           - autoscaling:DeleteAutoScalingGroup
@@ -3784,12 +4098,21 @@ Resources:
           - cloud9:DeleteEnvironment
           - cloud9:DescribeEnvironments
           - cloudformation:BatchDescribeTypeConfigurations
-          - cloudformation:DeactivateType
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeactivateType
+            - Ref: AWS::NoValue
           - cloudformation:DeleteChangeSet
           - cloudformation:DeleteGeneratedTemplate
           - cloudformation:DeleteStack
-          - cloudformation:DeleteStackInstances
-          - cloudformation:DeleteStackSet
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeleteStackInstances
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeleteStackSet
+            - Ref: AWS::NoValue
           - cloudformation:DeregisterType
           - cloudformation:DescribeChangeSet
           - cloudformation:DescribeGeneratedTemplate
@@ -3798,9 +4121,15 @@ Resources:
           - cloudformation:DescribeStackSet
           - cloudformation:DescribeStackSetOperation
           - cloudformation:DescribeType
-          - cloudformation:EnableOrganizationsAccess
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:EnableOrganizationsAccess
+            - Ref: AWS::NoValue
           - cloudformation:ListStackSetOperationResults
-          - cloudformation:SetTypeConfiguration
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:SetTypeConfiguration
+            - Ref: AWS::NoValue
           - cloudformation:UntagResource
           - cloudfront:DeleteAnycastIpList
           - cloudfront:DeleteCachePolicy
@@ -3848,12 +4177,30 @@ Resources:
           - cloudfront:UpdateDistributionTenant
           - cloudhsm:DeleteCluster
           - cloudhsm:DescribeClusters
-          - cloudtrail:DeleteChannel
-          - cloudtrail:DeleteDashboard
-          - cloudtrail:DeleteEventDataStore
-          - cloudtrail:DeleteResourcePolicy
-          - cloudtrail:DeleteTrail
-          - cloudtrail:DisableFederation
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteChannel
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteDashboard
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteEventDataStore
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteResourcePolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DeleteTrail
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:DisableFederation
+            - Ref: AWS::NoValue
           - cloudtrail:GetDashboard
           - cloudtrail:GetEventConfiguration
           - cloudtrail:GetEventDataStore
@@ -3862,8 +4209,14 @@ Resources:
           - cloudtrail:ListDashboards
           - cloudtrail:ListEventDataStores
           - cloudtrail:ListTags
-          - cloudtrail:UpdateDashboard
-          - cloudtrail:UpdateEventDataStore
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:UpdateDashboard
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudtrail:UpdateEventDataStore
+            - Ref: AWS::NoValue
           - cloudwatch:DeleteAlarmMuteRule
           - cloudwatch:DeleteAlarms
           - cloudwatch:DeleteDashboards
@@ -3987,24 +4340,60 @@ Resources:
           - comprehend:DescribeEntityRecognizer
           - comprehend:DescribeFlywheel
           - comprehend:ListTagsForResource
-          - config:DeleteAggregationAuthorization
-          - config:DeleteConfigRule
-          - config:DeleteConfigurationAggregator
-          - config:DeleteConfigurationRecorder
-          - config:DeleteConformancePack
-          - config:DeleteConnector
-          - config:DeleteDeliveryChannel
-          - config:DeleteOrganizationConfigRule
-          - config:DeleteOrganizationConformancePack
-          - config:DeleteRemediationConfiguration
-          - config:DeleteStoredQuery
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteAggregationAuthorization
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConfigRule
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConfigurationAggregator
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConfigurationRecorder
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConformancePack
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteConnector
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteDeliveryChannel
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteOrganizationConfigRule
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteOrganizationConformancePack
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteRemediationConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteStoredQuery
+            - Ref: AWS::NoValue
           - config:DescribeAggregationAuthorizations
           - config:DescribeConfigRules
           - config:DescribeConformancePackStatus
           - config:DescribeOrganizationConfigRuleStatuses
           - config:DescribeOrganizationConformancePackStatuses
           - config:GetOrganizationConformancePackDetailedStatus
-          - config:UntagResource
+          - Fn::If:
+            - HasExtendedRights
+            - config:UntagResource
+            - Ref: AWS::NoValue
           - connect-campaigns:DeleteCampaign
           - connect-campaigns:DeleteCampaignChannelSubtypeConfig
           - connect-campaigns:DeleteCampaignCommunicationLimits
@@ -4067,9 +4456,18 @@ Resources:
           - connect:ReleasePhoneNumber
           - connect:UntagResource
           - connect:UpdateUserHierarchyStructure
-          - controltower:DeleteLandingZone
-          - controltower:DisableBaseline
-          - controltower:DisableControl
+          - Fn::If:
+            - HasExtendedRights
+            - controltower:DeleteLandingZone
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - controltower:DisableBaseline
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - controltower:DisableControl
+            - Ref: AWS::NoValue
           - controltower:GetBaselineOperation
           - controltower:GetControlOperation
           - controltower:GetEnabledControl
@@ -4172,9 +4570,18 @@ Resources:
           - deadline:ListTagsForResource
           - deadline:UpdateQueueFleetAssociation
           - deadline:UpdateQueueLimitAssociation
-          - detective:DeleteGraph
-          - detective:DeleteMembers
-          - detective:DisableOrganizationAdminAccount
+          - Fn::If:
+            - HasExtendedRights
+            - detective:DeleteGraph
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - detective:DeleteMembers
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - detective:DisableOrganizationAdminAccount
+            - Ref: AWS::NoValue
           - detective:ListGraphs
           - detective:ListOrganizationAdminAccount
           - devicefarm:DeleteDevicePool
@@ -4589,20 +4996,38 @@ Resources:
           - mq:DescribeBroker
           - mq:RebootBroker
           - mq:UpdateBroker
-          - organizations:AttachPolicy
-          - organizations:DeletePolicy
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:AttachPolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeletePolicy
+            - Ref: AWS::NoValue
           - organizations:DescribeAccount
           - organizations:DescribeOrganization
           - organizations:DescribePolicy
-          - organizations:DetachPolicy
-          - organizations:EnableAWSServiceAccess
-          - organizations:EnablePolicyType
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DetachPolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:EnableAWSServiceAccess
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:EnablePolicyType
+            - Ref: AWS::NoValue
           - organizations:ListAWSServiceAccessForOrganization
           - organizations:ListDelegatedAdministrators
           - organizations:ListPoliciesForTarget
           - organizations:ListRoots
           - organizations:ListTargetsForPolicy
-          - organizations:UpdatePolicy
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:UpdatePolicy
+            - Ref: AWS::NoValue
           - profile:DeleteCalculatedAttributeDefinition
           - profile:DeleteDomain
           - profile:DeleteDomainObjectType
@@ -4642,10 +5067,19 @@ Resources:
           - s3:GetBucketAcl
           - s3:GetBucketLocation
           - s3:GetBucketPolicy
-          - s3:getObject
+          - Fn::If:
+            - HasExtendedRights
+            - s3:getObject
+            - Ref: AWS::NoValue
           - s3:ListBucket
-          - s3:PutBucketPolicy
-          - s3:PutObject
+          - Fn::If:
+            - HasExtendedRights
+            - s3:PutBucketPolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - s3:PutObject
+            - Ref: AWS::NoValue
           - secretsmanager:DeleteSecret
           - secretsmanager:TagResource
           - secretsmanager:UntagResource
@@ -4669,22 +5103,49 @@ Resources:
           - ssm:DeleteParameter
           - ssm:DescribeAssociation
           - ssm:ListAssociations
-          - sso:AssociateProfile
-          - sso:DeleteApplication
-          - sso:DeleteApplicationAccessScope
-          - sso:DeleteApplicationAssignment
-          - sso:DeleteApplicationAuthenticationMethod
-          - sso:DeleteApplicationGrant
-          - sso:DeleteManagedApplicationInstance
+          - Fn::If:
+            - HasExtendedRights
+            - sso:AssociateProfile
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplication
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAccessScope
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAssignment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAuthenticationMethod
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationGrant
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteManagedApplicationInstance
+            - Ref: AWS::NoValue
           - sso:DescribeApplication
           - sso:DescribeInstance
-          - sso:DisassociateProfile
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DisassociateProfile
+            - Ref: AWS::NoValue
           - sso:GetPeregrineStatus
           - sso:GetProfile
           - sso:ListDirectoryAssociations
           - sso:ListInstances
           - sso:ListProfiles
-          - sso:PutApplicationAssignmentConfiguration
+          - Fn::If:
+            - HasExtendedRights
+            - sso:PutApplicationAssignmentConfiguration
+            - Ref: AWS::NoValue
           - sts:GetWebIdentityToken
           - sts:TagGetWebIdentityToken
           - vpc-lattice:DeleteResourceConfiguration
@@ -4710,6 +5171,11 @@ Resources:
           Principal:
             Service: cloudformation.amazonaws.com
           Action: sts:AssumeRole
+      ManagedPolicyArns:
+      - Fn::If:
+        - HasExtraDeletePolicy
+        - Ref: ExtraDeletePolicyArn
+        - Ref: AWS::NoValue
       RoleName:
         Fn::Sub: ${AWS::StackName}-${AWS::Region}-delete-2
       Policies:
@@ -4722,6 +5188,7 @@ Resources:
             Action:
             - s3:DeleteBucket
             - s3:DeleteBucketPolicy
+            - s3:PutBucketPolicy
             Resource:
               Fn::Sub:
               - arn:${AWS::Partition}:s3:::${Bucket}
@@ -4757,6 +5224,17 @@ Resources:
                   - HasStateBucket
                   - Ref: StateBucket
                   - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: WriteNoState
+            Effect: Deny
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
           - Sid: KeepSecretValues
             Effect: Deny
             Action:
@@ -4765,38 +5243,118 @@ Resources:
             - secretsmanager:PutSecretValue
             - secretsmanager:UpdateSecret
             Resource: '*'
-          - Sid: KeepApp
+          - Sid: KeepAppRoles
             Effect: Deny
             Action:
-            - events:DeleteEventBus
-            - events:DeleteRule
-            - events:RemoveTargets
             - iam:DeleteRole
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
+            - iam:UntagRole
+            Resource:
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-planner
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-worker
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-lock-keeper
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-finalizer
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-console
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-operator
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-teardown-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-segment-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-keeper-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-sweep-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-notify-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-trigger
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-schedule
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-delete-?
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-planner
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-worker
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-teardown-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-keeper-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-sweep-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-trigger
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-drive-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-announce-machine
+          - Sid: KeepApp
+            Effect: Deny
+            Action:
+            - cloudformation:DeleteStack
+            - cloudformation:RollbackStack
+            - cloudformation:UpdateStack
+            - events:DeleteEventBus
+            - events:DeleteRule
+            - events:RemoveTargets
             - lambda:DeleteFunction
             - lambda:InvokeFunction
+            - lambda:PutResourcePolicy
             - lambda:UpdateFunctionConfiguration
             - logs:DeleteLogGroup
             - scheduler:DeleteSchedule
+            - scheduler:DeleteScheduleGroup
             - sqs:DeleteQueue
             - states:DeleteStateMachine
             Resource:
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}/*
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-planner
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-worker
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-lock-keeper
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-finalizer
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
-            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/vendedlogs/states/${AWS::StackName}*
-            - Fn::Sub: arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/default/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered
-            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+            - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/${AWS::StackName}/*
+            - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/ebb-artifacts/*
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:event-bus/${AWS::StackName}
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended-badly
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}/${AWS::StackName}-requested
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}:*
+            - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/default/${AWS::StackName}-nightly
+            - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/${AWS::StackName}/*
+            - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule-group/${AWS::StackName}
+            - Fn::Sub: arn:*:sqs:${AWS::Region}:*:${AWS::StackName}-undelivered
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-teardown
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-segment
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-keeper
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-sweep
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-notify
+          - Sid: KeepCode
+            Effect: Deny
+            Action:
+            - s3:DeleteBucket
+            - s3:DeleteBucketPolicy
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            - s3:PutBucketPolicy
+            - s3:PutObject
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
+      - PolicyName: keep-protected
+        PolicyDocument:
+          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
   DeleteRole2Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -5102,11 +5660,26 @@ Resources:
           - firehose:DescribeDeliveryStream
           - fis:DeleteExperimentTemplate
           - fis:DeleteTargetAccountConfiguration
-          - fms:DeleteAppsList
-          - fms:DeleteNotificationChannel
-          - fms:DeletePolicy
-          - fms:DeleteProtocolsList
-          - fms:DeleteResourceSet
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeleteAppsList
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeleteNotificationChannel
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeletePolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeleteProtocolsList
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - fms:DeleteResourceSet
+            - Ref: AWS::NoValue
           - fms:GetNotificationChannel
           - forecast:DeleteDataset
           - forecast:DeleteDatasetGroup
@@ -5279,19 +5852,55 @@ Resources:
           - groundstation:DeleteMissionProfile
           - groundstation:GetDataflowEndpointGroup
           - groundstation:GetMissionProfile
-          - guardduty:DeleteCustomDetectionRuleAssociation
-          - guardduty:DeleteDetector
-          - guardduty:DeleteFilter
-          - guardduty:DeleteIPSet
-          - guardduty:DeleteMalwareProtectionPlan
-          - guardduty:DeleteMembers
-          - guardduty:DeletePublishingDestination
-          - guardduty:DeleteThreatEntitySet
-          - guardduty:DeleteThreatIntelSet
-          - guardduty:DeleteTrustedEntitySet
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteCustomDetectionRuleAssociation
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteDetector
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteFilter
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteIPSet
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteMalwareProtectionPlan
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteMembers
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeletePublishingDestination
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteThreatEntitySet
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteThreatIntelSet
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DeleteTrustedEntitySet
+            - Ref: AWS::NoValue
           - guardduty:DescribePublishingDestination
-          - guardduty:DisassociateFromMasterAccount
-          - guardduty:DisassociateMembers
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DisassociateFromMasterAccount
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - guardduty:DisassociateMembers
+            - Ref: AWS::NoValue
           - guardduty:GetCustomDetectionRuleAssociation
           - guardduty:GetDetector
           - guardduty:GetFilter
@@ -5336,9 +5945,18 @@ Resources:
           - iam:GetUserPolicy
           - iam:ListEntitiesForPolicy
           - iam:ListPolicyVersions
-          - identitystore:DeleteGroup
-          - identitystore:DeleteGroupMembership
-          - identitystore:DeleteUser
+          - Fn::If:
+            - HasExtendedRights
+            - identitystore:DeleteGroup
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - identitystore:DeleteGroupMembership
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - identitystore:DeleteUser
+            - Ref: AWS::NoValue
           - identitystore:DescribeGroup
           - identitystore:DescribeGroupMembership
           - identitystore:DescribeUser
@@ -5362,12 +5980,30 @@ Resources:
           - imagebuilder:GetLifecyclePolicy
           - imagebuilder:GetWorkflow
           - imagebuilder:UntagResource
-          - inspector2:DeleteCisScanConfiguration
-          - inspector2:DeleteCodeSecurityIntegration
-          - inspector2:DeleteCodeSecurityScanConfiguration
-          - inspector2:DeleteConnector
-          - inspector2:DeleteFilter
-          - inspector2:Disable
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteCisScanConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteCodeSecurityIntegration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteCodeSecurityScanConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteConnector
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:DeleteFilter
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:Disable
+            - Ref: AWS::NoValue
           - inspector2:GetCodeSecurityIntegration
           - inspector2:GetCodeSecurityScanConfiguration
           - inspector2:ListAccountPermissions
@@ -5375,7 +6011,10 @@ Resources:
           - inspector2:ListCodeSecurityScanConfigurations
           - inspector2:ListConnectors
           - inspector2:ListFilters
-          - inspector2:UntagResource
+          - Fn::If:
+            - HasExtendedRights
+            - inspector2:UntagResource
+            - Ref: AWS::NoValue
           - inspector:DeleteAssessmentTarget
           - inspector:DeleteAssessmentTemplate
           - interconnect:DeleteConnection
@@ -5714,7 +6353,10 @@ Resources:
           - lambda:GetWebFunctionEndpoint
           - lambda:GetWebFunctionRevision
           - lambda:ListTags
-          - lambda:PutResourcePolicy
+          - Fn::If:
+            - HasExtendedRights
+            - lambda:PutResourcePolicy
+            - Ref: AWS::NoValue
           - lambda:RemoveLayerVersionPermission
           - lambda:RemovePermission
           - launchwizard:DeleteDeployment
@@ -5854,11 +6496,26 @@ Resources:
           - m2:GetDeployment
           - m2:GetEnvironment
           - m2:ListDeployments
-          - macie2:DeleteAllowList
-          - macie2:DeleteCustomDataIdentifier
-          - macie2:DeleteFindingsFilter
-          - macie2:DeleteMember
-          - macie2:DisableMacie
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DeleteAllowList
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DeleteCustomDataIdentifier
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DeleteFindingsFilter
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DeleteMember
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - macie2:DisableMacie
+            - Ref: AWS::NoValue
           - macie2:GetMember
           - macie2:ListTagsForResource
           - managedblockchain:DeleteAccessor
@@ -6156,13 +6813,31 @@ Resources:
           - omics:ListAnnotationStores
           - omics:ListTagsForResource
           - omics:ListVariantStores
-          - organizations:CloseAccount
-          - organizations:DeleteOrganization
-          - organizations:DeleteOrganizationalUnit
-          - organizations:DeletePolicy
-          - organizations:DeleteResourcePolicy
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:CloseAccount
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeleteOrganization
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeleteOrganizationalUnit
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeletePolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeleteResourcePolicy
+            - Ref: AWS::NoValue
           - organizations:DescribeOrganization
-          - organizations:DetachPolicy
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DetachPolicy
+            - Ref: AWS::NoValue
           - organizations:ListDelegatedAdministrators
           - organizations:ListTargetsForPolicy
           - osis:DeletePipeline
@@ -6227,9 +6902,15 @@ Resources:
           - s3:GetAccessPoint
           - s3:GetBucketLocation
           - s3:GetBucketPolicy
-          - s3:GetObject
+          - Fn::If:
+            - HasExtendedRights
+            - s3:GetObject
+            - Ref: AWS::NoValue
           - s3:ListBucket
-          - s3:PutBucketPolicy
+          - Fn::If:
+            - HasExtendedRights
+            - s3:PutBucketPolicy
+            - Ref: AWS::NoValue
           - schemas:DeleteDiscoverer
           - schemas:DeleteRegistry
           - schemas:DeleteResourcePolicy
@@ -6253,20 +6934,44 @@ Resources:
           - sqs:ListQueues
           - sqs:ListQueueTags
           - ssm:DeleteParameter
-          - ssm:GetParameter
+          - Fn::If:
+            - HasExtendedRights
+            - ssm:GetParameter
+            - Ref: AWS::NoValue
           - sso-directory:DescribeGroup
           - sso-directory:DescribeUser
           - sso-directory:SearchGroups
           - sso-directory:SearchUsers
-          - sso:DeleteApplication
-          - sso:DeleteApplicationAccessScope
-          - sso:DeleteApplicationAssignment
-          - sso:DeleteApplicationAuthenticationMethod
-          - sso:DeleteApplicationGrant
-          - sso:DeleteManagedApplicationInstance
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplication
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAccessScope
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAssignment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAuthenticationMethod
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationGrant
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteManagedApplicationInstance
+            - Ref: AWS::NoValue
           - sso:DescribeInstance
           - sso:DescribeRegisteredRegions
-          - sso:DisassociateProfile
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DisassociateProfile
+            - Ref: AWS::NoValue
           - sso:GetManagedApplicationInstance
           - sso:GetProfile
           - sso:ListApplicationAssignments
@@ -6299,6 +7004,11 @@ Resources:
           Principal:
             Service: cloudformation.amazonaws.com
           Action: sts:AssumeRole
+      ManagedPolicyArns:
+      - Fn::If:
+        - HasExtraDeletePolicy
+        - Ref: ExtraDeletePolicyArn
+        - Ref: AWS::NoValue
       RoleName:
         Fn::Sub: ${AWS::StackName}-${AWS::Region}-delete-3
       Policies:
@@ -6311,6 +7021,7 @@ Resources:
             Action:
             - s3:DeleteBucket
             - s3:DeleteBucketPolicy
+            - s3:PutBucketPolicy
             Resource:
               Fn::Sub:
               - arn:${AWS::Partition}:s3:::${Bucket}
@@ -6346,6 +7057,17 @@ Resources:
                   - HasStateBucket
                   - Ref: StateBucket
                   - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: WriteNoState
+            Effect: Deny
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
           - Sid: KeepSecretValues
             Effect: Deny
             Action:
@@ -6354,38 +7076,118 @@ Resources:
             - secretsmanager:PutSecretValue
             - secretsmanager:UpdateSecret
             Resource: '*'
-          - Sid: KeepApp
+          - Sid: KeepAppRoles
             Effect: Deny
             Action:
-            - events:DeleteEventBus
-            - events:DeleteRule
-            - events:RemoveTargets
             - iam:DeleteRole
             - iam:DeleteRolePolicy
             - iam:DetachRolePolicy
+            - iam:UntagRole
+            Resource:
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-planner
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-worker
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-lock-keeper
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-finalizer
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-console
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-operator
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-teardown-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-segment-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-keeper-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-sweep-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-notify-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-trigger
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-schedule
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-${AWS::Region}-delete-?
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-planner
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-worker
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-teardown-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-keeper-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-sweep-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-trigger
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-drive-machine
+            - Fn::Sub: arn:*:iam::*:role/${AWS::StackName}-announce-machine
+          - Sid: KeepApp
+            Effect: Deny
+            Action:
+            - cloudformation:DeleteStack
+            - cloudformation:RollbackStack
+            - cloudformation:UpdateStack
+            - events:DeleteEventBus
+            - events:DeleteRule
+            - events:RemoveTargets
             - lambda:DeleteFunction
             - lambda:InvokeFunction
+            - lambda:PutResourcePolicy
             - lambda:UpdateFunctionConfiguration
             - logs:DeleteLogGroup
             - scheduler:DeleteSchedule
+            - scheduler:DeleteScheduleGroup
             - sqs:DeleteQueue
             - states:DeleteStateMachine
             Resource:
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:event-bus/${AWS::StackName}
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}/*
-            - Fn::Sub: arn:${AWS::Partition}:iam::${AWS::AccountId}:role/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-planner
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-worker
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-lock-keeper
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-finalizer
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-console
-            - Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-operator
-            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/lambda/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/aws/vendedlogs/states/${AWS::StackName}*
-            - Fn::Sub: arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/default/${AWS::StackName}-*
-            - Fn::Sub: arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered
-            - Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*
+            - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/${AWS::StackName}/*
+            - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/ebb-artifacts/*
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:event-bus/${AWS::StackName}
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended-badly
+            - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}/${AWS::StackName}-requested
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator:*
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query
+            - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query:*
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}
+            - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}:*
+            - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/default/${AWS::StackName}-nightly
+            - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/${AWS::StackName}/*
+            - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule-group/${AWS::StackName}
+            - Fn::Sub: arn:*:sqs:${AWS::Region}:*:${AWS::StackName}-undelivered
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-teardown
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-segment
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-keeper
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-sweep
+            - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-notify
+          - Sid: KeepCode
+            Effect: Deny
+            Action:
+            - s3:DeleteBucket
+            - s3:DeleteBucketPolicy
+            - s3:DeleteObject
+            - s3:DeleteObjectVersion
+            - s3:PutBucketPolicy
+            - s3:PutObject
+            Resource:
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
+            - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
+      - PolicyName: keep-protected
+        PolicyDocument:
+          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["ec2:DeleteVolume","kms:DisableKey","kms:ScheduleKeyDeletion","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["ec2:DeleteVolume","kms:DisableKey","kms:ScheduleKeyDeletion","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
   DeleteRole3Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -6429,8 +7231,14 @@ Resources:
           - chime:DescribeAppInstance
           - chime:ListAppInstanceUsers
           - cloudformation:DeleteStack
-          - cloudformation:DeleteStackInstances
-          - cloudformation:DeleteStackSet
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeleteStackInstances
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:DeleteStackSet
+            - Ref: AWS::NoValue
           - cloudformation:DescribeStackInstance
           - cloudformation:DescribeStacks
           - cloudformation:DescribeStackSet
@@ -6440,20 +7248,38 @@ Resources:
           - cloudformation:ListStackSetOperationResults
           - cloudformation:ListStackSetOperations
           - cloudformation:ListStackSets
-          - cloudformation:RollbackStack
-          - cloudformation:StopStackSetOperation
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:RollbackStack
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:StopStackSetOperation
+            - Ref: AWS::NoValue
           - cloudformation:TagResource
           - cloudformation:UntagResource
-          - cloudformation:UpdateStack
-          - cloudformation:UpdateStackSet
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:UpdateStack
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - cloudformation:UpdateStackSet
+            - Ref: AWS::NoValue
           - cognito-idp:AssociateWebACL
           - cognito-idp:DescribeUserPool
           - cognito-idp:DisassociateWebACL
           - cognito-idp:GetWebACLForResource
           - cognito-idp:ListUserPoolClients
-          - config:DeleteServiceLinkedConfigurationRecorder
+          - Fn::If:
+            - HasExtendedRights
+            - config:DeleteServiceLinkedConfigurationRecorder
+            - Ref: AWS::NoValue
           - config:GetConnector
-          - config:PutThirdPartyServiceLinkedConfigurationRecorder
+          - Fn::If:
+            - HasExtendedRights
+            - config:PutThirdPartyServiceLinkedConfigurationRecorder
+            - Ref: AWS::NoValue
           - ds:DescribeDirectories
           - ds:UnauthorizeApplication
           - ds:UpdateAuthorizedApplication
@@ -6543,7 +7369,10 @@ Resources:
           - iam:ListAttachedRolePolicies
           - iam:ListRolePolicies
           - iam:ListRoles
-          - identitystore:DeleteIdentityStore
+          - Fn::If:
+            - HasExtendedRights
+            - identitystore:DeleteIdentityStore
+            - Ref: AWS::NoValue
           - identitystore:DescribeUser
           - identitystore:ListUsers
           - kms:CancelKeyDeletion
@@ -6606,16 +7435,25 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
-          - organizations:DeregisterDelegatedAdministrator
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:DeregisterDelegatedAdministrator
+            - Ref: AWS::NoValue
           - organizations:DescribeOrganization
           - organizations:DescribeOrganizationalUnit
-          - organizations:EnableAWSServiceAccess
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:EnableAWSServiceAccess
+            - Ref: AWS::NoValue
           - organizations:ListAccountsForParent
           - organizations:ListAWSServiceAccessForOrganization
           - organizations:ListDelegatedAdministrators
           - organizations:ListDelegatedServicesForAccount
           - organizations:ListRoots
-          - organizations:RegisterDelegatedAdministrator
+          - Fn::If:
+            - HasExtendedRights
+            - organizations:RegisterDelegatedAdministrator
+            - Ref: AWS::NoValue
           - panorama:DeletePackage
           - panorama:DeregisterPackageVersion
           - panorama:DescribeApplicationInstance
@@ -7085,12 +7923,21 @@ Resources:
           - s3:GetMultiRegionAccessPoint
           - s3:GetMultiRegionAccessPointPolicy
           - s3:GetMultiRegionAccessPointPolicyStatus
-          - s3:GetObject
-          - s3:GetObjectVersion
+          - Fn::If:
+            - HasExtendedRights
+            - s3:GetObject
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - s3:GetObjectVersion
+            - Ref: AWS::NoValue
           - s3:ListBucket
           - s3:ListBucketVersions
           - s3:PutBucketLogging
-          - s3:PutBucketPolicy
+          - Fn::If:
+            - HasExtendedRights
+            - s3:PutBucketPolicy
+            - Ref: AWS::NoValue
           - s3:PutMultiRegionAccessPointPolicy
           - s3express:DeleteAccessPoint
           - s3express:DeleteAccessPointPolicy
@@ -7262,25 +8109,67 @@ Resources:
           - securityagent:GetSecurityRequirementPack
           - securityagent:ListSecurityRequirements
           - securityagent:ListTagsForResource
-          - securityhub:BatchDeleteAutomationRules
-          - securityhub:BatchDisableStandards
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:BatchDeleteAutomationRules
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:BatchDisableStandards
+            - Ref: AWS::NoValue
           - securityhub:BatchGetAutomationRules
           - securityhub:BatchGetSecurityControls
-          - securityhub:DeleteActionTarget
-          - securityhub:DeleteAggregatorV2
-          - securityhub:DeleteAutomationRuleV2
-          - securityhub:DeleteConfigurationPolicy
-          - securityhub:DeleteConnector
-          - securityhub:DeleteConnectorV2
-          - securityhub:DeleteFindingAggregator
-          - securityhub:DeleteInsight
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteActionTarget
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteAggregatorV2
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteAutomationRuleV2
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteConfigurationPolicy
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteConnector
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteConnectorV2
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteFindingAggregator
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DeleteInsight
+            - Ref: AWS::NoValue
           - securityhub:DescribeOrganizationConfiguration
           - securityhub:DescribeSecurityHubV2
           - securityhub:DescribeStandardsControls
-          - securityhub:DisableImportFindingsForProduct
-          - securityhub:DisableOrganizationAdminAccount
-          - securityhub:DisableSecurityHub
-          - securityhub:DisableSecurityHubV2
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DisableImportFindingsForProduct
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DisableOrganizationAdminAccount
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DisableSecurityHub
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:DisableSecurityHubV2
+            - Ref: AWS::NoValue
           - securityhub:GetAutomationRuleV2
           - securityhub:GetConfigurationPolicy
           - securityhub:GetConfigurationPolicyAssociation
@@ -7291,14 +8180,38 @@ Resources:
           - securityhub:ListConnectorsV2
           - securityhub:ListEnabledProductsForImport
           - securityhub:ListFindingAggregators
-          - securityhub:StartConfigurationPolicyDisassociation
-          - securityhub:UpdateOrganizationConfiguration
-          - securityhub:UpdateSecurityControl
-          - securityhub:UpdateStandardsControl
-          - securitylake:DeleteAwsLogSource
-          - securitylake:DeleteDataLake
-          - securitylake:DeleteSubscriber
-          - securitylake:DeleteSubscriberNotification
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:StartConfigurationPolicyDisassociation
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:UpdateOrganizationConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:UpdateSecurityControl
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securityhub:UpdateStandardsControl
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securitylake:DeleteAwsLogSource
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securitylake:DeleteDataLake
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securitylake:DeleteSubscriber
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - securitylake:DeleteSubscriberNotification
+            - Ref: AWS::NoValue
           - securitylake:GetSubscriber
           - securitylake:ListDataLakeExceptions
           - securitylake:ListDataLakes
@@ -7520,24 +8433,54 @@ Resources:
           - ssm:ListResourceDataSync
           - ssm:ListTagsForResource
           - ssm:ResetServiceSetting
-          - ssm:StartAssociationsOnce
-          - ssm:StartAutomationExecution
+          - Fn::If:
+            - HasExtendedRights
+            - ssm:StartAssociationsOnce
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - ssm:StartAutomationExecution
+            - Ref: AWS::NoValue
           - ssm:UpdateAssociation
           - ssm:UpdateResourceDataSync
-          - sso:DeleteAccountAssignment
-          - sso:DeleteApplication
-          - sso:DeleteApplicationAssignment
-          - sso:DeleteInstance
-          - sso:DeleteInstanceAccessControlAttributeConfiguration
-          - sso:DeleteManagedApplicationInstance
-          - sso:DeletePermissionSet
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteAccountAssignment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplication
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteApplicationAssignment
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteInstance
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteInstanceAccessControlAttributeConfiguration
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteManagedApplicationInstance
+            - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeletePermissionSet
+            - Ref: AWS::NoValue
           - sso:DescribeAccountAssignmentDeletionStatus
           - sso:DescribeApplication
           - sso:DescribeInstance
           - sso:DescribeInstanceAccessControlAttributeConfiguration
           - sso:ListAccountAssignments
           - sso:ListInstances
-          - sso:UntagResource
+          - Fn::If:
+            - HasExtendedRights
+            - sso:UntagResource
+            - Ref: AWS::NoValue
           - states:DeleteActivity
           - states:DeleteStateMachine
           - states:DeleteStateMachineAlias
@@ -7900,8 +8843,7 @@ Resources:
               Resource: '*'
               Condition:
                 StringLike:
-                  kms:ViaService:
-                    Fn::Sub: sns.*.${AWS::URLSuffix}
+                  kms:ViaService: sns.*.amazonaws.com
             - Ref: AWS::NoValue
     Condition: KeepsOldForms
   DeleteAnalyticsPolicy:
@@ -8123,7 +9065,6 @@ Resources:
           - kinesis:DescribeStreamSummary
           - kms:DeleteAlias
           - kms:ListGrants
-          - kms:RetireGrant
           - kms:ScheduleKeyDeletion
           Resource: '*'
       ManagedPolicyName:
@@ -8150,7 +9091,10 @@ Resources:
           - lambda:GetFunction
           - lambda:InvokeFunction
           - lambda:RemovePermission
-          - lambda:UpdateFunctionConfiguration
+          - Fn::If:
+            - HasExtendedRights
+            - lambda:UpdateFunctionConfiguration
+            - Ref: AWS::NoValue
           - logs:DeleteLogDelivery
           - logs:DeleteLogGroup
           - logs:DeleteMetricFilter
@@ -8244,6 +9188,110 @@ Resources:
       ManagedPolicyName:
         Fn::Sub: ${AWS::StackName}-delete-applications
     Condition: KeepsOldForms
+  DeleteComputePolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Fn::Sub:
+        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
+        - Bucket:
+            Fn::If:
+            - HasStateBucket
+            - Ref: StateBucket
+            - Fn::Sub: cdkd-state-${AWS::AccountId}*
+      ManagedPolicyName:
+        Fn::Sub: ${AWS::StackName}-delete-compute
+    Condition: KeepsOldForms
+  DeleteEdgePolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: WorkerRole
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: KeepApp
+          Effect: Deny
+          Action:
+          - cloudformation:DeleteStack
+          - cloudformation:RollbackStack
+          - cloudformation:UpdateStack
+          - events:DeleteEventBus
+          - events:DeleteRule
+          - events:RemoveTargets
+          - lambda:DeleteFunction
+          - lambda:InvokeFunction
+          - lambda:PutResourcePolicy
+          - lambda:UpdateFunctionConfiguration
+          - logs:DeleteLogGroup
+          - scheduler:DeleteSchedule
+          - scheduler:DeleteScheduleGroup
+          - sqs:DeleteQueue
+          - states:DeleteStateMachine
+          Resource:
+          - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/${AWS::StackName}/*
+          - Fn::Sub: arn:*:cloudformation:${AWS::Region}:*:stack/ebb-artifacts/*
+          - Fn::Sub: arn:*:events:${AWS::Region}:*:event-bus/${AWS::StackName}
+          - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended
+          - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}-ended-badly
+          - Fn::Sub: arn:*:events:${AWS::Region}:*:rule/${AWS::StackName}/${AWS::StackName}-requested
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-planner:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-worker:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-lock-keeper:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-finalizer:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-console:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-operator:*
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query
+          - Fn::Sub: arn:*:lambda:${AWS::Region}:*:function:${AWS::StackName}-query:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-planner:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-worker:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-lock-keeper:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-finalizer:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-console:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-operator:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/lambda/${AWS::StackName}-query:*
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}
+          - Fn::Sub: arn:*:logs:${AWS::Region}:*:log-group:/aws/vendedlogs/states/${AWS::StackName}:*
+          - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/default/${AWS::StackName}-nightly
+          - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule/${AWS::StackName}/*
+          - Fn::Sub: arn:*:scheduler:${AWS::Region}:*:schedule-group/${AWS::StackName}
+          - Fn::Sub: arn:*:sqs:${AWS::Region}:*:${AWS::StackName}-undelivered
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-teardown
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-segment
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-keeper
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-sweep
+          - Fn::Sub: arn:*:states:${AWS::Region}:*:stateMachine:${AWS::StackName}-notify
+        - Sid: KeepCode
+          Effect: Deny
+          Action:
+          - s3:DeleteBucket
+          - s3:DeleteBucketPolicy
+          - s3:DeleteObject
+          - s3:DeleteObjectVersion
+          - s3:PutBucketPolicy
+          - s3:PutObject
+          Resource:
+          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}
+          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.zip
+          - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
+      ManagedPolicyName:
+        Fn::Sub: ${AWS::StackName}-delete-edge
+    Condition: KeepsOldForms
   EventBus:
     Type: AWS::Events::EventBus
     Properties:
@@ -8303,6 +9351,10 @@ Outputs:
     Description: Start an execution of this state machine to tear many stacks down
     Value:
       Ref: SweepStateMachine
+  PipelinePolicyArn:
+    Description: Attach this policy to the role of a pipeline in this account
+    Value:
+      Ref: PipelinePolicy
   SegmentStateMachineArn:
     Description: Deletes the resources of a teardown, wave after wave. The teardown starts it
     Value:

@@ -30,6 +30,7 @@ POLICY_GROUPS = ("analytics", "applications", "compute", "edge", "identity", "mo
 def extend_app(template: Json) -> None:
     template["Conditions"] |= copy.deepcopy(CONDITIONS)
     resources = template["Resources"]
+    protect_old_role_names(resources)
     keep_role_names(resources)
     keep_worker_policies(resources)
     resources["EventBus"] = copy.deepcopy(resources["RequestBus"]) | {"Condition": "BusHasOldId"}
@@ -48,6 +49,16 @@ def extend_target_role(template: Json) -> None:
     for key, group in paired_policies(resources, "TargetRole"):
         policy = resources[policy_id(group)] = resources.pop(key)
         policy["Properties"]["ManagedPolicyName"] = {"Fn::Sub": ["${Role}-delete-" + group, {"Role": role["RoleName"]}]}
+
+
+def protect_old_role_names(resources: Json) -> None:
+    names = [*ROLES.values(), *(f"{old.lower()}-machine" for old in RENAMED_MACHINES.values())]
+    arns = [{"Fn::Sub": "arn:*:iam::*:role/${AWS::StackName}-" + name} for name in names]
+    for resource in resources.values():
+        for policy in resource["Properties"].get("Policies", []):
+            for statement in policy["PolicyDocument"].get("Statement", []):
+                if statement.get("Sid") == "KeepAppRoles":
+                    statement["Resource"] = [*statement["Resource"], *arns]
 
 
 def keep_role_names(resources: Json) -> None:

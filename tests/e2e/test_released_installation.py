@@ -63,7 +63,7 @@ def test_every_parameter_takes_the_values_that_it_took(release: str, part: str) 
         if "MinValue" in then:
             values = range(then["MinValue"], then["MaxValue"] + 1)
         assert [value for value in values if not is_allowed(str(value), now[name])] == [], name
-        if "AllowedPattern" in then and name not in ("EventAccounts", "AppRegion", "RoleName"):
+        if "AllowedPattern" in then and name not in ("EventAccounts", "AllowedRegions", "AppRegion", "RoleName"):
             assert TEMPLATES[part]["Parameters"][name]["AllowedPattern"] == then["AllowedPattern"], name
 
 

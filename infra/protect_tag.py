@@ -1,0 +1,85 @@
+"""The policy that denies to delete keys, secrets and data stores while they have the protect tag in AWS.
+
+Ebb's own check sees only the tags that a state records. IAM sees the resource itself, whatever a state says about it.
+"""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+# IAM knows the tags of a resource for each of these actions. For S3 it does only if the bucket has ABAC enabled.
+ACTIONS = (
+    "acm-pca:DeleteCertificateAuthority",
+    "aoss:DeleteCollection",
+    "backup:DeleteBackupVault",
+    "backup:DeleteRecoveryPoint",
+    "cassandra:Drop",
+    "codeartifact:DeleteRepository",
+    "codecommit:DeleteRepository",
+    "cognito-idp:DeleteUserPool",
+    "docdb-elastic:DeleteCluster",
+    "dsql:DeleteCluster",
+    "dynamodb:DeleteTable",
+    "dynamodb:DeleteTableReplica",
+    "ec2:DeleteVolume",
+    "ecr:DeleteRepository",
+    "elasticache:DeleteCacheCluster",
+    "elasticache:DeleteReplicationGroup",
+    "elasticache:DeleteServerlessCache",
+    "elasticfilesystem:DeleteFileSystem",
+    "es:DeleteDomain",
+    "fsx:DeleteFileSystem",
+    "fsx:DeleteVolume",
+    "kafka:DeleteCluster",
+    "kinesis:DeleteStream",
+    "kms:DisableKey",
+    "kms:ScheduleKeyDeletion",
+    "logs:DeleteLogGroup",
+    "memorydb:DeleteCluster",
+    "neptune-graph:DeleteGraph",
+    "rds:DeleteDBCluster",
+    "rds:DeleteDBInstance",
+    "redshift-serverless:DeleteNamespace",
+    "redshift:DeleteCluster",
+    "s3:DeleteBucket",
+    "s3express:DeleteBucket",
+    "s3tables:DeleteTable",
+    "s3tables:DeleteTableBucket",
+    "s3vectors:DeleteIndex",
+    "s3vectors:DeleteVectorBucket",
+    "secretsmanager:DeleteSecret",
+    "secretsmanager:RemoveRegionsFromReplication",
+    "sqs:DeleteQueue",
+    "ssm:DeleteParameter",
+    "timestream-influxdb:DeleteDbInstance",
+    "timestream:DeleteDatabase",
+    "timestream:DeleteTable",
+)
+# The worker empties a bucket before it deletes it. A tag on the state bucket must not keep a run from releasing its lock.
+EMPTYING = {"Action": ["s3:DeleteObject", "s3:DeleteObjectVersion"], "NotResource": "arn:${AWS::Partition}:s3:::${Bucket}/*"}
+BUCKET = {"Fn::If": ["HasStateBucket", {"Ref": "StateBucket"}, {"Fn::Sub": "cdkd-state-${AWS::AccountId}*"}]}
+TAGS = ("ebb:protect", "${ProtectTag}")
+
+
+def for_worker() -> dict[str, Any]:
+    """The policy of the worker, and of the target role."""
+    return {"Fn::Sub": [text({"Action": ACTIONS, "Resource": "*"}, EMPTYING), {"Bucket": BUCKET}]}
+
+
+def for_delete_role(allowed: set[str]) -> dict[str, Any]:
+    """The policy for those of ACTIONS that a delete role is allowed."""
+    known = {action.lower() for action in allowed}
+    return {"Fn::Sub": text({"Action": [action for action in ACTIONS if action.lower() in known], "Resource": "*"})}
+
+
+def text(*denied: dict[str, Any]) -> str:
+    """The policy is a text, because the tag's key is a part of a condition's key, where CloudFormation evaluates no function."""
+    statements = [{"Effect": "Deny", **what, "Condition": is_protected_by(tag)} for tag in TAGS for what in denied]
+    return json.dumps({"Version": "2012-10-17", "Statement": statements}, separators=(",", ":"))
+
+
+def is_protected_by(tag: str) -> dict[str, dict[str, str]]:
+    key = f"aws:ResourceTag/{tag}"
+    # A negated operator alone also matches a resource without the tag.
+    return {"Null": {key: "false"}, "StringNotEqualsIgnoreCase": {key: "false"}}
