@@ -91,7 +91,7 @@ def put_stack(name, template, values, *options):
                    "--no-execute-changeset", *options, *given)
         if change_set := re.search(r"arn:\S+:changeSet/\S+", made):
             aws("cloudformation", "execute-change-set", "--change-set-name", change_set[0])
-            wait(name)
+            wait(name, before=stack)
     except AwsError as error:
         if "iam:CreateRole" in str(error):
             print("\nYou may not create roles in this account. Ask an administrator to run this command, or to allow you iam:CreateRole;"
@@ -114,9 +114,21 @@ def code_bucket():
     return put_stack("ebb-artifacts", str(pathlib.Path(__file__).with_name("artifacts.yaml")), {})["Bucket"]
 
 
-def wait(name):
-    """Waits for the end of an operation on a stack, and raises what went wrong. The AWS CLI's own waits look every 30 seconds only."""
-    while (status := aws("cloudformation", "describe-stacks", "--stack-name", name)["Stacks"][0]["StackStatus"]).endswith("_IN_PROGRESS"):
+def wait(name, before=None):
+    """Waits for the end of an operation on a stack, and raises what went wrong. The AWS CLI's own waits look every 30 seconds only.
+
+    `before` describes the stack before an update. CloudFormation can still answer with that after the update has begun.
+    """
+    began = time.monotonic()
+    while True:
+        stack = aws("cloudformation", "describe-stacks", "--stack-name", name)["Stacks"][0]
+        status = stack["StackStatus"]
+        if status.endswith("_IN_PROGRESS"):
+            began = time.monotonic()
+        elif not before or any(stack.get(key) != before.get(key) for key in ("StackId", "StackStatus", "LastUpdatedTime")):
+            break
+        elif time.monotonic() - began > 120:
+            raise AwsError(f"CloudFormation has accepted the update, but does not show it. Look at the stack {name} in its console")
         time.sleep(1)
     if status not in ("CREATE_COMPLETE", "UPDATE_COMPLETE"):
         raise AwsError(failures(name) or f"the stack {name} is in status {status}")

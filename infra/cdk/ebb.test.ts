@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { App, Stack } from "aws-cdk-lib";
 import { Match, Template } from "aws-cdk-lib/assertions";
+import { Topic } from "aws-cdk-lib/aws-sns";
 import { Ebb, EbbProps } from "./ebb";
 
 const release = process.env.RELEASE ?? "";
@@ -56,4 +57,41 @@ test("deleteRetained and a history without end reach the functions", () => {
 test("a setting that the template does not allow is an error", () => {
   assert.throws(() => template({ guardrails: { denyStacks: ["Prod stacks"] } }), /DenyStacks: "Prod stacks" is not allowed/);
   assert.throws(() => template({ parameters: { MaxStack: 3 } }), /MaxStack is not a parameter/);
+});
+
+test("settings can refer to the stack and to its resources", () => {
+  const stack = new Stack(new App(), "ebb");
+  const topic = new Topic(stack, "Results");
+  new Ebb(stack, "Ebb", {
+    release,
+    guardrails: { allowedRegions: [stack.region] },
+    parameters: { ResultTopicArn: topic.topicArn, StateBucket: `state-${stack.account}` },
+  });
+  const ebb = Template.fromStack(stack);
+  const arn = stack.resolve(topic.topicArn);
+  const variables = { EBB_ALLOWED_REGIONS: { Ref: "AWS::Region" }, EBB_STATE_BUCKET: { "Fn::Join": ["", ["state-", { Ref: "AWS::AccountId" }]] } };
+  ebb.hasResourceProperties("AWS::Lambda::Function", { Environment: { Variables: Match.objectLike(variables) } });
+  const { Conditions, Resources } = ebb.toJSON();
+  const [text, values] = Resources.EndedRule.Properties.Targets[0].InputTransformer.InputTemplate["Fn::Sub"];
+  assert.deepEqual([text.includes("${ResultTopicArn}"), values.ResultTopicArn], [true, arn]);
+  assert.deepEqual(Conditions.HasResultTopic, { "Fn::Not": [{ "Fn::Equals": ["a reference", ""] }] });
+  assert.ok(!JSON.stringify(Conditions).includes(arn.Ref), "CloudFormation refuses a condition that refers to a resource");
+});
+
+test("the roles keep their extended rights unless the construct switches them off, and never delete the code", () => {
+  const condition = (props: Omit<EbbProps, "release">) => template(props).toJSON().Conditions.HasExtendedRights["Fn::Equals"];
+  assert.deepEqual(condition({ extendedRights: false }), ["false", "true"]);
+  const { Parameters, Resources } = template({}).toJSON();
+  assert.equal(Parameters.ExtendedRights.Default, "true");
+  const keepCode = Resources.DeleteRole1.Properties.Policies[0].PolicyDocument.Statement.find((one: { Sid: string }) => one.Sid === "KeepCode");
+  assert.deepEqual(keepCode.Resource[0]["Fn::Sub"][1].ArtifactBucket, Resources.PlannerFunction.Properties.Code.S3Bucket);
+});
+
+test("a name or a list that AWS would refuse is an error", () => {
+  const named = (length: number, region?: string) => new Ebb(new Stack(new App(), "x".repeat(length), { env: { region } }), "Ebb", { release });
+  assert.throws(() => named(38), /at most 37 characters/);
+  assert.throws(() => named(33, "ap-southeast-2"), /at most 32 characters/);
+  assert.ok(named(37));
+  const roles = Array.from({ length: 90 }, (_, n) => `arn:aws:iam::${210987654321 + n}:role/ebb-target`);
+  assert.throws(() => template({ guardrails: { allowedTargetRoles: roles } }), /Use a pattern/);
 });

@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Stack, Validations } from "aws-cdk-lib";
+import { Fn, Stack, Token, Validations } from "aws-cdk-lib";
 import { CfnFunction } from "aws-cdk-lib/aws-lambda";
 import { Asset } from "aws-cdk-lib/aws-s3-assets";
 import { CfnSchedule } from "aws-cdk-lib/aws-scheduler";
@@ -65,7 +66,9 @@ export interface EbbProps {
   readonly schedule?: Schedule;
   /** More schedules. An input that names a `stack` starts a teardown, and any other a sweep. */
   readonly schedules?: NamedSchedule[];
-  /** Other parameters of the template, by name, such as `ResultTopicArn`. */
+  /** Whether the roles get the rights that govern an account, and wide rights that only rare types need. Default: true. */
+  readonly extendedRights?: boolean;
+  /** Other parameters of the template, by name, such as `ResultTopicArn`. A reference counts as a value that is not empty. */
   readonly parameters?: Record<string, string | number | string[]>;
 }
 
@@ -86,17 +89,17 @@ export class Ebb extends Construct {
   constructor(scope: Construct, id: string, props: EbbProps) {
     super(scope, id);
     const architecture = props.architecture ?? (existsSync(join(props.release, "planner-arm64.zip")) ? "arm64" : "x86_64");
-    const templateFile = join(props.release, "template.json");
-    const given = { ...settings(props), Architecture: architecture, ArtifactBucket: "assets", ArtifactPrefix: "" };
-    const known: Record<string, Parameter> = JSON.parse(readFileSync(templateFile, "utf8")).Parameters;
-    this.template = new CfnInclude(this, "Template", { templateFile, parameters: values(known, given), preserveLogicalIds: true });
+    const asset = (file: string) => (this.node.tryFindChild(file) as Asset | undefined) ?? new Asset(this, file, { path: join(props.release, file) });
+    const code = { ArtifactBucket: asset(`planner-${architecture}.zip`).s3BucketName, ArtifactPrefix: "" };
+    const given: Settings = { ...settings(props), Architecture: architecture, ...code };
+    if (!given.CompatibleWith) checkName(Stack.of(this));
+    this.template = include(this, readFileSync(join(props.release, "template.json"), "utf8"), given);
 
     // The validation warns about empty defaults, which are in unused branches, and about conditions that are constant here.
     for (const id of ["CloudFormation-Validate::W1030", "CloudFormation-Validate::W8003"]) {
       Validations.of(Stack.of(this)).acknowledge({ id, reason: "Ebb's template has optional parameters" });
     }
 
-    const asset = (file: string) => new Asset(this, file, { path: join(props.release, file) });
     for (const [id, name] of Object.entries({ Planner: "planner", Worker: "worker", LockKeeper: "lock-keeper", Finalizer: "finalizer", Console: "console" })) {
       const { s3BucketName, s3ObjectKey } = asset(`${name}-${architecture}.zip`);
       (this.template.getResource(`${id}Function`) as CfnFunction).code = { s3Bucket: s3BucketName, s3Key: s3ObjectKey };
@@ -142,7 +145,7 @@ export class Ebb extends Construct {
 }
 
 /** The settings by the names of the template's parameters. An undefined setting keeps the template's default. */
-function settings({ guardrails = {}, schedule, parameters }: EbbProps): Settings {
+function settings({ guardrails = {}, schedule, extendedRights, parameters }: EbbProps): Settings {
   const capitalized = Object.entries(guardrails).map(([name, value]) => [name[0].toUpperCase() + name.slice(1), typeof value === "boolean" ? `${value}` : value]);
   return {
     ...Object.fromEntries(capitalized),
@@ -152,8 +155,44 @@ function settings({ guardrails = {}, schedule, parameters }: EbbProps): Settings
     ScheduleStarts: schedule?.starts,
     ScheduleNoticeHours: schedule?.noticeHours,
     ScheduleInput: schedule && JSON.stringify(schedule.input),
+    ExtendedRights: extendedRights?.toString(),
     ...parameters,
   };
+}
+
+/** IAM allows 64 characters for the name of a role. Without a fixed region, the shortest one counts. */
+function checkName({ stackName, region }: Stack): void {
+  const room = 64 - `-${Token.isUnresolved(region) ? "us-east-1" : region}-teardown-machine`.length;
+  if (!Token.isUnresolved(stackName) && stackName.length > room) {
+    throw new Error(`The names of Ebb's roles begin with the stack's name, ${stackName}. Set a stackName of at most ${room} characters`);
+  }
+}
+
+/** Includes the template with the given settings in the place of its parameters. */
+function include(scope: Construct, text: string, given: Settings): CfnInclude {
+  const parameters = values(JSON.parse(text).Parameters, given);
+  const references = Object.keys(parameters).filter((name) => [parameters[name]].flat().some(Token.isUnresolved) || Token.isUnresolved(parameters[name]));
+  const folder = mkdtempSync(join(tmpdir(), "ebb-"));
+  try {
+    const templateFile = join(folder, "template.json");
+    writeFileSync(templateFile, JSON.stringify(JSON.parse(text, (key, value) => forReferences(references, key, value))));
+    return new CfnInclude(scope, "Template", { templateFile, parameters, preserveLogicalIds: true });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** Rewrites the two functions that cannot take a reference where the template has one of the parameters `names`. */
+function forReferences(names: string[], key: string, value: any): unknown {
+  // A condition cannot refer to a resource.
+  if (key === "Fn::Equals" && value[1] === "" && names.some((name) => JSON.stringify(value[0]).includes(`{"Ref":"${name}"}`))) {
+    return ["a reference", ""];
+  }
+  if (key !== "Fn::Sub") return value;
+  // The text of Fn::Sub cannot contain a function, but its variables can.
+  const [text, variables] = typeof value === "string" ? [value, {}] : value;
+  const used = names.filter((name) => text.includes(`\${${name}}`));
+  return used.length ? [text, { ...Object.fromEntries(used.map((name) => [name, { Ref: name }])), ...variables }] : value;
 }
 
 /** The settings as values that replace the template's parameters. CloudFormation never sees them, so they are checked here. */
@@ -163,8 +202,16 @@ function values(known: Record<string, Parameter>, given: Settings): Record<strin
     if (value === undefined) continue;
     const parameter = known[name];
     if (!parameter) throw new Error(`${name} is not a parameter of Ebb's template`);
-    const texts = (Array.isArray(value) ? value : [value]).map(String);
-    for (const text of texts) {
+    if (Array.isArray(value) && Token.isUnresolved(value)) {
+      replaced[name] = parameter.Type === "CommaDelimitedList" ? value : Fn.join(",", value);
+      continue;
+    }
+    const texts = [value].flat().map((one) => (Token.isUnresolved(one) ? Token.asString(one) : String(one)));
+    if (name === "AllowedTargetRoles" && texts.join(",").length > 3350) {
+      throw new Error("AllowedTargetRoles does not fit into the variables of a Lambda function. Use a pattern, such as arn:aws:iam::*:role/ebb-target");
+    }
+    // Only the deployment knows the value of a reference.
+    for (const text of texts.filter((one) => !Token.isUnresolved(one))) {
       const allowed = parameter.AllowedValues?.map(String).includes(text) ?? new RegExp(parameter.AllowedPattern ?? "").test(text);
       const inRange = parameter.MinValue === undefined || (Number(text) >= parameter.MinValue && Number(text) <= (parameter.MaxValue ?? Infinity));
       if (!allowed || !inRange) throw new Error(`${name}: ${JSON.stringify(text)} is not allowed. See its description in infra/template.yaml`);

@@ -1,0 +1,26 @@
+"""Limits of AWS that a template cannot check itself. CloudFormation would notice them only after minutes, and roll back."""
+
+from __future__ import annotations
+
+from aws import stop
+
+# IAM allows 64 characters for the name of a role.
+ROLE_NAME = 64
+# Lambda allows 4,096 bytes for all variables of a function. The others never take less than the difference.
+TARGET_ROLES = 3350
+# Step Functions runs at most so many items of an inline Map at the same time.
+MAP_CONCURRENCY = 40
+
+
+def check_name(app: str, region: str) -> None:
+    room = ROLE_NAME - len(f"-{region}-teardown-machine")
+    if len(app) > room:
+        stop(f"The name {app} has {len(app)} characters. In {region}, the names of Ebb's roles leave room for {room}. Choose another: APP=<name>")
+
+
+def check_settings(settings: dict[str, str]) -> None:
+    if (length := len(settings.get("AllowedTargetRoles", "").replace(" ", ""))) > TARGET_ROLES:
+        stop(f"AllowedTargetRoles has {length} characters, which do not fit into the variables of a Lambda function. Nothing was changed.\n"
+             "Name many roles with one pattern, such as AllowedTargetRoles=arn:aws:iam::*:role/ebb-target")
+    if int(settings.get("MaxConcurrency", "0")) > MAP_CONCURRENCY:
+        print(f"Warning: Step Functions deletes at most {MAP_CONCURRENCY} resources of a stack at the same time, whatever MaxConcurrency says.", flush=True)
