@@ -245,8 +245,13 @@ impl<'de> Deserializer<'de> for Json<'_> {
         Object { members: &members, known: &mut Vec::new(), is_last: true }.deserialize_struct(name, fields, visitor)
     }
 
-    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Problem> {
-        Err(Problem::custom("has a type that inputs do not have"))
+    /// For a field that takes a string or a list.
+    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
+        match text::kind(self.0.get()) {
+            "a string" => self.deserialize_string(visitor),
+            "an array" => self.deserialize_seq(visitor),
+            other => Err(Problem::invalid_type(Unexpected::Other(other), &visitor)),
+        }
     }
 
     forward_to_deserialize_any! {

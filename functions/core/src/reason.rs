@@ -101,7 +101,7 @@ codes! {
     /// The request to the custom resource's handler is too large to be sent.
     RequestTooLarge => "Delete by hand what its handler created, then name it in retainResources",
     /// Its delete took too long.
-    ResourceTimeout => "Check in the AWS console whether AWS is still deleting it",
+    ResourceTimeout => "Check in the AWS console whether AWS is still deleting it. If it only needs more time, set resourceTimeout",
     /// Its `DeletionPolicy` retains it.
     Retained,
     /// `retainResources` names it, or has named it in an earlier run.

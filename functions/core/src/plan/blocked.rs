@@ -8,7 +8,7 @@ use super::holds::{Hold, holds};
 use super::plan_state::PlanState;
 use super::{helpers, parents};
 use crate::record::Existence;
-use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status, text};
+use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status, page, text};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.
 const RESTORE: Millis = 5 * 60_000;
@@ -29,7 +29,7 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
             state.settle(node, Status::Failed, Code::Unavailable, message);
             continue;
         }
-        let timeout = state.critical_path.timeout(node);
+        let timeout = state.timeout(node);
         // While AWS throttles every call, the delete has not begun.
         let begun_at = if resource.accepted_at > 0 { resource.accepted_at } else { resource.started_at + LONGEST_THROTTLE };
         let elapsed = state.record.at.saturating_sub(begun_at);
@@ -53,7 +53,7 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
 fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, timeout: Millis) -> DeleteError {
     let last: Vec<&str> = resource.reason.iter().map(Reason::name).chain(resource.message.as_deref()).collect();
     let last = if last.is_empty() { String::new() } else { format!("; last: {}", last.join(": ")) };
-    let message = format!("not deleted after {} min{last}", timeout / 60_000);
+    let message = format!("not deleted after {}{last}", page::duration(timeout));
     // AWS does not delete a resource that is in use, so another run would not help.
     let by = state.graph.needed_by(node).iter().find(|&&by| state.row(by).is_some_and(ResourceRecord::is_retained));
     let Some(&by) = by.filter(|_| is_in_use(resource)) else { return DeleteError::fatal(Code::ResourceTimeout, message) };

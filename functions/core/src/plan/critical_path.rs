@@ -67,7 +67,7 @@ impl CriticalPath {
         nodes.min_by_key(|&node| self.position[node])
     }
 
-    /// A delete that takes longer has failed.
+    /// The timeout of its type, which a request can change.
     pub(super) fn timeout(&self, node: usize) -> Millis {
         Millis::from(self.times[node].timeout) * 1000
     }

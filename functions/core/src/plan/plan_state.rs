@@ -42,6 +42,12 @@ impl<'a> PlanState<'a> {
         self.rows[node].as_deref_mut()
     }
 
+    /// A delete that takes longer has failed.
+    pub(super) fn timeout(&self, node: usize) -> crate::Millis {
+        let resource_type = &self.graph.nodes()[node].row.resource_type;
+        self.record.run.options.resource_timeout.of(resource_type, self.critical_path.timeout(node))
+    }
+
     pub(super) fn status(&self, node: usize) -> Option<Status> {
         self.row(node).map(|row| row.status)
     }

@@ -94,7 +94,7 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
 
 /// Decides when a delete in progress is polled again, or tried again after an error.
 fn poll_later(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
-    let (at, id, timeout) = (state.record.at, state.id(node), state.critical_path.timeout(node));
+    let (at, id, timeout) = (state.record.at, state.id(node), state.timeout(node));
     let Some(resource) = state.row_mut(node) else { return };
     let is_unavailable = result.reason.as_ref().is_some_and(|reason| *reason == Code::Unavailable);
     resource.unknown_since = match resource.unknown_since {

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::ResourceTimeout;
 use crate::Result;
 use crate::input::require;
 
@@ -44,12 +45,17 @@ pub struct Options {
     /// How many seconds to wait while someone else holds the stack's lock. At most 86400, which is one day.
     #[cfg_attr(test, schemars(range(max = MAX_LOCK_WAIT)))]
     pub lock_wait: u64,
+    /// How long the delete of one resource may take, as with cdkd's `--resource-timeout`: `"45m"` for all types, or a list such as
+    /// `["45m", "AWS::RDS::DBCluster=3h"]`. Only a value for its type shortens the time of a slow type.
+    #[serde(skip_serializing_if = "ResourceTimeout::is_empty")]
+    pub resource_timeout: ResourceTimeout,
 }
 
 impl Options {
     pub(crate) fn check(&self) -> Result<()> {
         let rule = r#"needs `deleteData`, because what a stack retains is mostly data: add "deleteData": true"#;
         require(self.delete_data || !self.delete_retained, "deleteRetained", rule)?;
+        self.resource_timeout.check()?;
         require(self.lock_wait <= MAX_LOCK_WAIT, "lockWait", format_args!("must be at most {MAX_LOCK_WAIT} seconds"))
     }
 

@@ -32,6 +32,7 @@ fn every_field_is_read() {
             "target": {"roleArn": "arn:aws-cn:iam::123456789012:role/teams/ebb-target", "externalId": "a/b"},
             "removeProtection": true, "deleteData": true, "skipGuarded": true, "skipFinalSnapshot": true, "deleteLogs": true,
             "allowNestedChild": true, "trustRegion": true, "purgeEvents": true, "lockWait": 86400, "expectedLastModified": 1786786212123,
+            "resourceTimeout": "45m",
             "AWS_STEP_FUNCTIONS_STARTED_BY_EXECUTION_ID": "arn:aws:states:us-east-1:123456789012:execution:sweep:1"}"#,
     )
     .unwrap();
@@ -49,7 +50,8 @@ fn every_field_is_read() {
             allow_nested_child: true,
             trust_region: true,
             purge_events: true,
-            lock_wait: 86_400
+            lock_wait: 86_400,
+            resource_timeout: ResourceTimeout(vec!["45m".to_owned()]),
         }
     );
     assert_eq!(request.expected_last_modified, Some(1_786_786_212_123));

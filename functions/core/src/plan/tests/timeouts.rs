@@ -163,3 +163,20 @@ fn a_resource_is_polled_again_before_it_can_time_out() {
         assert_eq!(bench.status("A"), status, "{crashes} {outcome:?}");
     }
 }
+
+#[test]
+fn the_request_sets_the_timeout() {
+    for (value, timeout, shown) in
+        [(json!("90s"), 90_000, "1 min 30 s"), (json!(["1m", format!("{QUEUE}=2h")]), 7_200_000, "2 h")]
+    {
+        let mut bench = Bench::with(json!([["A", QUEUE]]), json!({"resourceTimeout": value}));
+        bench.plan(&[]);
+        for (after, status) in [(0, Status::InFlight), (timeout - 1, Status::InFlight), (timeout, Status::Failed)] {
+            bench.now = T + after;
+            let busy = TaskResult { callback_delay_ms: Some(0), ..bench.result("A", TaskOutcome::InProgress) };
+            bench.plan(&[busy]);
+            assert_eq!(bench.status("A"), status, "{value} after {after}");
+        }
+        assert_eq!(bench.message("A"), format!("not deleted after {shown}"));
+    }
+}
