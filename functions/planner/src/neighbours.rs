@@ -131,7 +131,7 @@ impl Neighbourhood<'_> {
             return Ok(Answer::default());
         };
         let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
-        let Ok(doc) = StateDoc::parse(&object.body, layout) else { return unparsed(claims, &listed.key, &object.body) };
+        let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return unparsed(claims, &listed.key, &object.body) };
         let mut overlap = claims.overlap(&doc, region);
         if is_torn_down {
             let given_up = doc.given_up();

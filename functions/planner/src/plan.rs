@@ -286,12 +286,13 @@ impl Planner<'_> {
         // The newest one: a deployment that was killed may have written only the state of a nested stack.
         let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
         let deployment = Deployment::of(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
+        let unknown_fields = ebb_core::state::warn_of_unknown_fields(survey.files.values().map(|file| &file.doc));
         for (stack, file) in survey.files {
             digests.insert(stack.clone(), files.remember(&stack, file));
         }
         let mut record = plan::begin(self.run.clone(), &survey.graph, digests, survey.orphans, self.deps.services.clock.now());
-        // The neighbours' warnings are first, because the execution's output shows only the first ones.
-        record.warnings.splice(0..0, survey.found.warnings);
+        // These warnings are first, because the execution's output shows only the first ones.
+        record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.found.warnings));
         record.exports = survey.exports;
         record.deployment = deployment;
         (record.neighbours_at, record.deployed_at) = (record.at, deployed_at);

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use ebb_core::plan::disposition;
 use ebb_core::record::Exports;
 use ebb_core::self_protection::SelfProtection;
-use ebb_core::state::RegionNote;
+use ebb_core::state::{RegionNote, is_read_only};
 use ebb_core::{Fate, Graph, Guardrails, Node, Result, Row, Run, RunError, RunResult, StateDoc, root_of, text};
 use ebb_store::kept_file::check_kept;
 use ebb_store::retained;
@@ -155,6 +155,10 @@ async fn nested(at: Neighbourhood<'_>, guardrails: &Guardrails, files: &mut BTre
                     unfinished?.refuse(&key, &file.doc)?;
                     files.insert(child.clone(), file);
                     level.push(child);
+                }
+                // The stack is in order, and a newer Ebb or cdkd can delete all of it.
+                Err(run_error) if is_read_only(&run_error) => {
+                    return Err(run_error.run_result.because(format!("{}: {}", text::brief(&child, 255), run_error.message)));
                 }
                 Err(run_error) if is_invalid_state(run_error.run_result) => {
                     broken.push((format!("{parent}/{logical_id}"), run_error))

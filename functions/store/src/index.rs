@@ -129,7 +129,7 @@ async fn read_state(bucket: &dyn Bucket, state: &StateKey, key: &str) -> Option<
         Err(error) => return Some(Content::Withheld(error.into())),
     };
     let layout = if matches!(state, StateKey::Legacy(_)) { Layout::Legacy } else { Layout::Regional };
-    let Ok(doc) = StateDoc::parse(&object.body, layout) else { return Some(Content::Unparsed(object.body)) };
+    let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return Some(Content::Unparsed(object.body)) };
     let region = if let StateKey::Regional(stack) = state { &stack.region } else { doc.region.text().unwrap_or_default() };
     let summary = StateSummary { before_teardown: Deployment::from_metadata(&object.metadata), ..StateSummary::of(&doc, region) };
     Some(Content::Summary(Arc::new(Entry { etag: object.etag, summary })))

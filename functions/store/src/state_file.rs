@@ -65,9 +65,21 @@ pub struct Written {
 /// Reads a stack's state from the regional key, or else from the legacy key if that state belongs to the region. `None` if there
 /// is none. The caller of a regional state still has to call `StateDoc::check_region`.
 pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
-    if let Some(object) = get(bucket, &key.state()).await? {
-        return parsed(key, Layout::Regional, object).map(Some);
+    match get(bucket, &key.state()).await? {
+        Some(object) => parsed(key, Layout::Regional, object).map(Some),
+        None => read_legacy(bucket, key).await,
     }
+}
+
+/// Like [`read`], but also for a state that is too new for a change. Every write needs a [`StateFile`], and this returns none.
+pub async fn read_only(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateDoc>> {
+    match get(bucket, &key.state()).await? {
+        Some(object) => StateDoc::parse_to_read(&object.body, Layout::Regional).map(Some),
+        None => Ok(read_legacy(bucket, key).await?.map(|file| file.doc)),
+    }
+}
+
+async fn read_legacy(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
     let Some(object) = get(bucket, &key.legacy_state()).await? else {
         return Ok(None);
     };

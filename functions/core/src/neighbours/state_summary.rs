@@ -110,7 +110,7 @@ impl StateSummary {
             region: doc.region.text().map(str::to_owned),
             nested: doc.parent().is_some(),
             termination_protection: doc.has_termination_protection(),
-            needs_cdkd: unfinished::in_state(doc).map(str::to_owned),
+            needs_cdkd: doc.too_new().or_else(|| unfinished::in_state(doc).map(str::to_owned)),
             has_outputs: !doc.output_names().is_empty(),
             resources: doc.resource_count(),
             imports: doc.imports(),

@@ -2,12 +2,14 @@
 //! Unknown fields, the order of keys and the text of numbers stay the same.
 
 mod defects;
+mod fields;
 mod members;
 mod parse;
 mod region;
 mod registry_marker;
 mod row;
 mod trim;
+mod version;
 
 #[cfg(test)]
 pub(crate) mod props;
@@ -19,16 +21,18 @@ mod tests;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+pub use fields::warn_of_unknown_fields;
 use indexmap::IndexMap;
 pub use members::Members;
 pub(crate) use parse::reads;
-pub use parse::{MAX_BYTES, MAX_DEPTH, MAX_INDENTED, NEWEST_VERSION, imports_of, peek_region};
+pub use parse::{MAX_BYTES, MAX_DEPTH, MAX_INDENTED, imports_of, peek_region};
 pub use region::{Belonging, BodyRegion, RegionNote};
 pub use registry_marker::marked_prefix;
 pub use row::{NoAddress, Policy, Row};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::RawValue;
+pub use version::{NEWEST_VERSION, is_read_only};
 
 use crate::{Result, RunResult, text};
 
@@ -44,7 +48,7 @@ pub enum Layout {
     Legacy,
 }
 
-/// A valid state: its version is known, and every resource can be read.
+/// A valid state: its version is known or says that Ebb can read it, and every resource can be read.
 #[derive(Clone, derive_more::Debug)]
 #[debug("StateDoc({layout:?}, version {version:?}, {} resources)", resources.len())]
 pub struct StateDoc {

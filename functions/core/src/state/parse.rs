@@ -10,11 +10,11 @@ use serde_json::value::RawValue;
 
 use super::defects::{name, unreadable};
 use super::members::Members;
+use super::version::{self, Purpose};
 use super::{BodyRegion, Import, Layout, StateDoc, row};
 use crate::json_indent::measure;
-use crate::{Result, RunResult, text};
+use crate::{Result, text};
 
-pub const NEWEST_VERSION: u64 = 18;
 /// The largest state, in bytes. In memory it takes fifteen times as much, and the planner and the finalizer have 1,024 MB.
 pub const MAX_BYTES: usize = 56 << 20;
 /// The largest state after indentation, in bytes. Ebb indents it as cdkd does.
@@ -23,9 +23,19 @@ pub const MAX_INDENTED: usize = 2 * MAX_BYTES;
 pub const MAX_DEPTH: usize = 120;
 
 impl StateDoc {
+    /// A state that a teardown may change.
     pub fn parse(body: &[u8], layout: Layout) -> Result<Self> {
+        Self::parse_for(Purpose::Change, body, layout)
+    }
+
+    /// A state that is only compared or shown. It can be [too new](Self::too_new) for a change.
+    pub fn parse_to_read(body: &[u8], layout: Layout) -> Result<Self> {
+        Self::parse_for(Purpose::Read, body, layout)
+    }
+
+    fn parse_for(purpose: Purpose, body: &[u8], layout: Layout) -> Result<Self> {
         let root = root(body)?;
-        let version = version(root.get("version"))?;
+        let version = version::check(&root, purpose)?;
         if let Some(twice) = &root.duplicate {
             return Err(unreadable(format!("the state names its field {} twice", name(twice))));
         }
@@ -58,7 +68,7 @@ pub fn peek_region(body: &[u8]) -> Result<BodyRegion> {
 /// The imports of a state that may have defects. Its resources are not checked, so that no import is missed.
 pub fn imports_of(body: &[u8]) -> Result<Vec<Import>> {
     let root = root(body)?;
-    version(root.get("version"))?;
+    version::check(&root, Purpose::Read)?;
     Ok(reads(root.get("imports"), "exportName"))
 }
 
@@ -94,21 +104,6 @@ fn object<'a>(root: &Members<'a>, field: &str, defects: &mut Vec<String>) -> Opt
         other => defects.push(format!("`{field}` is {other}, not an object")),
     };
     Members::parse(raw.get()).map_err(defect).ok()
-}
-
-/// A known version, or none in the oldest files.
-fn version(raw: Option<&RawValue>) -> Result<Option<u64>> {
-    let Some(raw) = raw else { return Ok(None) };
-    // Parsed from the text: 8.0 and 8e0 are no integers here.
-    if let Ok(version @ 1..=NEWEST_VERSION) = raw.get().parse::<u64>() {
-        return Ok(Some(version));
-    }
-    let found = match text::kind(raw.get()) {
-        "a number" | "a string" => text::brief(raw.get(), 40),
-        kind => kind.to_owned(),
-    };
-    let fix = format!("Known are the whole numbers 1 to {NEWEST_VERSION}; upgrade Ebb when a newer cdkd wrote this state");
-    Err(RunResult::UnsupportedVersion.because(format!("Unsupported state schema version: {found}. {fix}")))
 }
 
 fn orphans(raw: Option<&RawValue>, defects: &mut Vec<String>) -> Vec<String> {

@@ -57,7 +57,7 @@ impl ListedState {
     /// Reads the body of a state. `due_tag` is the key of the tag with the due date. The imports are read even if other parts
     /// of the state are invalid.
     pub fn of(stack: String, region: Option<String>, body: &[u8], layout: Layout, due_tag: Option<&str>) -> ListedState {
-        match StateDoc::parse(body, layout) {
+        match StateDoc::parse_to_read(body, layout) {
             Ok(doc) => {
                 let summary = StateSummary::of(&doc, region.as_deref().unwrap_or_default());
                 ListedState::new(stack, region, &summary, due_tag)

@@ -52,11 +52,11 @@ impl Problems<'_> {
         let mut docs: Vec<StateDoc> = Vec::new();
         for stack in tree.written.keys() {
             let key = root.sibling(stack);
-            let Ok(Some(file)) = retry_transient(clock, || state_file::read(self.bucket, &key)).await else { continue };
+            let Ok(Some(doc)) = retry_transient(clock, || state_file::read_only(self.bucket, &key)).await else { continue };
             if *stack == tree.stack {
-                file.doc.refuse_protected(self.sweep.options.remove_protection)?;
+                doc.refuse_protected(self.sweep.options.remove_protection)?;
             }
-            docs.push(file.doc);
+            docs.push(doc);
         }
         guardrails.check_state(&Vec::from_iter(&docs))
     }
