@@ -21,13 +21,20 @@ pub(crate) struct Contents {
     changed: Option<Millis>,
     /// The number of resources of each type, the most first.
     types: Vec<(String, usize)>,
-    /// Names and types.
-    with_data: Vec<(String, String)>,
-    retained: Vec<(String, String)>,
+    with_data: Vec<Named>,
+    retained: Vec<Named>,
+    /// Why Ebb only reads the stack.
+    too_new: Option<String>,
     /// The stacks that have to be deleted before it.
     used_by: Vec<String>,
     /// The typical time of a teardown.
     time: Result<Millis>,
+}
+
+struct Named {
+    name: String,
+    construct_path: Option<String>,
+    resource_type: String,
 }
 
 impl Contents {
@@ -37,7 +44,7 @@ impl Contents {
         let own = states.iter().filter(|state| root(state) == *stack);
         let own = own.map(|state| StackRef { stack: state.listed.stack.clone(), region: stack.region.clone() });
         let reads = own.map(|own| async move {
-            Ok(state_file::read(&*location.bucket, &location.key(&own)).await?.map(|file| (own.stack, file.doc)))
+            Ok(state_file::read_only(&*location.bucket, &location.key(&own)).await?.map(|doc| (own.stack, doc)))
         });
         let docs: Vec<(String, StateDoc)> = try_at_once::<_, RunError>(reads).await?.into_iter().flatten().collect();
         if docs.is_empty() {
@@ -46,7 +53,11 @@ impl Contents {
         let nodes = Node::all(docs.iter().map(|(name, doc)| (name.as_str(), doc)));
         let named = |node: &Node| {
             let name = node.id.strip_prefix(&stack.stack).map_or(&*node.id, |name| name.trim_start_matches(['/', '~']));
-            (text::display(name), short(&node.row.resource_type))
+            Named {
+                name: text::display(name),
+                construct_path: node.row.construct_path.clone(),
+                resource_type: short(&node.row.resource_type),
+            }
         };
         let (retained, deleted): (Vec<&Node>, Vec<&Node>) = nodes.iter().partition(|node| node.fate.is_retained());
         let can_have_data = |node: &&Node| ebb_types::can_hold_data(&node.row.resource_type);
@@ -57,6 +68,7 @@ impl Contents {
             types: types(&nodes),
             with_data: deleted.into_iter().filter(can_have_data).map(named).collect(),
             retained: retained.into_iter().map(named).collect(),
+            too_new: docs.iter().find_map(|(_, doc)| doc.too_new()),
             used_by: used_by(stack, states),
             time: Graph::build(nodes).map(|graph| (CriticalPath::of(&graph).longest() * 1000.0) as Millis),
         })
@@ -101,6 +113,7 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
         h2 { (stack.stack) }
         (contents.subtitle(widget))
         (numbers(&facts.into_iter().flatten().collect::<Vec<_>>()))
+        @if let Some(why) = &contents.too_new { (widget.message(Tone::Bad, &format!("Ebb cannot tear this stack down: {why}"))) }
         @if let Err(why) = &contents.time { (widget.message(Tone::Bad, &why.message)) }
         @if !contents.used_by.is_empty() {
             div.card.note { p { b { "Other stacks use it: " } (contents.used_by.join(", ")) ". A teardown is refused until they are deleted." } }
@@ -110,11 +123,11 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
     })
 }
 
-fn list(title: &str, rows: &[(String, String)]) -> Markup {
+fn list(title: &str, rows: &[Named]) -> Markup {
     html! {
         @if !rows.is_empty() {
             h3 { (title) }
-            (bullets(rows, MAX_NAMES, |(name, resource_type)| html! { b { (name) } " " span.small.soft { (resource_type) } }))
+            (bullets(rows, MAX_NAMES, |row| html! { b { (row.name) } (construct_path(row.construct_path.as_deref())) " " span.small.soft { (row.resource_type) } }))
         }
     }
 }

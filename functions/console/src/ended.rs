@@ -137,7 +137,7 @@ pub(crate) fn why(detail: &Detail) -> Markup {
         @if left.is_empty() { div.small.soft { (sentence(&detail.message)) } }
         @for row in left.iter().take(MAX_LEFT) {
             div.small.soft {
-                b { (text::display(row.id.split_once('/').map_or(&*row.id, |(_, name)| name))) }
+                b { (text::display(row.id.split_once('/').map_or(&*row.id, |(_, name)| name))) } (construct_path(row.construct_path.as_deref()))
                 @if let Some(reason) = &row.reason { ": " (sentence(&text::display(reason))) }
             }
         }

@@ -30,6 +30,7 @@ pub(crate) struct Progress {
 
 pub(crate) struct Active {
     pub(crate) name: String,
+    pub(crate) construct_path: Option<String>,
     pub(crate) resource_type: String,
     pub(crate) ms: Millis,
     /// Nine of ten deletes of this type take less time. `None` unless this one has taken longer.
@@ -99,6 +100,7 @@ async fn progress(run: &Run, deps: &Deps) -> Result<Option<Progress>> {
         .iter()
         .map(|(id, ms)| Active {
             name: text::display(id.strip_prefix(&format!("{}/", run.stack)).unwrap_or(id)),
+            construct_path: record.resources.get(*id).and_then(|row| row.construct_path.clone()),
             resource_type: record.resources.get(*id).map(|row| text::display(&row.resource_type)).unwrap_or_default(),
             ms: *ms,
             usual: usual.get(id).copied().filter(|usual| ms > usual),

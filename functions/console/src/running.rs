@@ -60,7 +60,7 @@ fn active(progress: &Progress) -> Markup {
             div.rows {
                 @for row in progress.active.iter().take(MAX_ACTIVE) {
                     div {
-                        span { (row.name) " " span.small.soft { (row.resource_type.trim_start_matches("AWS::")) } }
+                        span { (row.name) (construct_path(row.construct_path.as_deref())) " " span.small.soft { (row.resource_type.trim_start_matches("AWS::")) } }
                         span.number.note[row.usual.is_some()] { (duration(row.ms)) }
                     }
                     @if let Some(usual) = row.usual { p.small.note { "Slower than usual: most take less than " (duration(usual)) "." } }

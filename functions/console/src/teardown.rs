@@ -195,7 +195,7 @@ fn list(rows: &[LeftResource], all: usize) -> Markup {
     html! {
         ul {
             @for row in rows.iter().take(MAX_NAMES) {
-                li { b { (text::display(row.id.split_once('/').map_or(&*row.id, |(_, name)| name))) } @if let Some(reason) = &row.reason { ": " (sentence(&text::display(reason))) } }
+                li { b { (text::display(row.id.split_once('/').map_or(&*row.id, |(_, name)| name))) } (construct_path(row.construct_path.as_deref())) @if let Some(reason) = &row.reason { ": " (sentence(&text::display(reason))) } }
             }
             @if all > MAX_NAMES { li { "and " (all - MAX_NAMES) " more" } }
         }

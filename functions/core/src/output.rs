@@ -89,9 +89,12 @@ pub struct ReportFiles {
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
 pub struct LeftResource {
     /// `stack/LogicalId`.
     pub id: String,
+    /// Its place in the CDK app, if the state has it.
+    pub construct_path: Option<String>,
     /// Ebb's code or AWS's.
     pub code: Option<String>,
     /// Why.

@@ -134,6 +134,11 @@ pub fn count(n: usize, noun: &str) -> String {
     format!("{n} {noun}{}", if n == 1 { "" } else { "s" })
 }
 
+/// A resource's place in the CDK app, to show after its name. People know a resource by it.
+pub fn construct_path(path: Option<&str>) -> Markup {
+    html! { @if let Some(path) = path { " " span.small.soft { "(" (text::display(path)) ")" } } }
+}
+
 pub fn bullets<T>(items: &[T], max: usize, show: impl Fn(&T) -> Markup) -> Markup {
     html! { ul {
         @for item in items.iter().take(max) { li { (show(item)) } }

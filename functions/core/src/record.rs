@@ -156,6 +156,8 @@ pub struct ResourceRecord {
     pub resource_type: String,
     /// Its physical id, as recorded in the state; display-safe.
     pub physical_id: String,
+    /// Its place in the CDK app, if the state has it; display-safe.
+    pub construct_path: Option<String>,
     #[serde_with(skip_apply)]
     pub status: Status,
     pub crashes: u32,

@@ -58,7 +58,12 @@ fn answer(run: &Run, output: &RunOutput) -> FinishAnswer {
 
 fn left((id, row): (&String, &ResourceRecord)) -> LeftResource {
     let (code, message) = reason(row);
-    LeftResource { id: text::display(id), code: code.map(text::display), reason: message.map(|why| text::brief(why, MAX_REASON)) }
+    LeftResource {
+        id: text::display(id),
+        construct_path: row.construct_path.as_deref().map(text::display),
+        code: code.map(text::display),
+        reason: message.map(|why| text::brief(why, MAX_REASON)),
+    }
 }
 
 fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {

@@ -47,6 +47,7 @@ impl Template {
                         dependencies: resource.depends_on.clone(),
                         deletion_policy: None,
                         retained_by_request: false,
+                        construct_path: None,
                         provisioned_by: Default::default(),
                     };
                     Node::new(&self.name, row)

@@ -165,5 +165,6 @@ pub(super) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str)
         deletion_policy: None,
         provisioned_by: ProvisionedBy::Sdk,
         retained_by_request: false,
+        construct_path: None,
     }
 }

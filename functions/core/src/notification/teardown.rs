@@ -75,7 +75,8 @@ fn mail(what: &str, detail: &Detail, warnings: &[String]) -> String {
     let mut mail = Mail::new(what, detail);
     if let Subject::Teardown(teardown) = &detail.subject {
         mail.list("Not deleted", &teardown.left, teardown.left.len() + teardown.more.get("left").unwrap_or(&0), |resource| {
-            let parts = [Some(resource.id.as_str()), resource.code.as_deref(), resource.reason.as_deref()];
+            let name = resource.construct_path.as_ref().map(|path| format!("{} ({path})", resource.id));
+            let parts = [name.as_deref().or(Some(&resource.id)), resource.code.as_deref(), resource.reason.as_deref()];
             parts.into_iter().flatten().collect::<Vec<_>>().join(": ")
         });
         mail.list("Warnings", warnings, warnings.len(), |warning| text::display(warning));

@@ -57,7 +57,12 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
 
 fn first_record(run: &Run, node: &Node, now: Millis) -> ResourceRecord {
     let physical_id = node.row.physical_id.as_deref().map(text::display).unwrap_or_default();
-    let waiting = ResourceRecord { resource_type: node.row.shown_type(), physical_id, ..ResourceRecord::default() };
+    let waiting = ResourceRecord {
+        resource_type: node.row.shown_type(),
+        construct_path: node.row.construct_path.clone(),
+        physical_id,
+        ..ResourceRecord::default()
+    };
     match check(run, node) {
         Ok(preflight_result) => ResourceRecord { preflight_result, ..waiting },
         Err((status, code, why)) => {

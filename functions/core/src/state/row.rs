@@ -7,12 +7,17 @@ use super::members::{Members, Pairs};
 use crate::ports::provider::names_cluster;
 use crate::{Code, ProvisionedBy, Resource, StackKey, is_custom_resource, is_masked, text};
 
+/// The longest construct path, in bytes.
+const MAX_PATH: usize = 256;
+
 /// A recorded resource. `Debug` never shows its properties.
 #[derive(Clone, PartialEq, derive_more::Debug)]
 #[debug("{logical_id} ({resource_type})")]
 pub struct Row {
     pub logical_id: String,
     pub resource_type: String,
+    /// Its place in the CDK app, such as `Shop/Uploads/Resource`; display-safe. Older releases of cdkd do not record it.
+    pub construct_path: Option<String>,
     /// Its physical id. `None` when it is missing, empty or not a string. Then only this resource fails.
     pub physical_id: Option<String>,
     /// Its resolved properties. They can contain secrets.
@@ -85,6 +90,7 @@ fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -
     Ok(Row {
         logical_id: logical_id.to_owned(),
         resource_type: string("resourceType").ok_or_else(|| must("resourceType", "a string"))?,
+        construct_path: string("constructPath").map(|path| text::brief(&path, MAX_PATH)).filter(|path| !path.is_empty()),
         physical_id: string("physicalId").filter(|id| !id.is_empty()),
         properties: object("properties").ok_or_else(|| must("properties", "an object that can be read"))?,
         attributes: object("attributes").unwrap_or_default(),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::iter::successors;
 
-use ebb_core::page::{Tone, bullets, count, duration, headline, page as whole_page, period, sentence};
+use ebb_core::page::{Tone, bullets, construct_path, count, duration, headline, page as whole_page, period, sentence};
 use ebb_core::{RunResult, Status, links};
 use maud::{Markup, html};
 
@@ -133,7 +133,7 @@ fn card(problem: &Problem<'_>, stack: &str, tone: Tone) -> Markup {
 }
 
 fn named(row: &ResourceReport, stack: &str) -> Markup {
-    labelled(row.name(stack), &row.resource_type, &row.physical_id)
+    html! { (labelled(row.name(stack), &row.resource_type, &row.physical_id)) (construct_path(row.construct_path.as_deref())) }
 }
 
 fn labelled(name: &str, resource_type: &str, physical_id: &str) -> Markup {
@@ -166,7 +166,11 @@ fn leftovers(report: &Report) -> Markup {
     for left in &report.leftovers {
         groups.entry((left.kind, &left.what)).or_default().push(left);
     }
-    let named = |left: &Leftover| labelled(name_in(&report.run.stack, &left.id), &left.resource_type, &left.physical_id);
+    let paths = construct_paths(report);
+    let named = |left: &Leftover| {
+        let label = labelled(name_in(&report.run.stack, &left.id), &left.resource_type, &left.physical_id);
+        html! { (label) (construct_path(paths.get(left.id.as_str()).copied())) }
+    };
     html! {
         @if !groups.is_empty() { h2 { "Still in AWS" } }
         @for ((_, what), group) in &groups {
@@ -182,14 +186,21 @@ fn leftovers(report: &Report) -> Markup {
     }
 }
 
+/// By the ID of the resource.
+fn construct_paths(report: &Report) -> BTreeMap<&str, &str> {
+    report.resources.iter().filter_map(|row| Some((row.id.as_str(), row.construct_path.as_deref()?))).collect()
+}
+
 fn plan(report: &Report) -> Markup {
+    let paths = construct_paths(report);
+    let name = |id: &str| paths.get(id).copied().unwrap_or(name_in(&report.run.stack, id)).to_owned();
     html! {
         @if let Some(plan) = &report.plan {
             h2 { "Plan" }
             p { "The longest chain of deletes takes about " (duration(plan.longest_path_seconds.saturating_mul(1000))) ". A resource waits only for the resources of earlier levels that need it." }
             details open[plan.levels.iter().map(Vec::len).sum::<usize>() <= 100] {
                 summary { (count(plan.levels.len(), "level")) }
-                ol { @for level in &plan.levels { li { (level.iter().map(|id| name_in(&report.run.stack, id)).collect::<Vec<_>>().join(", ")) } } }
+                ol { @for level in &plan.levels { li { (level.iter().map(|id| name(id)).collect::<Vec<_>>().join(", ")) } } }
             }
         }
     }
@@ -206,7 +217,7 @@ fn resources(report: &Report) -> Markup {
                     tbody {
                         @for row in &report.resources {
                             tr {
-                                td { b { (row.name(&report.run.stack)) } @if !row.physical_id.is_empty() { br; code.soft { (row.physical_id) } } }
+                                td { b { (row.name(&report.run.stack)) } (construct_path(row.construct_path.as_deref())) @if !row.physical_id.is_empty() { br; code.soft { (row.physical_id) } } }
                                 td { (row.resource_type) }
                                 td.bad[row.is_left()] { (outcome(row)) @if let Some(code) = row.code.as_ref().filter(|code| !code.eq_ignore_ascii_case(outcome(row))) { " (" (code) ")" } }
                                 td.number { @if let Some(ms) = row.duration_ms { (duration(ms)) } }

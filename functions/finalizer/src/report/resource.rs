@@ -11,6 +11,8 @@ use crate::reason::{advice, name_in, reason};
 pub struct ResourceReport {
     /// `stack/LogicalId`.
     pub id: String,
+    /// Its place in the CDK app.
+    pub construct_path: Option<String>,
     #[serde(rename = "type")]
     pub resource_type: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -62,6 +64,7 @@ fn one(record: &RunRecord, id: &str, row: &ResourceRecord) -> ResourceReport {
     let (started_at, ended_at) = (time(row.started_at), time(row.ended_at).filter(|_| row.status.is_settled()));
     ResourceReport {
         id: text::display(id),
+        construct_path: row.construct_path.as_deref().map(text::display),
         resource_type: text::display(&row.resource_type),
         physical_id: text::display(&row.physical_id),
         outcome: (!planned).then_some(row.status.outcome()),
