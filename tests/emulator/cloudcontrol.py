@@ -1,6 +1,6 @@
 """Emulates Cloud Control for the emulated resources.
 
-MiniStack's DeleteResource does not delete the real resource. Here, a delete calls the API of the resource's service through the proxy,
+MiniStack's DeleteResource does not delete the real resource. Here, a create or a delete calls the API of the resource's service through the proxy,
 with the proxy's rules, faults and journal. Requests run in the background: the first answer is IN_PROGRESS, a later one is SUCCESS, or
 FAILED with an error code of the handler. A delete fails if its role lacks an action that the registry lists for the type's handler, or if
 a function of Ebb sent it without a role.
@@ -18,12 +18,14 @@ from typing import Any
 from botocore.exceptions import ClientError
 
 from .clients import Clients
+from .cloudcontrol_creates import CREATES
 from .cloudcontrol_types import KINDS, Kind
 from .protocol import Call
 from .role_rights import missing
 from .rules import Refused
 
 _HANDLER_CODES = {
+    "DBInstanceAlreadyExists": "AlreadyExists",
     "DeleteConflict": "ResourceConflict",
     "ResourceInUseException": "ResourceConflict",
     "AccessDenied": "AccessDenied",
@@ -65,7 +67,8 @@ class CloudControl:
         if action in ("GetResourceRequestStatus", "CancelResourceRequest"):
             return self._request(p.get("RequestToken", ""), cancel=action == "CancelResourceRequest")
         kind = KINDS.get(p.get("TypeName", ""))
-        if kind is None or action not in ("ListResources", "GetResource", "DeleteResource", "UpdateResource"):
+        can_create = action == "CreateResource" and p.get("TypeName") in CREATES
+        if kind is None or not (can_create or action in ("ListResources", "GetResource", "DeleteResource", "UpdateResource")):
             raise Refused("UnsupportedActionException", f"Resource type {p.get('TypeName')} does not support {action} action")
         if action == "ListResources":
             found = kind.list(self._client(kind, call))
@@ -118,21 +121,21 @@ class CloudControl:
 
     def _begin(self, kind: Kind, call: Call) -> dict[str, Any]:
         p = call.parameters
-        name, ident, token = p["TypeName"], p["Identifier"], p.get("ClientToken")
+        name, ident, token = p["TypeName"], p.get("Identifier"), p.get("ClientToken")
         operation = call.action.removesuffix("Resource").upper()
         with self._lock:
             known = self._requests.get(self._by_token.get(token or "", ""))
             if known:
-                if (known["TypeName"], known["Identifier"], known["Operation"]) != (name, ident, operation):
+                if (known["TypeName"], known["Operation"]) != (name, operation) or ident not in (None, known.get("Identifier")):
                     raise Refused("ClientTokenConflictException", "The client token was used for another request")
                 return {"ProgressEvent": dict(known)}
             for event in self._requests.values():
-                if (event["TypeName"], event["Identifier"], event["OperationStatus"]) == (name, ident, "IN_PROGRESS"):
+                if ident and (event["TypeName"], event.get("Identifier"), event["OperationStatus"]) == (name, ident, "IN_PROGRESS"):
                     raise Refused("ConcurrentOperationException", f"Another operation is in progress on {name} {ident}")
             request = str(uuid.uuid4())
             event = {
                 "TypeName": name,
-                "Identifier": ident,
+                **({"Identifier": ident} if ident else {}),
                 "RequestToken": request,
                 "Operation": operation,
                 "OperationStatus": "IN_PROGRESS",
@@ -152,11 +155,15 @@ class CloudControl:
         outcome: dict[str, Any] = {"OperationStatus": "SUCCESS"}
         try:
             client = self._client(kind, call, through_door=True)
-            kind.read(client, event["Identifier"])
-            if call.action == "DeleteResource":
+            if call.action == "CreateResource":
+                made = CREATES[event["TypeName"]](client, json.loads(call.parameters["DesiredState"]))
+                outcome |= {"Identifier": made, "ResourceModel": json.dumps(kind.read(client, made), default=str)}
+            elif call.action == "DeleteResource":
+                kind.read(client, event["Identifier"])
                 self._check_role(call)
                 kind.delete(client, event["Identifier"])
             else:
+                kind.read(client, event["Identifier"])
                 self._update(kind, client, event["Identifier"], call.parameters["PatchDocument"])
         except Exception as error:
             code = error.response["Error"]["Code"] if isinstance(error, ClientError) else type(error).__name__

@@ -80,7 +80,30 @@ def _groups(c: Any, prefix: str = "") -> list[dict[str, Any]]:
     return c.describe_log_groups(**({"logGroupNamePrefix": prefix} if prefix else {}))["logGroups"]
 
 
+def _attached(c: Any, ident: str) -> dict[str, Any]:
+    """An attachment is a part of its secret's value."""
+    return {"Id": ident, "SecretId": ident, "TargetId": json.loads(c.get_secret_value(SecretId=ident)["SecretString"])["dbInstanceIdentifier"]}
+
+
+def _detach(c: Any, ident: str) -> None:
+    value = json.loads(c.get_secret_value(SecretId=ident)["SecretString"])
+    del value["dbInstanceIdentifier"]
+    c.put_secret_value(SecretId=ident, SecretString=json.dumps(value))
+
+
+def _attachments(c: Any) -> list[str]:
+    secrets = [secret["ARN"] for secret in c.list_secrets()["SecretList"]]
+    return [arn for arn in secrets if '"dbInstanceIdentifier"' in c.get_secret_value(SecretId=arn).get("SecretString", "")]
+
+
+def _databases(c: Any) -> list[dict[str, Any]]:
+    return c.describe_db_instances()["DBInstances"]
+
+
 KINDS: dict[str, Kind] = dict([
+    _keep("secretsmanager", "AWS::SecretsManager::SecretTargetAttachment", _attached, _detach, _attachments),
+    _keep("rds", "AWS::RDS::DBInstance", lambda c, i: _first(_databases(c), "DBInstanceIdentifier", i),
+          lambda c, i: c.delete_db_instance(DBInstanceIdentifier=i, SkipFinalSnapshot=True), _databases, "DBInstanceIdentifier"),
     _keep("bedrock-agentcore-control", "AWS::BedrockAgentCore::Runtime", lambda c, i: c.get_agent_runtime(agentRuntimeId=i),
           lambda c, i: c.delete_agent_runtime(agentRuntimeId=i), lambda c: c.list_agent_runtimes()["agentRuntimes"],
           "agentRuntimeId"),
