@@ -1,31 +1,17 @@
 //! Writes cdkd's deployment events, so that `cdkd events` shows Ebb's runs: a stream of JSON lines for each run, and an index
 //! of the newest runs. A failure here is only a warning.
 
-mod event;
-mod index;
 #[cfg(test)]
 mod tests;
 
 use std::collections::BTreeMap;
 
 use ebb_core::run::is_run_id;
-use ebb_core::{Bucket, BucketError, Millis, Put, StackKey, When, text};
-pub use event::{Counts, Event, EventError, EventResult, EventType};
+use ebb_core::state::events::with_run;
+pub use ebb_core::state::events::{Counts, Event, EventError, EventResult, EventType, RunEvents, VERSION};
+use ebb_core::{Bucket, BucketError, Put, StackKey, When, text};
 
 use crate::{keys_under, purge};
-
-/// The value of `cdkdVersion` in events and in the index.
-pub const VERSION: &str = concat!("ebb/", env!("CARGO_PKG_VERSION"));
-
-#[derive(Clone, Debug)]
-pub struct RunEvents {
-    pub run_id: String,
-    pub started_at: Millis,
-    /// When it ended; also the index's `lastModified`.
-    pub finished_at: Millis,
-    pub result: EventResult,
-    pub events: Vec<Event>,
-}
 
 /// Writes the stream of `run`, then the index, then deletes the streams that are not in the index any more. Writing the same
 /// run again replaces it. Returns warnings.
@@ -37,10 +23,20 @@ pub async fn write_run(bucket: &dyn Bucket, key: &StackKey, run: &RunEvents) -> 
     if let Err(warning) = write_stream(bucket, key, &run.run_id, &run.events).await {
         return vec![warning];
     }
-    match index::add(bucket, key, run).await {
+    match add_to_index(bucket, key, run).await {
         Ok(Some(oldest_kept)) => prune(bucket, key, &oldest_kept).await,
         other => Vec::from_iter(other.err()),
     }
+}
+
+/// Returns the oldest run's ID if the index is full. It has no lock; the last write wins. The error is the text of a warning.
+async fn add_to_index(bucket: &dyn Bucket, key: &StackKey, run: &RunEvents) -> Result<Option<String>, String> {
+    let index = key.events_index();
+    let failed = |error| warning("could not add the run to the index of deployment events", &error);
+    // After a failed read, a new index would lose the other runs. Only a corrupt one is replaced.
+    let old = bucket.get(&index).await.map_err(failed)?.map(|object| object.body).unwrap_or_default();
+    let new = with_run(&old, key, run).map_err(|why| text::display(&format!("could not add the run to {index}: {why}")))?;
+    bucket.put(&index, Put::json(new.body), When::Always).await.map(|_| new.oldest_if_full).map_err(failed)
 }
 
 /// Writes all events of a run, which may still be in progress. The error is the text of a warning.

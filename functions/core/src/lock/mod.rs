@@ -3,7 +3,6 @@
 //! the time is an argument.
 
 mod acquire;
-mod body;
 mod close;
 mod contention;
 mod fence;
@@ -13,12 +12,12 @@ mod renew;
 #[cfg(test)]
 mod fuzz;
 #[cfg(test)]
-mod testing;
+pub(crate) mod testing;
 
 use std::time::Duration;
 
+pub use crate::state::lock_body::{Identity, LockBody, LockInfo, Reading};
 pub use acquire::{Acquire, Acquired, AcquiredBy, LockError};
-pub use body::{Identity, LockBody, LockInfo, Reading};
 pub use close::{Close, Closed};
 pub use contention::{Contention, ContentionReason, ForceUnlockInput};
 pub use fence::{FenceView, ReadAt, Shut, fence};

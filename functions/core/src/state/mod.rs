@@ -1,14 +1,18 @@
-//! A stack's state as cdkd writes it. Ebb writes back the text that it read, except for the members that a teardown changes.
+//! The formats of cdkd's files: a stack's state, and what lies beside it. Of a state, Ebb writes back the text that it read, except for the members that a teardown changes.
 //! Unknown fields, the order of keys and the text of numbers stay the same.
 
 mod defects;
+pub mod events;
+pub mod exports_index;
 mod fields;
+pub(crate) mod lock_body;
 mod members;
 mod parse;
 mod region;
 mod registry_marker;
 mod row;
 mod trim;
+mod unparsed;
 mod version;
 
 #[cfg(test)]
@@ -24,7 +28,6 @@ use std::ops::Range;
 pub use fields::warn_of_unknown_fields;
 use indexmap::IndexMap;
 pub use members::Members;
-pub(crate) use parse::reads;
 pub use parse::{MAX_BYTES, MAX_DEPTH, MAX_INDENTED, imports_of, peek_region};
 pub use region::{Belonging, BodyRegion, RegionNote};
 pub use registry_marker::marked_prefix;
@@ -32,6 +35,7 @@ pub use row::{NoAddress, Policy, Row};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::RawValue;
+pub use unparsed::imports_of_unparsed;
 pub use version::{NEWEST_VERSION, is_read_only};
 
 use crate::{Result, RunResult, text};

@@ -1,5 +1,6 @@
 use std::sync::Arc;
 
+use ebb_core::Millis;
 use ebb_testing::{MemoryBucket, Replay, VirtualClock, answer};
 
 use super::*;

@@ -1,8 +1,8 @@
 //! One event as cdkd writes it: metadata and errors only, never properties, outputs or resolved values. The fields have cdkd's
 //! order. Texts are made safe to display here.
 
-use ebb_core::json::is_default;
-use ebb_core::{Millis, StackKey, text};
+use crate::json::is_default;
+use crate::{Millis, StackKey, text};
 use serde::Serialize;
 
 use super::VERSION;

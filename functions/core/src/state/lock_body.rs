@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{CLOSE_LEASE, CLOSED, OPEN, TTL};
+use crate::lock::{CLOSE_LEASE, CLOSED, OPEN, TTL};
 use crate::{Millis, Run, text};
 
 /// Who holds a lock. The same owner and timestamp mean the same holder, even after the lease.
@@ -144,8 +144,8 @@ fn instant(value: &Value) -> Option<Millis> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{T, info, me};
     use super::*;
+    use crate::lock::testing::{T, info, me};
 
     /// Everyone who can write to the bucket can write a lock, so its content is not trusted.
     #[test]
