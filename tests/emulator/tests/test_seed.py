@@ -66,3 +66,15 @@ def test_the_handlers_of_custom_resources_respond_as_their_mode_says(emulator: E
     assert left == {"Fail", "Crash", "Silent"}
     assert "Contents" not in emulator.client("s3").list_objects_v2(Bucket=stack.physical("Assets"))
     assert any('"mode": "put"' in line for line in emulator.logs("Custom-Handler"))
+
+
+def test_cloud_control_creates_a_resource_once_for_a_token(emulator: Emulator) -> None:
+    emulator.cloudcontrol_seconds(0)
+    stack, cloudcontrol = seed.StackBuilder(emulator, "Made"), emulator.client("cloudcontrol")
+    function = stack.physical(seed.function(stack, "Api", seed.role(stack, "Role")))
+    request = {"TypeName": "AWS::Lambda::Version", "DesiredState": json.dumps({"FunctionName": function}), "ClientToken": "once"}
+    token = cloudcontrol.create_resource(**request)["ProgressEvent"]["RequestToken"]
+    made = until(lambda: cloudcontrol.get_resource_request_status(RequestToken=token)["ProgressEvent"].get("Identifier"))
+    assert cloudcontrol.create_resource(**request)["ProgressEvent"]["Identifier"] == made
+    versions = emulator.client("lambda").list_versions_by_function(FunctionName=function)["Versions"]
+    assert made.endswith(f":{function}:1") and [version["Version"] for version in versions] == ["$LATEST", "1"]
