@@ -87,6 +87,12 @@ e2e: binaries ## end-to-end tests only; SUITE=stop runs tests/e2e/test_stop.py
 chaos: binaries ## teardowns with faults: throttling, killed functions, stops, failed lock renewals, lost replies; ROUNDS=2 SEED=<a seed to replay>
 	@$(PYTHON) tests/chaos --rounds $(ROUNDS) $(if $(SEED),--seed $(SEED)) $(SCENARIO)
 
+CDKD ?=
+.PHONY: interop
+interop: binaries ## let a real cdkd deploy small CDK apps on the emulator, and tear them down: CDKD=<command>, default the newest npm package; ONLY=<apps> (needs Node)
+	@cd infra/cdk && npm ci --silent
+	@CDKD="$(CDKD)" $(PYTHON) tests/interop $(ONLY)
+
 .PHONY: screenshots
 screenshots: binaries ## make the pictures for the README, docs/images/*.png; needs Chromium
 	@python3 -B tests/screenshots

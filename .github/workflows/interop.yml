@@ -1,0 +1,31 @@
+# cdkd changes its files often. This run fails when the newest cdkd writes something that Ebb does not know or cannot delete.
+name: Newest cdkd
+on:
+  schedule:
+    - cron: "17 5 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: interop
+
+jobs:
+  interop:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+        with:
+          persist-credentials: false
+      # Only reads the cache of CI, because this job runs a package that is not pinned.
+      - uses: actions/cache/restore@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        with:
+          path: ~/.cache/ebb
+          key: ebb-${{ hashFiles('Cargo.lock', '**/requirements.txt') }}
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: 24
+      - run: rustup update --no-self-update stable
+      - run: make interop
