@@ -18,7 +18,7 @@ use aws_smithy_types::retry::RetryConfig;
 use aws_types::SdkConfig;
 use ebb_core::{Clock, Millis, Result, RunError, RunResult, Target};
 use ebb_store::s3::text_of;
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, OnceCell};
 
 /// The version of the SDK's default behavior. It is fixed, so that an upgrade of the SDK does not change it.
 pub fn behavior() -> BehaviorVersion {
@@ -41,7 +41,7 @@ const RUN_TAG: &str = "ebb:run";
 pub struct Sessions {
     own: SdkConfig,
     clock: Arc<dyn Clock>,
-    assumed: Mutex<HashMap<SessionKey, Session>>,
+    assumed: Mutex<HashMap<SessionKey, Arc<OnceCell<Session>>>>,
 }
 
 type SessionKey = (String, Option<String>, String);
@@ -98,17 +98,19 @@ impl Sessions {
 
     async fn session(&self, target: &Target, run_id: &str) -> Result<SharedCredentialsProvider> {
         let key = (target.role_arn.clone(), target.external_id.clone(), run_id.to_owned());
-        // Locked while the role is assumed, so that concurrent calls share one session.
-        let mut assumed = self.assumed.lock().await;
-        let needed_until = self.clock.now() + u64::try_from(SPARE.as_millis()).unwrap_or(0);
-        assumed.retain(|_, session| session.ends > needed_until);
-        if let Some(session) = assumed.get(&key) {
-            return Ok(session.credentials.clone());
-        }
-        let (credentials, ends) = self.assume(target, run_id).await?;
-        let credentials = SharedCredentialsProvider::new(credentials);
-        assumed.insert(key, Session { credentials: credentials.clone(), ends });
-        Ok(credentials)
+        let cell = {
+            let mut assumed = self.assumed.lock().await;
+            let needed_until = self.clock.now() + u64::try_from(SPARE.as_millis()).unwrap_or(0);
+            // An empty cell that no call holds is from a failure.
+            assumed.retain(|_, cell| cell.get().map_or(Arc::strong_count(cell) > 1, |session| session.ends > needed_until));
+            assumed.entry(key).or_default().clone()
+        };
+        // Concurrent calls share one session, but the accounts of a sweep do not wait for each other.
+        let session = cell.get_or_try_init(|| async {
+            let (credentials, ends) = self.assume(target, run_id).await?;
+            Ok::<_, RunError>(Session { credentials: SharedCredentialsProvider::new(credentials), ends })
+        });
+        Ok(session.await?.credentials.clone())
     }
 
     async fn assume(&self, target: &Target, run_id: &str) -> Result<(Credentials, Millis)> {

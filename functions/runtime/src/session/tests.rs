@@ -66,6 +66,17 @@ async fn a_session_is_shared_until_five_minutes_before_its_end() {
     assert_eq!(replay.sent().len(), 2);
 }
 
+#[tokio::test(start_paused = true)]
+async fn calls_at_the_same_time_share_a_session_and_a_failure_is_not_kept() {
+    let (sessions, replay, _) = sessions([answer(403, DENIED), answer(403, DENIED), answer(200, ASSUMED)]);
+    let target = target();
+    let config = || sessions.config(Some(&target), "run-1", "us-west-2");
+    assert_eq!(config().await.unwrap_err().run_result, RunResult::AccessDenied);
+    let (one, other) = tokio::join!(config(), config());
+    assert_eq!([key_of(&one.unwrap()).await, key_of(&other.unwrap()).await], ["ASIA1"; 2]);
+    assert_eq!(replay.sent().len(), 3);
+}
+
 // The session's name and tag show the target account which run made a call.
 #[tokio::test(start_paused = true)]
 async fn another_run_or_external_id_has_another_session() {
