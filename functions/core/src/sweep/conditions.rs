@@ -1,0 +1,94 @@
+//! The conditions of a sweep that a stack's states answer: its age, and its tags.
+
+use super::Select;
+use super::age::in_words;
+use super::due::Verdict;
+use super::excluded::{Excluded, ExclusionReason, Problem};
+use super::tag_values::{NO_SINGLE_VALUE, hash};
+use super::tree::{Facts, Tree};
+use crate::Millis;
+use crate::page::day_and_time;
+
+/// In `select.tags`: the tag may have any value.
+pub(super) const ANY_VALUE: &str = "*";
+
+/// A stack whose own state was read.
+pub(super) struct Candidate<'a> {
+    pub(super) tree: &'a Tree,
+    pub(super) facts: &'a Facts,
+    pub(super) now: Millis,
+}
+
+impl Candidate<'_> {
+    /// Why the stack stays. A problem counts only if no other condition leaves the stack out: a sweep for one team's stacks does
+    /// not fail because of another team's date.
+    pub(super) fn unmet(&self, select: &Select) -> Option<Excluded> {
+        let too_young = select.older_than.and_then(|age| self.too_young(age));
+        if let Some(run_error) = self.facts.unreadable_nested.as_ref().filter(|_| select.reads_tags()) {
+            return too_young.or_else(|| Some(Excluded::unreadable(self.tree, run_error)));
+        }
+        let other_tags = select.tags.iter().filter_map(|(tag, value)| self.other_value(tag, value));
+        let not_due = select.due_tag.as_ref().and_then(|tag| self.not_due(tag));
+        let alive = select.lifetime_tag.as_ref().and_then(|tag| self.alive(tag));
+        other_tags.chain(too_young).chain(not_due).chain(alive).min_by_key(|unmet| unmet.problem.is_some())
+    }
+
+    fn too_young(&self, age: u64) -> Option<Excluded> {
+        let Some(at) = self.facts.deployed_at else { return Some(self.without_time(ExclusionReason::TooYoung)) };
+        let reason = format!("it was deployed on {} UTC, less than {} before the sweep", day_and_time(at), in_words(age));
+        (self.now.saturating_sub(at) < age.saturating_mul(1000)).then(|| self.stays(ExclusionReason::TooYoung, &reason))
+    }
+
+    fn not_due(&self, tag: &str) -> Option<Excluded> {
+        let reason = match self.facts.due.date(tag, self.facts.deployed_at) {
+            Verdict::Is(at) if at <= self.now => return None,
+            Verdict::Is(at) => format!("it is due on {} UTC", day_and_time(at)),
+            Verdict::Unknown(unknown) => return Some(Excluded::unknown(self.tree, unknown)),
+            Verdict::Untagged => self.untagged(tag),
+        };
+        Some(self.stays(ExclusionReason::NotDue, &reason))
+    }
+
+    fn alive(&self, tag: &str) -> Option<Excluded> {
+        let seconds = match self.facts.tags.get(tag).lifetime(tag, self.facts.deployed_at) {
+            Verdict::Is(seconds) => seconds,
+            Verdict::Unknown(unknown) => return Some(Excluded::unknown(self.tree, unknown)),
+            Verdict::Untagged => return Some(self.stays(ExclusionReason::NotDue, &self.untagged(tag))),
+        };
+        let Some(deployed_at) = self.facts.deployed_at else { return Some(self.without_time(ExclusionReason::NotDue)) };
+        let due = deployed_at.saturating_add(seconds.saturating_mul(1000));
+        let reason = format!("it is due on {} UTC, {} after its last deployment", day_and_time(due), in_words(seconds));
+        (due > self.now).then(|| self.stays(ExclusionReason::NotDue, &reason))
+    }
+
+    fn other_value(&self, tag: &str, wanted: &str) -> Option<Excluded> {
+        let found = self.facts.tags.get(tag);
+        let reason = match found.hash(self.facts.deployed_at) {
+            Some(has) if wanted == ANY_VALUE || has == hash(tag, wanted) => {
+                return found.partly(tag).map(|unknown| Excluded::unknown(self.tree, unknown));
+            }
+            Some(NO_SINGLE_VALUE) => format!("its resources have different values in the tag {tag}, or a masked one"),
+            Some(_) => format!("its tag {tag} has another value"),
+            None => found.other_key(tag).unwrap_or_else(|| self.untagged(tag)),
+        };
+        Some(self.stays(ExclusionReason::OtherTags, &reason))
+    }
+
+    fn untagged(&self, tag: &str) -> String {
+        match self.facts.is_trimmed {
+            true => format!("it was torn down in part, and no resource that is left has the tag {tag}. Tear it down by its name"),
+            false => format!("no resource has the tag {tag}"),
+        }
+    }
+
+    fn without_time(&self, why: ExclusionReason) -> Excluded {
+        self.stays(why, "its state does not say when it was written").with(Problem::UnreadableDate)
+    }
+
+    fn stays(&self, why: ExclusionReason, reason: &str) -> Excluded {
+        Excluded::why(self.tree, why, reason)
+    }
+}
+
+#[cfg(test)]
+mod tests;
