@@ -131,7 +131,8 @@ impl Guardrails {
 
     pub fn check_sweep(&self, stacks: usize) -> Result<()> {
         let max = self.max_stacks;
-        let what = format!("{stacks} stacks were chosen, at most {max} are allowed in one sweep; set `limit` or choose fewer");
+        let what =
+            format!("{stacks} stacks were chosen, at most {max} are allowed in one sweep; set `totalLimit` or choose fewer");
         require(stacks <= max, "MaxStacks", &what)
     }
 

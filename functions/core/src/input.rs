@@ -245,6 +245,16 @@ impl<'de> Deserializer<'de> for Json<'_> {
         Object { members: &members, known: &mut Vec::new(), is_last: true }.deserialize_struct(name, fields, visitor)
     }
 
+    /// As for a list, an empty object must not mean the same as a missing one.
+    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
+        let members = Members::parse(self.0.get()).ok().filter(|members| !members.entries.is_empty());
+        let members = members.ok_or_else(|| Problem::custom("must be an object with at least one member"))?;
+        if let Some(twice) = &members.duplicate {
+            return Err(Problem::Name(text::escaped(twice), "is given twice".to_owned()));
+        }
+        visitor.visit_map(MapDeserializer::new(members.entries.iter().map(|(name, raw)| (name.as_str(), Json(raw)))))
+    }
+
     /// For a field that takes a string or a list.
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
         match text::kind(self.0.get()) {
@@ -255,7 +265,7 @@ impl<'de> Deserializer<'de> for Json<'_> {
     }
 
     forward_to_deserialize_any! {
-        i8 i16 i32 i64 u8 u16 u32 f32 f64 char str bytes byte_buf unit unit_struct newtype_struct tuple tuple_struct map enum
+        i8 i16 i32 i64 u8 u16 u32 f32 f64 char str bytes byte_buf unit unit_struct newtype_struct tuple tuple_struct enum
         identifier ignored_any
     }
 }

@@ -10,10 +10,13 @@ use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, compat, links
 
 mod announcement;
 mod mail;
+mod one_mail;
+mod owners;
 mod sweep;
 mod teardown;
 
-pub use announcement::announcement;
+pub use announcement::{announcement, announcement_within};
+pub use one_mail::SweepMails;
 pub use sweep::SweepDetail;
 pub use teardown::TeardownDetail;
 pub(crate) use teardown::teardown_output;
@@ -56,6 +59,12 @@ pub struct Notification {
     /// The subject of the mail: one line, plain ASCII.
     pub subject: String,
     pub text: String,
+    /// The message attributes of the mail, if it has some.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub attributes: Option<Value>,
+    /// Whether only the event is sent, because the mail of a sweep has the result.
+    #[serde(skip_serializing_if = "crate::json::is_default")]
+    pub skips_mail: bool,
 }
 
 /// The detail of the event.

@@ -28,6 +28,8 @@ pub struct RunOutput {
     pub region: Option<String>,
     /// The stack's account.
     pub account: Option<String>,
+    /// The value of its tag `owner`.
+    pub owner: Option<String>,
     /// How many resources ended how.
     pub counts: Option<Counts>,
     /// Where the report is.

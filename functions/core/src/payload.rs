@@ -206,9 +206,7 @@ pub enum RenewAnswer {
 #[serde(tag = "action", rename_all = "camelCase")]
 pub enum FinalizerRequest {
     /// Close the locks, so that no call starts and the locks are not renewed.
-    Close {
-        run: Run,
-    },
+    Close { run: Run },
     /// Settle the run: update the state, write the report, release the locks.
     Finish {
         run: Run,
@@ -221,6 +219,8 @@ pub enum FinalizerRequest {
     },
     Notify {
         execution: String,
+        #[serde(default, rename = "sweepMails")]
+        sweep_mails: crate::notification::SweepMails,
     },
 }
 

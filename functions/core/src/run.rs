@@ -48,6 +48,8 @@ pub struct Run {
     pub stack: String,
     pub region: String,
     pub target: Option<Target>,
+    /// The value of the stack's tag `owner`, once the check has read the stack.
+    pub stack_owner: Option<String>,
     /// Only make a plan, and change nothing.
     pub dry_run: bool,
     /// `lastModified` of the state when the stack was chosen, in milliseconds; 0 if the state had none. `None` allows any state.
@@ -103,12 +105,14 @@ pub fn deployed_again(last_modified: Option<Millis>) -> RunError {
     RunResult::Refused.because(format!("the stack was deployed again, or torn down in part, after it was chosen{at}"))
 }
 
-/// The fields of a run in outputs and Causes: id, stack, region and account. Without a run, the id is null.
+/// The fields of a run in outputs and Causes: id, stack, region, account and owner. Without a run, the id is null.
 pub fn summary(run: Option<&Run>) -> Value {
-    match run {
-        Some(run) => json!({"runId": run.run_id, "stack": run.stack, "region": run.region, "account": run.account}),
-        None => json!({"runId": null}),
+    let Some(run) = run else { return json!({"runId": null}) };
+    let mut summary = json!({"runId": run.run_id, "stack": run.stack, "region": run.region, "account": run.account});
+    if let Some(owner) = &run.stack_owner {
+        summary["owner"] = owner.as_str().into();
     }
+    summary
 }
 
 /// The parts of an execution's ARN: `arn:{partition}:states:{region}:{account}:execution:{machine}:{name}`.

@@ -24,6 +24,7 @@ pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Optio
     let is_dry_run = result == RunResult::DryRun;
     let advice = Advice::of(record, result);
     let mut output = RunOutput {
+        owner: record.traces.owner.clone(),
         counts: Some(record.counts()),
         report: Some(report),
         next_step: (!advice.steps.is_empty()).then(|| advice.steps.join("; ")),
@@ -48,6 +49,7 @@ fn output(run: &Run, result: RunResult, message: &str) -> RunOutput {
         stack: Some(run.stack.clone()),
         region: Some(run.region.clone()),
         account: Some(run.account.clone()),
+        owner: run.stack_owner.clone(),
         ..RunOutput::new(result, message)
     }
 }

@@ -2,14 +2,14 @@
 //! an answer, `notify` writes that, too.
 
 use ebb_core::answer::{Address, Answer};
-use ebb_core::notification::{Finished, Notification, notification};
+use ebb_core::notification::{Finished, Notification, SweepMails, notification};
 use ebb_core::{RunResult, run_id};
 use ebb_runtime::{Failure, answers};
 
 use crate::Deps;
 
 /// The notification about an execution. If DescribeExecution does not know the end yet, the state machine tries again.
-pub(crate) async fn notify(execution_arn: &str, deps: &Deps) -> Result<Notification, Failure> {
+pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &Deps) -> Result<Notification, Failure> {
     let finished = deps.services.executions.describe(execution_arn).await?.and_then(|ended| Finished::of(execution_arn, ended));
     let finished =
         finished.ok_or(RunResult::Error.because("DescribeExecution does not know yet that the execution has ended"))?;
@@ -19,7 +19,15 @@ pub(crate) async fn notify(execution_arn: &str, deps: &Deps) -> Result<Notificat
         answers::send(&deps.services, &sender, &run_id(execution_arn, finished.started_at), &Answer::ended(&finished)).await;
     }
     tracing::info!(execution = %execution_arn, outcome = %notification.detail.result, "notification written");
-    Ok(notification)
+    let skips_mail = sweep_mails == SweepMails::One && is_in_mail_of_sweep(&finished, deps).await;
+    Ok(Notification { skips_mail, ..notification })
+}
+
+/// If that cannot be found out, one mail too many is better than none.
+async fn is_in_mail_of_sweep(teardown: &Finished, deps: &Deps) -> bool {
+    let Some(arn) = teardown.started_by_sweep(&deps.app) else { return false };
+    let sweep = deps.services.executions.describe(&arn).await;
+    sweep.ok().flatten().is_some_and(|sweep| teardown.is_reported_by(&arn, &sweep))
 }
 
 #[cfg(test)]
@@ -42,16 +50,16 @@ mod tests {
         let fixture = Fixture::new();
         for unknown in [None, Some(execution(None))] {
             fixture.executes(unknown);
-            assert_eq!(notify(ARN, &fixture.deps).await.unwrap_err().name, "Error");
+            assert_eq!(notify(ARN, SweepMails::Each, &fixture.deps).await.unwrap_err().name, "Error");
         }
         let cause = json!({"result": "Partial", "message": "1 failed"}).to_string();
         let end = End { status: "FAILED".into(), output: None, error: Some("Partial".into()), cause: Some(cause) };
         fixture.executes(Some(execution(Some(end))));
-        let notification = notify(ARN, &fixture.deps).await.unwrap();
+        let notification = notify(ARN, SweepMails::Each, &fixture.deps).await.unwrap();
         assert_eq!(
             (notification.detail.result, notification.subject.as_str()),
             (RunResult::Partial, "ebb: S in us-west-2: deleted in part")
         );
-        assert_eq!(notify(ARN, &fixture.deps).await.unwrap(), notification, "the second one is the same");
+        assert_eq!(notify(ARN, SweepMails::Each, &fixture.deps).await.unwrap(), notification, "the second one is the same");
     }
 }

@@ -2,6 +2,7 @@
 
 use ebb_core::answer::{Address, Answer};
 use ebb_core::payload::CheckAnswer;
+use ebb_core::state_summary::owner_of;
 use ebb_core::{Execution, Request, Result, Run, RunError, RunResult, plan};
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
@@ -64,5 +65,6 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
     };
     extended_rights::check(survey.graph.nodes(), run, deps).await?;
     tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, dry_run = run.dry_run, "check passed");
-    Ok(CheckAnswer::go(run.clone(), plan::workers_to_warm_up(&survey.graph)))
+    let stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
+    Ok(CheckAnswer::go(Run { stack_owner, ..run.clone() }, plan::workers_to_warm_up(&survey.graph)))
 }

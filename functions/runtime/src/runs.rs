@@ -51,6 +51,7 @@ pub async fn requested_run(
         stack: request.stack.clone(),
         region: request.region.clone().unwrap_or_default(),
         target: request.target.clone(),
+        stack_owner: None,
         dry_run: request.dry_run,
         expected_last_modified: request.expected_last_modified,
         options: request.options.clone(),

@@ -1,17 +1,16 @@
-//! What the index stores about a state, so that checks of other stacks need not read it again. It has hashes, names, dates and the
-//! owner, but no other values of properties.
+//! What the index stores about a state, so that checks of other stacks need not read it again. It has hashes, names, dates,
+//! lifetimes and the owner, but no other values of properties.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use crate::identity::{Hash, Id, hash, identities};
 use crate::json::is_default;
 use crate::leftovers::log_hashes;
 use crate::state::Import;
-use crate::sweep::Deployment;
+use crate::sweep::{Deployment, TagValues};
 use crate::{Millis, Row, StateDoc, text, unfinished};
 
 /// The key of the tag that says whose stack it is, in upper or lower case.
@@ -87,11 +86,8 @@ pub struct TagSummary {
     pub resources: usize,
     /// Whether one of them has another value than `false`. If this is the protecting tag, it then protects the stack.
     pub protects: bool,
-    /// Those of its values that begin like a date.
-    pub dates: BTreeSet<String>,
-    /// Whether it has other values, too.
-    pub others: bool,
-    /// For a tag with dates: the first resources that need it and do not have it.
+    pub values: TagValues,
+    /// For a tag that may choose the stack: the first resources that need it and do not have it.
     pub lacking: Vec<String>,
 }
 
@@ -151,7 +147,8 @@ impl StateSummary {
                 tags.entry(key.clone()).or_default().protects |= row.protected_by(key);
             }
             for (key, value) in row.tags() {
-                tags.entry(key.to_owned()).or_default().add(value);
+                let tag = tags.entry(key.to_owned()).or_default();
+                tag.values = tag.values.and(TagValues::of(key, value));
             }
             if needs_due_tag(&row) {
                 needing.push((row.logical_id, keys));
@@ -163,7 +160,7 @@ impl StateSummary {
         };
         for (key, tag) in &mut tags {
             tag.resources = needing.iter().filter(|(_, keys)| keys.contains(key)).count();
-            if !tag.dates.is_empty() {
+            if tag.values.may_choose_a_stack() {
                 tag.lacking = lacking(Some(key));
             }
         }
@@ -188,33 +185,17 @@ fn may_be_table_v2(row: &Row) -> bool {
         && hash.is_some_and(|hash| hash.iter().all(|byte| matches!(byte, b'0'..=b'9' | b'A'..=b'F')))
 }
 
+/// The value of the tag `owner`, if all resources with that tag in these states have the same.
+pub fn owner_of<'a>(states: impl Iterator<Item = &'a StateDoc>) -> Option<String> {
+    only_owner(states.flat_map(StateDoc::rows).flat_map(|row| Vec::from_iter(owners_of(&row))).collect())
+}
+
 /// The values of a resource's tag `owner`.
 pub(crate) fn owners_of(row: &Row) -> impl Iterator<Item = String> {
     let tags = row.tags().filter(|(key, _)| key.eq_ignore_ascii_case(OWNER));
-    tags.filter_map(|(_, value)| Some(text::brief(value?.as_str()?, MAX_OWNER)))
+    tags.filter_map(|(_, value)| Some(text::brief(value?.as_str().filter(|owner| !owner.trim().is_empty())?, MAX_OWNER)))
 }
 
 pub(crate) fn only_owner(mut owners: BTreeSet<String>) -> Option<String> {
     owners.pop_first().filter(|owner| owners.is_empty() && !owner.is_empty())
-}
-
-impl TagSummary {
-    fn add(&mut self, value: Option<&Value>) {
-        match value.and_then(Value::as_str).map(str::trim).filter(|value| is_like_a_date(value)) {
-            Some(date) => drop(self.dates.insert(date.to_owned())),
-            None => self.others = true,
-        }
-    }
-}
-
-/// `2026-11-30…`, at most as long as a time with a zone.
-fn is_like_a_date(value: &str) -> bool {
-    let digits =
-        |range: std::ops::Range<usize>| value.get(range).is_some_and(|part| part.bytes().all(|byte| byte.is_ascii_digit()));
-    value.len() <= 40
-        && digits(0..4)
-        && digits(5..7)
-        && digits(8..10)
-        && value.get(4..5) == Some("-")
-        && value.get(7..8) == Some("-")
 }

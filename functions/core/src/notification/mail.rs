@@ -6,7 +6,7 @@ use crate::RunResult;
 use crate::page::sentence;
 
 /// How many entries of a list a mail has. The report has all of them.
-const MAX_ENTRIES: usize = 20;
+pub(super) const MAX_ENTRIES: usize = 20;
 
 pub(super) struct Mail {
     lines: Vec<String>,
@@ -38,6 +38,15 @@ impl Mail {
         self.lines.extend(entries.iter().take(MAX_ENTRIES).map(|entry| format!("  {}", line(entry))));
         if more > 0 {
             self.lines.push(format!("  and {more} more"));
+        }
+    }
+
+    /// Adds a title and all of some short entries, several in a line.
+    pub(super) fn all(&mut self, title: &str, entries: &[String]) {
+        if !entries.is_empty() {
+            self.gap();
+            self.lines.push(format!("{title}:"));
+            self.lines.extend(entries.chunks(5).map(|line| format!("  {}", line.join(" "))));
         }
     }
 

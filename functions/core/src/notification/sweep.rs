@@ -3,8 +3,8 @@
 use serde::Serialize;
 use serde_json::Value;
 
-use super::mail::Mail;
-use super::{Detail, Finished, Notification, Subject, interrupted, output, request, subject};
+use super::mail::{MAX_ENTRIES, Mail};
+use super::{Detail, Finished, Notification, Subject, interrupted, output, owners, request, subject};
 use crate::sweep::select::Excluded;
 use crate::sweep::summary::{Counts, LocationReport, StackReport, SweepOutput};
 use crate::{RunOutput, RunResult, run_id, text};
@@ -27,6 +27,15 @@ pub struct SweepDetail {
     /// The locations and their reports.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub locations: Vec<LocationReport>,
+    /// The owners of the stacks that were chosen or need attention.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub owners: Vec<String>,
+    /// The accounts that have nothing to do, because they do not have cdkd's default bucket.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub accounts_without_bucket: Vec<String>,
+    /// The accounts that could not be read.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unreadable_accounts: Vec<String>,
 }
 
 pub(super) fn notification(finished: &Finished, app: &str, input: &Value) -> Notification {
@@ -37,13 +46,33 @@ pub(super) fn notification(finished: &Finished, app: &str, input: &Value) -> Not
     }
     output.name = request(input)["name"].as_str().map(|name| text::cut(&text::ascii(name), 64));
     let what = output.name.as_ref().map_or_else(|| "a sweep without a name".to_owned(), |name| format!("sweep {name}"));
-    let SweepOutput { sweep_id, name, counts, locations, result, message, next_step, crash, .. } = output.clone();
+    let SweepOutput {
+        sweep_id,
+        name,
+        counts,
+        locations,
+        result,
+        message,
+        next_step,
+        crash,
+        owners,
+        accounts_without_bucket,
+        unreadable_accounts,
+        ..
+    } = output.clone();
     let mut reports: Vec<String> = locations.iter().filter_map(|location| location.report.as_ref()?.url.clone()).collect();
     let only_report = reports.pop().filter(|_| reports.is_empty());
-    let detail = SweepDetail { sweep_id, name, counts, locations };
+    let detail = SweepDetail { sweep_id, name, counts, locations, owners, accounts_without_bucket, unreadable_accounts };
     let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
     let detail = Detail::new(finished, app, end, only_report, Subject::Sweep(detail));
-    Notification { detail_type: "Ebb Sweep Ended", subject: subject(&what, &detail), text: mail(&what, &detail, &output), detail }
+    Notification {
+        detail_type: "Ebb Sweep Ended",
+        subject: subject(&what, &detail),
+        text: mail(&what, &detail, &output),
+        detail,
+        attributes: owners::attributes(&output.owners),
+        skips_mail: false,
+    }
 }
 
 /// Problems come first: stacks that need attention, locations that could not be read, then stacks that are not deleted.
@@ -63,8 +92,12 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
     mail.list("Could not be read", &unread, output.unreadable, |location| {
         with_reason(location.place(), location.error.as_deref().unwrap_or_default(), location.message.as_deref())
     });
+    if output.unreadable > unread.len().min(MAX_ENTRIES) {
+        mail.all("Accounts that could not be read", &output.unreadable_accounts);
+    }
     mail.list(left_title, &left, undone, stack_line);
     mail.list(done_title, &done, (counts.deleted + counts.planned).saturating_sub(output.guarded + output.partly), stack_line);
+    mail.all("Nothing to do, because they have no state bucket of cdkd", &output.accounts_without_bucket);
     let unread_more = output.unreadable.saturating_sub(unread.len());
     let reports: Vec<&LocationReport> = read.into_iter().filter(|location| location.report.is_some()).collect();
     mail.list("Reports", &reports, reports.len() + more("locations").saturating_sub(unread_more), |location| {
@@ -83,13 +116,15 @@ fn problem_line(stack: &&Excluded) -> String {
     let region = if stack.region.is_empty() { "an unknown region" } else { &stack.region };
     let account = stack.account.as_ref().map(|account| format!(" of account {account}")).unwrap_or_default();
     let problem = stack.problem.map(|problem| problem.to_string()).unwrap_or_default();
-    with_reason(format!("{} in {region}{account}", stack.stack), &problem, Some(&stack.reason))
+    let owner = owners::in_brackets(stack.owner.as_ref());
+    with_reason(format!("{} in {region}{account}{owner}", stack.stack), &problem, Some(&stack.reason))
 }
 
 fn stack_line(stack: &&StackReport) -> String {
     let account = if stack.account.is_empty() { String::new() } else { format!(" of account {}", stack.account) };
     let end = stack.result.to_string();
-    let line = with_reason(format!("{} in {}{account}", stack.stack, stack.region), &end, stack.message.as_deref());
+    let owner = owners::in_brackets(stack.owner.as_ref());
+    let line = with_reason(format!("{} in {}{account}{owner}", stack.stack, stack.region), &end, stack.message.as_deref());
     match stack.url.as_ref().filter(|_| !stack.is_done()) {
         Some(url) => format!("{line}\n    {url}"),
         None => line,

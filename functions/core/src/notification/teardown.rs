@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::mail::Mail;
-use super::{Detail, Finished, Notification, Subject, interrupted, output, request, subject};
+use super::{Detail, Finished, Notification, Subject, interrupted, output, owners, request, subject};
 use crate::fit::More;
 use crate::output::LeftResource;
 use crate::record::Counts;
@@ -24,6 +24,8 @@ pub struct TeardownDetail {
     pub region: Option<String>,
     /// Its account.
     pub account: Option<String>,
+    /// The value of its tag `owner`.
+    pub owner: Option<String>,
     /// The account of the role that the request names.
     pub target_account: Option<String>,
     /// The account that sent the request as an event.
@@ -45,6 +47,7 @@ pub(super) fn notification(finished: &Finished, app: &str, input: &Value, home: 
     let detail = TeardownDetail {
         run_id: output.run_id.clone(),
         counts: output.counts,
+        owner: output.owner.clone(),
         left: output.left.clone(),
         more: output.more.get("left").map(|left| ("left".to_owned(), *left)).into_iter().collect(),
         report: output.report.clone(),
@@ -56,6 +59,7 @@ pub(super) fn notification(finished: &Finished, app: &str, input: &Value, home: 
         _ => "a request that names no stack".to_owned(),
     };
     let report = output.report.as_ref().and_then(|report| report.url.clone());
+    let attributes = owners::attributes(&output.owner);
     let warnings = output.warnings.clone();
     let detail = Detail::new(finished, app, output, report, Subject::Teardown(detail));
     Notification {
@@ -63,6 +67,8 @@ pub(super) fn notification(finished: &Finished, app: &str, input: &Value, home: 
         subject: subject(&what, &detail),
         text: mail(&what, &detail, &warnings),
         detail,
+        attributes,
+        skips_mail: false,
     }
 }
 
@@ -84,6 +90,7 @@ fn mail(what: &str, detail: &Detail, warnings: &[String]) -> String {
         mail.fact("Report", detail.links.report.as_ref().or(teardown.report.as_ref().and_then(|report| report.html.as_ref())));
         mail.links(detail);
         mail.fact("Account", teardown.account.as_ref());
+        mail.fact("Owner", teardown.owner.as_ref());
         mail.fact("Requested by account", teardown.requested_by.as_ref());
         mail.fact("Run", teardown.run_id.as_ref());
     }

@@ -335,8 +335,10 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
     assert!(other["text"].as_str().unwrap().contains(hint), "{other}");
     let detail = &one["detail"];
     assert_eq!((&detail["until"], &detail["stacks"][0]["stack"]), (&json!("2026-12-18T13:31:00.000Z"), &json!("Web")));
-    let many: Vec<_> = (0..250).map(|n| chosen(format!("S{n}"))).collect();
-    let many = announcement(&sweep, "ebb", until, &many);
-    assert!(many["text"].as_str().unwrap().contains("  and 150 more\n"));
-    assert_eq!((&many["detail"]["count"], many["detail"]["stacks"].as_array().unwrap().len()), (&json!(250), 100));
+    let many: Vec<_> = (0..500).map(|n| chosen(format!("S{n}"))).collect();
+    assert_eq!(announcement(&sweep, "ebb", until, &many)["detail"]["stacks"][499]["stack"], "S499");
+    let cut = announcement_within(20_000, &sweep, "ebb", until, &many);
+    let named = cut["detail"]["stacks"].as_array().unwrap().len();
+    assert!(cut["text"].as_str().unwrap().contains(&format!("  and {} more\n", 500 - named)));
+    assert!(cut["detail"]["count"] == 500 && named > 100 && cut.to_string().len() <= 20_000);
 }

@@ -1,31 +1,99 @@
-//! An age such as `72h`, which is kept in seconds. Serde calls both functions.
+//! A length of time such as `72h` or `3 days`, which is kept in seconds: the age in a request, and the lifetime in a tag.
 
 use serde::de::Error;
-use serde::{Deserialize, Deserializer, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+const MINUTE: u64 = 60;
+const HOUR: u64 = 3_600;
+const DAY: u64 = 86_400;
+const WEEK: u64 = 604_800;
 /// Ten years.
-const MAX: u64 = 520 * 604_800;
+const MAX: u64 = 520 * WEEK;
+
+/// Why a text is no length of time. It is shown after the name of the field or the tag, and never has the text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+pub enum NoDuration {
+    #[display("has a unit that could mean minutes or months: write words, such as 90 minutes or 90 days")]
+    AmbiguousUnit,
+    #[display("has months or years, whose length varies: write days or weeks, such as 90 days")]
+    UnevenUnit,
+    #[display("must be more than 0 and at most 520 weeks")]
+    OutOfRange,
+    #[display("is masked in the state: give it a plain value")]
+    Masked,
+    #[display("must be a whole number with h, d or w, or with a word: 72h, 3d, 2w, 90 minutes, 3 days")]
+    NotADuration,
+}
+
+/// Reads a number and a unit. The unit `m` is refused, because people mean minutes as well as months by it.
+pub(super) fn seconds(text: &str) -> Result<u64, NoDuration> {
+    let text = text.trim();
+    let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
+    let unit = match unit.trim_start().to_ascii_lowercase().as_str() {
+        _ if number.is_empty() => return Err(NoDuration::NotADuration),
+        "min" | "mins" | "minute" | "minutes" => MINUTE,
+        "h" | "hr" | "hrs" | "hour" | "hours" => HOUR,
+        "d" | "day" | "days" => DAY,
+        "w" | "week" | "weeks" => WEEK,
+        "m" => return Err(NoDuration::AmbiguousUnit),
+        "mo" | "month" | "months" | "y" | "year" | "years" => return Err(NoDuration::UnevenUnit),
+        _ => return Err(NoDuration::NotADuration),
+    };
+    let seconds = number.parse().ok().and_then(|number: u64| number.checked_mul(unit));
+    seconds.filter(|seconds| (1..=MAX).contains(seconds)).ok_or(NoDuration::OutOfRange)
+}
+
+/// In the largest unit that leaves no rest: `3 days`, `36 hours`, `1 minute`.
+pub fn in_words(seconds: u64) -> String {
+    let units = [(WEEK, "week"), (DAY, "day"), (HOUR, "hour")];
+    let (unit, word) = units.into_iter().find(|(unit, _)| seconds.is_multiple_of(*unit)).unwrap_or((MINUTE, "minute"));
+    crate::page::count(usize::try_from(seconds / unit).unwrap_or(usize::MAX), word)
+}
 
 #[expect(clippy::ref_option, reason = "serde hands over the field")]
 pub(super) fn serialize<S: Serializer>(seconds: &Option<u64>, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(&format!("{}m", seconds.unwrap_or_default() / 60))
+    serializer.serialize_str(&format!("{}m", seconds.unwrap_or_default() / MINUTE))
 }
 
+/// In `olderThan`, `90m` means minutes: requests rely on it.
 pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
-    let expected = || D::Error::custom("must be a number with m, h, d or w, such as 72h, and at most 520w");
-    seconds(&String::deserialize(deserializer)?).map(Some).ok_or_else(expected)
+    let mut age = String::deserialize(deserializer)?;
+    if age.strip_suffix('m').is_some_and(|number| number.bytes().all(|byte| byte.is_ascii_digit())) {
+        age.push_str("in");
+    }
+    seconds(&age).map(Some).map_err(D::Error::custom)
 }
 
-fn seconds(age: &str) -> Option<u64> {
-    let (number, unit) = age.split_at_checked(age.len().checked_sub(1)?)?;
-    let unit = match unit {
-        "m" => 60,
-        "h" => 3_600,
-        "d" => 86_400,
-        "w" => 604_800,
-        _ => return None,
-    };
-    // `parse` takes a sign, too.
-    let number: u64 = number.parse().ok().filter(|_| number.starts_with(|c: char| c.is_ascii_digit()))?;
-    number.checked_mul(unit).filter(|age| (1..=MAX).contains(age))
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn letters_and_words_are_read_and_repeated_in_words() {
+        for (text, expected, words) in [
+            ("72h", 72 * HOUR, "3 days"),
+            (" 36 Hours ", 36 * HOUR, "36 hours"),
+            ("1 day", DAY, "1 day"),
+            ("3D", 3 * DAY, "3 days"),
+            ("14days", 2 * WEEK, "2 weeks"),
+            ("90 minutes", 90 * MINUTE, "90 minutes"),
+            ("520w", MAX, "520 weeks"),
+        ] {
+            assert_eq!((seconds(text), in_words(expected).as_str()), (Ok(expected), words), "{text}");
+        }
+    }
+
+    #[test]
+    fn every_other_text_has_a_cause() {
+        for (cause, texts) in [
+            (NoDuration::AmbiguousUnit, &["3m", "3M", "3 m"][..]),
+            (NoDuration::UnevenUnit, &["3 months", "1y"]),
+            (NoDuration::OutOfRange, &["0d", "521w", "99999999999999999999999h"]),
+            (NoDuration::NotADuration, &["", "3", "d", "-1h", "+1h", "1.5d", "1d12h", "never", "2026-11-30", "３d"]),
+        ] {
+            for text in texts {
+                assert_eq!(seconds(text), Err(cause), "{text}");
+            }
+        }
+    }
 }

@@ -1,22 +1,33 @@
-//! When a stack is due, by the tag that a sweep names. All resources that need the tag must have it, because the tag of one
-//! resource says nothing about the others.
+//! What a stack says with a tag that a sweep names: a due date, a lifetime or a value. All resources that need the tag must have
+//! it, because the tag of one resource says nothing about the others.
 
-use time::OffsetDateTime;
-use time::format_description::well_known::Rfc3339;
+use std::collections::BTreeMap;
+use std::fmt::{Debug, Display};
 
+use super::Deployment;
 use super::excluded::Problem;
+use super::tag_values::{TagValues, ValueHash};
 use crate::state_summary::{MAX_NAMED, TagSummary};
 use crate::{Millis, StateSummary, text};
 
-const DAY: Millis = 86_400_000;
+/// The tags of the states of a stack.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct StackTags(Vec<StateTags>);
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct StateTags {
+    /// Stands before the logical IDs of the state's resources.
+    prefix: String,
+    tagged: usize,
+    first_tagged: Vec<String>,
+    tags: BTreeMap<String, TagSummary>,
+    before_teardown: Option<Deployment>,
+}
 
 /// What one or more states of a stack say about a tag.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Due {
-    /// The latest of the dates that the resources have.
-    latest: Option<Millis>,
-    /// Whether the tag has a value that is no date.
-    has_other_value: bool,
+    values: TagValues,
     /// A key that differs from the tag's only in case, or in spaces around it.
     similar_key: Option<String>,
     /// How many resources need the tag and do not have it, and the first of them.
@@ -25,65 +36,126 @@ pub struct Due {
     remembered: Option<Remembered>,
 }
 
-/// The date from before a teardown in part. The order is that of the deployments.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+/// The values from before a teardown in part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Remembered {
     deployed_at: Millis,
-    due: Millis,
+    values: TagValues,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// No resource has the tag.
     Untagged,
-    At(Millis),
-    /// Someone has tried to give it a date. With the reason why it has none.
-    Unknown(Problem, String),
+    /// The date, the lifetime or the hash that holds for the whole stack.
+    Is(u64),
+    /// Someone has tried to tag it.
+    Unknown(Unknown),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unknown {
+    pub problem: Problem,
+    /// Why the tag cannot be read, for machines.
+    pub cause: Option<String>,
+    pub reason: String,
+}
+
+impl StackTags {
+    /// `prefix` stands before the logical IDs of the state's resources.
+    pub fn of(state: &StateSummary, prefix: &str) -> StackTags {
+        StackTags(vec![StateTags {
+            prefix: prefix.to_owned(),
+            tagged: state.tagged,
+            first_tagged: state.first_tagged.clone(),
+            tags: state.tags.clone(),
+            before_teardown: state.before_teardown.clone(),
+        }])
+    }
+
+    pub fn and(mut self, other: StackTags) -> StackTags {
+        self.0.extend(other.0);
+        self
+    }
+
+    pub fn get(&self, tag: &str) -> Due {
+        self.0.iter().map(|state| Due::of(state, tag)).fold(Due::default(), Due::and)
+    }
 }
 
 impl Due {
-    /// `prefix` stands before the logical IDs of the state's resources.
-    pub fn of(state: &StateSummary, prefix: &str, tag: &str) -> Due {
+    fn of(state: &StateTags, tag: &str) -> Due {
         let none = TagSummary { lacking: state.first_tagged.clone(), ..TagSummary::default() };
         let found = state.tags.get(tag).unwrap_or(&none);
-        let dates: Vec<Option<Millis>> = found.dates.iter().map(|date| end_of(date)).collect();
         let before = state.before_teardown.as_ref();
         Due {
-            latest: dates.iter().copied().max().flatten(),
-            has_other_value: found.others || dates.contains(&None),
+            values: found.values,
             similar_key: state.tags.keys().find(|key| *key != tag && key.trim().eq_ignore_ascii_case(tag)).cloned(),
             lacking: state.tagged.saturating_sub(found.resources),
-            lacking_names: found.lacking.iter().map(|id| format!("{prefix}{id}")).collect(),
-            remembered: before.and_then(|before| Some(Remembered { deployed_at: before.at, due: *before.due.get(tag)? })),
+            lacking_names: found.lacking.iter().map(|id| format!("{}{id}", state.prefix)).collect(),
+            remembered: before.map(|before| Remembered { deployed_at: before.at, values: before.values_of(tag) }),
         }
     }
 
     pub fn and(self, other: Due) -> Due {
+        let newer = |one: Remembered, other: Remembered| match one.deployed_at.cmp(&other.deployed_at) {
+            std::cmp::Ordering::Less => other,
+            std::cmp::Ordering::Equal => Remembered { values: one.values.and(other.values), ..one },
+            std::cmp::Ordering::Greater => one,
+        };
         Due {
-            latest: self.latest.max(other.latest),
-            has_other_value: self.has_other_value || other.has_other_value,
+            values: self.values.and(other.values),
             similar_key: self.similar_key.or(other.similar_key),
             lacking: self.lacking + other.lacking,
             lacking_names: self.lacking_names.into_iter().chain(other.lacking_names).take(MAX_NAMED).collect(),
-            remembered: self.remembered.max(other.remembered),
+            remembered: self.remembered.into_iter().chain(other.remembered).reduce(newer),
         }
     }
 
-    /// `deployed_at` is the time of the stack's last deployment.
-    pub fn verdict(&self, tag: &str, deployed_at: Option<Millis>) -> Verdict {
-        if self.has_other_value {
-            let reason = format!("the tag {tag} has a value that is not a date such as 2026-11-30");
-            return Verdict::Unknown(Problem::UnreadableDate, reason);
+    /// When the stack is due. `deployed_at` is the time of its last deployment.
+    pub fn date(&self, tag: &str, deployed_at: Option<Millis>) -> Verdict {
+        let values = self.values(deployed_at);
+        match values.no_date {
+            Some(cause) => unreadable(Problem::UnreadableDate, tag, cause),
+            None => self.verdict(tag, values.date, Problem::UnreadableDate),
         }
-        // A deployment need not write every state of a stack, so an old date can outlive it in a nested one.
+    }
+
+    /// How many seconds the stack lives after its last deployment.
+    pub fn lifetime(&self, tag: &str, deployed_at: Option<Millis>) -> Verdict {
+        let values = self.values(deployed_at);
+        match values.no_lifetime {
+            Some(cause) => unreadable(Problem::UnreadableLifetime, tag, cause),
+            None => self.verdict(tag, values.lifetime, Problem::UnreadableLifetime),
+        }
+    }
+
+    /// The hash of the value of those resources that have the tag.
+    pub fn hash(&self, deployed_at: Option<Millis>) -> Option<ValueHash> {
+        self.values(deployed_at).hash
+    }
+
+    /// Why the tag does not hold for the whole stack.
+    pub fn partly(&self, tag: &str) -> Option<Unknown> {
+        (self.lacking > 0).then(|| Unknown { problem: Problem::PartlyTagged, cause: None, reason: self.lacks(tag) })
+    }
+
+    /// Says that a key is only similar.
+    pub fn other_key(&self, tag: &str) -> Option<String> {
+        let key = self.similar_key.as_ref()?;
+        Some(format!(r#"the key of its tag is "{}", but the sweep reads "{tag}""#, text::brief(key, 128)))
+    }
+
+    fn values(&self, deployed_at: Option<Millis>) -> TagValues {
+        // A deployment need not write every state of a stack, so old values can outlive it in a nested one.
         let remembered = self.remembered.filter(|remembered| Some(remembered.deployed_at) >= deployed_at);
-        match (self.latest.max(remembered.map(|remembered| remembered.due)), &self.similar_key) {
-            (Some(_), _) if self.lacking > 0 => Verdict::Unknown(Problem::PartlyTagged, self.lacks(tag)),
-            (Some(at), _) => Verdict::At(at),
-            (None, Some(key)) => {
-                let reason = format!(r#"the key of its tag is "{}", but the sweep reads "{tag}""#, text::brief(key, 128));
-                Verdict::Unknown(Problem::UnreadableDate, reason)
-            }
+        remembered.map_or(self.values, |remembered| self.values.and(remembered.values))
+    }
+
+    fn verdict(&self, tag: &str, value: Option<u64>, problem: Problem) -> Verdict {
+        match (value, self.other_key(tag)) {
+            (Some(value), _) => self.partly(tag).map_or(Verdict::Is(value), Verdict::Unknown),
+            (None, Some(reason)) => Verdict::Unknown(Unknown { problem, cause: Some("OtherKey".to_owned()), reason }),
             (None, None) => Verdict::Untagged,
         }
     }
@@ -101,14 +173,6 @@ impl Due {
     }
 }
 
-/// The end of a day such as `2026-11-30`, in UTC unless a zone follows (`2026-11-30+01:00`), or an instant with a zone (RFC 3339).
-fn end_of(value: &str) -> Option<Millis> {
-    let (date, zone) = value.split_at_checked("2026-11-30".len())?;
-    let (instant, rest) = match zone {
-        "" => (format!("{date}T00:00:00Z"), DAY),
-        zone if zone.starts_with(['T', 't', ' ']) => (value.to_owned(), 0),
-        zone => (format!("{date}T00:00:00{zone}"), DAY),
-    };
-    let instant = OffsetDateTime::parse(&instant, &Rfc3339).ok()?;
-    Millis::try_from(instant.unix_timestamp_nanos() / 1_000_000).ok()?.checked_add(rest)
+fn unreadable(problem: Problem, tag: &str, cause: impl Debug + Display) -> Verdict {
+    Verdict::Unknown(Unknown { problem, cause: Some(format!("{cause:?}")), reason: format!("the tag {tag} {cause}") })
 }

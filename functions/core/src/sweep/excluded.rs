@@ -3,6 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Chosen;
+use super::due::Unknown;
 use super::tree::Tree;
 use crate::{RunError, RunResult, text, unfinished};
 
@@ -26,6 +28,10 @@ pub struct Excluded {
     pub problem: Option<Problem>,
     /// The account of a stack that needs attention.
     pub account: Option<String>,
+    /// Why its date or lifetime cannot be read, such as `AmbiguousDate`.
+    pub cause: Option<String>,
+    /// The value of its tag `owner`.
+    pub owner: Option<String>,
 }
 
 /// Why a stack needs attention.
@@ -36,7 +42,9 @@ pub enum Problem {
     UnreadableState,
     /// Ebb cannot read its due date, or the time of its deployment.
     UnreadableDate,
-    /// Only some of the resources that need the due tag have it.
+    /// Ebb cannot read its lifetime.
+    UnreadableLifetime,
+    /// Only some of the resources that need a tag of the sweep have it.
     PartlyTagged,
     /// It meets every condition, but only cdkd can delete it.
     NeedsCdkd,
@@ -52,6 +60,7 @@ impl Problem {
             Problem::UnreadableDate => {
                 "deploy the stack again; if it has a due tag, first correct that to a date such as 2026-11-30"
             }
+            Problem::UnreadableLifetime => "correct its tag to a lifetime such as 3d or 12 hours, and deploy the stack again",
             Problem::PartlyTagged => "tag the whole stack with `Tags.of(stack).add(...)` and deploy it",
             Problem::NeedsCdkd => "run the command of cdkd that the reason names",
         }
@@ -64,6 +73,7 @@ pub(super) enum ExclusionReason {
     NotNamed,
     Excluded,
     OtherRegion,
+    OtherTags,
     TooYoung,
     NotDue,
     OverLimit,
@@ -72,15 +82,33 @@ pub(super) enum ExclusionReason {
 impl Excluded {
     pub(super) fn new(tree: &Tree, code: &str, reason: &str) -> Excluded {
         let (stack, region) = (text::display(&tree.stack), text::display(&tree.region));
-        Excluded { stack, region, code: code.to_owned(), reason: text::cut(reason, MAX_REASON), problem: None, account: None }
+        Excluded {
+            stack,
+            region,
+            code: code.to_owned(),
+            reason: text::cut(reason, MAX_REASON),
+            problem: None,
+            account: None,
+            cause: None,
+            owner: tree.owner(),
+        }
     }
 
     pub(super) fn why(tree: &Tree, why: ExclusionReason, reason: &str) -> Excluded {
         Excluded::new(tree, &format!("{why:?}"), reason)
     }
 
+    pub(super) fn over_total_limit(Chosen { stack, region, owner, .. }: Chosen) -> Excluded {
+        let (code, reason) = (format!("{:?}", ExclusionReason::OverLimit), "`totalLimit` is reached".to_owned());
+        Excluded { stack, region, code, reason, problem: None, account: None, cause: None, owner }
+    }
+
     pub(super) fn problem(tree: &Tree, problem: Problem, reason: &str) -> Excluded {
         Excluded { reason: text::display(reason), ..Excluded::new(tree, &problem.to_string(), "") }.with(problem)
+    }
+
+    pub(super) fn unknown(tree: &Tree, Unknown { problem, cause, reason }: Unknown) -> Excluded {
+        Excluded { cause, ..Excluded::problem(tree, problem, &reason) }
     }
 
     pub(super) fn refused(tree: &Tree, run_error: &RunError) -> Excluded {
@@ -111,6 +139,7 @@ impl Excluded {
     /// A guardrail or a keep holds the stack whatever its problem is, so it needs no attention.
     pub fn held_by(&mut self, refusal: &RunError) {
         if self.problem.take().is_some_and(|problem| self.code == problem.to_string()) {
+            self.cause = None;
             (self.code, self.reason) = (refusal.run_result.name().to_owned(), text::cut(&refusal.message, MAX_REASON));
         }
     }

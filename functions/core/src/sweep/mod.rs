@@ -3,29 +3,38 @@
 //! There is no I/O here: the planner reads and writes, and the state machine starts the teardowns.
 
 mod age;
+mod conditions;
+pub(crate) mod date;
 pub mod deployment;
 mod due;
 mod excluded;
 pub mod group;
+mod locations;
 pub mod order;
 pub mod payload;
 pub mod request;
 pub mod select;
 pub mod summary;
+mod tag_values;
+mod total_limit;
 pub mod tree;
 
 #[cfg(test)]
 mod testing;
 
+use std::collections::{BTreeMap, BTreeSet};
+
+pub use age::in_words;
 pub use deployment::Deployment;
 pub use group::Group;
 pub use request::SweepRequest;
 pub use select::{Chosen, Selection};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+pub use tag_values::{TagValues, ValueHash};
 pub use tree::{Tree, trees};
 
-use crate::{ExecutionArn, Millis, Options, Result, Target, account_of_role, run_id};
+use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id, text};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
 pub const RECORD_VERSION: u64 = 2;
@@ -50,6 +59,13 @@ pub struct Sweep {
     pub over_max_stacks: Option<usize>,
     #[serde(default)]
     pub options: Options,
+    /// The most stacks of all locations together.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub total_limit: Option<usize>,
+    /// Whether the request has a list of accounts. Some of them may not use cdkd.
+    #[serde(default, skip_serializing_if = "crate::json::is_default")]
+    pub lists_accounts: bool,
+    #[serde(with = "locations")]
     pub locations: Vec<Location>,
 }
 
@@ -93,16 +109,25 @@ pub struct Select {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, schemars(length(min = 1, max = request::MAX_LIST)))]
     pub regions: Vec<String>,
-    /// Only stacks whose last change was deployed longer ago than this: a number with `m`, `h`, `d` or `w`, such as `72h`.
+    /// Only stacks that have all these tags, for example `{"env": "preview"}`. The value `*` stands for any value. Tag the whole
+    /// stack, as for `dueTag`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub tags: BTreeMap<String, String>,
+    /// Only stacks whose last change was deployed longer ago than this, such as `3 days`, `90 minutes`, `72h`, `3d` or `2w`.
+    /// `3m` means three minutes, not months.
     #[serde(with = "age", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(with = "Option::<String>"))]
     pub older_than: Option<u64>,
     /// Only stacks whose date in this tag is over, for example `teardown-after` with the value `2026-11-30`. The day ends in
-    /// UTC, unless the value has a zone (`2026-11-30+01:00`). An instant such as `2026-11-30T18:00:00Z` works, too. Every resource
+    /// UTC, unless the value has a zone (`2026-11-30+01:00`). Other forms work if they have one meaning. Every resource
     /// that has tags must have this one, and so must every resource that can hold data: use `Tags.of(stack).add(…)`. Types
     /// that it does not reach need no tag.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub due_tag: Option<String>,
+    /// Only stacks whose lifetime in this tag is over, for example `ttl` with the value `3d` or `12 hours`. It counts from the
+    /// last deployment. Tag the whole stack, as for `dueTag`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lifetime_tag: Option<String>,
     /// Never stacks that match one of these patterns, in upper or lower case.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, schemars(length(min = 1, max = request::MAX_LIST)))]
@@ -129,7 +154,8 @@ impl Location {
 
 impl Sweep {
     /// The sweep of an execution. `default_prefix` is the app's.
-    pub fn begin(request: SweepRequest, execution: &str, started_at: Millis, default_prefix: &str) -> Result<Self> {
+    pub fn begin(mut request: SweepRequest, execution: &str, started_at: Millis, default_prefix: &str) -> Result<Self> {
+        request.partition = ExecutionArn::parse(execution).map(|arn| arn.partition.to_owned());
         let notice = request.notice_hours * 3_600_000;
         Ok(Sweep {
             sweep_id: run_id(execution, started_at),
@@ -138,15 +164,32 @@ impl Sweep {
             dry_run: request.dry_run,
             notice_until: (notice > 0 && !request.dry_run).then_some(started_at + notice),
             over_max_stacks: None,
+            total_limit: request.total_limit,
+            lists_accounts: request.lists_accounts(),
             locations: request.locations(default_prefix)?,
             name: request.name,
             options: request.options,
         })
     }
 
-    /// The fields of a sweep in outputs and Causes: id and name.
+    /// The fields of a sweep in outputs and Causes: id, name and age.
     pub fn summary(&self) -> Value {
-        json!({"sweepId": self.sweep_id, "name": self.name})
+        let mut summary = json!({"sweepId": self.sweep_id, "name": self.name});
+        if let Some(age) = self.age_in_words() {
+            summary["olderThan"] = age.into();
+        }
+        summary
+    }
+
+    /// Whether `run_error` only says that cdkd is not used in an account of the sweep's list. A named bucket has to exist.
+    pub fn has_nothing_to_do(&self, location: &Location, run_error: &RunError) -> bool {
+        run_error.run_result == RunResult::BucketNotFound && self.lists_accounts && location.bucket.is_none()
+    }
+
+    /// The age that `olderThan` asks for, in words. Several, if accounts have their own.
+    pub fn age_in_words(&self) -> Option<String> {
+        let ages: BTreeSet<u64> = self.locations.iter().filter_map(|location| location.select.older_than).collect();
+        (!ages.is_empty()).then(|| text::first(&Vec::from_iter(ages.into_iter().map(in_words)), 5, " or "))
     }
 
     /// The account of a location: that of its bucket if it was found, otherwise the role's, otherwise the app's own.

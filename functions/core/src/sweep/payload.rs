@@ -50,6 +50,9 @@ pub struct Selected {
     pub chosen: usize,
     pub excluded: usize,
     pub groups: usize,
+    /// Whether it is an account of the sweep's list that does not have cdkd's default bucket. It has nothing to do.
+    #[serde(skip_serializing_if = "crate::json::is_default")]
+    pub without_bucket: bool,
     /// The name of the error, if the location could not be read.
     pub error: Option<String>,
     pub message: Option<String>,

@@ -1,15 +1,22 @@
 //! The input of the sweep machine, read as strictly as a teardown's.
 
+mod account_ids;
+
 use serde::Deserialize;
 
-use super::{Location, Select};
+use super::conditions::ANY_VALUE;
+use super::{Location, Select, locations};
 use crate::input::{Input, Kind, invalid, require};
 use crate::request::{check_confirm, check_location, check_target};
 use crate::{Options, Result, Target, account_of_role, is_account, is_region, is_stack_name};
 
 pub const EXAMPLE: &str =
     r#"{"name": "old-previews", "select": {"names": ["Preview-*"], "olderThan": "72h"}, "confirm": "old-previews"}"#;
-/// The most names, patterns, accounts or regions in one list.
+/// The most accounts of a sweep.
+const MAX_ACCOUNTS: usize = 200;
+/// AWS allows a resource so many tags.
+const MAX_TAGS: usize = 50;
+/// The most names, patterns or regions in one list.
 pub(super) const MAX_LIST: usize = 100;
 /// The largest `limit`, and the most stacks of any sweep. The history of an execution has room for the events of so many.
 pub const MAX_STACKS: usize = 500;
@@ -31,7 +38,19 @@ pub struct SweepRequest {
     pub dry_run: bool,
     /// Which stacks. A stack must meet every condition that is given.
     select: Option<Select>,
-    /// Other accounts to sweep. Default: the app's own account, or the one of `target`.
+    /// At most so many stacks of all accounts together. The accounts take turns, and the other stacks wait for the next sweep.
+    #[cfg_attr(test, schemars(range(min = 1, max = MAX_STACKS)))]
+    pub total_limit: Option<usize>,
+    /// Up to 200 accounts to sweep, by their IDs in quotes. They all have the role `roleName`, and cdkd's default bucket or none.
+    #[serde(default)]
+    #[cfg_attr(test, schemars(length(min = 1, max = MAX_ACCOUNTS)))]
+    account_ids: Vec<String>,
+    /// The name of the role that Ebb assumes in each of `accountIds`. Default: `ebb-target`.
+    role_name: Option<String>,
+    /// The external ID that these roles ask for.
+    external_id: Option<String>,
+    /// Accounts to sweep that have their own role, bucket or `select`. Without these and `accountIds`, Ebb sweeps the app's own
+    /// account, or the one of `target`.
     #[serde(default)]
     accounts: Vec<Account>,
     /// What is allowed beyond plain teardowns.
@@ -47,6 +66,9 @@ pub struct SweepRequest {
     /// How many hours before the first delete the sweep announces what it will delete.
     #[serde(skip)]
     pub notice_hours: u64,
+    /// The app's partition, for the roles of `accountIds`. Default: `aws`.
+    #[serde(skip)]
+    pub partition: Option<String>,
 }
 
 /// What the schedule adds to a sweep.
@@ -57,7 +79,7 @@ struct Notice {
 }
 
 /// An account to sweep.
-#[derive(Clone, Deserialize, derive_more::Debug)]
+#[derive(Clone, Default, Deserialize, derive_more::Debug)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[debug("{account}")] // Without the external ID.
@@ -104,6 +126,7 @@ impl SweepRequest {
         request.options.check()?;
         let rule = "is not possible in a sweep, which tears down whole stacks only";
         require(!request.options.allow_nested_child, "allowNestedChild", rule)?;
+        check_limit("totalLimit", request.total_limit)?;
         check_location("", request.bucket.as_deref(), request.prefix.as_deref())?;
         request.target.as_ref().map_or(Ok(()), |target| check_target("target.", target))?;
         Ok(request)
@@ -115,25 +138,38 @@ impl SweepRequest {
         if let Some(select) = &self.select {
             select.check("select.")?;
         }
-        let locations = if self.accounts.is_empty() {
-            let missing = || invalid(format!("`select` is missing. The smallest sweep is {EXAMPLE}"));
+        let many = self.accounts.len() + self.account_ids.len();
+        let rule = format_args!("and `accounts` name {many} accounts, but {MAX_ACCOUNTS} is the most: split the sweep");
+        require(many <= MAX_ACCOUNTS, "accountIds", rule)?;
+        let by_id = self.accounts_by_id()?;
+        let missing = || invalid(format!("`select` is missing. The smallest sweep is {EXAMPLE}"));
+        let mut locations = if self.lists_accounts() {
+            let rule = "cannot be combined with `accounts` or `accountIds`: give an entry of `accounts` its own";
+            require(self.target.is_none(), "target", rule).and(require(self.bucket.is_none(), "bucket", rule))?;
+            if self.select.is_none() && !by_id.is_empty() {
+                return Err(missing());
+            }
+            let location = |(n, account): (usize, &Account)| {
+                account.location(&format!("accounts[{n}]."), self.select.as_ref(), default_prefix)
+            };
+            self.accounts.iter().chain(&by_id).enumerate().map(location).collect::<Result<Vec<Location>>>()?
+        } else {
             let select = self.select.clone().ok_or_else(missing)?;
             select.check_conditions("select")?;
             let (target, bucket, prefix) = (self.target.clone(), self.bucket.clone(), default_prefix.to_owned());
             vec![Location { target, bucket, prefix, select, bucket_location: None }]
-        } else {
-            let rule = "cannot be combined with `accounts`: each account has its own";
-            require(self.target.is_none(), "target", rule).and(require(self.bucket.is_none(), "bucket", rule))?;
-            require(self.accounts.len() <= MAX_LIST, "accounts", format_args!("must be at most {MAX_LIST}"))?;
-            let location = |(n, account): (usize, &Account)| {
-                account.location(&format!("accounts[{n}]."), self.select.as_ref(), default_prefix)
-            };
-            self.accounts.iter().enumerate().map(location).collect::<Result<Vec<Location>>>()?
         };
+        for Location { select, .. } in &mut locations {
+            select.limit = select.limit.into_iter().chain(self.total_limit).min();
+        }
         refuse_overlap(&locations)?;
-        let bytes = serde_json::to_string(&locations).map_or(usize::MAX, |text| text.len());
-        let size = format!("have {bytes} bytes, with a `select` for each account, but {MAX_BYTES} is the most");
+        let bytes = locations::bytes(&locations);
+        let size = format!("have {bytes} bytes, with each account's own `select`, but {MAX_BYTES} is the most");
         if bytes > MAX_BYTES { Err(invalid(format!("`select` and `accounts` {size}: split the sweep"))) } else { Ok(locations) }
+    }
+
+    pub(super) fn lists_accounts(&self) -> bool {
+        !self.accounts.is_empty() || !self.account_ids.is_empty()
     }
 }
 
@@ -189,16 +225,39 @@ impl Select {
         check_regions(of, &self.regions)?;
         let due_tag = self.due_tag.as_deref().is_none_or(is_tag_key);
         require(due_tag, format_args!("{of}dueTag"), "is not a tag's key such as teardown-after")?;
-        let limit = self.limit.is_none_or(|limit| (1..=MAX_STACKS).contains(&limit));
-        require(limit, format_args!("{of}limit"), format_args!("must be from 1 to {MAX_STACKS}"))
+        let lifetime_tag = self.lifetime_tag.as_deref().is_none_or(is_tag_key);
+        require(lifetime_tag, format_args!("{of}lifetimeTag"), "is not a tag's key such as ttl")?;
+        let rule = "is the same as `dueTag`, but no value is both a date and a lifetime: start a sweep for each";
+        require(self.lifetime_tag.is_none() || self.lifetime_tag != self.due_tag, format_args!("{of}lifetimeTag"), rule)?;
+        self.check_tags(&format!("{of}tags"))?;
+        check_limit(&format!("{of}limit"), self.limit)
+    }
+
+    fn check_tags(&self, field: &str) -> Result<()> {
+        require(self.tags.len() <= MAX_TAGS, field, format_args!("must have at most {MAX_TAGS} tags"))?;
+        for (key, value) in &self.tags {
+            require(is_tag_key(key), field, "has a name that is not a tag's key such as env")?;
+            let is_plain = value == ANY_VALUE || (value.chars().count() <= 256 && !value.contains('*'));
+            let rule = "must be a whole value of at most 256 characters, or * for any value. It takes no pattern";
+            require(is_plain, format_args!("{field}.{key}"), rule)?;
+        }
+        Ok(())
     }
 
     /// Without this check, a forgotten condition would choose every stack. `field` is where the conditions are.
     fn check_conditions(&self, field: &str) -> Result<()> {
-        let has_any = !self.stacks.is_empty() || !self.names.is_empty() || self.older_than.is_some() || self.due_tag.is_some();
-        let fix = r#"chooses every stack. Add `stacks`, `names`, `olderThan` or `dueTag`; all stacks are "names": ["*"]"#;
+        let has_any = !self.stacks.is_empty() || !self.names.is_empty() || self.older_than.is_some() || self.reads_tags();
+        let fix = r#"chooses every stack. Add `stacks`, `names`, `tags`, `olderThan`, `dueTag` or `lifetimeTag`; all stacks are "names": ["*"]"#;
         require(has_any, field, fix)
     }
+
+    pub(super) fn reads_tags(&self) -> bool {
+        !self.tags.is_empty() || self.due_tag.is_some() || self.lifetime_tag.is_some()
+    }
+}
+
+fn check_limit(field: &str, limit: Option<usize>) -> Result<()> {
+    require(limit.is_none_or(|limit| (1..=MAX_STACKS).contains(&limit)), field, format_args!("must be from 1 to {MAX_STACKS}"))
 }
 
 fn check_regions(of: &str, regions: &[String]) -> Result<()> {

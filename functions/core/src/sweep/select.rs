@@ -7,13 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use globset::GlobSet;
 use serde::{Deserialize, Serialize};
 
-use super::due::Verdict;
+use super::conditions::Candidate;
 use super::excluded::ExclusionReason;
 pub use super::excluded::{Excluded, Problem};
 use super::order::{self, Edge};
 use super::tree::{Facts, Reads, Tree, normal};
 use super::{RECORD_VERSION, Select, Sweep};
-use crate::page::day_and_time;
 use crate::{Millis, Result, RunError, RunResult, glob, importers, is_region, is_stack_name, root_of, text};
 
 /// The forecast for the teardown of a chosen stack.
@@ -29,7 +28,7 @@ pub struct Forecast {
 }
 
 /// Which stacks of a location were chosen, in which order, and why the others were not.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Selection {
@@ -58,6 +57,9 @@ pub struct Chosen {
     /// When each of its states was last written, by stack. If a state is written later, the stack is not torn down.
     pub written: BTreeMap<String, Option<Millis>>,
     pub forecast: Forecast,
+    /// The value of its tag `owner`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner: Option<String>,
 }
 
 /// The numbers of the trees that meet every condition, and all others with the first condition that they do not meet.
@@ -112,33 +114,7 @@ fn unmet_condition(tree: &Tree, select: &Select, named: bool, excluded: bool, no
         let run_error = RunResult::NestedChild.because("it is nested in another stack, whose state does not exist");
         return Some(Excluded::refused(tree, &run_error));
     }
-    if let Some(age) = select.older_than {
-        let Some(at) = facts.deployed_at else {
-            let unknown = Excluded::why(tree, ExclusionReason::TooYoung, "its state does not say when it was written");
-            return Some(unknown.with(Problem::UnreadableDate));
-        };
-        if now.saturating_sub(at) < age.saturating_mul(1000) {
-            let reason = format!("it was deployed on {} UTC, which is not long enough ago", day_and_time(at));
-            return why(ExclusionReason::TooYoung, &reason);
-        }
-    }
-    not_due(tree, facts, select.due_tag.as_ref()?, now)
-}
-
-fn not_due(tree: &Tree, facts: &Facts, tag: &str, now: Millis) -> Option<Excluded> {
-    if let Some(run_error) = &facts.unreadable_nested {
-        return Some(Excluded::unreadable(tree, run_error));
-    }
-    let reason = match facts.due.verdict(tag, facts.deployed_at) {
-        Verdict::At(at) if at <= now => return None,
-        Verdict::Unknown(problem, reason) => return Some(Excluded::problem(tree, problem, &reason)),
-        Verdict::At(at) => format!("it is due on {} UTC", day_and_time(at)),
-        Verdict::Untagged if facts.is_trimmed => {
-            format!("it was torn down in part, and no resource that is left has the tag {tag}. Tear it down by its name")
-        }
-        Verdict::Untagged => format!("no resource has the tag {tag}"),
-    };
-    Some(Excluded::why(tree, ExclusionReason::NotDue, &reason))
+    Candidate { tree, facts, now }.unmet(select)
 }
 
 /// Puts the picked trees in order. Leaves out those that `judged` refuses, that import in a cycle, from which a stack that
@@ -200,7 +176,7 @@ pub fn settle(
     let mut in_order = order::sorted(&nodes, &kept, |n| (age(n), n));
     // The order has consumers first, so a stack over the limit never imports from a chosen one.
     for n in in_order.split_off(select.limit.unwrap_or(usize::MAX).min(in_order.len())) {
-        excluded.push(Excluded::why(&trees[n], ExclusionReason::OverLimit, "`limit` is reached"));
+        excluded.push(Excluded::why(&trees[n], ExclusionReason::OverLimit, "the limit of the sweep is reached"));
     }
     let position: BTreeMap<usize, usize> = in_order.iter().enumerate().map(|(at, n)| (*n, at)).collect();
     let after = |n: usize| {
@@ -218,6 +194,7 @@ pub fn settle(
         after,
         written: trees[*n].written.clone(),
         forecast: forecasts.get(n).copied().unwrap_or_default(),
+        owner: trees[*n].owner(),
     });
     let chosen = chosen.collect();
     excluded.sort_by(|a, b| (&a.stack, &a.region).cmp(&(&b.stack, &b.region)));

@@ -22,6 +22,8 @@ pub(crate) use words::need_attention;
 
 /// The largest output in bytes of JSON. A Cause has at most 32 KiB, and the reports have everything.
 const MAX_OUTPUT: usize = 16 * 1024;
+/// How much of it the owners may take.
+const MAX_OWNERS: usize = 6 * 1024;
 
 /// The output of a sweep's execution, which is also the Cause of a failed one.
 #[serde_with::skip_serializing_none]
@@ -55,6 +57,17 @@ pub struct SweepOutput {
     pub partly: usize,
     /// The parameter `MaxStacks`, if a dry run chose more stacks. The sweep itself would be refused.
     pub over_max_stacks: Option<usize>,
+    /// The age that the request asks for, in words.
+    pub older_than: Option<String>,
+    /// The accounts that have nothing to do, because they do not have cdkd's default bucket. They are not among the locations.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accounts_without_bucket: Vec<String>,
+    /// All accounts that could not be read. `locations` may not have room for each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unreadable_accounts: Vec<String>,
+    /// The owners of the stacks that were chosen or need attention.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub owners: Vec<String>,
     /// What happened.
     #[serde(default)]
     pub message: String,
@@ -144,8 +157,12 @@ impl SweepOutput {
     pub fn of(sweep: &Sweep, locations: &[LocationOutcome]) -> Self {
         let mut counts = Counts::default();
         locations.iter().for_each(|location| counts += Counts::of(location));
-        let (unread, read): (Vec<_>, Vec<_>) = locations.iter().partition(|location| location.selected.error.is_some());
+        let (without_bucket, others): (Vec<_>, Vec<_>) = locations.iter().partition(|location| location.selected.without_bucket);
+        let (unread, mut read): (Vec<_>, Vec<_>) = others.into_iter().partition(|location| location.selected.error.is_some());
+        // The list may be cut, so the reports that someone has to read come first.
+        read.sort_by_cached_key(|location| Counts::of(location).urgency());
         let unreadable = unread.len();
+        let (accounts_without_bucket, unreadable_accounts) = (accounts(sweep, &without_bucket), accounts(sweep, &unread));
         let locations_first_unread = unread.into_iter().chain(read);
         let reports: Vec<LocationReport> = locations_first_unread.map(|location| LocationReport::of(sweep, location)).collect();
         let mut stacks: Vec<StackReport> = locations.iter().flat_map(|location| StackReport::all(sweep, location)).collect();
@@ -168,9 +185,15 @@ impl SweepOutput {
             over_max_stacks: sweep.over_max_stacks,
             next_step: Some(words::next_step(sweep, &counts, result, unreadable, plans, &problems(&excluded))),
             estimate: sweep.dry_run.then(|| Estimate::of(locations)),
+            older_than: sweep.age_in_words(),
+            accounts_without_bucket,
+            unreadable_accounts,
+            owners: owners(&stacks, &excluded),
             excluded,
             ..SweepOutput::new(result, words::message(sweep, &counts, result, plans, &reports[..unreadable]))
         };
+        output.message += &words::without_bucket(output.accounts_without_bucket.len());
+        fit(&mut output.owners, MAX_OWNERS, |owners, _| shorten_longest(&mut [("owners", owners)], &mut output.more));
         (output.locations, output.stacks) = (reports, stacks);
         fit(&mut output, MAX_OUTPUT, |o, _| {
             let lists: &mut [(&str, &mut dyn crate::fit::List)] =
@@ -235,6 +258,11 @@ impl Counts {
         // These include the stacks of a group without a record. It was not started, or its record is lost.
         counts.waiting = chosen.saturating_sub(counts.blocked + counts.planned + counts.deleted + counts.failed);
         counts
+    }
+
+    /// Low for a location in which something is wrong, high for one in which nothing was chosen.
+    fn urgency(&self) -> (bool, bool) {
+        (self.undone() + self.problems == 0, self.chosen == 0)
     }
 
     /// How many of the chosen stacks are not deleted.
@@ -302,6 +330,15 @@ fn excluded(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<Excluded> {
     }
     list.sort_by_key(|excluded| (excluded.problem.is_none(), excluded.code == "NotNamed"));
     list
+}
+
+fn accounts(sweep: &Sweep, locations: &[&LocationOutcome]) -> Vec<String> {
+    locations.iter().map(|location| location.account(sweep)).collect::<BTreeSet<_>>().into_iter().collect()
+}
+
+fn owners(stacks: &[StackReport], excluded: &[Excluded]) -> Vec<String> {
+    let of_problems = excluded.iter().filter(|stack| stack.problem.is_some()).map(|stack| &stack.owner);
+    stacks.iter().map(|stack| &stack.owner).chain(of_problems).flatten().cloned().collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 fn problems(excluded: &[Excluded]) -> BTreeSet<Problem> {

@@ -86,7 +86,16 @@ impl Stack {
     /// Torn down in part just now. It was deployed so many hours ago, and was due by these tags.
     pub(super) fn trimmed(self, hours_ago: u64, due: &[(&str, u64)]) -> Stack {
         let due = due.iter().map(|(tag, at)| ((*tag).to_owned(), *at)).collect();
-        Stack { before_teardown: Some(Deployment { at: NOW - hours_ago * HOUR, due }), ..self.written(0) }
+        Stack {
+            before_teardown: Some(Deployment { at: NOW - hours_ago * HOUR, due, ..Deployment::default() }),
+            ..self.written(0)
+        }
+    }
+
+    /// What a teardown has just left of `whole`.
+    pub(super) fn left_of(self, whole: &Stack) -> Stack {
+        let before = Deployment::of([(&whole.doc(), None)].into_iter()).unwrap();
+        Stack { before_teardown: Deployment::from_metadata(&before.metadata()), ..self.written(0) }
     }
 
     pub(super) fn doc(&self) -> StateDoc {
@@ -148,6 +157,8 @@ pub(super) fn sweep(select: Select, dry_run: bool) -> Sweep {
         dry_run,
         notice_until: None,
         over_max_stacks: None,
+        total_limit: None,
+        lists_accounts: false,
         options: crate::Options::default(),
         locations: vec![Location {
             target: None,

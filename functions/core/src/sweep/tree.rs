@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::due::Due;
+use super::due::{Due, StackTags};
 use crate::state::{Import, imports_of};
+use crate::state_summary::only_owner;
 use crate::{Layout, Millis, Result, RunError, StateDoc, StateSummary, root_of, text, unfinished};
 
 #[derive(Clone, Debug)]
@@ -16,7 +17,7 @@ pub struct ListedState {
     pub reads: Reads,
 }
 
-/// What a selection needs to know about a state. It has no property values except a due date.
+/// What a selection needs to know about a state. It has no property values except dates, lifetimes and the owner.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
     pub nested: bool,
@@ -26,7 +27,11 @@ pub struct Facts {
     pub deployed_at: Option<Millis>,
     /// Whether a teardown has deleted a part of it since.
     pub is_trimmed: bool,
+    /// What it says with the due tag for which the states were listed.
     pub due: Due,
+    pub tags: StackTags,
+    /// The owner of each of its states that has one.
+    pub owners: BTreeSet<String>,
     /// Why the state of a nested stack cannot be read. Its tags are unknown then.
     pub unreadable_nested: Option<RunError>,
     /// The refusal of a stack whose state says that only cdkd can delete it.
@@ -76,13 +81,16 @@ impl ListedState {
         let strong = Read::all(summary.imports.iter().cloned(), true);
         let known = strong.chain(Read::all(summary.output_reads.iter().cloned(), false)).collect();
         let prefix = if stack.contains('~') { format!("{}/", text::brief(&stack, 255)) } else { String::new() };
+        let tags = StackTags::of(summary, &prefix);
         let facts = Facts {
             nested: summary.nested,
             termination_protection: summary.termination_protection,
             last_modified: summary.last_modified,
             deployed_at: summary.deployed_at(),
             is_trimmed: summary.before_teardown.is_some(),
-            due: due_tag.map(|tag| Due::of(summary, &prefix, tag)).unwrap_or_default(),
+            due: due_tag.map(|tag| tags.get(tag)).unwrap_or_default(),
+            tags,
+            owners: summary.owner.iter().cloned().collect(),
             unreadable_nested: None,
             needs_cdkd: summary.needs_cdkd.as_ref().map(|why| unfinished::refusal(&stack, why)),
             exports: summary.has_outputs,
@@ -123,6 +131,13 @@ pub struct Tree {
     pub written: BTreeMap<String, Option<Millis>>,
 }
 
+impl Tree {
+    /// The value of the tag `owner`, if its states agree.
+    pub fn owner(&self) -> Option<String> {
+        only_owner(self.facts.as_ref().ok()?.owners.clone())
+    }
+}
+
 /// The trees of a listing, by name and region. A nested stack without a root becomes a tree, too.
 pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {
     // The roots are first, so that their nested stacks find them.
@@ -147,6 +162,8 @@ pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {
                 tree.deployed_at = tree.deployed_at.max(facts.deployed_at);
                 tree.needs_cdkd = tree.needs_cdkd.take().or(facts.needs_cdkd);
                 tree.due = std::mem::take(&mut tree.due).and(facts.due);
+                tree.tags = std::mem::take(&mut tree.tags).and(facts.tags);
+                tree.owners.extend(facts.owners);
                 tree.exports |= facts.exports;
             }
             (Ok(tree), Err(why)) => {

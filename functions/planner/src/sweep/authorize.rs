@@ -1,19 +1,24 @@
-//! Checks the request of a sweep, and later the number of chosen stacks.
+//! Checks the request of a sweep, and later the number of chosen stacks, which it limits and announces.
 
-use ebb_core::notification::announcement;
+use ebb_core::notification::announcement_within;
 use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
 use ebb_core::sweep::request::{MAX_STACKS, refuse_overlap};
-use ebb_core::sweep::{Sweep, SweepRequest};
+use ebb_core::sweep::{Chosen, Selection, Sweep, SweepRequest};
 use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, compat, text};
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, started};
+use ebb_store::at_once;
+use ebb_store::if_unchanged::{self, ChangeError};
 use serde_json::{Value, json};
 
 use super::{bucket_of, read};
 use crate::Deps;
+use crate::retry::retry_transient;
 
 /// How many selections the execution's `Cause` names. Its limit is 32 KiB.
 const MOST_SELECTIONS: usize = 20;
+/// The 256 KiB of a payload, less some room for what the state machine adds.
+const PAYLOAD: usize = 250 * 1024;
 
 /// The sweep of an execution, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution_arn: &str, deps: &Deps) -> Result<SweepAnswer, Failure> {
@@ -55,22 +60,17 @@ fn refuse(run_error: &RunError) -> SweepAnswer {
 /// Checks the chosen stacks against the guardrails. The returned sweep contains the buckets that were found.
 pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<AuthorizeAnswer, Failure> {
     let mut sweep = request.sweep.clone();
-    let mut groups = Vec::new();
     for selected in &request.selected {
         if let Some(location) = sweep.locations.get_mut(selected.location) {
             location.bucket_location.clone_from(&selected.bucket_location);
-            groups.extend((0..selected.groups).map(|group| GroupRef { location: selected.location, group }));
         }
     }
-    let chosen = request.selected.iter().map(|selected| selected.chosen).sum();
+    let shares = sweep.shares(&request.selected.iter().map(|selected| selected.chosen).collect::<Vec<_>>());
+    let chosen = shares.iter().sum();
     let allowed = match deps.guardrails.check_sweep(chosen) {
         // A person needs the report of a dry run most when it chooses too much.
         Err(_) if sweep.dry_run => {
             sweep.over_max_stacks = Some(deps.guardrails.max_stacks);
-            // The state machine has no room for more results. The report still lists every stack.
-            if chosen > MAX_STACKS {
-                groups.clear();
-            }
             Ok(())
         }
         allowed => allowed,
@@ -81,24 +81,67 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
         let fail = FailState::new(&run_error, with_selections(&sweep));
         return Ok(AuthorizeAnswer { next: SweepNext::Refuse, sweep, groups: Vec::new(), notice: None, fail });
     }
-    let (next, notice) = match sweep.notice_until.filter(|_| chosen > 0) {
-        None => (SweepNext::Sweep, None),
-        Some(until) => (SweepNext::Announce, Some(announce(&sweep, until, &request.selected, deps).await?)),
-    };
-    Ok(AuthorizeAnswer { next, sweep, groups, notice, fail: FailState::default() })
+
+    let parts = at_once(request.selected.iter().zip(shares).map(|(selected, share)| part(&sweep, selected, share, deps))).await;
+    let (mut groups, mut announced) = (Vec::new(), Vec::new());
+    for Part { location, groups: number, stacks } in parts {
+        groups.extend((0..number).map(|group| GroupRef { location, group }));
+        announced.extend(stacks.into_iter().map(|stack| (sweep.account(location), stack)));
+    }
+    // The state machine has no room for more results of a dry run. The report still lists every stack.
+    if chosen > MAX_STACKS {
+        groups.clear();
+    }
+    let mut answer = AuthorizeAnswer { next: SweepNext::Sweep, sweep, groups, notice: None, fail: FailState::default() };
+    if let Some(until) = answer.sweep.notice_until.filter(|_| !announced.is_empty()) {
+        // The state machine holds the request and the answer at the same time.
+        let room = PAYLOAD.saturating_sub(json!([request, answer]).to_string().len());
+        let notification = announcement_within(room, &answer.sweep, &deps.guardrails.app, until, &announced);
+        (answer.next, answer.notice) = (SweepNext::Announce, Some(Notice { until: text::iso(until), notification }));
+    }
+    Ok(answer)
 }
 
-async fn announce(sweep: &Sweep, until: Millis, selected: &[Selected], deps: &Deps) -> Result<Notice> {
-    let mut stacks = Vec::new();
-    for selected in selected.iter().filter(|selected| selected.chosen > 0) {
-        let bucket = bucket_of(deps, sweep, selected.location).await?;
-        let key = sweep.selection_key(selected.location);
-        let selection = read(&*bucket, sweep, &key, compat::selection).await?;
-        let (selection, _) = selection.ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} was deleted")))?;
-        stacks.extend(selection.chosen.into_iter().map(|chosen| (sweep.account(selected.location), chosen)));
+/// What a location tears down.
+struct Part {
+    location: usize,
+    groups: usize,
+    /// Its stacks, if its selection had to be read.
+    stacks: Vec<Chosen>,
+}
+
+/// Reads the selection of a location if it has to be cut or announced. If that fails, the location tears nothing down, which the
+/// summary reports, and the others go on.
+async fn part(sweep: &Sweep, selected: &Selected, share: usize, deps: &Deps) -> Part {
+    let location = selected.location;
+    if selected.chosen == share && (share == 0 || sweep.notice_until.is_none()) {
+        return Part { location, groups: selected.groups, stacks: Vec::new() };
     }
-    let notification = announcement(sweep, &deps.guardrails.app, until, &stacks);
-    Ok(Notice { until: text::iso(until), notification })
+    match retry_transient(&*deps.services.clock, || cut_selection(sweep, location, share, deps)).await {
+        Ok(selection) => Part { location, groups: selection.groups(), stacks: selection.chosen },
+        Err(run_error) => {
+            tracing::warn!(sweep = %sweep.sweep_id, location, error = %run_error.run_result, cause = %run_error.message, "location not swept");
+            Part { location, groups: 0, stacks: Vec::new() }
+        }
+    }
+}
+
+/// The selection with at most `share` stacks. It replaces a longer one in the bucket, which the waves and the dashboard read.
+async fn cut_selection(sweep: &Sweep, location: usize, share: usize, deps: &Deps) -> Result<Selection> {
+    let bucket = bucket_of(deps, sweep, location).await?;
+    let key = sweep.selection_key(location);
+    let selection = read(&*bucket, sweep, &key, compat::selection).await?;
+    let (mut selection, etag) = selection.ok_or_else(|| RunResult::RunRecordLost.because(format!("{key} was deleted")))?;
+    if selection.chosen.len() <= share {
+        return Ok(selection);
+    }
+    selection.cut(share);
+    match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &selection, Some(&etag)).await {
+        Ok(_) => Ok(selection),
+        // The next try reads what the other call has written.
+        Err(ChangeError::Changed) => Err(RunResult::Error.because(format!("{key} was changed"))),
+        Err(ChangeError::Failed(error)) => Err(error.into()),
+    }
 }
 
 /// The summary of the sweep for the `Cause`, with the S3 URIs of the selections.

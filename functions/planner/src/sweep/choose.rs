@@ -30,6 +30,10 @@ pub(crate) async fn choose(request: &SelectRequest, deps: &Deps) -> Result<Selec
             Ok(Selected { location, bucket_location, chosen, excluded, groups, ..Selected::default() })
         }
         Err(run_error) if run_error.run_result == RunResult::Error => Err(run_error.into()),
+        Err(run_error) if sweep.has_nothing_to_do(location_of(sweep, *location)?, &run_error) => {
+            tracing::info!(sweep = %sweep.sweep_id, location, "cdkd is not used in this account");
+            Ok(Selected { location: *location, without_bucket: true, ..Selected::default() })
+        }
         Err(run_error) => {
             tracing::warn!(sweep = %sweep.sweep_id, location, error = %run_error.run_result, cause = %run_error.message, "location not read");
             Ok(Selected::failed(*location, &run_error))

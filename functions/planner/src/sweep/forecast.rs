@@ -37,9 +37,13 @@ impl Forecaster<'_> {
         check_sweep(sweep, deps)?;
         let locations = sweep.locations.iter().enumerate().filter(|(_, location)| wanted(location));
         let choices: Vec<_> = locations.map(|(n, location)| choice(sweep, n, location, deps)).collect();
-        let choices = at_once(choices).await;
-        let chosen = choices.iter().filter_map(|choice| choice.selection.as_ref().ok()).map(|selection| selection.chosen.len());
-        match self.guardrails.check_sweep(chosen.sum()) {
+        let mut choices = at_once(choices).await;
+        let chosen = choices.iter().map(|choice| choice.selection.as_ref().map_or(0, |selection| selection.chosen.len()));
+        let shares = sweep.shares(&chosen.collect::<Vec<_>>());
+        for (choice, share) in choices.iter_mut().zip(&shares) {
+            choice.selection.iter_mut().for_each(|selection| selection.cut(*share));
+        }
+        match self.guardrails.check_sweep(shares.iter().sum()) {
             Err(refusal) if !sweep.dry_run => Err(refusal),
             _ => Ok(choices),
         }
@@ -52,7 +56,11 @@ async fn choice(sweep: &Sweep, n: usize, location: &Location, deps: &Deps) -> Ch
         let bucket = open(deps, sweep, location, &found).await?;
         select(sweep, location, &found, &*bucket, deps).await
     };
-    Choice { account: sweep.account(n), selection: selection.await }
+    let selection = match selection.await {
+        Err(run_error) if sweep.has_nothing_to_do(location, &run_error) => Ok(Selection::default()),
+        selection => selection,
+    };
+    Choice { account: sweep.account(n), selection }
 }
 
 /// With it, a keep that ends before the start holds nothing.

@@ -24,11 +24,15 @@ pub(crate) async fn summarize(request: &SelectedSweep, deps: &Deps) -> Result<Fi
 
 async fn outcome(sweep: &Sweep, selected: &Selected, deps: &Deps) -> LocationOutcome {
     let mut outcome = LocationOutcome { selected: selected.clone(), read: None, reported: false };
-    if selected.error.is_some() {
+    if selected.error.is_some() || selected.without_bucket {
         return outcome;
     }
     match gathered(sweep, selected, deps).await {
-        Ok(read) => outcome.read = Some(read),
+        Ok((selection, groups)) => {
+            // `totalLimit` may have cut the selection.
+            (outcome.selected.chosen, outcome.selected.excluded) = (selection.chosen.len(), selection.excluded.len());
+            outcome.read = Some((selection, groups));
+        }
         Err(RunError { run_result, message }) => {
             tracing::warn!(sweep = %sweep.sweep_id, location = selected.location, error = %run_result, cause = %message, "location not read");
             outcome.selected = outcome.selected.not_read(run_result.name(), &message);
@@ -49,7 +53,7 @@ async fn gathered(sweep: &Sweep, selected: &Selected, deps: &Deps) -> Result<(Se
         retry_transient(clock, || read(bucket, sweep, &key, compat::group)).await
     };
     // If a group's record cannot be read, the location's result is unknown. A group without a record has not started.
-    let groups = try_at_once((0..selected.groups).map(one)).await?;
+    let groups = try_at_once((0..selection.groups()).map(one)).await?;
     Ok((selection, groups.into_iter().flatten().map(|(group, _)| group).collect()))
 }
 

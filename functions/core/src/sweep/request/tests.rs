@@ -118,6 +118,13 @@ fn every_bad_field_is_named_with_what_to_write_instead() {
         ),
         (selecting(json!({"stacks": ["A"], "limit": 0})), "`select.limit` must be from 1 to 500"),
         (selecting(json!({"dueTag": " "})), "`select.dueTag` is not a tag's key"),
+        (selecting(json!({"lifetimeTag": ""})), "`select.lifetimeTag` is not a tag's key"),
+        (selecting(json!({"lifetimeTag": "a", "dueTag": "a"})), "`select.lifetimeTag` is the same as `dueTag`"),
+        (selecting(json!({"names": ["*"], "tags": {}})), "`select.tags` must be an object with at least one member"),
+        (selecting(json!({"tags": ["env=a"]})), "`select.tags` must be an object"),
+        (selecting(json!({"tags": {"pr": 7}})), "`select.tags.pr` must be a string"),
+        (selecting(json!({"tags": {"env": "pre*"}})), "`select.tags.env` must be a whole value"),
+        (selecting(json!({"tags": {"": "a"}})), "`select.tags` has a name that is not a tag's key"),
         (with("accounts", json!({})), "`accounts` must be a list"),
         (with("accounts", json!([])), "`accounts` must be a list"),
         (with("accounts", json!([{}])), "`accounts[0].account` is missing"),
@@ -133,11 +140,8 @@ fn every_bad_field_is_named_with_what_to_write_instead() {
         let message = run_error(&input);
         assert!(message.starts_with(expected), "{message}");
     }
-    for age in ["", "72", "h", "-1h", "1.5h", "72H", "0h", "521w", "99999999999h", "72h "] {
-        assert!(
-            run_error(&selecting(json!({"olderThan": age}))).starts_with("`select.olderThan` must be a number with m, h, d or w"),
-            "{age}"
-        );
+    for age in ["", "72", "h", "m", "-1h", "1.5h", "0h", "521w", "99999999999h"] {
+        assert!(run_error(&selecting(json!({"olderThan": age}))).starts_with("`select.olderThan` must be "), "{age}");
     }
     let mut both = with("accounts", json!([{"account": "210987654321", "roleArn": "arn:aws:iam::210987654321:role/t"}]));
     both["target"] = json!({"roleArn": "arn:aws:iam::210987654321:role/t"});
@@ -180,13 +184,33 @@ fn two_accounts_with_the_same_location_are_refused_and_named() {
     assert!(run_error(&split(&["eu-west-1", "us-west-2"])).starts_with("`accounts[0]` and `accounts[1]` have the same bucket"));
 }
 
-/// The payload has the common `select` once for each account.
+/// Who writes `3M` may mean months, and `3m` would delete a stack that is an hour old.
+#[test]
+fn an_age_takes_words_and_no_error_proposes_minutes_by_their_letter() {
+    let age = |age: &str| parse(&selecting(json!({"olderThan": age}))).map(|locations| locations[0].select.older_than);
+    assert_eq!(["3m", "3 minutes", "3 days"].map(|text| age(text).unwrap()), [Some(180), Some(180), Some(259_200)]);
+    assert_eq!(
+        age("3M").unwrap_err().message,
+        "`select.olderThan` has a unit that could mean minutes or months: write words, such as 90 minutes or 90 days"
+    );
+    assert!(age("3 months").unwrap_err().message.ends_with("write days or weeks, such as 90 days"));
+}
+
+#[test]
+fn the_total_limit_also_limits_each_account() {
+    let mut request = with("totalLimit", 5.into());
+    assert_eq!(parse(&request).unwrap()[0].select.limit, Some(5));
+    request["select"]["limit"] = 2.into();
+    assert_eq!(parse(&request).unwrap()[0].select.limit, Some(2));
+}
+
+/// The payload has the common `select` again for each account that has other regions than the one before.
 #[test]
 fn a_sweep_that_does_not_fit_into_a_payload_is_refused() {
     let stacks: Vec<String> = (0..400).map(|n| format!("S{n}{}", "x".repeat(300))).collect();
     assert!(run_error(&selecting(json!({"stacks": stacks}))).contains("split the sweep"));
     let accounts = |many: u64| -> Value {
-        (0..many).map(|n| json!({"account": (100_000_000_000 + n).to_string(), "roleArn": format!("arn:aws:iam::{}:role/t", 100_000_000_000 + n)})).collect()
+        (0..many).map(|n| json!({"account": (100_000_000_000 + n).to_string(), "roleArn": format!("arn:aws:iam::{}:role/t", 100_000_000_000 + n), "regions": [format!("us-east-{}", n % 2 + 1)]})).collect()
     };
     let names: Vec<String> = (0..40).map(|n| format!("Team-{n}-preview-*")).collect();
     let mut request = selecting(json!({"names": names}));

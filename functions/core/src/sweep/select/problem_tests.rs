@@ -22,17 +22,7 @@ fn left(selection: &Selection) -> Vec<(&str, &str, Option<Problem>)> {
 
 #[test]
 fn a_date_that_cannot_be_read_is_a_problem() {
-    let forms = [
-        "2020/12/31",
-        "31.12.2020",
-        "Dec 31 2020",
-        "7d",
-        "2020-1-5",
-        "2020-12-31T18:00:00",
-        "2020-12-31T18:00Z",
-        "2020-13-01",
-        "",
-    ];
+    let forms = ["01/02/2020", "7d", "2020-12-31T18:00:00", "2020-13-01", ""];
     let tags = forms.map(|value| json!({TAG: value})).into_iter().chain([json!({"Teardown-After": "2020-01-01"})]);
     for tags in tags {
         let selected = by_date(&[stack("A").tagged(tags.clone())]);

@@ -22,6 +22,8 @@ pub struct StackReport {
     /// Its account.
     #[serde(default)]
     pub account: String,
+    /// The value of its tag `owner`.
+    pub owner: Option<String>,
     /// 0 for a stack from which no other imports, otherwise one more than the highest level of its importers.
     #[serde(default)]
     pub level: usize,
@@ -117,6 +119,7 @@ impl StackReport {
             stack: text::display(&chosen.stack),
             region: text::display(&chosen.region),
             account: String::new(),
+            owner: chosen.owner.clone(),
             level: chosen.level,
             after: after.collect(),
             plan: StackPlan { forecast: chosen.forecast, guarded: None, left: None },

@@ -13,7 +13,17 @@ pub(super) fn message(sweep: &Sweep, counts: &Counts, result: RunResult, plans: 
     let too_many =
         sweep.over_max_stacks.map(|max| format!("the sweep would be refused, because MaxStacks allows {}", count(max, "stack")));
     let chosen = about_chosen(counts, without_problems(counts, result, unreadable.len()), plans, unreadable);
-    problems.into_iter().chain(too_many).chain([chosen]).collect::<Vec<_>>().join("; ")
+    let age = sweep.age_in_words().map(|age| format!("`olderThan` is {age}"));
+    problems.into_iter().chain(too_many).chain([chosen]).chain(age).collect::<Vec<_>>().join("; ")
+}
+
+/// Continues the message if some accounts have no state bucket.
+pub(super) fn without_bucket(accounts: usize) -> String {
+    match accounts {
+        0 => String::new(),
+        1 => "; 1 account has no state bucket of cdkd".to_owned(),
+        _ => format!("; {accounts} accounts have no state bucket of cdkd"),
+    }
 }
 
 pub(crate) fn need_attention(stacks: usize) -> String {
@@ -75,7 +85,7 @@ pub(super) fn next_step(
         steps.push("if such a stack is to stay, keep it or name it in `exclude`".to_owned());
     }
     if let Some(max) = sweep.over_max_stacks {
-        steps.push(format!("set `limit` or choose fewer stacks, so that there are at most {max}"));
+        steps.push(format!("set `totalLimit` or choose fewer stacks, so that there are at most {max}"));
     }
     let result = without_problems(counts, result, unreadable);
     if steps.is_empty() || !matches!(result, RunResult::Deleted | RunResult::NothingToDo) {

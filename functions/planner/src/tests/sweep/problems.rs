@@ -206,7 +206,7 @@ async fn a_dry_run_of_too_many_stacks_gives_its_report_and_says_that_the_sweep_w
         assert_eq!([&output["result"], &output["overMaxStacks"]], [&json!("DryRun"), &json!(1)]);
         assert_eq!([&output["counts"]["chosen"], &output["counts"]["planned"]], [&json!(stacks), &json!(checked)]);
         assert!(output["message"].as_str().unwrap().starts_with("the sweep would be refused, because MaxStacks allows 1 stack;"));
-        assert!(output["nextStep"].as_str().unwrap().starts_with("set `limit`"), "{output}");
+        assert!(output["nextStep"].as_str().unwrap().starts_with("set `totalLimit`"), "{output}");
         assert!(page.contains(&format!("S{:03}", stacks - 1)) && page.contains("MaxStacks"));
     }
 }
