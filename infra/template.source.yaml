@@ -19,7 +19,7 @@ Metadata:
       - Label: {default: Requests by event - off until an account or an organization is named}
         Parameters: [EventAccounts, EventOrganizationId]
       - Label: {default: Results and alarms}
-        Parameters: [ResultTopicArn, AlarmTopicArn]
+        Parameters: [ResultTopicArn, SweepMails, AlarmTopicArn]
       - Label: {default: Operation}
         Parameters: [MaxConcurrency, SweepConcurrency, WorkerReservedConcurrency, HistoryDays, LogRetentionDays]
       - Label: {default: Rights}
@@ -83,7 +83,7 @@ Parameters:
     MaxValue: 10000
   MaxStacks:
     Type: Number
-    Description: How many stacks one sweep may tear down.
+    Description: How many stacks one sweep may tear down, in all its accounts together. A sweep that chooses more is refused, unless it sets totalLimit.
     Default: 50
     MinValue: 1
     MaxValue: 500
@@ -196,6 +196,12 @@ Parameters:
     Description: SNS topic that gets a message when a teardown or a sweep has ended. Empty - there is only the event.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:sns:.+$
+  SweepMails:
+    Type: String
+    Description: >-
+      each - ResultTopicArn gets a message for a sweep and one for each of its teardowns. one - it gets only that of the sweep. The events stay the same.
+    Default: each
+    AllowedValues: [each, one]
   AlarmTopicArn:
     Type: String
     Description: SNS topic that gets the alarms. Empty - they only show in the console.
@@ -574,6 +580,7 @@ Resources:
         Partition: !Ref AWS::Partition
         FinalizerArn: !GetAtt FinalizerFunction.Arn
         EventBusName: !Ref RequestBus
+        SweepMails: !Ref SweepMails
       RoleArn: !GetAtt NotifyMachineRole.Arn
 
   NotifyMachineRole:

@@ -43,6 +43,7 @@ Metadata:
         default: Results and alarms
       Parameters:
       - ResultTopicArn
+      - SweepMails
       - AlarmTopicArn
     - Label:
         default: Operation
@@ -128,7 +129,7 @@ Parameters:
     MaxValue: 10000
   MaxStacks:
     Type: Number
-    Description: How many stacks one sweep may tear down.
+    Description: How many stacks one sweep may tear down, in all its accounts together. A sweep that chooses more is refused, unless it sets totalLimit.
     Default: 50
     MinValue: 1
     MaxValue: 500
@@ -271,6 +272,13 @@ Parameters:
     Description: SNS topic that gets a message when a teardown or a sweep has ended. Empty - there is only the event.
     Default: ''
     AllowedPattern: ^$|^arn:[a-z-]+:sns:.+$
+  SweepMails:
+    Type: String
+    Description: each - ResultTopicArn gets a message for a sweep and one for each of its teardowns. one - it gets only that of the sweep. The events stay the same.
+    Default: each
+    AllowedValues:
+    - each
+    - one
   AlarmTopicArn:
     Type: String
     Description: SNS topic that gets the alarms. Empty - they only show in the console.
@@ -2303,6 +2311,8 @@ Resources:
           - BusHasOldId
           - Ref: EventBus
           - Ref: RequestBus
+        SweepMails:
+          Ref: SweepMails
       RoleArn:
         Fn::If:
         - KeepsOldForms
