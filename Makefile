@@ -89,9 +89,11 @@ chaos: binaries ## teardowns with faults: throttling, killed functions, stops, f
 
 CDKD ?=
 .PHONY: interop
-interop: binaries ## let a real cdkd deploy small CDK apps on the emulator, and tear them down: CDKD=<command>, default the newest npm package; ONLY=<apps> (needs Node)
-	@cd infra/cdk && npm ci --silent
+interop: binaries tests/interop/node_modules ## let a real cdkd deploy small CDK apps on the emulator, and tear them down: CDKD=<command>, default the newest npm package; ONLY=<apps> (needs Node)
 	@CDKD="$(CDKD)" $(PYTHON) tests/interop $(ONLY)
+
+tests/interop/node_modules: tests/interop/package.json tests/interop/package-lock.json
+	@cd tests/interop && npm ci --silent --ignore-scripts
 
 .PHONY: screenshots
 screenshots: binaries ## make the pictures for the README, docs/images/*.png; needs Chromium

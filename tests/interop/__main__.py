@@ -2,7 +2,7 @@
 
     CDKD=<command> python tests/interop [app…]
 
-Without CDKD, it installs the newest cdkd from npm. `make interop` also builds the functions and installs aws-cdk-lib.
+Without CDKD, it installs the newest cdkd from npm. `make interop` also builds the functions and installs the packages of package.json.
 """
 
 from __future__ import annotations
@@ -28,7 +28,9 @@ def main(chosen: list[str], folder: Path) -> int:
         raise FailedError(f"there is no app {', '.join(sorted(unknown))}. The apps are {', '.join(APPS)}")
     cdkd = Cdkd.find(os.environ.get("CDKD", ""), folder)
     print(f"cdkd {cdkd.version}", flush=True)
-    run(["node", str(HERE / "apps.js"), str(folder / "out"), *chosen], environment(NOWHERE) | {"NODE_PATH": str(ROOT / "infra/cdk/node_modules")}, folder)
+    run(["node", str(HERE / "apps.js"), str(folder / "out"), *chosen], environment(NOWHERE), folder)
+    # The emulator passes it on to functions. CDK's handlers expect the AWS clients in their runtime.
+    os.environ["NODE_PATH"] = str(HERE / "node_modules")
     failed = 0
     with Emulator(wait_scale=0.1) as emulator:
         cdkd(emulator.environment(), "bootstrap", "--yes")

@@ -66,7 +66,9 @@ const APPS = {
 
 const [folder, ...names] = process.argv.slice(2);
 for (const name of names) {
-  const app = new cdk.App({ outdir: path.join(folder, name), context: { ...flags, 'aws:cdk:enable-path-metadata': true } });
+  // cdkd and the CDK's command line set these when they synthesize an app.
+  const metadata = { 'aws:cdk:enable-path-metadata': true, 'aws:cdk:enable-asset-metadata': true };
+  const app = new cdk.App({ outdir: path.join(folder, name), context: { ...flags, ...metadata } });
   APPS[name](app);
   app.synth();
 }

@@ -36,7 +36,7 @@ def run(command: list[str], variables: dict[str, str], folder: Path) -> str:
     except (OSError, subprocess.TimeoutExpired) as error:
         raise FailedError(f"{shlex.join(command)}: {error}") from error
     if done.returncode:
-        raise FailedError(f"{shlex.join(command)} ended with exit code {done.returncode}:\n{(done.stdout + done.stderr)[-4000:]}")
+        raise FailedError(f"{shlex.join(command)} ended with exit code {done.returncode}:\n{done.stdout}{done.stderr}")
     return done.stdout
 
 
