@@ -23,4 +23,4 @@ def check_settings(settings: dict[str, str]) -> None:
         stop(f"AllowedTargetRoles has {length} characters, which do not fit into the variables of a Lambda function. Nothing was changed.\n"
              "Name many roles with one pattern, such as AllowedTargetRoles=arn:aws:iam::*:role/ebb-target")
     if int(settings.get("MaxConcurrency", "0")) > MAP_CONCURRENCY:
-        print(f"Warning: Step Functions deletes at most {MAP_CONCURRENCY} resources of a stack at the same time, whatever MaxConcurrency says.", flush=True)
+        print(f"Warning: Step Functions deletes at most {MAP_CONCURRENCY} resources of a stack at once, whatever MaxConcurrency says.", flush=True)

@@ -68,9 +68,10 @@ def for_worker() -> dict[str, Any]:
 
 
 def for_delete_role(allowed: set[str]) -> dict[str, Any]:
-    """The policy for those of ACTIONS that a delete role is allowed."""
+    """The policy for those of these actions that a delete role is allowed. Such a role releases no lock."""
     known = {action.lower() for action in allowed}
-    return {"Fn::Sub": text({"Action": [action for action in ACTIONS if action.lower() in known], "Resource": "*"})}
+    actions = [action for action in (*ACTIONS, *EMPTYING["Action"]) if action.lower() in known]
+    return {"Fn::Sub": text({"Action": actions, "Resource": "*"})}
 
 
 def text(*denied: dict[str, Any]) -> str:

@@ -819,7 +819,7 @@ Resources:
     Type: AWS::IAM::ManagedPolicy
     Properties:
       ManagedPolicyName: !Sub "${AWS::StackName}-${AWS::Region}-pipeline"
-      Description: List, plan, tear down, sweep, watch and stop with the command ebb
+      Description: List, plan, tear down, sweep, schedule, watch and stop with the command ebb
       PolicyDocument:
         Version: "2012-10-17"
         Statement:
@@ -837,6 +837,8 @@ Resources:
             Effect: Allow
             Action: lambda:InvokeFunction
             Resource: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query"
+          - *ManageSchedules
+          - *PassScheduleRole
 
   # ------------------------------------------------------------------- alarms
 

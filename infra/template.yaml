@@ -2719,7 +2719,7 @@ Resources:
     Properties:
       ManagedPolicyName:
         Fn::Sub: ${AWS::StackName}-${AWS::Region}-pipeline
-      Description: List, plan, tear down, sweep, watch and stop with the command ebb
+      Description: List, plan, tear down, sweep, schedule, watch and stop with the command ebb
       PolicyDocument:
         Version: '2012-10-17'
         Statement:
@@ -2744,6 +2744,24 @@ Resources:
           Action: lambda:InvokeFunction
           Resource:
             Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query
+        - Sid: ManageSchedules
+          Effect: Allow
+          Action:
+          - scheduler:CreateSchedule
+          - scheduler:UpdateSchedule
+          - scheduler:DeleteSchedule
+          Resource:
+            Fn::Sub: arn:${AWS::Partition}:scheduler:${AWS::Region}:${AWS::AccountId}:schedule/${ScheduleGroup}/*
+        - Sid: PassScheduleRole
+          Effect: Allow
+          Action: iam:PassRole
+          Resource:
+            Fn::GetAtt:
+            - ScheduleRole
+            - Arn
+          Condition:
+            StringEquals:
+              iam:PassedToService: scheduler.amazonaws.com
   TeardownFailedAlarm:
     Type: AWS::CloudWatch::Alarm
     Properties:
@@ -5364,7 +5382,7 @@ Resources:
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
       - PolicyName: keep-protected
         PolicyDocument:
-          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
+          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
   DeleteRole2Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:
@@ -7197,7 +7215,7 @@ Resources:
             - Fn::Sub: arn:${AWS::Partition}:s3:::${ArtifactBucket}/${ArtifactPrefix}*.asl.json
       - PolicyName: keep-protected
         PolicyDocument:
-          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["ec2:DeleteVolume","kms:DisableKey","kms:ScheduleKeyDeletion","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["ec2:DeleteVolume","kms:DisableKey","kms:ScheduleKeyDeletion","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
+          Fn::Sub: '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["ec2:DeleteVolume","kms:DisableKey","kms:ScheduleKeyDeletion","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable","s3:DeleteObject","s3:DeleteObjectVersion"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["ec2:DeleteVolume","kms:DisableKey","kms:ScheduleKeyDeletion","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable","s3:DeleteObject","s3:DeleteObjectVersion"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/${ProtectTag}":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/${ProtectTag}":"false"}}}]}'
   DeleteRole3Policy1:
     Type: AWS::IAM::ManagedPolicy
     Properties:

@@ -69,7 +69,7 @@ test("settings can refer to the stack and to its resources", () => {
   });
   const ebb = Template.fromStack(stack);
   const arn = stack.resolve(topic.topicArn);
-  const variables = { EBB_ALLOWED_REGIONS: { Ref: "AWS::Region" }, EBB_STATE_BUCKET: { "Fn::Join": ["", ["state-", { Ref: "AWS::AccountId" }]] } };
+  const variables = { EBB_ALLOWED_REGIONS: { "Fn::Join": [",", [{ Ref: "AWS::Region" }]] }, EBB_STATE_BUCKET: { "Fn::Join": ["", ["state-", { Ref: "AWS::AccountId" }]] } };
   ebb.hasResourceProperties("AWS::Lambda::Function", { Environment: { Variables: Match.objectLike(variables) } });
   const { Conditions, Resources } = ebb.toJSON();
   const [text, values] = Resources.EndedRule.Properties.Targets[0].InputTransformer.InputTemplate["Fn::Sub"];

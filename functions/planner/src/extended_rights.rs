@@ -50,7 +50,8 @@ mod tests {
 
     async fn check(rights: &'static str, policy: &str, options: Value) -> CheckAnswer {
         let fixture = Fixture::with(&[("EBB_EXTENDED_RIGHTS", rights)]);
-        let trail = json!({"resourceType": "AWS::CloudTrail::Trail", "physicalId": "audit", "deletionPolicy": policy});
+        let trail =
+            json!({"resourceType": "AWS::CloudTrail::Trail", "physicalId": "audit", "properties": {}, "deletionPolicy": policy});
         fixture.put("cdkd/EdgeNetwork/us-east-1/state.json", &edit(NETWORK, |state| state["resources"]["Trail"] = trail));
         let mut request = json!({"stack": "EdgeNetwork", "region": "us-east-1", "confirm": "EdgeNetwork"});
         request.as_object_mut().unwrap().extend(options.as_object().unwrap().clone());
