@@ -1,4 +1,4 @@
-// Checks the GitHub workflows with actionlint.
+// Checks the GitHub workflows, and the example in docs/pipelines.md, with actionlint.
 import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
@@ -6,5 +6,7 @@ const { createLinter } = createRequire(import.meta.url)("actionlint");
 const lint = await createLinter();
 const folder = new URL("../../.github/workflows/", import.meta.url);
 const problems = readdirSync(folder).flatMap((name) => lint(readFileSync(new URL(name, folder), "utf8"), `.github/workflows/${name}`));
+const [, example] = readFileSync(new URL("../../docs/pipelines.md", import.meta.url), "utf8").match(/```yaml\n(.*?)```/s);
+problems.push(...lint(example, "docs/pipelines.md"));
 for (const { file, line, column, message } of problems) console.error(`${file}:${line}:${column}: ${message}`);
 process.exit(problems.length ? 1 : 0);

@@ -1,0 +1,87 @@
+name: Tear down stacks with Ebb
+description: Runs `ebb destroy`, waits for the result, and writes it into the job summary. The job must be signed in to AWS.
+
+inputs:
+  stack:
+    description: The stack's name. Several are separated by spaces or line breaks.
+    required: true
+  stack-region:
+    description: The stack's region, if it has state in more than one.
+  if-exists:
+    description: Succeed if the stack is already gone.
+    default: "true"
+  dry-run:
+    description: Only show what would be deleted.
+    default: "false"
+  delete-data:
+    description: Also delete what is in buckets, repositories and zones.
+    default: "false"
+  delete-retained:
+    description: Also delete what a DeletionPolicy retains. Needs delete-data, and the app's parameter AllowDeleteRetained.
+    default: "false"
+  delete-logs:
+    description: Also delete the log groups that AWS made for the stack.
+    default: "false"
+  remove-protection:
+    description: Switch deletion protection off.
+    default: "false"
+  lock-wait:
+    description: How many seconds to wait for a deployment that holds the stack's lock.
+  state-bucket:
+    description: The state bucket, if it is not the default.
+  state-prefix:
+    description: The prefix of the state, if it is not the app's.
+  app-name:
+    description: The name of Ebb's stack, if it is not ebb.
+  app-region:
+    description: The region that Ebb runs in, if it is not the job's.
+  app-account:
+    description: The account that Ebb runs in, if it is not the job's.
+  role-arn:
+    description: The target role in the stack's account, if that is not Ebb's.
+  external-id:
+    description: The external ID that the target role asks for.
+
+outputs:
+  result:
+    description: How the teardown ended, such as Deleted or Refused. For several stacks, the first result that is no success.
+    value: ${{ steps.teardown.outputs.result }}
+  exit-code:
+    description: The exit code of ebb.
+    value: ${{ steps.teardown.outputs.exit-code }}
+  json:
+    description: A JSON list with the output of each teardown.
+    value: ${{ steps.teardown.outputs.json }}
+
+runs:
+  using: composite
+  steps:
+    - id: source
+      name: Look for ebb
+      shell: bash
+      run: |
+        command -v ebb >/dev/null && exit 0
+        cd "$GITHUB_ACTION_PATH/../../.."
+        echo "hash=$(find Cargo.toml Cargo.lock functions -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum | cut -c1-32)" >>"$GITHUB_OUTPUT"
+    - id: cache
+      if: steps.source.outputs.hash
+      uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+      with:
+        path: ${{ runner.temp }}/ebb
+        key: ebb-cli-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.hash }}
+    - name: Build ebb
+      if: steps.source.outputs.hash && steps.cache.outputs.cache-hit != 'true'
+      shell: bash
+      # The build scripts of dependencies need no access to AWS.
+      run: |
+        unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN ACTIONS_ID_TOKEN_REQUEST_TOKEN
+        cd "$GITHUB_ACTION_PATH/../../.."
+        rustup toolchain install stable --profile minimal --no-self-update
+        cargo +stable install --locked --path functions/cli --root "$RUNNER_TEMP/ebb"
+    - id: teardown
+      name: Tear down
+      shell: bash
+      run: PATH="$PATH:$RUNNER_TEMP/ebb/bin" python3 "$GITHUB_ACTION_PATH/teardown.py"
+      env:
+        # No input becomes a part of a script.
+        EBB_INPUTS: ${{ toJSON(inputs) }}

@@ -1,0 +1,99 @@
+"""The step of the GitHub Action: runs `ebb` with the inputs in EBB_INPUTS, then writes the job summary and the step's outputs."""
+
+from __future__ import annotations
+
+import html
+import json
+import os
+import re
+import secrets
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+Json = dict[str, Any]
+
+# Inputs that are flags of ebb with the same name.
+SWITCHES = ("if-exists", "delete-data", "delete-retained", "delete-logs", "remove-protection")
+VALUES = ("stack-region", "lock-wait", "state-bucket", "state-prefix", "app-name", "app-account", "role-arn")
+
+
+class InputError(Exception):
+    """An input of the action that is not valid."""
+
+
+def main() -> int:
+    inputs: dict[str, str] = {name: str(value or "").strip() for name, value in json.loads(os.environ["EBB_INPUTS"]).items()}
+    try:
+        code, outputs = run(arguments(inputs), inputs.get("external-id", ""))
+    except InputError as error:
+        code, outputs = 1, [{"result": "InvalidRequest", "exitCode": 1, "message": str(error)}]
+    outputs = outputs or [{"result": "Error", "exitCode": code, "message": "ebb ended without a result. The log of this step says why."}]
+    worst = next((output for output in outputs if output.get("exitCode")), outputs[0])
+    append("GITHUB_STEP_SUMMARY", "".join(map(summary, outputs)))
+    append("GITHUB_OUTPUT", f"result={worst['result']}\nexit-code={code}\njson={json.dumps(outputs)}\n")
+    if code:
+        message = f"{worst['result']}: {worst.get('message', '')}"
+        print("::error::" + message.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A"))
+    return code
+
+
+def arguments(inputs: dict[str, str]) -> list[str]:
+    def is_on(name: str) -> bool:
+        value = inputs.get(name, "").lower()
+        if value not in ("", "true", "false"):
+            raise InputError(f"The input {name} must be true or false.")
+        return value == "true"
+
+    stacks = inputs.get("stack", "").split()
+    if not stacks:
+        raise InputError("The input stack is empty. Set it to the name of a stack.")
+    command = ["plan"] if is_on("dry-run") else ["destroy", "--yes"]
+    flags = [f"--{name}" for name in SWITCHES if is_on(name)]
+    values = {name: inputs.get(name) for name in VALUES} | {"region": inputs.get("app-region")}
+    # With = and after --, no value can be read as a flag.
+    return ["ebb", *command, "--json", *flags, *(f"--{name}={value}" for name, value in values.items() if value), "--", *stacks]
+
+
+def run(command: list[str], external_id: str) -> tuple[int, list[Json]]:
+    """The exit code of ebb, and its output for each stack. Its progress goes to the log."""
+    environment = dict(os.environ) | ({"EBB_EXTERNAL_ID": external_id} if external_id else {})
+    # The log shows names from the state, which the runner must not read as its own commands.
+    resume = secrets.token_hex(16)
+    print(f"::stop-commands::{resume}", flush=True)
+    try:
+        done = subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=sys.stdout, text=True, check=False)
+    finally:
+        print(f"\n::{resume}::", flush=True)
+    return done.returncode, [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+
+
+def summary(output: Json) -> str:
+    """HTML for one teardown. GitHub reads no Markdown inside of HTML that has no empty line."""
+    title = ": ".join(filter(None, (output.get("stack"), output["result"])))
+    lines = [f"<h3>{text(title)}</h3>", f"<p>{text(output.get('message', ''))}</p>"]
+    plan = output.get("plan") or {}
+    if left := [*output.get("left", []), *plan.get("guarded", []), *plan.get("left", [])]:
+        rows = "".join("<tr>" + "".join(f"<td>{text(one.get(key, ''))}</td>" for key in ("id", "code", "reason")) + "</tr>" for one in left)
+        lines.append(f"<table><tr><th>Not deleted</th><th>Code</th><th>Why</th></tr>{rows}</table>")
+    lines += [f"<p>Warning: {text(warning)}</p>" for warning in output.get("warnings", [])]
+    if output.get("exitCode") and output.get("nextStep"):
+        lines.append(f"<p>{text(output['nextStep'])}</p>")
+    lines += [f"<p>{text(one['effect'])}<br><code>{text(one['command'])}</code></p>" for one in output.get("nextCommands", [])]
+    if (url := (output.get("report") or {}).get("url", "")).startswith("https://"):
+        lines.append(f'<p><a href="{text(url)}">Report</a></p>')
+    return "\n".join(lines) + "\n\n"
+
+
+def text(value: str) -> str:
+    return html.escape(re.sub(r"\s+", " ", value))
+
+
+def append(variable: str, content: str) -> None:
+    with Path(os.environ[variable]).open("a", encoding="utf-8") as file:
+        file.write(content)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
