@@ -15,10 +15,10 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "e2e")]
 
-from app import ARTIFACTS, ROOT, App  # noqa: E402
 from cdkd import NOWHERE, Cdkd, FailedError, environment, run  # noqa: E402
 from lives import APPS, Lives  # noqa: E402
 
+from app import ARTIFACTS, ROOT, App  # noqa: E402
 from emulator import Emulator  # noqa: E402
 
 

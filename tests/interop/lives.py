@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from app import REGION, App, outcome
 from cdkd import Cdkd, FailedError
 
+from app import REGION, App, outcome
 from emulator import seed
 from emulator.cloudcontrol_types import KINDS
 from emulator.seed import defaults

@@ -1,0 +1,179 @@
+"""Narrow roles, the protect tag in AWS, answers to another account, and the GitHub Action. The functions have only their roles' rights."""
+
+from __future__ import annotations
+
+import json
+import secrets
+import subprocess
+import sys
+import time
+
+import pytest
+
+from app import ACCOUNT, ARTIFACTS, REGION, ROOT, STATE_BUCKET, App, error, message, outcome
+from emulator import Emulator, seed, until
+from emulator.strict_events import target_input
+from render import render
+
+OTHER = "210987654321"
+STATE = f"cdkd-state-{OTHER}"
+TARGET = {"roleArn": f"arn:aws:iam::{OTHER}:role/ebb-target"}
+
+
+@pytest.fixture(scope="module")
+def narrow():
+    """An app and a target role without extended rights."""
+    with Emulator(iam=True, wait_scale=0.05) as emulator:
+        app = App.with_its_own_rights(emulator, ExtendedRights="false", ProtectTag="keep", DenyStacks="Prod*",
+                                      AllowedTargetRoles=TARGET["roleArn"], EventAccounts=OTHER)
+        s3, cloudformation = emulator.client("s3", account=OTHER), emulator.client("cloudformation", account=OTHER)
+        s3.create_bucket(Bucket=STATE)
+        s3.put_object(Bucket=STATE, Key="role.json", Body=json.dumps(render("target-role.yaml")).encode())
+        values = {"AppAccount": ACCOUNT, "AppRegion": REGION, "ExtendedRights": "false"}
+        cloudformation.create_stack(
+            StackName="ebb-target", TemplateURL=f"{emulator.endpoint}/{STATE}/role.json", Capabilities=["CAPABILITY_NAMED_IAM"],
+            Parameters=[{"ParameterKey": key, "ParameterValue": value} for key, value in values.items()])
+        until(lambda: cloudformation.describe_stacks(StackName="ebb-target")["Stacks"][0]["StackStatus"] == "CREATE_COMPLETE")
+        yield app
+
+
+class OtherStack(seed.StackBuilder):
+    """A stack in the other account."""
+
+    def client(self, service):
+        return self.emulator.client(service, self.region, OTHER)
+
+    def write(self):
+        state = {"version": 11, "stackName": self.name, "region": REGION, "resources": self.rows, "outputs": {}, "lastModified": 1}
+        self.client("s3").put_object(Bucket=STATE, Key=f"cdkd/{self.name}/{REGION}/state.json", Body=json.dumps(state).encode())
+
+
+def has_parameter(stack):
+    return any(one["Name"].startswith(f"/{stack.name}/") for one in stack.client("ssm").describe_parameters()["Parameters"])
+
+
+def with_parameter(stack):
+    seed.parameter(stack, "Setting")
+    stack.write()
+    return stack
+
+
+def with_trail(stack):
+    name = stack.named("audit").lower()
+    stack.client("s3").create_bucket(Bucket=name)
+    stack.client("cloudtrail").create_trail(Name=name, S3BucketName=name)
+    stack.add("Trail", "AWS::CloudTrail::Trail", name, {"TrailName": name, "S3BucketName": name}, by="cc-api")
+    return with_parameter(stack)
+
+
+def has_trail(stack):
+    return stack.physical("Trail") in [one["Name"] for one in stack.client("cloudtrail").describe_trails()["trailList"]]
+
+
+def test_iam_keeps_what_has_the_protect_tag_in_aws_although_the_state_does_not_record_it(narrow):
+    stack = seed.StackBuilder(narrow.emulator, "Tagged")
+    dynamodb = stack.client("dynamodb")
+    for logical, key, value in (("Default", "ebb:protect", "true"), ("Own", "keep", "yes"), ("Off", "keep", "False"), ("Plain", "team", "a")):
+        seed.table(stack, logical)
+        dynamodb.tag_resource(ResourceArn=stack.arn(logical), Tags=[{"Key": key, "Value": value}])
+    stack.write()
+    found = narrow.tear_down(stack.name)
+    assert error(found) == ("FAILED", "Partial") and stack.survivors() == ["Default", "Own"], found
+    assert [(one["code"], "explicit deny" in one["reason"]) for one in found["cause"]["left"]] == [("Denied", True)] * 2
+    assert b"protect tag" in narrow.read(found["cause"]["report"]["json"].removeprefix(f"s3://{STATE_BUCKET}/"))
+
+    dynamodb.untag_resource(ResourceArn=stack.arn("Default"), TagKeys=["ebb:protect"])
+    assert outcome(narrow.tear_down(stack.name, retainResources=["Own"])) == ("SUCCEEDED", "Deleted")
+    assert stack.survivors() == ["Own"]
+
+
+def test_an_ordinary_stack_needs_no_extended_rights(narrow):
+    stack = seed.mixed_stack(narrow.emulator, 30, name="Ordinary")
+    stack.write()
+    assert outcome(narrow.tear_down(stack.name)) == ("SUCCEEDED", "Deleted") and stack.survivors() == []
+
+
+def test_a_type_that_governs_the_account_is_refused_before_any_delete(narrow):
+    stack = with_trail(seed.StackBuilder(narrow.emulator, "Audited"))
+    found = narrow.tear_down(stack.name)
+    assert error(found) == ("FAILED", "Refused") and message(found).startswith("ExtendedRights: Audited/Trail"), found
+    assert has_trail(stack) and has_parameter(stack)
+    assert outcome(narrow.tear_down(stack.name, retainResources=["Trail"])) == ("SUCCEEDED", "Deleted")
+    assert has_trail(stack) and not has_parameter(stack)
+
+
+def test_a_target_role_decides_for_its_account_and_one_without_the_tag_has_extended_rights(narrow):
+    stack = with_trail(OtherStack(narrow.emulator, "AuditedThere"))
+    found = narrow.tear_down(stack.name, target=TARGET)
+    assert error(found) == ("FAILED", "Refused") and "of that role's template" in message(found), found
+    assert has_trail(stack) and has_parameter(stack)
+
+    cloudformation = stack.client("cloudformation")
+    kept = [{"ParameterKey": key, "UsePreviousValue": True} for key in ("AppAccount", "AppRegion")]
+    cloudformation.update_stack(StackName="ebb-target", UsePreviousTemplate=True, Capabilities=["CAPABILITY_NAMED_IAM"],
+                                Parameters=[*kept, {"ParameterKey": "ExtendedRights", "ParameterValue": "true"}])
+    until(lambda: cloudformation.describe_stacks(StackName="ebb-target")["Stacks"][0]["StackStatus"] == "UPDATE_COMPLETE")
+    assert outcome(narrow.tear_down(stack.name, target=TARGET, dryRun=True)) == ("SUCCEEDED", "DryRun")
+    stack.client("iam").untag_role(RoleName="ebb-target", TagKeys=["ebb:extended-rights"])
+    assert outcome(narrow.tear_down(stack.name, target=TARGET)) == ("SUCCEEDED", "Deleted")
+    assert not has_trail(stack) and not has_parameter(stack)
+
+
+def answer_to(app, sender, stack, **fields):
+    """Runs the teardown that the rule starts for an event. Returns the object that the other account then has for it."""
+    answer_id = time.strftime("%Y%m%dT%H%M%S000Z-", time.gmtime()) + secrets.token_hex(4)
+    detail = {"stack": stack, "confirm": stack, "target": TARGET, "answerId": answer_id, **fields}
+    (target,) = app.emulator.client("events").list_targets_by_rule(Rule="ebb-requested", EventBusName="ebb")["Targets"]
+    app.notification(app.run(json.loads(target_input(target, {"account": sender, "detail": detail})))["executionArn"])
+    s3 = app.emulator.client("s3", account=OTHER)
+    try:
+        return json.loads(s3.get_object(Bucket=STATE, Key=f"ebb/answers/{answer_id}.json")["Body"].read())
+    except s3.exceptions.NoSuchKey:
+        return None
+
+
+def test_the_sender_of_an_event_gets_results_and_refusals_and_no_other_account_does(narrow):
+    denied, stack = (with_parameter(OtherStack(narrow.emulator, name)) for name in ("ProdThere", "Asked"))
+    assert answer_to(narrow, "310987654321", stack.name) is None
+    assert answer_to(narrow, OTHER, stack.name, bucket=STATE_BUCKET) is None
+    assert answer_to(narrow, OTHER, stack.name, dry_run=True)["output"]["result"] == "InvalidRequest"
+    refusal = answer_to(narrow, OTHER, denied.name)["output"]
+    assert (refusal["result"], refusal["exitCode"]) == ("Refused", 1) and refusal["message"].startswith("DenyStacks: ")
+    assert has_parameter(denied) and has_parameter(stack)
+
+    answer = answer_to(narrow, OTHER, stack.name)
+    assert (answer["version"], answer["output"]["result"], has_parameter(stack)) == (1, "Deleted", False)
+    assert narrow.keys("ebb/answers/") == []
+
+
+def action(app, folder, **inputs):
+    """Runs the action's script. Returns its exit code, outputs and job summary."""
+    summary, outputs = folder / "summary", folder / "outputs"
+    for file in (summary, outputs):
+        file.write_text("")
+    given = {"if-exists": "true", **{name.replace("_", "-"): value for name, value in inputs.items()}}
+    environment = {**app.emulator.environment(), "AWS_EC2_METADATA_DISABLED": "true", "HOME": str(folder), "PATH": str(ARTIFACTS),
+                   "EBB_INPUTS": json.dumps(given), "GITHUB_STEP_SUMMARY": str(summary), "GITHUB_OUTPUT": str(outputs)}
+    done = subprocess.run([sys.executable, "-B", ROOT / ".github/actions/teardown/teardown.py"], env=environment, cwd=folder, check=False)
+    return done.returncode, dict(line.split("=", 1) for line in outputs.read_text().splitlines()), summary.read_text()
+
+
+def test_the_action_tears_a_stack_down_and_succeeds_again(narrow, tmp_path):
+    stack = with_parameter(seed.StackBuilder(narrow.emulator, "Preview-7"))
+    for dry_run, result, left in (("true", "DryRun", ["Setting"]), ("false", "Deleted", []), ("false", "NothingToDo", [])):
+        code, outputs, summary = action(narrow, tmp_path, stack=stack.name, dry_run=dry_run)
+        assert (code, outputs["result"], outputs["exit-code"], stack.survivors()) == (0, result, "0", left)
+        assert f"{result}</h3>" in summary and json.loads(outputs["json"])[0]["result"] == result
+
+
+def test_the_action_fails_with_the_reason_and_takes_its_inputs_as_data(narrow, tmp_path):
+    stack = seed.StackBuilder(narrow.emulator, "Preview-8")
+    seed.bucket(stack, "Photos", objects=1)
+    stack.write()
+    code, outputs, summary = action(narrow, tmp_path, stack=stack.name)
+    assert (code, outputs["result"]) == (1, "Refused") and "<td>Preview-8/Photos</td>" in summary and "--delete-data" in summary
+    for wrong in ({"stack": "--delete-data"}, {"stack": "<b>$(true)"}, {"stack": " "}, {"stack": stack.name, "delete_data": "yes"}):
+        code, _, summary = action(narrow, tmp_path, **wrong)
+        assert code == 1 and "<b>" not in summary, wrong
+    assert stack.survivors() == ["Photos"]
+    assert action(narrow, tmp_path, stack=stack.name, delete_data="true")[0] == 0 and stack.survivors() == []
