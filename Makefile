@@ -170,10 +170,15 @@ cdk: ## test the CDK construct of infra/cdk and synthesize its example (needs No
 	@$(UNTAGGABLE) | diff - functions/types/untaggable.txt || { echo "aws-cdk-lib has changed: make untaggable" >&2; exit 1; }
 
 .PHONY: workflows
-workflows: .ci/node/node_modules ## check the GitHub workflows with actionlint and zizmor (needs Node 20)
+workflows: .ci/node/node_modules ## check the GitHub workflows and the action with actionlint and zizmor (needs Node 20)
 	@.ci/setup $(CHECKERS)
 	node .ci/node/workflows.mjs
-	$(EBB_VENV)/bin/zizmor --offline --quiet --strict-collection .github/workflows
+	$(EBB_VENV)/bin/zizmor --offline --quiet --strict-collection .github/workflows .github/actions/teardown/action.yml
+
+.PHONY: rights
+rights: .ci/node/node_modules ## check the tables of rights in docs/security.md against the templates, with an IAM simulator (needs Node 20)
+	@.ci/setup infra/requirements.txt
+	node .ci/node/rights.mjs $(EBB_VENV)/bin/python
 
 .PHONY: machines
 machines: .ci/node/node_modules ## check the state machines with AWS's language service for the Amazon States Language (needs Node 20)

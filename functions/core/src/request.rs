@@ -57,7 +57,8 @@ pub struct Request {
     /// state that you saw, in milliseconds since 1970.
     #[cfg_attr(test, schemars(range(max = MAX_LAST_MODIFIED)))]
     pub expected_last_modified: Option<Millis>,
-    /// The state bucket. Default: the app's. With `target`, cdkd's default bucket of that account.
+    /// The state bucket. Default: the app's. With `target`, cdkd's default bucket of that account. Any other one must be
+    /// the parameter `StateBucket` of the app or of the target role.
     pub bucket: Option<String>,
     /// The prefix of the stack's state in the bucket. Default: the app's, which is `cdkd` unless the app's owner changed it.
     pub prefix: Option<String>,
