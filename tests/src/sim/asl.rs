@@ -144,7 +144,6 @@ pub struct Wait {
     pub comment: String,
     pub seconds: Option<u64>,
     pub seconds_path: Option<String>,
-    /// For a sweep with notice, which the simulation does not start.
     pub timestamp_path: Option<String>,
     pub next: String,
 }

@@ -8,6 +8,7 @@ use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
 use super::asl::{Machine, machines};
+use super::host::SimHost;
 use super::invariants::Invariant;
 use super::log::brief;
 use super::machine::{Fault, Runner};
@@ -151,7 +152,7 @@ impl Executions {
 
     fn spawn(&self, sim: &Arc<Sim>, arn: &str, from: String, input: Value) {
         let Some((kind, name)) = self.with(arn, |e| (e.kind, e.name.clone())) else { return };
-        let runner = Runner { sim: sim.clone(), arn: arn.to_owned(), name: format!("{} {name}", kind.name()) };
+        let runner = Runner { host: SimHost { sim: sim.clone(), arn: arn.to_owned(), name: format!("{} {name}", kind.name()) } };
         let (sim, of) = (sim.clone(), arn.to_owned());
         let task = tokio::spawn(async move {
             let result = runner.run(kind.machine(), &from, input).await;
@@ -160,7 +161,7 @@ impl Executions {
                 Err(Fault::Error { error, .. }) if error == "States.Timeout" => ExecutionStatus::TimedOut,
                 Err(Fault::Error { error, cause }) => ExecutionStatus::Failed { error, cause },
                 Err(Fault::Runtime(broken)) => {
-                    sim.check(Invariant::Machine, false, || format!("{}: {broken}", runner.name));
+                    sim.check(Invariant::Machine, false, || format!("{}: {broken}", runner.host.name));
                     ExecutionStatus::Failed { error: "States.Runtime".into(), cause: broken }
                 }
             };

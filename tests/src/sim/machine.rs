@@ -1,22 +1,19 @@
-//! Runs an execution of a state machine as Step Functions does, counts the events of its history and checks the size of every
-//! payload.
+//! Runs an execution of a state machine as Step Functions does, and shows its [`Host`] the events of the
+//! history and every payload.
 
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::pin::Pin;
-use std::sync::Arc;
 use std::time::Duration;
 
+use async_trait::async_trait;
+use ebb_core::{Millis, text};
 use futures::future::join_all;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
-use super::asl::{Catcher, Choice, Machine, Retrier, Rule, State, Task};
-use super::executions::Kind;
-use super::invariants::{Invariant, MOST_EVENTS, MOST_PAYLOAD};
-use super::log::weigh;
+use super::asl::{Catcher, Choice, Machine, Retrier, Rule, State, Task, Wait};
 use super::paths::{RuntimeError, fill, find, get, store_result};
-use super::world::{SECRET, Sim};
 
 /// How a state failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,11 +46,34 @@ impl From<RuntimeError> for Fault {
     }
 }
 
+/// The resources of the tasks that start another execution.
+pub const START: &str = "arn:aws:states:::states:startExecution";
+pub const START_AND_WAIT: &str = "arn:aws:states:::states:startExecution.sync:2";
+
+/// What surrounds one execution: the simulation, or a benchmark.
+#[async_trait]
+pub trait Host: Send + Sync {
+    /// `$$.Execution`.
+    fn execution(&self) -> Value;
+    /// Adds events to its history.
+    fn events(&self, more: u64);
+    /// Sees every payload.
+    fn measure(&self, what: &str, value: &Value);
+    /// Sees each outermost state with its input.
+    fn entered(&self, _state: &str, _input: &Value) {}
+    /// Sees each error that a state catches.
+    fn caught(&self, _state: &str, _next: &str, _fault: &Fault) {}
+    /// The pause before a retry.
+    fn jitter(&self, most: Millis) -> Duration;
+    fn now(&self) -> Millis;
+    async fn sleep(&self, duration: Duration);
+    /// Does the work of a task.
+    async fn invoke(&self, resource: &str, parameters: Value) -> Result<Value, Fault>;
+}
+
 /// Runs one execution.
-pub struct Runner {
-    pub sim: Arc<Sim>,
-    pub arn: String,
-    pub name: String,
+pub struct Runner<H> {
+    pub host: H,
 }
 
 /// The states of a state machine or of a Map's processor, by name.
@@ -67,10 +87,10 @@ struct Scope<'a> {
 
 type StateFuture<'a> = Pin<Box<dyn Future<Output = Result<Value, Fault>> + Send + 'a>>;
 
-impl Runner {
+impl<H: Host> Runner<H> {
     /// Runs `machine` from its start, or from a state with its input.
-    pub async fn run(&self, machine: &'static Machine, from: &str, input: Value) -> Result<Value, Fault> {
-        self.events(1);
+    pub async fn run(&self, machine: &Machine, from: &str, input: Value) -> Result<Value, Fault> {
+        self.host.events(1);
         let scope = Scope { states: &machine.states, item: None, outermost: true };
         let limit = Duration::from_secs(machine.timeout_seconds);
         match tokio::time::timeout(limit, self.walk(&scope, from, input)).await {
@@ -83,15 +103,15 @@ impl Runner {
         Box::pin(async move {
             let (mut at, mut value) = (start.to_owned(), input);
             loop {
-                self.measure(&at, &value);
+                self.host.measure(&at, &value);
                 if scope.outermost {
-                    self.sim.executions.entered(&self.arn, &at, &value);
+                    self.host.entered(&at, &value);
                 }
                 let state = scope.states.get(&at).ok_or_else(|| format!("there is no state {at}"))?;
                 let context = self.context(scope, 0);
                 let (result, next) = match state {
                     State::Task(task) => {
-                        self.events(2);
+                        self.host.events(2);
                         let outcome = self.task(scope, task, &value).await;
                         let next = task.next.clone().filter(|_| !task.end);
                         match outcome {
@@ -103,12 +123,12 @@ impl Runner {
                         }
                     }
                     State::Choice(choice) => {
-                        self.events(2);
+                        self.host.events(2);
                         let next = self.choose(choice, &value, &context)?;
                         (value, Some(next))
                     }
                     State::Pass(pass) => {
-                        self.events(2);
+                        self.host.events(2);
                         let result = match (&pass.result, &pass.parameters) {
                             (Some(result), _) => result.clone(),
                             (None, Some(parameters)) => fill(parameters, &value, &context)?,
@@ -117,19 +137,12 @@ impl Runner {
                         (store_result(&pass.result_path, value, result)?, pass.next.clone().filter(|_| !pass.end))
                     }
                     State::Wait(wait) => {
-                        self.events(2);
-                        let seconds = match (wait.seconds, &wait.seconds_path) {
-                            (Some(seconds), None) => seconds,
-                            (None, Some(path)) => {
-                                get(path, &value, &context)?.as_u64().ok_or_else(|| format!("{path} is no number of seconds"))?
-                            }
-                            _ => return Err(Fault::Runtime(format!("{at} needs either Seconds or SecondsPath"))),
-                        };
-                        self.sim.sleep(Duration::from_secs(seconds)).await;
+                        self.host.events(2);
+                        self.wait(&at, wait, &value, &context).await?;
                         (value, Some(wait.next.clone()))
                     }
                     State::Map(map) => {
-                        self.events(4);
+                        self.host.events(4);
                         let items = get(&map.items_path, &value, &context)?
                             .as_array()
                             .ok_or_else(|| "the items are no list".to_owned())?
@@ -138,14 +151,14 @@ impl Runner {
                         (store_result(&map.result_path, value, results)?, Some(map.next.clone()))
                     }
                     State::Succeed(succeed) => {
-                        self.events(2);
+                        self.host.events(2);
                         return match &succeed.output_path {
                             Some(path) => Ok(get(path, &value, &context)?.clone()),
                             None => Ok(value),
                         };
                     }
                     State::Fail(fail) => {
-                        self.events(1);
+                        self.host.events(1);
                         let text = |path: &str| -> Result<String, RuntimeError> {
                             let found = get(path, &value, &context)?;
                             found.as_str().map(str::to_owned).ok_or_else(|| format!("{path} of {at} is no text: {found}"))
@@ -153,7 +166,7 @@ impl Runner {
                         return Err(Fault::Error { error: text(&fail.error_path)?, cause: text(&fail.cause_path)? });
                     }
                 };
-                self.measure(&at, &result);
+                self.host.measure(&at, &result);
                 match next {
                     Some(next) => (at, value) = (next, result),
                     None => return Ok(result),
@@ -163,13 +176,28 @@ impl Runner {
     }
 
     fn context(&self, scope: &Scope<'_>, retries: u32) -> Value {
-        let redrives = self.sim.executions.with(&self.arn, |execution| execution.redrives);
-        let execution = json!({"Id": self.arn, "Name": self.name, "RedriveCount": redrives.unwrap_or_default()});
-        let mut context = json!({"Execution": execution, "State": {"RetryCount": retries}});
+        let mut context = json!({"Execution": self.host.execution(), "State": {"RetryCount": retries}});
         if let Some(item) = &scope.item {
             context["Map"] = json!({"Item": {"Value": item}});
         }
         context
+    }
+
+    async fn wait(&self, at: &str, wait: &Wait, input: &Value, context: &Value) -> Result<(), RuntimeError> {
+        let seconds = match (wait.seconds, &wait.seconds_path, &wait.timestamp_path) {
+            (Some(seconds), None, None) => seconds,
+            (None, Some(path), None) => {
+                get(path, input, context)?.as_u64().ok_or_else(|| format!("{path} is no number of seconds"))?
+            }
+            (None, None, Some(path)) => {
+                let until = get(path, input, context)?.as_str().ok_or_else(|| format!("{path} is no time"))?;
+                // Ebb writes times in one form, which sorts as text.
+                (0..).step_by(60).find(|seconds| *text::iso(self.host.now() + seconds * 1000) >= *until).unwrap_or_default()
+            }
+            _ => return Err(format!("{at} needs one of Seconds, SecondsPath and TimestampPath")),
+        };
+        self.host.sleep(Duration::from_secs(seconds)).await;
+        Ok(())
     }
 
     /// Runs a task, with its retries.
@@ -177,11 +205,14 @@ impl Runner {
         let mut used = vec![0u32; task.retry.len()];
         let mut retries = 0;
         loop {
-            self.events(3);
+            self.host.events(3);
             let context = self.context(scope, retries);
             let parameters = fill(&task.parameters, input, &context)?;
-            self.measure("a task's payload", &parameters);
-            let work = self.invoke(task, parameters);
+            self.host.measure("a task's payload", &parameters);
+            if task.resource == START_AND_WAIT {
+                self.host.events(2);
+            }
+            let work = self.host.invoke(&task.resource, parameters);
             let outcome = match task.timeout_seconds {
                 Some(seconds) => tokio::time::timeout(Duration::from_secs(seconds), work)
                     .await
@@ -190,7 +221,7 @@ impl Runner {
             };
             let fault = match outcome {
                 Ok(result) => {
-                    self.measure("a task's result", &result);
+                    self.host.measure("a task's result", &result);
                     return match &task.result_selector {
                         Some(selector) => Ok(fill(selector, &result, &context)?),
                         None => Ok(result),
@@ -202,7 +233,7 @@ impl Runner {
             let Some(pause) = self.pause(&task.retry[at], used[at]) else { return Err(fault) };
             used[at] += 1;
             retries += 1;
-            self.sim.sleep(pause).await;
+            self.host.sleep(pause).await;
         }
     }
 
@@ -213,39 +244,12 @@ impl Runner {
         }
         let backoff = retrier.interval_seconds as f64 * retrier.backoff_rate.powi(used as i32);
         let most = backoff.min(retrier.max_delay_seconds as f64);
-        Some(self.sim.rng.machines.millis(0, (most * 1000.0) as u64))
-    }
-
-    async fn invoke(&self, task: &Task, parameters: Value) -> Result<Value, Fault> {
-        match task.resource.as_str() {
-            "arn:aws:states:::states:startExecution" => {
-                let (kind, name, input) = child(&parameters)?;
-                let arn = self.sim.executions.start(&self.sim, &self.region(), kind, &name, input, None)?;
-                Ok(json!({"ExecutionArn": arn}))
-            }
-            "arn:aws:states:::states:startExecution.sync:2" => {
-                self.events(2);
-                let (kind, name, input) = child(&parameters)?;
-                let arn = self.sim.executions.start(&self.sim, &self.region(), kind, &name, input, Some(&self.arn))?;
-                match self.sim.executions.outcome(&arn).await {
-                    Ok(output) => Ok(json!({"ExecutionArn": arn, "Status": "SUCCEEDED", "Output": output})),
-                    Err(cause) => Err(Fault::error("States.TaskFailed", cause)),
-                }
-            }
-            function => {
-                let answer = self.sim.functions().invoke(&self.sim, function, parameters)?;
-                answer.await.unwrap_or_else(|_| Err(Fault::error("Lambda.Unknown", "the simulation ended")))
-            }
-        }
-    }
-
-    fn region(&self) -> String {
-        self.arn.split(':').nth(3).unwrap_or_default().to_owned()
+        Some(self.host.jitter((most * 1000.0) as u64))
     }
 
     fn caught(&self, at: &str, catchers: &[Catcher], fault: Fault, input: Value) -> Result<(Value, String), Fault> {
         let Some(catcher) = catchers.iter().find(|catcher| fault.matches(&catcher.error_equals)) else { return Err(fault) };
-        self.sim.event(|| format!("{}: {at} failed, next is {}: {fault:?}", self.name, catcher.next));
+        self.host.caught(at, &catcher.next, &fault);
         let Fault::Error { error, cause } = fault else { return Err(fault) };
         Ok((store_result(&catcher.result_path, input, json!({"Error": error, "Cause": cause}))?, catcher.next.clone()))
     }
@@ -265,7 +269,7 @@ impl Runner {
             let slots = &slots;
             async move {
                 let _slot = slots.acquire().await;
-                self.events(2);
+                self.host.events(2);
                 let scope = Scope { states: &map.item_processor.states, item: Some(item), outermost: false };
                 let selected = fill(&map.item_selector, input, &self.context(&scope, 0))?;
                 self.walk(&scope, &map.item_processor.start_at, selected).await
@@ -274,26 +278,6 @@ impl Runner {
         let results: Result<Vec<Value>, Fault> = join_all(items.into_iter().map(one)).await.into_iter().collect();
         Ok(Value::Array(results?))
     }
-
-    fn events(&self, more: u64) {
-        let events = self.sim.executions.add_events(&self.arn, more);
-        if events > MOST_EVENTS && events - more <= MOST_EVENTS {
-            self.sim.check(Invariant::Payload, false, || {
-                format!("the history of {} holds more than {MOST_EVENTS} events", self.name)
-            });
-        }
-    }
-
-    fn measure(&self, what: &str, value: &Value) {
-        let (size, _) = weigh(value, SECRET);
-        self.sim.check(Invariant::Payload, size <= MOST_PAYLOAD, || format!("{}: {what} has {size} bytes", self.name));
-    }
-}
-
-/// The state machine, name and input of a child execution.
-fn child(parameters: &Value) -> Result<(Kind, String, Value), RuntimeError> {
-    let text = |name: &str| parameters[name].as_str().ok_or_else(|| format!("the child's {name} is no text"));
-    Ok((Kind::of(text("StateMachineArn")?)?, text("Name")?.to_owned(), parameters["Input"].clone()))
 }
 
 fn holds(rule: &Rule, input: &Value, context: &Value) -> Result<bool, RuntimeError> {

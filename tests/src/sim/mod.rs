@@ -14,6 +14,7 @@ pub mod end;
 pub mod executions;
 pub mod fleet;
 pub mod functions;
+mod host;
 pub mod invariants;
 pub mod log;
 pub mod machine;
