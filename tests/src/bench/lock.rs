@@ -136,7 +136,7 @@ impl Setup {
     pub(super) fn of(state: impl Into<Bytes>) -> Result<Self, Failure> {
         let clock = Arc::new(VirtualClock::starting_at(T));
         let memory = MemoryBucket::versioned(STATE, clock.clone());
-        let bucket = Arc::new(FaultyBucket { memory, rules: RequestCounter { takes: S3_REQUEST, ..RequestCounter::default() } });
+        let bucket = Arc::new(FaultyBucket { memory, rules: RequestCounter::taking(S3_REQUEST) });
         let run = run();
         bucket.memory.raw_put(&run.key().state(), state);
         let one = SingleAccount::new(bucket.clone());
@@ -215,6 +215,10 @@ pub(super) struct RequestCounter {
 }
 
 impl RequestCounter {
+    pub(super) fn taking(takes: Millis) -> Self {
+        RequestCounter { takes, ..RequestCounter::default() }
+    }
+
     fn calls(&self) -> MutexGuard<'_, Vec<String>> {
         self.calls.lock().unwrap_or_else(PoisonError::into_inner)
     }

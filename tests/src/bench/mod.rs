@@ -1,6 +1,7 @@
-//! Benchmarks; `docs/performance.md` explains the numbers. `makespan` and `lock` use virtual time, so their results are the same
+//! Benchmarks; `docs/performance.md` explains the numbers. `accounts`, `makespan` and `lock` use virtual time, so their results are the same
 //! on every machine.
 
+pub mod accounts;
 pub mod aws;
 pub mod corpus;
 pub mod graphs;

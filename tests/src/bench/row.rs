@@ -46,7 +46,7 @@ pub(super) async fn measure(resources: usize) -> Result<(u64, u64, Millis), Fail
 }
 
 /// Deletes every resource at once.
-struct InstantProvider;
+pub(super) struct InstantProvider;
 
 #[async_trait]
 impl ProviderFactory for InstantProvider {

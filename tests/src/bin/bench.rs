@@ -1,8 +1,8 @@
-//! Runs the benchmarks: `bench [makespan|planner|lock|scale]…`, by default all. Prints tables and writes `bench/*.json` to the
+//! Runs the benchmarks: `bench [makespan|planner|lock|scale|accounts]…`, by default all. Prints tables and writes `bench/*.json` to the
 //! target directory.
 
 use ebb_tests::bench::report::report;
-use ebb_tests::bench::{aws, corpus, graphs, lock, planner, scale};
+use ebb_tests::bench::{accounts, aws, corpus, graphs, lock, planner, scale};
 use serde::Serialize;
 
 /// How often each stack is torn down.
@@ -32,6 +32,9 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     if wanted("scale") {
         let on_aws = aws::measure(&graphs::constructs()?, DRAWS, &lock::measure()?)?;
         report("scale", &Scale { reads: scale::measure()?, on_aws })?;
+    }
+    if wanted("accounts") {
+        report("accounts", &accounts::measure()?)?;
     }
     Ok(())
 }
