@@ -1,0 +1,29 @@
+"""`Mailbox`: what a subscriber of the result topic gets."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from emulator import Emulator
+
+
+class Mailbox:
+    """A queue that subscribes to a topic, with SNS's own filter if `owner` is given."""
+
+    def __init__(self, emulator: Emulator, topic: str, owner: str = "") -> None:
+        self.sqs = emulator.client("sqs")
+        self.url = self.sqs.create_queue(QueueName=f"mails-{owner or 'all'}")["QueueUrl"]
+        arn = self.sqs.get_queue_attributes(QueueUrl=self.url, AttributeNames=["QueueArn"])["Attributes"]["QueueArn"]
+        attributes = {"FilterPolicy": json.dumps({"owner": [owner]})} if owner else {}
+        emulator.client("sns").subscribe(TopicArn=topic, Protocol="sqs", Endpoint=arn, Attributes=attributes)
+
+    def take(self) -> dict[str, dict[str, Any]]:
+        """The messages since the last call, by subject."""
+        mails = {}
+        while messages := self.sqs.receive_message(QueueUrl=self.url, MaxNumberOfMessages=10).get("Messages"):
+            for message in messages:
+                mail = json.loads(message["Body"])
+                mails[mail["Subject"]] = mail
+                self.sqs.delete_message(QueueUrl=self.url, ReceiptHandle=message["ReceiptHandle"])
+        return mails
