@@ -85,7 +85,7 @@ const CASES: [Case; 4] = [
         problem: "UnreadableDate",
         code: "UnreadableDate",
         says: "not a date such as 2026-11-30",
-        spoil: |state| state["resources"]["Queue"]["properties"]["Tags"][TAG] = "31.12.2020".into(),
+        spoil: |state| state["resources"]["Queue"]["properties"]["Tags"][TAG] = "01.02.2020".into(),
     },
     Case {
         problem: "PartlyTagged",
