@@ -84,7 +84,7 @@ const CASES: [Case; 4] = [
     Case {
         problem: "UnreadableDate",
         code: "UnreadableDate",
-        says: "not a date such as 2026-11-30",
+        says: "day and month could be swapped",
         spoil: |state| state["resources"]["Queue"]["properties"]["Tags"][TAG] = "01.02.2020".into(),
     },
     Case {
