@@ -194,6 +194,7 @@ x-function: &function
       EBB_DENY_STACKS: !Join [",", !Ref DenyStacks]
       EBB_ALLOW_DELETE_RETAINED: !Join [",", !Ref AllowDeleteRetained]
       EBB_DENY_TYPES: !Join [",", !Ref DenyTypes]
+      EBB_DENY_OPTIONS: !Join [",", !Ref DenyOptions]
       EBB_PROTECT_TAG: !Ref ProtectTag
       EBB_ALLOWED_REGIONS: !Join [",", !Ref AllowedRegions]
       EBB_MAX_RESOURCES: !Ref MaxResources

@@ -12,7 +12,7 @@ Metadata:
         Parameters: [StateBucket, Prefix]
       - Label: {default: Guardrails - no request can override them}
         Parameters:
-          [Paused, AllowStacks, DenyStacks, AllowDeleteRetained, DenyTypes, ProtectTag, AllowedRegions, MaxResources, MaxStacks,
+          [Paused, AllowStacks, DenyStacks, AllowDeleteRetained, DenyTypes, DenyOptions, ProtectTag, AllowedRegions, MaxResources, MaxStacks,
            AllowedTargetRoles, TrustedRequesters]
       - Label: {default: Schedule}
         Parameters: [ScheduleExpression, ScheduleTimezone, ScheduleState, ScheduleStarts, ScheduleInput, ScheduleNoticeHours, ScheduleWindowMinutes]
@@ -46,22 +46,32 @@ Parameters:
     Description: Globs of the stacks that may be torn down, for example Dev*,Preview-*.
     Default: "*"
     AllowedPattern: ^[A-Za-z0-9*?~_-]*$
+    ConstraintDescription: names of stacks, with * and ?, separated by commas, such as Shop-*,*-live
   DenyStacks:
     Type: CommaDelimitedList
     Description: >-
       Globs of the stacks that are never torn down, even if AllowStacks matches them, for example Prod*. Case does not matter.
     Default: ""
     AllowedPattern: ^[A-Za-z0-9*?~_-]*$
+    ConstraintDescription: names of stacks, with * and ?, separated by commas, such as Shop-*,*-live
   AllowDeleteRetained:
     Type: CommaDelimitedList
     Description: Globs of the stacks for which a request may set deleteRetained, for example Preview-*. Empty - none.
     Default: ""
     AllowedPattern: ^[A-Za-z0-9*?~_-]*$
+    ConstraintDescription: names of stacks, with * and ?, separated by commas, such as Shop-*,*-live
   DenyTypes:
     Type: CommaDelimitedList
     Description: Globs of resource types, for example AWS::RDS::*. A stack with a resource of such a type is never torn down.
     Default: ""
-    AllowedPattern: ^[A-Za-z0-9:*?]*$
+    AllowedPattern: ^[A-Za-z0-9:*?_@-]*$
+    ConstraintDescription: patterns of resource types, separated by commas, such as AWS::RDS::*,Custom::My-Db
+  DenyOptions:
+    Type: CommaDelimitedList
+    Description: Fields that no teardown and no sweep may set, for example deleteData,removeProtection. Empty - none.
+    Default: ""
+    AllowedPattern: ^$|^(removeProtection|deleteData|deleteRetained|deleteLogs|skipFinalSnapshot|trustRegion|allowNestedChild|purgeEvents|confirmResources)$
+    ConstraintDescription: some of removeProtection,deleteData,deleteRetained,deleteLogs,skipFinalSnapshot,trustRegion,allowNestedChild,purgeEvents,confirmResources
   AllowedRegions:
     Type: CommaDelimitedList
     Description: Regions whose stacks may be torn down, for example eu-west-1,us-east-1. Empty - all.
@@ -71,10 +81,11 @@ Parameters:
   ProtectTag:
     Type: String
     Description: >-
-      Tag that protects a stack from being torn down. Set it with Tags.of(stack).add('ebb:protect', 'true') in CDK. Tags in the properties
-      of the stack have no effect, because cdkd does not record them.
+      Key of a tag that protects a stack from being torn down, or key=value. The tag ebb:protect always protects, too. Set it with
+      Tags.of(stack).add('ebb:protect', 'true') in CDK. Tags in the properties of the stack have no effect, because cdkd does not record them.
     Default: ebb:protect
     AllowedPattern: ^[A-Za-z0-9 _.:/=+@-]{1,128}$
+    ConstraintDescription: the key of one tag, such as do-not-delete, or key=value, such as env=prod
   MaxResources:
     Type: Number
     Description: The largest stack that may be torn down, in resources, nested stacks included.
@@ -109,6 +120,7 @@ Parameters:
     Description: When Ebb starts the request of ScheduleInput, for example cron(0 22 ? * MON-FRI *) or rate(1 day). Empty - no schedule.
     Default: ""
     AllowedPattern: ^$|^(cron|rate|at)\(.+\)$
+    ConstraintDescription: cron(minute hour day month weekday year) such as cron(0 22 ? * MON-FRI *), or rate(1 day), or at(2030-01-31T22:00:00)
   ScheduleTimezone:
     Type: String
     Description: Time zone of the schedule, for example Europe/Berlin.

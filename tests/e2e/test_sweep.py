@@ -74,7 +74,7 @@ def test_old_and_due_stacks_are_deleted_and_each_refusal_names_its_guardrail(gua
         "Preview-untagged": "NotDue", "Preview-out": "Excluded"}
     reasons = {one["stack"]: one["reason"] for one in found["output"]["excluded"]}
     assert reasons["Preview-live"].startswith("DenyStacks: ") and reasons["Preview-live"].endswith("parameter DenyStacks")
-    assert reasons["Preview-kept"].startswith("ProtectTag: ") and reasons["Preview-kept"].endswith("parameter ProtectTag")
+    assert reasons["Preview-kept"].startswith("ProtectTag: ") and "without the tag" in reasons["Preview-kept"]
     location = found["output"]["locations"][0]
     selection = json.loads(guardrails_app.read(location["selection"].removeprefix(f"s3://{STATE_BUCKET}/")) or b"")
     assert {one["stack"] for one in selection["chosen"]} == {one.name for one in stacks}

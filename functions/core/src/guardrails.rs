@@ -2,18 +2,27 @@
 //! whether Ebb is paused. They come from the functions' environment variables. Every refusal names its guardrail and the
 //! template parameter that changes it.
 
+mod denied_options;
+mod denied_types;
+mod protect_tags;
+mod protection;
+
 use std::fmt;
 
+pub use denied_options::DENIABLE;
+use denied_types::DeniedTypes;
 use globset::GlobSet;
+pub use protect_tags::ProtectTags;
+pub use protection::Protection;
 
 use crate::request::{check_prefix, is_bucket_name};
 use crate::self_protection::SelfProtection;
 use crate::sweep::request::MAX_STACKS;
 use crate::{
-    Options, Request, Result, Row, RunError, RunResult, StateDoc, Target, account_of_role, glob, is_account, is_region, text,
+    Options, Request, Result, Row, Run, RunError, RunResult, StateDoc, Target, account_of_role, glob, is_account, is_region, text,
 };
 
-/// The protecting tag when the variable is not set; the guardrail itself cannot be switched off.
+/// The tag that always protects, whatever the parameter `ProtectTag` adds.
 const DEFAULT_PROTECT_TAG: &str = "ebb:protect";
 
 #[derive(Clone, Debug)]
@@ -27,13 +36,19 @@ pub struct Guardrails {
     pub paused: bool,
     /// The most resources of a stack, with its nested stacks.
     pub max_resources: usize,
+    /// The parameter `ProtectTag` as it was typed. [`Self::protect_tags`] says what protects.
     pub protect_tag: String,
+    pub protect_tags: ProtectTags,
+    /// The fields that no request may set, from [`DENIABLE`].
+    pub denied_options: Vec<String>,
     pub max_stacks: usize,
     /// Whether the roles of the app's own account may delete the types that govern an account.
     pub extended_rights: bool,
     allow: GlobSet,
     deny: GlobSet,
-    deny_types: GlobSet,
+    /// The patterns of `deny`, for warnings.
+    deny_patterns: Vec<String>,
+    deny_types: DeniedTypes,
     /// The stacks for which a request may set `deleteRetained`.
     delete_retained: GlobSet,
     /// Empty allows every region.
@@ -74,6 +89,7 @@ impl Guardrails {
             let values = Some(list(name, "")).filter(|values| values.iter().all(|value| is_valid(value)));
             values.ok_or_else(|| bad(name, format!("has a value that is not valid (parameter {parameter})")))
         };
+        let protect_tag = text("EBB_PROTECT_TAG").unwrap_or_else(|| DEFAULT_PROTECT_TAG.to_owned());
         Ok(Guardrails {
             app,
             default_bucket,
@@ -82,10 +98,14 @@ impl Guardrails {
             extended_rights: text("EBB_EXTENDED_RIGHTS").is_none_or(|granted| granted != "false"),
             max_resources: limit("EBB_MAX_RESOURCES", "MaxResources", 1000)?,
             max_stacks: limit("EBB_MAX_STACKS", "MaxStacks", 50)?.min(MAX_STACKS),
-            protect_tag: text("EBB_PROTECT_TAG").unwrap_or_else(|| DEFAULT_PROTECT_TAG.to_owned()),
+            protect_tags: ProtectTags::of(&protect_tag),
+            protect_tag,
+            denied_options: values("EBB_DENY_OPTIONS", "DenyOptions", |name| DENIABLE.contains(&name))?,
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
-            deny_types: patterns("EBB_DENY_TYPES", "DenyTypes", "", glob::any_case)?,
+            deny_patterns: list("EBB_DENY_STACKS", ""),
+            deny_types: DeniedTypes::of(&list("EBB_DENY_TYPES", ""))
+                .map_err(|_| bad("EBB_DENY_TYPES", "has a pattern that cannot be read (parameter DenyTypes)"))?,
             delete_retained: patterns("EBB_ALLOW_DELETE_RETAINED", "AllowDeleteRetained", "", glob::exact)?,
             regions: values("EBB_ALLOWED_REGIONS", "AllowedRegions", is_region)?,
             trusted: values("EBB_TRUSTED_REQUESTERS", "TrustedRequesters", is_account)?,
@@ -99,10 +119,24 @@ impl Guardrails {
         self.check_start()?;
         self.check_stack(&request.stack)?;
         self.check_options(&request.stack, &request.options)?;
+        self.check_confirming(&request.confirm_resources)?;
         request.region.as_deref().map_or(Ok(()), |region| self.check_region(region))?;
         self.check_target(request.target.as_ref())?;
         let account = request.target.as_ref().map_or(home, |target| account_of_role(&target.role_arn));
-        self.check_requester(request.requested_by.as_deref(), account)
+        let requester = request.requested_by.as_deref();
+        self.check_requester(requester, account).map_err(|refusal| match (requester, &request.target) {
+            // Trusting the sender would let the same request delete the wrong stack.
+            (Some(sender), None) => without_target(&request.stack, sender, home),
+            _ => refusal,
+        })
+    }
+
+    /// Checks the stack, the region and the options of a run. `stack` is the run's stack, or one that is nested in it.
+    pub fn check_run(&self, run: &Run, stack: &str) -> Result<()> {
+        self.check_stack(stack)?;
+        self.check_region(&run.region)?;
+        self.check_denied_options(&run.options)?;
+        self.check_confirming(&run.confirm_resources)
     }
 
     pub fn check_start(&self) -> Result<()> {
@@ -143,8 +177,9 @@ impl Guardrails {
         require(is_allowed, "AllowStacks", &format!("{} is not among the stacks that may be torn down", shown(stack)))
     }
 
-    /// Checks the options that the app's owner allows only for some stacks, with their nested stacks.
+    /// Checks the options that the app's owner denies, or allows only for some stacks with their nested stacks.
     pub fn check_options(&self, stack: &str, options: &Options) -> Result<()> {
+        self.check_denied_options(options)?;
         let what = format!("{} is not among the stacks for which a request may set `deleteRetained`", shown(stack));
         require(!options.delete_retained || names(&self.delete_retained, stack), "AllowDeleteRetained", &what)
     }
@@ -153,16 +188,23 @@ impl Guardrails {
     pub fn check_state(&self, states: &[&StateDoc]) -> Result<()> {
         let (resources, max) = (states.iter().map(|state| state.resource_count()).sum::<usize>(), self.max_resources);
         require(resources <= max, "MaxResources", &format!("the stack has {resources} resources, at most {max} are allowed"))?;
-        let denied = states.iter().flat_map(|state| state.rows()).find(|row| self.deny_types.is_match(&row.resource_type));
-        if let Some(Row { logical_id, resource_type, .. }) = denied {
-            let (id, resource_type) = (shown(&logical_id), shown(&resource_type));
-            let what = format!("{id} is of the type {resource_type}, and stacks with that type are never torn down");
-            return Err(refused("DenyTypes", &what));
+        states.iter().flat_map(|state| state.rows()).try_for_each(|row| self.check_row(&row))
+    }
+
+    /// Checks the type and the tags of one resource.
+    pub fn check_row(&self, row: &Row) -> Result<()> {
+        if !self.denies_type(&row.resource_type) {
+            return self.check_tags(row);
         }
-        let Some(id) = states.iter().find_map(|state| state.protected_by(&self.protect_tag)) else { return Ok(()) };
-        let (id, tag) = (shown(&id), shown(&self.protect_tag));
-        let what = format!("{id} has the tag {tag}, which protects the stack. To tear it down, deploy the stack without the tag");
-        Err(refused("ProtectTag", &what))
+        let (id, resource_type) = (shown(&row.logical_id), shown(&row.resource_type));
+        Err(refused("DenyTypes", &format!("{id} is of the type {resource_type}, and stacks with that type are never torn down")))
+    }
+
+    pub fn check_tags(&self, row: &Row) -> Result<()> {
+        let Some(tag) = self.protect_tags.on(row) else { return Ok(()) };
+        let (id, tag) = (shown(&row.logical_id), shown(&tag));
+        let message = "which protects the stack. To tear it down, deploy the stack without the tag, or with the value false";
+        Err(RunResult::Refused.because(format!("ProtectTag: {id} has the tag {tag}, {message}")))
     }
 
     pub fn denies_type(&self, resource_type: &str) -> bool {
@@ -196,6 +238,14 @@ fn refused(parameter: &str, what: &str) -> RunError {
     RunResult::Refused.because(message)
 }
 
+fn without_target(stack: &str, sender: &str, home: &str) -> RunError {
+    let (stack, sender, home) = (shown(stack), shown(sender), shown(home));
+    RunResult::Refused.because(format!(
+        "`target` is missing. Without it, the request means the stack {stack} in Ebb's own account {home}, and not in account \
+         {sender}, which sent the event. Add \"target\": {{\"roleArn\": \"<ARN of the target role in account {sender}>\"}}"
+    ))
+}
+
 fn shown(text: &str) -> String {
     text::brief(text, 255)
 }
@@ -212,7 +262,7 @@ mod tests {
     use crate::Layout;
     use crate::state::samples;
 
-    fn guardrails(vars: &[(&str, &str)]) -> Result<Guardrails, RunError> {
+    pub(super) fn guardrails(vars: &[(&str, &str)]) -> Result<Guardrails, RunError> {
         let value = |name: &str| vars.iter().find(|(n, _)| *n == name).map(|(_, v)| (*v).to_owned());
         Guardrails::from_vars(|name| if name == "EBB_APP" { value(name).or(Some("ebb".into())) } else { value(name) })
     }
@@ -264,6 +314,7 @@ mod tests {
             ("EBB_DENY_TYPES", "AWS::RDS::{"),
             ("EBB_ALLOWED_REGIONS", "us-west-2,Oregon"),
             ("EBB_TRUSTED_REQUESTERS", "12345"),
+            ("EBB_DENY_OPTIONS", "deleteData,deleteAll"),
         ] {
             let run_error = guardrails(&[(variable, value)]).expect_err(variable);
             assert_eq!(run_error.run_result, RunResult::Error);
@@ -361,9 +412,11 @@ mod tests {
         let guardrails = guardrails(&vars).unwrap();
         guardrails.check_request(&asks(OTHER, Some(OTHER)), HOME).unwrap();
         guardrails.check_request(&asks(HOME, None), HOME).unwrap();
-        for (requester, target) in [(OTHER, None), (OTHER, Some(HOME)), (HOME, Some(OTHER))] {
+        for (requester, target) in [(OTHER, Some(HOME)), (HOME, Some(OTHER))] {
             names_its_parameter(guardrails.check_request(&asks(requester, target), HOME), "TrustedRequesters");
         }
+        let message = guardrails.check_request(&asks(OTHER, None), HOME).unwrap_err().message;
+        assert!(message.starts_with("`target` is missing") && !message.contains("TrustedRequesters"), "{message}");
         let trusting = super::tests::guardrails(&[vars[0], ("EBB_TRUSTED_REQUESTERS", OTHER)]).unwrap();
         trusting.check_request(&asks(OTHER, None), HOME).unwrap();
         names_its_parameter(trusting.check_request(&asks(HOME, Some(OTHER)), HOME), "TrustedRequesters");

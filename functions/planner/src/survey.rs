@@ -67,6 +67,7 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
         && let Some(outermost) = state_file::read(bucket, &outermost).await?
     {
         outermost.doc.refuse_protected(run.options.remove_protection)?;
+        outermost.doc.rows().try_for_each(|row| guardrails.check_tags(&row))?;
     }
     guardrails.check_stack(&run.stack)?;
     guardrails.check_options(&run.stack, &run.options)?;
@@ -152,6 +153,7 @@ async fn nested(at: Neighbourhood<'_>, guardrails: &Guardrails, files: &mut BTre
             match file.and_then(|file| file.doc.check_region(&run.region).map(|_| file)) {
                 Ok(file) => {
                     guardrails.check_stack(&child)?;
+                    file.doc.refuse_protected(run.options.remove_protection)?;
                     unfinished?.refuse(&key, &file.doc)?;
                     files.insert(child.clone(), file);
                     level.push(child);

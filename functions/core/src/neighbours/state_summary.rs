@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
 
+use crate::guardrails::ProtectTags;
 use crate::identity::{Hash, Id, hash, identities};
 use crate::json::is_default;
 use crate::leftovers::log_hashes;
@@ -55,6 +56,8 @@ pub struct StateSummary {
     pub has_outputs: bool,
     #[serde_with(skip_apply)]
     pub resources: usize,
+    /// The types of its resources.
+    pub types: BTreeSet<String>,
     /// Ids of its resources that its outputs export.
     pub exported: BTreeSet<Hash>,
     /// Strong reads of other stacks' exports.
@@ -86,6 +89,8 @@ pub struct TagSummary {
     pub resources: usize,
     /// Whether one of them has another value than `false`. If this is the protecting tag, it then protects the stack.
     pub protects: bool,
+    /// Hashes of its values, for a `ProtectTag` with a value.
+    pub plain_values: BTreeSet<Hash>,
     pub values: TagValues,
     /// For a tag that may choose the stack: the first resources that need it and do not have it.
     pub lacking: Vec<String>,
@@ -95,11 +100,13 @@ impl StateSummary {
     pub fn of(doc: &StateDoc, region: &str) -> StateSummary {
         let (mut recorded, mut own, mut named) = (HashSet::new(), BTreeSet::new(), BTreeSet::new());
         let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
+        let mut types = BTreeSet::new();
         let tags = StateSummary::read_tags(doc, |row| {
             recorded.extend(identities(row, region).iter().map(|identity| identity.hash()));
             own.extend(Id::of_row(row, region));
             row.properties.values().for_each(|value| Id::all(value, region, &mut named));
             owners.extend(owners_of(row));
+            types.insert(row.shown_type());
             log_groups.extend(log_hashes(row, region));
         });
         let mut summary = StateSummary {
@@ -109,6 +116,7 @@ impl StateSummary {
             needs_cdkd: doc.too_new().or_else(|| unfinished::in_state(doc).map(str::to_owned)),
             has_outputs: !doc.output_names().is_empty(),
             resources: doc.resource_count(),
+            types,
             imports: doc.imports(),
             output_reads: doc.output_reads(),
             ..tags
@@ -149,6 +157,7 @@ impl StateSummary {
             for (key, value) in row.tags() {
                 let tag = tags.entry(key.to_owned()).or_default();
                 tag.values = tag.values.and(TagValues::of(key, value));
+                tag.plain_values.insert(ProtectTags::hash_of(value));
             }
             if needs_due_tag(&row) {
                 needing.push((row.logical_id, keys));

@@ -16,6 +16,8 @@ mod unparsed;
 mod version;
 
 #[cfg(test)]
+mod by_hand_tests;
+#[cfg(test)]
 pub(crate) mod props;
 #[cfg(test)]
 pub(crate) mod samples;
@@ -179,9 +181,11 @@ impl StateDoc {
         self.top.get(name).and_then(|raw| serde_json::from_str(raw.get()).ok())
     }
 
-    /// Whether the CDK app sets `terminationProtection`. Older releases of cdkd do not record it.
+    /// Whether the CDK app sets `terminationProtection`. Older releases of cdkd do not record it, so people add it by hand: the
+    /// name counts in any case, and every value except `false` and `null` protects.
     pub fn has_termination_protection(&self) -> bool {
-        self.member("terminationProtection") == Some(Value::Bool(true))
+        let mut values = self.top.iter().filter(|(name, _)| name.trim().eq_ignore_ascii_case("terminationProtection"));
+        values.any(|(_, value)| value.get() != "null" && !value.get().trim_matches(['"', ' ']).eq_ignore_ascii_case("false"))
     }
 
     pub fn refuse_protected(&self, remove_protection: bool) -> Result<()> {

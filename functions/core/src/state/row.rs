@@ -99,7 +99,10 @@ fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -
             Some(raw) => serde_json::from_str(raw.get()).map_err(|_| must("dependencies", "an array of logical ids"))?,
         },
         // A policy that cannot be read does not count as missing.
-        deletion_policy: get("deletionPolicy").map(|raw| serde_json::from_str(raw.get()).unwrap_or_default()),
+        deletion_policy: get("deletionPolicy")
+            // As in a template. Whoever adds this to a state by hand wants to keep the resource.
+            .or_else(|| get("DeletionPolicy").filter(|raw| raw.get() != r#""Delete""#))
+            .map(|raw| serde_json::from_str(raw.get()).unwrap_or_default()),
         retained_by_request: get(super::RETAINED_BY_REQUEST).is_some_and(|raw| raw.get() == "true"),
         provisioned_by: match string("provisionedBy").as_deref() {
             Some("cc-api") => ProvisionedBy::CloudControl,

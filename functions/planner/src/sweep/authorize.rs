@@ -45,6 +45,7 @@ fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &Deps)
 /// The guardrails that need no state.
 pub(super) fn check_sweep(sweep: &Sweep, deps: &Deps) -> Result<()> {
     deps.guardrails.check_start()?;
+    deps.guardrails.check_denied_options(&sweep.options)?;
     for location in &sweep.locations {
         deps.guardrails.check_target(location.target.as_ref())?;
         location.select.regions.iter().try_for_each(|region| deps.guardrails.check_region(region))?;
