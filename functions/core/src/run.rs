@@ -62,6 +62,9 @@ pub struct Run {
     /// The IDs as the request has them; see [`Run::confirms`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub confirm_resources: Vec<String>,
+    /// The parameter `DenyOptions` when the run began. Its advice offers none of these.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub denied_options: Vec<String>,
 }
 
 impl Run {
@@ -81,6 +84,10 @@ impl Run {
 
     pub fn confirms_id(&self, stack: &str, logical_id: &str) -> bool {
         self.confirm_resources.iter().any(|id| split_id(&self.stack, id) == (stack, logical_id))
+    }
+
+    pub fn may_offer(&self, option: &str) -> bool {
+        self.denied_options.iter().all(|denied| denied != option)
     }
 
     pub fn is_of(&self, arn: &ExecutionArn<'_>, execution_arn: &str, started_at: Millis) -> bool {

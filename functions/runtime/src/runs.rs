@@ -57,6 +57,7 @@ pub async fn requested_run(
         options: request.options.clone(),
         retain_resources: request.retain_resources.clone(),
         confirm_resources: request.confirm_resources.clone(),
+        denied_options: guardrails.denied_options.clone(),
     })
 }
 

@@ -7,4 +7,5 @@ mod app;
 mod aws;
 mod codes;
 mod delete_retained;
+mod denied_options;
 mod named_resources;

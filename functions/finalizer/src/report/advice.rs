@@ -1,6 +1,8 @@
 //! What to do after a run: steps for people, and the exact inputs to start with. Programs follow the first input blindly, so it
 //! never gives up a resource while a retry can help, and no input has `confirmResources` or `deleteRetained`.
 
+use std::collections::BTreeSet;
+
 use ebb_core::output::NextInput;
 use ebb_core::reason::WayOut;
 use ebb_core::request::short_id;
@@ -35,6 +37,7 @@ impl Advice {
         if !advice.inputs.is_empty() {
             advice.steps.extend(what_to_confirm(record, &obstacles));
             advice.steps.extend(what_to_repeat(record));
+            advice.steps.extend(what_is_denied(&obstacles));
         }
         advice.steps.extend(warnings(record, result));
         advice
@@ -115,6 +118,13 @@ fn what_to_repeat(record: &RunRecord) -> Option<String> {
     let names: Vec<&str> = given.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name).collect();
     let step = format!("add {} to the next input yourself: without it, those resources stay", names.join(" and "));
     (!names.is_empty()).then_some(step)
+}
+
+/// The message of a resource names the option that deletes it, whatever the app's owner allows.
+fn what_is_denied(obstacles: &[Obstacle<'_>]) -> Option<String> {
+    let denied = Vec::from_iter(BTreeSet::from_iter(obstacles.iter().filter_map(|obstacle| obstacle.denied)));
+    let step = format!("do without {}: the app's parameter DenyOptions forbids that", denied.join(" and "));
+    (!denied.is_empty()).then_some(step)
 }
 
 fn warnings(record: &RunRecord, result: RunResult) -> impl Iterator<Item = String> {

@@ -8,6 +8,8 @@ pub(super) struct Obstacle<'a> {
     pub(super) id: &'a str,
     pub(super) row: &'a ResourceRecord,
     pub(super) way_out: WayOut,
+    /// The field of a request that would delete it, if the parameter `DenyOptions` forbids that.
+    pub(super) denied: Option<&'static str>,
 }
 
 pub(super) fn obstacles(record: &RunRecord) -> Vec<Obstacle<'_>> {
@@ -18,7 +20,9 @@ pub(super) fn obstacles(record: &RunRecord) -> Vec<Obstacle<'_>> {
             WayOut::Option(option) if given.iter().any(|name| name == option) => WayOut::Retry,
             way_out => way_out,
         };
-        Some(Obstacle { id, row, way_out })
+        let field = if way_out == WayOut::Confirm { Some("confirmResources") } else { way_out.option() };
+        let denied = field.filter(|field| !record.run.may_offer(field));
+        Some(Obstacle { id, row, way_out: if denied.is_some() { WayOut::Retain } else { way_out }, denied })
     });
     obstacles.collect()
 }
