@@ -58,6 +58,8 @@ codes! {
     FinalSnapshotTimeout => "Wait until AWS has finished the snapshot, then start again. Ebb takes another one, usually in less time",
     /// No final snapshot can be taken of it.
     FinalSnapshotUnsupported => "Copy its data by hand, then set skipFinalSnapshot",
+    /// A guardrail does not allow its delete. The app's owner has changed a parameter since the run began.
+    Guardrail => "Ask the app's owner about the parameter that the reason names, then start again",
     /// It is protected or holds data, and the request has `skipGuarded`.
     Guarded => "Save its data. Then set what the reason names: deleteData, removeProtection or skipFinalSnapshot",
     /// The custom resource's handler did not answer.
@@ -179,6 +181,7 @@ impl Code {
             | Code::FenceClosed
             | Code::FinalSnapshotFailed
             | Code::FinalSnapshotTimeout
+            | Code::Guardrail
             | Code::HandlerDidNotComplete
             | Code::HandlerFailed
             | Code::HasGrants

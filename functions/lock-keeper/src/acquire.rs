@@ -145,6 +145,7 @@ mod tests {
     async fn a_redriven_teardown_takes_no_lock() {
         for (redrives, next) in [(0, "segment"), (1, "refuse")] {
             let fixture = Fixture::new();
+            fixture.executes(true, None);
             let request = json!({"action": "acquire", "run": run(), "execution": {"Name": "a", "RedriveCount": redrives}});
             let answer = crate::handle(crate::read(request).unwrap(), &fixture.deps).await.unwrap();
             assert_eq!((&answer["next"], fixture.lock("S").is_some()), (&json!(next), redrives == 0));

@@ -2,6 +2,7 @@
 //! function and the simulation both call [`handle`].
 
 mod acquire;
+mod admit;
 mod force_unlock;
 mod renew;
 
@@ -39,7 +40,10 @@ pub async fn handle(request: KeeperRequest, deps: &Deps) -> Result<Value, Failur
         KeeperRequest::Acquire { run, execution } if execution.redrive_count > 0 => {
             write(&AcquireAnswer::refuse(&RunError::redriven(), &run))
         }
-        KeeperRequest::Acquire { run, .. } => write(&acquire::acquire(&run, deps).await?),
+        KeeperRequest::Acquire { run, .. } => match admit::turn_away(&run, deps).await? {
+            Some(answer) => write(&answer),
+            None => write(&acquire::acquire(&run, deps).await?),
+        },
         KeeperRequest::Renew { execution, run } => write(&renew::renew(&execution, run, deps).await?),
         KeeperRequest::ForceUnlock(request) => write(&force_unlock::force_unlock(&request, deps).await?),
     }

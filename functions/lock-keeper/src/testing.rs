@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use ebb_core::{BucketError, BucketErrorKind, Execution, Guardrails, Millis, Run, RunResult, StackKey, run_id};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
+use serde_json::{Value, json};
 
 use crate::Deps;
 
@@ -22,6 +23,11 @@ pub(crate) fn run() -> Run {
         account: "1".into(),
         ..ebb_testing::run()
     }
+}
+
+/// The request of [`run`].
+pub(crate) fn request() -> Value {
+    json!({"stack": "S", "region": "us-west-2", "confirm": "S"})
 }
 
 pub(crate) fn foreign(end: Millis) -> String {
@@ -71,9 +77,21 @@ impl Fixture {
 
     /// The teardown has started at `T`, and has given this run to its keeper.
     pub(crate) fn executes(&self, running: bool, run: Option<Run>) {
-        let execution = Execution { input: "{}".into(), started_at: T, running, redriven: false, end: None };
-        self.account.executes(Ok(Some(execution)));
+        self.executes_with(&request(), running);
         self.account.keeps(run);
+    }
+
+    pub(crate) fn executes_with(&self, input: &Value, running: bool) {
+        let execution = Execution { input: input.to_string(), started_at: T, running, redriven: false, end: None };
+        self.account.executes(Ok(Some(execution)));
+    }
+
+    /// Sets this environment variable, and no other.
+    pub(crate) fn configure(&mut self, variable: &str, value: &str) {
+        let var = |name: &str| {
+            [("EBB_APP", "ebb"), (variable, value)].iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned())
+        };
+        self.deps.guardrails = Guardrails::from_vars(var).unwrap();
     }
 
     pub(crate) fn lose_executions(&self) {

@@ -59,7 +59,15 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
     if let (TaskMode::CheckRetained, Ok(row)) = (task.mode, &row) {
         return retained::check(Retained { run, task, key, row }, bucket, deps, started + SOFT_BUDGET).await;
     }
-    let resource = match row.and_then(|row| row::check(&blank, &row, key, run, deps)) {
+    let resource = row.and_then(|row| {
+        let resource = row::check(&blank, &row, key, run, deps)?;
+        // No guardrail may keep a stopped run from finding out what it has deleted.
+        if !is_read_only {
+            row::check_guardrails(&blank, &row, key, run, deps)?;
+        }
+        Ok(resource)
+    });
+    let resource = match resource {
         Ok(resource) => resource,
         Err(result) => return *result,
     };

@@ -33,7 +33,7 @@ pub trait ProviderFactory: Send + Sync {
 pub struct Deps {
     pub services: Services,
     pub providers: Arc<dyn ProviderFactory>,
-    /// Knows the resources that Ebb needs to run and must not delete.
+    /// Checked again before each delete, with the resources that Ebb needs to run.
     pub guardrails: Guardrails,
 }
 

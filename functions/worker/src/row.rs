@@ -43,6 +43,21 @@ async fn read_part(bucket: &dyn Bucket, key: &StackKey, logical_id: &str, task: 
     Ok(row.filter(|row| row.shown_type() == task.resource_type))
 }
 
+/// Refuses a delete that a guardrail does not allow. The planner has checked the same, but the worker can be invoked without it,
+/// and the app's owner may have changed a parameter since.
+pub(crate) fn check_guardrails(
+    blank: &TaskResult,
+    row: &Row,
+    key: &StackKey,
+    run: &Run,
+    deps: &Deps,
+) -> Result<(), Box<TaskResult>> {
+    let allowed = deps.guardrails.check_run(run, &key.stack).and_then(|()| deps.guardrails.check_row(row));
+    allowed.map_err(|refusal| {
+        Box::new(TaskResult { outcome: TaskOutcome::Failed, ..blank.clone() }.because(Code::Guardrail, &refusal.message))
+    })
+}
+
 /// The resource for the provider, or the result if this run must not delete it. The planner checks the same before the first
 /// wave, but the state may have changed.
 pub(crate) fn check(blank: &TaskResult, row: &Row, key: &StackKey, run: &Run, deps: &Deps) -> Result<Resource, Box<TaskResult>> {

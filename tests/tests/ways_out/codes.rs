@@ -65,6 +65,7 @@ fn case(code: Code) -> Case {
             Guarded("skipFinalSnapshot", || stack(row(QUEUE, json!({"deletionPolicy": "Snapshot"}))))
         }
         Code::Guarded => Lasting(fails!(Guarded)),
+        Code::Guardrail => Passing(fails!(Guardrail)),
         Code::HandlerDidNotComplete => Passing(handler!(HandlerDidNotComplete)),
         Code::HandlerFailed => Passing(handler!(HandlerFailed)),
         Code::HandlerGone => Lasting(handler!(HandlerGone)),

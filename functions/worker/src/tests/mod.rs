@@ -4,6 +4,7 @@ mod answers;
 pub(crate) mod bench;
 mod fence;
 mod fuzz;
+mod guardrails;
 mod log_groups;
 mod rows;
 mod spans;

@@ -1,0 +1,86 @@
+//! Decides whether a run may take its locks. The worker deletes only under a lock, so whoever invokes the functions directly has
+//! to pass here. Renewals and releases are never checked: a changed parameter must not strand a lock.
+
+use ebb_core::payload::AcquireAnswer;
+use ebb_core::{Execution, ExecutionArn, Guardrails, Request, Result, Run, RunError, RunResult};
+use ebb_runtime::Failure;
+use ebb_runtime::runs::started;
+use ebb_store::kept_file::check_kept;
+use ebb_store::state_file;
+
+use crate::Deps;
+
+/// How many seconds a run waits before it asks again whether the app is paused. Two days of that fit into its history.
+const PAUSED_WAIT: u64 = 120;
+
+/// The answer for a run that gets no lock now. `None` if it may take them.
+pub(crate) async fn turn_away(run: &Run, deps: &Deps) -> Result<Option<AcquireAnswer>, Failure> {
+    let guardrails = &deps.guardrails;
+    let refuse = |run_error: RunError| {
+        tracing::warn!(run = %run.run_id, stack = %run.stack, region = %run.region, outcome = %run_error, "lock refused");
+        Some(AcquireAnswer::refuse(&run_error, run))
+    };
+    let arn = match check_names(run, guardrails) {
+        Ok(arn) => arn,
+        Err(run_error) => return Ok(refuse(run_error)),
+    };
+    let (execution, state) = tokio::join!(started(&deps.services, &run.execution), check_state(run, deps));
+    match check_execution(run, &arn, &execution?, guardrails).and(state) {
+        // The bucket did not answer. The state machine tries again.
+        Err(run_error) if run_error.run_result == RunResult::Error => Err(run_error.into()),
+        Err(run_error) => Ok(refuse(run_error)),
+        // A teardown that had started before the pause waits, as those with a lock do.
+        Ok(()) => Ok(guardrails.paused.then_some(AcquireAnswer::Wait { seconds: PAUSED_WAIT })),
+    }
+}
+
+/// What needs no request. It comes first, because the others assume the run's role.
+fn check_names<'a>(run: &'a Run, guardrails: &Guardrails) -> Result<ExecutionArn<'a>> {
+    guardrails.check_run(run, &run.stack)?;
+    guardrails.check_options(&run.stack, &run.options)?;
+    guardrails.check_target(run.target.as_ref())?;
+    let arn = ExecutionArn::parse(&run.execution).filter(|arn| arn.machine == format!("{}-teardown", guardrails.app));
+    arn.ok_or_else(|| no_teardown("the run's execution is not a teardown of this app"))
+}
+
+fn check_execution(run: &Run, arn: &ExecutionArn<'_>, execution: &Execution, guardrails: &Guardrails) -> Result<()> {
+    if !execution.running {
+        return Err(no_teardown("the run's execution has ended"));
+    }
+    let request = Request::parse(&execution.input)?;
+    if !run.is_of(arn, &run.execution, execution.started_at) || !asks_for(&request, run, guardrails) {
+        return Err(no_teardown("the run is not the one that its execution asked for"));
+    }
+    guardrails.check_requester(request.requested_by.as_deref(), &run.account)
+}
+
+fn asks_for(request: &Request, run: &Run, guardrails: &Guardrails) -> bool {
+    let bucket = guardrails.bucket(request.bucket.as_deref(), request.target.as_ref());
+    !request.dry_run
+        && request.stack == run.stack
+        && request.region.as_ref().is_none_or(|region| *region == run.region)
+        && request.prefix.as_ref().unwrap_or(&guardrails.default_prefix) == &run.prefix
+        && bucket.is_none_or(|bucket| bucket == run.bucket)
+        && request.target == run.target
+        && request.options == run.options
+        && request.retain_resources == run.retain_resources
+        && request.confirm_resources == run.confirm_resources
+}
+
+/// An execution also runs in the moment before its check refuses it, so that it runs does not prove that the stack is free. The
+/// first plan reads the nested stacks.
+async fn check_state(run: &Run, deps: &Deps) -> Result<()> {
+    let (bucket, key) = (deps.services.accounts.bucket(run).await?, run.key());
+    let (state, kept) = tokio::join!(state_file::read(&*bucket, &key), check_kept(&*bucket, &*deps.services.clock, &key));
+    let Some(state) = state? else { return Ok(()) };
+    kept?;
+    state.doc.refuse_protected(run.options.remove_protection)?;
+    deps.guardrails.check_state(&[&state.doc])
+}
+
+fn no_teardown(why: &str) -> RunError {
+    RunResult::Refused.because(format!("{why}, so it gets no lock. Start a teardown with the app's state machine"))
+}
+
+#[cfg(test)]
+mod tests;

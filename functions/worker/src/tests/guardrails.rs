@@ -1,0 +1,42 @@
+//! The worker checks the guardrails itself, whoever has invoked it.
+
+use ebb_core::{Code, Guardrails, Progress, TaskMode, TaskOutcome};
+use serde_json::json;
+
+use super::bench::{Fixture, fixture};
+
+fn configured(variable: &str, value: &str) -> Fixture {
+    let mut fixture = fixture();
+    let vars = [("EBB_APP", "ebb"), (variable, value)];
+    let var = |name: &str| vars.iter().find(|(known, _)| *known == name).map(|(_, value)| (*value).to_owned());
+    fixture.deps.guardrails = Guardrails::from_vars(var).unwrap();
+    fixture.request.run.options.delete_data = true;
+    fixture.properties(json!({"Tags": [{"Key": "Keep", "Value": "yes"}]}));
+    fixture.will_return(Ok(Progress::Deleted));
+    fixture
+}
+
+#[tokio::test(start_paused = true)]
+async fn each_guardrail_stops_a_delete() {
+    for (parameter, variable, refusing, allowing) in [
+        ("DenyStacks", "EBB_DENY_STACKS", "order*", "Prod*"),
+        ("AllowStacks", "EBB_ALLOW_STACKS", "Dev*", "Order*"),
+        ("AllowedRegions", "EBB_ALLOWED_REGIONS", "eu-west-1", "us-west-2"),
+        ("DenyTypes", "EBB_DENY_TYPES", "AWS::SQS::*", "AWS::RDS::*"),
+        ("ProtectTag", "EBB_PROTECT_TAG", "keep", "other"),
+        ("DenyOptions", "EBB_DENY_OPTIONS", "deleteData", "purgeEvents"),
+    ] {
+        let fixture = configured(variable, refusing);
+        let result = fixture.delete().await;
+        assert_eq!((result.outcome, result.reason, fixture.call_count()), (TaskOutcome::Failed, Some(Code::Guardrail.into()), 0));
+        assert!(result.message.unwrap().starts_with(parameter), "{parameter}");
+        assert_eq!(configured(variable, allowing).delete().await.outcome, TaskOutcome::Deleted, "{parameter}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stopped_run_still_finds_out_what_it_has_deleted() {
+    let mut fixture = configured("EBB_DENY_STACKS", "*");
+    fixture.request.task.mode = TaskMode::CheckExists;
+    assert_eq!(fixture.delete().await.outcome, TaskOutcome::Deleted);
+}
