@@ -1,6 +1,9 @@
 //! Protects what a run itself needs: the app's functions, roles, state machines, rules and logs, the state bucket, and the
 //! role that Ebb assumes. A run that deleted one of them would stop in the middle and keep its lock.
 
+mod names;
+
+use names::Names;
 use serde_json::Value;
 
 use crate::Row;
@@ -23,7 +26,7 @@ impl SelfProtection<'_> {
     /// another account is refused, too.
     pub fn reason(&self, row: &Row) -> Option<&'static str> {
         let property = |name: &str| row.properties.get(name).and_then(Value::as_str);
-        let physical_id = row.physical_id.as_deref();
+        let (physical_id, own) = (row.physical_id.as_deref(), Names { app: self.app });
         let any = |name: &str, test: &dyn Fn(&str) -> bool| [physical_id, property(name)].into_iter().flatten().any(test);
         let roles = || {
             let listed = row.properties.get("Roles").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
@@ -37,27 +40,27 @@ impl SelfProtection<'_> {
             "AWS::IAM::Role" => (any("RoleName", &|n| self.is_role(n)), "it is a role that this app uses"),
             "AWS::IAM::Policy" | "AWS::IAM::RolePolicy" => (roles(), "it is a policy of a role that this app uses"),
             "AWS::IAM::ManagedPolicy" => {
-                (roles() || any("ManagedPolicyName", &|n| self.is_named(last(n))), "it is a policy of a role that this app uses")
+                (roles() || any("ManagedPolicyName", &|n| own.is_policy(last(n))), "it is a policy of a role that this app uses")
             }
             "AWS::StepFunctions::StateMachine" => {
-                (any("StateMachineName", &|n| self.is_named(last(n))), "it is one of this app's state machines")
+                (any("StateMachineName", &|n| own.is_machine(last(n))), "it is one of this app's state machines")
             }
-            "AWS::Events::Rule" | "AWS::Scheduler::Schedule" => {
-                (any("Name", &|n| self.is_named(last(n))), "it is one of this app's rules or schedules")
+            "AWS::Events::Rule" => (any("Name", &|n| own.is_rule(last(n))), "it is one of this app's rules"),
+            "AWS::Scheduler::Schedule" => {
+                let is_own = any("Name", &|n| own.is_schedule(last(n))) || property("GroupName") == Some(self.app);
+                (is_own, "it is one of this app's schedules")
             }
+            "AWS::Scheduler::ScheduleGroup" => (any("Name", &|n| last(n) == self.app), "it holds this app's schedules"),
             // The bus has the name of the app.
             "AWS::Events::EventBus" => (any("Name", &|n| last(n) == self.app), "it is this app's event bus"),
             "AWS::Events::EventBusPolicy" => {
                 (property("EventBusName").is_some_and(|n| last(n) == self.app), "it is the policy of this app's event bus")
             }
             "AWS::Logs::LogGroup" => (any("LogGroupName", &|n| self.is_log_group(n)), "it holds this app's logs"),
-            "AWS::S3::Bucket" if any("BucketName", &|n| self.is_named(n) && n.contains("-artifacts-")) => {
-                (true, "it holds this app's code")
-            }
+            "AWS::S3::Bucket" if any("BucketName", &|n| own.is_code_bucket(n)) => (true, "it holds this app's code"),
             "AWS::S3::Bucket" => (any("BucketName", &|n| n == self.bucket), "it is the state bucket of this run"),
             "AWS::SQS::Queue" => {
-                let is_own = |n: &str| self.is_named(last(n)) && last(n).ends_with("-undelivered");
-                (any("QueueName", &is_own), "it holds what could not be delivered to this app")
+                (any("QueueName", &|n| own.is_queue(last(n))), "it holds what could not be delivered to this app")
             }
             "AWS::S3::BucketPolicy" => (any("Bucket", &|n| n == self.bucket), "it is the policy of the state bucket of this run"),
             name if ebb_types::is_kms_key(name) => (any("KeyId", &|n| self.is_state_key(n)), "it encrypts the state of this run"),
@@ -74,11 +77,6 @@ impl SelfProtection<'_> {
         self.state_key.is_some_and(|state_key| last(state_key) == last(key))
     }
 
-    /// `{app}-…`, the form of all names in the app's template.
-    fn is_named(&self, name: &str) -> bool {
-        name.strip_prefix(self.app).is_some_and(|rest| rest.starts_with('-'))
-    }
-
     /// A name, an ARN, or either with a qualifier.
     fn is_function(&self, name: &str) -> bool {
         let name = name.split_once(":function:").map_or(name, |(_, rest)| rest);
@@ -89,20 +87,19 @@ impl SelfProtection<'_> {
     /// The delete roles of another account have the name of the role that the run assumes, with a suffix.
     fn is_role(&self, role: &str) -> bool {
         let role = last(role);
-        let target = self.target_role.and_then(|arn| role.strip_prefix(last(arn)));
-        self.is_named(role) || target.is_some_and(|rest| rest.is_empty() || rest.starts_with("-delete-"))
+        Names { app: self.app }.is_role(role) || self.target_role.is_some_and(|arn| names::is_role_of_target(role, last(arn)))
     }
 
     fn is_log_group(&self, name: &str) -> bool {
         if let Some(function) = name.strip_prefix("/aws/lambda/") {
             return self.is_function(function);
         }
-        name.strip_prefix("/aws/vendedlogs/states/").is_some_and(|machine| machine == self.app || self.is_named(machine))
+        name.strip_prefix("/aws/vendedlogs/states/").is_some_and(|name| Names { app: self.app }.is_machine_log(name))
     }
 }
 
 fn last(name: &str) -> &str {
-    name.rsplit(['/', ':']).next().unwrap_or(name)
+    name.rsplit(['/', ':', '|']).next().unwrap_or(name)
 }
 
 #[cfg(test)]
@@ -137,7 +134,7 @@ mod tests {
             ("AWS::IAM::Role", "teardown-delete-1", json!({})),
             ("AWS::IAM::Policy", "p", json!({"Roles": ["other", "ebb-trigger"]})),
             ("AWS::IAM::RolePolicy", "p", json!({"RoleName": "teardown"})),
-            ("AWS::IAM::ManagedPolicy", "arn:aws:iam::123456789012:policy/ebb-delete-iam", json!({})),
+            ("AWS::IAM::ManagedPolicy", "arn:aws:iam::123456789012:policy/ebb-delete-identity", json!({})),
             ("AWS::StepFunctions::StateMachine", "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-segment", json!({})),
             ("AWS::Events::Rule", "arn:aws:events:us-east-1:123456789012:rule/ebb-ended-badly", json!({})),
             ("AWS::Scheduler::Schedule", "ebb-nightly", json!({})),
@@ -157,6 +154,26 @@ mod tests {
         }
     }
 
+    /// A resource with a new name in the template needs that name in `names.rs`.
+    #[test]
+    fn every_name_in_the_template_is_known() {
+        let (mut resource_type, mut is_in_name, mut names) = ("", false, 0);
+        for line in include_str!("../../../infra/template.yaml").lines() {
+            if let Some(name) = line.strip_prefix("    Type: ") {
+                resource_type = name;
+            }
+            if line.len() - line.trim_start().len() <= "      ".len() {
+                is_in_name = line.contains("Name:")
+                    && !["DashboardName", "AlarmName", "EventBusName"].iter().any(|other| line.contains(other));
+            }
+            let Some((_, name)) = line.split_once("Fn::Sub: ").filter(|_| is_in_name) else { continue };
+            let name = name.replace("${AWS::StackName}", "ebb").replace("${AWS::Region}", "eu-central-1");
+            assert!(reason(resource_type, &name, json!({"FunctionName": name})).is_some(), "{resource_type} {name}");
+            names += 1;
+        }
+        assert!(names > 40, "{names}");
+    }
+
     #[test]
     fn a_similar_name_is_not_refused() {
         for (resource_type, id, properties) in [
@@ -164,6 +181,19 @@ mod tests {
             ("AWS::Lambda::Function", "ebb-orders", json!({})),
             ("AWS::Lambda::Function", "webb-planner", json!({})),
             ("AWS::IAM::Role", "ebbing-role", json!({})),
+            // What cdkd names for a stack `ebb-test`.
+            ("AWS::IAM::Role", "ebb-test-Role1A2B3C4D", json!({})),
+            ("AWS::IAM::Role", "ebb-test-worker", json!({})),
+            ("AWS::IAM::Role", "ebb-us-east-1-Role1A2B3C4D", json!({})),
+            ("AWS::IAM::Role", "teardown-delete-me", json!({})),
+            ("AWS::IAM::Policy", "p", json!({"Roles": ["ebb-test-Role1A2B3C4D"]})),
+            ("AWS::IAM::ManagedPolicy", "arn:aws:iam::123456789012:policy/ebb-test-Policy", json!({})),
+            ("AWS::StepFunctions::StateMachine", "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-test-Flow", json!({})),
+            ("AWS::Events::Rule", "ebb-test-Rule", json!({})),
+            ("AWS::Scheduler::Schedule", "ebb-test-nightly", json!({})),
+            ("AWS::Logs::LogGroup", "/aws/vendedlogs/states/ebb-test", json!({})),
+            ("AWS::S3::Bucket", "ebb-test-artifacts-1a2b", json!({})),
+            ("AWS::SQS::Queue", "https://sqs.us-east-1.amazonaws.com/123456789012/ebb-test-undelivered", json!({})),
             ("AWS::IAM::Policy", "ebb-worker", json!({"Roles": ["other"]})),
             ("AWS::Events::EventBus", "ebb-orders", json!({})),
             ("AWS::Logs::LogGroup", "/aws/lambda/ebb-orders", json!({})),

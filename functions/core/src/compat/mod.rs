@@ -5,6 +5,7 @@
 
 mod answers;
 mod names;
+pub(crate) mod own_names;
 mod read;
 mod reports;
 mod run_record;
