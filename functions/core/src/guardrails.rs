@@ -7,6 +7,7 @@ mod denied_types;
 mod protect_tags;
 mod protection;
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 pub use denied_options::DENIABLE;
@@ -110,6 +111,15 @@ impl Guardrails {
             regions: values("EBB_ALLOWED_REGIONS", "AllowedRegions", is_region)?,
             trusted: values("EBB_TRUSTED_REQUESTERS", "TrustedRequesters", is_account)?,
             target_roles: patterns("EBB_ALLOWED_TARGET_ROLES", "AllowedTargetRoles", "", glob::exact)?,
+        })
+    }
+
+    /// Reads the parameters of the app's template, by name. The variable `EBB_DENY_STACKS` has the value of `DenyStacks`.
+    pub fn from_parameters(app: &str, parameters: &BTreeMap<String, String>) -> Result<Self> {
+        Guardrails::from_vars(|variable| {
+            let name = variable.strip_prefix("EBB_")?.replace('_', "");
+            let value = parameters.iter().find(|(parameter, _)| parameter.eq_ignore_ascii_case(&name));
+            value.map(|(_, value)| value.clone()).or_else(|| (name == "APP").then(|| app.to_owned()))
         })
     }
 

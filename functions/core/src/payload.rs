@@ -1,5 +1,7 @@
 //! The requests and answers between the state machines and the functions. `docs/architecture.md` describes them.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -35,6 +37,12 @@ pub enum PlannerRequest {
     Wave(Box<sweep::WaveRequest>),
     ReadResult(Box<sweep::ReadResultRequest>),
     Summarize(Box<sweep::SelectedSweep>),
+    /// Say which of today's stacks are protected. `infra/deploy` and `infra/configure` ask this.
+    Protected {
+        /// The app's parameters before a change, by name. The answer then says which stacks only they protected.
+        #[serde(default)]
+        before: Option<BTreeMap<String, String>>,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]

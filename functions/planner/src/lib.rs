@@ -10,6 +10,7 @@ mod named_resources;
 mod needed_keys;
 mod neighbours;
 mod plan;
+mod protected;
 mod retry;
 mod survey;
 mod sweep;
@@ -59,6 +60,7 @@ pub async fn handle(request: PlannerRequest, deps: &Deps) -> Result<Value, Failu
         PlannerRequest::Authorize(request) => write(&sweep::authorize(&request, deps).await?),
         PlannerRequest::Wave(request) => write(&sweep::wave(&request, deps).await?),
         PlannerRequest::ReadResult(request) => write(&StackResult::read(&request)),
+        PlannerRequest::Protected { before } => write(&protected::protected(before.as_ref(), deps).await?),
         PlannerRequest::Summarize(request) => write(&sweep::summarize(&request, deps).await?),
     }
 }

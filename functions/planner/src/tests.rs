@@ -7,5 +7,6 @@ mod in_progress;
 mod leftovers;
 mod neighbours;
 mod plan;
+mod protected;
 mod sweep;
 mod waves;
