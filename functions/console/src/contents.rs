@@ -63,7 +63,7 @@ impl Contents {
         let can_have_data = |node: &&Node| ebb_types::can_hold_data(&node.row.resource_type);
         Ok(Contents {
             stack: stack.clone(),
-            owner: summaries(&states, "").remove(stack).and_then(|summary| summary.owner),
+            owner: summaries(&states, &deps.guardrails.protect_tags).remove(stack).and_then(|summary| summary.owner),
             changed: docs.iter().filter_map(|(_, doc)| doc.last_modified()).max(),
             types: types(&nodes),
             with_data: deleted.into_iter().filter(can_have_data).map(named).collect(),

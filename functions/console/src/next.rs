@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use ebb_core::Bucket;
+use ebb_core::guardrails::ProtectTags;
 use ebb_core::kept::Kept;
 use ebb_core::keys::kept_folder;
 use ebb_core::lock::{LockInfo, Reading};
@@ -38,7 +39,8 @@ pub(crate) enum Then<'a> {
 pub(crate) struct Summary {
     pub(crate) resources: usize,
     pub(crate) owner: Option<String>,
-    protected: bool,
+    /// The tag that protects it.
+    protected_by: Option<String>,
 }
 
 pub(crate) enum Next<'a> {
@@ -102,7 +104,7 @@ impl Known {
     pub(crate) async fn read(deps: &Deps) -> Result<Known> {
         let ((states, locks), kept, running, announced, partial) =
             tokio::try_join!(states_and_locks(deps), all_kept(deps), teardowns(deps), announced(deps), partial(deps))?;
-        let summaries = summaries(&states, &deps.guardrails.protect_tag);
+        let summaries = summaries(&states, &deps.guardrails.protect_tags);
         let trees = trees(listed_states(states, None));
         // After the states, so that each schedule finds them in the index.
         let fates = Fates::read(deps).await;
@@ -149,8 +151,8 @@ impl Known {
         if let Some(kept) = self.kept.get(stack) {
             return Some(Next::Kept(kept.clone()));
         }
-        if summary.protected {
-            return Some(Next::Protected(format!("a resource has the tag {}", deps.guardrails.protect_tag)));
+        if let Some(tag) = &summary.protected_by {
+            return Some(Next::Protected(format!("a resource has the tag {}", text::display(tag))));
         }
         let allowed = deps.guardrails.check_stack(&stack.stack).and_then(|()| deps.guardrails.check_region(&stack.region));
         if let Err(refused) = allowed {
@@ -200,13 +202,13 @@ pub(crate) fn root(state: &IndexedState) -> StackRef {
     StackRef { stack: root.to_owned(), region: state.listed.region.clone().unwrap_or_default() }
 }
 
-pub(crate) fn summaries(states: &[IndexedState], protect_tag: &str) -> BTreeMap<StackRef, Summary> {
+pub(crate) fn summaries(states: &[IndexedState], protect_tags: &ProtectTags) -> BTreeMap<StackRef, Summary> {
     let mut summaries: BTreeMap<StackRef, Summary> = BTreeMap::new();
     for state in states {
         let Content::Summary(entry) = &state.content else { continue };
         let summary = summaries.entry(root(state)).or_default();
         summary.resources += entry.summary.resources;
-        summary.protected |= entry.summary.tags.get(protect_tag).is_some_and(|tag| tag.protects);
+        summary.protected_by = summary.protected_by.take().or_else(|| protect_tags.among(&entry.summary));
         summary.owner = summary.owner.take().or_else(|| entry.summary.owner.clone());
     }
     summaries

@@ -125,7 +125,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
                             @if !retainable.guarded.is_empty() {
                                 option value="retain" selected[form.guarded == "retain"] { "Leave in AWS for good, and delete the stack" }
                             }
-                            @if let Some(options) = allowing(plan) {
+                            @if let Some(options) = allowing(plan, deps) {
                                 option value="delete" selected[form.guarded == "delete"] {
                                     "Delete, too. The data is lost"
                                     // This option of a request is for all resources, also for databases that are not in the list.
@@ -134,8 +134,11 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
                             }
                         }
                     }
-                    @if let Some(options) = allowing(plan) {
+                    @if let Some(options) = allowing(plan, deps) {
                         p.small.soft { "If you choose to delete, Ebb sets " (Vec::from_iter(options).join(" and ")) " for you." }
+                    }
+                    @if let Some(denied) = denied(plan, deps) {
+                        p.small.soft { "You cannot choose to delete: the app's parameter DenyOptions forbids " (denied) "." }
                     }
                 }
             }
@@ -155,7 +158,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
                     }
                 }
             }
-            @if plan.guarded.iter().chain(&plan.left).any(|row| code(row).and_then(Code::way_out) == Some(WayOut::Confirm)) {
+            @if !deps.guardrails.denies_option("confirmResources") && plan.guarded.iter().chain(&plan.left).any(|row| code(row).and_then(Code::way_out) == Some(WayOut::Confirm)) {
                 p.small.soft { "Only a request with confirmResources deletes a resource that is not as the stack recorded it, or, with deleteData, a vault's recovery points. Start that in Step Functions." }
             }
             (contents.lists())
@@ -166,9 +169,17 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
     })
 }
 
-/// The options that let Ebb delete the guarded resources. `None` if one of them cannot be deleted with any option.
-fn allowing(plan: &Plan) -> Option<BTreeSet<&'static str>> {
-    plan.guarded.iter().map(|row| code(row)?.option()).collect()
+/// The options that let Ebb delete the guarded resources. `None` if one of them cannot be deleted with any option that
+/// the app's owner allows.
+fn allowing(plan: &Plan, deps: &Deps) -> Option<BTreeSet<&'static str>> {
+    plan.guarded.iter().map(|row| code(row)?.option().filter(|option| !deps.guardrails.denies_option(option))).collect()
+}
+
+/// The options that the guarded resources need, and that the parameter `DenyOptions` forbids.
+fn denied(plan: &Plan, deps: &Deps) -> Option<String> {
+    let needed = plan.guarded.iter().filter_map(|row| code(row)?.option());
+    let denied: BTreeSet<&str> = needed.filter(|option| deps.guardrails.denies_option(option)).collect();
+    (!denied.is_empty()).then(|| Vec::from_iter(denied).join(" and "))
 }
 
 fn code(row: &LeftResource) -> Option<Code> {
@@ -218,7 +229,7 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     let mut wrong = context.wrong_name(&request.stack);
     let Retainable { guarded, left } = Retainable::of(&request.stack, output, made);
     let mut retained = if context.field("left") == "retain" { left } else { Vec::new() };
-    match (context.field("guarded"), allowing(made)) {
+    match (context.field("guarded"), allowing(made, deps)) {
         _ if made.guarded.is_empty() => {}
         ("keep", _) => teardown["skipGuarded"] = true.into(),
         ("retain", _) if !guarded.is_empty() => retained.extend(guarded),

@@ -1,3 +1,4 @@
+mod guardrails;
 mod leftovers;
 mod schedules;
 

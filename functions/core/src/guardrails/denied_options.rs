@@ -77,7 +77,7 @@ mod tests {
         let template = include_str!("../../../../infra/template.source.yaml");
         assert!(template.contains(&format!("^$|^({})$", DENIABLE.join("|"))), "the AllowedPattern of DenyOptions");
         for name in schema::<Options>()["properties"].as_object().unwrap().keys() {
-            let deletes_no_more = ["skipGuarded", "lockWait"].contains(&name.as_str());
+            let deletes_no_more = ["skipGuarded", "lockWait", "resourceTimeout"].contains(&name.as_str());
             assert_ne!(DENIABLE.contains(&name.as_str()), deletes_no_more, "{name} belongs into one of the two lists");
         }
     }
