@@ -151,12 +151,27 @@ clean: ## remove the build results and the Python environment
 build: ## build the functions for arm64 Lambda and the templates, ready to deploy
 	@infra/build
 
+# make ignores a variable that no command reads, takes the last of two values, and takes a stray word for the next command. A
+# guardrail or a region that is given so would have no effect. `only` stops at these; its argument names the variables of a command.
+OF_TOOLS := AWS_% CARGO% EBB_% RUST% PIP_% SSL_% %_PROXY %_proxy PATH HOME TMPDIR SHELL LANG LC_% CC CFLAGS
+unused = $(filter-out $1 $(OF_TOOLS),$(foreach name,$(.VARIABLES),$(if $(filter command,$(origin $(name))),$(name))))
+twice = $(foreach name,$1,$(if $(word 2,$(filter $(name)=%,$(shell ps -ww -o args= -p $$PPID 2>/dev/null))),$(name)))
+stray = $(filter-out $(shell sed -n 's/^\.PHONY: //p' Makefile),$(MAKECMDGOALS))
+# Another Makefile passes all its own variables on.
+complain = $(if $(filter 0,$(MAKELEVEL)),$(error $1),$(warning $1))
+only = $(if $(unused),$(call complain,make $@ does not use $(unused). It takes $1 and AWS_REGION. $2))$(if $(strip $(twice)),$(error \
+	$(strip $(twice)) is given twice. Give it once))$(if $(stray),$(error $(stray) is no command of make. $2))
+# Only PARAMS with a variable or a command in it needs the shell.
+ARGUMENTS = $(if $(findstring $$,$(PARAMS))$(findstring `,$(PARAMS)),$(PARAMS),--make-params '$(subst ','\'',$(PARAMS))')
+
 .PHONY: deploy
 deploy: ## build and install Ebb, or update it: [APP=ebb] [PARAMS="AllowStacks=Dev* …"] [BUCKET=<bucket for the code>]
-	@APP="$(APP)" BUCKET="$(BUCKET)" infra/deploy $(PARAMS)
+	$(call only,APP PARAMS BUCKET,Parameters go into one pair of quotes: PARAMS="DenyStacks=Prod* MaxStacks=9")
+	@APP="$(APP)" BUCKET="$(BUCKET)" infra/deploy $(ARGUMENTS)
 
 .PHONY: undeploy
 undeploy: ## remove Ebb, unless one of its executions is running: [APP=ebb]
+	$(call only,APP,Another app is named with APP=<name>)
 	@infra/undeploy "$(APP)"
 
 .PHONY: release

@@ -15,6 +15,7 @@ import sys
 import zipfile
 
 import dependencies
+import deny_types
 import render
 from compat import installer as compat
 
@@ -57,6 +58,7 @@ def main(folder, *patterns):
         shutil.copy(definition, folder)
     render.main(folder)
     shutil.copy(HERE.parent / "docs/upgrading.md", folder)
+    (folder / deny_types.FILE).write_text("\n".join(deny_types.known_types()) + "\n")
     (folder / "DEPENDENCIES.md").write_text(dependencies.page())
     sums = [f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in sorted(folder.iterdir()) if path.name != "SHA256SUMS"]
     (folder / "SHA256SUMS").write_text("".join(sums))

@@ -1,7 +1,9 @@
 """Reads the parameters of a template that a person gives as Parameter=value."""
 import difflib
+import os
 import pathlib
 import re
+import shlex
 
 from aws import stop
 
@@ -13,14 +15,27 @@ def read_settings(pairs, template):
     for pair in pairs:
         name, equals, value = pair.partition("=")
         if not equals:
-            stop(f"{pair} is not of the form Parameter=value.")
+            stop(f"{pair} is not of the form Parameter=value. Separate the values of a list with commas, and put a value with spaces into quotes.")
         if name not in known:
-            near = difflib.get_close_matches(name, known, 1)
+            spelling = {one.lower(): one for one in known}
+            near = [spelling[one] for one in difflib.get_close_matches(name.lower(), spelling, 1)]
             stop(f"{name} is not a parameter of infra/{template}.yaml." + (f" Did you mean {near[0]}?" if near else ""))
         if not is_allowed(value, known[name]):
             stop(f"{name}={value} is not allowed. It must be: {describe(known[name])}")
-        settings[name] = value
+        if settings.setdefault(name, value) != value:
+            is_list = known[name]["Type"] == "CommaDelimitedList"
+            fix = f"Write {name}={settings[name]},{value}" if is_list else "Give it once"
+            stop(f"{name} is given twice, and only one value would count. {fix}. Nothing was changed.")
+    refuse_variables(known, settings)
     return settings
+
+
+def refuse_variables(known, settings):
+    """`DenyStacks=Prod* infra/deploy` sets a variable of the environment, which protects nothing."""
+    for name in known:
+        if name.startswith(("Allow", "Deny", "Protect", "Max", "Paused")) and name in os.environ and name not in settings:
+            stop(f"{name} is set in the environment, where Ebb does not read it. Give it after the command, or in PARAMS of make: "
+                 f"{shlex.quote(f'{name}={os.environ[name]}')}. Or unset it. Nothing was changed.")
 
 
 def read_parameters(template):

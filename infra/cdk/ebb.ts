@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Fn, Stack, Token, Validations } from "aws-cdk-lib";
+import { Annotations, Fn, Stack, Token, Validations } from "aws-cdk-lib";
 import { CfnFunction } from "aws-cdk-lib/aws-lambda";
 import { Asset } from "aws-cdk-lib/aws-s3-assets";
 import { CfnSchedule } from "aws-cdk-lib/aws-scheduler";
@@ -21,7 +21,9 @@ export interface Guardrails {
   readonly allowDeleteRetained?: string[];
   /** Patterns of resource types, such as `AWS::RDS::*`. A stack with one of them is never torn down. */
   readonly denyTypes?: string[];
-  /** A tag that protects a stack. Default: `ebb:protect`. */
+  /** Fields that no teardown and no sweep may set, such as `deleteData`. Default: none. */
+  readonly denyOptions?: string[];
+  /** The key of a tag that protects a stack, or `key=value`. `ebb:protect` always protects, too. */
   readonly protectTag?: string;
   /** Regions whose stacks may be torn down. Default: all. */
   readonly allowedRegions?: string[];
@@ -92,6 +94,9 @@ export class Ebb extends Construct {
     const asset = (file: string) => (this.node.tryFindChild(file) as Asset | undefined) ?? new Asset(this, file, { path: join(props.release, file) });
     const code = { ArtifactBucket: asset(`planner-${architecture}.zip`).s3BucketName, ArtifactPrefix: "" };
     const given: Settings = { ...settings(props), Architecture: architecture, ...code };
+    // An installation may have such a value, and an error would stop its upgrade. `cdk deploy --strict` refuses it.
+    const warnings = [...keepDenials(props, given), ...idleTypes(props.release, given.DenyTypes)];
+    for (const warning of warnings) Annotations.of(this).addWarningV2("ebb:guardrails", warning);
     if (!given.CompatibleWith) checkName(Stack.of(this));
     this.template = include(this, readFileSync(join(props.release, "template.json"), "utf8"), given);
 
@@ -158,6 +163,33 @@ function settings({ guardrails = {}, schedule, extendedRights, parameters }: Ebb
     ExtendedRights: extendedRights?.toString(),
     ...parameters,
   };
+}
+
+/** Lets `parameters` add to a list of `guardrails` that denies, instead of replacing it. Returns a warning for each guardrail in both. */
+function keepDenials({ guardrails, parameters = {} }: EbbProps, given: Settings): string[] {
+  const twice = Object.entries(settings({ release: "", guardrails })).filter(([name, value]) => value !== undefined && name in parameters);
+  return twice.map(([name, value]) => {
+    const lists = [value, parameters[name] ?? []];
+    const isJoined = name.startsWith("Deny") && !lists.some((list) => Array.isArray(list) && Token.isUnresolved(list));
+    if (isJoined) given[name] = lists.flat().map(String);
+    return `${name} is in guardrails and in parameters. ${isJoined ? "Both count" : "Only the one in parameters counts"}. Give it once`;
+  });
+}
+
+/** A warning for each pattern of `DenyTypes` that matches no resource type, as `infra/deploy` would refuse it. */
+function idleTypes(release: string, patterns: Settings[string]): string[] {
+  const file = join(release, "resource-types.txt");
+  if (patterns === undefined || !existsSync(file)) return [];
+  const known = readFileSync(file, "utf8").toLowerCase().split("\n");
+  const namesAType = (pattern: string): boolean => {
+    const [owner, ...rest] = pattern.split("::");
+    if (owner === "custom" && rest.length === 1) return rest[0] !== "";
+    const isOfAws = owner === "aws" || known.some((name) => name.startsWith(`aws::${owner}::`));
+    const glob = new RegExp(`^${pattern.replace(/[^\w:@*?-]/g, "\\$&").replace(/\*+/g, ".*").replace(/\?/g, ".")}$`);
+    return ((rest.length === 2 || rest.join() === "*") && !isOfAws) || known.some((name) => glob.test(name));
+  };
+  const idle = [patterns].flat().map(String).filter((pattern) => !Token.isUnresolved(pattern) && !namesAType(pattern.toLowerCase()));
+  return idle.map((pattern) => `DenyTypes: ${pattern} matches no resource type, so it may protect nothing. Write it like AWS::RDS::* or Custom::*`);
 }
 
 /** IAM allows 64 characters for the name of a role. Without a fixed region, the shortest one counts. */

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { App, Stack } from "aws-cdk-lib";
+import { Annotations, Match, Template } from "aws-cdk-lib/assertions";
+import { Ebb, EbbProps } from "./ebb";
+
+const release = process.env.RELEASE ?? "";
+
+function stack(props: Omit<EbbProps, "release">): Stack {
+  const made = new Stack(new App(), "ebb");
+  new Ebb(made, "Ebb", { release, ...props });
+  return made;
+}
+
+function warnings(of: Stack): string[] {
+  return Annotations.fromStack(of).findWarning("*", Match.stringLikeRegexp("ebb:guardrails")).map((warning) => String(warning.entry.data));
+}
+
+function hasList(of: Stack, variable: string, values: string[]): void {
+  const Variables = Match.objectLike({ [variable]: { "Fn::Join": [",", values] } });
+  Template.fromStack(of).hasResourceProperties("AWS::Lambda::Function", { Environment: { Variables } });
+}
+
+test("denyOptions reaches the functions, and takes only options", () => {
+  hasList(stack({ guardrails: { denyOptions: ["deleteData", "removeProtection"] } }), "EBB_DENY_OPTIONS", ["deleteData", "removeProtection"]);
+  assert.throws(() => stack({ guardrails: { denyOptions: ["delete-data"] } }), /DenyOptions: "delete-data" is not allowed/);
+});
+
+test("a pattern that matches no type gets a warning", () => {
+  const { valid, wrong } = JSON.parse(readFileSync(join(__dirname, "../../tests/deny-types.json"), "utf8"));
+  const warned = warnings(stack({ guardrails: { denyTypes: [...valid, ...wrong] } }));
+  assert.deepEqual(warned.map((warning) => warning.split(" ")[1]).sort(), wrong.sort());
+});
+
+test("parameters do not replace what the guardrails deny", () => {
+  const both = stack({ guardrails: { denyStacks: ["Prod*"] }, parameters: { DenyStacks: "Staging*" } });
+  hasList(both, "EBB_DENY_STACKS", ["Prod*", "Staging*"]);
+  assert.match(warnings(both).join(), /DenyStacks is in guardrails and in parameters. Both count/);
+});

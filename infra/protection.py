@@ -1,0 +1,63 @@
+"""Prints which of today's stacks the installed app protects, and which it no longer does. The app's planner decides that."""
+
+from __future__ import annotations
+
+import json
+import tempfile
+import textwrap
+from pathlib import Path
+from typing import Any
+
+from aws import AwsError, aws
+
+Json = dict[str, Any]
+# How many stacks a line of protected stacks names. Those that have lost their protection are all named.
+MOST = 30
+
+
+def print_protection(app: str, before: dict[str, str]) -> None:
+    """`before` has the parameters from before the change. The change is made by now, so an error here does not fail the command."""
+    try:
+        print(f"\n{described(ask(app, before))}", flush=True)
+    except AwsError as error:
+        print(f"\nEbb cannot tell which stacks are protected: {error}", flush=True)
+
+
+def ask(app: str, before: dict[str, str]) -> Json:
+    with tempfile.TemporaryDirectory() as folder:
+        request, answer = Path(folder, "request.json"), Path(folder, "answer.json")
+        request.write_text(json.dumps({"action": "protected", "before": before or None}))
+        aws("lambda", "invoke", "--function-name", f"{app}-planner", "--payload", f"fileb://{request}", str(answer))
+        answered: Json = json.loads(answer.read_text(encoding="utf-8"))
+    if answered.get("errorType") == "InvalidRequest":
+        raise AwsError("the installed release is too old for that. infra/deploy updates it.")
+    if "stacks" not in answered:
+        raise AwsError(str(answered.get("errorMessage")))
+    return answered
+
+
+def described(answer: Json) -> str:
+    stacks = answer["stacks"]
+    protected = [one for one in stacks if one["protectedBy"]]
+    place = f"s3://{answer['bucket']}/{answer['prefix']}/"
+    lines = [f"Protected: {len(protected)} of today's {len(stacks)} stacks in {place}" if stacks else f"There are no stacks in {place} yet."]
+    lines += listed(stacks, "protectedBy", MOST)
+    if lost := listed(stacks, "noLongerProtectedBy", len(stacks)):
+        lines += ["NO LONGER PROTECTED, because a new value replaces the old one:", *lost]
+    if answer["paused"]:
+        lines.append("Ebb is paused, so it deletes no stack now.")
+    return "\n".join([*lines, *(f"Warning: {warning}." for warning in answer["warnings"])])
+
+
+def listed(stacks: list[Json], field: str, most: int) -> list[str]:
+    """A line for each cause in `field`, with its stacks."""
+    names: dict[str, list[str]] = {}
+    for one in stacks:
+        if one[field]:
+            names.setdefault(one[field], []).append(f"{one['stack']} ({one['region']})" if one["region"] else one["stack"])
+    lines = []
+    for cause, found in sorted(names.items()):
+        more = f" and {len(found) - most} more" if len(found) > most else ""
+        lines.append(textwrap.fill(f"by {cause}: {', '.join(found[:most])}{more}", 120, initial_indent="  ", subsequent_indent="    ",
+                                   break_long_words=False, break_on_hyphens=False))
+    return lines
