@@ -129,7 +129,7 @@ def test_an_event_can_only_tear_down_stacks_of_the_account_that_sent_it(strict_r
     ):
         found = delivered(strict_rights, account, request)
         assert error(found) == ("FAILED", "Refused"), found
-        assert message(found).startswith("TrustedRequesters: ") and account in message(found)
+        assert message(found).startswith("TrustedRequesters: " if "target" in request else "`target` is missing") and account in message(found)
     assert [e for e in strict_rights.emulator.journal(agent="rust", since=mark) if e["service"] not in ("sts", "logs")] == []
     assert [entry["Key"] for entry in target.client("s3").list_objects_v2(Bucket=STATE)["Contents"]] == before
     assert home.survivors() == ["Jobs"]

@@ -1,0 +1,97 @@
+"""The commands that set parameters refuse what would protect nothing, and say which stacks are protected."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import sys
+from collections.abc import Iterator
+
+import pytest
+
+from emulator import Emulator, seed
+
+from app import REGION, ROOT, App, error, outcome
+from aws_cli import aws_cli
+from shell import Run, described, on, refused, succeeded
+
+sys.path.append(str(ROOT / "infra"))
+from deny_types import known_types, names_a_type  # noqa: E402
+from make_params import split  # noqa: E402
+
+PATTERNS = json.loads((ROOT / "tests/deny-types.json").read_text())
+
+
+@pytest.fixture(scope="module")
+def app() -> Iterator[App]:
+    """An installation that has a pattern which the commands refuse today."""
+    with aws_cli() as folder, pytest.MonkeyPatch.context() as patch, Emulator(wait_scale=0.05) as emulator:
+        patch.setenv("PATH", folder, prepend=os.pathsep)
+        # The tests may run under make, whose variables are not the user's.
+        for name in ("MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES"):
+            patch.delenv(name, raising=False)
+        yield App.deployed(emulator, DenyStacks="Prod*", DenyTypes="RDS")
+
+
+@pytest.fixture
+def run(app: App) -> Run:
+    return on(app.emulator)
+
+
+def test_configure_says_which_stacks_are_protected_and_which_no_longer_are(app: App, run: Run) -> None:
+    stacks = {name: seed.StackBuilder(app.emulator, name) for name in ("ProdDb", "Staging", "Platform", "Preview")}
+    for name, stack in stacks.items():
+        seed.parameter(stack, "Config")
+        stack.rows["Config"]["properties"]["Tags"] = {"EBB:PROTECT": str(name == "Platform")}
+        stack.write()
+    printed = succeeded(run("infra/configure", "DenyStacks=Staging*,Prd*", "DenyTypes=RDS,Custom::My-Db"))
+    assert printed.splitlines()[2:] == [
+        "Protected: 2 of today's 4 stacks in s3://cdkd-state-000000000000/cdkd/",
+        f"  by DenyStacks: Staging ({REGION})",
+        f"  by the tag EBB:PROTECT: Platform ({REGION})",
+        "NO LONGER PROTECTED, because a new value replaces the old one:",
+        f"  by DenyStacks: ProdDb ({REGION})",
+        "Warning: DenyStacks: Prd* matches none of today's stacks.",
+        "Warning: DenyTypes: RDS matches no resource type that Ebb knows. Ebb reads it as AWS::RDS::*: write that.",
+    ]
+    for name in ("Staging", "Platform"):
+        assert error(app.tear_down(name)) == ("FAILED", "Refused") and stacks[name].survivors() == ["Config"]
+    assert outcome(app.tear_down("ProdDb")) == ("SUCCEEDED", "Deleted") and stacks["ProdDb"].survivors() == []
+
+
+def test_a_setting_that_would_be_dropped_changes_nothing(app: App, run: Run) -> None:
+    before = described(app.emulator)
+    for command, why in {
+        "infra/configure 'DenyStacks=Prod*' 'DenyStacks=Live*'": "Write DenyStacks=Prod*,Live*",
+        "infra/configure 'DenyStacks=Prod* Live*'": "separated by commas",
+        "infra/configure denystacks=Prod": "Did you mean DenyStacks?",
+        "infra/configure DenyTypes=RDS,AWS::SQS": "AWS::SQS matches no resource type, so it would protect nothing. All types of that service are AWS::SQS::*",
+        "infra/configure DenyOptions=delete-data": "some of removeProtection,deleteData",
+        "infra/configure 'ScheduleExpression=0 22 * * 1-5'": "such as cron(0 22 ? * MON-FRI *)",
+        "DenyStacks=Prod infra/configure MaxStacks=9": "DenyStacks is set in the environment",
+        "make deploy 'DenyStacks=Prod*'": "does not use DenyStacks",
+        "make deploy PARAMS=DenyStacks=Prod, Live": "Live is no command",
+        "make deploy 'PARAMS=DenyStacks=Prod*;Live*'": "separated by commas",
+        "make deploy PARAMS=DenyTypes=SQS": "SQS matches no resource type",
+        "make undeploy REGION=eu-west-1": "does not use REGION. It takes APP and AWS_REGION",
+        "make undeploy ebb-target": "APP=<name>",
+    }.items():
+        assert why in refused(run("bash", "-c", command)), command
+    assert described(app.emulator) == before
+
+
+@pytest.mark.parametrize(("params", "arguments"), [
+    ("ScheduleExpression=cron(0 22 ? * MON-FRI *) DenyStacks=Prod*", ["ScheduleExpression=cron(0 22 ? * MON-FRI *)", "DenyStacks=Prod*"]),
+    ("""'ScheduleExpression=rate(1 day)' ProtectTag="do not=delete" """, ["ScheduleExpression=rate(1 day)", "ProtectTag=do not=delete"]),
+    ('ScheduleInput={"Comment": "Ana\'s a=b"} Paused=true\r', ['ScheduleInput={"Comment": "Ana\'s a=b"}', "Paused=true"]),
+    ("--release dist Prefix= --app other", ["--release", "dist", "Prefix=", "--app", "other"]),
+    ("", []),
+])
+def test_params_of_make_reach_the_command_whole(run: Run, params: str, arguments: list[str]) -> None:
+    *_, flag, text = shlex.split(succeeded(run("make", "--dry-run", "deploy", f"PARAMS={params}", f"AWS_REGION={REGION}")))
+    assert (flag, split(text)) == ("--make-params", arguments)
+
+
+def test_the_commands_and_the_app_agree_on_which_patterns_name_a_type() -> None:
+    assert [pattern for pattern in PATTERNS["valid"] + PATTERNS["wrong"] if names_a_type(pattern, known_types())] == PATTERNS["valid"]
