@@ -21,10 +21,9 @@ def topic_app():
         yield App.deployed(emulator, ResultTopicArn=topic, SweepMails="one"), topic
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def app(topic_app):
-    yield topic_app[0]
-    topic_app[0].emulator.remove_faults()
+    return topic_app[0]
 
 
 def asked(stacks, **select):

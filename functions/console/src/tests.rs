@@ -39,7 +39,7 @@ async fn the_list_says_what_happens_next_to_each_stack() {
         .stack("Protected", &json!([{"Key": "teardown-after", "Value": "2026-12-01"}, {"Key": "ebb:protect", "Value": "true"}]));
     fixture.stack("NoMore", &json!([{"Key": "teardown-after", "Value": "2026-12-01"}, {"Key": "ebb:protect", "Value": "false"}]));
     fixture.stack("Later", &json!([{"Key": "teardown-after", "Value": "2999-01-01"}]));
-    fixture.stack("Undated", &json!([{"Key": "teardown-after", "Value": "31.12.2020"}]));
+    fixture.stack("Undated", &json!([{"Key": "teardown-after", "Value": "next week"}]));
     fixture.stack("Replaced", &due);
     let mut replaced = fixture.object("cdkd/Replaced/us-east-1/state.json").await.unwrap();
     replaced["supersededResources"] = json!([{"logicalId": "Old"}]);
