@@ -23,6 +23,15 @@ pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
     edges
 }
 
+/// Whether `group` is the log group that Lambda uses for `function` by default. CDK makes one for each function, and it depends on the
+/// function only for its name. In that order, the last invocation of a handler would create the group again.
+pub(super) fn is_named_after(group: &Node, function: &Node) -> bool {
+    let name = group.row.physical_id.as_deref().and_then(|id| id.strip_prefix("/aws/lambda/"));
+    (&*group.row.resource_type, &*function.row.resource_type) == ("AWS::Logs::LogGroup", "AWS::Lambda::Function")
+        && group.stack == function.stack
+        && name.is_some_and(|name| function.row.physical_id.as_deref().map(name_in) == Some(name))
+}
+
 struct Scope<'a> {
     nodes: &'a [Node],
     stack: &'a Stack<'a>,

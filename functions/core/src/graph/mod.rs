@@ -82,6 +82,7 @@ impl Graph {
             recorded.add_node(());
         }
         let mut edges = index.recorded(&nodes, &mut warnings);
+        edges.retain(|&(earlier, later)| !computed::is_named_after(&nodes[earlier], &nodes[later]));
         open_cycles(&nodes, &mut edges);
         let mut known = HashSet::with_capacity(edges.len());
         for (earlier, later) in edges.into_iter().filter(|&edge| known.insert(edge)) {

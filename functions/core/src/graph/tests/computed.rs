@@ -182,10 +182,22 @@ fn a_composite_alarm_is_deleted_before_the_alarms_that_it_names() {
 fn a_computed_edge_never_reverses_a_recorded_edge() {
     let graph = graph(json!([
         ["Custom", "Custom::Seed", null, {"ServiceToken": arn("handler")}],
-        ["Handler", FUNCTION, "handler", {"Role": "role-1"}, ["Custom"]],
+        ["Handler", FUNCTION, "handler", {"Role": "role-1", "LoggingConfig": {"LogGroup": "/custom/handler"}}, ["Custom"]],
         ["Role", ROLE, "role-1"],
-        ["Logs", "AWS::Logs::LogGroup", "/aws/lambda/handler", {}, ["Handler"]],
+        ["Logs", "AWS::Logs::LogGroup", "/custom/handler", {}, ["Handler"]],
     ]));
     assert_eq!(graph.arrows(), ["Custom>Role", "Handler>Custom", "Logs>Handler"]);
     assert_eq!(graph.warnings.len(), 2, "{:?}", graph.warnings);
+}
+
+#[test]
+fn the_log_group_that_cdk_names_after_a_function_is_deleted_after_it() {
+    let graph = graph(json!([
+        ["Custom", "Custom::Seed", null, {"ServiceToken": arn("handler")}, ["Handler"]],
+        ["Handler", FUNCTION, "handler"],
+        ["Logs", "AWS::Logs::LogGroup", "/aws/lambda/handler", {}, ["Handler"]],
+        ["Other", "AWS::Logs::LogGroup", "/aws/lambda/other", {}, ["Handler"]],
+    ]));
+    assert_eq!(graph.arrows(), ["Custom>Handler", "Handler>Logs", "Other>Handler"]);
+    assert_eq!(graph.warnings, Vec::<String>::new());
 }
