@@ -114,6 +114,9 @@ pub struct Plan {
     pub waves: Option<usize>,
     /// Typical time of the longest chain of deletes, in seconds.
     pub longest_path_seconds: Option<u64>,
+    /// As `expectedLastModified`, it lets a teardown refuse if the stack was deployed after this plan.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_modified: Option<u64>,
     /// Resources because of which the teardown would refuse before its first delete.
     pub guarded: Vec<LeftResource>,
     /// Resources that Ebb could not delete.

@@ -45,6 +45,8 @@ pub struct RunRecord {
     /// When the state was written that the run found: nothing in it was created later. 0 if unknown.
     #[serde(default, skip_serializing_if = "is_default")]
     pub deployed_at: Millis,
+    /// In a dry run: the `lastModified` of the state that it read, or 0 if the state has none.
+    pub planned_state: Option<Millis>,
     /// The age and the due dates that the stack keeps if a part of it stays.
     pub deployment: Option<crate::sweep::Deployment>,
     pub stacks: BTreeMap<String, StateDigests>,

@@ -74,6 +74,7 @@ fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
         resources: record.resources.len(),
         waves: forecast.map(|forecast| forecast.levels.len()),
         longest_path_seconds: forecast.map(|forecast| forecast.longest_path_seconds),
+        last_modified: record.planned_state,
         guarded: record.resources.iter().filter(|(_, row)| row.guard().is_some()).map(left).collect(),
         left: causes(record, &[Status::Failed, Status::Skipped, Status::Blocked]).into_iter().map(left).collect(),
         retained: retained.map(|(id, _)| text::display(id)).collect(),

@@ -287,6 +287,8 @@ impl Planner<'_> {
         let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
         let deployment = Deployment::of(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
         let unknown_fields = ebb_core::state::warn_of_unknown_fields(survey.files.values().map(|file| &file.doc));
+        let root = survey.files.get(&self.run.stack).filter(|_| self.run.dry_run);
+        let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(0));
         for (stack, file) in survey.files {
             digests.insert(stack.clone(), files.remember(&stack, file));
         }
@@ -295,6 +297,7 @@ impl Planner<'_> {
         record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.found.warnings));
         record.exports = survey.exports;
         record.deployment = deployment;
+        record.planned_state = planned_state;
         (record.neighbours_at, record.deployed_at) = (record.at, deployed_at);
         plan::share(&mut record, &survey.graph, &CriticalPath::of(&survey.graph), &survey.found.shared);
         for (id, run_error) in survey.broken {
