@@ -4,6 +4,7 @@
 pub mod answer;
 mod arn;
 pub mod call;
+pub mod client;
 pub mod compat;
 pub mod crash;
 pub mod current;

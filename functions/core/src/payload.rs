@@ -171,6 +171,9 @@ pub enum KeeperRequest {
     },
     /// Remove a stack's lock, even if another holder has it. Only an operator requests this.
     ForceUnlock(ForceUnlockRequest),
+    /// Keep a stack for a time. Only an operator requests this and `Release`.
+    Keep(crate::client::KeepRequest),
+    Release(crate::client::ReleaseRequest),
 }
 
 /// `$$.Execution` of a state machine. Unlike the answer of DescribeExecution, it is never out of date.

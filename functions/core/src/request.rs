@@ -8,7 +8,7 @@ mod resource_timeout;
 
 pub use force_unlock::ForceUnlockRequest;
 pub use names::{account_of_role, check_prefix, is_account, is_bucket_name, is_region, is_role_arn, is_stack_name};
-pub(crate) use names::{check_location, check_target};
+pub(crate) use names::{check_location, check_stack, check_target};
 pub use options::{MAX_LOCK_WAIT, Options};
 pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id, split_id};
 pub use resource_timeout::ResourceTimeout;

@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::Row;
 
 /// The app's functions, `{app}-{part}`.
-pub const PARTS: [&str; 6] = ["planner", "worker", "lock-keeper", "finalizer", "console", "operator"];
+pub const PARTS: [&str; 7] = ["planner", "worker", "lock-keeper", "finalizer", "console", "operator", "query"];
 const FUNCTION_PARTS: [&str; 5] = ["Alias", "EventInvokeConfig", "Permission", "Url", "Version"];
 
 /// What a run must not delete, because it needs it.

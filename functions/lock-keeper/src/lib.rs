@@ -4,6 +4,7 @@
 mod acquire;
 mod admit;
 mod force_unlock;
+mod keep;
 mod renew;
 
 #[cfg(test)]
@@ -46,5 +47,7 @@ pub async fn handle(request: KeeperRequest, deps: &Deps) -> Result<Value, Failur
         },
         KeeperRequest::Renew { execution, run } => write(&renew::renew(&execution, run, deps).await?),
         KeeperRequest::ForceUnlock(request) => write(&force_unlock::force_unlock(&request, deps).await?),
+        KeeperRequest::Keep(request) => write(&keep::keep(&request, deps).await?),
+        KeeperRequest::Release(request) => write(&keep::release(&request, deps).await?),
     }
 }

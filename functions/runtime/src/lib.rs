@@ -5,6 +5,7 @@ pub mod answers;
 pub mod aws;
 pub mod executions;
 pub mod lambda;
+pub mod places;
 pub mod runs;
 pub mod session;
 pub mod system_clock;

@@ -1,10 +1,12 @@
-//! Reads whether a person keeps a stack.
+//! Reads and writes whether a person keeps a stack.
 
-use ebb_core::kept::{is_meant_for, refuse_kept_by};
+use ebb_core::client::Keeping;
+use ebb_core::kept::{Kept, is_meant_for, refuse_kept_by};
 use ebb_core::keys::kept_folder;
+use ebb_core::lock::Reading;
 use ebb_core::{Bucket, Clock, Result, StackKey};
 
-use crate::keys_under;
+use crate::{if_unchanged, keys_under};
 
 /// Refuses a stack that a person keeps. If the object cannot be read, the error says so, and the stack is not deleted either.
 pub async fn check_kept(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<()> {
@@ -22,4 +24,19 @@ pub async fn check_kept_among(objects: &[String], bucket: &dyn Bucket, clock: &d
         }
     }
     Ok(())
+}
+
+/// Keeps a stack, unless someone already keeps it for longer.
+pub async fn keep(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: Kept) -> Result<Keeping> {
+    let before = bucket.get(&key.kept()).await?;
+    if let Some(longer) = before.as_ref().and_then(|object| Kept::parse(&object.body)).filter(|other| other.until > kept.until) {
+        return Ok(Keeping::KeptLonger(longer));
+    }
+    let etag = before.map(|object| object.etag);
+    let written = if_unchanged::write_json(bucket, clock, &key.kept(), &kept, etag.as_deref()).await;
+    written.map_err(|error| error.run_error(&key.kept()))?;
+    tracing::info!(stack = %key.stack, region = %key.region, until = kept.until, "kept");
+    let lock = bucket.get(&key.lock()).await?;
+    let has_begun = lock.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(clock.now(), lock.date));
+    Ok(if has_begun { Keeping::TooLate(kept) } else { Keeping::Kept(kept) })
 }

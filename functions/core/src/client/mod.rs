@@ -1,0 +1,17 @@
+//! What the command `ebb` and the app say to each other, besides the inputs and outputs of executions. The function `{app}-query`
+//! answers questions and changes no stack. `{app}-operator` takes the requests that keep, release and unlock one.
+//!
+//! The command and the app are updated separately: add members, with a default, and rename none.
+
+mod keep;
+mod progress;
+mod question;
+mod stacks;
+
+pub use keep::{KeepRequest, Keeping, MAX_KEEP, ReleaseRequest, Released};
+pub use progress::{ResourceProgress, RunProgress};
+pub use question::{BucketCheck, FailedCheck, Installation, Leftover, Leftovers, Page, Place, Question, Reply, ReportOf};
+pub use stacks::{FoundStack, HeldLock, ListedStack, Stacks, Standing};
+
+/// The names of the dry runs that a person asks for begin like this. No mail is sent about their end.
+pub const PLAN_PREFIX: &str = "console-plan-";
