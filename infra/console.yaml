@@ -136,6 +136,30 @@ x-console: &console
                 Action: lambda:InvokeFunction
                 Resource: !GetAtt LockKeeperFunction.Arn
 
+  # It has the lock-keeper's role, because the target roles of all releases trust that one.
+  QueryFunction:
+    Type: AWS::Lambda::Function
+    Properties:
+      <<: *console-function
+      FunctionName: !Sub "${AWS::StackName}-query"
+      Description: Answers the questions of the command ebb, also about other accounts
+      Environment:
+        Variables:
+          <<: *console-variables
+          EBB_ENDPOINT: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query"
+          EBB_HAS_RESULT_TOPIC: !If [HasResultTopic, "1", "0"]
+          EBB_HAS_ALARM_TOPIC: !If [HasAlarmTopic, "1", "0"]
+          # Not needed here. It makes room for the two above: the variables of a function have 4 KB, and long guardrails fill them.
+          EBB_DELETE_ROLE: ""
+      Role: !GetAtt LockKeeperRole.Arn
+      LoggingConfig: {LogFormat: JSON, LogGroup: !Ref QueryLogs}
+
+  QueryLogs:
+    Type: AWS::Logs::LogGroup
+    Properties:
+      <<: *log-group
+      LogGroupName: !Sub "/aws/lambda/${AWS::StackName}-query"
+
   # Dashboards have one namespace for all regions.
   ViewerDashboard:
     Type: AWS::CloudWatch::Dashboard

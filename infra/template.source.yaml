@@ -405,6 +405,11 @@ Resources:
       RoleName: !Sub "${AWS::StackName}-${AWS::Region}-lock-keeper"
       Policies:
         - *manage-runs
+        # For the query function, which has this role, too.
+        - PolicyName: read-schedules
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement: [*ReadSchedules]
 
   FinalizerFunction:
     Type: AWS::Lambda::Function

@@ -913,6 +913,116 @@ Resources:
               Fn::GetAtt:
               - LockKeeperFunction
               - Arn
+  QueryFunction:
+    Type: AWS::Lambda::Function
+    Properties:
+      Runtime: provided.al2023
+      Handler: bootstrap
+      Architectures:
+      - Ref: Architecture
+      Timeout: 60
+      Environment:
+        Variables:
+          EBB_APP:
+            Ref: AWS::StackName
+          EBB_STATE_BUCKET:
+            Ref: StateBucket
+          EBB_PREFIX:
+            Ref: Prefix
+          EBB_PAUSED:
+            Ref: Paused
+          EBB_ALLOW_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: AllowStacks
+          EBB_DENY_STACKS:
+            Fn::Join:
+            - ','
+            - Ref: DenyStacks
+          EBB_ALLOW_DELETE_RETAINED:
+            Fn::Join:
+            - ','
+            - Ref: AllowDeleteRetained
+          EBB_DENY_TYPES:
+            Fn::Join:
+            - ','
+            - Ref: DenyTypes
+          EBB_DENY_OPTIONS:
+            Fn::Join:
+            - ','
+            - Ref: DenyOptions
+          EBB_PROTECT_TAG:
+            Ref: ProtectTag
+          EBB_ALLOWED_REGIONS:
+            Fn::Join:
+            - ','
+            - Ref: AllowedRegions
+          EBB_MAX_RESOURCES:
+            Ref: MaxResources
+          EBB_MAX_STACKS:
+            Ref: MaxStacks
+          EBB_HISTORY_DAYS:
+            Ref: HistoryDays
+          EBB_ALLOWED_TARGET_ROLES:
+            Fn::Join:
+            - ','
+            - Ref: AllowedTargetRoles
+          EBB_TRUSTED_REQUESTERS:
+            Fn::Join:
+            - ','
+            - Ref: TrustedRequesters
+          EBB_COMPATIBLE_WITH:
+            Ref: CompatibleWith
+          EBB_EXTENDED_RIGHTS:
+            Ref: ExtendedRights
+          EBB_EXTRA_DELETE_POLICY:
+            Fn::If:
+            - HasExtraDeletePolicy
+            - '1'
+            - '0'
+          EBB_DELETE_ROLE: ''
+          EBB_TEARDOWN_MACHINE:
+            Ref: TeardownStateMachine
+          EBB_SWEEP_MACHINE:
+            Ref: SweepStateMachine
+          EBB_LOCK_KEEPER:
+            Ref: LockKeeperFunction
+          EBB_ENDPOINT:
+            Fn::Sub: arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query
+          EBB_HAS_RESULT_TOPIC:
+            Fn::If:
+            - HasResultTopic
+            - '1'
+            - '0'
+          EBB_HAS_ALARM_TOPIC:
+            Fn::If:
+            - HasAlarmTopic
+            - '1'
+            - '0'
+      Code:
+        S3Bucket:
+          Ref: ArtifactBucket
+        S3Key:
+          Fn::Sub: ${ArtifactPrefix}console-${Architecture}.zip
+      MemorySize: 1024
+      FunctionName:
+        Fn::Sub: ${AWS::StackName}-query
+      Description: Answers the questions of the command ebb, also about other accounts
+      Role:
+        Fn::GetAtt:
+        - LockKeeperRole
+        - Arn
+      LoggingConfig:
+        LogFormat: JSON
+        LogGroup:
+          Ref: QueryLogs
+  QueryLogs:
+    Type: AWS::Logs::LogGroup
+    Properties:
+      RetentionInDays:
+        Ref: LogRetentionDays
+      LogGroupName:
+        Fn::Sub: /aws/lambda/${AWS::StackName}-query
   ViewerDashboard:
     Type: AWS::CloudWatch::Dashboard
     Properties:
@@ -1717,6 +1827,16 @@ Resources:
               Resource:
                 Ref: AllowedTargetRoles
             - Ref: AWS::NoValue
+      - PolicyName: read-schedules
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: ReadSchedules
+            Effect: Allow
+            Action:
+            - scheduler:ListSchedules
+            - scheduler:GetSchedule
+            Resource: '*'
   FinalizerFunction:
     Type: AWS::Lambda::Function
     Properties:

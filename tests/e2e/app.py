@@ -22,7 +22,7 @@ MISNAMED = {
     "lambda:ListEventSourceMappings": "lambda:GetEventSourceMapping",
     "s3tables:GetNamespace": "s3tables:ListNamespaces",
 }
-FUNCTIONS = ("ebb-planner", "ebb-worker", "ebb-lock-keeper", "ebb-finalizer", "ebb-console", "ebb-operator")
+FUNCTIONS = ("ebb-planner", "ebb-worker", "ebb-lock-keeper", "ebb-finalizer", "ebb-console", "ebb-operator", "ebb-query")
 
 
 @dataclass

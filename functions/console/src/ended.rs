@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::sync::{Arc, PoisonError};
 
+use ebb_core::client::PLAN_PREFIX;
 use ebb_core::notification::{Detail, Finished, Subject, notification};
 
 use crate::prelude::*;
@@ -11,9 +12,6 @@ use crate::stopped::{self, Knowledge};
 const MAX_LISTED: i32 = 100;
 const MAX_READ: usize = 25;
 const MAX_LEFT: usize = 3;
-
-/// The names of the dry runs begin like this. No mail is sent about their end.
-pub(crate) const PLAN_PREFIX: &str = "console-plan-";
 
 pub(crate) struct Ended {
     pub(crate) at: Millis,

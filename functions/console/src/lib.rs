@@ -4,6 +4,7 @@
 
 mod action;
 mod announced;
+mod change;
 mod contents;
 mod ended;
 mod keep;
@@ -14,6 +15,7 @@ mod machines;
 mod next;
 mod prelude;
 mod progress;
+pub mod query;
 mod report;
 mod running;
 mod schedule;
@@ -98,6 +100,9 @@ impl Deps {
 pub async fn handle(payload: Value, deps: &Deps) -> Value {
     if payload["describe"] == json!(true) {
         return json!({ "markdown": DESCRIPTION });
+    }
+    if let Some(change) = payload.get("change") {
+        return change::pass_on(change, deps).await;
     }
     let call = Call::read(payload);
     let (dark, offset) = call.as_ref().map_or((false, 0), |call| (call.context.dark, call.context.offset));

@@ -1,8 +1,9 @@
-//! The Lambda functions of the dashboards: `ebb-console`, and `ebb-operator` if `EBB_OPERATES` is true.
+//! The Lambda functions of the dashboards: `ebb-console`, and `ebb-operator` if `EBB_OPERATES` is true. `ebb-query` is the
+//! same program, and answers the command `ebb`.
 
 use std::sync::Arc;
 
-use ebb_console::{AwsMachines, AwsScheduler, Deps, Settings, handle};
+use ebb_console::{AwsMachines, AwsScheduler, Deps, Settings, handle, query};
 use ebb_core::Guardrails;
 use ebb_runtime::{aws, serve};
 
@@ -14,5 +15,8 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     let machines = Arc::new(AwsMachines::new(sessions.own(), &settings));
     let scheduler = Arc::new(AwsScheduler::new(sessions.own(), &guardrails.app, &settings));
     let deps = Deps::new(services, guardrails, machines, settings).with_scheduler(scheduler);
-    serve(async |payload| Ok(handle(payload, &deps).await)).await
+    match query::installation(|name| std::env::var(name).ok()) {
+        Some(installation) => serve(async |payload| Ok(query::handle(payload, &installation, &deps).await)).await,
+        None => serve(async |payload| Ok(handle(payload, &deps).await)).await,
+    }
 }

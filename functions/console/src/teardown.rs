@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use ebb_core::client::PLAN_PREFIX;
 use ebb_core::output::{LeftResource, Plan};
 use ebb_core::reason::WayOut;
 use ebb_core::request::short_id;
@@ -12,7 +13,6 @@ use ebb_store::state_file;
 use serde_json::json;
 
 use crate::contents::Contents;
-use crate::ended::PLAN_PREFIX;
 use crate::prelude::*;
 use crate::widget::numbers;
 

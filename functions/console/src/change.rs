@@ -1,0 +1,21 @@
+//! Passes `ebb keep`, `ebb release` and `ebb unlock` on to the lock-keeper. So an operator needs no right to call the lock-keeper, whose
+//! other actions are for state machines.
+
+use ebb_core::RunResult;
+use ebb_core::client::Reply;
+use serde_json::{Value, json};
+
+use crate::Deps;
+
+const ACTIONS: [&str; 3] = ["keep", "release", "force-unlock"];
+
+pub(crate) async fn pass_on(change: &Value, deps: &Deps) -> Value {
+    let answer = if !deps.settings.operates {
+        Err(RunResult::Refused.because("nothing was changed: this function only shows"))
+    } else if !ACTIONS.iter().any(|action| change["action"] == *action) {
+        Err(RunResult::InvalidRequest.because(format!("`change.action` must be one of {}", ACTIONS.join(", "))))
+    } else {
+        deps.machines.call_lock_keeper(change).await
+    };
+    json!(answer.map_or_else(Reply::Error, Reply::Answer))
+}

@@ -1,0 +1,101 @@
+//! The function `ebb-query`: answers the questions of the command `ebb` as JSON. It has the lock-keeper's role, which the target roles
+//! trust. So it is a function of its own: those who may look at the dashboard must not see other accounts.
+
+mod progress;
+mod report;
+mod stacks;
+
+#[cfg(test)]
+mod tests;
+
+use std::cmp::Reverse;
+
+use ebb_core::client::{BucketCheck, FailedCheck, Installation, Leftover, Leftovers, Place, Question, Reply};
+use ebb_core::{Arn, Result, RunResult, StackRef, text};
+use ebb_runtime::lambda::read;
+use ebb_runtime::places::OpenPlace;
+use ebb_store::conformance;
+use serde_json::{Value, json};
+
+use crate::{Deps, schedule};
+
+/// The most leftovers in an answer, which can have 6 MB.
+const MAX_LEFTOVERS: usize = 3000;
+
+/// What the template tells the function. `None` for the functions of the dashboards.
+pub fn installation(var: impl Fn(&str) -> Option<String>) -> Option<Installation> {
+    let endpoint = var("EBB_ENDPOINT").filter(|endpoint| endpoint.ends_with("-query"))?;
+    let text = |name: &str| var(name).filter(|value| !value.is_empty());
+    let (function, roles) = (Arn::parse(&endpoint)?, text("EBB_ALLOWED_TARGET_ROLES"));
+    Some(Installation {
+        partition: function.partition.to_owned(),
+        account: function.account.to_owned(),
+        paused: text("EBB_PAUSED").as_deref() == Some("true"),
+        target_roles: roles.iter().flat_map(|roles| roles.split(',')).map(|role| role.trim().to_owned()).collect(),
+        has_result_topic: text("EBB_HAS_RESULT_TOPIC").as_deref() == Some("1"),
+        has_alarm_topic: text("EBB_HAS_ALARM_TOPIC").as_deref() == Some("1"),
+    })
+}
+
+pub async fn handle(payload: Value, installation: &Installation, deps: &Deps) -> Value {
+    let answer = match read::<Question>(payload) {
+        Ok(question) => answer(question, installation, deps).await,
+        Err(_) => {
+            Err(RunResult::InvalidRequest.because("the installed Ebb is older than this command: update it with `make deploy`"))
+        }
+    };
+    json!(answer.map_or_else(Reply::Error, Reply::Answer))
+}
+
+async fn answer(question: Question, installation: &Installation, deps: &Deps) -> Result<Value> {
+    Ok(match question {
+        Question::Installation => json!(installation),
+        Question::Stacks { place } => json!(stacks::all(&open(&place, None, deps).await?, deps).await?),
+        Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),
+        Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
+        Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
+        Question::Leftovers { place, stack, region } => {
+            let is = |wanted: &Option<String>, name: &String| wanted.as_ref().is_none_or(|wanted| wanted == name);
+            let is_meant = |of: &StackRef| is(&stack, &of.stack) && is(&region, &of.region);
+            json!(leftovers(&open(&place, region.as_deref(), deps).await?, is_meant, deps).await?)
+        }
+        Question::Report { place, of } => json!(report::page(&place, &of, deps).await?),
+        Question::Schedules => json!(schedule::list(deps).await?),
+        Question::CheckSchedule(definition) => json!(schedule::check(&definition, deps)?),
+        Question::PreviewSchedule(definition) => json!(schedule::preview(&definition, deps).await?),
+        Question::Bucket { place } => json!(check_bucket(open(&place, None, deps).await?).await),
+    })
+}
+
+async fn open(place: &Place, region: Option<&str>, deps: &Deps) -> Result<OpenPlace> {
+    OpenPlace::of(place, region, "query", &deps.services, &deps.guardrails).await
+}
+
+async fn leftovers(place: &OpenPlace, is_meant: impl Fn(&StackRef) -> bool, deps: &Deps) -> Result<Leftovers> {
+    let (mut answer, now) = (Leftovers::default(), deps.services.clock.now());
+    for of in deps.leftovers.all(&*place.bucket, &place.prefix).await?.iter().filter(|of| is_meant(&of.stack)) {
+        match &of.list {
+            Ok(list) => {
+                answer.leftovers.extend(list.open(now).map(|entry| Leftover { stack: of.stack.clone(), entry: entry.clone() }));
+            }
+            Err(error) => answer.errors.push(text::display(&error.to_string())),
+        }
+    }
+    answer.leftovers.sort_by_cached_key(|left| Reverse(left.entry.run_id.clone()));
+    answer.more = answer.leftovers.len().saturating_sub(MAX_LEFTOVERS);
+    answer.leftovers.truncate(MAX_LEFTOVERS);
+    Ok(answer)
+}
+
+async fn check_bucket(OpenPlace { found, bucket, prefix, .. }: OpenPlace) -> BucketCheck {
+    let folder = format!("ebb/selftest/{:016x}", fastrand::u64(..));
+    let outcomes = conformance::checks(&*bucket, &folder).await;
+    let outcomes = outcomes.unwrap_or_else(|error| vec![("objects and their versions can be deleted", Err(error))]);
+    let failed: Vec<FailedCheck> = outcomes
+        .iter()
+        .filter_map(|(check, outcome)| Some((check, outcome.as_ref().err()?)))
+        .map(|(check, why)| FailedCheck { check: (*check).to_owned(), why: text::display(&why.to_string()) })
+        .collect();
+    let passed = outcomes.len() - failed.len();
+    BucketCheck { bucket: found.name, region: found.region, prefix, warnings: found.warnings, passed, failed }
+}
