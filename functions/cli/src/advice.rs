@@ -1,0 +1,211 @@
+//! Turns the app's advice, which speaks of requests, into commands and flags.
+
+use ebb_core::client::Place;
+use ebb_core::{RunOutput, RunResult, text};
+use serde::Serialize;
+use serde_json::Value;
+
+use crate::args::{DEFAULT_APP, EXTERNAL_ID, Global};
+use crate::request::place_of;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub(crate) struct NextCommand {
+    pub(crate) effect: String,
+    pub(crate) command: String,
+}
+
+/// The fields that are words of their own in a message, and their flags.
+const OPTIONS: [(&str, &str); 15] = [
+    ("removeProtection", "--remove-protection"),
+    ("deleteData", "--delete-data"),
+    ("deleteRetained", "--delete-retained"),
+    ("deleteLogs", "--delete-logs"),
+    ("skipGuarded", "--skip-guarded"),
+    ("skipFinalSnapshot", "--skip-final-snapshot"),
+    ("purgeEvents", "--purge-events"),
+    ("trustRegion", "--trust-region"),
+    ("allowNestedChild", "--allow-nested-child"),
+    ("lockWait", "--lock-wait"),
+    ("resourceTimeout", "--resource-timeout"),
+    ("retainResources", "--retain-resource"),
+    ("confirmResources", "--confirm-resource"),
+    ("ifExists", "--if-exists"),
+    ("totalLimit", "--total-limit"),
+];
+
+/// The fields that a message marks with backticks, and their flags.
+const FIELDS: [(&str, &str); 23] = [
+    ("stack", "STACK"),
+    ("region", "--stack-region"),
+    ("bucket", "--state-bucket"),
+    ("prefix", "--state-prefix"),
+    ("target", "--role-arn"),
+    ("roleArn", "--role-arn"),
+    ("target.roleArn", "--role-arn"),
+    ("externalId", "--external-id"),
+    ("target.externalId", "--external-id"),
+    ("name", "--name"),
+    ("noticeHours", "--notice-hours"),
+    ("accountIds", "--account"),
+    ("roleName", "--role-name"),
+    ("limit", "--limit"),
+    ("select.limit", "--limit"),
+    ("select.olderThan", "--older-than"),
+    ("select.dueTag", "--due-tag"),
+    ("select.lifetimeTag", "--lifetime-tag"),
+    ("select.tags", "--tag"),
+    ("select.exclude", "--exclude"),
+    ("select.names", "PATTERN"),
+    ("who", "--who"),
+    ("why", "--why"),
+];
+
+/// A message of the app, with flags in place of the fields of a request.
+pub(crate) fn with_flags(message: &str) -> String {
+    let message = text::display(message);
+    // It proposes the fields of a request. The names before it say the same.
+    let mut message = message.split(r#" Then start again with "stack":"#).next().unwrap_or_default().to_owned();
+    for (field, flag) in FIELDS.iter().chain(&OPTIONS) {
+        message = message.replace(&format!("`{field}`"), flag).replace(&format!(r#""{field}": true"#), flag);
+    }
+    let word = |word: &str| {
+        let bare = word.trim_matches(['.', ',', ';', ':', '(', ')']);
+        OPTIONS
+            .iter()
+            .find(|(field, _)| *field == bare)
+            .map_or_else(|| word.to_owned(), |(field, flag)| word.replace(field, flag))
+    };
+    message.split(' ').map(word).collect::<Vec<_>>().join(" ")
+}
+
+/// `ebb` with `words` and the flags that find the same app, quoted for a POSIX shell.
+pub(crate) fn command(global: &Global, words: impl IntoIterator<Item = impl Into<String>>) -> String {
+    let mut all: Vec<String> = words.into_iter().map(Into::into).collect();
+    let app_name = Some(&global.app_name).filter(|name| *name != DEFAULT_APP);
+    all.extend(flag("--profile", global.profile.as_ref()));
+    all.extend(flag("--region", global.region.as_ref()));
+    all.extend(flag("--app-name", app_name));
+    all.extend(flag("--app-account", global.app_account.as_ref()));
+    let quoted = |word: &String| shlex::try_quote(&text::display(word)).map(Into::into).unwrap_or_default();
+    format!("ebb {}", all.iter().map(quoted).collect::<Vec<String>>().join(" "))
+}
+
+/// A command about one stack.
+pub(crate) fn about(global: &Global, verb: &str, stack: &str, region: Option<&str>, place: &Place, more: Vec<String>) -> String {
+    let words = [verb.to_owned(), stack.to_owned()].into_iter().chain(more).chain(flag("--stack-region", region));
+    command(global, words.chain(place_flags(place)))
+}
+
+/// An external ID is never printed: a command ends up in logs.
+pub(crate) fn place_flags(place: &Place) -> Vec<String> {
+    let external_id = place.target.as_ref().and_then(|target| target.external_id.as_ref());
+    let is_missing = external_id.is_some_and(|id| std::env::var(EXTERNAL_ID).ok().as_ref() != Some(id));
+    let flags = [
+        flag("--state-bucket", place.bucket.as_ref()),
+        flag("--state-prefix", place.prefix.as_ref()),
+        flag("--role-arn", place.target.as_ref().map(|target| &target.role_arn)),
+        flag("--external-id", is_missing.then_some("<external ID>")),
+    ];
+    flags.concat()
+}
+
+fn flag(name: &str, value: Option<impl AsRef<str>>) -> Vec<String> {
+    match value.as_ref().map(AsRef::as_ref) {
+        Some(value) if value.starts_with('-') => vec![format!("{name}={value}")],
+        Some(value) => vec![name.to_owned(), value.to_owned()],
+        None => Vec::new(),
+    }
+}
+
+/// What can follow a teardown or a dry run that had this `request`. The commands name bucket and prefix only if the request did.
+pub(crate) fn next_commands(global: &Global, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
+    let (place, region) = (place_of(request), output.region.as_deref().or(request["region"].as_str()));
+    let stack = request["stack"].as_str().unwrap_or_default();
+    let next = |effect: &str, verb: &str, flags| NextCommand {
+        effect: with_flags(effect),
+        command: about(global, verb, stack, region, &place, flags),
+    };
+    let mut commands: Vec<NextCommand> =
+        output.next_inputs.iter().map(|of| next(&of.effect, "destroy", options(&of.input))).collect();
+    match output.result {
+        RunResult::Interrupted if commands.is_empty() => {
+            commands.push(next("To continue, once the lock is released", "destroy", options(request)));
+        }
+        RunResult::LockHeld => {
+            let mut waiting = request.clone();
+            waiting["lockWait"] = request["lockWait"].as_u64().unwrap_or(0).max(1800).into();
+            commands.push(next("To wait for the lock", "destroy", options(&waiting)));
+            if global.app_account.is_none() {
+                commands.push(next("To remove the lock, if its owner does not run any more", "unlock", Vec::new()));
+            }
+        }
+        RunResult::Refused if output.message.starts_with("Kept: ") && global.app_account.is_none() => {
+            commands.push(next("To release it", "release", Vec::new()));
+        }
+        _ => {}
+    }
+    commands
+}
+
+/// The flags for the options of a request.
+fn options(request: &Value) -> Vec<String> {
+    let of = |(field, name): &(&str, &str)| match &request[*field] {
+        Value::Bool(true) => vec![(*name).to_owned()],
+        Value::Number(number) if number.as_u64() != Some(0) => flag(name, Some(number.to_string())),
+        Value::String(value) => flag(name, Some(value)),
+        Value::Array(values) => values.iter().flat_map(|value| flag(name, value.as_str())).collect(),
+        _ => Vec::new(),
+    };
+    OPTIONS.iter().flat_map(of).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+    use ebb_core::Options;
+    use ebb_core::output::NextInput;
+    use serde_json::json;
+
+    use super::*;
+    use crate::args::{Args, Command};
+
+    #[test]
+    fn messages_name_flags_and_leave_other_words_alone() {
+        for (message, shown) in [
+            ("S has state in a, b: set `region` to one of them", "S has state in a, b: set --stack-region to one of them"),
+            (r#"needs `deleteData`: add "deleteData": true"#, "needs --delete-data: add --delete-data"),
+            ("set removeProtection, or skipGuarded.", "set --remove-protection, or --skip-guarded."),
+            ("the bucket of S/deleteData in this region", "the bucket of S/deleteData in this region"),
+            (r#"Did you mean Shop in x? Then start again with "stack": "Shop", "region": "x""#, "Did you mean Shop in x?"),
+        ] {
+            assert_eq!(with_flags(message), shown);
+        }
+    }
+
+    /// A new option of the request needs a flag, or the advice would drop it.
+    #[test]
+    fn a_printed_command_makes_the_input_that_the_app_offers() {
+        let mut input = json!({
+            "stack": "Shop~Db", "confirm": "Shop~Db", "region": "us-west-2", "prefix": "-a b/$(c)'", "lockWait": 60, "ifExists": true,
+            "retainResources": ["Shop~Db~A/Table", "Queue"], "confirmResources": ["Role"], "deleteRetained": true, "deleteLogs": true,
+            "resourceTimeout": ["45m", "AWS::RDS::DBCluster=3h"],
+        });
+        for (name, value) in json!(Options::default()).as_object().unwrap() {
+            assert!(value.is_boolean() || input.get(name).is_some(), "{name}");
+            input.as_object_mut().unwrap().entry(name).or_insert(true.into());
+        }
+        let next_inputs = vec![NextInput { effect: "To go on".into(), input: input.clone() }];
+        let global = Global { app_name: "other".into(), profile: Some("my team".into()), ..Global::default() };
+        let command = next_commands(&global, &input, &RunOutput { next_inputs, ..RunOutput::default() }).remove(0).command;
+        let args = Args::try_parse_from(shlex::split(&command).unwrap()).unwrap();
+        let Command::Destroy(destroy) = args.command else { panic!("{command}") };
+        assert_eq!(destroy.flags.request(&destroy.stacks[0]).unwrap(), input);
+        assert_eq!((args.global.app_name, args.global.profile), (global.app_name, global.profile));
+    }
+
+    #[test]
+    fn no_command_shows_an_external_id() {
+        let place = place_of(&json!({"target": {"roleArn": "arn:aws:iam::210987654321:role/r", "externalId": "hunter2"}}));
+        assert_eq!(place_flags(&place), ["--role-arn", "arn:aws:iam::210987654321:role/r", "--external-id", "<external ID>"]);
+    }
+}

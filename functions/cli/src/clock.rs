@@ -1,0 +1,35 @@
+//! The only module that reads the time or sleeps.
+#![allow(clippy::disallowed_methods, reason = "the command runs in no simulation")]
+
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use ebb_core::Millis;
+use ebb_core::page::day_and_hour;
+
+pub(crate) fn now() -> Millis {
+    Millis::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()).unwrap_or(Millis::MAX)
+}
+
+pub(crate) fn since(then: Millis) -> Millis {
+    now().saturating_sub(then)
+}
+
+/// Waits before the next poll of something that began at `began`: briefly at first, and up to five seconds if it takes long.
+pub(crate) async fn pause(began: Millis) {
+    tokio::time::sleep(Duration::from_millis((since(began) / 20).clamp(400, 5_000))).await;
+}
+
+/// `tomorrow at 13:31 UTC`.
+pub(crate) fn when(at: Millis) -> String {
+    format!("{} UTC", day_and_hour(at, now(), 0))
+}
+
+/// `5 min ago`, `3 days ago`.
+pub(crate) fn ago(at: Millis) -> String {
+    match since(at) / 60_000 {
+        0 => "just now".to_owned(),
+        minutes @ 1..60 => format!("{minutes} min ago"),
+        minutes @ 60..2880 => format!("{} h ago", minutes / 60),
+        minutes => format!("{} days ago", minutes / 1440),
+    }
+}

@@ -1,0 +1,84 @@
+//! How an execution ended. The command passes the app's JSON on as it is, so that members of a newer app reach a program.
+
+use ebb_core::notification::{Finished, notification};
+use ebb_core::{RunOutput, RunResult, text};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+use crate::error::ExitCode;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Ended {
+    /// The output or the Cause, with `execution`. Always an object.
+    pub(crate) json: Value,
+}
+
+impl Ended {
+    pub(crate) fn of(end: &Finished, app: &str) -> Ended {
+        let said = end.output.as_ref().or(end.cause.as_ref()).and_then(|text| serde_json::from_str::<Value>(text).ok());
+        // An execution that was stopped, timed out or crashed says nothing itself. Whoever stops one can write any Cause.
+        let said = said.filter(|said| said["result"].is_string() && said["exitCode"].is_u64() && end.status != "ABORTED");
+        let told = || notification(end, app).map(|notification| json!(notification.detail));
+        let unknown = || json!(RunOutput::new(RunResult::Error, "the execution did not say how it ended"));
+        Ended::new(said.or_else(told).unwrap_or_else(unknown), &end.execution)
+    }
+
+    pub(crate) fn new(mut json: Value, execution: &str) -> Ended {
+        json["execution"] = execution.into();
+        Ended { json }
+    }
+
+    pub(crate) fn exit_code(&self) -> ExitCode {
+        self.json["exitCode"].as_u64().and_then(|code| code.try_into().ok()).unwrap_or(1)
+    }
+
+    pub(crate) fn result(&self) -> String {
+        text::display_value(self.json.get("result"))
+    }
+
+    pub(crate) fn is(&self, result: RunResult) -> bool {
+        self.json["result"] == result.name()
+    }
+
+    /// The members that this release knows. A result that it does not know reads as `Error`.
+    pub(crate) fn read<T: DeserializeOwned + Default>(&self) -> T {
+        let mut json = self.json.clone();
+        json["result"] = json!(RunResult::from_name(&self.result()).unwrap_or_default());
+        let in_short = json!({"result": json["result"], "exitCode": json["exitCode"], "message": json["message"]});
+        serde_json::from_value(json).or_else(|_| serde_json::from_value(in_short)).unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ended(status: &str, cause: &str) -> Ended {
+        let end = Finished {
+            execution: "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:x".into(),
+            status: status.into(),
+            input: r#"{"stack": "Shop"}"#.into(),
+            output: None,
+            error: Some("Any".into()),
+            cause: Some(cause.into()),
+            started_at: 1,
+        };
+        Ended::of(&end, "ebb")
+    }
+
+    #[test]
+    fn the_result_of_a_newer_app_keeps_its_name_exit_code_and_message() {
+        let newer = ended("FAILED", r#"{"result": "Novel", "exitCode": 2, "message": "why", "left": 7}"#);
+        assert_eq!((newer.result().as_str(), newer.exit_code()), ("Novel", 2));
+        assert_eq!(newer.read::<RunOutput>().message, "why");
+    }
+
+    #[test]
+    fn an_execution_without_an_output_is_no_success() {
+        let stopped = ended("ABORTED", "by hand");
+        assert_eq!((stopped.result().as_str(), stopped.exit_code()), ("Interrupted", 130));
+        for (status, cause) in [("FAILED", "States.Runtime"), ("FAILED", "[]"), ("TIMED_OUT", "")] {
+            assert_ne!(ended(status, cause).exit_code(), 0, "{status} {cause}");
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! Why a command ends early. Each message is one sentence that names the fix.
+
+use ebb_core::{RunError, RunResult, text};
+use serde_json::{Value, json};
+
+use crate::advice;
+
+/// cdkd's: 0 done, 1 refused or failed, 2 something is left, 130 interrupted.
+pub(crate) type ExitCode = u8;
+
+pub(crate) type Result<T, E = Error> = std::result::Result<T, E>;
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{message}")]
+pub(crate) struct Error {
+    pub(crate) result: RunResult,
+    pub(crate) message: String,
+    /// AWS's name of the error, if it is one of AWS.
+    pub(crate) code: Option<String>,
+}
+
+impl Error {
+    pub(crate) fn of(result: RunResult, message: impl AsRef<str>) -> Error {
+        Error { result, message: text::display(message.as_ref()), code: None }
+    }
+
+    pub(crate) fn new(message: impl AsRef<str>) -> Error {
+        Error::of(RunResult::Error, message)
+    }
+
+    pub(crate) fn invalid(message: impl AsRef<str>) -> Error {
+        Error::of(RunResult::InvalidRequest, message)
+    }
+
+    pub(crate) fn is(&self, code: &str) -> bool {
+        self.code.as_deref() == Some(code)
+    }
+
+    /// It has the members that the output of a teardown always has.
+    pub(crate) fn json(&self) -> Value {
+        json!({"result": self.result, "exitCode": self.result.exit_code(), "message": self.message})
+    }
+}
+
+impl From<RunError> for Error {
+    fn from(error: RunError) -> Error {
+        Error::of(error.run_result, advice::with_flags(&error.message))
+    }
+}
+
+/// Gives `work` up when the person presses Ctrl-C.
+pub(crate) async fn until_ctrl_c<T>(work: impl Future<Output = Result<T>>) -> Result<T> {
+    tokio::select! {
+        biased;
+        Ok(()) = tokio::signal::ctrl_c() => Err(Error::of(RunResult::Interrupted, "interrupted")),
+        result = work => result,
+    }
+}
+
+/// The exit code of several teardowns: that a part of a stack is left matters more than a refusal.
+pub(crate) fn worse(one: ExitCode, other: ExitCode) -> ExitCode {
+    one.max(other)
+}

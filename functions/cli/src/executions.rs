@@ -1,0 +1,161 @@
+//! Starts, finds, waits for and stops the executions of the app.
+
+use aws_sdk_sfn::types::ExecutionStatus;
+use aws_smithy_types::DateTime;
+use ebb_core::client::PLAN_PREFIX;
+use ebb_core::notification::Finished;
+use ebb_core::{ExecutionArn, Millis, RunResult, text};
+use serde_json::Value;
+
+use crate::app::{App, Machine};
+use crate::clock;
+use crate::ended::Ended;
+use crate::error::{Error, Result};
+use crate::screen::GoesOn;
+
+/// How long Step Functions may fail, or not know a new execution, before the command gives up.
+const PATIENCE: Millis = 60_000;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Execution {
+    pub(crate) arn: String,
+    pub(crate) machine: Machine,
+    /// Its request, without what an event or a notice wraps around it.
+    pub(crate) request: Value,
+    input: Value,
+    pub(crate) started_at: Millis,
+    pub(crate) end: Option<Finished>,
+}
+
+pub(crate) struct Listed {
+    pub(crate) arn: String,
+    pub(crate) name: String,
+    pub(crate) status: ExecutionStatus,
+}
+
+impl Execution {
+    /// An execution that is not started yet. Its name is known before, so that Ctrl-C during the start can name it.
+    pub(crate) fn new(app: &App, machine: Machine, input: &Value) -> Execution {
+        let request = request_in(input);
+        let prefix = if request["dryRun"] == true { PLAN_PREFIX } else { "" };
+        let subject = subject(machine, request).chars().filter(|c| c.is_ascii_alphanumeric() || "-_".contains(*c));
+        let name = format!("{prefix}{}-{:010x}", subject.take(50).collect::<String>(), fastrand::u64(..1 << 40));
+        Execution {
+            arn: arn(app, machine, &name),
+            machine,
+            request: request.clone(),
+            input: input.clone(),
+            started_at: clock::now(),
+            end: None,
+        }
+    }
+
+    pub(crate) fn name(&self) -> &str {
+        ExecutionArn::parse(&self.arn).map_or(&self.arn, |arn| arn.name)
+    }
+
+    /// The name of its stack or sweep.
+    pub(crate) fn subject(&self) -> String {
+        text::display(subject(self.machine, &self.request))
+    }
+
+    /// `the teardown of Shop`, `the sweep nightly`.
+    pub(crate) fn title(&self) -> String {
+        match self.machine {
+            Machine::Teardown => format!("the teardown of {}", self.subject()),
+            Machine::Sweep => format!("the sweep {}", self.subject()),
+        }
+    }
+
+    pub(crate) fn goes_on(&self, app: &App) -> GoesOn {
+        let command = |verb| crate::advice::command(&app.global, [verb, self.name()]);
+        let commands = vec![("To follow it", command("watch")), ("To stop it", command("stop"))];
+        GoesOn { what: format!("{} goes on in AWS", self.title()), commands }
+    }
+
+    pub(crate) async fn start(&self, app: &App) -> Result<()> {
+        let call = app.sfn.start_execution().state_machine_arn(app.machine(self.machine));
+        let answer = call.name(self.name()).input(self.input.to_string()).send().await;
+        match answer.map_err(|error| app.failed("states:StartExecution", &error)) {
+            // The SDK has repeated a call whose answer was lost.
+            Err(error) if !error.is("ExecutionAlreadyExists") => Err(error),
+            _ => Ok(()),
+        }
+    }
+
+    /// Waits for the end. Calls `meanwhile` before each pause.
+    pub(crate) async fn wait(&self, app: &App, mut meanwhile: impl AsyncFnMut()) -> Result<Ended> {
+        let began = clock::now();
+        let mut answered = began;
+        loop {
+            let unknown = || Error::new(format!("Step Functions does not know the execution {}: look again later", self.name()));
+            match describe(app, &self.arn).await.and_then(|found| found.ok_or_else(unknown)) {
+                Ok(Execution { end: Some(end), .. }) => return Ok(Ended::of(&end, &app.name)),
+                Ok(_) => answered = clock::now(),
+                Err(error) if error.result == RunResult::AccessDenied || clock::since(answered) > PATIENCE => return Err(error),
+                Err(_) => {}
+            }
+            meanwhile().await;
+            clock::pause(began).await;
+        }
+    }
+
+    pub(crate) async fn stop(&self, app: &App) -> Result<()> {
+        let answer =
+            app.sfn.stop_execution().execution_arn(&self.arn).error("Stopped").cause("stopped with ebb stop").send().await;
+        answer.map(drop).map_err(|error| app.failed("states:StopExecution", &error))
+    }
+}
+
+pub(crate) fn arn(app: &App, machine: Machine, name: &str) -> String {
+    app.arn("states", &format!("execution:{}-{}:{name}", app.name, machine.name()))
+}
+
+/// `None` if Step Functions does not know it, or not yet.
+pub(crate) async fn describe(app: &App, arn: &str) -> Result<Option<Execution>> {
+    let answer = app.sfn.describe_execution().execution_arn(arn).send().await;
+    let answer = match answer.map_err(|error| app.failed("states:DescribeExecution", &error)) {
+        Err(error) if error.is("ExecutionDoesNotExist") => return Ok(None),
+        answer => answer?,
+    };
+    let (input, started_at) = (answer.input().unwrap_or_default(), millis(answer.start_date()));
+    let is_over = !matches!(answer.status(), ExecutionStatus::Running | ExecutionStatus::PendingRedrive);
+    let end = is_over.then(|| Finished {
+        execution: arn.to_owned(),
+        status: answer.status().as_str().to_owned(),
+        input: input.to_owned(),
+        output: answer.output().map(str::to_owned),
+        error: answer.error().map(str::to_owned),
+        cause: answer.cause().map(str::to_owned),
+        started_at,
+    });
+    let input: Value = serde_json::from_str(input).unwrap_or_default();
+    let request = request_in(&input).clone();
+    let machine = if answer.state_machine_arn() == app.machine(Machine::Sweep) { Machine::Sweep } else { Machine::Teardown };
+    Ok(Some(Execution { arn: arn.to_owned(), machine, request, input, started_at, end }))
+}
+
+/// The latest executions, without plans, the newest first.
+pub(crate) async fn list(app: &App, machine: Machine, status: Option<ExecutionStatus>, most: i32) -> Result<Vec<Listed>> {
+    let call = app.sfn.list_executions().state_machine_arn(app.machine(machine)).set_status_filter(status).max_results(most);
+    let answer = call.send().await.map_err(|error| app.failed("states:ListExecutions", &error))?;
+    let listed = answer.executions().iter().filter(|item| !item.name().starts_with(PLAN_PREFIX)).map(|item| Listed {
+        arn: item.execution_arn().to_owned(),
+        name: item.name().to_owned(),
+        status: item.status().clone(),
+    });
+    Ok(listed.collect())
+}
+
+fn request_in(input: &Value) -> &Value {
+    input.get("request").unwrap_or(input)
+}
+
+fn subject(machine: Machine, request: &Value) -> &str {
+    request[if machine == Machine::Sweep { "name" } else { "stack" }].as_str().unwrap_or_default()
+}
+
+/// Rounds as the app does, because the ID of a run depends on the exact start.
+fn millis(at: &DateTime) -> Millis {
+    Millis::try_from((at.as_nanos() + 500_000).div_euclid(1_000_000)).unwrap_or_default()
+}

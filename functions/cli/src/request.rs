@@ -1,0 +1,93 @@
+//! The flags that become the options of a request. A flag is the field's name in kebab case.
+
+use ebb_core::Options;
+use ebb_core::client::Place;
+use serde_json::{Value, json};
+
+use crate::args::seconds;
+
+pub(crate) const ALLOWS: &str = "What Ebb may do";
+
+/// The options that teardowns and sweeps share.
+#[derive(Clone, Default, clap::Args)]
+pub(crate) struct OptionFlags {
+    /// Switch deletion protection off right before a delete
+    #[arg(long, help_heading = ALLOWS)]
+    remove_protection: bool,
+    /// Also delete what is in a resource, such as the objects in a bucket
+    #[arg(long, help_heading = ALLOWS)]
+    delete_data: bool,
+    /// Also delete what a DeletionPolicy retains, if the parameter AllowDeleteRetained names the stack
+    #[arg(long, requires = "delete_data", help_heading = ALLOWS)]
+    delete_retained: bool,
+    /// Also delete the log groups that AWS made for the deleted resources
+    #[arg(long, help_heading = ALLOWS)]
+    delete_logs: bool,
+    /// Keep resources that are protected or have data, and delete the rest
+    #[arg(long, help_heading = ALLOWS)]
+    skip_guarded: bool,
+    /// Take no final snapshots
+    #[arg(long, help_heading = ALLOWS)]
+    skip_final_snapshot: bool,
+    /// Also delete the stack's deployment events
+    #[arg(long, help_heading = ALLOWS)]
+    purge_events: bool,
+    /// Use --stack-region even if the state does not say where the resources are
+    #[arg(long, help_heading = ALLOWS)]
+    trust_region: bool,
+    /// Wait so long while someone else holds the stack's lock: seconds, or a time such as 10m
+    #[arg(long, value_name = "TIME", value_parser = wait, help_heading = ALLOWS)]
+    pub(crate) lock_wait: Option<u64>,
+    /// How long the delete of one resource may take: 45m, or AWS::RDS::DBCluster=3h for one type
+    #[arg(long, value_name = "[TYPE=]TIME", help_heading = ALLOWS)]
+    resource_timeout: Vec<String>,
+}
+
+impl OptionFlags {
+    pub(crate) fn add_to(&self, request: &mut Value) {
+        let options = Options {
+            remove_protection: self.remove_protection,
+            delete_data: self.delete_data,
+            delete_retained: self.delete_retained,
+            delete_logs: self.delete_logs,
+            skip_guarded: self.skip_guarded,
+            skip_final_snapshot: self.skip_final_snapshot,
+            purge_events: self.purge_events,
+            trust_region: self.trust_region,
+            lock_wait: self.lock_wait.unwrap_or(0),
+            ..Options::default()
+        };
+        options.given().for_each(|(name, value)| request[name] = value);
+        set(request, "resourceTimeout", &self.resource_timeout);
+    }
+}
+
+pub(crate) fn wait(text: &str) -> Result<u64, &'static str> {
+    text.parse().ok().or_else(|| seconds(text)).ok_or("write a number of seconds, or a time such as 10m")
+}
+
+/// Sets a field, unless the value says nothing. A request is read strictly, and refuses an empty list.
+pub(crate) fn set(request: &mut Value, field: &str, value: impl serde::Serialize) {
+    let value = json!(value);
+    if ![json!(null), json!(false), json!([]), json!({})].contains(&value) {
+        request[field] = value;
+    }
+}
+
+pub(crate) fn set_place(request: &mut Value, place: &Place) {
+    set(request, "bucket", &place.bucket);
+    set(request, "prefix", &place.prefix);
+    set(request, "target", &place.target);
+}
+
+/// The place that a request names.
+pub(crate) fn place_of(request: &Value) -> Place {
+    serde::Deserialize::deserialize(request).unwrap_or_default()
+}
+
+/// The same request as a dry run.
+pub(crate) fn dry_run(request: &Value) -> Value {
+    let mut request = request.clone();
+    request["dryRun"] = true.into();
+    request
+}

@@ -1,0 +1,242 @@
+//! Everything that the command prints or asks. A terminal gets colours, wrapped text and live progress; a pipe gets plain lines. With
+//! `--json`, standard output has only JSON, and the lines for people go to standard error.
+
+use std::cell::RefCell;
+use std::io::{IsTerminal, Write};
+use std::time::Duration;
+
+use console::{Alignment, Style, Term, measure_text_width, pad_str};
+use ebb_core::RunResult;
+use ebb_core::page::sentence;
+use indicatif::{ProgressBar, ProgressStyle};
+use serde::Serialize;
+use serde_json::json;
+
+use crate::error::{Error, ExitCode, Result};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Tone {
+    Good,
+    Note,
+    Bad,
+    Strong,
+    Soft,
+}
+
+pub(crate) struct Screen {
+    pub(crate) is_json: bool,
+    pub(crate) is_verbose: bool,
+    /// Where the lines for people go.
+    lines: Term,
+    /// The lines at the bottom of a terminal that are drawn again and again.
+    live: RefCell<Option<ProgressBar>>,
+    /// What goes on in AWS after Ctrl-C, and how to stop it.
+    goes_on: RefCell<Option<GoesOn>>,
+}
+
+/// An execution that does not end with the command.
+pub(crate) struct GoesOn {
+    pub(crate) what: String,
+    /// Each with its effect.
+    pub(crate) commands: Vec<(&'static str, String)>,
+}
+
+impl Screen {
+    pub(crate) fn new(is_json: bool, is_verbose: bool) -> Screen {
+        let lines = if is_json { Term::stderr() } else { Term::stdout() };
+        Screen { is_json, is_verbose, lines, live: RefCell::default(), goes_on: RefCell::default() }
+    }
+
+    pub(crate) fn paint(&self, tone: Tone, text: impl AsRef<str>) -> String {
+        let style = if self.is_json { Style::new().for_stderr() } else { Style::new() };
+        styled(style, tone, text.as_ref())
+    }
+
+    /// A reader that has gone, such as `head`, must not end a teardown's watch with a panic.
+    pub(crate) fn line(&self, line: impl AsRef<str>) {
+        self.above_live(|| drop(self.lines.write_line(line.as_ref())));
+    }
+
+    fn above_live(&self, print: impl FnOnce()) {
+        match &*self.live.borrow() {
+            Some(live) => live.suspend(print),
+            None => print(),
+        }
+    }
+
+    /// `text` after `lead`. On a terminal, it is wrapped and stays right of `lead`.
+    pub(crate) fn text(&self, lead: &str, text: impl AsRef<str>) {
+        let (indent, width) = (measure_text_width(lead), self.width());
+        // Beside a long lead, a few words would fill each line.
+        let hanging = if indent * 2 > width { 6 } else { indent };
+        let (mut line, mut used) = (lead.to_owned(), indent);
+        for (n, word) in text.as_ref().split(' ').enumerate() {
+            let length = measure_text_width(word);
+            if n > 0 && used + 1 + length > width {
+                self.line(std::mem::replace(&mut line, " ".repeat(hanging)));
+                used = hanging;
+            } else if n > 0 {
+                line.push(' ');
+                used += 1;
+            }
+            line.push_str(word);
+            used += length;
+        }
+        self.line(line.trim_end());
+    }
+
+    /// The columns that a line may fill.
+    pub(crate) fn width(&self) -> usize {
+        self.lines
+            .size_checked()
+            .filter(|_| self.lines.is_term())
+            .map_or(usize::MAX / 2, |(_, columns)| usize::from(columns).max(40))
+    }
+
+    pub(crate) fn heading(&self, tone: Tone, heading: impl AsRef<str>) {
+        self.line("");
+        self.line(self.paint(tone, heading));
+    }
+
+    /// Aligns the columns. The last one may be long, and is wrapped.
+    pub(crate) fn table(&self, indent: &str, rows: &[Vec<String>]) {
+        let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| measure_text_width(cell)).max();
+        let widths: Vec<usize> = (0..).map_while(width).collect();
+        for row in rows {
+            let Some((last, cells)) = row.split_last() else { continue };
+            let padded =
+                cells.iter().zip(&widths).map(|(cell, width)| format!("{}  ", pad_str(cell, *width, Alignment::Left, None)));
+            self.text(&format!("{indent}{}", padded.collect::<String>()), last);
+        }
+    }
+
+    pub(crate) fn head(&self, names: &[&str]) -> Vec<String> {
+        names.iter().map(|name| self.paint(Tone::Soft, name)).collect()
+    }
+
+    /// A command to copy. It has a line of its own, and is never wrapped.
+    pub(crate) fn command(&self, effect: &str, command: &str) {
+        self.text("", format!("{effect}:"));
+        self.line(format!("  {}", self.paint(Tone::Strong, command)));
+    }
+
+    pub(crate) fn warn(&self, warning: impl AsRef<str>) {
+        self.text(&self.paint(Tone::Note, "Warning: "), sentence(warning.as_ref()));
+    }
+
+    /// With `--json`, prints a result as one line.
+    pub(crate) fn json(&self, result: &impl Serialize) {
+        if self.is_json {
+            self.above_live(|| drop(writeln!(std::io::stdout(), "{}", json!(result))));
+        }
+    }
+
+    pub(crate) fn is_live(&self) -> bool {
+        self.lines.is_term() && Term::stderr().is_term() && !console::is_dumb()
+    }
+
+    /// Shows a spinner with `message` until the result is dropped. Does nothing without a terminal.
+    pub(crate) fn busy(&self, message: impl Into<String>) -> Live<'_> {
+        if self.is_live() {
+            let style = ProgressStyle::with_template("{spinner} {msg}").unwrap_or_else(|_| ProgressStyle::default_spinner());
+            let bar = ProgressBar::new_spinner().with_style(style).with_message(message.into());
+            bar.enable_steady_tick(Duration::from_millis(120));
+            self.live.replace(Some(bar));
+        }
+        Live { screen: self }
+    }
+
+    /// Whether a person can answer.
+    pub(crate) fn can_ask(&self) -> bool {
+        std::io::stdin().is_terminal() && std::io::stderr().is_terminal() && (self.is_json || self.lines.is_term())
+    }
+
+    /// Asks for `name`, and refuses every other answer. `purpose` completes "To …, type its name".
+    pub(crate) async fn confirm(&self, purpose: &str, name: &str) -> Result<()> {
+        let refused = |why: String| Err(Error::of(RunResult::Refused, format!("nothing was changed: {why}")));
+        if !self.can_ask() {
+            return refused(format!("to {purpose} without a terminal, add --yes"));
+        }
+        self.line("");
+        self.lines.write_str(&format!("To {purpose}, type {}: ", self.paint(Tone::Strong, name))).ok();
+        let typed = tokio::task::spawn_blocking(|| std::io::stdin().lines().next()?.ok()).await;
+        match typed.ok().flatten().as_deref().map(str::trim) {
+            Some(typed) if typed == name => Ok(()),
+            Some("") | None => refused(format!("you did not type {name}")),
+            Some(typed) => refused(format!("you typed {}, not {name}", ebb_core::text::escaped(typed))),
+        }
+    }
+
+    /// Sets what the command says if it ends before an execution does.
+    pub(crate) fn goes_on(&self, goes_on: Option<GoesOn>) {
+        self.goes_on.replace(goes_on);
+    }
+
+    /// Prints why the command ends, to standard error.
+    pub(crate) fn fail(&self, error: &Error) -> ExitCode {
+        let paint = |tone, text: &str| styled(Style::new().for_stderr(), tone, text);
+        let goes_on = self.goes_on.take();
+        let mut lines = match error.result {
+            // The terminal has echoed ^C.
+            RunResult::Interrupted => {
+                vec![String::new(), paint(Tone::Note, if goes_on.is_some() { "Stopped watching." } else { "Interrupted." })]
+            }
+            _ => vec![format!("{} {}", paint(Tone::Bad, "error:"), error.message)],
+        };
+        let mut json = error.json();
+        if let Some(GoesOn { what, commands }) = goes_on {
+            lines.push(sentence(&what));
+            lines.extend(commands.iter().map(|(effect, command)| format!("{effect}:\n  {}", paint(Tone::Strong, command))));
+            json["message"] = format!("{}; {what}", error.message).into();
+            json["nextCommands"] =
+                commands.iter().map(|(effect, command)| json!({"effect": effect, "command": command})).collect();
+        }
+        Term::stderr().write_line(&lines.join("\n")).ok();
+        self.json(&json);
+        error.result.exit_code()
+    }
+}
+
+/// The live lines. They disappear when this is dropped.
+pub(crate) struct Live<'a> {
+    screen: &'a Screen,
+}
+
+impl Live<'_> {
+    /// The first line stands beside the spinner.
+    pub(crate) fn show(&self, lines: &[String]) {
+        if let Some(bar) = &*self.screen.live.borrow() {
+            let cut = |line: &String| console::truncate_str(line, self.screen.width() - 3, "…").into_owned();
+            bar.set_message(lines.iter().map(cut).collect::<Vec<_>>().join("\n"));
+        }
+    }
+}
+
+impl Drop for Live<'_> {
+    fn drop(&mut self) {
+        if let Some(bar) = self.screen.live.take() {
+            bar.finish_and_clear();
+        }
+    }
+}
+
+fn styled(style: Style, tone: Tone, text: &str) -> String {
+    let style = match tone {
+        Tone::Good => style.green(),
+        Tone::Note => style.yellow(),
+        Tone::Bad => style.red(),
+        Tone::Strong => style.bold(),
+        Tone::Soft => style.dim(),
+    };
+    style.apply_to(text).to_string()
+}
+
+impl Tone {
+    pub(crate) fn of(code: ExitCode) -> Tone {
+        match code {
+            0 => Tone::Good,
+            130 => Tone::Note,
+            _ => Tone::Bad,
+        }
+    }
+}
