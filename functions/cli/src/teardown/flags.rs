@@ -1,0 +1,70 @@
+//! The arguments of `ebb plan` and `ebb destroy`, and the request that they make.
+
+use ebb_core::Request;
+use serde_json::{Value, json};
+
+use crate::args::StackFlags;
+use crate::error::Result;
+use crate::request::{ALLOWS, OptionFlags, set, set_place, wait};
+
+#[derive(clap::Args)]
+pub(crate) struct PlanArgs {
+    /// The stack's name, as cdkd shows it
+    pub(crate) stack: String,
+    #[command(flatten)]
+    pub(crate) flags: TeardownFlags,
+}
+
+#[derive(clap::Args)]
+pub(crate) struct DestroyArgs {
+    /// The stacks' names, as cdkd shows them. A stack goes before those that it imports from
+    #[arg(required = true, value_name = "STACK")]
+    pub(crate) stacks: Vec<String>,
+    /// Do not ask
+    #[arg(long, short, alias = "force", short_alias = 'f')]
+    pub(crate) yes: bool,
+    /// Start the teardown, and do not wait for its end
+    #[arg(long)]
+    pub(crate) no_wait: bool,
+    #[command(flatten)]
+    pub(crate) flags: TeardownFlags,
+}
+
+#[derive(clap::Args)]
+pub(crate) struct TeardownFlags {
+    /// Succeed if the stack is already gone
+    #[arg(long)]
+    if_exists: bool,
+    /// With --app-account: how long to wait for Ebb's first answer
+    #[arg(long, value_name = "TIME", value_parser = wait, default_value = "2m")]
+    pub(crate) answer_timeout: u64,
+    #[command(flatten)]
+    pub(crate) options: OptionFlags,
+    /// Leave this resource in AWS: a logical ID, or Stack~Child/LogicalId
+    #[arg(long, value_name = "ID", help_heading = ALLOWS)]
+    retain_resource: Vec<String>,
+    /// Delete this resource although it was created again or changed since the deployment
+    #[arg(long, value_name = "ID", help_heading = ALLOWS)]
+    confirm_resource: Vec<String>,
+    /// Tear down a nested stack without its parent
+    #[arg(long, help_heading = ALLOWS)]
+    allow_nested_child: bool,
+    #[command(flatten)]
+    pub(crate) at: StackFlags,
+}
+
+impl TeardownFlags {
+    /// The request for a teardown. It is checked as the app will check it, so that a typing error starts nothing.
+    pub(crate) fn request(&self, stack: &str) -> Result<Value> {
+        let mut request = json!({"stack": stack, "confirm": stack});
+        set(&mut request, "region", &self.at.stack_region);
+        set_place(&mut request, &self.at.place.place());
+        self.options.add_to(&mut request);
+        set(&mut request, "ifExists", self.if_exists);
+        set(&mut request, "allowNestedChild", self.allow_nested_child);
+        set(&mut request, "retainResources", &self.retain_resource);
+        set(&mut request, "confirmResources", &self.confirm_resource);
+        Request::parse(&request.to_string())?;
+        Ok(request)
+    }
+}

@@ -1,0 +1,149 @@
+//! The two ways of a request to the app: an execution in the caller's own account, or an event from another one.
+
+use ebb_core::client::{Question, ResourceProgress, RunProgress};
+use ebb_core::page::sentence;
+use ebb_core::{RunOutput, RunResult, StackRef};
+use serde_json::{Value, json};
+
+use super::progress::Progress;
+use super::sender::Sender;
+use crate::app::{App, Machine};
+use crate::args::{Global, PlaceFlags};
+use crate::aws;
+use crate::ended::Ended;
+use crate::error::{Error, Result};
+use crate::executions::Execution;
+use crate::request::{dry_run, place_of};
+use crate::screen::Screen;
+
+pub(crate) enum Route {
+    Direct(Box<App>),
+    ByEvent(Box<Sender>),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Wait {
+    UntilStarted,
+    UntilEnded,
+}
+
+/// A dry run that has ended.
+pub(crate) struct Plan {
+    pub(crate) ended: Ended,
+    pub(super) resources: Vec<ResourceProgress>,
+}
+
+impl Route {
+    /// `answer_timeout` is in seconds.
+    pub(crate) async fn find(global: &Global, answer_timeout: u64) -> Result<Route> {
+        let config = aws::config(global).await?;
+        if let Some(app_account) = &global.app_account {
+            let caller = aws::caller(&config).await?;
+            if caller.account != *app_account {
+                return Ok(Route::ByEvent(Sender::new(config, caller, &global.app_name, app_account, answer_timeout).into()));
+            }
+        }
+        Ok(Route::Direct(App::with(config, global).await?.into()))
+    }
+
+    pub(crate) fn is_by_event(&self) -> bool {
+        matches!(self, Route::ByEvent(_))
+    }
+
+    /// A sender means a stack of its own account, never one of the same name in the app's.
+    pub(crate) fn complete(&self, request: &mut Value, flags: &PlaceFlags) {
+        if let (Route::ByEvent(sender), None) = (self, request.get("target")) {
+            request["target"] = json!(flags.target(&sender.usual_role()));
+        }
+    }
+
+    pub(crate) async fn plan(&self, request: &Value, screen: &Screen) -> Result<Plan> {
+        let _busy = screen.busy(format!("Making the plan for {}", request["stack"].as_str().unwrap_or_default()));
+        let request = dry_run(request);
+        let ended = match self {
+            Route::Direct(app) => {
+                let execution = Execution::new(app, Machine::Teardown, &request);
+                execution.start(app).await?;
+                execution.wait(app, async || {}).await?
+            }
+            Route::ByEvent(sender) => sender.plan(&request).await?,
+        };
+        let output: RunOutput = ended.read();
+        let planned = match self {
+            _ if output.result != RunResult::DryRun => Ok(None),
+            Route::Direct(app) => planned(app, &request, output).await,
+            Route::ByEvent(sender) => sender.planned(&request, &output).await,
+        };
+        let planned = planned.inspect_err(|error| screen.warn(format!("the plan lacks the list of resources: {error}")));
+        Ok(Plan { ended, resources: planned.ok().flatten().unwrap_or_default().resources })
+    }
+
+    /// `None` if it has started and the caller does not wait.
+    pub(crate) async fn tear_down(&self, request: &Value, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
+        match self {
+            Route::Direct(app) => {
+                let execution = Execution::new(app, Machine::Teardown, request);
+                start(&execution, wait, app, screen).await?;
+                if wait == Wait::UntilStarted { Ok(None) } else { follow(&execution, app, screen).await.map(Some) }
+            }
+            Route::ByEvent(sender) => sender.tear_down(request, wait, screen).await,
+        }
+    }
+}
+
+impl Plan {
+    /// Makes the teardown refuse if the stack is deployed after this plan.
+    pub(super) fn bind(&self, request: &mut Value) -> Result<()> {
+        let RunOutput { region, plan, .. } = self.ended.read();
+        let Some((region, at)) = region.zip(plan.and_then(|plan| plan.last_modified)) else {
+            return Err(Error::new(
+                "nothing was changed: the plan does not say which state it is for, so update Ebb with `make deploy`",
+            ));
+        };
+        (request["region"], request["expectedLastModified"]) = (region.into(), at.into());
+        Ok(())
+    }
+}
+
+async fn planned(app: &App, request: &Value, output: RunOutput) -> Result<Option<RunProgress>> {
+    let RunOutput { stack: Some(stack), region: Some(region), run_id: Some(run_id), .. } = output else { return Ok(None) };
+    app.ask(&Question::Plan { place: place_of(request), stack: StackRef { stack, region }, run_id }).await
+}
+
+/// Starts a teardown or a sweep, and says so.
+pub(crate) async fn start(execution: &Execution, wait: Wait, app: &App, screen: &Screen) -> Result<()> {
+    screen.goes_on(Some(execution.goes_on(app)));
+    let started = execution.start(app).await;
+    // Without an answer of AWS, it may have started.
+    if started.as_ref().map_or_else(|error| error.code.is_some(), |()| true) {
+        screen.goes_on(None);
+    }
+    started?;
+    screen.text("", sentence(&format!("started {} as {}", execution.title(), execution.name())));
+    if wait == Wait::UntilStarted {
+        execution.goes_on(app).commands.iter().for_each(|(effect, command)| screen.command(effect, command));
+        screen.json(&started_json(&execution.arn, &execution.request));
+    }
+    Ok(())
+}
+
+pub(super) fn started_json(execution: &str, request: &Value) -> Value {
+    let mut json = json!({"result": "Started", "exitCode": 0, "message": "it runs in AWS", "execution": execution});
+    ["stack", "region", "name"].into_iter().for_each(|field| crate::request::set(&mut json, field, &request[field]));
+    json
+}
+
+/// Shows the progress of a teardown until it ends.
+pub(crate) async fn follow(execution: &Execution, app: &App, screen: &Screen) -> Result<Ended> {
+    screen.goes_on(Some(execution.goes_on(app)));
+    let mut progress = Progress::new(&execution.subject(), execution.started_at, screen);
+    let question = Question::Progress { execution: execution.arn.clone() };
+    let mut update = async || progress.update(app.ask::<Option<RunProgress>>(&question).await);
+    let ended = execution.wait(app, &mut update).await?;
+    screen.goes_on(None);
+    // The last wave may have ended since the last look.
+    if !screen.is_live() || screen.is_verbose {
+        update().await;
+    }
+    Ok(ended)
+}

@@ -1,0 +1,205 @@
+//! Asks the app from another account. The request is an event on the app's bus, and the app writes its answer through the sender's
+//! target role into the sender's state bucket.
+
+use aws_config::SdkConfig;
+use aws_sdk_eventbridge::types::PutEventsRequestEntry;
+use ebb_core::answer::{self, Answer};
+use ebb_core::client::RunProgress;
+use ebb_core::page::{duration, sentence};
+use ebb_core::{Millis, RunOutput, RunRecord, RunResult, account_of_role, text};
+use serde_json::{Value, json};
+
+use super::progress::Progress;
+use super::route::{Wait, started_json};
+use crate::aws::{self, Caller};
+use crate::bucket::OwnBucket;
+use crate::clock;
+use crate::ended::Ended;
+use crate::error::{Error, Result};
+use crate::request::place_of;
+use crate::screen::{GoesOn, Screen};
+
+const GRANT: &str = "attach the policy ebb-target-sender, which comes with the target role, to your user or role";
+/// A teardown times out after two days.
+const LONGEST: Millis = 49 * 3_600_000;
+/// How long S3 may fail before the command gives up.
+const PATIENCE: Millis = 60_000;
+
+pub(crate) struct Sender {
+    pub(crate) config: SdkConfig,
+    pub(crate) caller: Caller,
+    app_name: String,
+    app_account: String,
+    answer_timeout: Millis,
+}
+
+/// A request that has its first answer.
+struct Asked {
+    bucket: OwnBucket,
+    key: String,
+    answer: Answer,
+}
+
+impl Sender {
+    pub(super) fn new(config: SdkConfig, caller: Caller, app_name: &str, app_account: &str, answer_seconds: u64) -> Sender {
+        let answer_timeout = answer_seconds.saturating_mul(1000);
+        Sender { config, caller, app_name: app_name.to_owned(), app_account: app_account.to_owned(), answer_timeout }
+    }
+
+    pub(super) fn usual_role(&self) -> String {
+        format!("arn:{}:iam::{}:role/ebb-target", self.caller.partition, self.caller.account)
+    }
+
+    fn bus(&self) -> String {
+        let Sender { caller, app_name, app_account, config, .. } = self;
+        format!("arn:{}:events:{}:{app_account}:event-bus/{app_name}", caller.partition, aws::region(config))
+    }
+
+    pub(super) async fn plan(&self, request: &Value) -> Result<Ended> {
+        self.ask(request, None).await?.end(async |_| {}).await
+    }
+
+    /// Reads the record of a dry run, which lies beside its report.
+    pub(super) async fn planned(&self, request: &Value, output: &RunOutput) -> Result<Option<RunProgress>> {
+        let report = output.report.as_ref().and_then(|files| files.json.as_deref()?.strip_prefix("s3://")?.split_once('/'));
+        let Some((name, key)) = report else { return Ok(None) };
+        let Some(bucket) = self.buckets(request).await?.into_iter().find(|bucket| bucket.name == name) else { return Ok(None) };
+        let record = bucket.get(&format!("{}.json", key.trim_end_matches(".report.json"))).await?;
+        Ok(record.and_then(|body| RunRecord::parse(&body).ok()).map(|record| RunProgress::of(&record, None, record.at)))
+    }
+
+    pub(super) async fn tear_down(&self, request: &Value, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
+        let (stack, began) = (request["stack"].as_str().unwrap_or_default(), clock::now());
+        let busy = screen.busy(format!("Waiting for the answer of account {}", self.app_account));
+        let asked = self.ask(request, Some(screen)).await?;
+        drop(busy);
+        screen.goes_on(None);
+        if asked.answer.output.is_none() {
+            let execution = text::display(&asked.answer.execution);
+            screen.text("", sentence(&format!("started the teardown of {stack} as {execution}")));
+            if wait == Wait::UntilStarted {
+                screen.json(&started_json(&execution, request));
+                return Ok(None);
+            }
+            screen.goes_on(Some(self.goes_on(stack, &execution)));
+        }
+        let (mut progress, record) = (Progress::new(stack, began, screen), asked.answer.run_record.clone());
+        let mut update = async |bucket: &OwnBucket| {
+            let Some(key) = &record else { return };
+            let record = bucket.get(key).await.map(|body| RunRecord::parse(&body?).ok());
+            progress.update(record.map(|record| record.map(|record| RunProgress::of(&record, None, clock::now()))));
+        };
+        let ended = asked.end(&mut update).await?;
+        screen.goes_on(None);
+        update(&asked.bucket).await;
+        Ok(Some(ended))
+    }
+
+    /// `which` is the stack's name or the execution's ARN.
+    fn goes_on(&self, stack: &str, which: &str) -> GoesOn {
+        let (app_name, region) = (self.app_name.clone(), Some(aws::region(&self.config).to_owned()));
+        let stop = crate::advice::command(&crate::args::Global { app_name, region, ..Default::default() }, ["stop", which]);
+        let what = format!("if Ebb has taken the request, the teardown of {stack} goes on in account {}", self.app_account);
+        GoesOn { what, commands: vec![("To stop it, signed in to that account", stop)] }
+    }
+
+    /// Sends the request, and waits for the first answer. With a `screen`, an early end says that the teardown may go on.
+    async fn ask(&self, request: &Value, screen: Option<&Screen>) -> Result<Asked> {
+        let role = request["target"]["roleArn"].as_str().unwrap_or_default();
+        if account_of_role(role) != self.caller.account {
+            let account = &self.caller.account;
+            return Err(Error::invalid(format!(
+                "--role-arn must be a role of your account {account}, because Ebb answers through it"
+            )));
+        }
+        let id = answer::new_id(&fastrand::u128(..).to_string(), clock::now());
+        let (key, mut buckets) = (answer::key(&id), self.buckets(request).await?);
+        // Nothing is sent if its answer could not be read.
+        find(&buckets, &key).await?;
+        let mut detail = request.clone();
+        detail["answerId"] = id.into();
+        let stack = request["stack"].as_str().unwrap_or_default();
+        let says =
+            |goes_on: bool| screen.into_iter().for_each(|screen| screen.goes_on(goes_on.then(|| self.goes_on(stack, stack))));
+        says(true);
+        self.send(&detail).await.inspect_err(|error| says(error.code.is_none()))?;
+        let began = clock::now();
+        loop {
+            clock::pause(began).await;
+            let is_late = clock::since(began) > self.answer_timeout;
+            match find(&buckets, &key).await {
+                Ok(Some((n, answer))) => return Ok(Asked { bucket: buckets.swap_remove(n), key, answer }),
+                Ok(None) if is_late => return Err(self.no_answer(role, &buckets)),
+                Err(error) if is_late => return Err(error),
+                _ => {}
+            }
+        }
+    }
+
+    async fn buckets(&self, request: &Value) -> Result<Vec<OwnBucket>> {
+        let region = request["region"].as_str().unwrap_or(aws::region(&self.config));
+        OwnBucket::of_states(&self.config, &self.caller.account, place_of(request).bucket, region, GRANT).await
+    }
+
+    async fn send(&self, detail: &Value) -> Result<()> {
+        let (bus, account) = (self.bus(), &self.caller.account);
+        let entry = PutEventsRequestEntry::builder().event_bus_name(&bus).source("ebb.cli").detail_type("Ebb Teardown Requested");
+        let call = aws_sdk_eventbridge::Client::new(&self.config).put_events().entries(entry.detail(detail.to_string()).build());
+        let grant = format!("let Ebb's owner name your account {account} in the parameter EventAccounts, and {GRANT}");
+        let sent = call.send().await.map_err(|error| aws::failed(&format!("events:PutEvents on {bus}"), &grant, &error))?;
+        let Some(code) = sent.entries().iter().find_map(|entry| entry.error_code()) else { return Ok(()) };
+        let fix = format!("check --region, --app-name and --app-account, and that Ebb's parameter EventAccounts names {account}");
+        Err(Error { code: Some(code.to_owned()), ..Error::new(format!("{bus} did not take the request ({code}): {fix}")) })
+    }
+
+    fn no_answer(&self, role: &str, buckets: &[OwnBucket]) -> Error {
+        let (account, buckets) =
+            (&self.caller.account, Vec::from_iter(buckets.iter().map(|bucket| bucket.name.as_str())).join(" or "));
+        let causes = [
+            format!("there is no bus {}: check --region, --app-name and --app-account", self.bus()),
+            format!("neither of Ebb's parameters EventAccounts and EventOrganizationId covers account {account}"),
+            format!("Ebb's parameter AllowedTargetRoles does not name {role}"),
+            "that role does not exist, trusts another Ebb, or asks for another --external-id".to_owned(),
+            format!("that role may not write to {buckets}: see its parameter StateBucket"),
+            "that Ebb is older than this command".to_owned(),
+        ];
+        let causes: String = causes.iter().map(|cause| format!("\n  - {}", sentence(&text::display(cause)))).collect();
+        let message = format!("Ebb has not answered within {}. The likely causes:{causes}", duration(self.answer_timeout));
+        Error { result: RunResult::Error, message, code: None }
+    }
+}
+
+impl Asked {
+    async fn end(&self, mut meanwhile: impl AsyncFnMut(&OwnBucket)) -> Result<Ended> {
+        let (began, mut answer) = (clock::now(), self.answer.clone());
+        let mut answered = began;
+        loop {
+            if let Some(output) = &answer.output {
+                return Ok(Ended::new(json!(output), &answer.execution));
+            }
+            if clock::since(began) > LONGEST {
+                return Err(Error::new(format!("Ebb has not said how {} ended: ask Ebb's owner", answer.execution)));
+            }
+            meanwhile(&self.bucket).await;
+            clock::pause(began).await;
+            let gone = || Error::new(format!("someone has deleted {}: ask Ebb's owner how {} ended", self.key, answer.execution));
+            match find(std::slice::from_ref(&self.bucket), &self.key).await.and_then(|found| found.ok_or_else(gone)) {
+                Ok((_, newer)) => (answer, answered) = (newer, clock::now()),
+                Err(error) if clock::since(answered) > PATIENCE => return Err(error),
+                Err(_) => {}
+            }
+        }
+    }
+}
+
+/// The answer, and which of the buckets has it.
+async fn find(buckets: &[OwnBucket], key: &str) -> Result<Option<(usize, Answer)>> {
+    for (n, bucket) in buckets.iter().enumerate() {
+        if let Some(body) = bucket.get(key).await? {
+            let answer =
+                Answer::parse(&body).map_err(|why| Error::new(format!("{key} cannot be read ({why}): update this command")))?;
+            return Ok(Some((n, answer)));
+        }
+    }
+    Ok(None)
+}
