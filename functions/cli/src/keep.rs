@@ -1,0 +1,101 @@
+//! `ebb keep` and `ebb release`.
+
+use ebb_core::client::{KeepRequest, Keeping, MAX_KEEP, ReleaseRequest, Released};
+use ebb_core::page::sentence;
+use ebb_core::payload::KeeperRequest;
+use ebb_core::{Millis, StackRef, text};
+use serde_json::{Value, json};
+
+use crate::app::App;
+use crate::args::{OneStack, seconds};
+use crate::error::{ExitCode, Result};
+use crate::screen::{Screen, Tone};
+use crate::{advice, aws, clock};
+
+#[derive(clap::Args)]
+pub(crate) struct KeepArgs {
+    #[command(flatten)]
+    one: OneStack,
+    /// For how long: 36h, 7d, 2w
+    #[arg(long = "for", value_name = "TIME", value_parser = keep_time)]
+    ms: Millis,
+    /// The reason, which others see when Ebb refuses their teardown
+    #[arg(long, value_name = "TEXT", default_value = "none")]
+    why: String,
+    /// Whom others can ask [default: the name of your AWS user or session]
+    #[arg(long, value_name = "NAME")]
+    who: Option<String>,
+}
+
+/// Minutes are refused, because whoever writes `3m` may mean months.
+fn keep_time(text: &str) -> Result<Millis, &'static str> {
+    let ms = seconds(text).filter(|_| !text.contains('m')).map(|seconds| seconds.saturating_mul(1000));
+    ms.filter(|ms| (3_600_000..=MAX_KEEP).contains(ms))
+        .ok_or("write hours, days or weeks, such as 36h, 7d or 2w, and at most a year")
+}
+
+pub(crate) async fn keep(KeepArgs { one, ms, why, who }: &KeepArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
+    let (stack, _) = app.one_stack(one).await?;
+    let who = match who {
+        Some(who) => who.clone(),
+        None => aws::caller(&app.config).await?.name,
+    };
+    let request = KeepRequest { place: one.at.place.place(), stack: stack.clone(), ms: *ms, who, why: why.clone() };
+    request.check()?;
+    let keeping: Keeping = app.change(json!(KeeperRequest::Keep(request))).await?;
+    let name = format!("{} in {}", stack.stack, stack.region);
+    let (code, message) = match &keeping {
+        Keeping::Kept(kept) => (0, format!("{name} is kept until {}", clock::when(kept.until))),
+        Keeping::KeptLonger(kept) => (
+            0,
+            format!("nothing was changed: {} already keeps {name} until {}", text::display(&kept.who), clock::when(kept.until)),
+        ),
+        Keeping::TooLate(_) => (1, format!("a teardown of {name} has already begun, and the keep does not stop it")),
+    };
+    screen.text("", screen.paint(Tone::of(code), said(&message, &stack)));
+    if code != 0 {
+        screen.command("To keep what is left", &advice::command(&app.global, ["stop", &stack.stack]));
+    }
+    screen.json(&with_stack(json!(keeping), &stack, code, &message));
+    Ok(code)
+}
+
+pub(crate) async fn release(one: &OneStack, app: &App, screen: &Screen) -> Result<ExitCode> {
+    // A keep outlives a stack that cdkd has destroyed.
+    let stack = match &one.at.stack_region {
+        Some(region) => StackRef { stack: one.stack.clone(), region: region.clone() },
+        None => app.one_stack(one).await?.0,
+    };
+    let request = ReleaseRequest { place: one.at.place.place(), stack: stack.clone() };
+    request.place.check_stack(&stack.stack, Some(&stack.region))?;
+    let Released { was_kept } = app.change(json!(KeeperRequest::Release(request))).await?;
+    let (result, how) = if was_kept { ("Released", "is not kept any more") } else { ("NothingToDo", "was not kept") };
+    let message = format!("{} in {} {how}", stack.stack, stack.region);
+    screen.text("", said(&message, &stack));
+    screen.json(&with_stack(json!({ "result": result }), &stack, 0, &message));
+    Ok(0)
+}
+
+/// A sentence. One that begins with the stack's name gets no capital letter.
+pub(crate) fn said(message: &str, stack: &StackRef) -> String {
+    if message.starts_with(&format!("{} in ", stack.stack)) { format!("{message}.") } else { sentence(message) }
+}
+
+pub(crate) fn with_stack(mut json: Value, stack: &StackRef, code: ExitCode, message: &str) -> Value {
+    (json["exitCode"], json["message"]) = (code.into(), message.into());
+    (json["stack"], json["region"]) = (json!(stack.stack), json!(stack.region));
+    json
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_keep_lasts_from_an_hour_to_a_year_and_never_minutes() {
+        assert_eq!(["1h", "7 days"].map(keep_time), [Ok(3_600_000), Ok(604_800_000)]);
+        for wrong in ["3m", "120m", "3M", "0d", "7", "53w", "9999999999999w"] {
+            assert!(keep_time(wrong).is_err(), "{wrong}");
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! The flags that say which stacks a sweep chooses, and the request that they make.
+
+use std::path::{Path, PathBuf};
+
+use ebb_core::sweep::SweepRequest;
+use serde_json::{Map, Value, json};
+
+use crate::args::{PlaceFlags, WHERE, account, region};
+use crate::error::{Error, Result};
+use crate::request::{OptionFlags, set, set_place};
+
+const WHICH: &str = "Which stacks (a stack must meet every condition)";
+
+#[derive(Clone, Default, clap::Args)]
+pub(crate) struct Choice {
+    /// Names of stacks; * stands for any characters, ? for one
+    #[arg(value_name = "PATTERN")]
+    patterns: Vec<String>,
+    /// Last deployed longer ago than this: 72h, 3 days
+    #[arg(long, value_name = "AGE", help_heading = WHICH)]
+    older_than: Option<String>,
+    /// The date in this tag is over
+    #[arg(long, value_name = "KEY", help_heading = WHICH)]
+    due_tag: Option<String>,
+    /// The lifetime in this tag, such as 3d, is over since the last deployment
+    #[arg(long, value_name = "KEY", help_heading = WHICH)]
+    lifetime_tag: Option<String>,
+    /// The stack has this tag; without a value, any value counts
+    #[arg(long, value_name = "KEY[=VALUE]", help_heading = WHICH)]
+    tag: Vec<String>,
+    /// The stack is in this region
+    #[arg(long, value_name = "REGION", value_parser = region, help_heading = WHICH)]
+    stack_region: Vec<String>,
+    /// Never a stack that matches this
+    #[arg(long, value_name = "PATTERN", help_heading = WHICH)]
+    exclude: Vec<String>,
+    /// At most so many stacks of each account
+    #[arg(long, value_name = "N", help_heading = WHICH)]
+    limit: Option<usize>,
+    /// At most so many stacks in all
+    #[arg(long, value_name = "N", help_heading = WHICH)]
+    total_limit: Option<usize>,
+    /// Announce the stacks, and wait so many hours before the first delete
+    #[arg(long, value_name = "HOURS")]
+    notice_hours: Option<u64>,
+    /// Take the whole request from a file, as in the Step Functions console
+    #[arg(long, value_name = "FILE")]
+    input: Option<PathBuf>,
+    #[command(flatten)]
+    options: OptionFlags,
+    /// Sweep these accounts, separated by commas
+    #[arg(long, value_name = "ID", value_parser = account, value_delimiter = ',', conflicts_with = "role_arn", help_heading = WHERE)]
+    account: Vec<String>,
+    /// The name of Ebb's role in each of them [default: ebb-target]
+    #[arg(long, value_name = "NAME", requires = "account", help_heading = WHERE)]
+    role_name: Option<String>,
+    #[command(flatten)]
+    place: PlaceFlags,
+}
+
+/// The input of a sweep.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct SweepInput {
+    pub(crate) request: Value,
+    /// 0 for no notice.
+    pub(crate) notice_hours: u64,
+}
+
+impl SweepInput {
+    /// What the state machine takes.
+    pub(crate) fn json(&self) -> Value {
+        match self.notice_hours {
+            0 => self.request.clone(),
+            hours => json!({"noticeHours": hours, "request": self.request}),
+        }
+    }
+}
+
+impl Choice {
+    /// The input for a sweep of that name, checked as the app will check it. A file names its sweep itself.
+    pub(crate) fn input(&self, name: &str) -> Result<SweepInput> {
+        let (fields, select) = (self.fields(), self.select()?);
+        if self.input.is_some() {
+            let mixed = || Error::invalid("--input has the whole request: write the other conditions and options into the file");
+            return read(self.only_file().ok_or_else(mixed)?);
+        }
+        let conditions = [&self.older_than, &self.due_tag, &self.lifetime_tag];
+        if self.patterns.is_empty() && self.tag.is_empty() && conditions.iter().all(|condition| condition.is_none()) {
+            return Err(Error::invalid("say which stacks: name a PATTERN, --older-than, --due-tag, --lifetime-tag or --tag"));
+        }
+        let mut request = fields;
+        (request["name"], request["confirm"], request["select"]) = (name.into(), name.into(), select);
+        let input = SweepInput { request, notice_hours: self.notice_hours.unwrap_or(0) };
+        check(&input.json().to_string())?;
+        Ok(input)
+    }
+
+    /// The file of `--input`, if no other flag says anything.
+    pub(crate) fn only_file(&self) -> Option<&Path> {
+        let is_alone = self.fields() == json!({}) && self.select() == Ok(json!({})) && self.notice_hours.is_none();
+        self.input.as_deref().filter(|_| is_alone)
+    }
+
+    fn fields(&self) -> Value {
+        let mut request = json!({});
+        set_place(&mut request, &self.place.place());
+        set(&mut request, "accountIds", &self.account);
+        set(&mut request, "roleName", &self.role_name);
+        set(&mut request, "externalId", self.place.external_id().filter(|_| !self.account.is_empty()));
+        set(&mut request, "totalLimit", self.total_limit);
+        self.options.add_to(&mut request);
+        request
+    }
+
+    fn select(&self) -> Result<Value> {
+        let mut tags = Map::new();
+        for (key, value) in self.tag.iter().map(|tag| tag.split_once('=').unwrap_or((tag, "*"))) {
+            if tags.insert(key.to_owned(), value.into()).is_some() {
+                return Err(Error::invalid(format!("--tag names {key} twice: a sweep takes one value for a key")));
+            }
+        }
+        let (names, stacks): (Vec<&String>, Vec<&String>) =
+            self.patterns.iter().partition(|pattern| pattern.contains(['*', '?']));
+        let mut select = json!({});
+        set(&mut select, "stacks", stacks);
+        set(&mut select, "names", names);
+        set(&mut select, "regions", &self.stack_region);
+        set(&mut select, "olderThan", &self.older_than);
+        set(&mut select, "dueTag", &self.due_tag);
+        set(&mut select, "lifetimeTag", &self.lifetime_tag);
+        set(&mut select, "tags", tags);
+        set(&mut select, "exclude", &self.exclude);
+        set(&mut select, "limit", self.limit);
+        Ok(select)
+    }
+}
+
+fn read(file: &Path) -> Result<SweepInput> {
+    let wrong = |why: String| Error::invalid(format!("--input {}: {why}", file.display()));
+    let text = std::fs::read_to_string(file).map_err(|why| wrong(why.to_string()))?;
+    // The message names the fields of the file, not flags.
+    let notice_hours = check(&text).map_err(|error| wrong(error.message))?.notice_hours;
+    let input: Value = serde_json::from_str(&text).map_err(|why| wrong(why.to_string()))?;
+    Ok(SweepInput { request: input.get("request").unwrap_or(&input).clone(), notice_hours })
+}
+
+fn check(input: &str) -> ebb_core::Result<SweepRequest> {
+    let request = SweepRequest::parse(input)?;
+    request.locations("cdkd").map(|_| request)
+}
