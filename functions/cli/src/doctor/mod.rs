@@ -1,0 +1,144 @@
+//! `ebb doctor`: checks the installation, and says how to mend what is wrong.
+
+mod installation;
+mod samples;
+mod trial;
+
+use ebb_core::page::{count, sentence};
+use ebb_core::{RunOutput, RunResult, text};
+use serde::Serialize;
+use serde_json::json;
+
+use crate::advice::with_flags;
+use crate::args::{Global, PlaceFlags};
+use crate::error::{Error, ExitCode, Result, until_ctrl_c};
+use crate::request::{set_place, wait};
+use crate::screen::{Screen, Tone};
+use crate::teardown::route::Route;
+
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Also make a stack of four free resources, let Ebb tear it down, and check that they are gone
+    #[arg(long)]
+    teardown: bool,
+    /// How the name of that stack begins, if the guardrails allow only some names
+    #[arg(long, value_name = "TEXT", default_value = "EbbDoctor", requires = "teardown", value_parser = stack_prefix)]
+    stack_prefix: String,
+    /// With --app-account: how long to wait for Ebb's first answer
+    #[arg(long, value_name = "TIME", value_parser = wait, default_value = "2m")]
+    answer_timeout: u64,
+    #[command(flatten)]
+    place: PlaceFlags,
+}
+
+/// The resources are named after the stack, and a schedule group's name has 64 characters.
+fn stack_prefix(text: &str) -> Result<String, &'static str> {
+    let fits = ebb_core::is_stack_name(text) && !text.contains('~') && text.len() <= 40;
+    fits.then(|| text.to_owned()).ok_or("write a letter, then letters, digits and hyphens, 40 at most")
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Health {
+    Ok,
+    /// It works, but maybe not as its owner thinks. Or it could not be checked.
+    Warning,
+    Failed,
+}
+
+#[derive(Debug, Serialize)]
+struct Finding {
+    check: &'static str,
+    status: Health,
+    message: String,
+}
+
+/// Prints each finding when it is made.
+pub(crate) struct Findings<'a> {
+    screen: &'a Screen,
+    all: Vec<Finding>,
+}
+
+impl Findings<'_> {
+    pub(crate) fn add(&mut self, check: &'static str, status: Health, message: impl AsRef<str>) {
+        let word = match status {
+            Health::Ok => self.screen.paint(Tone::Good, "ok     "),
+            Health::Warning => self.screen.paint(Tone::Note, "warning"),
+            Health::Failed => self.screen.paint(Tone::Bad, "FAILED "),
+        };
+        // An error can have a list of causes.
+        let lines: Vec<String> = message.as_ref().lines().map(text::display).collect();
+        for (n, line) in lines.iter().enumerate() {
+            self.screen.text(&if n == 0 { format!("{word}  {check:18}  ") } else { " ".repeat(29) }, line);
+        }
+        self.all.push(Finding { check, status, message: lines.join(" ") });
+    }
+
+    fn with(&self, status: Health) -> usize {
+        self.all.iter().filter(|finding| finding.status == status).count()
+    }
+}
+
+/// Exits with 1 if a check fails. Warnings do not count.
+pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
+    let mut findings = Findings { screen, all: Vec::new() };
+    args.place.place().check()?;
+    let route = until_ctrl_c(Route::find(global, args.answer_timeout)).await?;
+    if args.teardown && !route.is_by_event() && args.place.place().target.is_some() {
+        let fix = "sign in to the role's account, and name Ebb's with --app-account";
+        return Err(Error::invalid(format!("--teardown makes its resources in the account in which you are signed in: {fix}")));
+    }
+    let checks = async {
+        Ok(match &route {
+            Route::Direct(app) => installation::check(app, &args.place, &mut findings).await,
+            Route::ByEvent(_) => check_answer(args, &route, &mut findings).await,
+        })
+    };
+    match (until_ctrl_c(checks).await?, args.teardown) {
+        (Some(states), true) => trial::run(args, &route, &states, &mut findings).await?,
+        (None, true) => findings.add("teardown", Health::Failed, "it was not tried, because of the failure above"),
+        (_, false) => {}
+    }
+    let (failed, warnings) = (findings.with(Health::Failed), findings.with(Health::Warning));
+    let warned = if warnings > 0 { format!(", with {}", count(warnings, "warning")) } else { String::new() };
+    let (code, message) = match failed {
+        0 => (0, format!("all checks passed{warned}")),
+        _ => (1, format!("{} failed", count(failed, "check"))),
+    };
+    screen.heading(Tone::of(code), sentence(&message));
+    if !args.teardown && failed == 0 {
+        screen.text("", "With --teardown, Ebb also tears down a small stack that this command makes.");
+    }
+    let result = if failed == 0 { "Passed" } else { "Failed" };
+    screen.json(&json!({"result": result, "exitCode": code, "message": message, "checks": findings.all}));
+    Ok(code)
+}
+
+/// Where the trial writes its state.
+enum States {
+    /// As the app has said.
+    Known { bucket: String, region: String, prefix: String },
+    /// A sender has only its flags and cdkd's defaults.
+    OfSender,
+}
+
+/// From another account, one dry run proves the bus, the role, the bucket and the way back.
+async fn check_answer(args: &Args, route: &Route, findings: &mut Findings<'_>) -> Option<States> {
+    let mut request = json!({"stack": trial::new_name(&args.stack_prefix), "ifExists": true});
+    set_place(&mut request, &args.place.place());
+    route.complete(&mut request, &args.place);
+    let role = request["target"]["roleArn"].as_str().unwrap_or_default();
+    let (status, message) = match route.plan(&request, findings.screen).await.map(|plan| plan.ended.read::<RunOutput>()) {
+        Ok(RunOutput { result: RunResult::NothingToDo, .. }) => {
+            (Health::Ok, format!("Ebb takes your events, and answers through {role}"))
+        }
+        // A guardrail for the made-up name.
+        Ok(RunOutput { result: RunResult::Refused, message, .. }) => {
+            (Health::Warning, format!("Ebb answers, but refuses: {message}"))
+        }
+        Ok(RunOutput { result, message, .. }) => (Health::Failed, format!("Ebb answers {result}: {}", with_flags(&message))),
+        Err(error) => (Health::Failed, error.message),
+    };
+    findings.add("requests by event", status, message);
+    (status != Health::Failed).then_some(States::OfSender)
+}

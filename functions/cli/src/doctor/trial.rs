@@ -1,0 +1,191 @@
+//! `ebb doctor --teardown`: makes a stack as cdkd would, lets the app tear it down, and asks AWS whether it is gone. Whatever is left
+//! then, it deletes itself. Every name has a random part, so it touches nothing that it has not made.
+
+use std::cell::Cell;
+
+use aws_config::SdkConfig;
+use ebb_core::page::duration;
+use ebb_core::{Millis, RunOutput, RunResult, StackKey};
+use futures::FutureExt;
+use serde_json::{Map, Value, json};
+
+use super::samples::{GRANT, SAMPLES, Sample, Samples};
+use super::{Args, Findings, Health, States};
+use crate::advice::with_flags;
+use crate::bucket::OwnBucket;
+use crate::error::{Error, Result, until_ctrl_c};
+use crate::request::set_place;
+use crate::screen::GoesOn;
+use crate::teardown::route::{Route, Wait};
+use crate::{aws, clock};
+
+/// SQS can show a deleted queue for a minute.
+const DISAPPEARS: Millis = 75_000;
+const CHECK: &str = "teardown";
+
+pub(super) fn new_name(prefix: &str) -> String {
+    format!("{prefix}-{:012x}", fastrand::u64(..1 << 48))
+}
+
+pub(super) async fn run(args: &Args, route: &Route, states: &States, findings: &mut Findings<'_>) -> Result<()> {
+    let (screen, is_interrupted) = (findings.screen, Cell::new(false));
+    let mut trial = until_ctrl_c(Trial::new(args, route, states, &is_interrupted)).await?;
+    let (stack, state) = (trial.key.stack.clone(), format!("s3://{}/{}", trial.bucket.name, trial.key.state()));
+    let mut work = std::pin::pin!(trial.run(findings));
+    let Err(interrupted) = until_ctrl_c(work.as_mut().map(Ok)).await else { return Ok(()) };
+    is_interrupted.set(true);
+    screen.line("");
+    screen.text("", "Cleaning up first. Press Ctrl-C again to end at once.");
+    if until_ctrl_c(work.map(Ok)).await.is_err() {
+        let what = format!("delete the queue, the parameters and the schedule group whose names begin with {stack}, and {state}");
+        screen.goes_on(Some(GoesOn { what, commands: Vec::new() }));
+    }
+    Err(interrupted)
+}
+
+struct Trial<'a> {
+    route: &'a Route,
+    request: Value,
+    key: StackKey,
+    bucket: OwnBucket,
+    samples: Samples,
+    /// What may exist. A create that fails without an answer may have succeeded.
+    made: Vec<Sample>,
+    may_have_state: bool,
+    is_interrupted: &'a Cell<bool>,
+}
+
+impl<'a> Trial<'a> {
+    async fn new(args: &Args, route: &'a Route, states: &States, is_interrupted: &'a Cell<bool>) -> Result<Self> {
+        let (config, account): (&SdkConfig, &str) = match route {
+            Route::Direct(app) => (&app.config, &app.installation.account),
+            Route::ByEvent(sender) => (&sender.config, &sender.caller.account),
+        };
+        let (stack, region, mut place) = (new_name(&args.stack_prefix), aws::region(config), args.place.place());
+        let (bucket, prefix) = match states {
+            States::Known { bucket, region, prefix } => (OwnBucket::new(config, bucket, region, account, GRANT), prefix.clone()),
+            States::OfSender => {
+                let bucket = OwnBucket::of_states(config, account, place.bucket, region, GRANT).await?.swap_remove(0);
+                (bucket, place.prefix.unwrap_or_else(|| "cdkd".to_owned()))
+            }
+        };
+        (place.bucket, place.prefix) = (Some(bucket.name.clone()), Some(prefix.clone()));
+        let mut request = json!({"stack": stack, "confirm": stack, "region": region, "purgeEvents": true});
+        set_place(&mut request, &place);
+        route.complete(&mut request, &args.place);
+        let (key, samples) = (StackKey::new(&prefix, &stack, region), Samples::new(&stack, config));
+        Ok(Trial { route, request, key, bucket, samples, made: Vec::new(), may_have_state: false, is_interrupted })
+    }
+
+    async fn run(&mut self, findings: &mut Findings<'_>) {
+        match self.prove(findings).await {
+            Ok(message) => findings.add(CHECK, Health::Ok, message),
+            Err(error) => {
+                findings.screen.goes_on(None);
+                if error.result != RunResult::Interrupted {
+                    findings.add(CHECK, Health::Failed, error.message);
+                }
+                self.clean_up(findings).await;
+            }
+        }
+    }
+
+    async fn prove(&mut self, findings: &mut Findings<'_>) -> Result<String> {
+        let (screen, stack) = (findings.screen, self.key.stack.clone());
+        let busy = screen.busy(format!("Making the stack {stack}"));
+        self.make().await?;
+        drop(busy);
+        self.go_on()?;
+        screen.line("");
+        let began = clock::now();
+        let ended = self.route.tear_down(&self.request, Wait::UntilEnded, screen).await;
+        screen.line("");
+        let output: RunOutput = ended?.map(|ended| ended.read()).unwrap_or_default();
+        if output.result != RunResult::Deleted {
+            return Err(Error { message: failure(&output), ..Error::new("") });
+        }
+        let (took, _busy) = (duration(clock::since(began)), screen.busy("Asking AWS whether the resources are gone"));
+        match self.left().await? {
+            left if left.is_empty() => {
+                Ok(format!("Ebb deleted {stack} in {took}. AWS confirms that its resources, state and lock are gone"))
+            }
+            left => {
+                Err(Error::new(format!("Ebb answered Deleted, but AWS still has {}. Do not rely on this Ebb", left.join(", "))))
+            }
+        }
+    }
+
+    fn go_on(&self) -> Result<()> {
+        if self.is_interrupted.get() { Err(Error::of(RunResult::Interrupted, "interrupted")) } else { Ok(()) }
+    }
+
+    async fn make(&mut self) -> Result<()> {
+        let may_have_succeeded = |answer: Option<&Error>| answer.is_none_or(|error| error.result != RunResult::AccessDenied);
+        let mut resources = Map::new();
+        for sample in SAMPLES {
+            self.go_on()?;
+            let made = self.samples.create(sample).await;
+            self.made.extend(may_have_succeeded(made.as_ref().err()).then_some(sample));
+            resources.insert(format!("{sample:?}"), made?);
+        }
+        // An old version, so that every cdkd can read it.
+        let state = json!({
+            "version": 9, "stackName": self.key.stack, "region": self.key.region, "resources": resources, "outputs": {},
+            "exportNames": [], "imports": [], "outputReads": [], "lastModified": clock::now(),
+        });
+        let written = self.bucket.create(&self.key.state(), format!("{state:#}")).await;
+        self.may_have_state = may_have_succeeded(written.as_ref().err());
+        written
+    }
+
+    /// What AWS still has.
+    async fn left(&self) -> Result<Vec<String>> {
+        let began = clock::now();
+        loop {
+            let mut left = Vec::new();
+            for sample in SAMPLES {
+                left.extend(self.samples.exists(sample).await?.then(|| self.samples.title(sample)));
+            }
+            for key in [self.key.state(), self.key.lock()] {
+                left.extend(self.bucket.get(&key).await?.map(|_| key.clone()));
+            }
+            if left != [self.samples.title(Sample::Queue)] || clock::since(began) > DISAPPEARS {
+                return Ok(left);
+            }
+            self.go_on()?;
+            clock::pause(began).await;
+        }
+    }
+
+    async fn clean_up(&self, findings: &mut Findings<'_>) {
+        let (_busy, mut left) = (findings.screen.busy("Cleaning up"), Vec::new());
+        for sample in self.made.iter().rev() {
+            let deleted = self.samples.delete(*sample).await;
+            left.extend(deleted.err().map(|error| format!("{}: {error}", self.samples.title(*sample))));
+        }
+        // The state stays as long as it records something that exists.
+        if self.may_have_state && left.is_empty() {
+            left.extend(self.bucket.delete(&self.key.state()).await.err().map(|error| format!("its state: {error}")));
+        }
+        let stack = &self.key.stack;
+        match (left.is_empty(), self.may_have_state) {
+            (true, _) => findings.add("clean-up", Health::Ok, format!("no resource and no state of {stack} is left")),
+            (false, true) => {
+                findings.add("clean-up", Health::Failed, format!("run `cdkd state destroy {stack}`, for:\n{}", left.join("\n")))
+            }
+            (false, false) => findings.add("clean-up", Health::Failed, format!("delete these yourself:\n{}", left.join("\n"))),
+        }
+    }
+}
+
+fn failure(output: &RunOutput) -> String {
+    let crash = output.crash.as_ref().map_or_else(String::new, |crash| format!(": {crash}"));
+    let mut lines = vec![with_flags(&format!("it ended {}: {}{crash}", output.result, output.message))];
+    lines.extend(
+        output.left.iter().map(|left| with_flags(&format!("{}: {}", left.id, left.reason.as_deref().unwrap_or_default()))),
+    );
+    if ["AllowStacks", "DenyStacks"].iter().any(|guardrail| output.message.starts_with(guardrail)) {
+        lines.push("Choose a name that is allowed with --stack-prefix".to_owned());
+    }
+    lines.join("\n")
+}

@@ -1,0 +1,82 @@
+//! The command `ebb`: a client of the installed app. It starts and follows executions, and asks the app's functions about stacks.
+//! It deletes nothing of a user's itself, so the app's guardrails always hold.
+
+mod advice;
+mod app;
+mod args;
+mod aws;
+mod bucket;
+mod clock;
+mod doctor;
+mod ended;
+mod error;
+mod executions;
+mod keep;
+mod leftovers;
+mod list;
+mod report;
+mod request;
+mod schedule;
+mod screen;
+mod sweep;
+mod teardown;
+mod unlock;
+mod watch;
+
+use clap::{CommandFactory, Parser};
+
+use crate::app::App;
+use crate::args::{Args, Command};
+use crate::error::{Error, ExitCode, Result};
+use crate::screen::Screen;
+
+/// Does what the arguments of the process say. Returns the exit code.
+pub async fn run() -> u8 {
+    let args = match Args::try_parse() {
+        Ok(args) => args,
+        Err(error) => return usage(&error),
+    };
+    let screen = Screen::new(args.global.json, args.global.verbose);
+    let ended = match &args.command {
+        // It cleans up after Ctrl-C.
+        Command::Doctor(doctor) => doctor::doctor(doctor, &args.global, &screen).await,
+        _ => error::until_ctrl_c(command(&args, &screen)).await,
+    };
+    ended.unwrap_or_else(|error| screen.fail(&error))
+}
+
+async fn command(Args { global, command }: &Args, screen: &Screen) -> Result<ExitCode> {
+    let app = async || App::find(global).await;
+    match command {
+        Command::List(args) => list::list(args, &app().await?, screen).await,
+        Command::Plan(args) => teardown::plan(args, global, screen).await,
+        Command::Destroy(args) => teardown::destroy(args, global, screen).await,
+        Command::Watch(args) => watch::watch(args, &app().await?, screen).await,
+        Command::Stop(args) => watch::stop(args, &app().await?, screen).await,
+        Command::Keep(args) => keep::keep(args, &app().await?, screen).await,
+        Command::Release(args) => keep::release(args, &app().await?, screen).await,
+        Command::Unlock(args) => unlock::unlock(args, &app().await?, screen).await,
+        Command::Sweep(args) => sweep::sweep(args, global, screen).await,
+        Command::Schedule(command) => schedule::schedule(command, &app().await?, screen).await,
+        Command::Leftovers(args) => leftovers::leftovers(args, &app().await?, screen).await,
+        Command::Report(args) => report::report(args, &app().await?, screen).await,
+        Command::Doctor(args) => doctor::doctor(args, global, screen).await,
+        Command::Completions { shell } => {
+            let mut script = Vec::new();
+            clap_complete::generate(*shell, &mut Args::command(), "ebb", &mut script);
+            screen.line(String::from_utf8_lossy(&script).trim_end());
+            Ok(0)
+        }
+    }
+}
+
+/// Prints the help, the version, or what is wrong with the arguments. clap would exit with 2, which means that a stack is left in part.
+fn usage(error: &clap::Error) -> ExitCode {
+    error.print().ok();
+    if error.use_stderr() && std::env::args_os().any(|word| word == "--json") {
+        let text = error.to_string();
+        let message: Vec<&str> = text.split("\n\n").next().unwrap_or_default().split_whitespace().skip(1).collect();
+        Screen::new(true, false).json(&Error::invalid(message.join(" ")).json());
+    }
+    error.use_stderr().into()
+}
