@@ -153,6 +153,8 @@ KINDS: dict[str, Kind] = dict([
           "stateMachineArn"),
     _keep("events", "AWS::Events::EventBus", lambda c, i: {"Name": c.describe_event_bus(Name=i)["Name"]},
           lambda c, i: c.delete_event_bus(Name=i), lambda c: c.list_event_buses()["EventBuses"], "Name"),
+    _keep("scheduler", "AWS::Scheduler::ScheduleGroup", lambda c, i: {"Name": c.get_schedule_group(Name=i)["Name"]},
+          lambda c, i: c.delete_schedule_group(Name=i), lambda c: c.list_schedule_groups()["ScheduleGroups"], "Name"),
     _keep("ecr", "AWS::ECR::Repository", lambda c, i: c.describe_repositories(repositoryNames=[i])["repositories"][0],
           lambda c, i: c.delete_repository(repositoryName=i), lambda c: c.describe_repositories()["repositories"],
           "repositoryName"),

@@ -6,7 +6,7 @@ A rule is a JSON object:
 | --- | --- |
 | `service`, `action` | boto3's name of the service and the API's name of the action; default: all |
 | `match` | a text, or a list of texts, that the path, the query or the body must contain |
-| `agent` | the caller: `rust`, `strict`, `cloudcontrol` or `boto3`; default: all |
+| `agent` | the caller: `rust`, `cli`, `strict`, `cloudcontrol` or `boto3`; default: all |
 | `spare` | actions to which the rule does not apply |
 | `code`, `message`, `status` | the error to return; without `code` and `drop`, the rule only delays the call |
 | `times` (1), `forever` (false), `skip` (0) | how many calls fail, and how many matching calls succeed before |

@@ -21,7 +21,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import urlsplit
 
-from . import rules
+from . import other_accounts, rules
 from .clients import ON_STRICT, Clients
 from .cloudcontrol import CloudControl
 from .faults import Faults
@@ -113,6 +113,8 @@ class Proxy:
     def _serve(self, call: Call) -> Reply:
         if call.service == "cloudcontrol" and call.protocol == "json":
             return json_reply(self.cloudcontrol.answer(call))
+        if delivered := other_accounts.put_events(self.clients, call):
+            return json_reply(delivered)
         rules.check(self.clients, call, self.memory)
         reply = rules.answer(self.clients, call, self.memory) or fix(call.service, self._forward(call))
         rules.watch(self.clients, call, reply, self.memory)

@@ -1,0 +1,124 @@
+"""The command `ebb` and a stack of another account. The functions have only the rights of their roles."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from emulator import Emulator, seed
+from emulator.command import Command
+from render import render
+
+from app import ACCOUNT, ARTIFACTS, REGION, App
+
+OTHER = "210987654321"
+ROLE = f"arn:aws:iam::{OTHER}:role/ebb-target"
+STATE = f"cdkd-state-{OTHER}"
+EXTERNAL_ID = "orders-team"
+
+
+@pytest.fixture(scope="module")
+def app():
+    with Emulator(iam=True, wait_scale=0.02) as emulator:
+        app = App.with_its_own_rights(emulator, AllowedTargetRoles=ROLE, EventAccounts=OTHER)
+        s3 = emulator.client("s3", account=OTHER)
+        s3.create_bucket(Bucket=STATE)
+        s3.put_object(Bucket=STATE, Key="role.json", Body=json.dumps(render("target-role.yaml")).encode())
+        parameters = {"AppAccount": ACCOUNT, "AppRegion": REGION, "ExternalId": EXTERNAL_ID}
+        emulator.client("cloudformation", account=OTHER).create_stack(
+            StackName="ebb-target", TemplateURL=f"{emulator.endpoint}/{STATE}/role.json", Capabilities=["CAPABILITY_NAMED_IAM"],
+            Parameters=[{"ParameterKey": key, "ParameterValue": value} for key, value in parameters.items()])
+        yield app
+
+
+class OtherStack(seed.StackBuilder):
+    def client(self, service):
+        return self.emulator.client(service, self.region, OTHER)
+
+    def deploy(self):
+        state = {"version": 11, "stackName": self.name, "region": REGION, "resources": self.rows, "outputs": {}, "lastModified": len(self.rows)}
+        self.client("s3").put_object(Bucket=STATE, Key=f"cdkd/{self.name}/{REGION}/state.json", Body=json.dumps(state).encode())
+
+    def parameters(self):
+        return sorted(one["Name"].rpartition("/")[2] for one in self.client("ssm").describe_parameters()["Parameters"] if self.name in one["Name"])
+
+
+def twins(app, title):
+    """A stack in the other account, and one of the same name in the app's."""
+    theirs, ours = OtherStack(app.emulator, title), seed.StackBuilder(app.emulator, title)
+    seed.parameter(theirs, "Setting")
+    seed.parameter(theirs, "Retained", deletionPolicy="Retain")
+    theirs.deploy()
+    seed.parameter(ours, "Home")
+    ours.write()
+    return theirs, ours
+
+
+def signed_in(app, home, account, *policies):
+    """The command of a user who has only these managed policies."""
+    iam, user = app.emulator.client("iam", account="" if account == ACCOUNT else account), f"{home.name}-{len(policies)}"[-60:]
+    iam.create_user(UserName=user)
+    for policy in policies:
+        iam.attach_user_policy(UserName=user, PolicyArn=f"arn:aws:iam::{account}:policy/{policy}")
+    key = iam.create_access_key(UserName=user)["AccessKey"]
+    command = Command(ARTIFACTS / "ebb", app.emulator.endpoint, home)
+    return command.having(AWS_ACCESS_KEY_ID=key["AccessKeyId"], AWS_SECRET_ACCESS_KEY=key["SecretAccessKey"], EBB_EXTERNAL_ID=EXTERNAL_ID)
+
+
+def test_every_command_reaches_another_account_through_the_target_role(app, tmp_path):
+    theirs, ours = twins(app, "Reached")
+    pipeline = signed_in(app, tmp_path, ACCOUNT, f"ebb-{REGION}-pipeline")
+    operator = signed_in(app, tmp_path, ACCOUNT, f"ebb-{REGION}-pipeline", f"ebb-{REGION}-operator")
+    there = ("--role-arn", ROLE)
+    listed = pipeline("list", theirs.name, *there, "--json").json
+    assert (listed["account"], listed["stacks"][0]["resources"]) == (OTHER, 2)
+    assert f"attach the policy ebb-{REGION}-operator" in pipeline("keep", theirs.name, "--for", "1d", *there).err
+    assert operator("keep", theirs.name, "--for", "1d", *there).code == 0 and app.keys("ebb/kept/") == []
+    refused = pipeline("destroy", theirs.name, "--yes", *there)
+    assert refused.code == 1 and EXTERNAL_ID not in refused.out and theirs.parameters() == ["Retained", "Setting"]
+    assert operator.shell(refused.command("To release it")).code == 0
+    deleted = pipeline("destroy", theirs.name, "--yes", *there)
+    assert (deleted.code, theirs.parameters(), ours.survivors()) == (0, ["Retained"], ["Home"]) and "  deleted   Setting" in deleted.out
+    assert "/Reached/Retained" in pipeline("leftovers", *there).out
+    assert pipeline.shell(deleted.command("To save the report") + " --json").json["object"].startswith(f"s3://{STATE}/ebb/runs/")
+    checks = pipeline("doctor", "--json").json["checks"]
+    assert [check["status"] for check in checks if check["check"] in ("conditional writes", "target roles")] == ["ok", "ok"]
+
+
+def test_a_viewer_gains_nothing(app, tmp_path):
+    viewer = signed_in(app, tmp_path, ACCOUNT, f"ebb-{REGION}-viewer")
+    assert "you may not call lambda:InvokeFunction on ebb-query" in viewer("list", "--role-arn", ROLE).err
+    place = {"target": {"roleArn": ROLE, "externalId": EXTERNAL_ID}}
+    assert "asks for something unknown" in app.emulator.invoke("ebb-console", {"question": "stacks", "place": place})
+
+
+def test_another_account_asks_by_event_and_gets_the_answer(app, tmp_path):
+    theirs, ours = twins(app, "Sent")
+    sender = signed_in(app, tmp_path, OTHER, "ebb-target-sender").having(EBB_APP_ACCOUNT=ACCOUNT)
+    with sender.on_terminal("destroy", theirs.name) as terminal:
+        terminal.shows("type Sent: ")
+        seed.parameter(theirs, "Later")
+        theirs.deploy()
+        terminal.type("Sent\n")
+        assert terminal.end().code == 1 and "Leave 1 retained resource in AWS" in terminal.text
+    assert theirs.parameters() == ["Later", "Retained", "Setting"]
+    first = sender("destroy", theirs.name, "--yes", "--if-exists", "--json")
+    assert (first.code, first.json["result"], theirs.parameters(), ours.survivors()) == (0, "Deleted", ["Retained"], ["Home"])
+    assert sender("destroy", theirs.name, "--yes", "--if-exists", "--json").json["result"] == "NothingToDo"
+    assert "only plan, destroy and doctor work" in sender("list").err
+
+
+def test_without_an_answer_the_sender_gets_the_likely_causes(app, tmp_path):
+    theirs, _ = twins(app, "Unanswered")
+    sender = signed_in(app, tmp_path, OTHER, "ebb-target-sender").having(EBB_APP_ACCOUNT=ACCOUNT, EBB_EXTERNAL_ID="wrong")
+    ran = sender("destroy", theirs.name, "--yes", "--answer-timeout", "3s")
+    assert ran.code == 1 and "has not answered within" in ran.err and "asks for another --external-id" in ran.err
+    assert theirs.parameters() == ["Retained", "Setting"]
+
+
+def test_the_doctor_of_another_account_tears_down_by_event(app, tmp_path):
+    sender = Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path).having(AWS_ACCESS_KEY_ID=OTHER, EBB_EXTERNAL_ID=EXTERNAL_ID)
+    checks = sender("doctor", "--teardown", "--app-account", ACCOUNT, "--json").json["checks"]
+    assert [(check["check"], check["status"]) for check in checks] == [("requests by event", "ok"), ("teardown", "ok")]
+    assert not app.emulator.client("sqs", account=OTHER).list_queues().get("QueueUrls")
