@@ -56,11 +56,11 @@ setup: ## check the toolchains and make the Python environment; the other comman
 	@.ci/setup $(REQUIREMENTS)
 
 .PHONY: demo
-demo: ## watch a teardown on an emulated AWS; SCENARIO=stuck|held|expired|stop|shared|defaults
+demo: ## watch the command ebb tear a stack down on an emulated AWS; SCENARIO=stuck|held|expired|stop|shared|defaults
 	@# Without default features, the worker has only the services of the demo's stack. That halves the time of a first build.
 	@# The scenario defaults has a database, so it gets the whole worker, which the tests use too.
 	@# With ebb-testing, the tests use the other crates that this compiles.
-	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) testing) --bins $(if $(filter defaults,$(SCENARIO)),,--no-default-features) $(NOT_OPTIMISED)
+	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) cli testing) --bins $(if $(filter defaults,$(SCENARIO)),,--no-default-features) $(NOT_OPTIMISED)
 	@$(PYTHON) tests/demo $(SCENARIO)
 
 .PHONY: console
@@ -138,8 +138,8 @@ python: ## check the Python files with ruff and mypy, in seconds; FLAGS=--fix le
 	$(PYTHON) .ci/check_python.py $(FLAGS)
 
 .PHONY: binaries
-binaries: # the functions for the demo and the tests, in the profile of the unit tests
-	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) $(addprefix --bin ,$(FUNCTIONS) selftest)
+binaries: # the functions and the command for the demo and the tests, in the profile of the unit tests
+	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) $(addprefix --bin ,$(FUNCTIONS) ebb selftest)
 
 .PHONY: clean
 clean: ## remove the build results and the Python environment

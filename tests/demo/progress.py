@@ -9,7 +9,6 @@ from typing import Any
 from emulator import Emulator
 
 STATE_BUCKET = "cdkd-state-000000000000"
-SETTLED = ("deleted", "retained", "skipped", "failed", "blocked")
 
 
 @dataclass
@@ -52,11 +51,6 @@ class StackFiles:
             if record.get("run", {}).get("execution") == execution:
                 return record
         return None
-
-
-def duration(resource: dict[str, Any]) -> float:
-    """Seconds from the first call of the worker for a resource to its result."""
-    return max(0, resource.get("endedAt", 0) - resource.get("startedAt", resource.get("endedAt", 0))) / 1000
 
 
 def count_by_status(record: dict[str, Any]) -> dict[str, int]:

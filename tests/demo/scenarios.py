@@ -10,7 +10,7 @@ from collections.abc import Callable
 from emulator import Emulator, seed
 from emulator.seed import defaults as cdk
 
-from follow import Follower, ending, follow, interrupted_row
+from follow import destroy, interrupted_row
 from progress import STATE_BUCKET
 from proof import Proof
 from stage import Stage
@@ -21,18 +21,18 @@ MINUTE = 60_000
 def teardown(stage: Stage) -> Proof:
     """Ebb deletes a stack of 84 resources in the right order, and nothing else."""
     before = stage.emulator.mark()
-    planned = stage.plan("demo-plan")
-    changes = [e for e in stage.emulator.journal(agent="rust", since=before) if "/runs/" not in str(e["parameters"].get("Key"))]
-    execution = stage.start("demo-1")
-    found, record = follow(stage, execution)
-    output = ending(stage, found, record)
+    stage.ebb("list")
+    run = destroy(stage)
+    began = run.execution["startDate"].timestamp()
+    calls = stage.emulator.journal(agent="rust", since=before)
+    changes = [e for e in calls if e["time"] < began and "/runs/" not in str(e["parameters"].get("Key"))]
     proof = Proof(stage)
-    proof.that("the dry run changed nothing", planned.get("result") == "DryRun" and not changes, [e["action"] for e in changes])
-    proof.that("the execution succeeded with result Deleted", (found["status"], output.get("result")) == ("SUCCEEDED", "Deleted"), output)
+    proof.that("the plan changed nothing", not changes, [e["action"] for e in changes])
+    proof.that("the teardown ended Deleted, and the command with exit code 0", run.end == (0, "Deleted"), run.end)
     proof.everything_is_gone()
     proof.neighbour_is_untouched()
     proof.no_delete_was_refused()
-    proof.report(output, "teardown")
+    proof.report(run.output, "teardown")
     return proof
 
 
@@ -42,14 +42,13 @@ def stuck(stage: Stage) -> Proof:
     rule = stage.stack.physical("Nightly").rpartition("/")[2]
     stage.emulator.add_faults({"service": "events", "action": "RemoveTargets", "match": rule, "agent": "rust", "forever": True,
                      "code": "ManagedRuleException", "message": "This rule is managed by an AWS service."})
-    found, record = follow(stage, stage.start("demo-stuck"))
-    output = ending(stage, found, record)
-    rows = (record or {}).get("resources", {})
+    run = destroy(stage)
+    rows = run.record.get("resources", {})
     name = stage.stack.name
     failed = [id for id, r in rows.items() if r["status"] == "failed"]
     blocked = [id for id, r in rows.items() if r["status"] == "blocked"]
     proof = Proof(stage)
-    proof.that("the execution failed with the error Partial", (found["status"], found.get("error")) == ("FAILED", "Partial"), found.get("error"))
+    proof.that("the teardown ended Partial, and the command with exit code 2", run.end == (2, "Partial"), run.end)
     proof.that("only Nightly failed", failed == [f"{name}/Nightly"], failed)
     # Its function, on which resources the function depends, its log group, and the policies of its role.
     needed = {"Api", "ApiLogs", "ApiPolicy", "ApiRole", "Boundary", "SharedLayer"}
@@ -62,7 +61,7 @@ def stuck(stage: Stage) -> Proof:
     kept = set((stage.files.state() or {}).get("resources", {}))
     proof.that("state.json lists the resources that are left, and no others", kept == needed | {"Nightly"}, sorted(kept))
     proof.lock_is_released()
-    proof.report(output, "stuck")
+    proof.report(run.output, "stuck")
     return proof
 
 
@@ -70,13 +69,12 @@ def held(stage: Stage) -> Proof:
     """Another process holds the stack's lock, so Ebb changes nothing."""
     body = _foreign_lock(stage, 17 * MINUTE)
     before = stage.emulator.mark()
-    found, record = follow(stage, stage.start("demo-held"))
-    output = ending(stage, found, record)
-    message = output.get("message", "")
+    run = destroy(stage)
+    message = run.output.get("message", "")
     proof = Proof(stage)
-    proof.that("the execution failed with the error LockHeld", (found["status"], found.get("error")) == ("FAILED", "LockHeld"), found.get("error"))
+    proof.that("the teardown ended LockHeld, and the command with exit code 1", run.end == (1, "LockHeld"), run.end)
     for what, text in (("owner", "maria@build-7:4242"), ("operation", "deploy"), ("remaining time", "17 min left")):
-        proof.that(f"its Cause names the {what}: {text}", text in message, message)
+        proof.that(f"its message names the {what}: {text}", text in message, message)
     proof.that("the lock is unchanged", stage.files.read(stage.files.key("lock.json")) == body)
     proof.nothing_was_changed(before)
     existing = stage.stack.survivors()
@@ -88,26 +86,22 @@ def expired(stage: Stage) -> Proof:
     """Another process left a lock behind. It has expired, so Ebb takes it over."""
     stage.stack.write_earlier(minutes=6)
     _foreign_lock(stage, -5 * MINUTE)
-    found, record = follow(stage, stage.start("demo-expired"))
-    output = ending(stage, found, record)
+    run = destroy(stage)
     proof = Proof(stage)
-    proof.that("the execution succeeded with result Deleted", (found["status"], output.get("result")) == ("SUCCEEDED", "Deleted"), output)
+    proof.that("the teardown ended Deleted, and the command with exit code 0", run.end == (0, "Deleted"), run.end)
     proof.everything_is_gone()
-    proof.report(output, "expired")
+    proof.report(run.output, "expired")
     return proof
 
 
 def stop(stage: Stage) -> Proof:
     """A person stops the execution during a wave. A second execution deletes the rest."""
     screen, files = stage.screen, stage.files
-    execution = stage.start("demo-stop")
-    screen.headline("Watching it until its third wave")
-    follower = Follower(screen, files, execution)
-    while not (follower.record and follower.record["wave"] >= 3 and "inFlight" in {r["status"] for r in follower.record["resources"].values()}):
-        follower.update()
-        time.sleep(0.1)
-    screen.headline("Stopping the execution, as with Stop execution in the console")
-    stage.emulator.stop(execution, "Interrupted", "stopped by hand")
+    stage.ebb("destroy", stage.stack.name, "--yes", "--no-wait")
+    execution = stage.latest()
+    screen.headline("Waiting until its third wave")
+    _wait_until(lambda: (files.record(execution) or {}).get("wave", 0) >= 3, 200)
+    stage.ebb("stop", stage.stack.name)
     stopped = time.time()
     closed = _wait_until(lambda: (files.lock() or {}).get("operation") != "destroy", 200)
     closed_at = time.time()
@@ -118,11 +112,9 @@ def stop(stage: Stage) -> Proof:
     screen.line(f"  the lock was released {released_at - stopped:.1f} s after the stop")
     interrupted = files.record(execution) or {}
     left = set((files.state() or {}).get("resources", {}))
-    stage.runs.append(interrupted_row("demo-stop", interrupted))
+    stage.runs.append(interrupted_row(execution.rpartition(":")[2], interrupted))
 
-    screen.headline("Starting again")
-    found, record = follow(stage, stage.start("demo-stop-again"))
-    output = ending(stage, found, record)
+    run = destroy(stage)
     proof = Proof(stage)
     proof.that("the stop closed the lock within 30 s", closed and closed_at - stopped <= 30, f"{closed_at - stopped:.1f} s")
     late = [e for e in _deletes(stage) if closed_at + 10 < e["time"] - e["ms"] / 1000 < released_at]
@@ -132,9 +124,9 @@ def stop(stage: Stage) -> Proof:
     proof.that("the record of the stopped run has the result Interrupted", ended == "Interrupted", ended)
     deleted = {id.partition("/")[2] for id, r in interrupted.get("resources", {}).items() if r["status"] == "deleted"}
     proof.that(f"the state did not list the {len(deleted)} deleted resources any more, but all others", left == set(stage.stack.rows) - deleted, left)
-    proof.that("the second execution succeeded with result Deleted", (found["status"], output.get("result")) == ("SUCCEEDED", "Deleted"), output)
+    proof.that("the second teardown ended Deleted, and the command with exit code 0", run.end == (0, "Deleted"), run.end)
     proof.everything_is_gone()
-    proof.report(output, "stop")
+    proof.report(run.output, "stop")
     return proof
 
 
@@ -148,17 +140,16 @@ def shared(stage: Stage) -> Proof:
     neighbour.write()
     s3 = stage.emulator.direct_client("s3")
     objects = s3.list_objects_v2(Bucket=bucket)["KeyCount"]
-    found, record = follow(stage, stage.start("demo-shared"))
-    output = ending(stage, found, record)
+    run = destroy(stage)
     proof = Proof(stage)
-    proof.that("the execution succeeded with result Deleted", (found["status"], output.get("result")) == ("SUCCEEDED", "Deleted"), output)
+    proof.that("the teardown ended Deleted, and the command with exit code 0", run.end == (0, "Deleted"), run.end)
     survivors = stack.survivors()
     proof.that(f"of the {len(stack.rows)} resources only {name} exists, and the custom resource that would empty it was not called",
                survivors == [name, "AssetsCleaner"], survivors)
     left = s3.list_objects_v2(Bucket=bucket)["KeyCount"]
     proof.that(f"the bucket has all its {objects} objects", left == objects, left)
     proof.neighbour_is_untouched()
-    proof.report(output, "shared")
+    proof.report(run.output, "shared")
     return proof
 
 
@@ -166,10 +157,9 @@ def defaults(stage: Stage) -> Proof:
     """A stack with CDK's defaults goes without options. Its database leaves a final snapshot, and its retained log group keeps its key."""
     stack = stage.stack
     stage.screen.line("  Db: a default database. Logs: a retained log group, encrypted with LogsKey. AccessLogs: a bucket with autoDeleteObjects and logs")
-    found, record = follow(stage, stage.start("demo-defaults"))
-    output = ending(stage, found, record)
+    run = destroy(stage)
     proof = Proof(stage)
-    proof.that("the execution succeeded with result Deleted", (found["status"], output.get("result")) == ("SUCCEEDED", "Deleted"), output)
+    proof.that("the teardown ended Deleted, and the command with exit code 0", run.end == (0, "Deleted"), run.end)
     left, snapshots = cdk.left(stack), cdk.final_snapshots(stack)
     proof.that(f"of the {len(stack.rows)} resources only the retained log group and its key exist", left == ["Logs", "LogsKey"], left)
     proof.that(f"RDS has the final snapshot of the database: {', '.join(snapshots)}", len(snapshots) == 1)
@@ -178,7 +168,7 @@ def defaults(stage: Stage) -> Proof:
     proof.that("state.json is deleted", stage.files.state() is None)
     proof.lock_is_released()
     proof.neighbour_is_untouched()
-    proof.report(output, "defaults")
+    proof.report(run.output, "defaults")
     return proof
 
 

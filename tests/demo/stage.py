@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-import json
 import os
+import shlex
+import subprocess
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
 
 from emulator import Emulator, seed
+from emulator.command import Command
 
 from progress import STATE_BUCKET, StackFiles
 from screen import Screen
@@ -33,31 +34,16 @@ class Stage:
     neighbour: seed.StackBuilder
     runs: list[tuple[str, ...]] = field(default_factory=list)
 
-    def start(self, name: str, **options: Any) -> str:
-        """Start a teardown of the stack with the input of `events/teardown.json`; returns the execution's ARN."""
-        request = json.loads((ROOT / "events/teardown.json").read_text())
-        request |= {"stack": self.stack.name, "region": self.stack.region, "confirm": self.stack.name, **options}
-        self.screen.headline("Starting the teardown, as in the console: Step Functions, ebb-teardown, Start execution")
-        self.screen.line(f"  input   {json.dumps(request)}")
-        execution = self.emulator.start(self.outputs["TeardownStateMachineArn"], request, name)
-        self.screen.line(f"  execution {execution}")
-        return execution
+    def ebb(self, *arguments: str) -> int:
+        """Run the command as a person would, on the demo's own terminal; returns its exit code."""
+        self.screen.headline(f"$ ebb {shlex.join(arguments)}")
+        command = Command(TARGET / "debug/ebb", self.emulator.endpoint, self.emulator.directory)
+        looks = {name: os.environ.get(name) for name in ("TERM", "NO_COLOR")}
+        return subprocess.run([command.program, *arguments], env=command.having(**looks).environment(), check=False).returncode
 
-
-    def plan(self, name: str) -> dict[str, Any]:
-        """Start a dry run with the input of `events/dry-run.json` and print its plan; returns its output."""
-        request = json.loads((ROOT / "events/dry-run.json").read_text()) | {"stack": self.stack.name, "region": self.stack.region}
-        self.screen.headline("Starting a dry run first, which shows the plan. It takes no lock and changes nothing")
-        self.screen.line(f"  input   {json.dumps(request)}")
-        output = self.emulator.wait(self.emulator.start(self.outputs["TeardownStateMachineArn"], request, name)).get("output") or {}
-        where = output.get("report", {}).get("json", "")
-        report = json.loads(self.files.read(where.removeprefix(f"s3://{STATE_BUCKET}/")) or b"{}")
-        for number, level in enumerate(report.get("plan", {}).get("levels", []), 1):
-            names = [id.partition("/")[2] for id in level]
-            more = f" and {len(names) - 8} more" if len(names) > 8 else ""
-            self.screen.line(f"  level {number}  {len(names):3}  {', '.join(names[:8])}{more}")
-        self.screen.line("  A teardown does not wait for a whole level: it deletes each resource as soon as no other one depends on it.")
-        return output
+    def latest(self) -> str:
+        """The ARN of the latest teardown or dry run."""
+        return max(self.emulator.executions(self.outputs["TeardownStateMachineArn"]), key=lambda one: one["startDate"])["executionArn"]
 
 
 @contextmanager
@@ -75,7 +61,7 @@ def stage(screen: Screen, wait_scale: float, make: Callable[[Emulator], seed.Sta
         seed.state_bucket(emulator)
         outputs = emulator.deploy(ROOT / "infra/template.yaml", {}, TARGET / "debug")
         machines = dict.fromkeys(arn.rpartition(":")[2] for key, arn in outputs.items() if key.endswith("StateMachineArn"))
-        screen.line(f"  6 functions, {len(machines)} state machines ({', '.join(machines)})   {time.monotonic() - began:.1f} s")
+        screen.line(f"  7 functions, {len(machines)} state machines ({', '.join(machines)})   {time.monotonic() - began:.1f} s")
 
         screen.headline("Creating a stack: resources on the emulated AWS, and a state as cdkd writes it")
         began = time.monotonic()
