@@ -99,7 +99,7 @@ def test_a_sweep_gives_its_timeout_to_its_teardowns(app, name):
     app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "match": f"/{stack.name}/", "forever": True, "status": 500,
                              "code": "InternalServerError"})
     found = sweep(app, [stack.name], resourceTimeout="1s")
-    assert fleet.results(found) == {stack.name: "Partial"} and stack.survivors() == ["Jobs", "First"]
+    assert fleet.results(found) == {stack.name: "Partial"} and stack.survivors() == ["First"]
     [key] = [key for key in app.keys(f"ebb/runs/cdkd/{stack.name}/") if key.endswith(".report.json")]
     assert {row["id"]: row["code"] for row in json.loads(app.read(key))["resources"]}[f"{stack.name}/First"] == "ResourceTimeout"
 
