@@ -8,10 +8,9 @@ from collections.abc import Iterator
 
 import pytest
 
+from app import ARTIFACTS, REGION, App
 from emulator import Emulator, seed, until
 from emulator.command import Command
-
-from app import ARTIFACTS, REGION, App
 
 
 @pytest.fixture(scope="module")
@@ -97,7 +96,8 @@ def test_a_stack_that_is_left_in_part_exits_with_2(app, ebb):
     assert "deleted in part" in ebb("list", "stuck").out
     (retaining,) = (one["command"] for one in left.json["nextCommands"] if "--retain-resource Jobs" in one["command"])
     assert ebb.shell(f"{retaining} --yes").code == 0 and (stack.survivors(), app.state(stack.name)) == (["Jobs"], None)
-    assert [(row["stack"], row["physicalId"]) for row in ebb("leftovers", "Stuck", "--json").json["leftovers"]] == [("Stuck", stack.physical("Jobs"))]
+    (leftover,) = ebb("leftovers", "Stuck", "--json").json["leftovers"]
+    assert (leftover["stack"], leftover["physicalId"]) == ("Stuck", stack.physical("Jobs"))
     assert stack.physical("Jobs") in ebb("leftovers").out
 
 
@@ -274,10 +274,12 @@ def test_each_common_error_is_one_sentence_with_the_fix(app, ebb):
     assert error(ebb("list", "--app-name", "other")).startswith("there is no Ebb named other in account 000000000000 and region us-east-1: install")
     # Every release has this state machine, and the released ones have no function for questions.
     definition = json.dumps({"StartAt": "End", "States": {"End": {"Type": "Succeed"}}})
-    app.emulator.client("stepfunctions").create_state_machine(name="old-teardown", definition=definition, roleArn="arn:aws:iam::000000000000:role/old")
+    role = "arn:aws:iam::000000000000:role/old"
+    app.emulator.client("stepfunctions").create_state_machine(name="old-teardown", definition=definition, roleArn=role)
     assert error(ebb("list", "--app-name", "old")).endswith("is older than this command: update it with `make deploy`")
     app.emulator.add_faults({"service": "stepfunctions", "action": "StartExecution", "agent": "cli", "code": "AccessDeniedException"})
-    assert error(ebb("destroy", "Any", "--yes")) == "you may not call states:StartExecution: attach the policy ebb-us-east-1-pipeline to your user or role"
+    denied = error(ebb("destroy", "Any", "--yes"))
+    assert denied == "you may not call states:StartExecution: attach the policy ebb-us-east-1-pipeline to your user or role"
 
 
 def test_wrong_arguments_exit_with_1_and_start_nothing(app, ebb):

@@ -6,11 +6,10 @@ import json
 
 import pytest
 
+from app import ACCOUNT, ARTIFACTS, REGION, App
 from emulator import Emulator, seed
 from emulator.command import Command
 from render import render
-
-from app import ACCOUNT, ARTIFACTS, REGION, App
 
 OTHER = "210987654321"
 ROLE = f"arn:aws:iam::{OTHER}:role/ebb-target"

@@ -92,7 +92,7 @@ class Call:
 
     @property
     def agent(self) -> str:
-        """The caller: `rust` (Ebb's functions), `cli` (the command), `strict` (a state machine), `cloudcontrol`, or the first word of the user agent."""
+        """The caller: `rust` (Ebb's functions), `cli` (the command), `strict` (a state machine), `cloudcontrol`, or the user agent's first word."""
         agent = self.headers.get("User-Agent", "")
         for mark in ("ebb-strict", "ebb-cloudcontrol", "ebb-cli"):
             if mark in agent + self.headers.get("X-Amz-User-Agent", ""):
