@@ -137,6 +137,16 @@ def test_the_first_release_is_updated_when_it_is_idle_and_keeps_its_names(emulat
     assert chosen(emulator) == ["cfb42a1", "EventBus", "0"] and "unchanged inputs" not in again
 
 
+def test_only_a_first_installation_loses_the_extended_rights(emulator: Emulator, deploy: Run, build: Path) -> None:
+    install_first_release(emulator)
+    succeeded(deploy("--release", str(build)))
+    assert described(emulator)["ExtendedRights"] == "true"
+    for given, value in (((), "false"), (("ExtendedRights=true",), "true"), ((), "true")):
+        succeeded(deploy("--target-role", "--release", str(build), f"AppAccount={ACCOUNT}", *given))
+        tags = emulator.client("iam").get_role(RoleName="ebb-target")["Role"]["Tags"]
+        assert {"Key": "ebb:extended-rights", "Value": value} in tags
+
+
 def test_given_values_win_over_those_of_the_first_release(emulator: Emulator, deploy: Run, build: Path) -> None:
     install_first_release(emulator)
     printed = succeeded(deploy("--release", str(build), "CompatibleWith=", "HistoryDays=90"))
