@@ -26,7 +26,8 @@ class InputError(Exception):
 def main() -> int:
     inputs: dict[str, str] = {name: str(value or "").strip() for name, value in json.loads(os.environ["EBB_INPUTS"]).items()}
     try:
-        code, outputs = run(arguments(inputs), inputs.get("external-id", ""))
+        ended = [run(command, inputs.get("external-id", "")) for command in commands(inputs)]
+        code, outputs = next((code for code, _ in ended if code), 0), [output for _, found in ended for output in found]
     except InputError as error:
         code, outputs = 1, [{"result": "InvalidRequest", "exitCode": 1, "message": str(error)}]
     outputs = outputs or [{"result": "Error", "exitCode": code, "message": "ebb ended without a result. The log of this step says why."}]
@@ -39,7 +40,7 @@ def main() -> int:
     return code
 
 
-def arguments(inputs: dict[str, str]) -> list[str]:
+def commands(inputs: dict[str, str]) -> list[list[str]]:
     def is_on(name: str) -> bool:
         value = inputs.get(name, "").lower()
         if value not in ("", "true", "false"):
@@ -49,11 +50,13 @@ def arguments(inputs: dict[str, str]) -> list[str]:
     stacks = inputs.get("stack", "").split()
     if not stacks:
         raise InputError("The input stack is empty. Set it to the name of a stack.")
-    command = ["plan"] if is_on("dry-run") else ["destroy", "--yes"]
     flags = [f"--{name}" for name in SWITCHES if is_on(name)]
     values = {name: inputs.get(name) for name in VALUES} | {"region": inputs.get("app-region")}
     # With = and after --, no value can be read as a flag.
-    return ["ebb", *command, "--json", *flags, *(f"--{name}={value}" for name, value in values.items() if value), "--", *stacks]
+    flags += ["--json", *(f"--{name}={value}" for name, value in values.items() if value), "--"]
+    if is_on("dry-run"):
+        return [["ebb", "plan", *flags, stack] for stack in stacks]
+    return [["ebb", "destroy", "--yes", *flags, *stacks]]
 
 
 def run(command: list[str], external_id: str) -> tuple[int, list[Json]]:
