@@ -27,7 +27,7 @@ LAMBDA_FAULTS = {"Lambda.ServiceException", "Lambda.AWSLambdaException", "Lambda
 RETRIED = {
     ("teardown", "Check the request"): {"ExecutionNotFound", "States.ALL"},
     ("teardown", "Start the keeper"): {"States.ALL"},
-    ("teardown", "Take the lock"): {"States.ALL"},
+    ("teardown", "Take the lock"): {"ExecutionNotFound", "Error", "States.ALL"},
     ("segment", "Plan"): {"States.ALL"},
     ("keeper", "Close"): {"States.ALL"},
     ("keeper", "Finish"): {"States.ALL"},

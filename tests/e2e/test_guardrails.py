@@ -9,9 +9,8 @@ from typing import Any
 
 import pytest
 
-from emulator import Emulator, seed, until
-
 from app import REGION, STATE_BUCKET, App, error, message, outcome
+from emulator import Emulator, seed, until
 
 
 @pytest.fixture(scope="module")

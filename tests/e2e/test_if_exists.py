@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import json
 
-from emulator import seed
-
 from app import REGION, ROOT, App, error, message, outcome
+from emulator import seed
 
 
 def preview(app: App, name: str) -> seed.StackBuilder:

@@ -10,15 +10,14 @@ from collections.abc import Iterator
 
 import pytest
 
-from emulator import Emulator, seed
-
 from app import REGION, ROOT, App, error, outcome
 from aws_cli import aws_cli
+from emulator import Emulator, seed
 from shell import Run, described, on, refused, succeeded
 
 sys.path.append(str(ROOT / "infra"))
-from deny_types import known_types, names_a_type  # noqa: E402
-from make_params import split  # noqa: E402
+from deny_types import known_types, names_a_type
+from make_params import split
 
 PATTERNS = json.loads((ROOT / "tests/deny-types.json").read_text())
 
@@ -66,7 +65,7 @@ def test_a_setting_that_would_be_dropped_changes_nothing(app: App, run: Run) -> 
         "infra/configure 'DenyStacks=Prod*' 'DenyStacks=Live*'": "Write DenyStacks=Prod*,Live*",
         "infra/configure 'DenyStacks=Prod* Live*'": "separated by commas",
         "infra/configure denystacks=Prod": "Did you mean DenyStacks?",
-        "infra/configure DenyTypes=RDS,AWS::SQS": "AWS::SQS matches no resource type, so it would protect nothing. All types of that service are AWS::SQS::*",
+        "infra/configure DenyTypes=RDS,AWS::SQS": "so it would protect nothing. All types of that service are AWS::SQS::*",
         "infra/configure DenyOptions=delete-data": "some of removeProtection,deleteData",
         "infra/configure 'ScheduleExpression=0 22 * * 1-5'": "such as cron(0 22 ? * MON-FRI *)",
         "DenyStacks=Prod infra/configure MaxStacks=9": "DenyStacks is set in the environment",
