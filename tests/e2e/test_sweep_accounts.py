@@ -42,7 +42,8 @@ class Elsewhere(seed.StackBuilder):
 
 
 def asked(pattern, *accounts, **fields):
-    return {"name": "all", "confirm": "all", "select": {"names": [pattern]}, "accountIds": accounts, "roleName": "sweeper", "externalId": "sandboxes", **fields}
+    return {"name": "all", "confirm": "all", "select": {"names": [pattern]}, "accountIds": accounts,
+            "roleName": "sweeper", "externalId": "sandboxes", **fields}
 
 
 def test_an_account_without_a_bucket_has_nothing_to_do_and_is_named(app):
@@ -51,7 +52,8 @@ def test_an_account_without_a_bucket_has_nothing_to_do_and_is_named(app):
     found = app.sweep(asked("Web", ONE, UNUSED, TWO))
     assert outcome(found) == ("SUCCEEDED", "Deleted")
     assert [one.is_gone() for one in stacks] == [True, True, False, False] and fleet.deleted([home]) == []
-    assumed = {(e["parameters"]["RoleArn"], e["parameters"]["ExternalId"]) for e in app.emulator.journal(agent="rust", since=mark) if e["action"] == "AssumeRole"}
+    calls = app.emulator.journal(agent="rust", since=mark)
+    assumed = {(e["parameters"]["RoleArn"], e["parameters"]["ExternalId"]) for e in calls if e["action"] == "AssumeRole"}
     assert assumed == {(f"arn:aws:iam::{account}:role/sweeper", "sandboxes") for account in (ONE, UNUSED, TWO)}
     assert found["output"]["accountsWithoutBucket"] == [UNUSED]
     assert f"Nothing to do, because they have no state bucket of cdkd:\n  {UNUSED}\n" in app.notification(found["executionArn"])["text"]
@@ -64,7 +66,8 @@ def test_an_account_without_a_bucket_has_nothing_to_do_and_is_named(app):
 def test_a_missing_named_bucket_and_a_role_that_refuses_fail_and_stop_no_other_account(app):
     stacks = [Elsewhere(app, BROKEN, "Job"), Elsewhere(app, ONE, "Job")]
     named = {"account": TWO, "roleArn": f"arn:aws:iam::{TWO}:role/sweeper", "bucket": "no-such-states"}
-    app.emulator.add_faults({"service": "sts", "action": "AssumeRole", "match": BROKEN, "agent": "rust", "forever": True, "code": "AccessDenied", "status": 403})
+    rule = {"service": "sts", "action": "AssumeRole", "match": BROKEN, "agent": "rust", "code": "AccessDenied", "status": 403}
+    app.emulator.add_faults(rule | {"forever": True})
     found = app.sweep(asked("Job", BROKEN, ONE, accounts=[named]))
     assert error(found) == ("FAILED", "Partial")
     assert [one.is_gone() for one in stacks] == [False, True]

@@ -70,7 +70,7 @@ def test_the_same_input_deletes_the_rest_of_a_stack_that_has_lost_its_tagged_res
     stack.rows["Jobs"]["properties"]["Tags"] = [{"Key": "env", "Value": "preview"}, {"Key": "ttl", "Value": "3d"}]
     stack.write(lastModified=int(time.time() * 1000) - 100 * fleet.HOUR)
     request = asked([stack], tags={"env": "preview"}, lifetimeTag="ttl")
-    app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "agent": "rust", "forever": True, "code": "AccessDeniedException", "status": 400})
+    app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "agent": "rust", "forever": True, "code": "AccessDeniedException"})
     assert error(app.sweep(request)) == ("FAILED", "Partial") and stack.survivors() == ["Last"]
     app.emulator.remove_faults()
     assert causes(app.sweep(asked([stack], tags={"env": "prod"}))) == {"Rest": "OtherTags"} and stack.survivors() == ["Last"]
@@ -78,7 +78,8 @@ def test_the_same_input_deletes_the_rest_of_a_stack_that_has_lost_its_tagged_res
 
 
 def test_a_date_with_one_meaning_deletes_and_the_others_have_a_cause(app):
-    dates = {"Dotted": "31.12.2020", "Named": "Dec 31 2020", "Future": "31.12.2999", "Swapped": "01/02/2020", "Local": "2020-12-31T18:00:00", "Span": "7d"}
+    dates = {"Dotted": "31.12.2020", "Named": "Dec 31 2020", "Future": "31.12.2999", "Swapped": "01/02/2020",
+             "Local": "2020-12-31T18:00:00", "Span": "7d"}
     stacks = [fleet.stack(app.emulator, name, tags={"after": date}) for name, date in dates.items()]
     found = app.sweep(asked(stacks, dueTag="after"))
     assert fleet.deleted(stacks) == ["Dotted", "Named"]
