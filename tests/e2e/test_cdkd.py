@@ -101,7 +101,7 @@ def test_a_sweep_gives_its_timeout_to_its_teardowns(app, name):
     found = sweep(app, [stack.name], resourceTimeout="1s")
     assert fleet.results(found) == {stack.name: "Partial"} and stack.survivors() == ["First"]
     [key] = [key for key in app.keys(f"ebb/runs/cdkd/{stack.name}/") if key.endswith(".report.json")]
-    assert {row["id"]: row["code"] for row in json.loads(app.read(key))["resources"]}[f"{stack.name}/First"] == "ResourceTimeout"
+    assert {row["id"]: row.get("code") for row in json.loads(app.read(key))["resources"]}[f"{stack.name}/First"] == "ResourceTimeout"
 
 
 def test_plan_report_and_dashboard_show_construct_paths(fast_app, name):

@@ -18,7 +18,7 @@ def put_events(clients: Clients, call: Call) -> dict[str, Any] | None:
     """The answer to a PutEvents for a bus of another account. `None` for every other call."""
     if (call.service, call.action) != ("events", "PutEvents"):
         return None
-    entries, sender = json.loads(call.body)["Entries"], clients.account(call.key)
+    entries, sender = json.loads(call.body)["Entries"], clients.account(call.access_key)
     owners = {entry["EventBusName"].split(":")[4] for entry in entries if entry.get("EventBusName", "").startswith("arn:")}
     if not owners - {"000000000000" if sender == "test" else sender}:
         return None
