@@ -91,6 +91,7 @@ SETTINGS: dict[str, tuple[list[str], list[str]]] = {
     "AWS::EC2::TransitGatewayRoute": (["TransitGatewayRouteTableId"], ["TransitGatewayAttachmentId"]),
     "AWS::IAM::Policy": (["Groups", "Roles", "Users"], ["PolicyDocument"]),
     "AWS::Route53::RecordSet": (["HostedZoneId"], ["AliasTarget", "ResourceRecords"]),
+    "AWS::Route53::RecordSetGroup": (["HostedZoneId"], ["RecordSets"]),
     "AWS::SNS::TopicPolicy": (["Topics"], ["PolicyDocument"]),
     "AWS::SQS::QueuePolicy": (["Queues"], ["PolicyDocument"]),
     "AWS::SecretsManager::ResourcePolicy": (["SecretId"], ["ResourcePolicy"]),

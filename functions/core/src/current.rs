@@ -6,6 +6,7 @@ use std::net::IpAddr;
 use serde_json::{Map, Value};
 
 use crate::json::items;
+use crate::ports::provider::is_placeholder;
 use crate::{Code, Context, DeleteError, Millis, ProvisionedBy, Resource, is_masked, text};
 
 /// The clocks of a service and of S3 may differ by this much.
@@ -89,7 +90,7 @@ fn has_recorded_value(resource: &Resource, current: &Value) -> bool {
 /// case and the last dot of a domain name, and principals.
 fn is_same(recorded: &Value, current: &Value) -> bool {
     match (recorded, current) {
-        (Value::String(text), _) if is_masked(text) => true,
+        (Value::String(text), _) if is_placeholder(text) => true,
         (Value::String(text), _) if text.starts_with('{') => {
             serde_json::from_str(text).map_or(recorded == current, |parsed| is_same(&parsed, current))
         }
@@ -196,6 +197,8 @@ mod tests {
             attributes: attributes.as_object().cloned().unwrap_or_default(),
             provisioned_by: Default::default(),
             snapshot: false,
+            typed_leaves: None,
+            locations: Vec::new(),
         }
     }
 

@@ -1,6 +1,8 @@
 //! Makes texts display-safe. Everything that Ebb reads from S3 or AWS passes through here before it reaches a log, an event, a
 //! message or an output, as in cdkd.
 
+use std::borrow::Cow;
+
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use time::OffsetDateTime;
@@ -14,8 +16,24 @@ pub const UNRENDERABLE: &str = "<unrenderable>";
 pub const MAX_TEXT: usize = 1024;
 
 /// Control characters, line and paragraph separators and bidirectional overrides become spaces; trimmed and cut at 1 KiB.
+/// A presigned URL loses its query.
 pub fn display(text: &str) -> String {
-    trimmed(&text.replace(is_hostile, " "), text)
+    trimmed(&without_signatures(&text.replace(is_hostile, " ")), text)
+}
+
+/// Whoever has a presigned URL can use it. The id of a wait condition handle is one, and errors and handlers repeat them.
+fn without_signatures(text: &str) -> Cow<'_, str> {
+    const SIGNED: [&str; 4] = ["X-Amz-Credential", "X-Amz-Security-Token", "Signature=", "AWSAccessKeyId="];
+    let Some((first, rest)) = text.split_once('?') else { return text.into() };
+    let mut safe = first.to_owned();
+    for part in rest.split('?') {
+        let (query, after) = part.split_at(part.find([' ', '"', '\'', '<', '>']).unwrap_or(part.len()));
+        if !SIGNED.iter().any(|name| query.contains(name)) {
+            safe.extend(["?", query]);
+        }
+        safe.push_str(after);
+    }
+    safe.into()
 }
 
 /// As [`display`], with at most `max` bytes.
@@ -114,6 +132,14 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn a_presigned_url_is_shown_without_its_query() {
+        let signed = format!("https://b.s3.amazonaws.com/k.json?X-Amz-Security-Token={}&X-Amz-Signature=0a1b", "t".repeat(2000));
+        assert_eq!(display(&signed), "https://b.s3.amazonaws.com/k.json");
+        assert_eq!(display("PUT 'https://b/k?AWSAccessKeyId=A&Signature=s' failed. Why?"), "PUT 'https://b/k' failed. Why?");
+        assert_eq!(display("https://console.test/home?region=x#a?b"), "https://console.test/home?region=x#a?b");
+    }
 
     #[test]
     fn hostile_characters_become_spaces() {

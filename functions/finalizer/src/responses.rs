@@ -1,37 +1,68 @@
-//! Deletes the answers of custom resources' handlers after every run, because they can contain secrets.
+//! Deletes the answers of custom resources' handlers after every run, because they can contain secrets. So can the signals of wait
+//! conditions.
 
-use ebb_core::ports::provider::response_keys;
-use ebb_core::{Bucket, ResourceRecord, RunRecord, When, is_custom_resource, text};
+use ebb_core::compat::earlier_response_key;
+use ebb_core::ports::provider::{DELIVERIES, response_keys};
+use ebb_core::state::wait_signals;
+use ebb_core::{Bucket, ResourceRecord, RunRecord, Status, When, is_custom_resource, text};
 use ebb_store::purge;
 
 /// Deletes the answers of all custom resources whose delete this run has started, and their old versions. Returns warnings.
 pub(crate) async fn remove_responses(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
-    let mut warnings = Vec::new();
-    for key in keys(record) {
-        // In a versioned bucket, the delete of a missing object would create a delete marker.
-        let delete = async { if bucket.get(&key).await?.is_some() { bucket.delete(&key, When::Always).await } else { Ok(()) } };
-        match delete.await {
-            Ok(()) => warnings.extend(purge(bucket, &key).await),
-            Err(error) => {
-                warnings.push(text::display(&format!("could not delete the answer of a custom resource at {key}: {error}")))
+    let mut warnings = remove_signals(bucket, record).await;
+    let is_called = |row: &ResourceRecord| row.started_at > 0 && is_custom_resource(&row.resource_type);
+    for (id, _) in record.resources.iter().filter(|(_, row)| is_called(row)) {
+        let (stack, logical_id) = id.split_once('/').unwrap_or((id, ""));
+        let mut existed = Vec::new();
+        for key in response_keys(&record.run, stack, logical_id) {
+            existed.push(remove(bucket, &key, &mut warnings).await);
+        }
+        // Without an object for the first request, an earlier release may have sent it.
+        if existed.first() == Some(&false) {
+            for delivery in 0..DELIVERIES {
+                remove(bucket, &earlier_response_key(&record.run, stack, logical_id, delivery), &mut warnings).await;
             }
         }
     }
     warnings
 }
 
-fn keys(record: &RunRecord) -> impl Iterator<Item = String> {
-    let is_called = |row: &ResourceRecord| row.started_at > 0 && is_custom_resource(&row.resource_type);
-    record.resources.iter().filter(move |(_, row)| is_called(row)).flat_map(|(id, _)| {
-        let (stack, logical_id) = id.split_once('/').unwrap_or((id, ""));
-        response_keys(&record.run, stack, logical_id)
-    })
+/// Returns whether the object may have existed.
+async fn remove(bucket: &dyn Bucket, key: &str, warnings: &mut Vec<String>) -> bool {
+    // In a versioned bucket, the delete of a missing object would create a delete marker.
+    let deleted = match bucket.get(key).await {
+        Ok(None) => Ok(false),
+        Ok(Some(_)) => bucket.delete(key, When::Always).await.map(|()| true),
+        Err(error) => Err(error),
+    };
+    match &deleted {
+        Ok(_) => warnings.extend(purge(bucket, key).await),
+        Err(error) => {
+            warnings.push(text::display(&format!("could not delete the answer of a custom resource at {key}: {error}")))
+        }
+    }
+    deleted.unwrap_or(true)
+}
+
+/// Deletes every version of the signals of each deleted handle. No lifecycle rule of cdkd covers them. Returns warnings.
+async fn remove_signals(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
+    let is_deleted = |row: &&ResourceRecord| row.resource_type == wait_signals::HANDLE && row.status == Status::Deleted;
+    let handles = record.resources.values().filter(is_deleted).filter(|_| !record.run.dry_run);
+    let keys: Vec<&str> = handles.filter_map(|row| wait_signals::key(&row.physical_id, bucket.name())).collect();
+    let mut warnings = Vec::new();
+    for key in keys {
+        let why = match async { bucket.delete_versions(&bucket.versions(key).await?).await }.await {
+            Ok(left) if left.is_empty() => continue,
+            Ok(_) => "S3 refused to delete a version".to_owned(),
+            Err(error) => error.to_string(),
+        };
+        warnings.push(text::display(&format!("could not delete the signals of a wait condition at {key}: {why}")));
+    }
+    warnings
 }
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::Status;
-
     use super::*;
     use crate::testing::{Fixture, record, resource};
 
@@ -55,6 +86,32 @@ mod tests {
             // Only the delete marker is left, and nothing if there was no answer.
             assert_eq!(fixture.bucket.versions(key).await.unwrap().len(), usize::from(n > 0), "{key}");
         }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_answer_to_a_request_of_an_earlier_release_is_deleted() {
+        let (fixture, mut record) = (Fixture::new(), record());
+        record.resources.insert("S/Done".into(), resource("Custom::Emptier", Status::Deleted));
+        fixture.put(&earlier_response_key(&record.run, "S", "Done", 0), r#"{"Data":{"Password":"hunter2"}}"#);
+        assert_eq!(remove_responses(&*fixture.bucket, &record).await, Vec::<String>::new());
+        assert_eq!(fixture.keys(), [""; 0]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_deleted_handle_loses_its_signals() {
+        let (fixture, mut record) = (Fixture::new(), record());
+        let key = |name: &str| format!("wait-condition-signals/{name}-0a1b2c3d-0a1b-4a1b-8a1b-0a1b2c3d4e5f.json");
+        for (name, status) in [("Gone", Status::Deleted), ("Kept", Status::Retained)] {
+            let physical_id = format!("https://{}.s3.amazonaws.com/{}", fixture.bucket.name(), key(name));
+            record
+                .resources
+                .insert(format!("S/{name}"), ResourceRecord { physical_id, ..resource(wait_signals::HANDLE, status) });
+            fixture.put(&key(name), "first");
+            fixture.put(&key(name), "second");
+        }
+        assert_eq!(remove_responses(&*fixture.bucket, &record).await, Vec::<String>::new());
+        assert_eq!(fixture.bucket.versions(&key("Gone")).await.unwrap(), []);
+        assert_eq!(fixture.keys(), [key("Kept")]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -12,7 +12,6 @@ use ebb_store::kept_file::check_kept;
 use ebb_store::retained;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::unfinished::Unfinished;
-use serde_json::Value;
 
 use crate::named_resources;
 use crate::neighbours::{Found, Neighbourhood};
@@ -96,19 +95,15 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
     Ok(Some(Survey { files, graph, broken, orphans, exports, found: Found::default() }))
 }
 
-/// Refuses a state without a region, unless the ID of a resource contains the run's account and region, as ARNs and queue URLs
-/// do, or the request sets `trustRegion`. In the wrong region Ebb would find no resource, and would remove all of them from the
+/// Refuses a state without a region, unless the ARN or URL of one of its resources has the run's account and region,
+/// or the request sets `trustRegion`. In the wrong region Ebb would find no resource, and would remove all of them from the
 /// state although they exist.
 fn check_location(state: &StateDoc, run: &Run, region_given: bool) -> Result<()> {
     let refuse = |message: &str| Err(RunResult::InvalidRequest.because(message));
     if !region_given {
         return refuse("the state contains no region: set `region` to the region of the stack's resources");
     }
-    let is_here = |id: &str| id.contains(&run.region) && id.contains(&run.account);
-    let names_location = |row: Row| {
-        let attributes = row.attributes.values().filter_map(Value::as_str);
-        row.physical_id.as_deref().into_iter().chain(attributes).any(is_here)
-    };
+    let names_location = |row: Row| row.own_locations().any(|location| location.is(&run.account, &run.region));
     if state.resource_count() == 0 || run.options.trust_region || state.rows().any(names_location) {
         return Ok(());
     }

@@ -32,6 +32,22 @@ pub(crate) fn same_account(resource: &Resource, account: &str) -> Result<(), Del
     }
 }
 
+/// Refuses a resource whose own ARN or URL, recorded beside its id, is elsewhere. Here its name can only be that of another resource.
+pub(crate) fn same_location(resource: &Resource, account: &str) -> Result<(), DeleteError> {
+    let refuse =
+        |code, place: &str| Err(DeleteError::fatal(code, format!("its recorded ARN or URL is in {place}: no delete issued")));
+    for location in &resource.locations {
+        if let Some(owner) = location.account.as_deref().filter(|owner| *owner != account) {
+            return refuse(Code::WrongAccount, &format!("account {owner}"));
+        }
+        let region = location.region.as_deref().filter(|_| !ebb_types::is_global(&resource.resource_type));
+        if let Some(region) = region.filter(|region| *region != resource.region) {
+            return refuse(Code::WrongRegion, region);
+        }
+    }
+    Ok(())
+}
+
 fn begins_with_principal(resource_type: &str) -> bool {
     let registered = ebb_types::registry::find(resource_type).unwrap_or_default();
     registered.identifier.first().is_some_and(|field| field.starts_with("Principal"))

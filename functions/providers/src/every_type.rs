@@ -66,7 +66,7 @@ fn properties() -> Value {
         "RestApiId": "api1", "Roles": ["app"], "Stat": "Sum", "SubnetId": "subnet-1", "TTL": "60", "ToPort": 443,
         "Topics": ["arn:aws:sns:us-east-1:123456789012:orders"], "Type": "A", "UserName": "ann", "Users": ["ann"], "VpcId": "vpc-1",
         "Budget": { "BudgetName": "thing-1" }, "CatalogId": "210987654321", "InternetGatewayId": "igw-1", "NetworkAclId": "acl-1",
-        "RuleNumber": 100,
+        "RuleNumber": 100, "RecordSets": [{ "Name": "api.example.com", "Type": "A" }],
     })
 }
 

@@ -102,12 +102,14 @@ impl Provider for Providers {
         if let Err(error) = self.method(resource, &cx) {
             return error.reason.code().map(|reason| Preflight::Refuses { reason, message: error.message.clone() }).ok_or(error);
         }
+        self.check_location(resource, ctx)?;
         let Some(preflight) = services::preflight(resource, &cx) else { return Ok(Preflight::Clear) };
         read_or(Preflight::Clear, preflight.await, cx.known)
     }
 
     async fn protection(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Option<String>, DeleteError> {
         let cx = self.cx(resource, ctx);
+        self.check_location(resource, ctx)?;
         is_in_this_build(resource, &cx)?;
         match services::protection(resource, &cx) {
             Some(protection) => read_or(None, protection.await, cx.known),
@@ -140,7 +142,8 @@ impl Providers {
                 format!("the resource is recorded in {}, but Ebb would call {}", resource.region, self.clients.region());
             return Err(DeleteError::fatal(Code::WrongRegion, message));
         }
-        arn::same_account(resource, &ctx.run.account)
+        arn::same_account(resource, &ctx.run.account)?;
+        arn::same_location(resource, &ctx.run.account)
     }
 
     fn cx<'a>(&'a self, resource: &Resource, ctx: &'a Context<'a>) -> Cx<'a> {
@@ -229,6 +232,21 @@ mod tests {
         let script = Script::new();
         assert_eq!(bench.delete(&script).await.unwrap_err().reason, Code::WrongRegion);
         assert_eq!(script.seen(), Vec::<String>::new());
+    }
+
+    #[tokio::test]
+    async fn a_name_whose_own_arn_is_elsewhere_gets_no_call() {
+        for (account, region, code) in
+            [("210987654321", "us-east-1", Code::WrongAccount), ("123456789012", "eu-west-1", Code::WrongRegion)]
+        {
+            let mut bench = Bench::new("AWS::DynamoDB::Table", "orders", json!({}));
+            bench.run.options.remove_protection = true;
+            bench.resource.locations =
+                vec![ebb_core::state::Location { account: Some(account.into()), region: Some(region.into()) }];
+            let script = Script::new();
+            assert_eq!(bench.delete(&script).await.unwrap_err().reason, code);
+            assert_eq!(script.seen(), Vec::<String>::new());
+        }
     }
 
     #[tokio::test]

@@ -132,6 +132,8 @@ impl Bench {
                 attributes: Default::default(),
                 provisioned_by: ProvisionedBy::Sdk,
                 snapshot: false,
+                typed_leaves: None,
+                locations: Vec::new(),
             },
             run: Run {
                 run_id: "20261130T154512123Z-1a2b3c4d".into(),

@@ -39,6 +39,8 @@ impl Template {
                 .iter()
                 .map(|(logical_id, resource)| {
                     let row = Row {
+                        typed_leaves: None,
+                        locations: Vec::new(),
                         logical_id: logical_id.clone(),
                         resource_type: resource.resource_type.clone(),
                         physical_id: Some(logical_id.clone()),

@@ -80,7 +80,7 @@ fn case(code: Code) -> Case {
         }),
         Code::InvalidResponse => Passing(fails!(InvalidResponse)),
         Code::MalformedPhysicalId => Lasting(|| troubled(QUEUE, Trouble::Skips(Code::MalformedPhysicalId))),
-        Code::MaskedAddress => Lasting(|| custom(json!({"ServiceToken": HANDLER, "Sql": "/*** a comment ***/"}))),
+        Code::MaskedAddress => Lasting(|| custom(json!({"ServiceToken": HANDLER, "Password": "***"}))),
         Code::MissingAddress => Lasting(|| troubled(QUEUE, Trouble::Skips(Code::MissingAddress))),
         Code::NoAnswer => Passing(fails!(NoAnswer)),
         Code::NoProperties => Lasting(|| custom(json!({}))),

@@ -110,6 +110,8 @@ impl Bench {
             attributes: Default::default(),
             provisioned_by: ProvisionedBy::Sdk,
             snapshot: false,
+            typed_leaves: None,
+            locations: Vec::new(),
         };
         let run = serde_json::from_value(run).unwrap();
         Bench {

@@ -8,6 +8,7 @@ mod names;
 pub(crate) mod own_names;
 mod read;
 mod reports;
+mod request_id;
 mod run_record;
 #[cfg(test)]
 pub(crate) mod schemas;
@@ -16,6 +17,7 @@ mod tests;
 
 pub(crate) use read::{force_unlock_request, output};
 pub use read::{group, selection};
+pub use request_id::earlier_response_key;
 pub(crate) use run_record::run_record;
 
 /// Whose values Ebb writes where releases differ: the app's parameter `CompatibleWith`.

@@ -166,5 +166,7 @@ pub(super) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str)
         provisioned_by: ProvisionedBy::Sdk,
         retained_by_request: false,
         construct_path: None,
+        typed_leaves: None,
+        locations: Vec::new(),
     }
 }

@@ -28,6 +28,9 @@ pub struct Identity {
 /// The resources that a record means: mostly one. It is none for a nested stack, for an unknown id, and for a custom resource,
 /// whose handler can choose any id.
 pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
+    if row.resource_type == crate::state::record_set_group::GROUP {
+        return row.records_of_group().iter().flat_map(|record| identities(record, region)).collect();
+    }
     let (resource_type, meaning) = (row.resource_type.as_str(), ebb_types::find(&row.resource_type).physical_id);
     let is_record = ["AWS::CDK::", "AWS::CloudFormation::"].iter().any(|service| resource_type.starts_with(service));
     if is_custom_resource(resource_type) || is_record || meaning == PhysicalId::Nothing {

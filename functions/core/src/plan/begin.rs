@@ -13,8 +13,7 @@ use crate::{
 };
 
 /// The handler of a custom resource would use a mask as data.
-const MASKED: &str =
-    "a property is masked or dynamic, so Ebb does not call the handler: name it in retainResources to end the stack";
+const MASKED: &str = "a property is masked or dynamic, so Ebb does not call the handler: run `cdkd destroy`, which has NoEcho values, or name it in retainResources";
 
 fn refuses(reason: Code, message: &str) -> Preflight {
     Preflight::Refuses { reason, message: text::display(message) }

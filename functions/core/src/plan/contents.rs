@@ -1,6 +1,7 @@
 //! Containers, such as a hosted zone: the preflight check compares what is in them with what the run deletes.
 
-use crate::Graph;
+use crate::state::record_set_group::GROUP;
+use crate::{Graph, Node};
 
 /// How many of the things in the container can be the run's own, at most. `None` if `node` is no container, or if a custom
 /// resource needs it: what the handler has put into the container, it may also remove.
@@ -12,7 +13,8 @@ pub(super) fn own_contents(graph: &Graph, node: usize) -> Option<usize> {
     }
     // A namespace in a table bucket is a container itself. The check counts only the tables.
     let is_counted = |name: &str| contains.contains(&name) && ebb_types::find(name).contains.is_empty();
-    Some(nodes.iter().filter(|other| is_counted(&other.row.resource_type)).count())
+    let things = |other: &Node| if other.row.resource_type == GROUP { other.row.records_of_group().len() } else { 1 };
+    Some(nodes.iter().filter(|other| is_counted(&other.row.resource_type)).map(things).sum())
 }
 
 pub(super) fn is_needed_by_custom_resource(graph: &Graph, node: usize) -> bool {

@@ -7,6 +7,7 @@ pub use ebb_types::is_custom_resource;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use crate::state::{Location, TypedLeaves};
 use crate::{CallbackContext, Clock, Current, DeleteError, Millis, Preflight, Progress, Run, json, text};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,6 +37,10 @@ pub struct Resource {
     pub provisioned_by: ProvisionedBy,
     /// Whether the effective DeletionPolicy asks for a snapshot first.
     pub snapshot: bool,
+    /// See [`crate::Row::typed_leaves`].
+    pub typed_leaves: Option<TypedLeaves>,
+    /// See [`crate::Row::locations`].
+    pub locations: Vec<Location>,
 }
 
 impl Resource {
@@ -81,8 +86,14 @@ pub fn is_masked(text: &str) -> bool {
     text.contains("***") || text.contains("{{resolve")
 }
 
+/// Whether a recorded text is not the one that was deployed. cdkd masks a text whole, also if only a part of it is secret, so
+/// stars inside a text are the user's own.
+pub fn is_placeholder(text: &str) -> bool {
+    text == "***" || text.contains("{{resolve:")
+}
+
 pub fn holds_mask(properties: &Map<String, Value>) -> bool {
-    properties.values().flat_map(json::texts).any(is_masked)
+    properties.values().flat_map(json::texts).any(is_placeholder)
 }
 
 /// An addressing property whose recorded value is a mask.
@@ -144,7 +155,7 @@ pub fn fingerprint(id: &str) -> String {
     text::digest(id.rsplit('/').next().unwrap_or(id).as_bytes())[..16].to_owned()
 }
 
-fn token(run: &Run, stack: &str, logical_id: &str, purpose: &str) -> String {
+pub(crate) fn token(run: &Run, stack: &str, logical_id: &str, purpose: &str) -> String {
     text::digest(format!("{}\n{stack}\n{logical_id}\n{purpose}", run.execution).as_bytes())[..32].to_owned()
 }
 
@@ -152,9 +163,10 @@ fn token(run: &Run, stack: &str, logical_id: &str, purpose: &str) -> String {
 pub const DELIVERIES: u32 = 3;
 
 /// The id of a request to a custom resource's handler. `delivery` is the number of the request, from 0. A repeated call has
-/// the same id, and the finalizer finds the response objects by it.
+/// the same id, and the finalizer finds the response objects by it. It has cdkd's form, so that the bucket's lifecycle rule and
+/// `cdkd gc` remove an answer that comes after the run.
 pub fn request_id(run: &Run, stack: &str, logical_id: &str, delivery: u32) -> String {
-    format!("ebb-{}", token(run, stack, logical_id, &format!("custom resource {delivery}")))
+    format!("cdkd-{}-{}", run.timestamp, token(run, stack, logical_id, &format!("custom resource {delivery}")))
 }
 
 /// The keys of all response objects that the handler of a custom resource may have written, in the order of the requests.
@@ -217,7 +229,7 @@ mod tests {
         ];
         assert_eq!(ids.iter().collect::<std::collections::BTreeSet<_>>().len(), ids.len());
         assert_eq!(ids[0], request_id(&run("a"), "S", "Logical", 0));
-        assert!(ids[0].strip_prefix("ebb-").is_some_and(|hex| hex.len() == 32), "{}", ids[0]);
+        assert!(ids[0].strip_prefix("cdkd-1-").is_some_and(|hex| hex.len() == 32), "{}", ids[0]);
     }
 
     #[test]

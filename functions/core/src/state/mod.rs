@@ -6,14 +6,18 @@ pub mod events;
 pub mod exports_index;
 mod fields;
 pub(crate) mod lock_body;
+mod location;
 mod members;
 mod parse;
+pub mod record_set_group;
 mod region;
 mod registry_marker;
 mod row;
 mod trim;
 mod unparsed;
 mod version;
+mod typed_leaves;
+pub mod wait_signals;
 
 #[cfg(test)]
 mod by_hand_tests;
@@ -29,6 +33,7 @@ use std::ops::Range;
 
 pub use fields::warn_of_unknown_fields;
 use indexmap::IndexMap;
+pub use location::Location;
 pub use members::Members;
 pub use parse::{MAX_BYTES, MAX_DEPTH, MAX_INDENTED, imports_of, peek_region};
 pub use region::{Belonging, BodyRegion, RegionNote};
@@ -39,6 +44,7 @@ use serde_json::Value;
 use serde_json::value::RawValue;
 pub use unparsed::imports_of_unparsed;
 pub use version::{NEWEST_VERSION, is_read_only};
+pub use typed_leaves::{Step, TypedLeaves};
 
 use crate::{Result, RunResult, text};
 

@@ -4,6 +4,7 @@ use serde_json::value::RawValue;
 use serde_json::{Map, Value};
 
 use super::members::{Members, Pairs};
+use super::{Location, TypedLeaves, location};
 use crate::ports::provider::names_cluster;
 use crate::{Code, ProvisionedBy, Resource, StackKey, is_custom_resource, is_masked, text};
 
@@ -31,6 +32,10 @@ pub struct Row {
     pub retained_by_request: bool,
     /// How it was created: `cc-api` means Cloud Control, anything else the service's own API.
     pub provisioned_by: ProvisionedBy,
+    /// For a custom resource: the properties that its handler did not get as texts. Older releases of cdkd do not record them.
+    pub typed_leaves: Option<TypedLeaves>,
+    /// Where it is by its own ARNs and URLs, apart from the physical id.
+    pub locations: Vec<Location>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,11 +92,16 @@ fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -
     };
     let string = |field: &str| get(field).and_then(|raw| serde_json::from_str::<String>(raw.get()).ok());
     let object = |field: &str| get(field).and_then(|raw| serde_json::from_str::<Map<String, Value>>(raw.get()).ok());
+    let resource_type = string("resourceType").ok_or_else(|| must("resourceType", "a string"))?;
+    let physical_id = string("physicalId").filter(|id| !id.is_empty());
+    let with_addresses = ["attributes", "observedProperties", "properties"].into_iter().filter_map(&get);
     Ok(Row {
+        locations: location::beside_id(&resource_type, physical_id.as_deref().unwrap_or_default(), with_addresses),
+        typed_leaves: get("typedPayloadLeaves").and_then(|raw| TypedLeaves::parse(raw.get())),
         logical_id: logical_id.to_owned(),
-        resource_type: string("resourceType").ok_or_else(|| must("resourceType", "a string"))?,
         construct_path: string("constructPath").map(|path| text::brief(&path, MAX_PATH)).filter(|path| !path.is_empty()),
-        physical_id: string("physicalId").filter(|id| !id.is_empty()),
+        resource_type,
+        physical_id,
         properties: object("properties").ok_or_else(|| must("properties", "an object that can be read"))?,
         attributes: object("attributes").unwrap_or_default(),
         dependencies: match get("dependencies") {
@@ -169,6 +179,8 @@ impl Row {
             properties: self.properties.clone(),
             attributes: self.attributes.clone(),
             provisioned_by: self.provisioned_by,
+            typed_leaves: self.typed_leaves.clone(),
+            locations: self.locations.clone(),
             snapshot: !skip_final_snapshot && self.policy() == Policy::Snapshot,
         })
     }

@@ -46,6 +46,8 @@ async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
         #[cfg(feature = "all-services")]
         "AWS::Glue::Table" => super::glue::catalog::read_table(r, cx).await.map(|()| true),
         #[cfg(feature = "all-services")]
+        "AWS::Route53::RecordSetGroup" => super::route53::record_set_group::exists(r, cx).await,
+        #[cfg(feature = "all-services")]
         "AWS::S3Tables::Namespace" | "AWS::S3Tables::Table" => super::s3_tables::read(r, cx).await.map(|()| true),
         #[cfg(feature = "all-services")]
         "AWS::Scheduler::Schedule" => super::scheduler::current(r, cx).await.map(|_| true),

@@ -260,6 +260,7 @@ functions! {
         "AWS::Redshift::Cluster" => delete(redshift::cluster) current(redshift::current);
         "AWS::Route53::HostedZone" => delete(route53::hosted_zone::delete) preflight(route53::hosted_zone::preflight);
         "AWS::Route53::RecordSet" => delete(route53::record_set::delete);
+        "AWS::Route53::RecordSetGroup" => delete(route53::record_set_group::delete);
         "AWS::S3Express::DirectoryBucket" => delete(s3::emptying::delete) preflight(s3::emptying::preflight);
         "AWS::S3Tables::Namespace" => delete(s3_tables::namespace);
         "AWS::S3Tables::Table" => delete(s3_tables::table);
@@ -304,7 +305,8 @@ mod tests {
         for known in ebb_types::all().filter(|known| known.method == Method::Provider) {
             let bench = Bench::new(known.name, "x", serde_json::json!({}));
             // A record's provider reads the record anyway, and compares it then.
-            let is_read = bench.cx(|cx| current(&bench.resource, cx).is_some()) || known.name == "AWS::Route53::RecordSet";
+            let is_read =
+                bench.cx(|cx| current(&bench.resource, cx).is_some()) || known.name.starts_with("AWS::Route53::RecordSet");
             assert_eq!(is_read, known.compared, "{}", known.name);
             assert!(is_read || registry::setting(known.name).is_none(), "{}", known.name);
         }

@@ -24,6 +24,11 @@ pub(super) const TYPES: &[Type] = &[
         .provider(&["ec2:DeleteFlowLogs", "logs:DeleteLogDelivery"])
         .duration(3, 8)
         .gone(&["InvalidFlowLogId.NotFound"]),
+    // IPAM frees the addresses of a deleted VPC late: cdkd has measured 18 to more than 25 minutes.
+    Type::new("AWS::EC2::IPAMPoolCidr")
+        .timeout(HOUR)
+        .in_use(&[("~has one or more allocations", 30, 50 * MINUTE)])
+        .note("Ebb waits up to 50 minutes until IPAM has freed the addresses of deleted VPCs"),
     Type::new("AWS::EC2::Instance")
         .provider(&[
             "ec2:DescribeInstanceAttribute",

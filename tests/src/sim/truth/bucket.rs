@@ -86,7 +86,7 @@ impl Truth {
         let belongs = key.strip_prefix("cdkd/").is_some_and(own)
             || key.strip_prefix("ebb/runs/cdkd/").is_some_and(run)
             || (key.starts_with("ebb/sweeps/cdkd/") && actor.name == "planner" && !shape.fleet.is_empty())
-            || key.starts_with("custom-resource-responses/ebb-")
+            || key.starts_with("custom-resource-responses/cdkd-1")
             || key.strip_prefix("ebb/leftovers/cdkd/").is_some_and(list)
             || key.strip_prefix("ebb/results/cdkd/").is_some_and(run)
             || (key == "ebb/index/cdkd/states.json" && actor.name == "planner")

@@ -13,6 +13,7 @@ mod target;
 mod tests;
 
 use answer::{Answer, Payload};
+use ebb_core::compat::earlier_response_key;
 use ebb_core::ports::provider::{DELIVERIES, holds_mask, request_id};
 use ebb_core::{keys, text};
 use handler::{Handler, Readiness};
@@ -65,6 +66,9 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         Err(ProviderError::Skip { .. }) if target::is_gone(r, cx).await => {
             Ok(Progress::deleted_with("its handler did not delete it, but its bucket or repository does not exist any more"))
         }
+        Err(ProviderError::Skip { reason: Code::HandlerFailed, .. }) if target::has_nothing_to_empty(r, cx).await => {
+            Ok(Progress::deleted_with("its handler failed, but it would not have emptied the bucket, which has no tags"))
+        }
         answer => answer,
     }
 }
@@ -73,13 +77,17 @@ async fn by_handler(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let handler = Handler::of(r)?;
     if holds_mask(&r.properties) {
         let reason = "a property is masked or dynamic, and the handler would take the mask for data: Delete handler not invoked. \
-                      To end the stack without it, name the resource in retainResources";
+                      `cdkd destroy` has NoEcho values. To end the stack without it, name the resource in retainResources";
         return Err(ProviderError::Skip { reason: Code::MaskedAddress, message: reason.into() });
     }
     let state: HandlerState = callback_context::read(cx).unwrap_or_default();
     let id = request_id(cx.run, &r.stack, &r.logical_id, state.delivery);
     let key = keys::custom_resource_response(&id);
-    match response::find(cx.bucket, &key).await {
+    let found = match response::find(cx.bucket, &key).await {
+        Ok(None) => response::find(cx.bucket, &earlier_response_key(cx.run, &r.stack, &r.logical_id, state.delivery)).await,
+        found => found,
+    };
+    match found {
         Ok(Some(Found { answer: Some(answer), .. })) => conclude(r, cx, state, answer),
         Ok(Some(found)) => poll(cx, state, state.delivered.or(found.mark.map(|mark| mark.at))),
         // The handler was invoked, even if its response object is missing or cannot be read now.

@@ -1,5 +1,6 @@
 //! The Delete event in CloudFormation's form.
 
+use ebb_core::state::{Step, TypedLeaves};
 use ebb_core::{ExecutionArn, Run};
 
 use crate::prelude::*;
@@ -14,7 +15,7 @@ pub(super) fn body(r: &Resource, run: &Run, request_id: &str, response_url: &str
         "LogicalResourceId": r.logical_id,
         "PhysicalResourceId": r.physical_id,
         "StackId": stack_id(r, run),
-        "ResourceProperties": texts_in(&r.properties),
+        "ResourceProperties": properties(r),
     })
 }
 
@@ -25,8 +26,33 @@ fn stack_id(r: &Resource, run: &Run) -> String {
     format!("arn:{partition}:cloudformation:{}:{account}:stack/cdkd-{}/cdkd", r.region, r.logical_id)
 }
 
-/// A handler may compare the values with those that it got from cdkd, so Ebb writes them as JavaScript does.
-/// Turns booleans and numbers into texts, also inside objects. Arrays stay unchanged.
+/// A handler may compare the values with those that it got from cdkd, so Ebb writes them as the cdkd that recorded them does.
+fn properties(r: &Resource) -> Value {
+    match &r.typed_leaves {
+        Some(typed) => texts_except(typed, &Value::Object(r.properties.clone()), &mut Vec::new()),
+        None => Value::Object(texts_in(&r.properties)),
+    }
+}
+
+/// Turns booleans and numbers into texts, also inside arrays, unless they are `typed`. `path` leads to `value`.
+fn texts_except<'a>(typed: &TypedLeaves, value: &'a Value, path: &mut Vec<Step<'a>>) -> Value {
+    if typed.contains(path) {
+        return value.clone();
+    }
+    let mut below = |step: Step<'a>, value: &'a Value| {
+        path.push(step);
+        let texts = texts_except(typed, value, path);
+        path.pop();
+        texts
+    };
+    match value {
+        Value::Array(items) => items.iter().enumerate().map(|(index, item)| below(Step::Index(index), item)).collect(),
+        Value::Object(members) => members.iter().map(|(key, member)| (key.clone(), below(Step::Key(key), member))).collect(),
+        scalar => text_in(scalar),
+    }
+}
+
+/// The rule of older releases of cdkd: turns booleans and numbers into texts, also inside objects. Arrays stay unchanged.
 fn texts_in(properties: &Map<String, Value>) -> Map<String, Value> {
     properties.iter().map(|(name, value)| (name.clone(), text_in(value))).collect()
 }
@@ -66,6 +92,24 @@ mod tests {
             ("123.456", "123.456"),
         ] {
             assert_eq!(text_in(&serde_json::from_str(json).unwrap()), text, "{json}");
+        }
+    }
+
+    #[test]
+    fn only_the_recorded_leaves_keep_their_types() {
+        let recorded = json!({"Ports": [80, 443], "Rules": [{"Keep": false}], "Port": 5432, "Nothing": null});
+        for (leaves, expected) in [
+            (r#"[["Port"]]"#, json!({"Ports": ["80", "443"], "Rules": [{"Keep": "false"}], "Port": 5432, "Nothing": null})),
+            (
+                r#"[["Ports", 1], ["Rules"]]"#,
+                json!({"Ports": ["80", 443], "Rules": [{"Keep": false}], "Port": "5432", "Nothing": null}),
+            ),
+            ("[]", json!({"Ports": ["80", "443"], "Rules": [{"Keep": "false"}], "Port": "5432", "Nothing": null})),
+            ("7", json!({"Ports": [80, 443], "Rules": [{"Keep": false}], "Port": "5432", "Nothing": null})),
+        ] {
+            let mut resource = crate::testing::Bench::new("Custom::Thing", "id", recorded.clone()).resource;
+            resource.typed_leaves = TypedLeaves::parse(leaves);
+            assert_eq!(properties(&resource), expected, "{leaves}");
         }
     }
 

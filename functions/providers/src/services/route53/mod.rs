@@ -4,6 +4,7 @@
 pub(super) mod hosted_zone;
 mod name;
 pub(super) mod record_set;
+pub(super) mod record_set_group;
 #[cfg(test)]
 mod tests;
 

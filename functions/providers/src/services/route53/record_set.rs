@@ -20,16 +20,31 @@ enum Zone<'r> {
 }
 
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    let Some((zone, set)) = find(r, cx).await? else { return Ok(Progress::AlreadyGone) };
+    delete_sets(&zone, vec![set], cx).await?;
+    Ok(Progress::DELETED)
+}
+
+/// Like [`live`], but refuses a record that someone has changed.
+pub(super) async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<(String, ResourceRecordSet)>> {
+    let Some((zone, set)) = live(r, cx).await? else { return Ok(None) };
+    current(&set, r).check(r, cx.ctx)?;
+    Ok(Some((zone, set)))
+}
+
+/// The id of the zone and the record set in it. `None` if one of them does not exist.
+pub(super) async fn live(r: &Resource, cx: &Cx<'_>) -> Result<Option<(String, ResourceRecordSet)>> {
     let record = address(r)?;
     let zone = match record.zone {
         Zone::Id(id) => Some(id.to_owned()),
         Zone::Name(name) => zone_named(name, cx).await?,
     };
-    let Some(zone) = zone else { return Ok(Progress::AlreadyGone) };
-    let Some(set) = current_set(&zone, &record, cx).await? else { return Ok(Progress::AlreadyGone) };
-    current(&set, r).check(r, cx.ctx)?;
-    delete_sets(&zone, vec![set], cx).await?;
-    Ok(Progress::DELETED)
+    let Some(zone) = zone else { return Ok(None) };
+    Ok(current_set(&zone, &record, cx).await?.map(|set| (zone, set)))
+}
+
+pub(super) fn check_address(r: &Resource) -> Result<()> {
+    address(r).map(drop)
 }
 
 fn current(set: &ResourceRecordSet, r: &Resource) -> Current {

@@ -40,3 +40,16 @@ async fn a_helper_of_a_bucket_that_may_exist_is_skipped() {
     // Another custom resource may own more than what is in the bucket.
     assert_eq!(skipped(helper("Custom::Seed", "BucketName").delete(&returns(FAILED)).await).0, Code::HandlerFailed);
 }
+
+#[tokio::test]
+async fn a_failed_emptier_is_deleted_only_if_its_bucket_has_no_tags() {
+    let tags: &[&str] = &["GET ", "photos", "tagging"];
+    let failed = || returns(FAILED).on(LOCATION, 200, "<LocationConstraint/>");
+    let emptier = || helper("Custom::S3AutoDeleteObjects", "BucketName");
+    let answer = emptier().delete(&failed().s3_error(tags, 404, "NoSuchTagSet", "no")).await;
+    assert!(matches!(answer, Ok(Progress::Deleted { note: Some(_) })), "{answer:?}");
+    let tagged = "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>";
+    for script in [failed().on(tags, 200, tagged), failed().s3_error(tags, 403, "AccessDenied", "no")] {
+        assert_eq!(skipped(emptier().delete(&script).await).0, Code::HandlerFailed);
+    }
+}

@@ -1,5 +1,6 @@
 //! Tests of Route 53 against scripted answers. Every list also contains other records.
 
+mod groups;
 mod hosted_zones;
 mod preflight;
 mod record_sets;
