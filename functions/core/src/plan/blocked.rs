@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashMap};
 use super::blocking::{BlockingState, blocking_state, blocking_states};
 use super::holds::{Hold, holds};
 use super::plan_state::PlanState;
-use super::{helpers, parents};
+use super::{helpers, parts};
 use crate::record::Existence;
 use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status, page, text};
 
@@ -83,12 +83,13 @@ fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState
     // `shared` decides about the resources that another stack records, too.
     let retained = state.rows().filter(|(_, row)| row.is_retained() && row.shared.is_none()).map(|(node, _)| node);
     let holds = holds(graph, retained);
-    let guarded = state.rows().filter(|(_, row)| row.has_reason(Code::Guarded)).map(|(node, _)| node).collect();
-    let mut settling = Settling { blocking_states: blocking_states(state), holds, guarded, roots: HashMap::new(), state };
+    let guarded: Vec<usize> = state.rows().filter(|(_, row)| row.has_reason(Code::Guarded)).map(|(node, _)| node).collect();
+    let parts = parts::of_guarded(graph, &guarded);
+    let mut settling = Settling { blocking_states: blocking_states(state), holds, parts, roots: HashMap::new(), state };
     for &node in graph.in_order() {
         if settling.state.status(node) == Some(Status::Blocked) {
             // A resource that needs this one may have been settled just now.
-            settling.blocking_states[node] = blocking_state(settling.state, node, &settling.blocking_states);
+            settling.update_blocking_state(node);
         }
         if settling.state.status(node) != Some(Status::Waiting) {
             continue;
@@ -100,7 +101,7 @@ fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState
         } else if nested_too {
             settling.nested(node);
         }
-        settling.blocking_states[node] = blocking_state(settling.state, node, &settling.blocking_states);
+        settling.update_blocking_state(node);
     }
     settling.blocking_states
 }
@@ -109,13 +110,21 @@ struct Settling<'a, 'b> {
     state: &'a mut PlanState<'b>,
     blocking_states: Vec<BlockingState>,
     holds: BTreeMap<usize, Hold>,
-    /// The resources that a guard keeps.
-    guarded: Vec<usize>,
+    /// What stays with the resources that a guard keeps, each with that resource.
+    parts: BTreeMap<usize, usize>,
     /// For each blocked resource: the resource that caused it, if it was searched for.
     roots: HashMap<usize, usize>,
 }
 
 impl Settling<'_, '_> {
+    fn update_blocking_state(&mut self, node: usize) {
+        self.blocking_states[node] = match blocking_state(self.state, node, &self.blocking_states) {
+            // A part must go on working. The rotation of a secret, for example, only has a `DependsOn` for its permission.
+            BlockingState::Blocks if self.parts.contains_key(&node) => BlockingState::BlocksAll,
+            other => other,
+        };
+    }
+
     /// The first resource that needs `node` and blocks its delete.
     fn blocker(&self, node: usize) -> Option<usize> {
         let blocks = |by: &usize| match self.blocking_states[*by] {
@@ -141,7 +150,7 @@ impl Settling<'_, '_> {
 
     /// The guarded resource that `node` configures, or that its delete could empty.
     fn guarded_parent(&self, node: usize) -> Option<usize> {
-        self.guarded.iter().copied().find(|&parent| parents::belongs_to(self.state.graph, node, parent))
+        self.parts.get(&node).copied()
     }
 
     /// The resources that stay although AWS would delete them together with `node`. They can also be in the parent stack or in a

@@ -180,9 +180,9 @@ fn uses(by: &Node, other: &Node) -> bool {
     depends && may_name(&by.row.properties, &other.row) || ids.any(|id| by.row.properties.values().any(|value| names(value, id)))
 }
 
-/// A request that retains a bucket or a repository wants its contents, too.
+/// A request that retains a bucket, a table or a database wants its contents, too.
 fn retain_emptiers(nodes: &mut [Node]) {
-    let is_container = |row: &Row| matches!(row.resource_type.as_str(), "AWS::S3::Bucket" | "AWS::ECR::Repository");
+    let is_container = |row: &Row| ebb_types::has_contents(&row.resource_type);
     let is_retained = |&n: &usize| nodes[n].fate.is_retained_by_request() && is_container(&nodes[n].row);
     let retained: Vec<usize> = (0..nodes.len()).filter(is_retained).collect();
     for n in 0..nodes.len() {

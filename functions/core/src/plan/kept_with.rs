@@ -1,22 +1,22 @@
 //! What is retained together with data that stays: its KMS key, and its password. AWS deletes both while the data needs them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_types::is_kms_key;
 
 use super::kms_keys::{keep_key, why_copy_stays};
+use super::secret_parts::{SECRET, stays_with};
 use super::shared::names;
 use crate::ports::provider::holds_mask;
 use crate::{Code, Graph, Millis, Node, ResourceRecord, Run, Status};
 
 const ALIAS: &str = "AWS::KMS::Alias";
-const SECRET: &str = "AWS::SecretsManager::Secret";
 /// It ties a secret to its database. A reference to it is the secret's ARN.
 pub(super) const ATTACHMENT: &str = "AWS::SecretsManager::SecretTargetAttachment";
 
 /// Retains the keys, aliases and secrets that retained resources use, and the keys of final snapshots and of automated backups.
-/// A secret that stays keeps its own key, and an alias the key that it names.
-pub(super) fn keep_needed(run: &Run, graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>, now: Millis) {
+/// A secret that stays keeps its own key, its policy and its rotation, and an alias the key that it names. Repeating it is harmless.
+pub fn keep_needed(run: &Run, graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>, now: Millis) {
     let nodes = graph.nodes();
     let is_needed_while_used = |&node: &usize| ebb_types::find(type_of(graph, node)).needed_while_used;
     let candidates: Vec<usize> = graph.by_id().iter().copied().filter(is_needed_while_used).collect();
@@ -26,13 +26,22 @@ pub(super) fn keep_needed(run: &Run, graph: &Graph, resources: &mut BTreeMap<Str
     let status = |resources: &BTreeMap<String, ResourceRecord>, node: usize| resources.get(&nodes[node].id).map(|row| row.status);
     let mut staying: Vec<usize> = graph.by_id().to_vec();
     staying.retain(|&node| resources.get(&nodes[node].id).is_some_and(|row| keeps_its_keys(&nodes[node], row)));
-    let mut next = 0;
+    let (mut next, mut with_secret) = (0, BTreeSet::new());
     while let Some(&by) = staying.get(next) {
         next += 1;
         for &node in &candidates {
             if status(resources, node) == Some(Status::Waiting) && needs(graph, by, node) {
                 keep_key(resources, &nodes[node].id, &format!("is used by {}, which is retained", nodes[by].id), now);
                 staying.push(node);
+            }
+        }
+        if type_of(graph, by) == SECRET || with_secret.contains(&by) {
+            for &node in graph.by_id().iter().filter(|&&node| stays_with(&nodes[by].row, &nodes[node].row)) {
+                if status(resources, node) == Some(Status::Waiting) {
+                    keep_key(resources, &nodes[node].id, &format!("stays with {}, which is retained", nodes[by].id), now);
+                    with_secret.insert(node);
+                    staying.push(node);
+                }
             }
         }
     }

@@ -15,6 +15,7 @@ mod kept;
 mod kept_with;
 mod limits;
 mod nested;
+mod parts;
 mod polling;
 mod preflights;
 mod props;

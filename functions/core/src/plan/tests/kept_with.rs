@@ -66,7 +66,7 @@ fn a_password_that_stays_keeps_its_own_key_and_the_alias_that_it_names() {
         ["Rotation", "AWS::SecretsManager::RotationSchedule", "rotation", {"SecretId": SECRET_ARN}, ["Secret"]],
         ["Key", KEY, KEY_ID],
     ]));
-    assert_eq!(retained(retaining(nodes, &["Db"])), ["Alias", "Db", "Key", "Secret"]);
+    assert_eq!(retained(retaining(nodes, &["Db"])), ["Alias", "Db", "Key", "Rotation", "Secret"]);
 }
 
 #[test]
