@@ -6,18 +6,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use ebb_core::keys::leftovers_folder;
 use ebb_core::leftovers::{Entry, List, ListError, Update};
-use ebb_core::{
-    Bucket, BucketError, BucketErrorKind, Clock, Layout, Result, RunError, RunRecord, RunResult, StackKey, StackRef, StateDoc,
-    text,
-};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Result, RunError, RunRecord, RunResult, StackKey, StackRef, text};
 
 use crate::if_unchanged::{self, ChangeError};
 use crate::{at_once, objects_under};
 
 /// How often a change starts again if someone else has changed the list.
 const ROUNDS: usize = 5;
-/// How many resources a warning names.
-const MAX_NAMED: usize = 5;
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LeftoversError {
@@ -59,30 +54,6 @@ pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<List, Leftovers
 /// cannot write must not keep a stack.
 pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<Vec<String>> {
     apply(bucket, clock, &record.run.key(), &Update::of(record)).await
-}
-
-/// Adds the resources that only the legacy state `body` of the stack `key` records, before it is deleted. Returns warnings.
-///
-/// The state is not kept instead: it would look like a stack, and its teardown would delete what the current state retains.
-pub(crate) async fn write_legacy(
-    bucket: &dyn Bucket,
-    clock: &dyn Clock,
-    record: &RunRecord,
-    key: &StackKey,
-    body: &[u8],
-) -> Result<Vec<String>> {
-    let what = format!("the legacy state {} was deleted with the stack", key.legacy_state());
-    let Ok(legacy) = StateDoc::parse(body, Layout::Legacy) else {
-        return Ok(vec![text::display(&format!("{what}. Ebb could not read which resources it listed"))]);
-    };
-    let update = Update::of_legacy_state(record, &key.stack, &legacy);
-    let mut warnings = apply(bucket, clock, &record.run.key(), &update).await?;
-    let names: Vec<String> = update.left.iter().map(|entry| format!("{} ({})", entry.id, entry.physical_id)).collect();
-    if !names.is_empty() {
-        let names = text::first(&names, MAX_NAMED, ", ");
-        warnings.push(text::display(&format!("{what}. Only it listed these resources, and Ebb did not delete them: {names}")));
-    }
-    Ok(warnings)
 }
 
 /// Dismisses the entries of a stack that `is_meant` chooses.

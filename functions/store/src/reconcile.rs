@@ -163,7 +163,7 @@ impl OneState<'_> {
         // The state is read again, because another container may have written or deleted it.
         let ledgers = state_file::ledgers(key);
         let etags = at_once(ledgers.iter().map(|ledger| state_file::read_ledger(bucket, ledger)));
-        let (file, etags) = join(state_file::read(bucket, key), etags).await;
+        let (file, etags) = join(state_file::read_at_end(bucket, key), etags).await;
         let file = file?;
         // An earlier call may have deleted the state, but not the legacy state, which may list other resources.
         let is_ours = |file: &StateFile| {
@@ -302,9 +302,22 @@ mod tests {
     async fn a_repeated_call_deletes_the_legacy_state_too() {
         let (bucket, clock, record, _) = removing().await;
         reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
-        bucket.raw_put(&record.run.key().legacy_state(), STATE.replace("Queue", "Other"));
-        let warnings = reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
-        assert!(warnings.len() == 1 && warnings[0].ends_with("S/Other (q)"), "{warnings:?}");
-        assert_eq!(Vec::from_iter(bucket.snapshot().into_keys()), [record.run.key().leftovers()]);
+        bucket.raw_put(&record.run.key().legacy_state(), STATE);
+        assert_eq!(reconcile(&bucket, &clock, &record, &mut Files::default()).await, Ok(vec![]));
+        assert!(!bucket.snapshot().contains_key(&record.run.key().legacy_state()));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_legacy_state_that_may_list_other_resources_stays_in_every_call() {
+        for legacy in [STATE.replace("Queue", "Other"), STATE.replace("properties", "unreadable")] {
+            let (bucket, clock, record, _) = removing().await;
+            let key = record.run.key();
+            bucket.raw_put(&key.legacy_state(), legacy.clone());
+            let warnings = reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
+            assert!(warnings.len() == 1 && warnings[0].contains(&key.legacy_state()), "{warnings:?}");
+            reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
+            assert_eq!(bucket.get(&key.legacy_state()).await.unwrap().unwrap().body, legacy);
+            assert_eq!(bucket.get(&key.state()).await.unwrap(), None);
+        }
     }
 }

@@ -3,6 +3,7 @@
 //! read. Otherwise someone changed it without holding the lock, and Ebb changes nothing more.
 
 mod end;
+mod legacy;
 
 use bytes::Bytes;
 use ebb_core::state::{Belonging, peek_region};
@@ -11,8 +12,8 @@ use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
     RunResult, Span, StackKey, StateDoc, text,
 };
-pub(crate) use end::delete_state_of;
 pub use end::{delete_journal, delete_ledger, delete_state, ledgers, may_have_journal, read_ledger};
+pub(crate) use end::{delete_state_of, read_at_end};
 
 use crate::if_unchanged::{self, ChangeError};
 
@@ -134,10 +135,14 @@ pub async fn write_trimmed(
 
 fn parsed(key: &StackKey, layout: Layout, object: Object) -> Result<StateFile> {
     let doc = StateDoc::parse(&object.body, layout)?;
-    let deployed_at = object.metadata.get(DEPLOYED_AT).and_then(|at| at.parse().ok()).or(object.last_modified);
+    let deployed_at = deployed_at(&object);
     let before_teardown = Deployment::from_metadata(&object.metadata);
     let Object { etag, kms_key, body, .. } = object;
     Ok(StateFile { key: key.clone(), layout, etag, deployed_at, before_teardown, kms_key, body, doc })
+}
+
+fn deployed_at(object: &Object) -> Option<Millis> {
+    object.metadata.get(DEPLOYED_AT).and_then(|at| at.parse().ok()).or(object.last_modified)
 }
 
 async fn get(bucket: &dyn Bucket, key: &str) -> Result<Option<Object>> {
@@ -153,6 +158,8 @@ fn run_error(bucket: &str, error: &BucketError) -> RunError {
             error.operation, error.key
         )),
         BucketErrorKind::NoSuchBucket => RunResult::BucketNotFound.because(format!("the bucket {bucket} does not exist")),
+        BucketErrorKind::TooLarge => RunResult::MalformedState
+            .because(format!("the state {} is too large: {}. `cdkd destroy` can delete the stack", error.key, error.message)),
         _ => RunResult::Error.because(format!("the state in {bucket} could not be read: {error}")),
     }
 }

@@ -97,7 +97,7 @@ fn own_arn(row: &Row) -> Option<String> {
 
 impl StateDoc {
     /// The type and the ID of each orphan.
-    pub(crate) fn orphan_rows(&self) -> Vec<Row> {
+    pub fn orphan_rows(&self) -> Vec<Row> {
         let row = |orphan: &serde_json::Value| {
             let (id, state) = (orphan["logicalId"].as_str()?, &orphan["state"]);
             Some(bare_row(id, state["resourceType"].as_str().unwrap_or_default(), state["physicalId"].as_str()?))

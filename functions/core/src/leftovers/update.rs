@@ -6,7 +6,7 @@ use super::link::{resource_link, snapshot_link};
 use super::snapshot_note::Snapshot;
 use super::traces::Address;
 use super::{Entry, Kind, LOG_GROUP, LogFate, LogGroup};
-use crate::{Node, ResourceRecord, RunRecord, StateDoc, Status, text};
+use crate::{ResourceRecord, RunRecord, Status, text};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Update {
@@ -47,18 +47,6 @@ impl Update {
             ends_stack,
             cleans_up: run.options.delete_logs || run.options.delete_retained,
         }
-    }
-
-    /// The resources that only `legacy` records: a state of `stack` in the old layout, which is deleted with the current one.
-    pub fn of_legacy_state(record: &RunRecord, stack: &str, legacy: &StateDoc) -> Update {
-        let known: BTreeSet<(&str, &str)> =
-            record.resources.values().map(|row| (&*row.resource_type, &*row.physical_id)).collect();
-        let is_other = |other: &Address| !known.contains(&(&*other.resource_type, &*other.physical_id));
-        let rows = legacy.rows().filter(|row| is_in_aws(&row.resource_type));
-        let others = rows.map(|row| Address::of(&Node::new(stack, row))).filter(is_other);
-        let why = "only an old copy of the state recorded it, and Ebb did not delete it";
-        let left = others.map(|other| Entry { unverified: true, ..not_deleted(record, &other, why) }).collect();
-        Update { run_id: record.run.run_id.clone(), left, ..Update::default() }
     }
 
     /// Whether the list has to be read. Most runs leave nothing, and do not pay a request to look for what they have deleted.

@@ -62,6 +62,19 @@ impl StateDoc {
         indent_parts(&object(top.into_iter()))
     }
 
+    /// The state without these resources, and without the outputs, which may name them. Everything else stays as it is: version,
+    /// region and time.
+    pub fn without(&self, ids: &BTreeSet<&str>) -> Vec<u8> {
+        let rows = self.resources.iter().map(|(id, row)| (id.as_str(), vec![row.get().into()]));
+        let mut rows = Some(object(rows.filter(|(id, _)| !ids.contains(id))));
+        let top = self.top.iter().map(|(name, value)| match name.as_str() {
+            "resources" => ("resources", rows.take().unwrap_or_default()),
+            "outputs" => ("outputs", vec!["{}".into()]),
+            name => (name, vec![value.get().into()]),
+        });
+        indent_parts(&object(top))
+    }
+
     /// The new value of [`RETIRED`]. With it, a later deployment asks for another name, because AWS can keep the old one blocked. A
     /// stack without an instance id has no such names.
     fn retired_names(&self, deleted: &BTreeSet<&str>) -> Option<String> {

@@ -212,14 +212,17 @@ async fn the_state_of_a_nested_stack_waits_for_the_list() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn resources_that_only_a_legacy_state_lists_are_named() {
+async fn a_legacy_state_stays_with_the_resources_that_only_it_lists() {
     let fixture = Fixture::new();
-    let queue = |id: &str| row("AWS::SQS::Queue", id, "Delete");
-    put_state(&fixture, "S", "us-east-1", json!({"Queue": queue("q")}));
-    let legacy = json!({"version": 1, "region": "us-east-1", "resources": {"Queue": queue("q"), "Old": queue("old")}});
+    let queue = |id: &str, policy: &str| row("AWS::SQS::Queue", id, policy);
+    put_state(&fixture, "S", "us-east-1", json!({"Queue": queue("q", "Delete"), "Kept": queue("kept", "Retain")}));
+    let resources = json!({"Queue": queue("q", "Delete"), "Kept": queue("kept", "Delete"), "Old": queue("old", "Delete")});
+    let mut legacy = json!({"version": 1, "region": "us-east-1", "resources": resources, "lastModified": 7});
     fixture.put("cdkd/S/state.json", &legacy.to_string());
     let output = tear_down(&fixture, "1", json!({}), &[]).await.output;
-    assert!(output["warnings"][0].as_str().unwrap().ends_with("did not delete them: S/Old (old)"), "{output}");
-    assert_eq!(listed(&fixture), ["old: only an old copy of the state recorded it, and Ebb did not delete it"]);
+    assert!(output["warnings"][0].as_str().unwrap().contains("only it lists these resources: Old (old)."), "{output}");
+    legacy["resources"] = json!({"Old": queue("old", "Delete")});
+    assert_eq!(serde_json::from_str::<serde_json::Value>(&fixture.object("cdkd/S/state.json").unwrap()).unwrap(), legacy);
+    assert_eq!(tear_down(&fixture, "2", json!({}), &[]).await.output["counts"]["deleted"], 1);
     assert_eq!(fixture.object("cdkd/S/state.json"), None);
 }

@@ -4,10 +4,11 @@ use ebb_core::state::{Belonging, peek_region};
 use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Result, RunError, RunRecord, RunResult, StackKey, text};
 use futures::future::join;
 
-use super::StateFile;
+use super::legacy::{LegacyState, unreadable};
+use super::{StateFile, deployed_at};
 use crate::if_unchanged::{self, ChangeError};
+use crate::purge;
 use crate::versions::purge_listed;
-use crate::{leftovers, purge};
 
 /// What cdkd needs to make the tokens and the names of a stack's resources. These files must not outlive the state: a later
 /// deployment could reuse a token or a name, and take a deleted resource for an existing one.
@@ -45,7 +46,17 @@ pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFi
     delete_state_of(None, bucket, clock, file).await
 }
 
-/// The same at the end of a run. Resources that a legacy state lists and the run does not know go into the list of leftovers.
+/// The state at the end of a run. If the run has deleted it already, a legacy state that cannot be read is no error: it stays.
+pub(crate) async fn read_at_end(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
+    let is_invalid =
+        |result| matches!(result, RunResult::MalformedState | RunResult::UnsupportedVersion | RunResult::RegionMismatch);
+    match super::read(bucket, key).await {
+        Err(error) if is_invalid(error.run_result) && matches!(bucket.get(&key.state()).await, Ok(None)) => Ok(None),
+        read => read,
+    }
+}
+
+/// Like [`delete_state`] at the end of a run. A legacy state stays if it lists resources that the run does not know.
 pub(crate) async fn delete_state_of(
     record: Option<&RunRecord>,
     bucket: &dyn Bucket,
@@ -54,7 +65,8 @@ pub(crate) async fn delete_state_of(
 ) -> Result<Vec<String>> {
     let (state, legacy) = (file.object_key(), file.key.legacy_state());
     if file.layout == Layout::Legacy {
-        return delete_legacy(record, bucket, clock, &file.key, &file.body, &file.etag).await;
+        let own = LegacyState { key: &file.key, body: &file.body, etag: &file.etag, deployed_at: file.deployed_at };
+        return own.end(record, bucket, clock).await;
     }
     let (deleted, object) = join(if_unchanged::delete(bucket, clock, &state, &file.etag), bucket.get(&legacy)).await;
     deleted.map_err(|error| error.run_error(&state))?;
@@ -64,29 +76,14 @@ pub(crate) async fn delete_state_of(
         Err(error) => return Ok(vec![text::display(&format!("could not check for a legacy state at {legacy}: {error}"))]),
     };
     match peek_region(&object.body).map(|region| region.belongs_to(&file.key.region)) {
-        // Otherwise cdkd would take it for the state of an existing stack.
-        Ok(Belonging::Ours) => delete_legacy(record, bucket, clock, &file.key, &object.body, &object.etag).await,
-        Ok(Belonging::Elsewhere) => Ok(Vec::new()),
-        Ok(Belonging::Unclear) | Err(_) => {
-            Ok(vec![text::display(&format!("the legacy state {legacy} was not deleted: its region cannot be read"))])
+        Ok(Belonging::Ours) => {
+            let beside =
+                LegacyState { key: &file.key, body: &object.body, etag: &object.etag, deployed_at: deployed_at(&object) };
+            beside.end(record, bucket, clock).await
         }
+        Ok(Belonging::Elsewhere) => Ok(Vec::new()),
+        Ok(Belonging::Unclear) | Err(_) => Ok(vec![unreadable(&file.key)]),
     }
-}
-
-async fn delete_legacy(
-    record: Option<&RunRecord>,
-    bucket: &dyn Bucket,
-    clock: &dyn Clock,
-    key: &StackKey,
-    body: &[u8],
-    etag: &str,
-) -> Result<Vec<String>> {
-    let warnings = match record {
-        Some(record) => leftovers::write_legacy(bucket, clock, record, key, body).await?,
-        None => Vec::new(),
-    };
-    let legacy = key.legacy_state();
-    if_unchanged::delete(bucket, clock, &legacy, etag).await.map(|()| warnings).map_err(|error| error.run_error(&legacy))
 }
 
 /// Whether a rollback journal or an old version of it may exist.
