@@ -17,7 +17,7 @@ pub fn indent(json: &str) -> Vec<u8> {
 /// Indents a text that is split between tokens. A large document then needs no copy in one piece.
 pub(crate) fn indent_parts(parts: &[impl AsRef<str>]) -> Vec<u8> {
     let mut out = Vec::with_capacity(parts.iter().map(|part| part.as_ref().len()).sum());
-    lay_out(parts.iter().flat_map(|part| tokens(part.as_ref())), |token, spaces| {
+    lay_out(parts.iter().flat_map(|part| tokens(part.as_ref().as_bytes())), |token, spaces| {
         out.extend_from_slice(token);
         out.resize(out.len() + spaces, b' ');
     });
@@ -33,8 +33,17 @@ pub fn file(document: &impl serde::Serialize) -> Result<Vec<u8>, String> {
 /// Measures `json` without indenting it: a short, deep text could fill the memory.
 pub fn measure(json: &str) -> Shape {
     let mut len = 0_usize;
-    let depth = lay_out(tokens(json), |token, spaces| len = len.saturating_add(token.len() + spaces));
+    let depth = lay_out(tokens(json.as_bytes()), |token, spaces| len = len.saturating_add(token.len() + spaces));
     Shape { depth, len }
+}
+
+/// How many values the text has, at any depth. The name of a member is none.
+pub(crate) fn count_values(json: &[u8]) -> usize {
+    tokens(json).fold(0, |count: usize, token| match token[0] {
+        b'}' | b']' | b',' => count,
+        b':' => count.saturating_sub(1),
+        _ => count + 1,
+    })
 }
 
 /// Calls `write` with each token and the number of spaces after it. Returns the deepest nesting.
@@ -56,9 +65,9 @@ fn lay_out<'a>(tokens: impl Iterator<Item = &'a [u8]>, mut write: impl FnMut(&[u
 }
 
 /// No token is empty.
-fn tokens(json: &str) -> impl Iterator<Item = &[u8]> {
+fn tokens(json: &[u8]) -> impl Iterator<Item = &[u8]> {
     let ends_token = |byte: &u8| byte.is_ascii_whitespace() || b"{}[],:\"".contains(byte);
-    let mut rest = json.as_bytes();
+    let mut rest = json;
     std::iter::from_fn(move || {
         rest = rest.trim_ascii_start();
         let len = match rest.first()? {

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use ebb_core::plan::disposition;
 use ebb_core::record::Exports;
 use ebb_core::self_protection::SelfProtection;
-use ebb_core::state::{RegionNote, is_read_only};
+use ebb_core::state::{RegionNote, is_read_only, size};
 use ebb_core::{Fate, Graph, Guardrails, Node, Result, Row, Run, RunError, RunResult, StateDoc, root_of, text};
 use ebb_store::kept_file::check_kept;
 use ebb_store::retained;
@@ -151,6 +151,10 @@ async fn nested(at: Neighbourhood<'_>, guardrails: &Guardrails, files: &mut BTre
                     file.doc.refuse_protected(run.options.remove_protection)?;
                     unfinished?.refuse(&key, &file.doc)?;
                     files.insert(child.clone(), file);
+                    // No further state is read. Counting the values takes time, so that is done once at the end.
+                    if files.values().map(|file| file.body.len()).sum::<usize>() > size::MAX_BYTES {
+                        check_size(files)?;
+                    }
                     level.push(child);
                 }
                 // The stack is in order, and a newer Ebb or cdkd can delete all of it.
@@ -164,7 +168,12 @@ async fn nested(at: Neighbourhood<'_>, guardrails: &Guardrails, files: &mut BTre
             }
         }
     }
-    Ok(broken)
+    check_size(files).map(|()| broken)
+}
+
+/// Each state has passed this check alone.
+fn check_size(files: &BTreeMap<String, StateFile>) -> Result<()> {
+    if files.len() > 1 { size::check_together(&Vec::from_iter(files.values().map(|file| &*file.body))) } else { Ok(()) }
 }
 
 /// Whether the state was read, but its content cannot be used.

@@ -21,6 +21,7 @@ use aws_sdk_s3::types::{Delete, EncodingType, ObjectIdentifier};
 use aws_types::SdkConfig;
 use bytes::Bytes;
 use calls::{DateOfAnswer, decode_key};
+use ebb_core::state::size;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
 pub use errors::{code_and_message, error_of, text_of};
 
@@ -28,6 +29,9 @@ pub use errors::{code_and_message, error_of, text_of};
 const MOST_KEYS: usize = 1000;
 /// How long a body may take after its headers. The headers have the SDK's time-out.
 const BODY_TIMEOUT: Duration = Duration::from_secs(20);
+/// Bodies with more bytes are read one after the other. Sixteen large states at once would not fit into a function's memory.
+const LARGE: u64 = 4 << 20;
+static LARGE_BODY: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
 
 #[derive(Clone)]
 pub struct S3Bucket {
@@ -117,6 +121,11 @@ impl Bucket for S3Bucket {
             answer => answer?,
         };
         let etag = self.etag(OPERATION, key, answer.e_tag)?;
+        let length = answer.content_length.and_then(|length| u64::try_from(length).ok()).unwrap_or_default();
+        if length > size::MAX_BYTES as u64 {
+            return Err(BucketErrorKind::TooLarge.of(OPERATION, key, "EntityTooLarge", size::too_large(length)));
+        }
+        let _turn = if length > LARGE { Some(LARGE_BODY.lock().await) } else { None };
         let body = self.body(OPERATION, key, answer.body).await?;
         let date = *date.lock().unwrap_or_else(PoisonError::into_inner);
         let metadata = answer.metadata.unwrap_or_default().into_iter().collect();

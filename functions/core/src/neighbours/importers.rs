@@ -8,7 +8,7 @@ use crate::{RunError, RunResult};
 pub fn not_known(who: &str, why: &RunError) -> RunError {
     let fix = match why.run_result {
         RunResult::AccessDenied => "grant s3:GetObject on it and, for SSE-KMS, kms:Decrypt",
-        RunResult::MalformedState => "repair it",
+        RunResult::MalformedState => "repair it, or destroy that stack with cdkd",
         _ => "try again, or fix what the error names",
     };
     let message = format!("Ebb does not know whether {who}, because a state could not be read ({fix}): {}", why.message);

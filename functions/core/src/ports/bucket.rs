@@ -82,6 +82,8 @@ pub enum BucketErrorKind {
     Unavailable,
     /// No answer. The request may have had an effect.
     Unknown,
+    /// The object is larger than a state may be, so its body was not read.
+    TooLarge,
     Other,
 }
 
@@ -113,6 +115,7 @@ impl From<BucketError> for RunError {
         let run_result = match error.kind {
             BucketErrorKind::Denied => RunResult::AccessDenied,
             BucketErrorKind::NoSuchBucket => RunResult::BucketNotFound,
+            BucketErrorKind::TooLarge => RunResult::MalformedState,
             _ => RunResult::Error,
         };
         run_result.because(error.to_string())

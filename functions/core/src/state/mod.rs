@@ -5,18 +5,19 @@ mod defects;
 pub mod events;
 pub mod exports_index;
 mod fields;
-pub(crate) mod lock_body;
 mod location;
+pub(crate) mod lock_body;
 mod members;
 mod parse;
 pub mod record_set_group;
 mod region;
 mod registry_marker;
 mod row;
+pub mod size;
 mod trim;
+mod typed_leaves;
 mod unparsed;
 mod version;
-mod typed_leaves;
 pub mod wait_signals;
 
 #[cfg(test)]
@@ -35,16 +36,17 @@ pub use fields::warn_of_unknown_fields;
 use indexmap::IndexMap;
 pub use location::Location;
 pub use members::Members;
-pub use parse::{MAX_BYTES, MAX_DEPTH, MAX_INDENTED, imports_of, peek_region};
+pub use parse::{MAX_DEPTH, MAX_INDENTED, imports_of, peek_region};
 pub use region::{Belonging, BodyRegion, RegionNote};
 pub use registry_marker::marked_prefix;
 pub use row::{NoAddress, Policy, Row};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::RawValue;
+pub use size::MAX_BYTES;
+pub use typed_leaves::{Step, TypedLeaves};
 pub use unparsed::imports_of_unparsed;
 pub use version::{NEWEST_VERSION, is_read_only};
-pub use typed_leaves::{Step, TypedLeaves};
 
 use crate::{Result, RunResult, text};
 

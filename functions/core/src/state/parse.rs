@@ -10,15 +10,14 @@ use serde_json::value::RawValue;
 
 use super::defects::{name, unreadable};
 use super::members::Members;
+use super::size::{self, MAX_BYTES};
 use super::version::{self, Purpose};
 use super::{BodyRegion, Import, Layout, StateDoc, row};
 use crate::json_indent::measure;
 use crate::{Result, text};
 
-/// The largest state, in bytes. In memory it takes fifteen times as much, and the planner and the finalizer have 1,024 MB.
-pub const MAX_BYTES: usize = 56 << 20;
-/// The largest state after indentation, in bytes. Ebb indents it as cdkd does.
-pub const MAX_INDENTED: usize = 2 * MAX_BYTES;
+/// The largest state after indentation, in bytes. Ebb indents it as cdkd does, and must be able to read what it writes.
+pub const MAX_INDENTED: usize = MAX_BYTES;
 /// The deepest nesting. Every JSON parser can read it, and no template needs as much.
 pub const MAX_DEPTH: usize = 120;
 
@@ -34,6 +33,7 @@ impl StateDoc {
     }
 
     fn parse_for(purpose: Purpose, body: &[u8], layout: Layout) -> Result<Self> {
+        size::check_one(body)?;
         let root = root(body)?;
         let version = version::check(&root, purpose)?;
         if let Some(twice) = &root.duplicate {

@@ -37,6 +37,16 @@ async fn an_object_is_read_with_quoted_etag_date_and_metadata() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_object_that_is_too_large_is_refused_by_its_length() {
+    let (bucket, _) = bucket([answer(200, "{}").with("etag", "\"abc\"").with("content-length", "58720257")]);
+    let error = bucket.get(KEY).await.unwrap_err();
+    assert_eq!(
+        (error.kind, &*error.message),
+        (BucketErrorKind::TooLarge, "it has 58720257 bytes, and Ebb reads at most 58720256")
+    );
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_read_of_a_span_sends_the_range_and_the_etag() {
     let span = Span { etag: "\"abc\"".into(), first: 7, last: 61 };
     let (bucket, replay) = bucket([answer(206, "\"Row\": {}").with("etag", "\"abc\"")]);

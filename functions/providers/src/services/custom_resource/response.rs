@@ -117,7 +117,9 @@ pub(super) async fn put_answer(bucket: &dyn Bucket, key: &str, etag: &str, mark:
 pub(super) fn error(error: BucketError) -> ProviderError {
     let kind = match error.kind {
         BucketErrorKind::Denied => ErrorKind::Denied,
-        BucketErrorKind::NoSuchBucket | BucketErrorKind::NotImplemented | BucketErrorKind::Other => ErrorKind::Fatal,
+        BucketErrorKind::NoSuchBucket | BucketErrorKind::NotImplemented | BucketErrorKind::TooLarge | BucketErrorKind::Other => {
+            ErrorKind::Fatal
+        }
         _ => ErrorKind::Retry { after: Duration::from_secs(3), give_up: None },
     };
     let reason = if error.code.is_empty() { Code::NoAnswer.into() } else { Reason::aws(&error.code) };
