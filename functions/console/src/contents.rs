@@ -25,12 +25,15 @@ pub(crate) struct Contents {
     retained: Vec<Named>,
     /// Why Ebb only reads the stack.
     too_new: Option<String>,
+    /// The resources with data that a teardown deletes without looking into them.
+    with_contents: Vec<Named>,
     /// The stacks that have to be deleted before it.
     used_by: Vec<String>,
     /// The typical time of a teardown.
     time: Result<Millis>,
 }
 
+#[derive(Clone, PartialEq)]
 struct Named {
     name: String,
     construct_path: Option<String>,
@@ -66,6 +69,12 @@ impl Contents {
             owner: summaries(&states, &deps.guardrails.protect_tags).remove(stack).and_then(|summary| summary.owner),
             changed: docs.iter().filter_map(|(_, doc)| doc.last_modified()).max(),
             types: types(&nodes),
+            with_contents: deleted
+                .iter()
+                .copied()
+                .filter(|node| ebb_types::goes_with_contents(&node.row.resource_type))
+                .map(named)
+                .collect(),
             with_data: deleted.into_iter().filter(can_have_data).map(named).collect(),
             retained: retained.into_iter().map(named).collect(),
             too_new: docs.iter().find_map(|(_, doc)| doc.too_new()),
@@ -89,6 +98,7 @@ impl Contents {
 
     pub(crate) fn lists(&self) -> Markup {
         html! {
+            (list("Deleted with their contents", &self.with_contents))
             (list("Stays in AWS, by its deletion policy", &self.retained))
             @if !self.types.is_empty() {
                 h3 { "What is in it" }
@@ -109,6 +119,7 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
         time,
         Some((contents.with_data.len().to_string(), "can have data")),
     ];
+    let others = Vec::from_iter(contents.with_data.iter().filter(|row| !contents.with_contents.contains(row)).cloned());
     Ok(html! {
         h2 { (stack.stack) }
         (contents.subtitle(widget))
@@ -118,7 +129,7 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
         @if !contents.used_by.is_empty() {
             div.card.note { p { b { "Other stacks use it: " } (contents.used_by.join(", ")) ". A teardown is refused until they are deleted." } }
         }
-        (list("Can have data", &contents.with_data))
+        (list("Can have data", &others))
         (contents.lists())
     })
 }

@@ -125,6 +125,9 @@ pub struct Plan {
     pub retained: Vec<String>,
     /// Resources that an earlier rollback left in AWS.
     pub orphans: Vec<String>,
+    /// Tables, databases, file systems and the like. They are deleted with their contents, also without `deleteData`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub deleted_with_contents: Vec<String>,
     /// How many entries the lists lack. The report has them all.
     #[serde(skip_serializing_if = "More::is_empty")]
     pub more: More,

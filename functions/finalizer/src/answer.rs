@@ -70,7 +70,9 @@ fn left((id, row): (&String, &ResourceRecord)) -> LeftResource {
 
 fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
     let retained = record.resources.iter().filter(|(_, row)| row.status == Status::Retained);
+    let goes = |row: &ResourceRecord| !row.status.is_settled() && ebb_types::goes_with_contents(&row.resource_type);
     let mut plan = Plan {
+        deleted_with_contents: record.resources.iter().filter(|(_, row)| goes(row)).map(|(id, _)| text::display(id)).collect(),
         resources: record.resources.len(),
         waves: forecast.map(|forecast| forecast.levels.len()),
         longest_path_seconds: forecast.map(|forecast| forecast.longest_path_seconds),
@@ -87,6 +89,7 @@ fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
             ("left", &mut plan.left),
             ("retained", &mut plan.retained),
             ("orphans", &mut plan.orphans),
+            ("deletedWithContents", &mut plan.deleted_with_contents),
         ];
         shorten_longest(lists, &mut plan.more)
     });

@@ -20,6 +20,7 @@ pub struct Options {
     pub remove_protection: bool,
     /// Delete what is in a resource, too: objects in a bucket, images in a repository, other records in a hosted zone.
     /// Without this option, Ebb only empties what the stack itself allows to be emptied, such as a bucket with `autoDeleteObjects`.
+    /// Tables, databases and file systems are deleted with their contents also without it.
     pub delete_data: bool,
     /// Also delete the resources that their `DeletionPolicy` retains, without a final snapshot. It needs `deleteData`, and works only
     /// for stacks that the app's parameter `AllowDeleteRetained` names.
@@ -31,7 +32,8 @@ pub struct Options {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, schemars(extend("default" = false)))]
     pub delete_logs: bool,
-    /// Keep protected resources, resources with data, and everything that these need. Delete the rest.
+    /// Keep what the check refuses, such as a protected table or a bucket with objects, with everything that it needs or that
+    /// configures it. Delete the rest, also unprotected tables and databases with their contents.
     pub skip_guarded: bool,
     /// Take no final snapshots: the deletion policy `Snapshot` means `Delete`.
     pub skip_final_snapshot: bool,

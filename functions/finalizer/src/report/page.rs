@@ -37,6 +37,7 @@ pub(super) fn page(report: &Report) -> String {
             h2 { "Warnings" }
             ul { @for warning in &report.warnings { li { (sentence(warning)) } } }
         }
+        (with_contents(report))
         (plan(report))
         (timeline::timeline(report))
         (resources(report))
@@ -189,6 +190,18 @@ fn leftovers(report: &Report) -> Markup {
 /// By the ID of the resource.
 fn construct_paths(report: &Report) -> BTreeMap<&str, &str> {
     report.resources.iter().filter_map(|row| Some((row.id.as_str(), row.construct_path.as_deref()?))).collect()
+}
+
+fn with_contents(report: &Report) -> Markup {
+    let goes = |row: &&ResourceReport| row.outcome.is_none() && ebb_types::goes_with_contents(&row.resource_type);
+    let rows: Vec<&ResourceReport> = report.resources.iter().filter(|_| report.run.dry_run).filter(goes).collect();
+    html! {
+        @if !rows.is_empty() {
+            h2 { "Deleted with their contents" }
+            p { "Ebb does not look into these, and needs no deleteData for them. To keep one, name it in retainResources." }
+            (bullets(&rows, MAX_NAMES, |row| named(row, &report.run.stack)))
+        }
+    }
 }
 
 fn plan(report: &Report) -> Markup {
