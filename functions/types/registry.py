@@ -11,6 +11,7 @@ The file is one JSON object with one line per type. A line holds:
     protection    the property that protects it from being deleted, its values for on and for off, and the actions that read and set it
     created       the property that says when it was created, if another resource can get its name later
     setting       for a value inside another resource: the properties that name that resource (of), and those that hold the value
+    deleteOptions the properties that steer its delete. AWS does not store them, so Cloud Control cannot give them to the handler
     reads         what the read handler calls, for a type with one of these two
     actions       what the delete handler calls; missing when the type has no delete handler, so Cloud Control cannot delete it
 """
@@ -97,6 +98,11 @@ SETTINGS: dict[str, tuple[list[str], list[str]]] = {
     "AWS::SecretsManager::ResourcePolicy": (["SecretId"], ["ResourcePolicy"]),
 }
 
+STEERS_A_DELETE = re.compile(r"Delet|Final|Force|PendingWindow|Preserve|RecoveryWindow|Retain")
+# They have such a name, but steer a create or an update.
+NOT_FOR_A_DELETE = re.compile(
+    r"AppStream::.*|EKS::Cluster\.Force|SageMaker::Endpoint\..*|.*\.Force(AliasCreation|NewDeployment|Rediscovery|Update|UpdateEnabled)")
+
 PROTECTION = re.compile(r"(Deletion|Delete|Mutation|Termination)Protect(ion|ed)(Enabled)?")
 ON = {True, "ACTIVE", "ENABLED"}
 OFF = {False, "INACTIVE", "DISABLED"}
@@ -124,6 +130,7 @@ def entry(schema: dict[str, Any]) -> dict[str, Any]:
         "protection": protection(schema),
         "created": created(schema),
         "setting": setting(schema),
+        "deleteOptions": delete_options(schema),
         "actions": actions(schema, "delete"),
     }
     if line["created"] or line["setting"]:
@@ -172,6 +179,13 @@ def protection(schema: dict[str, Any]) -> dict[str, Any] | None:
             calls = {*(actions(schema, "read") or []), *(actions(schema, "update") or [])}
             return {"property": name, **values, "actions": sorted(filter(READS_OR_SETS.match, calls))}
     return None
+
+
+def delete_options(schema: dict[str, Any]) -> list[str]:
+    """The write-only properties that steer a delete. A service applies the others itself, because it has stored them."""
+    kind = schema["typeName"].removeprefix("AWS::")
+    found = (name for name in names(schema, "writeOnlyProperties") if "/" not in name and STEERS_A_DELETE.search(name))
+    return sorted(name for name in found if not NOT_FOR_A_DELETE.fullmatch(f"{kind}.{name}"))
 
 
 def created(schema: dict[str, Any]) -> str | None:

@@ -1,6 +1,8 @@
 //! Calls a provider, and does what is the same for every resource type: it retries errors that can pass until their time
 //! limit, and it switches deletion protection off only for the delete.
 
+mod options;
+
 use std::time::Duration;
 
 use ebb_types::{Guard, registry};
@@ -44,6 +46,10 @@ struct Call<'a> {
 impl Call<'_> {
     async fn try_delete(self, next: &mut CallbackContext) -> Result<Progress, DeleteError> {
         let Call { ctx, .. } = self;
+        // Once AWS has the request, the delete goes on whatever Ebb says.
+        if next.provider.is_none() && next.requested_at.is_none() {
+            options::check(self.resource, ctx)?;
+        }
         let compared = self.compare(next).await;
         if compared.as_ref().is_err_and(|error| error.reason == Code::CreatedAgain) {
             // The run switched off the protection of the old resource, so it does not change that of the new one.
@@ -204,6 +210,9 @@ fn remember(progress: Progress, next: &mut CallbackContext) -> Progress {
 
 /// Checks whether something would refuse the delete. Reads only.
 pub async fn preflight(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Preflight {
+    if let Err(refusal) = options::check(resource, ctx) {
+        return Preflight::Refuses { reason: Code::DeleteOptionUnsupported, message: refusal.message };
+    }
     let call = Call { provider, resource, ctx };
     let protection = match call.compare(&CallbackContext::default()).await {
         Ok(()) if !ctx.run.options.remove_protection && can_be_protected(&resource.resource_type) => {

@@ -8,7 +8,11 @@ use crate::{Fate, Node, Resource};
 /// lose the data, so cdkd refuses such a resource, too.
 pub fn unsupported(resource: &Resource) -> Option<String> {
     let name = resource.resource_type.as_str();
-    (resource.snapshot && ebb_types::find(name).snapshot.is_none()).then(|| none_of(name))
+    let why = || match ebb_types::delete_options::naming_snapshot(name, &resource.properties) {
+        Some(property) => format!("Ebb cannot pass {property} on to AWS: take the snapshot yourself, then set skipFinalSnapshot"),
+        None => none_of(name),
+    };
+    (resource.snapshot && ebb_types::find(name).snapshot.is_none()).then(why)
 }
 
 /// Whether AWS takes a final backup of the resource although its deletion policy does not ask for one.

@@ -48,6 +48,8 @@ codes! {
     CreatedAgain => "Find out who created it. If it belongs to the stack, name it in confirmResources. If not, name it in retainResources",
     /// It holds data, and the request does not allow to delete data.
     DataGuard => "Save its data. Then empty it, or set deleteData",
+    /// One of its properties tells CloudFormation to keep something when it is deleted, and Ebb cannot pass that on.
+    DeleteOptionUnsupported => "Delete it by hand with the option that the reason names, then name it in retainResources",
     /// The role has no right to delete it.
     Denied => "If the reason names an explicit deny, look for the protect tag on the resource in AWS: remove it there, or name the resource in retainResources. Otherwise allow the action with the parameter ExtraDeletePolicyArn",
     /// The lock is not ours, closed, or about to end.
@@ -163,6 +165,7 @@ impl Code {
             Code::Changed | Code::CreatedAgain | Code::HasRecoveryPoints => WayOut::Confirm,
             Code::BadServiceToken
             | Code::CallbackContextTooLarge
+            | Code::DeleteOptionUnsupported
             | Code::Guarded
             | Code::HandlerGone
             | Code::HoldsRetained

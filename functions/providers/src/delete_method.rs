@@ -25,10 +25,6 @@ pub fn delete_method(resource: &Resource, _options: &Options, extra_policy: bool
     if is_third_party(name) && !extra_policy {
         return no_provider("set the stack parameter ExtraDeletePolicyArn to a managed policy with the permissions for it");
     }
-    // Cloud Control's delete has no parameter for a final snapshot.
-    if resource.snapshot {
-        return Err(DeleteError::fatal(Code::FinalSnapshotUnsupported, final_snapshot::none_of(name)));
-    }
     Ok(Method::CloudControl)
 }
 

@@ -56,7 +56,10 @@ pub(crate) fn planned<'a>(cx: &'a Cx<'_>) -> Option<&'a str> {
 
 /// Makes the name and stores it in the callback context before any call uses it.
 pub(crate) fn plan(id: &str, longest: usize, cx: &Cx<'_>) -> Progress {
-    let name = name(id, longest, cx.clock.now());
+    plan_named(name(id, longest, cx.clock.now()))
+}
+
+pub(crate) fn plan_named(name: String) -> Progress {
     let message = format!("the delete will take the final snapshot {name}");
     let context = CallbackContext { final_snapshot: Some(name), ..CallbackContext::default() };
     Progress::in_progress_with(Duration::ZERO, message, context)

@@ -11,6 +11,7 @@
 //! assert_eq!(ebb_types::find("AWS::Some::Thing").method, ebb_types::Method::CloudControl);
 //! ```
 
+pub mod delete_options;
 pub mod extended_rights;
 pub mod helpers;
 pub mod holds;
@@ -350,15 +351,26 @@ pub fn can_hold_data(name: &str) -> bool {
     known.guard.is_some_and(|guard| guard != Guard::Contents) || known.snapshot.is_some() || known.holds_data
 }
 
+/// Whether things are stored in it. Keys and secrets are data themselves, and some types only have a deletion protection.
+pub fn has_contents(name: &str) -> bool {
+    let is_only_protected = ["AWS::AppConfig::", "AWS::AutoScaling::", "AWS::ElasticLoadBalancingV2::"];
+    can_hold_data(name) && !find(name).needed_while_used && !is_only_protected.iter().any(|service| name.starts_with(service))
+}
+
+/// Whether its delete destroys its contents without asking for `deleteData`, as in CloudFormation: a table, a database, a file system.
+pub fn goes_with_contents(name: &str) -> bool {
+    has_contents(name) && !matches!(find(name).guard, Some(Guard::Data | Guard::Contents))
+}
+
 /// Whether a resource of the type is checked before the run deletes anything.
 pub fn has_preflight(name: &str) -> bool {
-    find(name).guard.is_some() || registry::can_be_protected(name) || is_third_party(name)
+    find(name).guard.is_some() || registry::can_be_protected(name) || is_always_checked(name)
 }
 
 /// Whether its check can refuse a request that has both `removeProtection` and `deleteData`. For the type of another vendor, Ebb
 /// may have no rights.
 pub fn is_always_checked(name: &str) -> bool {
-    find(name).guard == Some(Guard::Contents) || is_third_party(name)
+    find(name).guard == Some(Guard::Contents) || is_third_party(name) || delete_options::can_keep(name)
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
+use crate::delete_options::{self, Effect};
 use crate::{Guard, Type, all, cannot_delete, extended_rights, find, registry, rights};
 
 pub const FILE: &str = "docs/supported-types.md";
@@ -19,6 +20,7 @@ pub fn text() -> String {
     let mut special: Vec<&Type> = all().filter(|entry| is_special(entry)).collect();
     special.sort_by_key(|entry| entry.name);
     let rows: String = special.into_iter().map(row).collect();
+    let options: String = delete_options::ALL.iter().map(option_row).collect();
     let others = registry::names().filter(|name| cannot_delete(name).is_none() && !is_special(find(name)));
     let without = registry::names().filter(|name| cannot_delete(name).is_some());
     format!(
@@ -34,15 +36,27 @@ find a type, search for the last part of its name.
 
 **Checked first**: Ebb checks these resources before it deletes anything. If one has deletion protection, the request needs
 `removeProtection`. If one holds data, the request needs `deleteData`. One with contents must be empty, unless its row says what Ebb
-removes. Other types are deleted with the data in them, as in CloudFormation.
+removes. **All other types are deleted with their contents**, as in CloudFormation: tables, databases and file systems need no
+`deleteData`.
 
 **Final snapshot**: Ebb takes one if the `DeletionPolicy` is `Snapshot`. It refuses that policy for every other type.
+
+**Without a `DeletionPolicy`**, a resource has CloudFormation's default: `Retain` for `AWS::Organizations::Account`, `Snapshot` for an
+RDS cluster and for an RDS instance outside a cluster, and `Delete` for all others.
 
 These rules also hold for a resource that cdkd created through Cloud Control.
 
 | type | checked first | final snapshot | how it is deleted |
 | --- | --- | --- | --- |
 {rows}
+## Properties that steer a delete
+
+AWS does not store these properties, and Cloud Control does not pass them on. Ebb refuses a stack only if a recorded value would keep
+something and Ebb cannot pass it on. An add-on keeps nothing if the same teardown deletes its cluster.
+
+| type | property | what Ebb does |
+| --- | --- | --- |
+{options}
 ## All other types
 
 Types in *italics* can have deletion protection: Ebb checks it first, and removes it if the request has `removeProtection`.
@@ -87,6 +101,23 @@ fn row(entry: &Type) -> String {
     };
     let cells = [guard, snapshot, entry.note].map(|cell| if cell.is_empty() { " |".to_owned() } else { format!(" {cell} |") });
     format!("| `{}` |{}\n", entry.name, cells.concat())
+}
+
+fn option_row(&(name, property, effect): &(&str, &str, Effect)) -> String {
+    let what = match effect {
+        Effect::PassedOn => "passes it on".to_owned(),
+        Effect::NamesSnapshot if find(name).snapshot.is_some() => {
+            "takes the final snapshot; if the name is taken, under another one".to_owned()
+        }
+        Effect::NamesSnapshot => "refuses: take the snapshot yourself, then set `skipFinalSnapshot`".to_owned(),
+        Effect::OfSnapshot => "does not use it".to_owned(),
+        Effect::Keeps(unless) => format!(
+            "refuses unless it is `{}`: delete the resource yourself, then name it in `retainResources`",
+            unless.join("` or `")
+        ),
+        Effect::DeletesMore => "deletes without it, and warns".to_owned(),
+    };
+    format!("| `{name}` | `{property}` | {what} |\n")
 }
 
 fn by_service<'a>(names: impl Iterator<Item = &'a str>) -> String {

@@ -27,6 +27,8 @@ pub struct Registered {
     pub created: Option<&'static str>,
     /// It is a value inside another resource, where others can change it.
     pub setting: Option<Setting>,
+    /// The properties that steer its delete, and that AWS does not store. See [`crate::delete_options`].
+    pub delete_options: Vec<&'static str>,
     /// IAM actions of the read handler, for a type with one of these two.
     pub reads: Vec<&'static str>,
     /// IAM actions of the delete handler; without a list there is no such handler.

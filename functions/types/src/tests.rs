@@ -20,7 +20,7 @@ fn an_entry_is_unique_not_empty_and_in_the_registry() {
 fn a_provider_needs_rights() {
     for entry in all() {
         let calls = matches!(entry.method, Method::Provider | Method::CustomResource);
-        let may_call = calls || entry.guard.is_some();
+        let may_call = calls || entry.guard.is_some() || delete_options::of(entry.name).next().is_some();
         assert!(if entry.actions.is_empty() { !calls } else { may_call }, "{}", entry.name);
         assert!(entry.actions.is_sorted_by(|a, b| a < b), "{}: its actions are not sorted", entry.name);
     }
@@ -123,4 +123,24 @@ fn a_policy_and_a_helper_of_a_bucket_name_what_they_belong_to() {
     ] {
         assert_eq!(crate::part_of(name).unwrap_or_default().join(" "), properties, "{name}");
     }
+}
+
+#[test]
+fn tables_databases_and_file_systems_go_with_their_contents() {
+    for name in
+        ["AWS::DynamoDB::Table", "AWS::RDS::DBCluster", "AWS::EFS::FileSystem", "AWS::Logs::LogGroup", "AWS::Cognito::UserPool"]
+    {
+        assert!(goes_with_contents(name), "{name}");
+    }
+    for name in ["AWS::S3::Bucket", "AWS::Timestream::Database", "AWS::KMS::Key", "AWS::ElasticLoadBalancingV2::LoadBalancer"] {
+        assert!(!goes_with_contents(name), "{name}");
+    }
+}
+
+/// CloudFormation's reference names a default other than `Delete` for these types only.
+#[test]
+fn the_default_policies_are_those_of_cloudformation() {
+    let with = |has: fn(&str) -> bool| Vec::from_iter(registry::names().filter(|name| has(name)));
+    assert_eq!(with(is_retained_by_default), ["AWS::Organizations::Account"]);
+    assert_eq!(with(|name| find(name).snapshot_by_default), ["AWS::RDS::DBCluster", "AWS::RDS::DBInstance"]);
 }

@@ -57,6 +57,9 @@ fn case(code: Code) -> Case {
         Code::DataGuard => Guarded("deleteData", || {
             troubled("AWS::S3::Bucket", Trouble::Refuses(Code::DataGuard, |run, _| run.options.delete_data))
         }),
+        Code::DeleteOptionUnsupported => {
+            Lasting(|| stack(row("AWS::EKS::Addon", json!({"properties": {"PreserveOnDelete": true}}))))
+        }
         Code::Denied => Passing(fails!(Denied)),
         Code::FenceClosed => NeverLeft("the delete stays in progress, and the run ends because it has lost its lock"),
         Code::FinalSnapshotFailed => Passing(fails!(FinalSnapshotFailed)),

@@ -64,6 +64,7 @@ pub(super) fn snapshot_link(run: &Run, resource_type: &str, name: &str) -> Optio
         "AWS::Redshift::Cluster" => return link(run, "redshiftv2/home?region={region}#snapshots", ""),
         "AWS::DocDB::DBCluster" | "AWS::Neptune::DBCluster" => ("rds", "cluster-snapshot"),
         "AWS::ElastiCache::CacheCluster" | "AWS::ElastiCache::ReplicationGroup" => ("elasticache", "snapshot"),
+        "AWS::ElastiCache::ServerlessCache" => ("elasticache", "serverlesscachesnapshot"),
         _ => return None,
     };
     let partition = ExecutionArn::parse(&run.execution)?.partition;

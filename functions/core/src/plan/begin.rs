@@ -49,9 +49,15 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
         stacks: digests.into_iter().map(|(stack, digest)| (stack, unchanged(digest))).collect(),
         resources,
         orphans,
-        warnings: graph.warnings.clone(),
+        warnings: graph.warnings.iter().cloned().chain(graph.nodes().iter().filter_map(lost_option)).collect(),
         ..RunRecord::default()
     }
+}
+
+/// The warning about a property with which CloudFormation would delete more.
+fn lost_option(Node { id, row, fate, .. }: &Node) -> Option<String> {
+    let property = ebb_types::delete_options::deleting_more(&row.resource_type, &row.properties).filter(|_| fate.is_deleted())?;
+    Some(text::display(&format!("Ebb cannot pass {property} of {id} on: AWS may refuse the delete, or leave what belongs to it")))
 }
 
 fn first_record(run: &Run, node: &Node, now: Millis) -> ResourceRecord {

@@ -1,5 +1,6 @@
 //! One resource of a state, as a teardown reads it. Ebb writes back its original text, not this.
 
+use ebb_types::delete_options;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
 
@@ -135,9 +136,18 @@ impl Row {
         text::brief(&self.resource_type, 256)
     }
 
-    /// The effective policy. Databases without one take a snapshot by default, as CloudFormation and newer cdkd do. A request can
-    /// override it: [`crate::Fate`] says what a teardown does.
+    /// The effective policy. Databases without one take a snapshot by default, as CloudFormation and newer cdkd do, and so does
+    /// a resource with a `FinalSnapshotName`. A request can override it: [`crate::Fate`] says what a teardown does.
     pub fn policy(&self) -> Policy {
+        match self.recorded_policy() {
+            Policy::Delete if delete_options::naming_snapshot(&self.resource_type, &self.properties).is_some() => {
+                Policy::Snapshot
+            }
+            policy => policy,
+        }
+    }
+
+    fn recorded_policy(&self) -> Policy {
         match self.deletion_policy.as_ref() {
             None if self.snapshots_by_default() => Policy::Snapshot,
             None if ebb_types::is_retained_by_default(&self.resource_type) => Policy::Retain,

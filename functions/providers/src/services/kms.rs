@@ -36,7 +36,19 @@ async fn refuse_grants(key: &str, cx: &Cx<'_>) -> Result<()> {
 
 /// The recorded waiting period, as a number or a text. If it is masked or KMS would refuse it, the default is used.
 fn waiting_period(r: &Resource) -> i32 {
-    integer(r, "PendingWindowInDays").filter(|days| (7..=30).contains(days)).unwrap_or(DEFAULT_WAITING_PERIOD)
+    recorded_period(r).unwrap_or(DEFAULT_WAITING_PERIOD)
+}
+
+fn recorded_period(r: &Resource) -> Option<i32> {
+    integer(r, "PendingWindowInDays").filter(|days| (7..=30).contains(days))
+}
+
+/// Passes the recorded waiting period on. Without one, Cloud Control deletes the replica, and KMS waits 30 days.
+pub(crate) async fn replica_key(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
+    let Some(days) = recorded_period(r) else { return Ok(None) };
+    same_region(&r.physical_id, cx)?;
+    cx.fence.check().await?;
+    contents::forced(cx.aws.kms().schedule_key_deletion().key_id(unmasked_id(r)?).pending_window_in_days(days).send().await, cx)
 }
 
 /// KMS does not delete an alias when its key is scheduled for deletion.
@@ -56,6 +68,14 @@ mod tests {
     use crate::testing::{Bench, Script};
 
     const KEY: &str = "1234abcd-12ab-34cd-56ef-1234567890ab";
+
+    #[tokio::test]
+    async fn a_replica_waits_as_long_as_recorded() {
+        let replica = |properties: Value| Bench::new("AWS::KMS::ReplicaKey", KEY, properties);
+        let script = Script::new().json(&["ScheduleKeyDeletion", r#""PendingWindowInDays":12"#], 200, json!({}));
+        assert_eq!(replica(json!({"PendingWindowInDays": 12})).delete(&script).await, Ok(Progress::DELETED));
+        assert_eq!(replica(json!({})).next(Script::new().cloud_control_deletes()).await, Ok(Progress::DELETED));
+    }
 
     fn grants(principals: &[&str]) -> Script {
         let grant = |principal: &&str| json!({ "KeyId": KEY, "GrantId": "g", "GranteePrincipal": principal });

@@ -156,6 +156,7 @@ functions! {
         "AWS::IAM::UserToGroupAddition" => delete(iam::group::user_to_group_addition);
         "AWS::KMS::Alias" => delete(kms::alias);
         "AWS::KMS::Key" => delete(kms::key);
+        "AWS::KMS::ReplicaKey" => force(kms::replica_key);
         "AWS::Lambda::Alias" => delete(lambda::parts::alias);
         "AWS::Lambda::EventInvokeConfig" => delete(lambda::parts::event_invoke_config);
         "AWS::Lambda::EventSourceMapping" => delete(lambda::parts::event_source_mapping);
@@ -227,6 +228,7 @@ functions! {
             delete(elasticache::cache_cluster::cache_cluster) current(elasticache::cache_cluster::current);
         "AWS::ElastiCache::ReplicationGroup" =>
             delete(elasticache::replication_group::replication_group) current(elasticache::replication_group::current);
+        "AWS::ElastiCache::ServerlessCache" => force(elasticache::serverless::with_snapshot);
         "AWS::ElastiCache::SubnetGroup" => delete(elasticache::subnet_group);
         "AWS::ElasticLoadBalancingV2::Listener" => delete(elb::listener);
         "AWS::ElasticLoadBalancingV2::LoadBalancer" => delete(elb::load_balancer) protection(elb);

@@ -34,7 +34,17 @@ pub(super) const TYPES: &[Type] = &[
             ("~not available", 15, 30 * MINUTE),
             ("SnapshotAlreadyExistsFault", 5, MINUTE),
         ]),
-    Type::new("AWS::ElastiCache::ServerlessCache").holds_data().duration(3 * MINUTE, 8 * MINUTE),
+    Type::new("AWS::ElastiCache::ServerlessCache")
+        .calls(&[
+            "elasticache:CreateServerlessCacheSnapshot",
+            "elasticache:DeleteServerlessCache",
+            "elasticache:DescribeServerlessCaches",
+        ])
+        .duration(3 * MINUTE, 8 * MINUTE)
+        .timeout(HOUR)
+        .snapshot(Snapshot::WithDelete)
+        .gone(&["ServerlessCacheNotFoundFault"])
+        .retry(&[("InvalidServerlessCacheStateFault", 15, 30 * MINUTE)]),
     Type::new("AWS::ElastiCache::SubnetGroup")
         .provider(&["elasticache:DeleteCacheSubnetGroup", "elasticache:DescribeCacheClusters"])
         .duration(1, 5)

@@ -28,7 +28,7 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::EFS::FileSystem").holds_data().duration(5, 30),
     // Until it is deleted, it uses a network interface in its subnet.
     Type::new("AWS::EFS::MountTarget").duration(50, 2 * MINUTE),
-    Type::new("AWS::EKS::Addon").duration(30, 2 * MINUTE),
+    Type::new("AWS::EKS::Addon").duration(30, 2 * MINUTE).within("AWS::EKS::Cluster", "ClusterName"),
     Type::new("AWS::EKS::Cluster").duration(9 * MINUTE, 14 * MINUTE),
     Type::new("AWS::EKS::FargateProfile").duration(2 * MINUTE, 5 * MINUTE),
     Type::new("AWS::EKS::Nodegroup").duration(4 * MINUTE, 8 * MINUTE),

@@ -6,7 +6,7 @@ use crate::services;
 
 /// Calls the type's `force` function, if it has one, and Cloud Control unless that has deleted the resource.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    if !cx.is_requested()
+    if (r.snapshot || !cx.is_requested())
         && let Some(force) = services::force(r, cx)
     {
         match force.await {
@@ -15,6 +15,10 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
             Err(ProviderError::Call(call)) => return Err(classify(&call, cx.known).into()),
             Err(error) => return Err(error),
         }
+    }
+    // Cloud Control's delete has no parameter for a final snapshot.
+    if r.snapshot {
+        return Err(ProviderError::refuse(Code::FinalSnapshotUnsupported, ebb_core::final_snapshot::none_of(&r.resource_type)));
     }
     super::delete(r, cx).await.map_err(|error| match error {
         // The role could not empty it. The advice for `DataGuard` is an option that the request has already.

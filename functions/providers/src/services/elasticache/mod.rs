@@ -2,6 +2,7 @@
 
 pub(super) mod cache_cluster;
 pub(super) mod replication_group;
+pub(super) mod serverless;
 
 use crate::prelude::*;
 

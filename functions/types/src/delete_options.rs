@@ -1,0 +1,117 @@
+//! Properties that steer a delete, such as the name of a final snapshot. AWS does not store them, and Cloud Control gives a handler
+//! only the identifier. So Ebb passes them on itself, or it must know what is lost without them.
+//!
+//! `registry.py` finds them in the schemas. A test fails for one that is missing here.
+
+use serde_json::{Map, Value};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Effect {
+    /// Ebb calls the service with it.
+    PassedOn,
+    /// It names a final snapshot, so the resource counts as one with the policy `Snapshot`.
+    NamesSnapshot,
+    /// It only matters for that snapshot.
+    OfSnapshot,
+    /// It keeps something, unless it has one of these values. Ebb cannot pass it on, and refuses.
+    Keeps(&'static [&'static str]),
+    /// It deletes more, or overrides a refusal of AWS. Ebb cannot pass it on, and warns.
+    DeletesMore,
+}
+
+use Effect::{DeletesMore, Keeps, NamesSnapshot, OfSnapshot, PassedOn};
+
+/// Type, property and effect, sorted.
+pub const ALL: &[(&str, &str, Effect)] = &[
+    ("AWS::AppConfig::ConfigurationProfile", "DeletionProtectionCheck", PassedOn),
+    ("AWS::AppConfig::Environment", "DeletionProtectionCheck", PassedOn),
+    ("AWS::Athena::WorkGroup", "RecursiveDeleteOption", PassedOn),
+    ("AWS::Bedrock::Agent", "SkipResourceInUseCheckOnDelete", DeletesMore),
+    ("AWS::Bedrock::AutomatedReasoningPolicy", "ForceDelete", DeletesMore),
+    ("AWS::CodeBuild::ReportGroup", "DeleteReports", PassedOn),
+    ("AWS::ECR::Repository", "EmptyOnDelete", PassedOn),
+    ("AWS::EKS::Addon", "PreserveOnDelete", Keeps(&["false"])),
+    ("AWS::ElastiCache::ServerlessCache", "FinalSnapshotName", NamesSnapshot),
+    ("AWS::FMS::Policy", "DeleteAllPolicyResources", DeletesMore),
+    ("AWS::GameLift::GameServerGroup", "DeleteOption", Keeps(&["FORCE_DELETE", "SAFE_DELETE"])),
+    ("AWS::ImageBuilder::Image", "DeletionSettings", DeletesMore),
+    ("AWS::KMS::Key", "PendingWindowInDays", PassedOn),
+    ("AWS::KMS::ReplicaKey", "PendingWindowInDays", PassedOn),
+    ("AWS::Location::APIKey", "ForceDelete", DeletesMore),
+    ("AWS::MemoryDB::Cluster", "FinalSnapshotName", NamesSnapshot),
+    ("AWS::ODB::OdbNetwork", "DeleteAssociatedResources", DeletesMore),
+    ("AWS::RDS::DBCluster", "DeleteAutomatedBackups", PassedOn),
+    ("AWS::RDS::DBInstance", "DeleteAutomatedBackups", PassedOn),
+    ("AWS::Redshift::EndpointAuthorization", "Force", DeletesMore),
+    ("AWS::RedshiftServerless::Namespace", "FinalSnapshotName", NamesSnapshot),
+    ("AWS::RedshiftServerless::Namespace", "FinalSnapshotRetentionPeriod", OfSnapshot),
+    ("AWS::Synthetics::Canary", "DeleteLambdaResourcesOnCanaryDeletion", DeletesMore),
+];
+
+/// The properties of a type with their effects.
+pub fn of(name: &str) -> impl Iterator<Item = (&'static str, Effect)> {
+    ALL.iter().filter(move |(of, ..)| *of == name).map(|&(_, property, effect)| (property, effect))
+}
+
+/// Whether a property of the type can make Ebb refuse its delete.
+pub fn can_keep(name: &str) -> bool {
+    of(name).any(|(_, effect)| matches!(effect, Keeps(_)))
+}
+
+/// The recorded property that names a final snapshot.
+pub fn naming_snapshot(name: &str, properties: &Map<String, Value>) -> Option<&'static str> {
+    recorded(name, properties, |effect, _| effect == NamesSnapshot)
+}
+
+/// The recorded property that keeps something. A masked value may do so, too.
+pub fn keeping(name: &str, properties: &Map<String, Value>) -> Option<&'static str> {
+    recorded(name, properties, |effect, value| matches!(effect, Keeps(unless) if !unless.iter().any(|text| is(value, text))))
+}
+
+/// The recorded property with which CloudFormation would delete more than Ebb.
+pub fn deleting_more(name: &str, properties: &Map<String, Value>) -> Option<&'static str> {
+    recorded(name, properties, |effect, value| effect == DeletesMore && !is(value, "false"))
+}
+
+fn recorded(name: &str, properties: &Map<String, Value>, applies: impl Fn(Effect, &Value) -> bool) -> Option<&'static str> {
+    let value = |property: &str| properties.get(property).filter(|value| !value.is_null() && *value != "");
+    of(name).find(|&(property, effect)| value(property).is_some_and(|value| applies(effect, value))).map(|(property, _)| property)
+}
+
+/// cdkd records `false` and `"false"` alike.
+fn is(value: &Value, text: &str) -> bool {
+    *value == text || value.as_bool().is_some_and(|flag| flag.to_string() == text)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::registry;
+
+    #[test]
+    fn every_property_that_steers_a_delete_has_an_effect() {
+        let options = |name| registry::find(name).unwrap().delete_options.into_iter().map(move |property| (name, property));
+        let found: Vec<(&str, &str)> = registry::names().flat_map(options).collect();
+        assert_eq!(found, Vec::from_iter(ALL.iter().map(|&(name, property, _)| (name, property))));
+    }
+
+    #[test]
+    fn only_a_value_that_is_known_to_keep_nothing_passes() {
+        let keeps = |name: &str, properties: Value| keeping(name, properties.as_object().unwrap()).is_some();
+        for (value, expected) in [
+            (json!(true), true),
+            (json!("true"), true),
+            (json!("***"), true),
+            (json!(false), false),
+            (json!("false"), false),
+            (json!(null), false),
+        ] {
+            assert_eq!(keeps("AWS::EKS::Addon", json!({"PreserveOnDelete": value})), expected, "{value}");
+        }
+        for (value, expected) in [("RETAIN", true), ("SAFE_DELETE", false), ("FORCE_DELETE", false)] {
+            assert_eq!(keeps("AWS::GameLift::GameServerGroup", json!({"DeleteOption": value})), expected, "{value}");
+        }
+    }
+}
