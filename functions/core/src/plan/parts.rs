@@ -30,14 +30,14 @@ pub(super) fn of_guarded(graph: &Graph, guarded: &[usize]) -> BTreeMap<usize, us
     for &root in guarded {
         let mut wholes = vec![root];
         while let Some(whole) = wholes.pop() {
-            for node in 0..graph.nodes().len() {
+            for (node, is_seen) in is_seen.iter_mut().enumerate() {
                 // A handler that only depends on a part, or on a key, has nothing to do with the guarded resource.
                 let is_custom = || is_custom_resource(&row(node).resource_type);
-                if is_seen[node] || whole != root && is_custom() {
+                if *is_seen || whole != root && is_custom() {
                     continue;
                 }
                 if belongs_to(graph, node, whole) || configures(graph, node, whole) {
-                    is_seen[node] = true;
+                    *is_seen = true;
                     parts.insert(node, root);
                     wholes.extend((!is_custom()).then_some(node));
                 }

@@ -58,6 +58,6 @@ fn meaning(error: &BucketError) -> Reply {
         BucketErrorKind::Unknown => Reply::Unknown,
         // S3 may have done a write whose answer has no ETag, so the machine reads the lock again.
         BucketErrorKind::Other if error.code == "InvalidResponse" => Reply::Unknown,
-        BucketErrorKind::Other => Reply::Other,
+        BucketErrorKind::TooLarge | BucketErrorKind::Other => Reply::Other,
     }
 }
