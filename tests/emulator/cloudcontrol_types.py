@@ -96,12 +96,24 @@ def _attachments(c: Any) -> list[str]:
     return [arn for arn in secrets if '"dbInstanceIdentifier"' in c.get_secret_value(SecretId=arn).get("SecretString", "")]
 
 
+def _addon(ident: str) -> dict[str, str]:
+    fields = json.loads(ident).values() if ident.startswith("{") else ident.split("|")
+    return dict(zip(("clusterName", "addonName"), fields))
+
+
 def _databases(c: Any) -> list[dict[str, Any]]:
     return c.describe_db_instances()["DBInstances"]
 
 
 KINDS: dict[str, Kind] = dict([
     _keep("secretsmanager", "AWS::SecretsManager::SecretTargetAttachment", _attached, _detach, _attachments),
+    _keep("secretsmanager", "AWS::SecretsManager::ResourcePolicy",
+          lambda c, i: {"SecretId": i, "ResourcePolicy": json.loads(c.get_resource_policy(SecretId=i)["ResourcePolicy"])},
+          lambda c, i: c.delete_resource_policy(SecretId=i),
+          lambda c: [s for s in c.list_secrets()["SecretList"] if c.get_resource_policy(SecretId=s["ARN"]).get("ResourcePolicy")], "ARN"),
+    _keep("eks", "AWS::EKS::Addon", lambda c, i: {"AddonName": c.describe_addon(**_addon(i))["addon"]["addonName"]},
+          lambda c, i: c.delete_addon(**_addon(i)),
+          lambda c: [f"{of}|{addon}" for of in c.list_clusters()["clusters"] for addon in c.list_addons(clusterName=of)["addons"]]),
     _keep("rds", "AWS::RDS::DBInstance", lambda c, i: _first(_databases(c), "DBInstanceIdentifier", i),
           lambda c, i: c.delete_db_instance(DBInstanceIdentifier=i, SkipFinalSnapshot=True), _databases, "DBInstanceIdentifier"),
     _keep("bedrock-agentcore-control", "AWS::BedrockAgentCore::Runtime", lambda c, i: c.get_agent_runtime(agentRuntimeId=i),

@@ -1,0 +1,61 @@
+"""A state at the limits fits into the functions' memory, and a larger one is refused before its body is read."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator
+
+import pytest
+
+from app import REGION, ROOT, STATE_BUCKET, App, error, message, outcome
+from emulator import Emulator, seed
+
+sys.path.append(str(ROOT / "tests/overhead"))
+from memory import peaks  # noqa: E402
+
+MAX_BYTES, MAX_VALUES = 56 << 20, 1_000_000
+# `MemorySize` in the template, in MiB.
+MEMORY = {"planner": 1024, "finalizer": 1024, "worker": 256, "lock-keeper": 256}
+RESOURCES = 200
+
+
+@pytest.fixture(scope="module")
+def app() -> Iterator[App]:
+    """An app of its own: a state that is too large refuses every other teardown."""
+    with Emulator() as emulator:
+        yield App.deployed(emulator)
+
+
+def test_a_state_that_is_too_large_refuses_itself_and_its_neighbours(app: App) -> None:
+    small = seed.StackBuilder(app.emulator, "Small")
+    seed.queue(small, "Jobs")
+    small.write()
+    key = f"cdkd/Huge/{REGION}/state.json"
+    app.put(key, b'{"version": 16, "resources": {}}'.ljust(MAX_BYTES + 1))
+    for stack in ("Huge", "Small"):
+        found = app.tear_down(stack)
+        assert error(found) == ("FAILED", "MalformedState") and key in message(found) and f"at most {MAX_BYTES}" in message(found)
+    assert small.survivors() == ["Jobs"]
+    assert peaks(app.emulator)["planner"] << 10 < MAX_BYTES, "the body was not read"
+
+    app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=key)
+    assert outcome(app.tear_down("Small")) == ("SUCCEEDED", "Deleted") and small.survivors() == []
+
+
+def test_a_state_at_both_limits_fits_into_memory(app: App) -> None:
+    stack = seed.StackBuilder(app.emulator, "Large")
+    queue = stack.rows[seed.queue(stack, "Jobs")]
+    # An object with one member takes the most memory for its size.
+    items = [{"a": {"b": "c"}}] * (MAX_VALUES // RESOURCES // 3 - 5)
+    for n in range(RESOURCES):
+        stack.add(f"R{n}", "AWS::CDK::Metadata", f"r{n}", {"Items": items, "Text": ""}, deletionPolicy="Retain")
+    spare = MAX_BYTES - len(app.read(stack.write()) or b"") - 1000
+    for n in range(RESOURCES):
+        stack.rows[f"R{n}"]["properties"]["Text"] = "x" * (spare // RESOURCES)
+    stack.write()
+
+    assert outcome(app.tear_down(stack.name, dryRun=True)) == ("SUCCEEDED", "DryRun")
+    assert outcome(app.tear_down(stack.name)) == ("SUCCEEDED", "Deleted") and not seed.exists(app.emulator, queue)
+    used = {function: peak >> 10 for function, peak in peaks(app.emulator).items()}
+    print("peak memory in MiB:", used)
+    assert all(used[function] < limit for function, limit in MEMORY.items()), used
