@@ -66,7 +66,7 @@ fn properties() -> Value {
         "RestApiId": "api1", "Roles": ["app"], "Stat": "Sum", "SubnetId": "subnet-1", "TTL": "60", "ToPort": 443,
         "Topics": ["arn:aws:sns:us-east-1:123456789012:orders"], "Type": "A", "UserName": "ann", "Users": ["ann"], "VpcId": "vpc-1",
         "Budget": { "BudgetName": "thing-1" }, "CatalogId": "210987654321", "InternetGatewayId": "igw-1", "NetworkAclId": "acl-1",
-        "RuleNumber": 100, "RecordSets": [{ "Name": "api.example.com", "Type": "A" }],
+        "RuleNumber": 100,
     })
 }
 
@@ -91,6 +91,9 @@ pub(crate) fn bench(sample: Sample) -> Bench {
     };
     let mut bench = Bench::new(sample.name, &id, properties());
     bench.resource.provisioned_by = sample.by;
+    if sample.name == "AWS::Route53::RecordSetGroup" {
+        bench.resource.properties.insert("RecordSets".into(), json!([{ "Name": "api.example.com", "Type": "A" }]));
+    }
     if sample.name.starts_with("AWS::Glue::") {
         bench.resource.properties.remove("Name");
     }
