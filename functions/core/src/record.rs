@@ -191,6 +191,8 @@ pub struct ResourceRecord {
     pub wave: u64,
     /// Another stack that records it, too.
     pub shared: Option<Shared>,
+    /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
+    pub own_entries_only: bool,
     /// For a retained resource that keeps others from being deleted: whether it still exists.
     pub existence: Option<Existence>,
     /// It is a helper of CDK whose handler has failed. It waits for the delete of its bucket or repository, and blocks nothing.

@@ -64,6 +64,9 @@ pub struct Task {
     /// The run also deletes what it is a part of: the VPC of a subnet, or the cluster of a database instance.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub whole_goes: bool,
+    /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub own_entries_only: bool,
     /// For an ECS cluster: the fingerprints of the run's task definitions and services. `None` if they are unknown.
     pub own_workloads: Option<Vec<String>>,
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]

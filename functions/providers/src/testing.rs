@@ -112,6 +112,7 @@ pub(crate) struct Bench {
     pub(crate) own_contents: Option<usize>,
     /// The run also deletes what the resource is a part of.
     pub(crate) whole_goes: bool,
+    pub(crate) own_entries_only: bool,
     /// The fingerprints of the run's task definitions and services.
     pub(crate) own_workloads: Option<Vec<String>>,
 }
@@ -155,6 +156,7 @@ impl Bench {
             parent_stays: false,
             own_contents: None,
             whole_goes: false,
+            own_entries_only: false,
             own_workloads: None,
         }
     }
@@ -182,6 +184,7 @@ impl Bench {
             parent_stays: self.parent_stays,
             own_contents: self.own_contents,
             whole_goes: self.whole_goes,
+            own_entries_only: self.own_entries_only,
             own_workloads: self.own_workloads.as_deref(),
             callback_context: &self.callback_context,
             fence: &*self.fence,

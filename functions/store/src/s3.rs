@@ -199,6 +199,38 @@ impl Bucket for S3Bucket {
         Ok(Listing { keys, etags, next })
     }
 
+    async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
+        const OPERATION: &str = "ListObjectsV2";
+        let (mut folders, mut next) = (Vec::new(), None);
+        loop {
+            let call = self.client.list_objects_v2().bucket(&self.name).expected_bucket_owner(&self.owner).delimiter("/");
+            let call = call.set_continuation_token(next.clone()).encoding_type(EncodingType::Url);
+            let answer = call.send().await.map_err(|error| error_of(OPERATION, &self.name, &error))?;
+            let encoded = answer.encoding_type() == Some(&EncodingType::Url);
+            for folder in answer.common_prefixes() {
+                let folder = folder.prefix().and_then(|folder| decode_key(folder, encoded));
+                folders.push(folder.ok_or_else(|| self.invalid(OPERATION, &self.name, "a folder cannot be decoded"))?);
+            }
+            if answer.is_truncated() != Some(true) {
+                return Ok(folders);
+            }
+            if answer.next_continuation_token.is_none() || answer.next_continuation_token == next {
+                return Err(self.invalid(OPERATION, &self.name, "a truncated page has no new continuation token"));
+            }
+            next = answer.next_continuation_token;
+        }
+    }
+
+    async fn default_key(&self) -> Result<Option<String>, BucketError> {
+        let call = self.client.get_bucket_encryption().bucket(&self.name).expected_bucket_owner(&self.owner);
+        let answer = match call.send().await.map_err(|error| error_of("GetBucketEncryption", &self.name, &error)) {
+            Err(error) if error.code == "ServerSideEncryptionConfigurationNotFoundError" => return Ok(None),
+            answer => answer?,
+        };
+        let mut rules = answer.server_side_encryption_configuration().into_iter().flat_map(|encryption| encryption.rules());
+        Ok(rules.find_map(|rule| Some(rule.apply_server_side_encryption_by_default()?.kms_master_key_id()?.to_owned())))
+    }
+
     async fn versions_under(&self, prefix: &str) -> Result<Vec<Version>, BucketError> {
         const OPERATION: &str = "ListObjectVersions";
         let mut found = Vec::new();

@@ -86,6 +86,7 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
             parent_stays,
             own_contents,
             whole_goes,
+            own_entries_only: task.own_entries_only,
             own_workloads: task.own_workloads.as_deref(),
             callback_context,
             fence,

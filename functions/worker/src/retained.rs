@@ -35,6 +35,7 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         parent_stays: false,
         own_contents: None,
         whole_goes: false,
+        own_entries_only: false,
         own_workloads: None,
         callback_context: &task.callback_context,
         fence: &ReadOnly,

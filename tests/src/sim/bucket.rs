@@ -230,6 +230,17 @@ impl Bucket for SimBucket {
         }
     }
 
+    async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
+        match self.sent("ListObjectsV2", "", false, false).await {
+            Delivery::Answered => {
+                let folders = self.sim.bucket.top_folders().await;
+                self.answered().await;
+                folders
+            }
+            delivery => Err(self.failed(delivery, "ListObjectsV2", "").await),
+        }
+    }
+
     async fn versions_under(&self, prefix: &str) -> Result<Vec<Version>, BucketError> {
         match self.sent("ListObjectVersions", prefix, false, false).await {
             Delivery::Answered => self.sim.bucket.versions_under(prefix).await,

@@ -123,6 +123,14 @@ impl<H: FaultRules> Bucket for FaultyBucket<H> {
         self.send("ListObjectsV2", prefix, self.memory.list(prefix, next, limit)).await
     }
 
+    async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
+        self.send("ListObjectsV2", "", self.memory.top_folders()).await
+    }
+
+    async fn default_key(&self) -> Result<Option<String>, BucketError> {
+        self.send("GetBucketEncryption", "", self.memory.default_key()).await
+    }
+
     async fn versions_under(&self, prefix: &str) -> Result<Vec<Version>, BucketError> {
         self.send("ListObjectVersions", prefix, self.memory.versions_under(prefix)).await
     }

@@ -191,6 +191,10 @@ impl Bucket for MemoryBucket {
         Ok(Listing { keys, etags, next })
     }
 
+    async fn default_key(&self) -> Result<Option<String>, BucketError> {
+        Ok(self.content().kms_key.clone())
+    }
+
     async fn versions_under(&self, prefix: &str) -> Result<Vec<Version>, BucketError> {
         let content = self.content();
         let found = content.keys.iter().filter(|(key, _)| key.starts_with(prefix)).flat_map(|(key, versions)| {

@@ -140,6 +140,7 @@ impl Bench {
             parent_stays,
             own_contents: None,
             whole_goes: false,
+            own_entries_only: false,
             own_workloads: None,
             callback_context,
             fence: &Open,

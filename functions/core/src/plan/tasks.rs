@@ -57,7 +57,16 @@ pub(super) fn in_flight(
 }
 
 fn task(record: &RunRecord, id: &str, row: &ResourceRecord) -> Task {
-    let ResourceRecord { resource_type, started_at, callback_context, .. } = row.clone();
+    let ResourceRecord { resource_type, started_at, callback_context, own_entries_only, .. } = row.clone();
     let &RunRecord { step, deployed_at, .. } = record;
-    Task { id: id.to_owned(), resource_type, step, started_at, deployed_at, callback_context, ..Task::default() }
+    Task {
+        id: id.to_owned(),
+        resource_type,
+        step,
+        started_at,
+        deployed_at,
+        own_entries_only,
+        callback_context,
+        ..Task::default()
+    }
 }

@@ -146,6 +146,25 @@ pub trait Bucket: Send + Sync {
 
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError>;
 
+    /// The folders at the top of the bucket, sorted, each with its slash.
+    async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
+        let (mut folders, mut next) = (Vec::new(), None);
+        loop {
+            let page = self.list("", next.as_deref(), usize::MAX).await?;
+            folders.extend(page.keys.iter().filter_map(|key| Some(key[..=key.find('/')?].to_owned())));
+            folders.dedup();
+            next = page.next;
+            if next.is_none() {
+                return Ok(folders);
+            }
+        }
+    }
+
+    /// The KMS key with which the bucket encrypts new objects: an ARN, an ID or an alias. `None` if it has none of its own.
+    async fn default_key(&self) -> Result<Option<String>, BucketError> {
+        Ok(None)
+    }
+
     /// All versions and delete markers of the keys that start with `prefix`.
     async fn versions_under(&self, prefix: &str) -> Result<Vec<Version>, BucketError>;
 

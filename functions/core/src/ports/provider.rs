@@ -125,6 +125,8 @@ pub struct Context<'a> {
     pub own_contents: Option<usize>,
     /// The run also deletes what the resource is a part of: the VPC of a subnet, or the cluster of a database instance.
     pub whole_goes: bool,
+    /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
+    pub own_entries_only: bool,
     /// For an ECS cluster: the [`fingerprint`] of each task definition and service of the run. `None` if they are unknown.
     pub own_workloads: Option<&'a [String]>,
     pub callback_context: &'a CallbackContext,

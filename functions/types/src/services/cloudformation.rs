@@ -7,7 +7,7 @@ pub(super) const TYPES: &[Type] = &[
     // Every `Custom::…` type and AWS::CloudFormation::CustomResource. The handler may take an hour to answer, and is asked up to
     // three times.
     Type::new("Custom::*")
-        .provider(&["lambda:GetFunction", "lambda:InvokeFunction", "sns:Publish"])
+        .provider(&["lambda:GetFunction", "lambda:InvokeFunction", "s3:GetBucketNotification", "s3:PutBucketNotification", "sns:Publish"])
         .method(Method::CustomResource)
         .duration(8, 45)
         .timeout(4 * HOUR)

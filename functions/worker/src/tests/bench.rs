@@ -158,6 +158,7 @@ pub(crate) fn fixture() -> Fixture {
         mode: TaskMode::Delete,
         own_contents: None,
         whole_goes: false,
+        own_entries_only: false,
         own_workloads: None,
         callback_context: CallbackContext::default(),
         max_wait_ms: 0,

@@ -5,6 +5,7 @@
 
 mod answer;
 mod handler;
+mod notifications;
 mod request;
 mod response;
 mod send;
@@ -62,6 +63,9 @@ impl HandlerState {
 }
 
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    if cx.own_entries_only {
+        return notifications::remove_own(r, cx).await;
+    }
     match by_handler(r, cx).await {
         Err(ProviderError::Skip { .. }) if target::is_gone(r, cx).await => {
             Ok(Progress::deleted_with("its handler did not delete it, but its bucket or repository does not exist any more"))
