@@ -189,6 +189,7 @@ x-function: &function
       EBB_APP: !Ref AWS::StackName
       EBB_STATE_BUCKET: !Ref StateBucket
       EBB_PREFIX: !Ref Prefix
+      EBB_IGNORE_PREFIXES: !Join [",", !Ref IgnorePrefixes]
       EBB_PAUSED: !Ref Paused
       EBB_ALLOW_STACKS: !Join [",", !Ref AllowStacks]
       EBB_DENY_STACKS: !Join [",", !Ref DenyStacks]

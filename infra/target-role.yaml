@@ -264,6 +264,7 @@ Resources:
             Effect: Allow
             Action:
             - s3:GetBucketLocation
+            - s3:GetEncryptionConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:

@@ -9,7 +9,7 @@ Metadata:
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: {default: Where cdkd keeps its state}
-        Parameters: [StateBucket, Prefix]
+        Parameters: [StateBucket, Prefix, IgnorePrefixes]
       - Label: {default: Guardrails - no request can override them}
         Parameters:
           [Paused, AllowStacks, DenyStacks, AllowDeleteRetained, DenyTypes, DenyOptions, ProtectTag, AllowedRegions, MaxResources, MaxStacks,
@@ -36,6 +36,14 @@ Parameters:
     Description: Key prefix of cdkd's state, exactly as cdkd uses it. A prefix that is ebb, or starts with ebb/, is refused.
     Default: cdkd
     AllowedPattern: ^[ -~]*$
+  IgnorePrefixes:
+    Type: CommaDelimitedList
+    Description: >-
+      Globs of other prefixes in a state bucket whose states are no deployed stacks, for example backup. Their states keep no resource.
+      Empty - Ebb reads every prefix.
+    Default: ""
+    AllowedPattern: ^[ -Z^-z|~]*$
+    ConstraintDescription: prefixes without brackets, braces and backslashes
   Paused:
     Type: String
     Description: Set to true to refuse new teardowns and to pause running ones, which keep their locks.

@@ -10,6 +10,7 @@ Metadata:
       Parameters:
       - StateBucket
       - Prefix
+      - IgnorePrefixes
     - Label:
         default: Guardrails - no request can override them
       Parameters:
@@ -83,6 +84,13 @@ Parameters:
     Description: Key prefix of cdkd's state, exactly as cdkd uses it. A prefix that is ebb, or starts with ebb/, is refused.
     Default: cdkd
     AllowedPattern: ^[ -~]*$
+  IgnorePrefixes:
+    Type: CommaDelimitedList
+    Description: Globs of other prefixes in a state bucket whose states are no deployed stacks, for example backup. Their states keep no resource. Empty - Ebb reads
+      every prefix.
+    Default: ''
+    AllowedPattern: ^[ -Z^-z|~]*$
+    ConstraintDescription: prefixes without brackets, braces and backslashes
   Paused:
     Type: String
     Description: Set to true to refuse new teardowns and to pause running ones, which keep their locks.
@@ -496,6 +504,10 @@ Resources:
             Ref: StateBucket
           EBB_PREFIX:
             Ref: Prefix
+          EBB_IGNORE_PREFIXES:
+            Fn::Join:
+            - ','
+            - Ref: IgnorePrefixes
           EBB_PAUSED:
             Ref: Paused
           EBB_ALLOW_STACKS:
@@ -636,6 +648,7 @@ Resources:
             Effect: Allow
             Action:
             - s3:GetBucketLocation
+            - s3:GetEncryptionConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -690,6 +703,10 @@ Resources:
             Ref: StateBucket
           EBB_PREFIX:
             Ref: Prefix
+          EBB_IGNORE_PREFIXES:
+            Fn::Join:
+            - ','
+            - Ref: IgnorePrefixes
           EBB_PAUSED:
             Ref: Paused
           EBB_ALLOW_STACKS:
@@ -831,6 +848,7 @@ Resources:
             Effect: Allow
             Action:
             - s3:GetBucketLocation
+            - s3:GetEncryptionConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -1119,6 +1137,10 @@ Resources:
             Ref: StateBucket
           EBB_PREFIX:
             Ref: Prefix
+          EBB_IGNORE_PREFIXES:
+            Fn::Join:
+            - ','
+            - Ref: IgnorePrefixes
           EBB_PAUSED:
             Ref: Paused
           EBB_ALLOW_STACKS:
@@ -1254,6 +1276,7 @@ Resources:
             Effect: Allow
             Action:
             - s3:GetBucketLocation
+            - s3:GetEncryptionConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -1299,6 +1322,10 @@ Resources:
             Ref: StateBucket
           EBB_PREFIX:
             Ref: Prefix
+          EBB_IGNORE_PREFIXES:
+            Fn::Join:
+            - ','
+            - Ref: IgnorePrefixes
           EBB_PAUSED:
             Ref: Paused
           EBB_ALLOW_STACKS:
@@ -1462,6 +1489,7 @@ Resources:
             Effect: Allow
             Action:
             - s3:GetBucketLocation
+            - s3:GetEncryptionConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -1663,6 +1691,10 @@ Resources:
             Ref: StateBucket
           EBB_PREFIX:
             Ref: Prefix
+          EBB_IGNORE_PREFIXES:
+            Fn::Join:
+            - ','
+            - Ref: IgnorePrefixes
           EBB_PAUSED:
             Ref: Paused
           EBB_ALLOW_STACKS:
@@ -1798,6 +1830,7 @@ Resources:
             Effect: Allow
             Action:
             - s3:GetBucketLocation
+            - s3:GetEncryptionConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:
@@ -1853,6 +1886,10 @@ Resources:
             Ref: StateBucket
           EBB_PREFIX:
             Ref: Prefix
+          EBB_IGNORE_PREFIXES:
+            Fn::Join:
+            - ','
+            - Ref: IgnorePrefixes
           EBB_PAUSED:
             Ref: Paused
           EBB_ALLOW_STACKS:
@@ -1988,6 +2025,7 @@ Resources:
             Effect: Allow
             Action:
             - s3:GetBucketLocation
+            - s3:GetEncryptionConfiguration
             - s3:ListBucket
             - s3:ListBucketVersions
             Resource:

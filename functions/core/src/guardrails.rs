@@ -16,6 +16,7 @@ use globset::GlobSet;
 pub use protect_tags::ProtectTags;
 pub use protection::Protection;
 
+use crate::neighbours::prefixes::IgnoredPrefixes;
 use crate::request::{check_prefix, is_bucket_name};
 use crate::self_protection::SelfProtection;
 use crate::sweep::request::MAX_STACKS;
@@ -43,6 +44,7 @@ pub struct Guardrails {
     /// The fields that no request may set, from [`DENIABLE`].
     pub denied_options: Vec<String>,
     pub max_stacks: usize,
+    pub ignored_prefixes: IgnoredPrefixes,
     /// Whether the roles of the app's own account may delete the types that govern an account.
     pub extended_rights: bool,
     allow: GlobSet,
@@ -102,6 +104,12 @@ impl Guardrails {
             protect_tags: ProtectTags::of(&protect_tag),
             protect_tag,
             denied_options: values("EBB_DENY_OPTIONS", "DenyOptions", |name| DENIABLE.contains(&name))?,
+            ignored_prefixes: IgnoredPrefixes::new(patterns(
+                "EBB_IGNORE_PREFIXES",
+                "IgnorePrefixes",
+                "",
+                IgnoredPrefixes::patterns,
+            )?),
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
             deny_patterns: list("EBB_DENY_STACKS", ""),

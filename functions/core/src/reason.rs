@@ -110,10 +110,12 @@ codes! {
     Retained,
     /// `retainResources` names it, or has named it in an earlier run.
     RetainedByRequest,
-    /// Another stack records it, too.
+    /// Another stack records it, too, or records something in it.
     Shared => "Tear down the stack that the reason names, or remove the resource from that stack",
     /// The stack's state does not exist.
     StateNotFound,
+    /// It is retained, because another stack or the state bucket needs it.
+    StillNeeded,
     /// The state, or the role for the delete, could not be used.
     Unavailable,
     /// Its `DeletionPolicy` is not known.
@@ -203,7 +205,8 @@ impl Code {
             | Code::OwnResource
             | Code::RecordGone
             | Code::Retained
-            | Code::RetainedByRequest => return None,
+            | Code::RetainedByRequest
+            | Code::StillNeeded => return None,
         })
     }
 }
@@ -289,6 +292,7 @@ mod tests {
             Retained,
             RetainedByRequest,
             StateNotFound,
+            StillNeeded,
             Unavailable,
             WorkerNotStarted,
         ];

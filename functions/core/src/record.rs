@@ -83,12 +83,16 @@ pub struct Exports {
     pub stacks: Vec<String>,
     /// The ids among the exported values.
     pub ids: BTreeSet<Hash>,
+    /// The stacks (`region/Stack`) from which these import. The first delete removes the imports from the states.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub producers: BTreeSet<String>,
 }
 
 impl Exports {
     pub fn of<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, region: &str) -> Exports {
         let mut exports = Exports::default();
         for (stack, state) in states {
+            exports.producers.extend(state.imports().iter().map(crate::neighbours::producer));
             // A partial teardown removes the outputs, but other stacks may still use what is left.
             if state.resource_count() > 0 || !state.output_names().is_empty() {
                 exports.stacks.push(stack.to_owned());

@@ -49,10 +49,15 @@ pub struct Request {
     pub retain_resources: Vec<String>,
     /// Resources that Ebb deletes although they were created again or changed since the deployment. The IDs are as in
     /// `retainResources`. Every other check still applies. With `deleteData`, a backup vault that is named here loses its
-    /// recovery points.
+    /// recovery points. A key or data store that is named here is deleted although an IAM policy of a protected stack names it.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub confirm_resources: Vec<String>,
+    /// Stacks under the same prefix that are torn down, too: `Stack`, or `region/Stack`. What they name without an import neither
+    /// refuses this teardown nor is retained, unless they are protected. A sweep sets it for stacks that name each other.
+    #[serde(default)]
+    #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
+    pub goes_with: Vec<String>,
     /// Refuse a stack that was deployed, or torn down in part, after you looked at it. The value is the `lastModified` of the
     /// state that you saw, in milliseconds since 1970.
     #[cfg_attr(test, schemars(range(max = MAX_LAST_MODIFIED)))]
@@ -100,6 +105,7 @@ impl Request {
         check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;
         request.options.check()?;
         resource_ids::check(stack, &request.retain_resources, &request.confirm_resources)?;
+        resource_ids::check_goes_with(&request)?;
         let last_modified = request.expected_last_modified.is_none_or(|at| at <= MAX_LAST_MODIFIED);
         require(last_modified, "expectedLastModified", "must be milliseconds since 1970")?;
         crate::answer::check(&request)?;

@@ -65,6 +65,9 @@ pub struct Run {
     /// The parameter `DenyOptions` when the run began. Its advice offers none of these.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub denied_options: Vec<String>,
+    /// The stacks as the request has them; see [`Run::goes_with`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub goes_with: Vec<String>,
 }
 
 impl Run {
@@ -88,6 +91,12 @@ impl Run {
 
     pub fn may_offer(&self, option: &str) -> bool {
         self.denied_options.iter().all(|denied| denied != option)
+    }
+
+    /// Whether `goesWith` names the stack, or the one in which it is nested.
+    pub fn goes_with(&self, other: &StackKey) -> bool {
+        let is_meant = |name: &String| split_id(&self.region, name) == (other.region.as_str(), crate::root_of(&other.stack));
+        other.prefix == self.prefix && self.goes_with.iter().any(is_meant)
     }
 
     pub fn is_of(&self, arn: &ExecutionArn<'_>, execution_arn: &str, started_at: Millis) -> bool {

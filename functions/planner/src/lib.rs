@@ -2,6 +2,7 @@
 //! sweep, it chooses the stacks and their order, and reports the results. It reads and writes the bucket; the decisions are in
 //! `ebb_core`. Of AWS, it calls only S3, STS, DescribeExecution and GetRole.
 
+mod bucket_key;
 mod check;
 mod extended_rights;
 mod if_exists;
@@ -46,7 +47,7 @@ impl Deps {
     }
 
     fn neighbourhood<'a>(&'a self, bucket: &'a dyn Bucket, run: &'a Run) -> Neighbourhood<'a> {
-        Neighbourhood { bucket, clock: &*self.services.clock, index: &self.index, run }
+        Neighbourhood { bucket, clock: &*self.services.clock, index: &self.index, guardrails: &self.guardrails, run }
     }
 }
 

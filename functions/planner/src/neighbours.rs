@@ -1,26 +1,25 @@
-//! Checks the neighbours of a run: which of them import or use a value of the run's stacks, and which record the same resources.
+//! Reads the neighbours of a run under all prefixes of the bucket, and compares those that matter with the run's stacks.
+//! [`ebb_core::neighbours`] says what follows.
 
-use std::collections::BTreeMap;
-
-use ebb_core::importers::{imports_of_unparsed, not_known};
+use ebb_core::importers::{imports_in_text, imports_of_unparsed, not_known};
 use ebb_core::leftovers::NamedLogs;
 use ebb_core::lock::Reading;
-use ebb_core::neighbours::{Claims, Overlap};
-use ebb_core::plan::Neighbour;
+use ebb_core::neighbours::{self, Claims, How, Overlap, Seen, Use, Verdict, shown_prefix};
 use ebb_core::record::Exports;
 use ebb_core::state::Import;
-use ebb_core::{Bucket, Clock, Layout, Node, Result, Run, RunError, RunResult, StackKey, StackRef, StateDoc, root_of, text};
+use ebb_core::{
+    Bucket, BucketErrorKind, Clock, CriticalPath, Graph, Guardrails, Layout, Node, Result, Run, RunError, RunRecord, RunResult,
+    StackKey, StackRef, StateDoc, StateSummary, plan, root_of, text,
+};
+use ebb_store::kept_file::check_kept;
+use ebb_store::prefixes::{AllStates, Prefixes};
 use ebb_store::{Content, IndexedState, StateIndex, at_once};
 
 use crate::leftovers::named_logs;
 
-const NAMED: usize = 12;
-
 #[derive(Debug, Default)]
 pub(crate) struct Found {
-    /// The resources (`stack/LogicalId`) that a neighbour records, too.
-    pub(crate) shared: BTreeMap<String, Neighbour>,
-    pub(crate) warnings: Vec<String>,
+    pub(crate) verdict: Verdict,
     pub(crate) log_groups: NamedLogs,
 }
 
@@ -29,6 +28,7 @@ pub(crate) struct Neighbourhood<'a> {
     pub(crate) bucket: &'a dyn Bucket,
     pub(crate) clock: &'a dyn Clock,
     pub(crate) index: &'a StateIndex,
+    pub(crate) guardrails: &'a Guardrails,
     pub(crate) run: &'a Run,
 }
 
@@ -40,110 +40,130 @@ struct Answer {
     warning: Option<String>,
 }
 
+impl Found {
+    /// Writes into the record which resources stay for the neighbours.
+    pub(crate) fn apply(&self, record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath) {
+        // The neighbours' warnings are first, because the execution's output shows only the first ones.
+        let new: Vec<String> =
+            self.verdict.warnings.iter().filter(|warning| !record.warnings.contains(warning)).cloned().collect();
+        record.warnings.splice(0..0, new);
+        plan::share(record, graph, critical_path, &self.verdict.shared);
+        plan::keep_for_others(record, graph, &self.verdict.needed);
+    }
+}
+
 impl Neighbourhood<'_> {
-    pub(crate) async fn states(self) -> Result<Vec<IndexedState>> {
-        let run = self.run;
-        let nested = format!("{}~", run.stack);
+    pub(crate) async fn states(self) -> Result<AllStates> {
+        let Neighbourhood { bucket, index, guardrails, run, .. } = self;
+        let (key, nested) = (run.key(), format!("{}~", run.stack));
         let is_own =
             |other: &StackRef| other.region == run.region && (other.stack == run.stack || other.stack.starts_with(&nested));
-        self.index.states(self.bucket, &run.prefix, is_own).await.map_err(|error| {
+        Prefixes { bucket, index, key: &key, ignored: &guardrails.ignored_prefixes }.states(is_own).await.map_err(|error| {
             let message = format!("Ebb does not know whether other stacks use {}: {error}", text::display(&run.stack));
             RunError::from(error).run_result.because(message)
         })
     }
 
-    /// Checks all neighbours. `nodes` are the resources that are left. Refuses the run if a neighbour uses an exported value, as
-    /// cdkd does, or if a state cannot be read.
-    pub(crate) async fn judge(self, states: Vec<IndexedState>, nodes: &[Node], exports: &Exports) -> Result<Found> {
-        let run = self.run;
-        let stack = text::display(&run.stack);
-        let claims = Claims::of(nodes, &run.region, &exports.ids);
+    /// Checks all neighbours. `nodes` are the resources that are left. Refuses the run if the verdict does, or if a state cannot
+    /// be read.
+    pub(crate) async fn judge(self, all: AllStates, nodes: &[Node], exports: &Exports) -> Result<Found> {
+        let (run, AllStates { mut states, mut warnings }) = (self.run, all);
+        let claims = &Claims::of(nodes, &run.region, &exports.ids);
         // A legacy state of the same stack without a region belongs to the run.
-        let others = states.into_iter().filter(|state| {
-            let listed = &state.listed;
-            !(listed.legacy && listed.stack == run.stack && listed.region.as_ref().is_none_or(|region| *region == run.region))
-                || matches!(state.content, Content::Withheld(_))
+        states.retain(|(prefix, IndexedState { listed, content })| {
+            let is_of_stack = *prefix == run.prefix && listed.legacy && listed.stack == run.stack;
+            !(is_of_stack && listed.region.as_ref().is_none_or(|region| *region == run.region))
+                || matches!(content, Content::Withheld(_))
         });
-        let claims = &claims;
-        let answers = at_once(others.map(|state| async move {
-            let answer = self.check_state(claims, &state).await;
-            (state, answer)
-        }));
-        let answers = answers.await;
-        let log_groups = named_logs(answers.iter().map(|(state, _)| state));
-        let (mut found, mut consumers) = (Found { log_groups, ..Found::default() }, Vec::new());
-        for (IndexedState { listed, .. }, answer) in answers {
-            let answer = answer.map_err(|why| not_known(&format!("others use {stack}"), &why))?;
-            let name = text::display(&format!("{} in {}", listed.stack, listed.region.as_deref().unwrap_or("an unknown region")));
-            found.warnings.extend(answer.warning);
-            let is_import = |import: &&Import| exports.stacks.iter().any(|stack| import.reads(stack, &run.region));
-            let before = consumers.len();
-            consumers.extend(
-                answer.imports.iter().filter(is_import).map(|import| format!("{name} imports {}", text::display(&import.name))),
-            );
-            // If a nested stack is torn down alone, its parent may still use its values.
-            let is_family = root_of(&listed.stack) == root_of(&run.stack) && listed.region.as_ref() == Some(&run.region);
-            if let Some((id, row)) = answer.overlap.used.filter(|_| consumers.len() == before && !is_family) {
-                let row = if row.is_empty() { String::new() } else { format!(" in {}", text::display(&row)) };
-                consumers.push(format!("{name} uses {}{row}", text::display(&id)));
-            }
-            for (id, row) in answer.overlap.shared {
-                let name = if row.is_empty() { name.clone() } else { format!("{} of {name}", text::display(&row)) };
-                // A neighbour whose state was parsed replaces one whose text was only searched.
-                let neighbour = Neighbour { name, is_certain: answer.is_parsed };
-                if answer.is_parsed || !found.shared.contains_key(&id) {
-                    found.shared.insert(id, neighbour);
-                }
-            }
+        let checks: Vec<_> = states.iter().map(|(prefix, state)| self.see(claims, prefix, state)).collect();
+        let mut seen = Vec::with_capacity(states.len());
+        for ((prefix, _), answer) in states.iter().zip(at_once(checks).await) {
+            let (neighbour, warning) = answer.map_err(|why| self.not_known(prefix, &why))?;
+            seen.push(neighbour);
+            warnings.extend(warning);
         }
-        if consumers.is_empty() {
-            return Ok(found);
-        }
-        consumers.sort();
-        consumers.dedup();
-        Err(RunResult::ActiveImports
-            .because(format!("other stacks use values of {stack}: {}", text::first(&consumers, NAMED, "; "))))
+        let mut verdict = neighbours::judge(run, nodes, exports, &seen)?;
+        verdict.warnings.extend(warnings);
+        Ok(Found { verdict, log_groups: named_logs(states.iter().map(|(_, state)| state)) })
     }
 
-    async fn check_state(self, claims: &Claims, state: &IndexedState) -> Result<Answer> {
-        match &state.content {
-            Content::Withheld(why) => Err(why.clone()),
-            Content::Unparsed(body) => unparsed(claims, &state.listed.key, body),
-            Content::Summary(entry) => {
-                let imports = entry.summary.imports.clone();
-                // The hashes contain the region, which the oldest states do not have.
-                match state.listed.region.is_none() || claims.may_overlap(&entry.summary) {
-                    true => self.compare(claims, state, imports).await,
-                    false => Ok(Answer { imports, is_parsed: true, ..Answer::default() }),
-                }
-            }
+    fn not_known(self, prefix: &str, why: &RunError) -> RunError {
+        let mut run_error = not_known(&format!("others use {}", text::display(&self.run.stack)), why);
+        if prefix != self.run.prefix && why.run_result != RunResult::Error {
+            let prefix = shown_prefix(prefix);
+            run_error.message +=
+                &format!(". If {prefix} has no deployed stacks, the app's owner adds it to the parameter IgnorePrefixes");
         }
+        run_error
     }
 
-    /// Compares with the neighbour's state, because the index contains only hashes.
-    async fn compare(self, claims: &Claims, state: &IndexedState, imports: Vec<Import>) -> Result<Answer> {
+    /// What one state has to do with the run, and a warning about it.
+    async fn see(self, claims: &Claims, prefix: &str, state: &IndexedState) -> Result<(Seen, Option<String>)> {
         let listed = &state.listed;
         // Like cdkd, Ebb takes a state without a region for one of the run's region.
-        let region = listed.region.as_deref().unwrap_or(&self.run.region);
+        let key = StackKey::new(prefix, &listed.stack, listed.region.as_deref().unwrap_or(&self.run.region));
+        let (answer, goes_too) = tokio::try_join!(self.check_state(claims, &key, state), self.goes_too(&key))?;
+        let protection = match &state.content {
+            Content::Summary(entry) => self.guardrails.protection(&listed.stack, &entry.summary),
+            _ => self.guardrails.protection(&listed.stack, &StateSummary::default()),
+        };
+        let Answer { overlap, imports, is_parsed, warning } = answer;
+        let (StackKey { prefix, stack, .. }, region) = (key, listed.region.clone());
+        let protection = protection.map(|protection| protection.to_string());
+        Ok((Seen { prefix, stack, region, imports, overlap, is_parsed, protection, goes_too }, warning))
+    }
+
+    /// Whether the request names the stack in `goesWith`, and a request could tear it down.
+    async fn goes_too(self, key: &StackKey) -> Result<bool> {
+        let is_allowed = || self.guardrails.check_stack(&key.stack).and(self.guardrails.check_region(&key.region)).is_ok();
+        if !self.run.goes_with(key) || !is_allowed() {
+            return Ok(false);
+        }
+        match check_kept(self.bucket, self.clock, &key.sibling(root_of(&key.stack))).await {
+            Err(kept) if kept.run_result == RunResult::Refused => Ok(false),
+            answer => answer.map(|()| true),
+        }
+    }
+
+    async fn check_state(self, claims: &Claims, key: &StackKey, state: &IndexedState) -> Result<Answer> {
+        let summary = match &state.content {
+            Content::Withheld(why) => return Err(why.clone()),
+            Content::Unparsed(body) => return unparsed(claims, &state.listed.key, body),
+            Content::Summary(entry) => &entry.summary,
+        };
+        let imports = summary.imports.clone();
+        // The hashes contain the region, which the oldest states do not have.
+        let is_regionless = state.listed.region.is_none();
+        if !is_regionless && !claims.may_overlap(summary) {
+            return Ok(Answer { imports, is_parsed: true, ..Answer::default() });
+        }
         // The lock is read before the state. If the neighbour's teardown ends in between, the state already shows its result.
-        let is_torn_down = self.is_torn_down(&StackKey::new(&self.run.prefix, &listed.stack, region)).await?;
-        let Some(object) = self.bucket.get(&listed.key).await? else {
+        let is_torn_down = (is_regionless || claims.may_share(summary)) && self.is_torn_down(key).await?;
+        // The index contains only hashes, so the state decides.
+        let Some(object) = self.bucket.get(&state.listed.key).await? else {
             return Ok(Answer::default());
         };
-        let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
-        let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return unparsed(claims, &listed.key, &object.body) };
-        let mut overlap = claims.overlap(&doc, region);
+        let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };
+        let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else {
+            return unparsed(claims, &state.listed.key, &object.body);
+        };
+        let mut overlap = claims.overlap(&doc, &key.region);
         if is_torn_down {
             let given_up = doc.given_up();
             overlap.shared.retain(|_, row| !given_up.contains(row));
         }
+        let state_keys = object.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
+        overlap.needs.extend(state_keys.map(|id| (id, Use { how: How::StateKey, by: String::new() })));
         Ok(Answer { overlap, imports, is_parsed: true, warning: None })
     }
 
     /// Whether a teardown of the stack is running. Only then does the stack give up the resources that its state marks.
     async fn is_torn_down(self, key: &StackKey) -> Result<bool> {
-        let lock = self.bucket.get(&key.lock()).await?;
-        Ok(lock.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(self.clock.now(), lock.date)))
+        match self.bucket.get(&key.lock()).await {
+            // Under another prefix, Ebb may be allowed to read only the states.
+            Err(error) if error.kind == BucketErrorKind::Denied && key.prefix != self.run.prefix => Ok(false),
+            lock => Ok(lock?.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(self.clock.now(), lock.date))),
+        }
     }
 }
 
@@ -154,5 +174,5 @@ fn unparsed(claims: &Claims, key: &str, body: &[u8]) -> Result<Answer> {
         text::display(&format!("Ebb could not parse {key}, so it only searched the text for shared resources: {why}"))
     });
     let overlap = claims.search(&String::from_utf8_lossy(body));
-    Ok(Answer { overlap, imports: imports.unwrap_or_default(), is_parsed: false, warning })
+    Ok(Answer { overlap, imports: imports.unwrap_or_else(|_| imports_in_text(body)), is_parsed: false, warning })
 }

@@ -22,6 +22,7 @@ use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
 use ebb_store::{at_once, lock, retained};
 
+use crate::bucket_key::BucketKey;
 use crate::survey::{Survey, survey};
 use crate::{Deps, leftovers, needed_keys};
 
@@ -233,10 +234,14 @@ impl Planner<'_> {
         let neighbourhood = self.deps.neighbourhood(self.bucket, self.run);
         match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports).await {
             Ok(found) => {
-                plan::share(record, graph, critical_path, &found.shared);
+                found.apply(record, graph, critical_path);
                 record.traces.keep_logs_of_others(&found.log_groups, &self.run.region);
             }
             Err(run_error) if run_error.run_result == RunResult::ActiveImports => _ = record.run_error.get_or_insert(run_error),
+            Err(twin) if twin.run_result == RunResult::Refused => {
+                let run_result = if record.has_begun() { RunResult::Interrupted } else { twin.run_result };
+                record.run_error.get_or_insert(RunError { run_result, ..twin });
+            }
             Err(run_error) => return Err(run_error),
         }
         record.neighbours_at = self.deps.services.clock.now();
@@ -272,7 +277,9 @@ impl Planner<'_> {
         let critical_path = CriticalPath::of(&graph);
         let now = self.deps.services.clock.now();
         let context = PlanContext { now, segment: request.segment, paused: self.deps.guardrails.paused };
-        needed_keys::keep(self.bucket, &mut record, &graph).await?;
+        let (bucket_key, ()) =
+            tokio::try_join!(BucketKey::read(self.bucket, &graph), needed_keys::keep(self.bucket, &mut record, &graph))?;
+        bucket_key.keep(&mut record, &graph);
         let at = self.deps.neighbourhood(self.bucket, self.run);
         leftovers::note(at, &self.deps.guardrails, &mut record, &graph, files, &logs_of_others).await?;
         record = plan::advance(record, &graph, &critical_path, &[], context);
@@ -294,12 +301,12 @@ impl Planner<'_> {
         }
         let mut record = plan::begin(self.run.clone(), &survey.graph, digests, survey.orphans, self.deps.services.clock.now());
         // These warnings are first, because the execution's output shows only the first ones.
-        record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.found.warnings));
+        record.warnings.splice(0..0, unknown_fields);
         record.exports = survey.exports;
         record.deployment = deployment;
         record.planned_state = planned_state;
         (record.neighbours_at, record.deployed_at) = (record.at, deployed_at);
-        plan::share(&mut record, &survey.graph, &CriticalPath::of(&survey.graph), &survey.found.shared);
+        survey.found.apply(&mut record, &survey.graph, &CriticalPath::of(&survey.graph));
         for (id, run_error) in survey.broken {
             if let Some(row) = record.resources.get_mut(&id).filter(|row| row.status == Status::Waiting) {
                 row.status = Status::Failed;

@@ -58,6 +58,7 @@ pub async fn requested_run(
         retain_resources: request.retain_resources.clone(),
         confirm_resources: request.confirm_resources.clone(),
         denied_options: guardrails.denied_options.clone(),
+        goes_with: request.goes_with.clone(),
     })
 }
 

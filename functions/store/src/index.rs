@@ -19,7 +19,9 @@ use serde::{Deserialize, Serialize};
 use crate::{ListedStack, at_once, objects_under};
 
 /// The version of the format. Ebb neither reads nor replaces an index with a newer one.
-const INDEX_VERSION: u64 = 1;
+const INDEX_VERSION: u64 = 2;
+/// A hash of the source, from `build.rs`.
+const SOURCE: &str = env!("EBB_SOURCE_HASH");
 /// Up to this number of states, reading them one by one is faster than reading or writing the index.
 const FEW: usize = 8;
 
@@ -132,7 +134,7 @@ async fn read_state(bucket: &dyn Bucket, state: &StateKey, key: &str) -> Option<
     let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return Some(Content::Unparsed(object.body)) };
     let region = if let StateKey::Regional(stack) = state { &stack.region } else { doc.region.text().unwrap_or_default() };
     let summary = StateSummary { before_teardown: Deployment::from_metadata(&object.metadata), ..StateSummary::of(&doc, region) };
-    Some(Content::Summary(Arc::new(Entry { etag: object.etag, summary })))
+    Some(Content::Summary(Arc::new(Entry { summary: summary.encrypted_with(object.kms_key.as_deref()), etag: object.etag })))
 }
 
 fn stack_of(state: StateKey, key: String, content: &Content) -> ListedStack {
@@ -176,6 +178,9 @@ struct Stored<T> {
     /// The [`RULES`] of the release that wrote it.
     #[serde(default)]
     rules: Hash,
+    /// Its [`SOURCE`].
+    #[serde(default)]
+    source: String,
     states: T,
 }
 
@@ -194,14 +199,18 @@ async fn read(bucket: &dyn Bucket, prefix: &str) -> (Entries, Option<When>) {
     }
     let stored = serde_json::from_slice::<Stored<HashMap<String, Entry>>>(&object.body).ok();
     // With the hashes of another release, Ebb would not see that two stacks share a resource.
-    let states = stored.filter(|stored| stored.rules == *RULES).into_iter().flat_map(|stored| stored.states);
+    let states =
+        stored.filter(|stored| stored.rules == *RULES && stored.source == SOURCE).into_iter().flat_map(|stored| stored.states);
     (states.map(|(key, entry)| (key, Arc::new(entry))).collect(), Some(When::Unchanged(object.etag)))
 }
 
 /// Writes the index, unless another check has written it in the meantime. If this fails, the next check reads more states.
 async fn write(bucket: &dyn Bucket, prefix: &str, entries: &Entries, when: When) {
     let states: BTreeMap<&str, &Entry> = entries.iter().map(|(key, entry)| (key.as_str(), &**entry)).collect();
-    let Ok(body) = serde_json::to_vec(&Stored { index_version: INDEX_VERSION, rules: *RULES, states }) else { return };
+    let Ok(body) = serde_json::to_vec(&Stored { index_version: INDEX_VERSION, rules: *RULES, source: SOURCE.into(), states })
+    else {
+        return;
+    };
     if let Err(error) = bucket.put(&states_index(prefix), Put::json(body), when).await {
         tracing::info!(%error, "the index of states was not written");
     }

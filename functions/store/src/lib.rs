@@ -12,6 +12,7 @@ pub mod kept_file;
 pub mod last_deletion;
 pub mod leftovers;
 pub mod lock;
+pub mod prefixes;
 pub mod reconcile;
 pub mod record_file;
 pub mod results;

@@ -10,7 +10,7 @@ use ebb_core::{Bucket, BucketError, Run, RunError, RunResult, StackKey, StackRef
 
 use crate::last_deletion::last_deletion;
 
-const PAGE: usize = 1000;
+pub(crate) const PAGE: usize = 1000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedStack {

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
+use super::needs::{Needable, Uses};
 use crate::identity::{Hash, Id, Identity, emptied_bucket, identities};
 use crate::sweep::tree::Read;
 use crate::{Node, StateDoc, StateSummary};
@@ -15,6 +16,7 @@ pub struct Claims {
     /// Exported ids of resources that still exist.
     exported: BTreeSet<Id>,
     hashes: HashSet<Hash>,
+    pub needable: Needable,
 }
 
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -23,12 +25,14 @@ pub struct Overlap {
     pub shared: BTreeMap<String, String>,
     /// An exported id that a resource of the neighbour uses, and that resource.
     pub used: Option<(String, String)>,
+    /// What the neighbour needs without an export.
+    pub needs: Uses,
 }
 
 impl Claims {
     /// From the resources that are left. `exported` are hashes of the ids that the outputs exported.
     pub fn of(nodes: &[Node], region: &str, exported: &BTreeSet<Hash>) -> Claims {
-        let mut claims = Claims::default();
+        let mut claims = Claims { needable: Needable::of(nodes, region), ..Claims::default() };
         for node in nodes {
             for identity in identities(&node.row, region).into_iter().chain(emptied_bucket(&node.row)) {
                 claims.resources.entry(identity).or_default().push(node.id.clone());
@@ -42,12 +46,18 @@ impl Claims {
     }
 
     pub fn may_overlap(&self, neighbour: &StateSummary) -> bool {
-        neighbour.identities.iter().any(|hash| self.hashes.contains(hash))
+        self.may_share(neighbour)
+            || self.needable.may_be_among(&neighbour.uses)
             || self.exported.iter().any(|id| neighbour.uses.binary_search(&id.hash()).is_ok())
     }
 
+    /// Whether the neighbour may record one of the resources, too.
+    pub fn may_share(&self, neighbour: &StateSummary) -> bool {
+        neighbour.identities.iter().any(|hash| self.hashes.contains(hash))
+    }
+
     pub fn overlap(&self, neighbour: &StateDoc, region: &str) -> Overlap {
-        let mut overlap = Overlap::default();
+        let mut overlap = Overlap { needs: self.needable.used_by(neighbour, region), ..Overlap::default() };
         // An id that the neighbour also records does not come from this stack.
         let own: BTreeSet<Id> = match self.exported.is_empty() {
             true => BTreeSet::new(),
@@ -73,16 +83,17 @@ impl Claims {
         Overlap {
             shared: shared.flat_map(|(_, rows)| rows).map(|id| (id.clone(), String::new())).collect(),
             used: self.exported.iter().find(|id| text.contains(id.text())).map(|id| (id.text().to_owned(), String::new())),
+            needs: self.needable.search(text),
         }
     }
 }
 
-/// The exported ids of other states that each state uses, even if it records no import any more. They only set the order,
-/// because two ids can have the same hash.
+/// The other states whose exported ids, keys, data stores or containers each state uses, even if it records no import. They only
+/// set the order, because two ids can have the same hash.
 pub fn reads_by_use(states: &[Option<(&str, &str, &StateSummary)>]) -> Vec<Vec<Read>> {
     let mut exporters: HashMap<Hash, Vec<(&str, &str)>> = HashMap::new();
     for (stack, region, summary) in states.iter().flatten() {
-        summary.exported.iter().for_each(|hash| exporters.entry(*hash).or_default().push((stack, region)));
+        summary.exported.union(&summary.needable).for_each(|hash| exporters.entry(*hash).or_default().push((stack, region)));
     }
     let reads = |state: &Option<(&str, &str, &StateSummary)>| {
         let used = state.iter().flat_map(|(.., summary)| &summary.uses).filter_map(|hash| exporters.get(hash)).flatten();

@@ -143,7 +143,7 @@ impl Id {
         let Some(id) = row.physical_id.as_deref().filter(|id| is_own && !id.contains('|')) else { return found };
         Id::in_text(id, region, &mut found);
         if row.resource_type == "AWS::S3::Bucket" {
-            found.insert(Id(format!("s3:::{id}")));
+            found.insert(Id::of_bucket(id));
         }
         for (name, value) in row.attributes.iter().filter_map(|(name, value)| Some((name, value.as_str()?))) {
             if name == "Arn" || value.contains(id) {
@@ -153,19 +153,41 @@ impl Id {
         found
     }
 
-    fn in_text(text: &str, region: &str, found: &mut BTreeSet<Id>) {
+    pub(super) fn in_text(text: &str, region: &str, found: &mut BTreeSet<Id>) {
         if is_masked(text) {
             return;
         }
         // An ARN ends at the first character that no ARN has. Wildcards and object keys are not part of a resource's ARN.
         for (at, _) in text.match_indices("arn:") {
             let end = text[at..].find(|c: char| c.is_whitespace() || "*\"',|{}()".contains(c)).map_or(text.len(), |end| at + end);
-            if let Some(arn) = Arn::parse(&text[at..end]).filter(|arn| arn.is_own()) {
-                found.insert(Id(arn.whole()));
-            }
+            found.extend(Arn::parse(&text[at..end]).as_ref().and_then(Id::of_arn));
         }
         let names = text.split(|c: char| !(c.is_ascii_alphanumeric() || c == '-' || c == '_'));
-        found.extend(names.filter(|name| is_generated(name)).map(|name| Id(format!("{region}/{name}"))));
+        found.extend(names.filter(|name| is_generated(name)).map(|name| Id::generated(region, name)));
+    }
+
+    /// `None` for a resource of AWS itself, such as a managed policy.
+    pub(super) fn of_arn(arn: &Arn<'_>) -> Option<Id> {
+        arn.is_own().then(|| Id(arn.whole()))
+    }
+
+    pub(super) fn of_bucket(name: &str) -> Id {
+        Id(format!("s3:::{name}"))
+    }
+
+    pub(super) fn generated(region: &str, name: &str) -> Id {
+        Id(format!("{region}/{name}"))
+    }
+
+    /// A name that is unique only among the resources of one `kind` in one `scope`, such as the tables of a region.
+    pub(super) fn of_kind(kind: &str, scope: &str, name: &str) -> Id {
+        Id(format!("/{kind}/{scope}/{name}"))
+    }
+
+    /// Its parts, if it is an ARN.
+    pub(super) fn arn(&self) -> Option<Arn<'_>> {
+        let [service, region, account, resource] = Vec::from_iter(self.0.splitn(4, ':'))[..] else { return None };
+        (!service.contains('/')).then_some(Arn { partition: "", service, region, account, resource })
     }
 
     pub fn text(&self) -> &str {
@@ -174,7 +196,7 @@ impl Id {
 }
 
 /// Whether a name was generated: a part of it is long and has a digit, as in `vpc-0a1b2c3d4e5f` and `Dev-Bucket83908E77`.
-fn is_generated(name: &str) -> bool {
+pub(super) fn is_generated(name: &str) -> bool {
     let part = |part: &str| part.len() >= 8 && part.bytes().any(|byte| byte.is_ascii_digit());
     name.len() >= 10 && name.bytes().any(|byte| byte.is_ascii_alphabetic()) && name.split(['-', '_']).any(part)
 }
@@ -195,7 +217,7 @@ impl Arn<'_> {
 }
 
 /// The name in an ARN, without its kind: `role/R` and `function:F` are `R` and `F`.
-fn short(id: &str) -> String {
+pub(super) fn short(id: &str) -> String {
     let Some(arn) = Arn::parse(id) else { return id.to_owned() };
     let name = match arn.service {
         // The path is not part of the name.

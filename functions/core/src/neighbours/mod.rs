@@ -1,9 +1,18 @@
-//! Answers "who else needs this?". A neighbour is another stack whose state lies in the same bucket. The index keeps a summary
-//! of each state; it finds the neighbours that matter, and Ebb then compares their states with the stack's.
+//! Answers "who else needs this?". A neighbour is another stack whose state lies in the same bucket, under any prefix. The index
+//! keeps a summary of each state, and finds the neighbours that matter. [`Claims`] compares their states with the stack's, and
+//! [`judge`] says what follows for the run.
 
 mod claims;
+mod containers;
 pub mod identity;
 pub mod importers;
+mod needs;
+pub mod prefixes;
 pub mod state_summary;
+mod stores;
+mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
+pub use needs::{How, Needable, Use, Uses};
+pub(crate) use verdict::producer;
+pub use verdict::{Seen, Verdict, judge, shown_prefix};

@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
 
+use super::{needs, stores};
 use crate::guardrails::ProtectTags;
 use crate::identity::{Hash, Id, hash, identities};
 use crate::json::is_default;
@@ -21,22 +22,8 @@ const MAX_OWNER: usize = 64;
 /// How many of the resources that lack a tag are named.
 pub(crate) const MAX_NAMED: usize = 10;
 
-/// A hash of the code and the facts that make a summary of a state. If they change, the stored summaries are not used any more.
-pub static RULES: LazyLock<Hash> = LazyLock::new(|| {
-    let code =
-        [include_str!("../arn.rs"), include_str!("identity.rs"), include_str!("../json.rs"), include_str!("../state/row.rs")];
-    let facts = |of: &ebb_types::Type| (of.name, of.physical_id, ebb_types::can_hold_data(of.name), ebb_types::part_of(of.name));
-    let entries = format!("{:?}", Vec::from_iter(ebb_types::all().map(facts)));
-    hash(code.into_iter().chain([
-        include_str!("state_summary.rs"),
-        include_str!("../leftovers/default_logs.rs"),
-        include_str!("../sweep/deployment.rs"),
-        include_str!("../unfinished.rs"),
-        ebb_types::registry::TEXT,
-        ebb_types::registry::UNTAGGABLE,
-        &entries,
-    ]))
-});
+/// A hash of the release's version. The index has it beside a hash of the source, and a release uses only its own index.
+pub static RULES: LazyLock<Hash> = LazyLock::new(|| hash([env!("CARGO_PKG_VERSION")]));
 
 /// What other stacks and sweeps need to know about a state.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -60,6 +47,8 @@ pub struct StateSummary {
     pub types: BTreeSet<String>,
     /// Ids of its resources that its outputs export.
     pub exported: BTreeSet<Hash>,
+    /// Ids of its keys, data stores and containers, which others can need without an export.
+    pub needable: BTreeSet<Hash>,
     /// Strong reads of other stacks' exports.
     pub imports: Vec<Import>,
     /// Weak reads of other stacks' outputs.
@@ -99,12 +88,15 @@ pub struct TagSummary {
 impl StateSummary {
     pub fn of(doc: &StateDoc, region: &str) -> StateSummary {
         let (mut recorded, mut own, mut named) = (HashSet::new(), BTreeSet::new(), BTreeSet::new());
+        let (mut offered, mut borrowed) = (BTreeSet::new(), BTreeSet::new());
         let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
         let mut types = BTreeSet::new();
         let tags = StateSummary::read_tags(doc, |row| {
             recorded.extend(identities(row, region).iter().map(|identity| identity.hash()));
             own.extend(Id::of_row(row, region));
-            row.properties.values().for_each(|value| Id::all(value, region, &mut named));
+            offered.extend(needs::offered(row, region));
+            named.extend(needs::wanted(row, region));
+            borrowed.extend(stores::borrowed_id(row));
             owners.extend(owners_of(row));
             types.insert(row.shown_type());
             log_groups.extend(log_hashes(row, region));
@@ -126,10 +118,18 @@ impl StateSummary {
         summary.owner = only_owner(owners);
         summary.identities = recorded.into_iter().collect();
         summary.identities.sort_unstable();
-        summary.uses = named.difference(&own).map(Id::hash).collect();
+        summary.uses = named.difference(&offered).filter(|id| !own.contains(id) || borrowed.contains(id)).map(Id::hash).collect();
+        summary.needable = offered.iter().map(Id::hash).collect();
         summary.uses.sort_unstable();
         summary.exported = Id::exported(doc, region).intersection(&own).map(Id::hash).collect();
         summary
+    }
+
+    /// Adds the KMS key that encrypts the object of the state to what the stack uses.
+    pub fn encrypted_with(mut self, key: Option<&str>) -> StateSummary {
+        self.uses.extend(key.into_iter().flat_map(|key| stores::of_key(key, "")).map(|id| id.hash()));
+        self.uses.sort_unstable();
+        self
     }
 
     /// Only the time and the tags, which is much faster.

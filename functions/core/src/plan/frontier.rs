@@ -87,7 +87,11 @@ pub(super) fn end(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
 
 /// The largest wave of this run.
 pub(super) fn max_tasks(run: &Run) -> usize {
-    if run.retain_resources.is_empty() && run.confirm_resources.is_empty() { MAX_TASKS } else { MAX_TASKS - ROOM_FOR_IDS }
+    if [&run.retain_resources, &run.confirm_resources, &run.goes_with].iter().all(|ids| ids.is_empty()) {
+        MAX_TASKS
+    } else {
+        MAX_TASKS - ROOM_FOR_IDS
+    }
 }
 
 /// Starts a wave, unless the app is paused or the history is full. `waits` says how long workers may wait for their deletes.

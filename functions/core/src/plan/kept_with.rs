@@ -57,7 +57,8 @@ pub fn keep_needed(run: &Run, graph: &Graph, resources: &mut BTreeMap<String, Re
 
 /// Whether the resource is retained and goes on using its keys, also if it is only retained for another one.
 pub(super) fn keeps_its_keys(node: &Node, row: &ResourceRecord) -> bool {
-    node.holds() || row.status == Status::Retained && row.has_reason(Code::HoldsRetained)
+    let is_needed = row.has_reason(Code::StillNeeded) && !ebb_types::is_custom_resource(&node.row.resource_type);
+    node.holds() || row.status == Status::Retained && (row.has_reason(Code::HoldsRetained) || is_needed)
 }
 
 /// A key and its aliases. A resource that names an alias uses the key, too.

@@ -1,7 +1,7 @@
 //! The lists in which a request names single resources: `retainResources` and `confirmResources`.
 
 use crate::input::require;
-use crate::{Result, text};
+use crate::{Request, Result, is_region, is_stack_name, text};
 
 /// The most IDs in one list.
 pub const MAX_IDS: usize = 100;
@@ -52,12 +52,29 @@ pub(super) fn check(stack: &str, retain: &[String], confirm: &[String]) -> Resul
     )
 }
 
+/// `goesWith` names stacks, but it shares the room in a payload with the two lists.
+pub(super) fn check_goes_with(request: &Request) -> Result<()> {
+    let Request { goes_with, retain_resources, confirm_resources, .. } = request;
+    require(goes_with.len() <= MAX_IDS, "goesWith", format_args!("must be a list of at most {MAX_IDS}"))?;
+    for (n, name) in goes_with.iter().enumerate() {
+        let (region, stack) = name.split_once('/').map_or((None, name.as_str()), |(region, stack)| (Some(region), stack));
+        let is_valid = region.is_none_or(is_region) && is_stack_name(stack) && !stack.contains('~');
+        require(
+            is_valid,
+            format_args!("goesWith[{n}]"),
+            "must be a stack that is not nested, such as Orders or us-west-2/Orders",
+        )?;
+    }
+    let bytes: usize = goes_with.iter().chain(retain_resources).chain(confirm_resources).map(String::len).sum();
+    let rule = format_args!("and the lists of resources have {bytes} characters, but {MAX_ID_BYTES} is the most: name fewer");
+    require(bytes <= MAX_ID_BYTES, "goesWith", rule)
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::Request;
     use crate::sweep::SweepRequest;
 
     fn parse(mut fields: Value) -> Result<Request> {

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::payload::{Item, StackResult};
 use super::select::Selection;
-use super::{RECORD_VERSION, Sweep};
+use super::{RECORD_VERSION, Sweep, together};
 use crate::input::STARTED_BY;
 use crate::run::deployed_again;
 use crate::sweep::Chosen;
@@ -42,6 +42,9 @@ pub struct Row {
     pub region: String,
     /// Numbers of its consumers.
     pub after: Vec<usize>,
+    /// Numbers of the stacks with which it is in a cycle of reads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub goes_with: Vec<usize>,
     /// `lastModified` of its state, and of its nested stacks' states, when the stack was chosen.
     pub written: BTreeMap<String, Option<Millis>>,
     pub status: Status,
@@ -66,8 +69,8 @@ impl Group {
     pub fn begin(selection: &Selection, group: usize) -> Group {
         let members = selection.chosen.iter().enumerate().filter(|(_, chosen)| chosen.group == group);
         let row = |(n, chosen): (usize, &Chosen)| {
-            let Chosen { stack, region, after, written, .. } = chosen.clone();
-            Row { n, stack, region, after, written, status: Status::Waiting, blocked_by: None, result: None }
+            let Chosen { stack, region, after, goes_with, written, .. } = chosen.clone();
+            Row { n, stack, region, after, goes_with, written, status: Status::Waiting, blocked_by: None, result: None }
         };
         let stacks = members.map(row).collect();
         Group { record_version: RECORD_VERSION, execution: selection.execution.clone(), step: 0, stacks }
@@ -142,7 +145,7 @@ impl Group {
             n: row.n,
             step: self.step,
             name: execution_name(sweep, location, row),
-            request: row.request(sweep, location),
+            request: row.request(sweep, location, together::goes_with(row, &self.stacks, sweep.dry_run)),
         };
         running.map(item).collect()
     }
@@ -159,7 +162,7 @@ impl Row {
     }
 
     /// The input for the teardown of the stack. It has the time of the chosen state, because the stack may be deployed again.
-    fn request(&self, sweep: &Sweep, location: usize) -> Value {
+    fn request(&self, sweep: &Sweep, location: usize, goes_with: Vec<String>) -> Value {
         let mut request = json!({"stack": self.stack, "region": self.region, STARTED_BY: sweep.execution});
         if sweep.dry_run {
             request["dryRun"] = true.into();
@@ -178,6 +181,9 @@ impl Row {
                 request["target"] = json!(target);
             }
         }
+        if !goes_with.is_empty() {
+            request["goesWith"] = goes_with.into();
+        }
         sweep.options.given().for_each(|(name, value)| request[name] = value);
         request
     }
@@ -186,7 +192,7 @@ impl Row {
         self.result.as_ref().is_some_and(StackResult::is_gone)
     }
 
-    fn stays(&self) -> bool {
+    pub(super) fn stays(&self) -> bool {
         self.status == Status::Blocked || (self.status == Status::Ended && !self.is_gone())
     }
 }

@@ -16,6 +16,7 @@ pub mod request;
 pub mod select;
 pub mod summary;
 mod tag_values;
+mod together;
 mod total_limit;
 pub mod tree;
 

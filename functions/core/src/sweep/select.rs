@@ -12,7 +12,7 @@ use super::excluded::ExclusionReason;
 pub use super::excluded::{Excluded, Problem};
 use super::order::{self, Edge};
 use super::tree::{Facts, Reads, Tree, normal};
-use super::{RECORD_VERSION, Select, Sweep};
+use super::{RECORD_VERSION, Select, Sweep, together};
 use crate::{Millis, Result, RunError, RunResult, glob, importers, is_region, is_stack_name, root_of, text};
 
 /// The forecast for the teardown of a chosen stack.
@@ -54,6 +54,9 @@ pub struct Chosen {
     pub level: usize,
     /// Numbers of its consumers among the chosen stacks. They are torn down first.
     pub after: Vec<usize>,
+    /// Numbers of the chosen stacks with which it is in a cycle of reads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub goes_with: Vec<usize>,
     /// When each of its states was last written, by stack. If a state is written later, the stack is not torn down.
     pub written: BTreeMap<String, Option<Millis>>,
     pub forecast: Forecast,
@@ -162,14 +165,15 @@ pub fn settle(
     }
 
     // A weak read sets the order, unless it closes a cycle.
-    let all: Vec<Edge> = edges.iter().map(|(edge, _)| *edge).collect();
-    let all = among(&all, &forecasts);
+    let reads: Vec<Edge> = edges.iter().map(|(edge, _)| *edge).collect();
+    let all = among(&reads, &forecasts);
     let cycles = order::cycles(&all);
     let unordered = "these read from one another, so weak reads do not order them";
     warnings.extend(cycles.iter().map(|cycle| format!("{unordered}: {}", names(trees, cycle))));
     let in_one = |(a, b): &Edge| cycles.iter().any(|cycle| cycle.contains(a) && cycle.contains(b));
     let strong: BTreeSet<Edge> = strong.into_iter().collect();
-    let kept: Vec<Edge> = all.into_iter().filter(|edge| strong.contains(edge) || !in_one(edge)).collect();
+    let common = together::common_consumers(&all, &cycles);
+    let kept: Vec<Edge> = all.into_iter().filter(|edge| strong.contains(edge) || !in_one(edge)).chain(common).collect();
 
     let age = |n: usize| trees[n].facts.as_ref().ok().and_then(|facts| facts.deployed_at);
     let nodes: Vec<usize> = forecasts.keys().copied().collect();
@@ -184,7 +188,8 @@ pub fn settle(
         consumers.collect::<BTreeSet<usize>>().into_iter().collect::<Vec<usize>>()
     };
     let after: Vec<Vec<usize>> = in_order.iter().map(|n| after(*n)).collect();
-    let groups = order::groups(&after);
+    let companions = together::companions(&reads, &cycles, &position);
+    let groups = order::groups(&Vec::from_iter(after.iter().zip(&companions).map(|(after, with)| [&after[..], with].concat())));
     let levels = order::levels(&after);
     let chosen = in_order.iter().zip(after).enumerate().map(|(at, (n, after))| Chosen {
         stack: trees[*n].stack.clone(),
@@ -192,6 +197,7 @@ pub fn settle(
         group: groups[at],
         level: levels[at],
         after,
+        goes_with: companions[at].clone(),
         written: trees[*n].written.clone(),
         forecast: forecasts.get(n).copied().unwrap_or_default(),
         owner: trees[*n].owner(),

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::due::{Due, StackTags};
+use crate::importers::imports_in_text;
 use crate::state::{Import, imports_of};
 use crate::state_summary::only_owner;
 use crate::{Layout, Millis, Result, RunError, StateDoc, StateSummary, root_of, text, unfinished};
@@ -70,7 +71,7 @@ impl ListedState {
             Err(why) => {
                 let reads = match imports_of(body) {
                     Ok(imports) => Reads { known: Read::all(imports, true).collect(), ..Reads::default() },
-                    Err(_) => Reads { odd: true, ..Reads::default() },
+                    Err(_) => Reads { known: Read::all(imports_in_text(body), true).collect(), odd: true, withheld: None },
                 };
                 ListedState { stack, region, facts: Err(why), reads }
             }

@@ -177,7 +177,7 @@ async fn states_that_cannot_be_read_or_parsed_are_read_each_time() {
 /// The index may be corrupt, have a newer version, or be denied.
 #[tokio::test(start_paused = true)]
 async fn without_a_usable_index_every_state_is_read() {
-    for (body, is_written) in [("{", true), (r#"{"indexVersion": 2, "states": {}}"#, false), ("[]", true)] {
+    for (body, is_written) in [("{", true), (r#"{"indexVersion": 3, "states": {}}"#, false), ("[]", true)] {
         let bucket = with_stacks(20);
         bucket.memory.raw_put(&states_index("cdkd"), body);
         assert_eq!(all(&StateIndex::default(), &bucket, "cdkd").await.len(), 20, "{body}");
@@ -191,15 +191,17 @@ async fn without_a_usable_index_every_state_is_read() {
 /// An upgrade can change what a summary says, for example with a new registry. The ETags of the states stay the same.
 #[tokio::test(start_paused = true)]
 async fn after_an_upgrade_every_state_is_read_again() {
-    let bucket = with_stacks(20);
-    all(&StateIndex::default(), &bucket, "cdkd").await;
-    let mut index: serde_json::Value = serde_json::from_slice(&bucket.memory.snapshot()[&states_index("cdkd")]).unwrap();
-    index["rules"] = 1.into();
-    bucket.memory.raw_put(&states_index("cdkd"), index.to_string());
-    bucket.rules.requests();
-    for expected in [(1, 20, 2), (1, 0, 1)] {
-        assert_eq!(all(&StateIndex::default(), &bucket, "cdkd").await.len(), 20);
-        assert_eq!(bucket.rules.requests(), expected);
+    for (field, of_another_release) in [("rules", serde_json::json!(1)), ("source", "1".into())] {
+        let bucket = with_stacks(20);
+        all(&StateIndex::default(), &bucket, "cdkd").await;
+        let mut index: serde_json::Value = serde_json::from_slice(&bucket.memory.snapshot()[&states_index("cdkd")]).unwrap();
+        index[field] = of_another_release;
+        bucket.memory.raw_put(&states_index("cdkd"), index.to_string());
+        bucket.rules.requests();
+        for expected in [(1, 20, 2), (1, 0, 1)] {
+            assert_eq!(all(&StateIndex::default(), &bucket, "cdkd").await.len(), 20);
+            assert_eq!(bucket.rules.requests(), expected);
+        }
     }
 }
 
@@ -236,4 +238,23 @@ async fn the_index_of_an_earlier_release_is_no_obstacle() {
     let state = include_str!("../../../../tests/released/d5b45fc/before/cdkd/Keys/us-east-1/state.json");
     let bucket = bucket(&[("ebb/index/cdkd/states.json", old), ("cdkd/Keys/us-east-1/state.json", state)]);
     assert_eq!(shown(&all(&StateIndex::default(), &bucket, "cdkd").await), [("Keys", Some("us-east-1"), false)]);
+}
+
+/// Its entries do not say which keys and data stores a stack names, even if their ETags are still right.
+#[tokio::test(start_paused = true)]
+async fn the_index_of_an_earlier_release_is_rebuilt() {
+    let old = include_str!("../../../../tests/released/d5b45fc/bucket/ebb/index/cdkd/states.json");
+    let mut old: serde_json::Value = serde_json::from_str(old).unwrap();
+    let entry = old["states"].as_object().unwrap().values().next().unwrap().clone();
+    let bucket = bucket(&[]);
+    for n in 0..20 {
+        old["states"][key(n)] = entry.clone();
+        old["states"][key(n)]["etag"] = bucket.memory.raw_put(&key(n), state("jobs")).into();
+    }
+    bucket.memory.raw_put(&states_index("cdkd"), old.to_string());
+    for expected in [(1, 20, 2), (1, 0, 1)] {
+        assert_eq!(all(&StateIndex::default(), &bucket, "cdkd").await.len(), 20);
+        assert_eq!(bucket.rules.requests(), expected);
+    }
+    assert_eq!(json::member(&bucket.memory.snapshot()[&states_index("cdkd")], "indexVersion"), Some(2));
 }

@@ -272,7 +272,7 @@ fn a_stack_is_torn_down_by_a_plain_request() {
     sweep.options.delete_data = true;
     let mut row = Group::begin(&selection(&[stack("Orders").in_region("us-west-2")], &everything()), 0).stacks.remove(0);
     row.written = [("Orders".to_owned(), Some(1_786_786_212_123)), ("Orders~Nested".to_owned(), Some(7))].into();
-    let request = row.request(&sweep, 0);
+    let request = row.request(&sweep, 0, Vec::new());
     assert_eq!(
         request,
         json!({
@@ -287,7 +287,7 @@ fn a_stack_is_torn_down_by_a_plain_request() {
     sweep.locations[0].target =
         Some(crate::Target { role_arn: "arn:aws:iam::210987654321:role/t".into(), external_id: Some("ab".into()) });
     row.written = [("Orders".to_owned(), None)].into();
-    let read = crate::Request::parse(&row.request(&sweep, 0).to_string()).unwrap();
+    let read = crate::Request::parse(&row.request(&sweep, 0, Vec::new()).to_string()).unwrap();
     assert_eq!((read.dry_run, read.expected_last_modified), (true, Some(0)), "a state without a time must still have none");
     assert_eq!(read.target, sweep.locations[0].target);
 }

@@ -1,0 +1,167 @@
+use serde_json::{Value, json};
+
+use super::*;
+use crate::{Layout, StateSummary};
+
+const REGION: &str = "us-east-1";
+const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+const TABLE: &str = "arn:aws:dynamodb:us-east-1:123456789012:table/orders";
+const SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:db/password";
+const STREAM: &str = "arn:aws:kinesis:us-east-1:123456789012:stream/clicks";
+const HOST: &str = "shop.cluster-abcdefgh.us-east-1.rds.amazonaws.com";
+
+fn row(resource_type: &str, id: &str, properties: Value, attributes: Value) -> Value {
+    json!({"resourceType": resource_type, "physicalId": id, "properties": properties, "attributes": attributes})
+}
+
+fn doc(resources: Value) -> StateDoc {
+    StateDoc::parse(json!({"version": 11, "resources": resources}).to_string().as_bytes(), Layout::Regional).unwrap()
+}
+
+fn owner() -> StateDoc {
+    let plain = |resource_type: &str, id: &str| row(resource_type, id, json!({}), json!({}));
+    let with_arn = |resource_type: &str, id: &str, arn: &str| row(resource_type, id, json!({}), json!({"Arn": arn}));
+    let replicas = json!({"Replicas": [{"Region": REGION}, {"Region": "eu-west-1"}]});
+    doc(json!({
+        "Alias": plain("AWS::KMS::Alias", "alias/shop"),
+        "Balancer": plain("AWS::ElasticLoadBalancingV2::LoadBalancer", "arn:aws:elasticloadbalancing:us-east-1:123456789012:b"),
+        "Bucket": plain("AWS::S3::Bucket", "photos"),
+        "Bus": plain("AWS::Events::EventBus", "shop"),
+        "Db": row("AWS::RDS::DBCluster", "shop", json!({}), json!({"Endpoint.Address": HOST})),
+        "Glue": plain("AWS::Glue::Database", "sales"),
+        "Images": with_arn("AWS::ECR::Repository", "team/app", "arn:aws:ecr:us-east-1:123456789012:repository/team/app"),
+        "Key": with_arn("AWS::KMS::Key", KEY, &format!("arn:aws:kms:us-east-1:123456789012:key/{KEY}")),
+        "Logs": plain("AWS::Logs::LogGroup", "/dev/AccessLogs8B620ECA"),
+        "Role": plain("AWS::IAM::Role", "Dev-Role1ABCC5F0"),
+        "Secret": plain("AWS::SecretsManager::Secret", &format!("{SECRET}-AbCdEf")),
+        "Stream": with_arn("AWS::Kinesis::Stream", "clicks", STREAM),
+        "Table": row("AWS::DynamoDB::GlobalTable", "orders", replicas, json!({"Arn": TABLE})),
+        "Zone": plain("AWS::Route53::HostedZone", "Z1"),
+    }))
+}
+
+/// What a neighbour in `region` needs of `owner`. The index has to lead Ebb to such a neighbour.
+fn needs_of(owner: &StateDoc, region: &str, neighbour: Value) -> Vec<(String, How)> {
+    let (needable, neighbour) = (Needable::of(&Node::all([("S", owner)]), REGION), doc(neighbour));
+    let uses = needable.used_by(&neighbour, region);
+    assert!(uses.is_empty() || needable.may_be_among(&StateSummary::of(&neighbour, region).uses), "{uses:?}");
+    uses.into_iter().map(|(id, found)| (id["S/".len()..].to_owned(), found.how)).collect()
+}
+
+fn needs(resource_type: &str, id: &str, properties: Value) -> Vec<(String, How)> {
+    needs_of(&owner(), REGION, json!({"It": row(resource_type, id, properties, json!({}))}))
+}
+
+fn named_by(properties: Value) -> Vec<(String, How)> {
+    needs("AWS::Lambda::Function", "Other", properties)
+}
+
+fn policy(resource: &str) -> Value {
+    json!({"Statement": [{"Effect": "Allow", "Action": "*", "Resource": resource}]})
+}
+
+#[test]
+fn a_store_is_found_however_a_property_names_it() {
+    for (store, properties) in [
+        ("Key", json!({"KmsKeyId": KEY})),
+        ("Key", json!({"Any": format!("arn:aws:kms:us-east-1:123456789012:key/{KEY}")})),
+        ("Alias", json!({"KmsKeyId": "alias/shop"})),
+        ("Alias", json!({"KmsKeyArn": "arn:aws:kms:us-east-1:123456789012:alias/shop"})),
+        ("Bucket", json!({"Logging": {"DestinationBucketName": "photos"}})),
+        ("Bucket", json!({"Location": "s3://photos/2026/"})),
+        ("Bucket", json!({"Origins": [{"DomainName": "photos.s3.us-east-1.amazonaws.com"}]})),
+        ("Table", json!({"Environment": {"Variables": {"ORDERS_TABLE": "orders"}}})),
+        ("Table", json!({"Environment": [{"Name": "TABLE_NAME", "Value": "orders"}]})),
+        ("Table", json!({"EventSourceArn": format!("{TABLE}/stream/2026-01-01T00:00:00.000")})),
+        ("Table", json!({"Any": TABLE.replace(REGION, "eu-west-1")})),
+        ("Table", json!({"ORDERS": "orders", "Policy": policy(TABLE)})),
+        ("Secret", json!({"Password": "{{resolve:secretsmanager:db/password:SecretString:password::}}"})),
+        ("Secret", json!({"Password": format!("{{{{resolve:secretsmanager:{SECRET}-AbCdEf:SecretString:password::}}}}")})),
+        ("Secret", json!({"ValueFrom": format!("{SECRET}:password::")})),
+        ("Db", json!({"Url": format!("postgres://{HOST}:5432/shop")})),
+        ("Db", json!({"DBClusterIdentifier": "shop"})),
+        ("Images", json!({"Image": "123456789012.dkr.ecr.us-east-1.amazonaws.com/team/app:latest"})),
+        ("Logs", json!({"LoggingConfig": {"LogGroup": "/dev/AccessLogs8B620ECA"}})),
+    ] {
+        assert_eq!(named_by(properties.clone()), [(store.to_owned(), How::Property)], "{properties}");
+    }
+    // Its id is the stream's ARN.
+    let of_stream = needs("AWS::Kinesis::ResourcePolicy", STREAM, json!({"ResourceArn": STREAM}));
+    assert_eq!(of_stream, [("Stream".to_owned(), How::Property)]);
+}
+
+#[test]
+fn a_mention_in_a_policy_is_told_from_a_use() {
+    for (store, found) in [
+        ("Table", needs("AWS::IAM::Policy", "P", json!({"PolicyDocument": policy(&format!("{TABLE}/index/*"))}))),
+        ("Secret", needs("AWS::IAM::Role", "R", json!({"Policies": [policy(&format!("{SECRET}-??????"))]}))),
+        ("Bucket", needs("AWS::SQS::QueuePolicy", "q", json!({"PolicyDocument": policy("arn:aws:s3:::photos/*")}))),
+        ("Bucket", named_by(json!({"PolicyText": policy("arn:aws:s3:::photos").to_string()}))),
+        ("Bucket", needs("AWS::Lambda::Permission", "Allow", json!({"SourceArn": "arn:aws:s3:::photos"}))),
+    ] {
+        assert_eq!(found, [(store.to_owned(), How::Policy)]);
+    }
+}
+
+#[test]
+fn a_like_name_is_no_use() {
+    for properties in [
+        json!({"Team": "orders", "Album": "photos", "TableName": "orders-eu", "Bucket": "photos-2"}),
+        json!({"Any": [TABLE.replace("123456789012", "210987654321"), TABLE.replace(REGION, "us-west-2"), format!("{TABLE}2")]}),
+        json!({"Image": "123456789012.dkr.ecr.us-east-1.amazonaws.com/team/app/base:1"}),
+        // Another copy of the app.
+        json!({"LogGroup": "/prod/AccessLogs8B620ECA"}),
+        // These have no data.
+        json!({"Role": "Dev-Role1ABCC5F0", "Arn": "arn:aws:elasticloadbalancing:us-east-1:123456789012:b"}),
+    ] {
+        assert_eq!(named_by(properties.clone()), [], "{properties}");
+    }
+    let function = || json!({"It": row("AWS::Lambda::Function", "F", json!({"TABLE": "orders"}), json!({}))});
+    assert_eq!(needs_of(&owner(), "us-west-2", function()), []);
+    assert_eq!(needs("AWS::Timestream::Table", "db|orders", json!({"TableName": "orders"})), []);
+    assert_eq!(needs("AWS::S3::Bucket", "photos", json!({"BucketName": "photos"})), [], "it is shared");
+}
+
+#[test]
+fn contents_are_found_in_their_container() {
+    for (container, found) in [
+        ("Zone", needs("AWS::Route53::RecordSet", "a.test", json!({"HostedZoneId": "/hostedzone/Z1"}))),
+        ("Zone", needs("AWS::Route53::RecordSet", "Z1|a.test.|A", json!({"HostedZoneName": "test."}))),
+        ("Zone", needs("AWS::Route53::RecordSetGroup", "Z1|Records", json!({}))),
+        ("Bus", needs("AWS::Events::Rule", "r", json!({"EventBusName": "shop"}))),
+        ("Bus", needs("AWS::Events::Rule", "r", json!({"EventBusName": "arn:aws:events:us-east-1:123456789012:event-bus/shop"}))),
+        ("Glue", needs("AWS::Glue::Table", "sales|items", json!({"DatabaseName": "sales"}))),
+    ] {
+        assert_eq!(found, [(container.to_owned(), How::Contents)]);
+    }
+    assert_eq!(needs("AWS::Events::Rule", "r", json!({"Name": "shop"})), []);
+    assert_eq!(needs("AWS::Route53::RecordSet", "Z2|a.test.|A", json!({"HostedZoneId": "Z2"})), []);
+    assert_eq!(needs("AWS::IAM::Policy", "P", json!({"Roles": ["Dev-Role1ABCC5F0"]})), []);
+}
+
+#[test]
+fn notifications_are_shared_if_the_handler_would_remove_those_of_the_neighbour() {
+    let helper = |bucket: &str, is_managed: bool| {
+        row("Custom::S3BucketNotifications", "n", json!({"BucketName": bucket, "Managed": is_managed}), json!({}))
+    };
+    for (is_managed, logical_id, bucket, is_shared) in [
+        (false, "Own", "photos", true),
+        (false, "Other", "photos", false),
+        (true, "Other", "photos", true),
+        (true, "Own", "films", false),
+    ] {
+        let found =
+            needs_of(&doc(json!({"Own": helper("photos", is_managed)})), REGION, json!({logical_id: helper(bucket, false)}));
+        assert_eq!(found, Vec::from_iter(is_shared.then(|| ("Own".to_owned(), How::Notifications))), "{is_managed} {logical_id}");
+    }
+}
+
+#[test]
+fn a_key_of_s3_is_found_by_arn_id_and_alias() {
+    let needable = Needable::of(&Node::all([("S", &owner())]), REGION);
+    let keys = |key: &str, region: &str| Vec::from_iter(needable.keys(key, region));
+    assert_eq!(keys(&format!("arn:aws:kms:us-east-1:123456789012:key/{KEY}"), "eu-west-1"), ["S/Key"]);
+    assert_eq!(keys(KEY, REGION), ["S/Key"]);
+    assert_eq!(keys("alias/shop", REGION), ["S/Alias"]);
+    assert_eq!(keys("alias/shop", "eu-west-1"), [""; 0]);
+}

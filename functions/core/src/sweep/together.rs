@@ -1,0 +1,96 @@
+//! Stacks that name each other without imports. Each of their teardowns alone would be refused, or would retain what the others
+//! name. If a sweep has chosen all of them, it tells each teardown that the others go, too.
+
+use std::collections::BTreeMap;
+
+use super::group::Row;
+use super::order::Edge;
+use crate::request::{MAX_ID_BYTES, MAX_IDS};
+
+/// The edges that let all stacks of a cycle wait for the consumers of each. If one of those stays, none of the cycle starts.
+pub(super) fn common_consumers(edges: &[Edge], cycles: &[Vec<usize>]) -> Vec<Edge> {
+    let mut common = Vec::new();
+    for cycle in cycles {
+        for (consumer, _) in edges.iter().filter(|(from, to)| cycle.contains(to) && !cycle.contains(from)) {
+            common.extend(cycle.iter().map(|member| (*consumer, *member)));
+        }
+    }
+    common
+}
+
+/// For each chosen stack, the others of its cycle. `position` has the numbers of the chosen ones, and `edges` are those of all
+/// stacks. A cycle counts only if the whole of it is chosen, and no stack that stays reads from it.
+pub(super) fn companions(edges: &[Edge], cycles: &[Vec<usize>], position: &BTreeMap<usize, usize>) -> Vec<Vec<usize>> {
+    let mut companions = vec![Vec::new(); position.len()];
+    for cycle in cycles {
+        if edges.iter().any(|(from, to)| cycle.contains(to) && !position.contains_key(from)) {
+            continue;
+        }
+        let members: Vec<usize> = cycle.iter().filter_map(|member| position.get(member).copied()).collect();
+        for &member in &members {
+            companions[member] = members.iter().copied().filter(|&other| other != member).collect();
+        }
+    }
+    companions
+}
+
+/// `goesWith` for the teardown of `row`. It is empty as soon as one of the cycle stays, because that one needs the others. A dry
+/// run deletes nothing, so there it also has the consumers, which a real sweep deletes first.
+pub(super) fn goes_with(row: &Row, group: &[Row], dry_run: bool) -> Vec<String> {
+    let is_meant = |other: &&Row| row.goes_with.contains(&other.n) || dry_run && row.after.contains(&other.n);
+    let others: Vec<&Row> = group.iter().filter(is_meant).collect();
+    let name = |other: &&Row| match other.region == row.region {
+        true => other.stack.clone(),
+        false => format!("{}/{}", other.region, other.stack),
+    };
+    let names: Vec<String> = others.iter().map(name).collect();
+    let fits = names.len() <= MAX_IDS && names.iter().map(String::len).sum::<usize>() <= MAX_ID_BYTES;
+    if fits && (dry_run || !others.iter().any(|other| other.stays())) { names } else { Vec::new() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sweep::group::Status;
+
+    /// 0 and 1 name each other, and 2 reads from 1.
+    const EDGES: [Edge; 3] = [(0, 1), (1, 0), (2, 1)];
+
+    #[test]
+    fn a_cycle_waits_for_the_consumers_of_all_its_stacks() {
+        assert_eq!(common_consumers(&EDGES, &[vec![0, 1]]), [(2, 0), (2, 1)]);
+    }
+
+    #[test]
+    fn a_cycle_goes_together_only_if_all_of_it_and_its_consumers_are_chosen() {
+        let of = |chosen: &[usize]| {
+            let position = chosen.iter().enumerate().map(|(at, n)| (*n, at)).collect();
+            companions(&EDGES, &[vec![0, 1]], &position)
+        };
+        assert_eq!(of(&[2, 0, 1]), [vec![], vec![2], vec![1]]);
+        assert!(of(&[0, 1]).concat().is_empty() && of(&[2, 0]).concat().is_empty());
+    }
+
+    #[test]
+    fn a_stack_that_stays_ends_the_agreement() {
+        let row = |n: usize, region: &str, status: Status| Row {
+            n,
+            stack: format!("S{n}"),
+            region: region.into(),
+            after: vec![3],
+            goes_with: vec![1, 2],
+            written: BTreeMap::new(),
+            status,
+            blocked_by: None,
+            result: None,
+        };
+        let of = |status: Status, dry_run: bool| {
+            let others =
+                [row(1, "us-east-1", Status::Running), row(2, "eu-west-1", status), row(3, "us-east-1", Status::Running)];
+            goes_with(&row(0, "us-east-1", Status::Running), &others, dry_run)
+        };
+        assert_eq!(of(Status::Waiting, false), ["S1", "eu-west-1/S2"]);
+        assert_eq!(of(Status::Ended, false), [""; 0]);
+        assert_eq!(of(Status::Waiting, true), ["S1", "eu-west-1/S2", "S3"]);
+    }
+}

@@ -1,0 +1,168 @@
+//! The states under all prefixes of a bucket. A stack under another prefix can record or use the same resources.
+//!
+//! The run's own prefix and the top of the bucket are listed at the same time, so a bucket with one prefix costs one more request
+//! and no more time.
+
+use std::collections::BTreeMap;
+
+use ebb_core::keys::parse_state_key;
+use ebb_core::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
+use ebb_core::neighbours::shown_prefix;
+use ebb_core::state::marked_prefix;
+use ebb_core::{Bucket, BucketError, BucketErrorKind, RunResult, StackKey, StackRef, text};
+use futures::future::{join, try_join};
+
+use crate::stacks::PAGE;
+use crate::{Content, IndexedState, StateIndex, at_once, objects_under};
+
+/// After so many pages without a state, a folder counts as one that cdkd does not use.
+const PAGES_WITHOUT_STATE: usize = 5;
+
+#[derive(Debug, Default)]
+pub struct AllStates {
+    /// Each state with its prefix. Those under the stack's own prefix are first.
+    pub states: Vec<(String, IndexedState)>,
+    /// What Ebb could not read under other prefixes.
+    pub warnings: Vec<String>,
+}
+
+/// Reads the states around the stack `key`.
+#[derive(Clone, Copy)]
+pub struct Prefixes<'a> {
+    pub bucket: &'a dyn Bucket,
+    pub index: &'a StateIndex,
+    pub key: &'a StackKey,
+    pub ignored: &'a IgnoredPrefixes,
+}
+
+/// Keys of states, each with its ETag.
+type Objects = BTreeMap<String, String>;
+
+enum Folder {
+    Listed(Objects),
+    Denied,
+    WithoutStates,
+}
+
+impl Prefixes<'_> {
+    /// Every state of the bucket, except those under the stack's prefix for which `is_own` is true.
+    pub async fn states(self, is_own: impl Fn(&StackRef) -> bool) -> Result<AllStates, BucketError> {
+        let (mut all, others) = try_join(self.under_own_folder(is_own), self.elsewhere()).await?;
+        all.states.extend(others.states);
+        all.warnings.extend(others.warnings);
+        Ok(all)
+    }
+
+    async fn under_own_folder(self, is_own: impl Fn(&StackRef) -> bool) -> Result<AllStates, BucketError> {
+        let prefix = &self.key.prefix;
+        let objects = objects_under(self.bucket, &format!("{prefix}/")).await?;
+        let is_deeper = |key: &str| prefix_of(key).is_some() && parse_state_key(prefix, key).is_none();
+        let deeper = objects.iter().filter(|(key, _)| is_deeper(key)).cloned().collect();
+        let (own, mut all) = join(self.index.states_among(objects, self.bucket, prefix, is_own), self.read(deeper)).await;
+        all.states.splice(0..0, own.into_iter().map(|state| (prefix.clone(), state)));
+        Ok(all)
+    }
+
+    async fn elsewhere(self) -> Result<AllStates, BucketError> {
+        let (mut objects, mut warnings) = (Objects::new(), Vec::new());
+        let mut folders = unless_denied(self.bucket.top_folders().await)?.unwrap_or_else(|| {
+            warnings.push(unknown("Ebb may not list the top of the bucket", "under other prefixes"));
+            Vec::new()
+        });
+        folders.retain(|folder| can_have_states(folder) && self.is_elsewhere(folder));
+        let listings = at_once(folders.iter().map(|folder| self.list(folder, PAGES_WITHOUT_STATE))).await;
+        for (folder, listing) in folders.iter().zip(listings) {
+            self.add(folder, listing?, &mut objects, &mut warnings);
+        }
+        // The marker can name a prefix that these listings did not reach.
+        if !warnings.is_empty()
+            && let Some(folder) = self.marked_folder().await?
+        {
+            self.add(&folder, self.list(&folder, usize::MAX).await?, &mut objects, &mut warnings);
+        }
+        let mut all = self.read(objects).await;
+        all.warnings.extend(warnings);
+        Ok(all)
+    }
+
+    /// Whether the listing of the own prefix does not have the folder, and the app's owner does not ignore it.
+    fn is_elsewhere(self, folder: &str) -> bool {
+        !folder.starts_with(&format!("{}/", self.key.prefix))
+            && !self.ignored.contains(folder.strip_suffix('/').unwrap_or(folder))
+    }
+
+    async fn marked_folder(self) -> Result<Option<String>, BucketError> {
+        let marker = unless_denied(self.bucket.get(&self.key.registry_marker()).await)?.flatten();
+        let folder = marker.and_then(|marker| marked_prefix(&marker.body)).map(|prefix| format!("{prefix}/"));
+        Ok(folder.filter(|folder| self.is_elsewhere(folder)))
+    }
+
+    async fn list(self, folder: &str, pages_without_state: usize) -> Result<Folder, BucketError> {
+        let (mut objects, mut next, mut pages) = (Objects::new(), None, 0);
+        loop {
+            let Some(page) = unless_denied(self.bucket.list(folder, next.as_deref(), PAGE).await)? else {
+                return Ok(Folder::Denied);
+            };
+            objects.extend(page.keys.into_iter().zip(page.etags).filter(|(key, _)| prefix_of(key).is_some()));
+            (next, pages) = (page.next, pages + 1);
+            if next.is_none() {
+                return Ok(Folder::Listed(objects));
+            }
+            if objects.is_empty() && pages == pages_without_state {
+                return Ok(Folder::WithoutStates);
+            }
+        }
+    }
+
+    fn add(self, folder: &str, listing: Folder, objects: &mut Objects, warnings: &mut Vec<String>) {
+        let (shown, own) = (text::display(folder), format!("{}/", self.key.prefix));
+        let why = match listing {
+            Folder::Listed(listed) => return objects.extend(listed.into_iter().filter(|(key, _)| !key.starts_with(&own))),
+            Folder::Denied => format!("Ebb may not list {shown}"),
+            Folder::WithoutStates => format!("Ebb stopped listing {shown}, because its first objects are no states"),
+        };
+        let warning = unknown(&why, "there");
+        if !warnings.contains(&warning) {
+            warnings.push(warning);
+        }
+    }
+
+    /// Reads states of other prefixes, each prefix with its own index.
+    async fn read(self, objects: Objects) -> AllStates {
+        let mut by_prefix: BTreeMap<String, Vec<(String, String)>> = BTreeMap::new();
+        for (key, etag) in objects {
+            if let Some(prefix) = prefix_of(&key).filter(|prefix| !self.ignored.contains(prefix)) {
+                by_prefix.entry(prefix.to_owned()).or_default().push((key, etag));
+            }
+        }
+        let reads = by_prefix.into_iter().map(|(prefix, objects)| async move {
+            let states = self.index.states_among(objects, self.bucket, &prefix, |_| false).await;
+            (prefix, states)
+        });
+        let mut all = AllStates::default();
+        for (prefix, states) in at_once(reads).await {
+            let (denied, states): (Vec<_>, Vec<_>) = states.into_iter().partition(is_denied);
+            if !denied.is_empty() {
+                let names = text::first(&Vec::from_iter(denied.iter().map(|state| text::display(&state.listed.stack))), 3, ", ");
+                all.warnings.push(unknown(&format!("Ebb may not read {names} under {}", shown_prefix(&prefix)), "there"));
+            }
+            all.states.extend(states.into_iter().map(|state| (prefix.clone(), state)));
+        }
+        all
+    }
+}
+
+fn is_denied(state: &IndexedState) -> bool {
+    matches!(&state.content, Content::Withheld(why) if why.run_result == RunResult::AccessDenied)
+}
+
+fn unless_denied<T>(answer: Result<T, BucketError>) -> Result<Option<T>, BucketError> {
+    match answer {
+        Err(error) if error.kind == BucketErrorKind::Denied => Ok(None),
+        answer => answer.map(Some),
+    }
+}
+
+fn unknown(why: &str, place: &str) -> String {
+    format!("{why}, so it does not know whether stacks {place} need resources of this one")
+}
