@@ -5,6 +5,7 @@ mod crashes;
 mod if_exists;
 mod in_progress;
 mod leftovers;
+mod needed;
 mod neighbours;
 mod plan;
 mod protected;
