@@ -29,6 +29,8 @@ const RESOURCES: usize = 8;
 pub struct Scale {
     /// For one teardown with an index.
     pub reads_one_of_1000: usize,
+    /// The same if the stacks are under three prefixes.
+    pub reads_one_of_1000_under_3_prefixes: usize,
     /// For a sweep of ten stacks without an index.
     pub reads_sweep_of_1000_cold: usize,
     /// For a sweep of ten stacks with an index.
@@ -42,20 +44,30 @@ pub fn measure() -> Result<Scale, Box<dyn std::error::Error>> {
 }
 
 async fn all() -> Result<Scale, Failure> {
-    let one = App::new()?;
-    // The check of a request writes the index.
-    one.check(&request(0, true)).await?;
-    one.reads();
-    one.tear_down(&request(1, false)).await?;
-    let reads_one_of_1000 = one.reads();
+    let reads_one_of_1000 = one_teardown(&["cdkd"]).await?;
+    let reads_one_of_1000_under_3_prefixes = one_teardown(&["cdkd", "team-b", "teams/c"]).await?;
 
-    let cold = App::new()?;
+    let cold = App::new(&["cdkd"])?;
     cold.sweep().await?;
-    let warm = App::new()?;
+    let warm = App::new(&["cdkd"])?;
     warm.check(&request(STACKS - 1, true)).await?;
     warm.reads();
     warm.sweep().await?;
-    Ok(Scale { reads_one_of_1000, reads_sweep_of_1000_cold: cold.reads(), reads_sweep_of_1000_warm: warm.reads() })
+    Ok(Scale {
+        reads_one_of_1000,
+        reads_one_of_1000_under_3_prefixes,
+        reads_sweep_of_1000_cold: cold.reads(),
+        reads_sweep_of_1000_warm: warm.reads(),
+    })
+}
+
+async fn one_teardown(prefixes: &[&str]) -> Result<usize, Failure> {
+    let app = App::new(prefixes)?;
+    // The check of a request writes the indexes.
+    app.check(&request(0, true)).await?;
+    app.reads();
+    app.tear_down(&request(prefixes.len(), false)).await?;
+    Ok(app.reads())
 }
 
 /// An app that runs each execution in new containers.
@@ -67,11 +79,14 @@ struct App {
 }
 
 impl App {
-    fn new() -> Result<App, Failure> {
+    /// The prefixes get the stacks in turn.
+    fn new(prefixes: &[&str]) -> Result<App, Failure> {
         let clock = Arc::new(VirtualClock::starting_at(T));
         let memory = MemoryBucket::versioned("cdkd-state-123456789012", clock.clone());
         let bucket = Arc::new(FaultyBucket { memory, rules: RequestCounter::default() });
-        (0..STACKS).for_each(|n| drop(bucket.memory.raw_put(&format!("cdkd/{}/us-east-1/state.json", name(n)), state(n))));
+        for (n, prefix) in (0..STACKS).zip(prefixes.iter().cycle()) {
+            bucket.memory.raw_put(&format!("{prefix}/{}/us-east-1/state.json", name(n)), state(n));
+        }
         let account = SingleAccount::new(bucket.clone());
         let services = account.services(clock);
         let guardrails = Guardrails::from_vars(|name| (name == "EBB_APP").then(|| "ebb".to_owned()));
@@ -198,7 +213,12 @@ mod tests {
     /// With an index, Ebb reads only the states that changed.
     #[test]
     fn the_index_saves_reads_of_a_thousand_stacks() {
-        let expected = Scale { reads_one_of_1000: 15, reads_sweep_of_1000_cold: 1_161, reads_sweep_of_1000_warm: 182 };
+        let expected = Scale {
+            reads_one_of_1000: 17,
+            reads_one_of_1000_under_3_prefixes: 23,
+            reads_sweep_of_1000_cold: 1_181,
+            reads_sweep_of_1000_warm: 202,
+        };
         assert_eq!(measure().unwrap(), expected);
     }
 }

@@ -183,6 +183,7 @@ impl Functions {
             "EBB_APP" => Some("ebb-app".to_owned()),
             "EBB_ALLOW_DELETE_RETAINED" => Some("*".to_owned()),
             "EBB_MAX_STACKS" => Some("500".to_owned()),
+            "EBB_IGNORE_PREFIXES" => Some(super::shapes::IGNORED_PREFIX.to_owned()),
             _ => None,
         };
         let guardrails = Guardrails::from_vars(var).expect("the guardrails of the simulation");

@@ -31,7 +31,7 @@ pub struct Shape {
     pub files: Vec<File>,
     /// Keys and bodies of objects that Ebb must not change.
     pub other_objects: Vec<(String, String)>,
-    /// The resources (`stack/LogicalId`) that another stack's state lists, too.
+    /// The resources (`stack/LogicalId`) that another stack's state lists, too, or that it uses without an import.
     pub shared: BTreeSet<String>,
     rows: Vec<Row>,
 }
@@ -134,8 +134,9 @@ impl Shape {
         }
     }
 
-    /// Adds a second stack that contains some of the same resources, as `cdkd import` can do. They have no dependencies and no
-    /// other resource refers to them, so a teardown can still delete all the others.
+    /// Adds a second stack under one of [`PREFIXES`]. It contains some of the same resources, as `cdkd import` can do, or names
+    /// data stores without an import. They have no dependencies and no other resource refers to them, so a teardown can still
+    /// delete all the others. Also adds a backup, and a stack that has only the same name; neither keeps anything.
     pub fn with_neighbour(mut self, rng: &Rng) -> Shape {
         let resources = |stack: &str| self.files.iter().find(|file| file.stack == stack).map(|file| &file.state["resources"]);
         let recorded = |row: &Row| {
@@ -156,18 +157,38 @@ impl Shape {
                 continue;
             }
             shared.insert(row.id.clone());
-            let record = json!({"physicalId": id, "resourceType": row.resource_type, "properties": {}, "dependencies": []});
+            let record = match VARIABLES.iter().find(|(of, _)| *of == row.resource_type && !id.contains(':') && rng.chance(600)) {
+                Some(&(_, variable)) => {
+                    let properties = json!({"Environment": {"Variables": {variable: id}}});
+                    row_of("AWS::Lambda::Function", &format!("Neighbour-User{}", adopted.len()), properties, json!([]))
+                }
+                None => json!({"physicalId": id, "resourceType": row.resource_type, "properties": {}, "dependencies": []}),
+            };
             adopted.insert(format!("Adopted{}", adopted.len()), record);
         }
         if !adopted.is_empty() {
             let state = json!({"version": 11, "stackName": "Neighbour", "region": self.region, "resources": adopted}).to_string();
-            self.other_objects.push((format!("cdkd/Neighbour/{}/state.json", self.region), state));
+            self.other_objects.push((format!("{}/Neighbour/{}/state.json", rng.pick(PREFIXES), self.region), state));
         }
+        let own = format!("{}/{}/state.json", self.stack, self.region);
+        self.other_objects.push((format!("other-team/{own}"), bystander(&self.region)));
+        self.other_objects.extend(self.files.first().map(|file| (format!("{IGNORED_PREFIX}/{own}"), file.state.to_string())));
         self.shared = shared;
         self
     }
 }
 
+/// The app's `IgnorePrefixes`.
+pub const IGNORED_PREFIX: &str = "backup";
+/// Where a second stack can have its state.
+const PREFIXES: &[&str] = &["cdkd", "cdkd", "cdkd/dev", "team-b", "teams/c"];
+/// Types of data stores, each with a variable in which a function of a second stack can have the name of one.
+const VARIABLES: &[(&str, &str)] = &[
+    ("AWS::DynamoDB::Table", "TABLE_NAME"),
+    ("AWS::ECR::Repository", "REPOSITORY"),
+    ("AWS::Logs::LogGroup", "LOG_GROUP"),
+    ("AWS::S3::Bucket", "BUCKET"),
+];
 /// Types of which a second stack may adopt a resource.
 const ADOPTED: &[&str] = &[
     "AWS::DynamoDB::Table",

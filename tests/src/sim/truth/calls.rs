@@ -14,7 +14,7 @@ impl Truth {
         let Some(run) = actor.run.clone() else { return };
         sim.check(Invariant::Neighbour, !sim.is_dry(), || format!("{call:?} {id} in a dry run"));
         sim.check(Invariant::Neighbour, !sim.scenario.shape.shared.contains(id), || {
-            format!("{call:?} {id}, which the state of another stack lists, too")
+            format!("{call:?} {id}, which the state of another stack lists or uses")
         });
         self.check_retained(sim, &run, id, call);
         let key = lock_key(sim, id);
