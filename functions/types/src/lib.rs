@@ -27,6 +27,11 @@ use std::sync::LazyLock;
 pub use lasting::{is_account_setting, is_retained_by_default};
 use serde_json::{Map, Value};
 
+/// The CloudFormation stack that answers `cfn-signal` for a stack of cdkd. No template has this type.
+pub const SIGNAL_RECEIVER: &str = "Cdkd::SignalReceiver";
+/// A request to Cloud Control whose end a failed deployment has not seen. No template has this type.
+pub const PENDING_CREATE: &str = "Cdkd::PendingCreate";
+
 /// Seconds.
 pub const MINUTE: u32 = 60;
 /// Seconds.

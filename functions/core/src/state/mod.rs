@@ -12,6 +12,8 @@ mod parse;
 pub mod record_set_group;
 mod region;
 mod registry_marker;
+mod remnants;
+mod retained_file;
 mod row;
 pub mod size;
 mod trim;
@@ -39,6 +41,8 @@ pub use members::Members;
 pub use parse::{MAX_DEPTH, MAX_INDENTED, imports_of, peek_region};
 pub use region::{Belonging, BodyRegion, RegionNote};
 pub use registry_marker::marked_prefix;
+pub use remnants::{Doubtful, Journal, Origin, Proof, Remnant, is_journal_id};
+pub use retained_file::{RetainedFile, RetainedResource};
 pub use row::{NoAddress, Policy, Row};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -75,8 +79,10 @@ pub struct StateDoc {
     resources: IndexMap<String, Box<RawValue>>,
     /// The position of each resource in the body, with its name.
     spans: Vec<Range<usize>>,
-    /// Logical ids of resources that an earlier rollback left in AWS. A teardown lists them and does not delete them.
+    /// Logical ids of resources that an earlier rollback left in AWS, and of the [`Doubtful`] ones. A teardown lists them and does
+    /// not delete them.
     pub orphans: Vec<String>,
+    remnants: remnants::Remnants,
 }
 
 /// A read of another stack's value: a strong one (`imports`) or a weak one (`outputReads`).
@@ -111,11 +117,11 @@ impl StateDoc {
     }
 
     pub fn resource_count(&self) -> usize {
-        self.resources.len()
+        self.resources.len() + self.remnants.rows.len()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.resources.is_empty() && self.orphans.is_empty()
+        self.resource_count() == 0 && self.orphans.is_empty()
     }
 
     pub fn ids(&self) -> impl ExactSizeIterator<Item = &str> {
@@ -123,12 +129,14 @@ impl StateDoc {
     }
 
     pub fn contains(&self, logical_id: &str) -> bool {
-        self.resources.contains_key(logical_id)
+        self.resources.contains_key(logical_id) || self.remnants.rows.contains_key(logical_id)
     }
 
     /// One resource, read from its text.
     pub fn row(&self, logical_id: &str) -> Option<Row> {
-        let (id, text) = self.resources.get_key_value(logical_id)?;
+        let Some((id, text)) = self.resources.get_key_value(logical_id) else {
+            return self.remnants.rows.get(logical_id).cloned();
+        };
         // `parse` has read every resource, so none is missing here.
         row::read(id, text).ok()
     }
@@ -138,9 +146,9 @@ impl StateDoc {
         self.spans.get(self.resources.get_index_of(logical_id)?).cloned()
     }
 
-    /// All resources in the file's order. Each one is parsed when the iterator reaches it.
+    /// All resources in the file's order, then the remnants. Each one is parsed when the iterator reaches it.
     pub fn rows(&self) -> impl Iterator<Item = Row> {
-        self.resources.iter().filter_map(|(id, text)| row::read(id, text).ok())
+        self.resources.iter().filter_map(|(id, text)| row::read(id, text).ok()).chain(self.remnants.rows.values().cloned())
     }
 
     /// Names of the outputs. If there are any, other stacks may import from this one.
@@ -183,6 +191,12 @@ impl StateDoc {
         let stack = self.member("parentStack").filter(|v| !v.is_null() && v.as_str() != Some(""))?;
         let logical_id = text::display_value(self.member("parentLogicalId").as_ref());
         Some(Parent { stack: text::display_value(Some(&stack)), logical_id })
+    }
+
+    /// Whether it names the stack as its parent that the name of the nested stack `key` begins with.
+    pub fn names_parent_of(&self, key: &crate::StackKey) -> bool {
+        let is = |name: &str, value: &str| self.member(name).is_some_and(|found| found == value);
+        key.stack.rsplit_once('~').is_some_and(|(parent, _)| is("parentStack", parent) && is("parentRegion", &key.region))
     }
 
     pub(crate) fn member(&self, name: &str) -> Option<Value> {

@@ -55,7 +55,8 @@ impl StateDoc {
         let mut top = root.to_owned();
         top.insert("resources".to_owned(), Box::default());
         let resources = resources.map(|rows| rows.to_owned()).unwrap_or_default();
-        Ok(StateDoc { layout, version, region: BodyRegion::read(root.get("region")), top, resources, spans, orphans })
+        let (region, remnants) = (BodyRegion::read(root.get("region")), Default::default());
+        Ok(StateDoc { layout, version, region, top, resources, spans, orphans, remnants }.with_remnants())
     }
 }
 

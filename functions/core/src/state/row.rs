@@ -37,6 +37,8 @@ pub struct Row {
     pub typed_leaves: Option<TypedLeaves>,
     /// Where it is by its own ARNs and URLs, apart from the physical id.
     pub locations: Vec<Location>,
+    /// For a resource that is not among the `resources` of its state.
+    pub remnant: Option<super::Remnant>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,6 +64,8 @@ pub struct NoAddress {
 impl NoAddress {
     pub const MISSING: Self =
         Self { code: Code::MalformedPhysicalId, reason: "the state records no physical id for it", is_skipped: false };
+    pub const UNREADABLE: Self =
+        Self { code: Code::MissingAddress, reason: "cdkd's entry for it cannot be read", is_skipped: true };
     pub const MASKED: Self = Self { code: Code::MaskedAddress, reason: "the recorded physical id is masked", is_skipped: true };
 }
 
@@ -119,6 +123,7 @@ fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -
             Some("cc-api") => ProvisionedBy::CloudControl,
             _ => ProvisionedBy::Sdk,
         },
+        remnant: None,
     })
 }
 
@@ -170,6 +175,7 @@ impl Row {
 
     pub fn address(&self) -> Result<&str, NoAddress> {
         match self.physical_id.as_deref() {
+            _ if self.remnant.as_ref().is_some_and(|remnant| !remnant.is_readable) => Err(NoAddress::UNREADABLE),
             None => Err(NoAddress::MISSING),
             // A handler can choose an id that only looks masked.
             Some(id) if id == "***" || is_masked(id) && !is_custom_resource(&self.resource_type) => Err(NoAddress::MASKED),
@@ -191,6 +197,7 @@ impl Row {
             provisioned_by: self.provisioned_by,
             typed_leaves: self.typed_leaves.clone(),
             locations: self.locations.clone(),
+            remnant: self.remnant.clone(),
             snapshot: !skip_final_snapshot && self.policy() == Policy::Snapshot,
         })
     }

@@ -33,6 +33,8 @@ impl StateDoc {
         for id in ids {
             if let Some(row) = self.resources.get(id).and_then(|row| row_with(row, members).ok()) {
                 state.to_mut().resources.insert(id.to_owned(), row);
+            } else if self.contains(id) {
+                state.to_mut().retain_remnant(id, members.iter().any(|(name, _)| *name == RETAINED_BY_REQUEST));
             }
         }
         state
@@ -48,6 +50,7 @@ impl StateDoc {
         // Old members keep their place, and new ones come last, but a new version comes first.
         let mut top: IndexMap<&str, String> = self.top.iter().map(|(name, raw)| (name.as_str(), raw.get().to_owned())).collect();
         top.retain(|name, _| !matches!(*name, "imports" | "outputReads" | GIVEN_UP));
+        self.trim_remnants(&mut top, deleted);
         if self.layout == Layout::Legacy {
             let version = self.version.unwrap_or_default().max(REGIONAL_VERSION);
             top.shift_insert(top.get_index_of("version").unwrap_or(0), "version", version.to_string());
@@ -94,7 +97,7 @@ impl StateDoc {
     }
 }
 
-fn row_with(row: &RawValue, new: &[(&str, Value)]) -> Result<Box<RawValue>, serde_json::Error> {
+pub(super) fn row_with(row: &RawValue, new: &[(&str, Value)]) -> Result<Box<RawValue>, serde_json::Error> {
     let mut members = Members::parse(row.get())?.to_owned();
     for (name, value) in new {
         members.insert((*name).to_owned(), to_raw_value(value)?);

@@ -24,6 +24,7 @@ services! {
     bedrockagentcore
     budgets
     cdk
+    cdkd
     certificatemanager
     cloudformation
     cloudfront

@@ -8,6 +8,7 @@ pub(super) const TYPES: &[Type] = &[
             "s3:DeleteObject",
             "s3:DeleteObjectVersion",
             "s3:GetBucketTagging",
+            "s3:ListAllMyBuckets",
             "s3:ListBucketVersions",
         ])
         .duration(1, 20)
