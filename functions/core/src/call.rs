@@ -89,10 +89,13 @@ impl Call<'_> {
             Some(_) => ctx.parent_stays,
             None => ctx.deployed_at > 0,
         };
-        if has_begun || !can_differ || ctx.run.confirms(resource) {
+        // A setting goes anyway if the run deletes what it is in.
+        let is_remnant = resource.remnant.is_some() && registry::setting(&resource.resource_type).is_none();
+        if has_begun || !(can_differ || is_remnant) || ctx.run.confirms(resource) {
             return Ok(());
         }
-        provider.current(resource, ctx).await?.check(resource, ctx)
+        let current = provider.current(resource, ctx).await?;
+        current.check(resource, ctx).and_then(|()| current.prove(resource))
     }
 
     /// Switches the deletion protection off. Returns `None` when it is off. The callback context holds the protection before it is
@@ -227,7 +230,9 @@ pub async fn preflight(provider: &dyn Provider, resource: &Resource, ctx: &Conte
     };
     checked.unwrap_or_else(|error| match error.reason.code() {
         _ if error.kind == ErrorKind::AlreadyGone => Preflight::Clear,
-        Some(reason @ (Code::Changed | Code::CreatedAgain)) => Preflight::Refuses { reason, message: error.message },
+        Some(reason @ (Code::Changed | Code::CreatedAgain | Code::Unproven)) => {
+            Preflight::Refuses { reason, message: error.message }
+        }
         // The delete fails with the same error and reports it.
         Some(Code::MalformedPhysicalId | Code::MaskedAddress | Code::MissingAddress | Code::WrongAccount | Code::WrongRegion) => {
             Preflight::Clear

@@ -7,6 +7,7 @@ use serde_json::{Map, Value};
 
 use crate::json::items;
 use crate::ports::provider::is_placeholder;
+use crate::state::Proof;
 use crate::{Code, Context, DeleteError, Millis, ProvisionedBy, Resource, is_masked, text};
 
 /// The clocks of a service and of S3 may differ by this much.
@@ -44,10 +45,32 @@ impl Current {
         if ctx.run.confirms(resource) {
             return Ok(());
         }
-        self.check_age(resource, ctx.deployed_at)?;
+        if !self.has_token_of(resource) {
+            let recorded_at = resource.remnant.as_ref().and_then(|remnant| remnant.recorded_at);
+            self.check_age(resource, recorded_at.unwrap_or(ctx.deployed_at))?;
+        }
         let is_changed = ctx.parent_stays && self.values.iter().any(|value| !has_recorded_value(resource, value));
         let message = "someone has changed it since the deployment, so Ebb leaves it as it is";
         if is_changed { Err(DeleteError::fatal(Code::Changed, message)) } else { Ok(()) }
+    }
+
+    /// Refuses a remnant that needs a proof and has none. [`Current::check`] has compared what AWS says; here it has to say something.
+    pub fn prove(&self, resource: &Resource) -> Result<(), DeleteError> {
+        let Some(remnant) = resource.remnant.as_ref().filter(|remnant| remnant.proof != Proof::NotNeeded) else { return Ok(()) };
+        let is_dated = self.created_at.is_some() && remnant.recorded_at.is_some();
+        if is_dated || self.has_token_of(resource) || !self.values.is_empty() {
+            return Ok(());
+        }
+        let message = "nothing shows that the resource with this name is still the one that cdkd created";
+        Err(DeleteError::fatal(Code::Unproven, message))
+    }
+
+    /// Whether its unique id is the token that cdkd has recorded for a remnant.
+    fn has_token_of(&self, resource: &Resource) -> bool {
+        let Some(Proof::Needed { token: Some(token) }) = resource.remnant.as_ref().map(|remnant| &remnant.proof) else {
+            return false;
+        };
+        self.unique_id.as_ref().is_some_and(|(_, id)| !id.is_empty() && id == token)
     }
 
     fn check_age(&self, resource: &Resource, deployed_at: Millis) -> Result<(), DeleteError> {
@@ -199,6 +222,7 @@ mod tests {
             snapshot: false,
             typed_leaves: None,
             locations: Vec::new(),
+            remnant: None,
         }
     }
 

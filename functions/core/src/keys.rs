@@ -55,6 +55,10 @@ impl StackKey {
     pub fn stack_instance(&self) -> String {
         self.at("stack-instance.json")
     }
+    /// The resources that the stack has left in AWS, which its next deployment may adopt.
+    pub fn retained(&self) -> String {
+        self.at("retained.json")
+    }
     pub fn deployments(&self) -> String {
         self.at("deployments/")
     }

@@ -120,6 +120,8 @@ codes! {
     Unavailable,
     /// Its `DeletionPolicy` is not known.
     UnknownDeletionPolicy => "Deploy the stack with a DeletionPolicy that Ebb knows, or name it in retainResources",
+    /// A failed deployment or a replacement left a resource with its name, but nothing proves that it is still the same one.
+    Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources",
     /// The worker crashed.
     WorkerCrashed => "Read the log of the worker function",
     /// Lambda did not start the worker, because the account has reached its limit of concurrent functions.
@@ -164,7 +166,7 @@ impl Code {
             Code::DataGuard => WayOut::Option("deleteData"),
             Code::FinalSnapshotUnsupported => WayOut::Option("skipFinalSnapshot"),
             Code::Protected => WayOut::Option("removeProtection"),
-            Code::Changed | Code::CreatedAgain | Code::HasRecoveryPoints => WayOut::Confirm,
+            Code::Changed | Code::CreatedAgain | Code::HasRecoveryPoints | Code::Unproven => WayOut::Confirm,
             Code::BadServiceToken
             | Code::CallbackContextTooLarge
             | Code::DeleteOptionUnsupported

@@ -1,8 +1,11 @@
 //! The run record: what a run stores between two calls. The planner writes it before the plan takes effect, so that each plan
 //! counts once. The report and the event log are made from it. It has names, types, ids and errors, but no property values.
 
+mod remains;
+
 use std::collections::{BTreeMap, BTreeSet};
 
+pub use remains::Remains;
 use serde::{Deserialize, Serialize};
 
 use crate::identity::{Hash, Id};
@@ -58,6 +61,9 @@ pub struct RunRecord {
     /// What the run may leave in AWS, and the deletes of log groups.
     #[serde(default, skip_serializing_if = "is_default")]
     pub traces: Traces,
+    /// What the run has to do in the bucket besides the states of its resources.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub remains: Remains,
     /// What other stacks may use of these stacks.
     #[serde(default)]
     pub exports: Exports,
@@ -201,6 +207,8 @@ pub struct ResourceRecord {
     pub existence: Option<Existence>,
     /// It is a helper of CDK whose handler has failed. It waits for the delete of its bucket or repository, and blocks nothing.
     pub goes_with_target: bool,
+    /// Whether it is not among the `resources` of its state, but cdkd records it elsewhere.
+    pub is_remnant: bool,
     /// How long all its calls took, in milliseconds.
     pub ms: u64,
 }

@@ -112,6 +112,7 @@ impl Bench {
             snapshot: false,
             typed_leaves: None,
             locations: Vec::new(),
+            remnant: None,
         };
         let run = serde_json::from_value(run).unwrap();
         Bench {

@@ -4,6 +4,7 @@
 mod computed;
 mod depends_on;
 mod references;
+mod remnants;
 mod rules;
 
 #[cfg(test)]
@@ -98,12 +99,18 @@ impl Graph {
         })?;
 
         let (type_rules, computed) = (rules::edges(&nodes, &index), computed::edges(&nodes, &index));
-        let mut rules = [&type_rules[..], &computed].concat();
+        let (receivers, remnants) = (remnants::receiver_edges(&nodes, &index), remnants::edges(&nodes, &index));
+        let mut rules = [&type_rules[..], &computed, &receivers].concat();
         rules.sort_unstable();
         rules.dedup();
         let mut graph = Graph { needs, needed_by, in_order: Vec::new(), rules, warnings, by_id, nodes };
         graph.add_implicit(type_rules, &mut known, &mut order);
         graph.add_implicit(computed, &mut known, &mut order);
+        graph.add_implicit(receivers, &mut known, &mut order);
+        // These edges only guess what a remnant needs, so all others win without a warning.
+        let warnings = graph.warnings.len();
+        graph.add_implicit(remnants, &mut known, &mut order);
+        graph.warnings.truncate(warnings);
         graph.in_order = order.nodes_iter().map(NodeIndex::index).collect();
         Ok(graph)
     }

@@ -3,7 +3,8 @@
 use serde_json::Value;
 
 use super::entry::is_whole_address;
-use crate::{Node, RunRecord, StateDoc, text};
+use crate::state::Origin;
+use crate::{Node, Row, RunRecord, StateDoc, text};
 
 /// cdkd takes an existing resource of these types for the one that it wanted to create.
 const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];
@@ -18,23 +19,29 @@ pub(super) fn blocks_deployment(Node { stack, row, .. }: &Node, state: &StateDoc
     let resource_type = row.resource_type.as_str();
     let is_exempt = ADOPTED.contains(&resource_type) || LABELS.contains(&resource_type);
     let Some(id) = row.physical_id.as_deref().filter(|_| !is_exempt && is_whole_address(resource_type)) else { return false };
-    if row.is_nested_stack() {
+    // The template does not ask for the name of a replaced resource any more.
+    if row.is_nested_stack() || row.origin() == Some(Origin::Superseded) {
         return false;
     }
-    // Secrets Manager adds `-` and six characters to the name.
-    let id = if resource_type == "AWS::SecretsManager::Secret" { id.rsplit_once('-').map_or(id, |(id, _)| id) } else { id };
-    let is_name = |name: &str| {
-        let before = id.len().checked_sub(name.len()).and_then(|at| id.split_at_checked(at));
-        before.is_some_and(|(before, end)| end.eq_ignore_ascii_case(name) && (before.is_empty() || before.ends_with([':', '/'])))
-    };
-    let mut names = row.properties.iter().filter(|(key, _)| key.ends_with("Name") || key.ends_with("Identifier"));
-    if names.any(|(_, name)| name.as_str().is_some_and(|name| !name.is_empty() && is_name(name))) {
+    if sets_name(row, id) {
         return true;
     }
     // With an ID of this life of the stack, cdkd generates other names in the next one.
     let has_own_names = state.member("stackInstanceId").as_ref().is_some_and(Value::is_string);
     let generated: String = letters(stack).chain(letters(&row.logical_id)).take(KEPT_OF_NAME).collect();
     !has_own_names && letters(id.rsplit([':', '/']).next().unwrap_or(id)).collect::<String>().starts_with(&generated)
+}
+
+/// Whether a property of the resource is the name in its physical ID `id`.
+pub(crate) fn sets_name(row: &Row, id: &str) -> bool {
+    // Secrets Manager adds `-` and six characters to the name.
+    let id = if row.resource_type == "AWS::SecretsManager::Secret" { id.rsplit_once('-').map_or(id, |(id, _)| id) } else { id };
+    let is_name = |name: &str| {
+        let before = id.len().checked_sub(name.len()).and_then(|at| id.split_at_checked(at));
+        before.is_some_and(|(before, end)| end.eq_ignore_ascii_case(name) && (before.is_empty() || before.ends_with([':', '/'])))
+    };
+    let mut names = row.properties.iter().filter(|(key, _)| key.ends_with("Name") || key.ends_with("Identifier"));
+    names.any(|(_, name)| name.as_str().is_some_and(|name| !name.is_empty() && is_name(name)))
 }
 
 fn letters(name: &str) -> impl Iterator<Item = char> {

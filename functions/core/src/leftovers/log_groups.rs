@@ -154,7 +154,7 @@ fn has_unknown_name(row: &Row) -> bool {
     name.is_none_or(is_masked)
 }
 
-pub(super) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str) -> Row {
+pub(crate) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str) -> Row {
     Row {
         logical_id: logical_id.to_owned(),
         resource_type: resource_type.to_owned(),
@@ -168,5 +168,6 @@ pub(super) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str)
         construct_path: None,
         typed_leaves: None,
         locations: Vec::new(),
+        remnant: None,
     }
 }

@@ -50,8 +50,10 @@ pub struct Address {
 impl Traces {
     /// From the first record of a run, its resources, and its states by stack.
     pub fn of(record: &RunRecord, nodes: &[Node], states: &BTreeMap<&str, &StateDoc>) -> Traces {
+        let left =
+            |state: &StateDoc| [state.orphan_rows(), state.doubtful().map(|doubtful| doubtful.row.clone()).collect()].concat();
         let orphans: Vec<Node> =
-            states.iter().flat_map(|(stack, state)| state.orphan_rows().into_iter().map(|row| Node::new(stack, row))).collect();
+            states.iter().flat_map(|(stack, state)| left(state).into_iter().map(|row| Node::new(stack, row))).collect();
         let is_retained = |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Retained);
         let retained = || nodes.iter().filter(is_retained);
         let blocks = |node: &&Node| states.get(node.stack.as_str()).is_some_and(|state| blocks_deployment(node, state));

@@ -29,7 +29,7 @@ impl Update {
         }
         let of_resources = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);
         let orphans = traces.orphans.iter().filter(|orphan| record.is_state_removed(&orphan.id));
-        let orphans = orphans.map(|orphan| not_deleted(record, orphan, "an earlier rollback left it in AWS"));
+        let orphans = orphans.map(|orphan| not_deleted(record, orphan, "an earlier deployment or its rollback left it in AWS"));
         let logs = traces.log_groups.iter().filter_map(|(name, group)| log_group(record, name, group));
         let deleted = record.resources.iter().chain(&traces.log_deletes).filter(|(_, row)| row.status == Status::Deleted);
         let address = |(id, row): (&String, &ResourceRecord)| Address {

@@ -155,9 +155,15 @@ impl StateSummary {
                 tags.entry(key.clone()).or_default().protects |= row.protected_by(key);
             }
             for (key, value) in row.tags() {
+                tags.entry(key.to_owned()).or_default().plain_values.insert(ProtectTags::hash_of(value));
+            }
+            // A remnant has the tags of an earlier deployment. They can protect the stack, but do not say when it is due.
+            if row.remnant.is_some() {
+                continue;
+            }
+            for (key, value) in row.tags() {
                 let tag = tags.entry(key.to_owned()).or_default();
                 tag.values = tag.values.and(TagValues::of(key, value));
-                tag.plain_values.insert(ProtectTags::hash_of(value));
             }
             if needs_due_tag(&row) {
                 needing.push((row.logical_id, keys));

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::kept_with::keep_needed;
-use super::{existence, helpers};
+use super::{existence, helpers, remnants};
 use crate::ports::provider::holds_mask;
 use crate::record::{RECORD_VERSION, StateDigests};
 use crate::state::NoAddress;
@@ -41,6 +41,7 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
     keep_needed(&run, graph, &mut resources, now);
     helpers::defer_masked(graph, &mut resources);
     existence::mark(graph, &mut resources);
+    let warnings = graph.warnings.iter().cloned().chain(remnants::snapshot_warnings(&run, graph)).collect();
     RunRecord {
         record_version: RECORD_VERSION,
         run,
@@ -50,6 +51,7 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
         resources,
         orphans,
         warnings: graph.warnings.iter().cloned().chain(graph.nodes().iter().filter_map(lost_option)).collect(),
+        warnings,
         ..RunRecord::default()
     }
 }
@@ -66,6 +68,7 @@ fn first_record(run: &Run, node: &Node, now: Millis) -> ResourceRecord {
         resource_type: node.row.shown_type(),
         construct_path: node.row.construct_path.clone(),
         physical_id,
+        is_remnant: node.row.remnant.is_some(),
         ..ResourceRecord::default()
     };
     match check(run, node) {
@@ -89,7 +92,7 @@ fn check(run: &Run, Node { stack, row, fate, .. }: &Node) -> Result<Option<Prefl
         _ if row.is_nested_stack() => Ok(None),
         // Most resources need no copy of their properties, which can be long.
         Fate::Delete if !is_custom => row.address().map(|_| no_provider(&row.resource_type)).map_err(no_address),
-        _ => match row.to_resource(&run.key().sibling(stack), run.options.skip_final_snapshot).map_err(no_address)? {
+        _ => match row.to_resource(&run.key().sibling(stack), run.skips_snapshot(stack, row)).map_err(no_address)? {
             _ if is_custom && holds_mask(&row.properties) => Err((Status::Skipped, Code::MaskedAddress, MASKED.into())),
             resource => Ok(known_problem(&resource).or_else(|| no_provider(&row.resource_type))),
         },

@@ -165,7 +165,7 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
 /// Whether the resource may have a guard that the request does not override. A dry run also checks what a delete would compare.
 fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
     let run = &record.run;
-    if run.dry_run && record.deployed_at > 0 && ebb_types::is_compared(&row.resource_type) {
+    if run.dry_run && (row.is_remnant || record.deployed_at > 0 && ebb_types::is_compared(&row.resource_type)) {
         return true;
     }
     let all = run.dry_run || !(run.options.remove_protection && run.options.delete_data);
@@ -223,7 +223,9 @@ fn guard(state: &mut PlanState<'_>, has_begun: bool) {
 fn forecast(state: &mut PlanState<'_>) {
     for node in 0..state.graph.nodes().len() {
         let guard = state.row(node).filter(|row| !ebb_types::has_preflight(&row.resource_type)).and_then(ResourceRecord::guard);
-        let Some((reason @ (Code::Changed | Code::CreatedAgain | Code::NotChecked), message)) = guard else { continue };
+        let Some((reason @ (Code::Changed | Code::CreatedAgain | Code::NotChecked | Code::Unproven), message)) = guard else {
+            continue;
+        };
         let message = message.to_owned();
         state.settle(node, if reason == Code::Changed { Status::Skipped } else { Status::Failed }, reason, message);
     }

@@ -50,7 +50,7 @@ pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String
 pub(super) fn why_copy_stays(run: &Run, node: &Node) -> Option<String> {
     let Node { id, row, fate, .. } = node;
     let is_asked = *fate == Fate::Snapshot && ebb_types::find(&row.resource_type).snapshot.is_some();
-    if !run.options.skip_final_snapshot && (is_asked || final_snapshot::is_taken_anyway(node)) {
+    if !run.skips_snapshot(&node.stack, row) && (is_asked || final_snapshot::is_taken_anyway(node)) {
         Some(format!("encrypts the final snapshot of {id}"))
     } else {
         final_snapshot::keeps_backups(&row.properties).then(|| format!("encrypts the automated backups of {id}"))

@@ -23,6 +23,7 @@ mod parts;
 mod plan_state;
 mod polling;
 mod rate_limit;
+mod remnants;
 mod results;
 mod secret_parts;
 mod shared;

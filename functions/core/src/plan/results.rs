@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::plan_state::PlanState;
 use super::polling::{poll_delay, spread};
-use super::{DRAIN, helpers};
+use super::{DRAIN, helpers, remnants};
 use crate::{Code, Millis, Preflight, Reason, RunRecord, Status, TaskOutcome, TaskResult, text};
 
 /// How often the worker of a resource may crash. After one more crash, the resource has failed.
@@ -72,7 +72,7 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
     if let Some(context) = &result.callback_context {
         resource.callback_context.clone_from(context);
     }
-    if helpers::defer(state, node, result) {
+    if helpers::defer(state, node, result) || remnants::leave(state, node, result) {
         return None;
     }
     match result.outcome {

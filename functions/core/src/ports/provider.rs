@@ -35,6 +35,8 @@ pub struct Resource {
     /// Its recorded attributes. A provider uses them if the address is nowhere else.
     pub attributes: Map<String, Value>,
     pub provisioned_by: ProvisionedBy,
+    /// For a resource that is not among the `resources` of its state.
+    pub remnant: Option<crate::state::Remnant>,
     /// Whether the effective DeletionPolicy asks for a snapshot first.
     pub snapshot: bool,
     /// See [`crate::Row::typed_leaves`].
@@ -44,6 +46,11 @@ pub struct Resource {
 }
 
 impl Resource {
+    /// Its logical ID in the template.
+    pub fn template_id(&self) -> &str {
+        self.remnant.as_ref().map_or(&self.logical_id, |remnant| &remnant.logical_id)
+    }
+
     /// A property that addresses a call. `None` when it is missing. A masked (`***`) or dynamic (`{{resolve:…}}`) value is an
     /// error, because Ebb must never send it to AWS.
     pub fn address(&self, property: &str) -> Result<Option<&str>, Masked> {
