@@ -42,7 +42,7 @@ async fn the_list_says_what_happens_next_to_each_stack() {
     fixture.stack("Undated", &json!([{"Key": "teardown-after", "Value": "next week"}]));
     fixture.stack("Replaced", &due);
     let mut replaced = fixture.object("cdkd/Replaced/us-east-1/state.json").await.unwrap();
-    replaced["supersededResources"] = json!([{"logicalId": "Old"}]);
+    replaced["pendingMovesOut"] = json!([{"logicalId": "Old"}]);
     fixture.put("cdkd/Replaced/us-east-1/state.json", &replaced);
     fixture.put("ebb/kept/cdkd/Kept/us-east-1.json", &json!(Kept::new(T + DAY, "Ana", "load test", T)));
     fixture.put("ebb/kept/cdkd/Due/us-east-1.json", &json!(Kept::new(T, "Ana", "is over", T)));

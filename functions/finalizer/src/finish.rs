@@ -258,7 +258,9 @@ impl<'a> Finisher<'a> {
         };
         let mut warnings = Vec::new();
         // A later rollback would apply the journal to a new stack. After a conflict it stays, because someone else changes the stack.
-        if run_error.run_result == RunResult::LedgerNotDeletable {
+        // It also stays while it may be the only record of a resource.
+        let is_record = record.remains.journals.contains(&self.run.stack) && !left::ends_stack(record);
+        if run_error.run_result == RunResult::LedgerNotDeletable && !is_record {
             warnings = state_file::delete_journal(self.bucket, self.clock, &self.run.key()).await;
         }
         if matches!(run_error.run_result, RunResult::StateConflict | RunResult::LockLost) || is_clean(record, reported) {
@@ -344,8 +346,10 @@ pub fn mark_removed(record: &mut RunRecord) {
 
 fn mark_removed_unless(record: &mut RunRecord, reported: Option<&ReportedError>) {
     let removed = is_clean(record, reported) && had_state(record);
-    if let Some(digests) = record.stacks.get_mut(&record.run.stack) {
-        digests.removed |= removed;
+    for stack in record.remains.empty_stacks.iter().chain([&record.run.stack]) {
+        if let Some(digests) = record.stacks.get_mut(stack) {
+            digests.removed |= removed;
+        }
     }
 }
 

@@ -6,6 +6,7 @@ mod bucket_key;
 mod check;
 mod extended_rights;
 mod if_exists;
+mod journals;
 mod leftovers;
 mod named_resources;
 mod needed_keys;
@@ -13,6 +14,7 @@ mod neighbours;
 mod plan;
 mod protected;
 mod retry;
+mod strays;
 mod survey;
 mod sweep;
 #[cfg(test)]

@@ -4,17 +4,19 @@
 use std::collections::BTreeMap;
 
 use ebb_core::plan::disposition;
-use ebb_core::record::Exports;
+use ebb_core::record::{Exports, Remains};
 use ebb_core::self_protection::SelfProtection;
 use ebb_core::state::{RegionNote, is_read_only, size};
 use ebb_core::{Fate, Graph, Guardrails, Node, Result, Row, Run, RunError, RunResult, StateDoc, root_of, text};
 use ebb_store::kept_file::check_kept;
-use ebb_store::retained;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::unfinished::Unfinished;
+use ebb_store::{lock, retained};
+use serde_json::Value;
 
-use crate::named_resources;
+use crate::journals::Journals;
 use crate::neighbours::{Found, Neighbourhood};
+use crate::{named_resources, strays};
 
 /// How many levels deep stacks may be nested. More than two are rare.
 const MAX_DEPTH: usize = 5;
@@ -33,6 +35,9 @@ pub(crate) struct Survey {
     /// The values that other stacks may use.
     pub(crate) exports: Exports,
     pub(crate) found: Found,
+    pub(crate) remains: Remains,
+    /// What the stacks record and the run leaves alone.
+    pub(crate) warnings: Vec<String>,
 }
 
 /// Reads and checks a run's stacks. `None` if there is no state. `region_given` says whether the request contains the region: it
@@ -49,8 +54,12 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, regio
 pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
     let Neighbourhood { bucket, clock, run, .. } = at;
     let key = run.key();
-    let (root, kept, unfinished) =
-        tokio::join!(state_file::read(bucket, &key), check_kept(bucket, clock, &key), Unfinished::read(bucket, &key));
+    let (root, kept, unfinished, listed) = tokio::join!(
+        state_file::read(bucket, &key),
+        check_kept(bucket, clock, &key),
+        Unfinished::read(bucket, &key),
+        lock::tree(bucket, run)
+    );
     let Some(root) = root? else { return Ok(None) };
     kept?;
     run.refuse_fresh(root.doc.last_modified())?;
@@ -58,7 +67,8 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
         check_location(&root.doc, run, region_given)?;
     }
     root.doc.refuse_nested(run.options.allow_nested_child)?;
-    unfinished?.refuse(&key, &root.doc)?;
+    let mut journals = Journals::default();
+    let root = journals.add(&unfinished?, root)?;
     root.doc.refuse_protected(run.options.remove_protection)?;
     // The protection of a stack also protects its nested stacks.
     let outermost = key.sibling(root_of(&key.stack));
@@ -73,7 +83,7 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
     guardrails.check_region(&run.region)?;
 
     let mut files = BTreeMap::from([(run.stack.clone(), root)]);
-    let broken = nested(at, guardrails, &mut files).await?;
+    let broken = nested(at, guardrails, &mut files, &mut journals).await?;
     let docs: Vec<_> = files.values().map(|file| &file.doc).collect();
     guardrails.check_state(&docs)?;
 
@@ -86,13 +96,26 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
     let is_torn_down = |stack: &str| !staying.iter().any(|row| row.encloses(stack));
     nodes.retain(|node| is_torn_down(&node.stack));
     files.retain(|stack, _| is_torn_down(stack));
+    let is_broken = |node: &&Node| broken.iter().any(|(id, _)| *id == node.id);
+    let is_unread = |stack: &str| !is_torn_down(stack) || nodes.iter().filter(is_broken).any(|row| row.encloses(stack));
+    let mut unlisted = listed?;
+    unlisted.retain(|key| !files.contains_key(&key.stack) && !is_unread(&key.stack));
+    let strays = strays::read(at, guardrails, unlisted).await?;
+    let warnings = strays.warnings().chain(journals.warnings(&files)).collect();
+    let remains = Remains {
+        journals: journals.with_creates(&files),
+        empty_stacks: strays.empty.keys().cloned().collect(),
+        stray_stacks: strays.staying.into_keys().collect(),
+        ..Remains::default()
+    };
+    files.extend(strays.empty);
     let orphans = files
         .iter()
         .flat_map(|(stack, file)| file.doc.orphans.iter().map(move |id| format!("{stack}/{}", text::display(id))))
         .collect();
     let graph = Graph::build(nodes)?;
     let exports = Exports::of(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)), &run.region);
-    Ok(Some(Survey { files, graph, broken, orphans, exports, found: Found::default() }))
+    Ok(Some(Survey { files, graph, broken, orphans, exports, found: Found::default(), remains, warnings }))
 }
 
 /// Refuses a state without a region, unless the ARN or URL of one of its resources has the run's account and region,
@@ -117,7 +140,12 @@ fn check_location(state: &StateDoc, run: &Run, region_given: bool) -> Result<()>
 
 /// Reads the states of the nested stacks, level by level. A nested stack without state is already deleted. If its state cannot be
 /// used, its delete fails.
-async fn nested(at: Neighbourhood<'_>, guardrails: &Guardrails, files: &mut BTreeMap<String, StateFile>) -> Result<Broken> {
+async fn nested(
+    at: Neighbourhood<'_>,
+    guardrails: &Guardrails,
+    files: &mut BTreeMap<String, StateFile>,
+    journals: &mut Journals,
+) -> Result<Broken> {
     let (bucket, run, mut broken) = (at.bucket, at.run, Vec::new());
     let mut level = vec![run.stack.clone()];
     for depth in 0.. {
@@ -155,6 +183,7 @@ async fn nested(at: Neighbourhood<'_>, guardrails: &Guardrails, files: &mut BTre
                     if files.values().map(|file| file.body.len()).sum::<usize>() > size::MAX_BYTES {
                         check_size(files)?;
                     }
+                    files.insert(child.clone(), journals.add(&unfinished?, file)?);
                     level.push(child);
                 }
                 // The stack is in order, and a newer Ebb or cdkd can delete all of it.

@@ -118,6 +118,8 @@ impl Old<'_> {
         for (key, etag) in &objects {
             match key.strip_prefix(&folder).unwrap_or_default().split('/').collect::<Vec<_>>()[..] {
                 [stack, region, "deployments", file] => stacks.entry((stack, region)).or_default().push((file, etag)),
+                // It outlives its stack.
+                [_, _, "retained.json"] => {}
                 [stack, region, ..] => drop(exists.insert((stack, region))),
                 _ => {}
             }

@@ -8,6 +8,7 @@ mod exports;
 pub mod history;
 pub mod if_unchanged;
 pub mod index;
+pub mod journal;
 pub mod kept_file;
 pub mod last_deletion;
 pub mod leftovers;

@@ -7,11 +7,11 @@ use bytes::Bytes;
 use ebb_core::record::StateDigests;
 use ebb_core::text::digest;
 use ebb_core::{Bucket, Clock, Fate, Layout, Result, RunError, RunRecord, RunResult, StackKey, StateDoc};
-use futures::future::{join, join3};
+use futures::future::{join, join3, join4};
 
 use crate::exports::Indexes;
 use crate::state_file::StateFile;
-use crate::{at_once, leftovers, state_file};
+use crate::{at_once, journal, leftovers, state_file};
 
 /// The state files that this container has read or written, by stack, with the digests of their bodies. A warm container reads
 /// a file again only if the run record does not contain its digest.
@@ -85,6 +85,7 @@ pub async fn reconcile(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecor
         let one = OneState { bucket, clock, record, digests, key: record.run.key().sibling(stack) };
         if !digests.removed {
             warnings.extend(one.write(files).await?);
+            one.write_journal(files).await?;
         } else if !files.removed.contains(stack) {
             warnings.extend(one.remove(files).await?);
             files.removed.insert(stack.clone());
@@ -132,8 +133,21 @@ impl OneState<'_> {
         Ok(written.warnings)
     }
 
-    /// Deletes the files of a stack without resources, in cdkd's order: ledgers, state, journal, exports. If the state has to stay,
-    /// it is written without the deleted resources, and the journal is deleted. Returns warnings.
+    /// Writes a journal that records resources as it is after the record's step, and adds what is left of them to the state.
+    async fn write_journal(&self, files: &mut Files) -> Result<()> {
+        if !self.record.remains.journals.contains(&self.key.stack) {
+            return Ok(());
+        }
+        let journal = journal::reconcile(self.bucket, self.clock, self.record, &self.key).await?;
+        if let Some((journal, (_, file))) = journal.zip(files.known.get_mut(&self.key.stack)) {
+            file.doc = file.doc.clone().with_journal(&journal);
+        }
+        Ok(())
+    }
+
+    /// Deletes the files of a stack without resources, in cdkd's order: ledgers, state, then journal, exports, `retained.json` and
+    /// registry marker. If the state has to stay, it is written without the deleted resources, and the journal is deleted. Returns
+    /// warnings.
     async fn remove(&self, files: &mut Files) -> Result<Vec<String>> {
         match self.try_remove(files).await {
             // Someone else changes the stack, so everything stays as it is.
@@ -153,9 +167,12 @@ impl OneState<'_> {
             join3(self.delete_state(files), state_file::may_have_journal(bucket, key), Indexes::of(bucket, key)).await;
         let warnings = warnings?;
         let journal = async { if has_journal { state_file::delete_journal(bucket, clock, key).await } else { Vec::new() } };
-        // Both at the same time: they do not depend on each other, and a repeated call deletes what is left.
-        let (journal, exports) = join(journal, indexes.remove_exports(bucket, key, clock)).await;
-        Ok([warnings, journal, exports].concat())
+        let (retained, marker) =
+            (state_file::write_retained(bucket, clock, self.record, key), state_file::delete_marker(bucket, clock, key));
+        // All at the same time: they do not depend on each other, and a repeated call does what is left.
+        let (journal, exports, retained, marker) =
+            join4(journal, indexes.remove_exports(bucket, key, clock), retained, marker).await;
+        Ok([warnings, journal, exports].concat().into_iter().chain(retained).chain(marker).collect())
     }
 
     async fn delete_state(&self, files: &mut Files) -> Result<Vec<String>> {
@@ -285,7 +302,7 @@ mod tests {
         let warnings = reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
         assert!(warnings.len() == 1 && warnings[0].contains("create-tokens.json"), "{warnings:?}");
         let left = memory.snapshot();
-        assert_eq!(left.keys().collect::<Vec<_>>(), [&key.exports_index()]);
+        assert_eq!(left.keys().collect::<Vec<_>>(), [&key.retained(), &key.exports_index()]);
         assert!(!String::from_utf8_lossy(&left[&key.exports_index()]).contains("Url"));
     }
 
@@ -293,7 +310,7 @@ mod tests {
     async fn a_state_that_another_container_deleted_is_no_conflict() {
         let (bucket, clock, record, mut warm) = removing().await;
         reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
-        assert!(bucket.snapshot().is_empty());
+        assert_eq!(Vec::from_iter(bucket.snapshot().into_keys()), [record.run.key().retained()]);
         assert_eq!(reconcile(&bucket, &clock, &record, &mut warm).await, Ok(vec![]));
     }
 
@@ -319,5 +336,9 @@ mod tests {
             assert_eq!(bucket.get(&key.legacy_state()).await.unwrap().unwrap().body, legacy);
             assert_eq!(bucket.get(&key.state()).await.unwrap(), None);
         }
+        bucket.raw_put(&record.run.key().legacy_state(), STATE.replace("Queue", "Other"));
+        let warnings = reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
+        assert!(warnings.len() == 1 && warnings[0].ends_with("S/Other (q)"), "{warnings:?}");
+        assert_eq!(Vec::from_iter(bucket.snapshot().into_keys()), [record.run.key().retained(), record.run.key().leftovers()]);
     }
 }

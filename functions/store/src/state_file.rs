@@ -2,9 +2,11 @@
 //! resources, and deletes it when no resource is left. A write or delete succeeds only if the object is still the one that was
 //! read. Otherwise someone changed it without holding the lock, and Ebb changes nothing more.
 
+mod after_end;
 mod end;
 mod legacy;
 
+pub use after_end::{delete_marker, write_retained};
 use bytes::Bytes;
 use ebb_core::state::{Belonging, peek_region};
 use ebb_core::sweep::deployment::{DEPLOYED_AT, Deployment};
@@ -100,8 +102,11 @@ async fn read_legacy(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<State
 pub async fn graph(bucket: &dyn Bucket, record: &RunRecord) -> Option<Graph> {
     let mut nodes = Vec::new();
     for (stack, _) in record.stacks.iter().filter(|(_, state)| !state.removed) {
-        let file = read(bucket, &record.run.key().sibling(stack)).await.ok()??;
-        nodes.extend(Node::all([(stack.as_str(), &file.doc)]));
+        let StateFile { key, mut doc, .. } = read(bucket, &record.run.key().sibling(stack)).await.ok()??;
+        if record.remains.journals.contains(stack) {
+            doc = crate::journal::add_to(bucket, &key, doc).await.ok()?;
+        }
+        nodes.extend(Node::all([(stack.as_str(), &doc)]));
     }
     ebb_core::plan::disposition::restore(&mut nodes, record);
     Graph::build(nodes).ok()

@@ -1,25 +1,48 @@
-//! Reads the objects that say what only cdkd can finish. `ebb_core::unfinished` has the rules.
+//! Reads what a deployment or `cdkd refactor` has not finished. `ebb_core::unfinished` has the refusals.
 
-use ebb_core::{Bucket, Object, Result, RunError, StackKey, StateDoc, unfinished};
+use ebb_core::state::Journal;
+use ebb_core::{Bucket, Object, Result, RunError, StackKey, StateDoc, text, unfinished};
 use futures::future::try_join;
+
+use crate::state_file::StateFile;
 
 /// The moves of `cdkd refactor` and the rollback journal of a stack.
 #[derive(Debug)]
 pub struct Unfinished {
     moves: Option<Object>,
-    journal: Option<Object>,
+    journal: Option<Journal>,
+    has_journal: bool,
 }
 
 impl Unfinished {
     pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Self> {
         let (moves, journal) = (key.pending_moves(), key.rollback_journal());
-        let read = try_join(bucket.get(&moves), bucket.get(&journal)).await;
-        read.map(|(moves, journal)| Unfinished { moves, journal }).map_err(RunError::from)
+        let (moves, journal) = try_join(bucket.get(&moves), bucket.get(&journal)).await.map_err(RunError::from)?;
+        Ok(Unfinished { moves, has_journal: journal.is_some(), journal: journal.and_then(|object| Journal::parse(&object.body)) })
     }
 
     /// Refuses the stack if there is something that only cdkd can finish.
     pub fn refuse(&self, key: &StackKey, state: &StateDoc) -> Result<()> {
-        let [moves, journal] = [&self.moves, &self.journal].map(|object| object.as_ref().map(|object| &object.body[..]));
-        unfinished::refuse(key, state, moves, journal)
+        unfinished::refuse(key, state, self.moves.as_ref().map(|object| &object.body[..]), None)
+    }
+
+    /// The state with the resources that only the journal records.
+    pub fn add_journal(&self, file: StateFile) -> StateFile {
+        match &self.journal {
+            Some(journal) => StateFile { doc: file.doc.with_journal(journal), ..file },
+            None => file,
+        }
+    }
+
+    /// Whether a teardown has to keep the journal up to date.
+    pub fn has_creates(&self) -> bool {
+        self.journal.as_ref().is_some_and(Journal::has_creates)
+    }
+
+    /// Says that the journal may record more than Ebb knows. cdkd, too, deletes such a journal with the state.
+    pub fn warning(&self, key: &StackKey) -> Option<String> {
+        let is_unread = self.has_journal && self.journal.as_ref().is_none_or(Journal::is_newer);
+        is_unread
+            .then(|| text::display(&format!("Ebb cannot read {}, so it deletes nothing that it records", key.rollback_journal())))
     }
 }

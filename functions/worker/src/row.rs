@@ -2,8 +2,9 @@
 //! resource is read.
 
 use ebb_core::leftovers::LogGroup;
+use ebb_core::state::is_journal_id;
 use ebb_core::{Bucket, Code, Fate, Resource, Result, Row, Run, RunError, StackKey, Task, TaskOutcome, TaskResult};
-use ebb_store::state_file;
+use ebb_store::{journal, state_file};
 
 use crate::Deps;
 use crate::outcome::{after, unavailable};
@@ -26,8 +27,9 @@ pub(crate) async fn read(
         after(blank.clone(), 5_000).because(Code::StateNotFound, "the stack's state does not exist, so Ebb deletes nothing")
     })?;
     file.doc.check_region(&key.region).map_err(unread)?;
+    let doc = if is_journal_id(logical_id) { journal::add_to(bucket, key, file.doc).await.map_err(unread)? } else { file.doc };
     // No state records a log group that `deleteLogs` deletes.
-    file.doc.row(logical_id).or_else(|| LogGroup::row(run, logical_id)).ok_or_else(|| {
+    doc.row(logical_id).or_else(|| LogGroup::row(run, logical_id)).ok_or_else(|| {
         // The task was called twice, and the planner has already removed the resource from the state.
         let result = TaskResult { outcome: TaskOutcome::Deleted, already: true, ..blank.clone() };
         Box::new(result.because(Code::RecordGone, "the state does not contain it any more"))
@@ -84,7 +86,7 @@ pub(crate) fn check(blank: &TaskResult, row: &Row, key: &StackKey, run: &Run, de
             return Err(failed(Code::UnknownDeletionPolicy, &format!("the DeletionPolicy {policy} is not known")));
         }
     }
-    row.to_resource(key, run.options.skip_final_snapshot).map_err(|none| {
+    row.to_resource(key, run.skips_snapshot(&key.stack, row)).map_err(|none| {
         let outcome = if none.is_skipped { TaskOutcome::Skipped } else { TaskOutcome::Failed };
         Box::new(TaskResult { outcome, ..blank.clone() }.because(none.code, none.reason))
     })

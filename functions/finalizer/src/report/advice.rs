@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use ebb_core::output::NextInput;
 use ebb_core::reason::WayOut;
 use ebb_core::request::short_id;
-use ebb_core::{Code, ResourceRecord, RunRecord, RunResult, Status, is_custom_resource, text};
+use ebb_core::{Code, Options, ResourceRecord, Run, RunRecord, RunResult, Status, is_custom_resource, text};
 
 use super::next_input::NextRequest;
 use super::obstacles::{Obstacle, needed_by_guarded, obstacles};
@@ -30,7 +30,7 @@ impl Advice {
             RunResult::DryRun | RunResult::Refused if is_guarded => Advice::of_guards(&same, &obstacles),
             RunResult::DryRun => Advice::of_plan(&same, &obstacles),
             RunResult::Partial => Advice::of_partial(record, &same, &obstacles),
-            RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => return Advice::default(),
+            RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => return Advice::of_strays(record),
             _ if result.outcome() == "refused" => Advice::new(result.next_step(), []),
             _ => Advice::new(result.next_step(), [same.input("To continue")]),
         };
@@ -45,6 +45,20 @@ impl Advice {
 
     fn new(step: &str, inputs: impl IntoIterator<Item = Option<NextInput>>) -> Self {
         Advice { steps: vec![step.to_owned()], inputs: inputs.into_iter().flatten().collect() }
+    }
+
+    /// The stack is deleted. Each nested stack that it did not list needs a teardown of its own, the deepest first.
+    fn of_strays(record: &RunRecord) -> Self {
+        let strays = &record.remains.stray_stacks;
+        if strays.is_empty() {
+            return Advice::default();
+        }
+        let inputs = strays.iter().rev().take(MAX_NAMES).map(|stack| {
+            let (retain_resources, options) = (Vec::new(), Options { allow_nested_child: true, ..Options::default() });
+            let run = Run { stack: stack.clone(), options, retain_resources, ..record.run.clone() };
+            NextRequest::of(&run).input(&format!("To delete the nested stack {}", text::brief(stack, 255)))
+        });
+        Advice::new("decide what happens to the nested stacks that no parent listed: they stay, with their resources", inputs)
     }
 
     /// The preflight checks refuse the teardown.

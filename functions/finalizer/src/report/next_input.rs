@@ -23,13 +23,12 @@ pub(super) struct NextRequest<'a> {
 impl<'a> NextRequest<'a> {
     pub(super) fn after(record: &'a RunRecord, result: RunResult) -> Self {
         let is_written = !record.warnings.iter().any(|warning| warning.starts_with(STATE_NOT_WRITTEN));
-        NextRequest {
-            run: &record.run,
-            is_recorded: result == RunResult::Partial && is_written,
-            options: Vec::new(),
-            retain: record.run.retain_resources.iter().map(String::as_str).collect(),
-            is_cut: false,
-        }
+        NextRequest { is_recorded: result == RunResult::Partial && is_written, ..NextRequest::of(&record.run) }
+    }
+
+    pub(super) fn of(run: &'a Run) -> Self {
+        let retain = run.retain_resources.iter().map(String::as_str).collect();
+        NextRequest { run, is_recorded: false, options: Vec::new(), retain, is_cut: false }
     }
 
     pub(super) fn with(&self, options: impl IntoIterator<Item = &'a str>) -> Self {

@@ -176,17 +176,13 @@ async fn termination_protection_protects_a_stack_and_its_nested_stacks() {
 async fn a_stack_that_only_cdkd_can_delete_completely_is_refused() {
     let fixture = Fixture::new();
     fixture.put(NETWORK_KEY, NETWORK);
-    let created = json!({"changeType": "CREATE", "resourceType": "AWS::SQS::Queue", "physicalId": "q", "physicalIdRecoveredFromError": true});
     let moved = json!({"fromStack": "EdgeNetwork", "fromRegion": "us-east-1", "toStack": "Other", "toRegion": "us-east-1"});
-    for (key, body) in [
-        ("cdkd/EdgeNetwork/us-east-1/rollback-journal.json", json!({"segments": [{"failedOperations": [created]}]})),
-        ("cdkd/_refactor/pending.json", json!({"moves": [moved]})),
-    ] {
-        fixture.put(key, &body.to_string());
-        let message = refused(&fixture.check(teardown("EdgeNetwork", "us-east-1")).await, RunResult::Refused);
-        assert!(message.starts_with("only cdkd can delete EdgeNetwork completely"), "{message}");
-        fixture.bucket.memory.raw_delete(key);
-    }
+    fixture.put("cdkd/_refactor/pending.json", &json!({"moves": [moved]}).to_string());
+    let message = refused(&fixture.check(teardown("EdgeNetwork", "us-east-1")).await, RunResult::Refused);
+    assert!(message.starts_with("only cdkd can delete EdgeNetwork completely"), "{message}");
+    // As after `cdkd refactor` has finished.
+    fixture.bucket.memory.raw_delete("cdkd/_refactor/pending.json");
+    assert_eq!(fixture.check(teardown("EdgeNetwork", "us-east-1")).await.next, CheckNext::Lock);
 }
 
 #[tokio::test(start_paused = true)]

@@ -99,7 +99,7 @@ const CASES: [Case; 4] = [
         problem: "NeedsCdkd",
         code: "NeedsCdkd",
         says: "Use `cdkd destroy`",
-        spoil: |state| state["supersededResources"] = json!([{"logicalId": "Old"}]),
+        spoil: |state| state["pendingMovesOut"] = json!([{"logicalId": "Old"}]),
     },
 ];
 
@@ -187,7 +187,7 @@ async fn a_healthy_night_ends_green() {
     let fixture = Fixture::new();
     let (mut consumer, mut later) = (state("Consumer", json!({})), state("Later", json!({TAG: "2999-01-01"})));
     consumer["imports"] = json!([{"sourceStack": "Producer", "sourceRegion": "us-east-1", "exportName": "Url"}]);
-    later["supersededResources"] = json!([{"logicalId": "Old"}]);
+    later["pendingMovesOut"] = json!([{"logicalId": "Old"}]);
     for state in [due("First"), due("Second"), due("Producer"), consumer, later] {
         put(&fixture, &state);
     }
