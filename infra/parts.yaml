@@ -132,6 +132,16 @@ x-statements:
     Action: [lambda:DisableReplication*, lambda:EnableReplication*, lambda:GetFunction]
     Resource: !Sub "arn:${AWS::Partition}:lambda:us-east-1:${AWS::AccountId}:function:*"
 
+  # cdkd makes a CloudFormation stack for cfn-signal. Ebb may delete no other stack.
+  - &DeleteSignalReceivers
+    Sid: DeleteSignalReceivers
+    Effect: Allow
+    Action: [cloudformation:CancelUpdateStack, cloudformation:DeleteStack]
+    Resource: !Sub "arn:${AWS::Partition}:cloudformation:*:${AWS::AccountId}:stack/*"
+    Condition:
+      StringEquals:
+        aws:ResourceTag/cdkd:signal-receiver: "true"
+
   # Not every service sets this key, so a request without it matches, too. The delete roles trust CloudFormation alone.
   - &to-cloud-control
     StringEqualsIfExists:

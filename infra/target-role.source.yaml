@@ -114,6 +114,7 @@ Resources:
               - *ListStateBucket
               - *UseBucketKey
               - *ChangeEdgeFunctions
+              - *DeleteSignalReceivers
               - Sid: PassDeleteRoles
                 Effect: Allow
                 Action: iam:PassRole

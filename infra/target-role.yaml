@@ -292,6 +292,16 @@ Resources:
             - lambda:GetFunction
             Resource:
               Fn::Sub: arn:${AWS::Partition}:lambda:us-east-1:${AWS::AccountId}:function:*
+          - Sid: DeleteSignalReceivers
+            Effect: Allow
+            Action:
+            - cloudformation:CancelUpdateStack
+            - cloudformation:DeleteStack
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:cloudformation:*:${AWS::AccountId}:stack/*
+            Condition:
+              StringEquals:
+                aws:ResourceTag/cdkd:signal-receiver: 'true'
           - Sid: PassDeleteRoles
             Effect: Allow
             Action: iam:PassRole

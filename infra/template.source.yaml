@@ -358,6 +358,7 @@ Resources:
               - *UseBucketKey
               - *WorkInTargetAccounts
               - *ChangeEdgeFunctions
+              - *DeleteSignalReceivers
               - Sid: PassDeleteRoles
                 Effect: Allow
                 Action: iam:PassRole

@@ -39,6 +39,7 @@ macro_rules! clients {
 clients! {
     #[cfg(true)] {
         cloudcontrol: aws_sdk_cloudcontrol,
+        cloudformation: aws_sdk_cloudformation,
         cloudwatch: aws_sdk_cloudwatch,
         dynamodb: aws_sdk_dynamodb,
         ec2: aws_sdk_ec2,

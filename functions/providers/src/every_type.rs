@@ -51,6 +51,7 @@ fn physical_id(name: &str) -> String {
         "AWS::SQS::Queue" | "AWS::SQS::QueuePolicy" => "https://sqs.us-east-1.amazonaws.com/123456789012/orders".into(),
         "AWS::StepFunctions::Activity" => arn("states", "activity:thing"),
         "AWS::StepFunctions::StateMachine" => arn("states", "stateMachine:thing"),
+        "Cdkd::SignalReceiver" => arn("cloudformation", "stack/thing/6a1f"),
         _ => "thing-1".into(),
     }
 }

@@ -35,6 +35,7 @@ pub use call::{CallError, DeleteResult, ProviderError};
 use classify::classify;
 pub use clients::Clients;
 pub use delete_method::delete_method;
+use ebb_core::state::Proof;
 use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress, Provider, Resource};
 use ebb_types::{Method, Type};
 pub use fence_guard::with_fence;
@@ -83,10 +84,14 @@ impl Provider for Providers {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);
         let Ok(method) = self.method(resource, &cx) else { return Ok(Current::default()) };
+        let needs_proof = resource.remnant.as_ref().is_some_and(|remnant| remnant.proof != Proof::NotNeeded);
         match services::current(resource, &cx) {
             Some(current) => read_or(Current::default(), current.await, cx.known),
             None if method == Method::CloudControl => {
                 read_or(Current::default(), cloud_control::current::current(resource, &cx).await, &cloud_control::ERRORS)
+            }
+            None if resource.resource_type == "AWS::S3::Bucket" && needs_proof => {
+                read_or(Current::default(), services::remnants::bucket_age(resource, &cx).await, cx.known)
             }
             None => Ok(Current::default()),
         }

@@ -135,6 +135,7 @@ impl Bench {
                 snapshot: false,
                 typed_leaves: None,
                 locations: Vec::new(),
+                remnant: None,
             },
             run: Run {
                 run_id: "20261130T154512123Z-1a2b3c4d".into(),

@@ -13,6 +13,9 @@ pub(super) fn identifier(name: &str) -> String {
     let arn = |service: &str, resource: &str| ARN.replace(":x:", &format!(":{service}:")) + resource;
     let own = physical_id(name);
     let fields = registry::find(name).unwrap_or_default().identifier;
+    if fields.is_empty() {
+        return own;
+    }
     let value = |field: &str| match (name, field) {
         ("AWS::ApiGateway::Account" | "AWS::EC2::NetworkAclEntry" | "AWS::IAM::Policy", _)
         | ("AWS::SNS::TopicPolicy" | "AWS::SQS::QueuePolicy", _) => "made-up".to_owned(),

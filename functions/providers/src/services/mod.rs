@@ -11,6 +11,7 @@ mod iam;
 mod kms;
 mod lambda;
 mod logs;
+pub(crate) mod remnants;
 mod s3;
 mod secrets;
 mod sfn;
@@ -179,6 +180,8 @@ functions! {
         "AWS::SecretsManager::Secret" => delete(secrets::secret);
         "AWS::StepFunctions::Activity" => delete(sfn::activity) current(sfn::current_activity);
         "AWS::StepFunctions::StateMachine" => delete(sfn::state_machine) current(sfn::current);
+        "Cdkd::PendingCreate" => delete(remnants::pending_create);
+        "Cdkd::SignalReceiver" => delete(remnants::signal_receiver);
     }
     #[cfg(feature = "all-services")] {
         "AWS::ApiGateway::Account" => delete(api_gateway::account);

@@ -13,9 +13,10 @@ const POLL: Duration = Duration::from_secs(5);
 /// The planner retains a receiver that is skipped, so an older target role does not keep the stack.
 pub(crate) async fn signal_receiver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     match delete_receiver(r, cx).await {
-        Err(ProviderError::Call(call)) if call.is(&["AccessDenied", "AccessDeniedException"]) => {
-            Ok(Progress::skipped(Code::Denied, format!("Ebb may not delete this CloudFormation stack, so delete it by hand: {}", call.message)))
-        }
+        Err(ProviderError::Call(call)) if call.is(&["AccessDenied", "AccessDeniedException"]) => Ok(Progress::skipped(
+            Code::Denied,
+            format!("Ebb may not delete this CloudFormation stack, so delete it by hand: {}", call.message),
+        )),
         answer => answer,
     }
 }
@@ -23,7 +24,7 @@ pub(crate) async fn signal_receiver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 async fn delete_receiver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = unmasked_id(r)?;
     // A name could be that of a later stack.
-    if !Arn::parse(id).is_some_and(|arn| arn.service == "cloudformation") {
+    if Arn::parse(id).is_none_or(|arn| arn.service != "cloudformation") {
         return Err(ProviderError::malformed_id("the ARN of a CloudFormation stack"));
     }
     same_region(id, cx)?;
@@ -32,13 +33,15 @@ async fn delete_receiver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let stack = found.stacks().first().ok_or_else(|| ProviderError::invalid_response("DescribeStacks returned no stack"))?;
     match stack.stack_status() {
         Some(StackStatus::DeleteComplete) => Ok(Progress::AlreadyGone),
-        _ if !is_receiver(stack) => {
-            Ok(Progress::skipped(Code::Changed, "this CloudFormation stack lacks the tag or the description of cdkd's signal receiver"))
-        }
+        _ if !is_receiver(stack) => Ok(Progress::skipped(
+            Code::Changed,
+            "this CloudFormation stack lacks the tag or the description of cdkd's signal receiver",
+        )),
         Some(StackStatus::DeleteInProgress) => Ok(cx.requested(POLL, "CloudFormation is deleting it")),
-        Some(StackStatus::DeleteFailed) if cx.is_requested() => {
-            Err(ProviderError::fatal("DELETE_FAILED", stack.stack_status_reason().unwrap_or("CloudFormation could not delete it")))
-        }
+        Some(StackStatus::DeleteFailed) if cx.is_requested() => Err(ProviderError::fatal(
+            "DELETE_FAILED",
+            stack.stack_status_reason().unwrap_or("CloudFormation could not delete it"),
+        )),
         // A deployment that was killed leaves it waiting for signals, for up to twelve hours.
         Some(StackStatus::UpdateInProgress) => {
             cx.fence.check().await?;

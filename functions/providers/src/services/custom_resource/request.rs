@@ -12,7 +12,7 @@ pub(super) fn body(r: &Resource, run: &Run, request_id: &str, response_url: &str
         "RequestId": request_id,
         "ResponseURL": response_url,
         "ResourceType": r.resource_type,
-        "LogicalResourceId": r.logical_id,
+        "LogicalResourceId": r.template_id(),
         "PhysicalResourceId": r.physical_id,
         "StackId": stack_id(r, run),
         "ResourceProperties": properties(r),
@@ -23,7 +23,7 @@ pub(super) fn body(r: &Resource, run: &Run, request_id: &str, response_url: &str
 fn stack_id(r: &Resource, run: &Run) -> String {
     let partition = ExecutionArn::parse(&run.execution).map_or("aws", |arn| arn.partition);
     let account = if run.account.is_empty() { "000000000000" } else { run.account.as_str() };
-    format!("arn:{partition}:cloudformation:{}:{account}:stack/cdkd-{}/cdkd", r.region, r.logical_id)
+    format!("arn:{partition}:cloudformation:{}:{account}:stack/cdkd-{}/cdkd", r.region, r.template_id())
 }
 
 /// A handler may compare the values with those that it got from cdkd, so Ebb writes them as the cdkd that recorded them does.
