@@ -95,8 +95,8 @@ def after_all_runs(checks: Checks, rig: Rig) -> None:
     name, app = rig.stack.name, rig.app
     survivors = rig.stack.survivors()
     checks.that(f"none of the {len(rig.stack.rows)} resources exists any more", not survivors, survivors)
-    left = [key for key in app.keys(f"cdkd/{name}/") if "/deployments/" not in key]
-    checks.that("only events are left under the stack's keys", not left, left)
+    left = [key for key in app.keys(f"cdkd/{name}/") if "/deployments/" not in key and not key.endswith("/retained.json")]
+    checks.that("only events and retained.json are left under the stack's keys", not left, left)
     locks = [key for key in app.keys() if key.endswith("lock.json")]
     checks.that("no lock is in the bucket", not locks, locks)
     missing = set(rig.neighbour.rows) - set(rig.neighbour.survivors())

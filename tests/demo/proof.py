@@ -27,7 +27,7 @@ class Proof:
         stage = self.stage
         survivors = stage.stack.survivors()
         self.that(f"none of the {len(stage.stack.rows)} resources exists any more", not survivors, survivors)
-        left = [key for key in _keys(stage, f"cdkd/{stage.stack.name}/") if "/deployments/" not in key]
+        left = [key for key in _keys(stage, f"cdkd/{stage.stack.name}/") if "/deployments/" not in key and not key.endswith("/retained.json")]
         self.that("the state bucket has no state.json, lock.json or similar object of the stack", not left, left)
 
     def lock_is_released(self) -> None:

@@ -101,9 +101,9 @@ def test_the_handler_of_each_custom_resource_is_invoked_once(finished: Teardown)
     assert len(invoked) == len(custom) == 3
 
 
-def test_only_events_are_left_under_the_stacks_keys(finished: Teardown) -> None:
+def test_only_events_and_retained_json_are_left_under_the_stacks_keys(finished: Teardown) -> None:
     run_id = finished.found["output"]["runId"]
-    assert finished.app.keys("cdkd/Main/") == [finished.key(f"deployments/{run_id}.jsonl"), finished.key("deployments/index.json")]
+    assert finished.app.keys("cdkd/Main/") == [finished.key(name) for name in (f"deployments/{run_id}.jsonl", "deployments/index.json", "retained.json")]
     assert finished.app.keys("custom-resource-responses/") == []
 
 

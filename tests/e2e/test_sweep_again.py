@@ -77,7 +77,7 @@ def test_stacks_that_need_attention_fail_the_sweep_and_are_first_in_the_mail(fas
         "UnreadableState": fleet.stack(emulator, name("Newer"), tags=DUE, version=99),
         "UnreadableDate": fleet.stack(emulator, name("Date"), tags={"teardown-after": "01.02.2020"}),
         "PartlyTagged": partly,
-        "NeedsCdkd": fleet.stack(emulator, name("Replaced"), tags=DUE, supersededResources=[{"logicalId": "Old"}]),
+        "NeedsCdkd": fleet.stack(emulator, name("Replaced"), tags=DUE, pendingMovesOut=[{"logicalId": "Old"}]),
     }
     names = [stack.name for stack in stuck.values()]
     found = fast_app.sweep(asked([fine.name, *names], dueTag="teardown-after"))

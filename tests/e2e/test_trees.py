@@ -45,7 +45,8 @@ def test_parent_and_nested_stack_are_deleted_in_order(app: App, tree: tuple[seed
     assert outcome(found) == ("SUCCEEDED", "Deleted")
     assert found["output"]["counts"]["deleted"] == 5
     assert survivors(tree) == []
-    assert [key for key in app.keys(f"cdkd/{parent.name}") if "/deployments/" not in key] == []
+    assert [key for key in app.keys(f"cdkd/{parent.name}") if "/deployments/" not in key] == [
+        f"cdkd/{stack.name}/{stack.region}/retained.json" for stack in tree]
     record = app.record(parent.name, found["executionArn"])
     assert record
     rows = record["resources"]

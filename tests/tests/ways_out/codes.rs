@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use crate::app::{App, QUEUE, STACK, TABLE, row, state_key};
 use crate::aws::Trouble;
+use crate::remnants::{id_of, unproven};
 
 const HANDLER: &str = "arn:aws:lambda:us-east-1:123456789012:function:handler";
 /// A refusal, then the run that keeps the guarded resources, then the one that retains them.
@@ -112,6 +113,7 @@ fn case(code: Code) -> Case {
             app
         }),
         Code::UnknownDeletionPolicy => Lasting(|| stack(row(QUEUE, json!({"deletionPolicy": "Archive"})))),
+        Code::Unproven => Doubtful(unproven),
         Code::WorkerCrashed => Passing(|| troubled(QUEUE, Trouble::Crashes)),
         Code::WorkerNotStarted => NeverLeft("Ebb tries again, until the resource has NotChecked or ResourceTimeout"),
         Code::WrongAccount => Lasting(fails!(WrongAccount)),
@@ -222,9 +224,10 @@ async fn check(code: Code) {
         Case::Doubtful(make) => {
             check_lasting(code, make).await;
             let app = make();
-            let step = first_run(&app, code).await.next_step.unwrap();
-            assert!(step.contains("that It may be deleted, use confirmResources"), "{code}: {step}");
-            let confirmed = app.tear_down(json!({"confirmResources": ["It"], "deleteData": true})).await;
+            let output = first_run(&app, code).await;
+            let (id, step) = (id_of(&app, &output, "It"), output.next_step.unwrap());
+            assert!(step.contains(&format!("that {id} may be deleted, use confirmResources")), "{code}: {step}");
+            let confirmed = app.tear_down(json!({"confirmResources": [id], "deleteData": true})).await;
             assert_eq!((confirmed.result, app.existing()), (RunResult::Deleted, vec![]), "{code}");
         }
         Case::OnlyRefused(why, make) => {

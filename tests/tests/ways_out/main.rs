@@ -9,3 +9,4 @@ mod codes;
 mod delete_retained;
 mod denied_options;
 mod named_resources;
+mod remnants;

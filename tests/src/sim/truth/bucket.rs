@@ -92,6 +92,10 @@ impl Truth {
             || (key == "ebb/index/cdkd/states.json" && actor.name == "planner")
             || (key == "ebb/index/cdkd/cleaned.json" && actor.name == "finalizer")
             || (["ebb/needed-keys/", "ebb/retained/"].iter().any(|of| key.starts_with(of)) && actor.name == "planner")
+            || key
+                .strip_prefix(&format!("_cdkd-registry/{region}/"))
+                .and_then(|name| name.strip_suffix(".json"))
+                .is_some_and(|of| shape.is_ours(of))
             || key == format!("cdkd/_index/{region}/exports.json");
         sim.check(Invariant::Neighbour, belongs, || format!("{} writes {key}", actor.name));
     }
