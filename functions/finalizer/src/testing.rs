@@ -30,6 +30,7 @@ pub(crate) fn foreign_lock() -> String {
 pub(crate) fn record() -> RunRecord {
     let digests = StateDigests { before: "b".into(), after: "a".into(), removed: false };
     RunRecord {
+        remains: Default::default(),
         record_version: RECORD_VERSION,
         run: run(),
         step: 7,
