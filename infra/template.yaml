@@ -947,6 +947,10 @@ Resources:
             Ref: StateBucket
           EBB_PREFIX:
             Ref: Prefix
+          EBB_IGNORE_PREFIXES:
+            Fn::Join:
+            - ','
+            - Ref: IgnorePrefixes
           EBB_PAUSED:
             Ref: Paused
           EBB_ALLOW_STACKS:

@@ -97,6 +97,8 @@ impl Run {
     pub fn goes_with(&self, other: &StackKey) -> bool {
         let is_meant = |name: &String| split_id(&self.region, name) == (other.region.as_str(), crate::root_of(&other.stack));
         other.prefix == self.prefix && self.goes_with.iter().any(is_meant)
+    }
+
     /// Whether the request waives the final snapshot of a resource. One that a replacement has promised needs `confirmResources`, too.
     pub fn skips_snapshot(&self, stack: &str, row: &crate::Row) -> bool {
         let is_owed = row.remnant.as_ref().is_some_and(|remnant| remnant.owes_snapshot);

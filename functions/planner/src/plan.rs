@@ -301,10 +301,9 @@ impl Planner<'_> {
         }
         let mut record = plan::begin(self.run.clone(), &survey.graph, digests, survey.orphans, self.deps.services.clock.now());
         // These warnings are first, because the execution's output shows only the first ones.
-        record.warnings.splice(0..0, unknown_fields);
-        record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.found.warnings).chain(survey.warnings));
+        record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.warnings));
         record.remains = survey.remains;
-        record.note_adoptable(survey.graph.nodes(), |id| survey.found.shared.contains_key(id));
+        record.note_adoptable(survey.graph.nodes(), |id| survey.found.verdict.shared.contains_key(id));
         record.exports = survey.exports;
         record.deployment = deployment;
         record.planned_state = planned_state;

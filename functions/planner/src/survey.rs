@@ -12,7 +12,6 @@ use ebb_store::kept_file::check_kept;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::unfinished::Unfinished;
 use ebb_store::{lock, retained};
-use serde_json::Value;
 
 use crate::journals::Journals;
 use crate::neighbours::{Found, Neighbourhood};
@@ -177,13 +176,11 @@ async fn nested(
                 Ok(file) => {
                     guardrails.check_stack(&child)?;
                     file.doc.refuse_protected(run.options.remove_protection)?;
-                    unfinished?.refuse(&key, &file.doc)?;
-                    files.insert(child.clone(), file);
+                    files.insert(child.clone(), journals.add(&unfinished?, file)?);
                     // No further state is read. Counting the values takes time, so that is done once at the end.
                     if files.values().map(|file| file.body.len()).sum::<usize>() > size::MAX_BYTES {
                         check_size(files)?;
                     }
-                    files.insert(child.clone(), journals.add(&unfinished?, file)?);
                     level.push(child);
                 }
                 // The stack is in order, and a newer Ebb or cdkd can delete all of it.

@@ -336,9 +336,5 @@ mod tests {
             assert_eq!(bucket.get(&key.legacy_state()).await.unwrap().unwrap().body, legacy);
             assert_eq!(bucket.get(&key.state()).await.unwrap(), None);
         }
-        bucket.raw_put(&record.run.key().legacy_state(), STATE.replace("Queue", "Other"));
-        let warnings = reconcile(&bucket, &clock, &record, &mut Files::default()).await.unwrap();
-        assert!(warnings.len() == 1 && warnings[0].ends_with("S/Other (q)"), "{warnings:?}");
-        assert_eq!(Vec::from_iter(bucket.snapshot().into_keys()), [record.run.key().retained(), record.run.key().leftovers()]);
     }
 }

@@ -41,7 +41,8 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
     keep_needed(&run, graph, &mut resources, now);
     helpers::defer_masked(graph, &mut resources);
     existence::mark(graph, &mut resources);
-    let warnings = graph.warnings.iter().cloned().chain(remnants::snapshot_warnings(&run, graph)).collect();
+    let warnings = graph.warnings.iter().cloned().chain(graph.nodes().iter().filter_map(lost_option));
+    let warnings = warnings.chain(remnants::snapshot_warnings(&run, graph)).collect();
     RunRecord {
         record_version: RECORD_VERSION,
         run,
@@ -50,7 +51,6 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
         stacks: digests.into_iter().map(|(stack, digest)| (stack, unchanged(digest))).collect(),
         resources,
         orphans,
-        warnings: graph.warnings.iter().cloned().chain(graph.nodes().iter().filter_map(lost_option)).collect(),
         warnings,
         ..RunRecord::default()
     }
