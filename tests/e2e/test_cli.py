@@ -90,7 +90,8 @@ def test_a_refusal_exits_with_1_and_its_printed_command_ends_the_stack(app, ebb)
 
 def test_a_stack_that_is_left_in_part_exits_with_2(app, ebb):
     stack = tiny(app, "Stuck")
-    app.emulator.add_faults({"service": "sqs", "action": "DeleteQueue", "match": "Stuck-Jobs", "forever": True, "code": "AccessDenied", "status": 403})
+    app.emulator.add_faults({"service": "sqs", "action": "DeleteQueue", "match": "Stuck-Jobs", "forever": True,
+                             "code": "AccessDenied", "status": 403})
     left = ebb("destroy", stack.name, "--yes", "--json")
     assert (left.code, left.json["result"], stack.survivors()) == (2, "Partial", ["Jobs"])
     assert "deleted in part" in ebb("list", "stuck").out
