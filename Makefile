@@ -8,9 +8,7 @@ CARGO_TARGET_DIR ?= $(HOME)/.cache/ebb/target
 EBB_VENV ?= $(HOME)/.cache/ebb/venv
 export CARGO_TARGET_DIR EBB_VENV
 
-# Lets stable cargo list what it will compile (.ci/compile.py).
-export RUSTC_BOOTSTRAP := 1
-# Compiles only the used part of the AWS clients, so a cold build takes a quarter of the time.
+# Compiles only the used part of the AWS clients, so a cold build takes a quarter of the time. `make release` does without it.
 export RUSTC_WRAPPER ?= $(CURDIR)/.ci/rustc
 
 PYTHON := $(EBB_VENV)/bin/python -B
@@ -174,9 +172,11 @@ undeploy: ## remove Ebb, unless one of its executions is running: [APP=ebb]
 	$(call only,APP,Another app is named with APP=<name>)
 	@infra/undeploy "$(APP)"
 
+ARCHITECTURES ?= arm64 x86_64
 .PHONY: release
-release: ## make a folder to publish: zips for both architectures, templates, checksums, licences; infra/deploy --release installs it
-	@infra/build release
+release: setup ## build the folder to publish from unchanged crates, and try it on the emulator: [ARCHITECTURES="arm64 x86_64"]
+	@ARCHITECTURES="$(ARCHITECTURES)" infra/build release
+	@$(PYTHON) tests/trial "$(CARGO_TARGET_DIR)/dist/ebb-$$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)"
 
 .PHONY: cdk
 cdk: ## test the CDK construct of infra/cdk and synthesize its example (needs Node 20)

@@ -128,7 +128,7 @@ def main(rustc: list[str]) -> int:
     copy = Path(rustc[rustc.index("--out-dir") + 1]).parent / "clients" / source.parent.name
     copy_used(source, copy, used(copy.name))
     command = [str(copy / "lib.rs") if argument == library else argument for argument in rustc]
-    # A client only sends requests. Without optimisation it compiles in a third of the time, also for a release.
+    # A client only sends requests. Without optimisation it compiles in a third of the time, also for `make deploy`.
     command += ["-C", "opt-level=0", "-C", "debug-assertions=off"]
     # Rustc takes part in cargo's job server, whose pipe is an open file of this process.
     with subprocess.Popen(command, stderr=subprocess.PIPE, close_fds=False) as compiler:

@@ -23,7 +23,8 @@ PRINT_EVERY = 0.5 if sys.stderr.isatty() else 20
 
 def packages(arguments: list[str]) -> dict[str, tuple[str, int]]:
     """The name and the size in kilobytes of each package that the build needs, by package id. Downloads the packages."""
-    graph = json.loads(output(CARGO, "build", "--unit-graph", "-Zunstable-options", "--locked", *arguments))
+    # The variable lets stable cargo list what it will compile. Set for a build, it would let unstable code pass.
+    graph = json.loads(output("env", "RUSTC_BOOTSTRAP=1", CARGO, "build", "--unit-graph", "-Zunstable-options", "--locked", *arguments))
     cache = Path(os.environ.get("CARGO_HOME", Path.home() / ".cargo")) / "registry/cache"
     archives = {path.stem: path.stat().st_size for path in cache.glob("*/*.crate")}
     found = {}

@@ -3,7 +3,7 @@
 import json
 import subprocess
 
-FUNCTIONS = ("ebb-planner", "ebb-worker", "ebb-lock-keeper", "ebb-finalizer", "ebb-console")
+FUNCTIONS = ("ebb-planner", "ebb-worker", "ebb-lock-keeper", "ebb-finalizer", "ebb-console", "ebb-cli")
 
 
 def page():
@@ -19,7 +19,7 @@ def page():
             # A dependency of kind None is a normal one: not for tests or build scripts.
             todo += [one["pkg"] for one in nodes[id]["deps"] if any(kind["kind"] is None for kind in one["dep_kinds"])]
     foreign = [packages[id] for id in compiled if packages[id]["source"]]
-    lines = ["# Dependencies", "", "What is compiled into Ebb's functions.", "", "| crate | version | licence | source |", "| --- | --- | --- | --- |"]
+    lines = ["# Dependencies", "", "What is compiled into Ebb's functions and its command.", "", "| crate | version | licence | source |", "| --- | --- | --- | --- |"]
     for package in sorted(foreign, key=lambda package: (package["name"], package["version"])):
         licence = package["license"] or f"see {package['license_file']}"
         lines.append(f"| {package['name']} | {package['version']} | {licence} | {package['repository'] or ''} |")

@@ -1,4 +1,4 @@
-# A tag such as v1.2.0 publishes the files of `make release`. The tag must have the version in Cargo.toml.
+# A tag such as v1.2.0 publishes what `make release` has built and tried on both processors. The tag must have the version in Cargo.toml.
 name: Release
 on:
   push:
@@ -6,18 +6,84 @@ on:
 
 permissions: {}
 
+env:
+  RUSTUP_TOOLCHAIN: "1.95.0"
+
 jobs:
-  publish:
-    runs-on: ubuntu-latest
-    timeout-minutes: 120
+  linux:
+    strategy:
+      matrix:
+        include:
+          - {architecture: x86_64, runner: ubuntu-24.04}
+          - {architecture: arm64, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 180
     permissions:
-      contents: write # to create the release
+      contents: read
+    env:
+      ARCHITECTURES: ${{ matrix.architecture }}
     steps:
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
         with:
           persist-credentials: false
-      - run: rustup update --no-self-update stable
+      - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
       - run: make release
-      - run: gh release create "$GITHUB_REF_NAME" ~/.cache/ebb/target/dist/ebb-"${GITHUB_REF_NAME#v}"/* --verify-tag --generate-notes
+      # An artifact would lose the permissions of its files.
+      - run: tar -cf "$ARCHITECTURES.tar" -C ~/.cache/ebb/target/dist "ebb-${GITHUB_REF_NAME#v}"
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: ${{ matrix.architecture }}
+          path: ${{ matrix.architecture }}.tar
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 120
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install --no-self-update --profile minimal --target x86_64-apple-darwin "$RUSTUP_TOOLCHAIN"
+      - run: cargo build --locked --profile dist --package ebb-cli --target aarch64-apple-darwin --target x86_64-apple-darwin
+      - run: |
+          cp target/aarch64-apple-darwin/dist/ebb ebb-macos-arm64
+          cp target/x86_64-apple-darwin/dist/ebb ebb-macos-x86_64
+          ./ebb-macos-arm64 --version
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: macos
+          path: ebb-macos-*
+
+  publish:
+    needs: [linux, macos]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: write # to create the release
+      id-token: write # to sign the attestations
+      attestations: write # to store them
+    steps:
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          merge-multiple: true
+      - name: Join the folders
+        run: |
+          release="ebb-${GITHUB_REF_NAME#v}"
+          for architecture in arm64 x86_64; do
+            tar -xf "$architecture.tar"
+            cat "$release/SHA256SUMS" >> sums
+          done
+          sort -u -k2 -k1,1 sums > "$release/SHA256SUMS"
+          (cd "$release" && sha256sum --check --quiet SHA256SUMS)
+          install -m 755 ebb-macos-* "$release/bin"
+          mkdir files
+          tar -czf "files/$release.tar.gz" "$release"
+          # `infra/deploy --release URL` reads single files.
+          find "$release" "$release/bin" -maxdepth 1 -type f ! -name ebb -exec cp {} files \;
+      - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3
+        with:
+          subject-path: files/*
+      - run: gh release create "$GITHUB_REF_NAME" files/* --repo "$GITHUB_REPOSITORY" --verify-tag --generate-notes
         env:
           GH_TOKEN: ${{ github.token }}
