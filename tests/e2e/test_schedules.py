@@ -1,0 +1,130 @@
+"""Several schedules: `ebb schedule`, the check of `infra/configure`, and the dashboard's forecast."""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+import time
+from collections.abc import Iterator
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+import fleet
+from app import ARTIFACTS, REGION, ROOT, App
+from aws_cli import aws_cli
+from emulator import Emulator, seed, until
+from emulator.command import Command
+from shell import described, on, refused, succeeded
+
+sys.path.append(str(ROOT / "tests/console"))
+from cloudwatch import Dashboard
+
+HOUR = 3_600_000
+NIGHTLY = "cron(0 22 * * ? *)"
+
+
+@pytest.fixture
+def app() -> Iterator[App]:
+    # Only this engine runs what a schedule starts.
+    with Emulator(strict=False) as emulator:
+        yield App.deployed(emulator, DenyStacks="Prod*")
+
+
+@pytest.fixture
+def ebb(app, tmp_path):
+    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
+
+
+def at(**later):
+    return (datetime.now(UTC) + timedelta(**later)).strftime("at(%Y-%m-%dT%H:%M:%S)")
+
+
+def aged(app, name, hours):
+    stack = seed.StackBuilder(app.emulator, name)
+    seed.queue(stack, "Jobs")
+    stack.write(lastModified=int(time.time() * 1000) - hours * HOUR)
+    return stack
+
+
+def forecast(app):
+    """The stacks that the dashboard lists as deleted next."""
+    dashboard = Dashboard(app.emulator, app.outputs["DashboardName"])
+    return dashboard.call({"action": "stacks", "show": "next"}, {}, {}).text
+
+
+def test_two_schedules_delete_what_the_forecast_has_said(app, ebb, tmp_path):
+    stacks = [aged(app, "Old", 80), aged(app, "Young", 70), aged(app, "ProdOld", 80), aged(app, "Demo", 1), aged(app, "Kept", 80)]
+    assert ebb("keep", "Kept", "--for", "7d", "--why", "demo").code == 0
+    (tmp_path / "demo.json").write_text(json.dumps({"stack": "Demo", "region": REGION, "confirm": "Demo"}))
+
+    # Young is old enough in three hours, but not yet.
+    later = ebb("schedule", "add", "old", "--when", at(hours=3), "--older-than", "72h", "--dry-run", "--json")
+    assert sorted(one["stack"] for one in later.json["deletes"]) == ["Old", "Young"]
+    old = ebb("schedule", "add", "old", "--when", at(seconds=45), "--older-than", "72h", "--yes")
+    demo = ebb("schedule", "add", "demo", "--when", at(seconds=45), "--input", str(tmp_path / "demo.json"), "--yes", "--json")
+    assert old.code == 0 and "Next start: " in old.out and f"it deletes 1 stack:\n  Old  {REGION}" in old.out, old
+    assert (demo.json["starts"], [one["stack"] for one in demo.json["deletes"]]) == ("teardown", ["Demo"])
+    said = forecast(app)
+    assert [stack.name for stack in stacks if f"{stack.name} {REGION}" in " ".join(said.split())] == ["Old", "Demo"], said
+
+    for machine in ("SweepStateMachineArn", "TeardownStateMachineArn"):
+        until(lambda machine=machine: (found := app.emulator.executions(app.outputs[machine])) and all(one["status"] == "SUCCEEDED" for one in found))
+    assert fleet.deleted(stacks) == ["Old", "Demo"]
+
+
+def test_schedules_are_added_listed_replaced_and_removed_with_ebb(app, ebb):
+    scheduler = app.emulator.client("scheduler")
+    add = ("schedule", "add", "due", "--due-tag", "until")
+    for arguments, cause in (
+        (("--when", NIGHTLY), "without a terminal, add --yes"),
+        (("--when", "0 22 * * 1-5", "--yes"), "Write cron(0 22 ? * MON-FRI *)"),
+        (("--when", NIGHTLY, "--timezone", "Berlin", "--yes"), "such as Europe/Berlin"),
+    ):
+        done = ebb(*add, *arguments)
+        assert done.code == 1 and cause in done.err and scheduler.list_schedules()["Schedules"] == [], done
+    assert ebb(*add, "--when", "rate(1 day)", "--yes").code == 0
+    assert scheduler.get_schedule(Name="due", GroupName="ebb")["StartDate"] > datetime.now(UTC) + timedelta(hours=23), "it does not delete at once"
+    assert "add --replace" in ebb(*add, "--when", NIGHTLY, "--yes").err
+    assert ebb(*add, "--when", NIGHTLY, "--timezone", "Europe/Berlin", "--notice-hours", "24", "--replace", "--yes").code == 0
+    stored = scheduler.get_schedule(Name="due", GroupName="ebb")
+    assert (stored["ScheduleExpression"], json.loads(stored["Target"]["Input"])["noticeHours"]) == (NIGHTLY, 24)
+    assert app.emulator.client("iam").get_role(RoleName=stored["Target"]["RoleArn"].rpartition("/")[2])
+
+    # Someone makes one by hand, and forgets `confirm`.
+    target = {"Arn": app.outputs["TeardownStateMachineArn"], "RoleArn": stored["Target"]["RoleArn"], "Input": '{"stack": "Shop"}'}
+    scheduler.create_schedule(Name="by-hand", ScheduleExpression="rate(7 days)", FlexibleTimeWindow={"Mode": "OFF"}, Target=target)
+    listed = ebb("schedule", "list").out
+    assert f"{NIGHTLY} Europe/Berlin" in listed and "by-hand will be refused" in listed, listed
+    doctor = ebb("doctor")
+    assert doctor.code == 1 and "default/by-hand will be refused" in doctor.out and "due starts a sweep" in doctor.out, doctor
+    assert "has no schedule by-hand" in ebb("schedule", "remove", "by-hand").err
+    assert ebb("schedule", "remove", "due").code == 0 and scheduler.list_schedules(GroupName="ebb")["Schedules"] == []
+
+    assert ebb(*add, "--when", NIGHTLY, "--yes").code == 0
+    app.emulator.client("cloudformation").delete_stack(StackName="ebb")
+    until(lambda: [one["Name"] for one in scheduler.list_schedules()["Schedules"]] == ["by-hand"])
+
+
+def test_configure_checks_the_schedule_and_says_what_it_would_delete(app, monkeypatch):
+    aged(app, "Old", 80)
+    sweep = {"name": "old", "confirm": "old", "select": {"olderThan": "72h"}}
+    with aws_cli() as folder:
+        monkeypatch.setenv("PATH", folder, prepend=os.pathsep)
+
+        def configure(*settings):
+            return on(app.emulator)("infra/configure", f"ScheduleExpression={NIGHTLY}", *settings)
+
+        for settings, cause in (
+            ((), "`stack`"),
+            (("ScheduleInput={name: due}",), "JSON"),
+            ((f"ScheduleInput={json.dumps(sweep | {'select': {'olderThen': '3d'}})}",), "olderThan"),
+            ((f"ScheduleInput={json.dumps(sweep)}", "ScheduleStarts=teardown"), "sweep"),
+        ):
+            assert cause in refused(configure(*settings)) and described(app.emulator)["ScheduleExpression"] == ""
+        printed = succeeded(configure(f"ScheduleInput={json.dumps(sweep)}"))
+        assert "22:00 UTC\nIf nothing changes until then, it deletes 1 stack:\n  Old" in printed, printed
+        assert described(app.emulator)["ScheduleStarts"] == "sweep" and "By the schedule ebb-nightly" in forecast(app)
+        succeeded(configure("ScheduleInput={}", "ScheduleState=DISABLED"))
+    assert "The schedule ebb-nightly deletes nothing: it is disabled" in forecast(app)
