@@ -5720,6 +5720,7 @@ Resources:
           - backup:ListRecoveryPointsByBackupVault
           - budgets:ModifyBudget
           - cloudformation:DeleteResource
+          - cloudformation:DescribeStacks
           - cloudformation:GetResource
           - cloudformation:GetResourceRequestStatus
           - cloudformation:ListResourceRequests
@@ -5806,11 +5807,14 @@ Resources:
           - ecs:ListTasks
           - ecs:StopTask
           - ecs:UpdateService
+          - elasticache:CreateServerlessCacheSnapshot
           - elasticache:CreateSnapshot
           - elasticache:DeleteCacheCluster
           - elasticache:DeleteCacheSubnetGroup
+          - elasticache:DeleteServerlessCache
           - elasticache:DescribeCacheClusters
           - elasticache:DescribeReplicationGroups
+          - elasticache:DescribeServerlessCaches
           - elasticache:DescribeSnapshots
           - elasticloadbalancing:DeleteListener
           - elasticloadbalancing:DeleteLoadBalancer
@@ -5985,9 +5989,12 @@ Resources:
           - s3:DeleteObject
           - s3:DeleteObjectVersion
           - s3:GetBucketLocation
+          - s3:GetBucketNotification
           - s3:GetBucketPolicy
           - s3:GetBucketTagging
+          - s3:ListAllMyBuckets
           - s3:ListBucketVersions
+          - s3:PutBucketNotification
           - s3express:CreateSession
           - s3express:DeleteBucket
           - s3tables:DeleteNamespace

@@ -3172,6 +3172,7 @@ Resources:
           - backup:ListRecoveryPointsByBackupVault
           - budgets:ModifyBudget
           - cloudformation:DeleteResource
+          - cloudformation:DescribeStacks
           - cloudformation:GetResource
           - cloudformation:GetResourceRequestStatus
           - cloudformation:ListResourceRequests
@@ -3258,11 +3259,14 @@ Resources:
           - ecs:ListTasks
           - ecs:StopTask
           - ecs:UpdateService
+          - elasticache:CreateServerlessCacheSnapshot
           - elasticache:CreateSnapshot
           - elasticache:DeleteCacheCluster
           - elasticache:DeleteCacheSubnetGroup
+          - elasticache:DeleteServerlessCache
           - elasticache:DescribeCacheClusters
           - elasticache:DescribeReplicationGroups
+          - elasticache:DescribeServerlessCaches
           - elasticache:DescribeSnapshots
           - elasticloadbalancing:DeleteListener
           - elasticloadbalancing:DeleteLoadBalancer
@@ -3427,9 +3431,12 @@ Resources:
           - s3:DeleteObject
           - s3:DeleteObjectVersion
           - s3:GetBucketLocation
+          - s3:GetBucketNotification
           - s3:GetBucketPolicy
           - s3:GetBucketTagging
+          - s3:ListAllMyBuckets
           - s3:ListBucketVersions
+          - s3:PutBucketNotification
           - s3express:CreateSession
           - s3express:DeleteBucket
           - s3tables:DeleteNamespace
@@ -9119,6 +9126,7 @@ Resources:
           - backup:ListRecoveryPointsByBackupVault
           - budgets:ModifyBudget
           - cloudformation:DeleteResource
+          - cloudformation:DescribeStacks
           - cloudformation:GetResource
           - cloudformation:GetResourceRequestStatus
           - cloudformation:ListResourceRequests
@@ -9205,11 +9213,14 @@ Resources:
           - ecs:ListTasks
           - ecs:StopTask
           - ecs:UpdateService
+          - elasticache:CreateServerlessCacheSnapshot
           - elasticache:CreateSnapshot
           - elasticache:DeleteCacheCluster
           - elasticache:DeleteCacheSubnetGroup
+          - elasticache:DeleteServerlessCache
           - elasticache:DescribeCacheClusters
           - elasticache:DescribeReplicationGroups
+          - elasticache:DescribeServerlessCaches
           - elasticache:DescribeSnapshots
           - elasticloadbalancing:DeleteListener
           - elasticloadbalancing:DeleteLoadBalancer
@@ -9376,9 +9387,12 @@ Resources:
           - s3:DeleteObject
           - s3:DeleteObjectVersion
           - s3:GetBucketLocation
+          - s3:GetBucketNotification
           - s3:GetBucketPolicy
           - s3:GetBucketTagging
+          - s3:ListAllMyBuckets
           - s3:ListBucketVersions
+          - s3:PutBucketNotification
           - s3express:CreateSession
           - s3express:DeleteBucket
           - s3tables:DeleteNamespace
