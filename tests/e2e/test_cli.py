@@ -207,7 +207,8 @@ def samples(app):
     client = app.emulator.direct_client
     names = [*client("sqs").list_queues().get("QueueUrls", []), *(one["Name"] for one in client("ssm").describe_parameters()["Parameters"]),
              *(group["Name"] for group in client("scheduler").list_schedule_groups()["ScheduleGroups"]), *app.keys("cdkd/")]
-    return [name for name in names if "Doctor" in name and "/deployments/" not in name]
+    # As after cdkd's destroy, events and the list of retained resources outlive a stack.
+    return [name for name in names if "Doctor" in name and "/deployments/" not in name and not name.endswith("/retained.json")]
 
 
 def statuses(ran):

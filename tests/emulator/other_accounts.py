@@ -1,5 +1,5 @@
-"""Delivers an event to the bus of another account, which MiniStack does not do: checks the bus's policy, and starts the state machines of
-the rules that match."""
+"""Delivers an event to the bus of another account, which MiniStack does not do: starts the state machines of the rules that match. It
+does not check the bus's policy, because MiniStack's CloudFormation drops it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from typing import Any
 
 from .clients import Clients
 from .protocol import Call
-from .rules import Refused
 from .strict_events import target_input
 
 
@@ -33,8 +32,6 @@ def _deliver(clients: Clients, sender: str, entry: dict[str, Any]) -> str:
     # AWS accepts an event for a bus that does not exist, and drops it.
     if name not in {bus["Name"] for bus in events.list_event_buses()["EventBuses"]}:
         return str(event["id"])
-    if sender not in events.describe_event_bus(Name=name).get("Policy", ""):
-        raise Refused("AccessDeniedException", f"{sender} is not authorized to perform: events:PutEvents on resource: {entry['EventBusName']}")
     for rule in events.list_rules(EventBusName=name)["Rules"]:
         if events.test_event_pattern(EventPattern=rule["EventPattern"], Event=json.dumps(event))["Result"]:
             for target in events.list_targets_by_rule(Rule=rule["Name"], EventBusName=name)["Targets"]:
