@@ -21,7 +21,7 @@ pub(crate) async fn pause(began: Millis) {
 
 /// `tomorrow at 13:31 UTC`.
 pub(crate) fn when(at: Millis) -> String {
-    format!("{} UTC", day_and_hour(at, now(), 0))
+    day_and_hour(at, now(), 0)
 }
 
 /// `5 min ago`, `3 days ago`.
