@@ -242,7 +242,7 @@ def test_the_readme_leads_to_a_teardown_and_a_schedule(deploy: Run) -> None:
 
 
 def test_the_commands_in_the_page_about_teardowns_work(deploy: Run, tmp_path: Path) -> None:
-    machine, look, delete = commands("In a terminal", TEARDOWNS)
+    _, machine, look, delete = commands("In a terminal", TEARDOWNS)
     (nightly,) = commands("Every evening", TEARDOWNS)
     target, roles = commands("In another account", TEARDOWNS)
     accounts, asks = commands("From a pipeline", TEARDOWNS)
@@ -292,7 +292,7 @@ def starts(emulator: Emulator, machine: str) -> object:
 
 
 def test_the_runbooks_command_to_pause_refuses_new_teardowns_and_keeps_the_other_parameters(deploy: Run) -> None:
-    running, pause = commands("Stop", "docs/runbook.md")
+    (pause,) = commands("Stop", "docs/runbook.md")
     assert "update-stack --stack-name ebb" in pause and "ParameterValue=true" in pause
     with Emulator(wait_scale=0.05) as emulator:
         run = on(emulator)
@@ -317,13 +317,11 @@ def test_the_runbooks_command_to_pause_refuses_new_teardowns_and_keeps_the_other
         emulator.mirror()
         assert error(app.tear_down("Prod1")) == ("FAILED", "Refused"), "the guardrails are unchanged"
         assert outcome(app.tear_down("Shop")) == ("SUCCEEDED", "Deleted")
-        listed = succeeded(run("bash", "-c", running.replace("<ebb-teardown>", app.outputs["TeardownStateMachineArn"])))
-        assert json.loads(listed)["executions"] == []
 
 
 def test_selftest_uses_every_way_to_sign_in_that_the_aws_cli_knows(emulator: Emulator, tmp_path: Path) -> None:
     """Ebb's own AWS client knows neither SSO nor credential processes."""
-    (selftest,) = commands("Check the state bucket", "docs/runbook.md")
+    (selftest,) = re.findall(r"`(make selftest .+?)`", (ROOT / "docs/runbook.md").read_text())
     emulator.client("s3").create_bucket(Bucket="my-cdkd-state-bucket")
     path = stand_in(tmp_path, {
         "sts get-caller-identity": "exit 0",

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::iter::successors;
 
 use ebb_core::kept::Kept;
-use ebb_core::{End, Run, StackRef};
+use ebb_core::{End, Guardrails, Run, StackRef};
 use serde_json::{Value, json};
 
 use crate::action::{Action, Show};
@@ -96,7 +96,10 @@ async fn a_teardown_in_another_account_is_not_shown_at_a_stack_of_this_one() {
 /// A schedule can name the app's own bucket and account like any others.
 #[tokio::test(start_paused = true)]
 async fn the_list_shows_what_the_schedule_does_in_the_apps_own_bucket() {
-    let fixture = Fixture::new();
+    let mut fixture = Fixture::new();
+    let roles = |name: &str| (name == "EBB_ALLOWED_TARGET_ROLES").then(|| "arn:aws:iam::*:role/ebb-target".to_owned());
+    fixture.deps.guardrails =
+        Guardrails::from_vars(|name| roles(name).or((name == "EBB_APP").then(|| "ebb".to_owned()))).unwrap();
     fixture.stack("Shop", &json!([]));
     let account = |id: &str| json!([{"account": id, "roleArn": format!("arn:aws:iam::{id}:role/ebb-target")}]);
     for (field, value, is_deleted) in [
@@ -120,7 +123,7 @@ async fn a_stack_with_termination_protection_stays_unless_the_schedule_removes_p
         "resources": {}});
     fixture.put("cdkd/Shop/us-east-1/state.json", &state);
     for (remove_protection, text) in
-        [(false, "It was deployed with terminationProtection: true"), (true, "Is deleted today at 22:00 UTC")]
+        [(false, "last deployed with terminationProtection: true"), (true, "Is deleted today at 22:00 UTC")]
     {
         let select = json!({"names": ["*"]});
         let input = json!({"name": "old", "confirm": "old", "select": select, "removeProtection": remove_protection});

@@ -164,7 +164,7 @@ mod tests {
             }
             if line.len() - line.trim_start().len() <= "      ".len() {
                 is_in_name = line.contains("Name:")
-                    && !["DashboardName", "AlarmName", "EventBusName"].iter().any(|other| line.contains(other));
+                    && !["DashboardName", "AlarmName", "EventBusName", " PolicyName"].iter().any(|other| line.contains(other));
             }
             let Some((_, name)) = line.split_once("Fn::Sub: ").filter(|_| is_in_name) else { continue };
             let name = name.replace("${AWS::StackName}", "ebb").replace("${AWS::Region}", "eu-central-1");

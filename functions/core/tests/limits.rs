@@ -31,9 +31,10 @@ fn peak_memory() -> Option<usize> {
 fn a_state_of_fifty_megabytes() {
     const SIZE: usize = 50_000_000;
     let before = peak_memory();
-    // The names and values are short, as in real properties. In memory they take several times the size of their text.
+    // The names are so long that the state has nearly the most values, too. In memory they take several times the size of their text.
+    let queue = "q".repeat(200);
     let members: Vec<String> = (0..60)
-        .map(|n| format!(r#""Member{n}": ["arn:aws:sqs:us-east-1:123456789012:q\u00e9", 2.50, {{"Key": "k{n}"}}]"#))
+        .map(|n| format!(r#""Member{n}": ["arn:aws:sqs:us-east-1:123456789012:{queue}\u00e9", 2.50, {{"Key": "k{n}"}}]"#))
         .collect();
     let properties = members.join(", ");
     let mut body = String::with_capacity(SIZE + 8192);

@@ -103,6 +103,8 @@ fn assert_deleted(fixture: &Fixture, what: &str) {
         "cdkd/Other/us-west-2/state.json".to_owned(),
         key("S").events_index(),
         key("S").events(&run.run_id),
+        "cdkd/S/us-west-2/retained.json".to_owned(),
+        "cdkd/S~Child/us-west-2/retained.json".to_owned(),
         key("S").exports_index(),
         key("S").run_record(&run.run_id),
         key("S").report_html(&run.run_id),
@@ -135,10 +137,11 @@ async fn after_a_complete_teardown_all_files_of_the_stack_are_deleted() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_legacy_state_of_the_same_region_is_deleted_too() {
-    for (region, stays) in [("us-west-2", false), ("eu-west-1", true)] {
+async fn a_legacy_state_of_the_same_region_is_deleted_too_unless_it_lists_other_resources() {
+    let other = [("Old", "AWS::SQS::Queue")];
+    for (region, rows, stays) in [("us-west-2", &[][..], false), ("us-west-2", &other, true), ("eu-west-1", &[], true)] {
         let fixture = prepare(|_| {});
-        let legacy = state("S", &[("Old", "AWS::SQS::Queue")]).replace("us-west-2", region);
+        let legacy = state("S", rows).replace("us-west-2", region);
         fixture.put(&key("S").legacy_state(), &legacy);
         assert_eq!(fixture.finish().await.unwrap()["output"]["result"], "Deleted");
         assert_eq!(has(&fixture, &key("S").legacy_state()), stays, "{region}");

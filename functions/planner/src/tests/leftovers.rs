@@ -38,7 +38,8 @@ struct Ended {
 
 fn locked(fixture: &Fixture, run_id: &str, options: Value) -> Run {
     let run = Run { run_id: run_id.into(), ..run("S", "us-east-1", options) };
-    for stack in ["S", "S~Child"].into_iter().filter(|stack| fixture.object(&run.key().sibling(stack).state()).is_some()) {
+    let has_state = |stack: &&str| *stack == "S" || fixture.object(&run.key().sibling(stack).state()).is_some();
+    for stack in ["S", "S~Child"].into_iter().filter(has_state) {
         fixture.put_lock(&run.key().sibling(stack), &run, None);
     }
     run

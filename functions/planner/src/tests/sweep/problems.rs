@@ -98,7 +98,7 @@ const CASES: [Case; 4] = [
     Case {
         problem: "NeedsCdkd",
         code: "NeedsCdkd",
-        says: "Use `cdkd destroy`",
+        says: "`cdkd refactor` has not finished",
         spoil: |state| state["pendingMovesOut"] = json!([{"logicalId": "Old"}]),
     },
 ];
