@@ -195,13 +195,15 @@ async fn the_receiver_stays_with_a_failed_resource_and_never_keeps_the_stack_for
 async fn a_create_that_has_made_something_keeps_the_journal_until_it_is_retained() {
     let pending = json!({"logicalId": "New", "changeType": "CREATE", "pendingCloudControlRequest": {"requestToken": "token"}});
     let app = with_journal(stack(), json!([pending]));
+    exists(&app, "token");
     app.trouble("token", Trouble::Fails(Code::MissingAddress.into()));
     let output = app.tear_down(json!({})).await;
     assert_eq!(
         (output.result, &read(&app, JOURNAL).unwrap()["segments"][0]["failedOperations"]),
         (RunResult::Partial, &json!([pending]))
     );
-    assert_eq!((app.start(&output.next_inputs[0].input, |_| false).await.result, app.existing()), (RunResult::Deleted, vec![]));
+    let retained = app.start(&output.next_inputs[0].input, |_| false).await;
+    assert_eq!((retained.result, app.existing()), (RunResult::Deleted, vec!["token".to_owned()]));
 }
 
 fn nest(app: &App, stack: &str, resources: Value) {
