@@ -19,7 +19,7 @@ LAUNCHER = """#!/bin/sh
 # Starts the command that was built for this machine. To install it, copy that file into a folder of your PATH as `ebb`.
 machine="$(uname -s | sed 's/Linux/linux/; s/Darwin/macos/')-$(uname -m | sed 's/aarch64/arm64/')"
 command="$(dirname "$0")/bin/ebb-$machine"
-[ -x "$command" ] || { echo "This release has no ebb for $machine. Build it from a checkout: cargo install --locked --path functions/cli" >&2; exit 1; }
+[ -x "$command" ] || { echo "This release has no ebb for $machine. In a checkout: cargo install --locked --path functions/cli" >&2; exit 1; }
 exec "$command" "$@"
 """
 

@@ -69,7 +69,8 @@ def ask(app: str, question: str, values: Settings) -> dict[str, Any]:
         return {"error": {"message": "only a sweep can announce what it will delete: add ScheduleNoticeHours=0"}}
     payload = {
         "question": question, "expression": values["ScheduleExpression"], "timezone": values.get("ScheduleTimezone", "UTC"), "starts": starts,
-        "windowMinutes": int(values.get("ScheduleWindowMinutes", "0")), "input": text if hours == "0" else f'{{"noticeHours": {hours}, "request": {text}}}',
+        "windowMinutes": int(values.get("ScheduleWindowMinutes", "0")),
+        "input": text if hours == "0" else f'{{"noticeHours": {hours}, "request": {text}}}',
     }
     with tempfile.TemporaryDirectory() as folder:
         request, answer = Path(folder, "question.json"), Path(folder, "answer.json")

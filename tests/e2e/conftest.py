@@ -54,10 +54,11 @@ def name(request: pytest.FixtureRequest) -> Callable[[str], str]:
 @pytest.fixture(autouse=True)
 def _remove_faults(request: pytest.FixtureRequest) -> Iterator[None]:
     """Remove the injected faults after each test."""
+    # Asked for first, so that an app that lasts for one test ends after this fixture.
+    apps = [request.getfixturevalue(fixture) for fixture in ("app", "fast_app") if fixture in request.fixturenames]
     yield
-    for fixture in ("app", "fast_app"):
-        if fixture in request.fixturenames:
-            request.getfixturevalue(fixture).emulator.remove_faults()
+    for one in apps:
+        one.emulator.remove_faults()
 
 
 @pytest.fixture

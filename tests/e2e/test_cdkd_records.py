@@ -99,7 +99,8 @@ def test_a_group_of_records_goes_unless_someone_has_changed_one(app: App, name: 
         stack.write()
 
     def records() -> set[str]:
-        return {one["Name"].partition(".")[0] for one in route53.list_resource_record_sets(HostedZoneId=zone)["ResourceRecordSets"] if one["Type"] == "A"}
+        records = route53.list_resource_record_sets(HostedZoneId=zone)["ResourceRecordSets"]
+        return {one["Name"].partition(".")[0] for one in records if one["Type"] == "A"}
 
     assert outcome(app.tear_down(first.name)) == DELETED
     put_record(second, zone, f"second1.{domain}", "10.9.9.9")

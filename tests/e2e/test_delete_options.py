@@ -9,7 +9,7 @@ from app import ACCOUNT, ROOT, App, error, outcome
 from emulator import seed
 
 sys.path.append(str(ROOT / "tests/console"))
-from cloudwatch import Dashboard  # noqa: E402
+from cloudwatch import Dashboard
 
 Name = Callable[[str], str]
 DELETED = ("SUCCEEDED", "Deleted")
@@ -36,7 +36,7 @@ def test_a_final_snapshot_that_ebb_cannot_take_refuses_the_stack(app: App, name:
     (guarded,) = app.tear_down(stack.name, dryRun=True)["output"]["plan"]["guarded"]
     assert guarded["code"] == "FinalSnapshotUnsupported" and "FinalSnapshotName" in guarded["reason"]
     # The emulator has no MemoryDB, so Cloud Control only says that the cluster is gone.
-    app.emulator.add_faults([{"service": "cloudcontrol", "code": "ResourceNotFoundException", "forever": True}])
+    app.emulator.add_faults({"service": "cloudcontrol", "code": "ResourceNotFoundException", "forever": True})
     assert outcome(app.tear_down(stack.name, skipFinalSnapshot=True)) == DELETED and not seed.exists(app.emulator, queue)
 
 

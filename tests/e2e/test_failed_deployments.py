@@ -16,16 +16,10 @@ DELETED = ("SUCCEEDED", "Deleted")
 
 
 @pytest.fixture(scope="module")
-def own():
+def app():
     with Emulator(iam=True, wait_scale=0.02) as emulator:
         emulator.cloudcontrol_seconds(0)
         yield App.with_its_own_rights(emulator)
-
-
-@pytest.fixture
-def app(own):
-    yield own
-    own.emulator.remove_faults()
 
 
 def now():

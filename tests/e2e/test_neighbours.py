@@ -97,7 +97,7 @@ def test_a_neighbours_record_and_rule_hold_their_zone_and_bus(app, stacks):
         return {found["Id"].split("/")[-1] for found in route53.list_hosted_zones()["HostedZones"]}
 
     found = app.tear_down(owner.name, deleteData=True)
-    assert error(found) == ("FAILED", "Partial") and guest.name in message(found), found
+    assert error(found) == ("FAILED", "Partial") and all(guest.name in row["reason"] for row in found["cause"]["left"]), found["cause"]
     assert zone in zones() and owner.physical("SpareZone") not in zones()
     assert host in [found["Name"] for found in route53.list_resource_record_sets(HostedZoneId=zone)["ResourceRecordSets"]]
     assert len(events.list_rules(EventBusName=owner.physical("Bus"))["Rules"]) == 1
@@ -155,7 +155,7 @@ def name_each_other(first, second):
 
 
 def test_of_two_stacks_that_hold_each_other_the_importer_goes_first(app, stacks):
-    producer, consumer = stacks("Producer", "Consumer")
+    producer, consumer = stacks("Exporter", "Importer")
     name_each_other(producer, consumer)
     consumer.write(exportNames=["Topic"], imports=[{"sourceStack": producer.name, "sourceRegion": REGION, "exportName": "Topic"}])
     assert error(app.tear_down(producer.name)) == ("FAILED", "ActiveImports")

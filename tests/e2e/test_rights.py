@@ -18,8 +18,10 @@ from role_policies import APP, Installed
 WAIVED = {
     "billing:GetBillingViewData": "a budget is deleted without a read",
     "cloudwatch:PutMetricData": "the handler's own metrics",
+    "ec2:DescribeAccountAttributes": "the handler of a serverless cache lists it; ElastiCache's delete names no network",
     "ec2:DescribeAvailabilityZones": "the handler translates the zone of a directory bucket",
     "iam:PassRole": "a delete passes no role; ExtraDeletePolicyArn can grant it",
+    "kms:CreateGrant": "for the final snapshot of a serverless cache with its own key; ExtraDeletePolicyArn can grant it",
     "lakeformation:*": "the handler reads registrations that Glue's own delete does not",
     "logs:GetLogDelivery": "the handler reads the log settings of a cache cluster",
     "managed-fleets:*": "internal to AWS",

@@ -11,7 +11,7 @@ from app import REGION, ROOT, STATE_BUCKET, App, error, message, outcome
 from emulator import Emulator, seed
 
 sys.path.append(str(ROOT / "tests/overhead"))
-from memory import peaks  # noqa: E402
+from memory import peaks
 
 MAX_BYTES, MAX_VALUES = 56 << 20, 1_000_000
 # `MemorySize` in the template, in MiB.

@@ -6,13 +6,13 @@ import botocore.session
 from ministack import app
 from ministack.core import router
 
-from . import scheduler_fixes
+from . import ministack_fixes
 
 # To name a service that it does not have, MiniStack would read the models of all services, which takes seconds.
 router._KNOWN_AWS_SERVICE_NAMES = frozenset(botocore.session.get_session().get_available_services())
 # It would make a new session for each model.
 botocore.session.get_session = functools.cache(botocore.session.get_session)
 
-scheduler_fixes.apply()
+ministack_fixes.apply()
 
 app.main()

@@ -99,7 +99,11 @@ async fn add(args: &AddArgs, app: &App, screen: &Screen) -> Result<()> {
     if exists && !args.replace {
         return Err(Error::invalid(format!("there is a schedule {name} already: choose another name, or add --replace")));
     }
-    preview.lines.iter().for_each(|line| screen.line(advice::with_flags(line)));
+    // The indented lines name stacks, and have no field that is a flag here.
+    preview
+        .lines
+        .iter()
+        .for_each(|line| screen.line(if line.starts_with(' ') { line.clone() } else { advice::with_flags(line) }));
     if !args.dry_run {
         if !args.yes {
             screen.confirm("add the schedule", name).await?;

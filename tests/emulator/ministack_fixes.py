@@ -1,0 +1,50 @@
+"""What Ebb relies on and MiniStack lacks. These changes are made in its process; the installed package stays as it is."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from ministack.services import cloudformation, elasticache, scheduler, tagging
+from ministack.services.cloudformation import provisioners
+
+Provision = Callable[..., tuple[str, dict[str, str]]]
+
+
+def apply() -> None:
+    handlers = provisioners._RESOURCE_HANDLERS["AWS::Scheduler::Schedule"]
+    handlers["create"] = _with_time_zone(handlers["create"], properties_at=1)
+    handlers["update"] = _with_time_zone(handlers["update"], properties_at=2)
+    _give_iam_the_tags_of_stacks()
+    _accept_final_snapshots()
+
+
+def _give_iam_the_tags_of_stacks() -> None:
+    resource_tags = tagging.resource_tags
+
+    def with_stacks(arn: str) -> dict[str, str] | None:
+        if ":cloudformation:" not in arn:
+            return resource_tags(arn)
+        stacks = [stack for stack in cloudformation._stacks.values() if stack["StackName"] in arn.split("/")]
+        return {tag["Key"]: tag["Value"] for stack in stacks for tag in stack.get("Tags", [])}
+
+    tagging.resource_tags = with_stacks
+
+
+def _accept_final_snapshots() -> None:
+    """A serverless cache is deleted without its snapshot. The journal has the name that the call gave."""
+    delete = elasticache._delete_serverless_cache
+    elasticache._delete_serverless_cache = lambda given: delete({name: value for name, value in given.items() if name != "FinalSnapshotName"})
+
+
+def _with_time_zone(provision: Provision, properties_at: int) -> Provision:
+    """MiniStack's CloudFormation drops the time zone of a schedule."""
+
+    def provisioned(*arguments: Any) -> tuple[str, dict[str, str]]:
+        name, attributes = provision(*arguments)
+        properties = arguments[properties_at]
+        schedule = scheduler._schedules[f"{properties.get('GroupName', 'default')}/{name}"]
+        schedule["ScheduleExpressionTimezone"] = properties.get("ScheduleExpressionTimezone", "UTC")
+        return name, attributes
+
+    return provisioned
