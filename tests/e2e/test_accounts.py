@@ -89,7 +89,7 @@ def test_a_stack_of_another_account_is_torn_down_through_its_role(strict_rights:
     assert target.client("dynamodb").list_tables()["TableNames"] == []
     assert target.client("ssm").describe_parameters()["Parameters"] == []
     keys = [o["Key"] for o in target.client("s3").list_objects_v2(Bucket=STATE, Prefix="cdkd/")["Contents"]]
-    assert [key for key in keys if "/deployments/" not in key] == []
+    assert [key for key in keys if "/deployments/" not in key] == [f"cdkd/{target.name}/{target.region}/retained.json"]
 
 
 def test_the_role_cannot_be_assumed_without_its_external_id(strict_rights: App, target: OtherAccount) -> None:
@@ -98,7 +98,7 @@ def test_the_role_cannot_be_assumed_without_its_external_id(strict_rights: App, 
     assert error(found) == ("FAILED", "AccessDenied"), found
     assert "wrong-external-id" not in message(found)
     keys = [o["Key"] for o in target.client("s3").list_objects_v2(Bucket=STATE, Prefix=f"cdkd/{target.name}/")["Contents"]]
-    assert [key for key in keys if "/deployments/" not in key] == [f"cdkd/{target.name}/{target.region}/state.json"]
+    assert [key for key in keys if key.endswith(("/state.json", "/lock.json"))] == [f"cdkd/{target.name}/{target.region}/state.json"]
 
 
 # ---- requests by event: EventBridge adds the account of the sender

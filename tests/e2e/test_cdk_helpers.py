@@ -39,7 +39,7 @@ def test_failing_helpers_go_with_a_bucket_that_ebb_may_empty(app: App, name: Nam
 
 def test_failing_helpers_of_another_stacks_bucket_stay_until_the_bucket_is_gone(app: App, name: Name) -> None:
     owner = seed.StackBuilder(app.emulator, name("Owner"))
-    bucket = owner.physical(seed.bucket(owner, "Site"))
+    bucket = owner.physical(seed.bucket(owner, "Site", auto_delete=True))
     stack = seed.StackBuilder(app.emulator, name("Helpers"))
     helpers = add_helpers(stack, bucket, [])
     stack.write()

@@ -183,7 +183,7 @@ def test_missing_rights_for_the_new_calls_only_warn(app):
     app.put(marker, {"prefix": "cdkd"})
     denied = {"agent": "rust", "forever": True, "code": "AccessDenied", "status": 403}
     app.emulator.add_faults({"service": "cloudformation", "action": "DescribeStacks", **denied},
-                            {"service": "s3", "action": "PutObject", "match": "retained.json", **denied},
+                            {"service": "s3", "action": "PutObject", "match": "retainedVersion", **denied},
                             {"service": "s3", "action": "DeleteObject", "match": "_cdkd-registry", **denied})
     found = app.tear_down("OldRole")
     assert outcome(found) == DELETED and stack.survivors() == [] and app.state("OldRole") is None
