@@ -11,7 +11,7 @@ import fleet
 from app import ROOT, App, error, message, outcome
 
 USED = {"teardown", "dry-run", "with-options", "cross-account", "scheduled", "force-unlock", "stop",
-        "sweep", "sweep-dry-run", "sweep-due", "sweep-accounts", "requested"}
+        "sweep", "sweep-dry-run", "sweep-due", "sweep-accounts", "sweep-account-ids", "requested"}
 
 
 def event(file: str) -> dict[str, Any]:
@@ -50,7 +50,8 @@ def test_with_options(app: App) -> None:
     assert outcome(app.run(request)) == ("SUCCEEDED", "Deleted")
     assert stack.survivors() == []
     left = app.emulator.direct_client("s3").list_objects_v2(Bucket=request["bucket"], Prefix=f"{request['prefix']}/")
-    assert [o["Key"] for o in left["Contents"] if "/deployments/" not in o["Key"]] == []
+    assert [o["Key"] for o in left["Contents"] if "/deployments/" not in o["Key"]] == [
+        f"{request['prefix']}/{stack.name}/{stack.region}/retained.json"]
 
 
 def test_scheduled(app: App) -> None:
@@ -80,8 +81,9 @@ def test_a_sweep_of_due_stacks(app: App) -> None:
 
 
 def test_a_sweep_of_accounts_is_refused_if_their_roles_are_not_allowed(app: App) -> None:
-    found = app.sweep(event("sweep-accounts"))
-    assert error(found) == ("FAILED", "Refused") and message(found).startswith("AllowedTargetRoles: "), found
+    for file in ("sweep-accounts", "sweep-account-ids"):
+        found = app.sweep(event(file))
+        assert error(found) == ("FAILED", "Refused") and message(found).startswith("AllowedTargetRoles: "), found
 
 
 def test_the_example_event_is_for_the_account_that_sends_it() -> None:

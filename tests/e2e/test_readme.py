@@ -26,7 +26,7 @@ def test_the_table_of_results_agrees_with_the_code() -> None:
     assert len(rows) > 20
     assert [(name, code) for name, code, _ in rows] == [(name, code) for name, code, _ in table("Results")]
     for (name, _, meaning), (_, _, documented) in zip(rows, table("Results")):
-        assert documented.startswith(meaning), name
+        assert documented.startswith(meaning.replace("`", "")), name
 
 
 def test_the_table_of_fields_agrees_with_the_schema() -> None:

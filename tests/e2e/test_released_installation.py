@@ -63,13 +63,14 @@ def test_every_parameter_takes_the_values_that_it_took(release: str, part: str) 
         if "MinValue" in then:
             values = range(then["MinValue"], then["MaxValue"] + 1)
         assert [value for value in values if not is_allowed(str(value), now[name])] == [], name
-        if "AllowedPattern" in then and name not in ("EventAccounts", "AllowedRegions", "AppRegion", "RoleName"):
+        if "AllowedPattern" in then and name not in ("EventAccounts", "AllowedRegions", "AppRegion", "RoleName", "DenyTypes"):
             assert TEMPLATES[part]["Parameters"][name]["AllowedPattern"] == then["AllowedPattern"], name
 
 
 @pytest.mark.parametrize(("name", "allowed", "refused"), [
     ("HistoryDays", ["0", "30", "36500"], ["", "1", "29", "36501", "-1"]),
     ("EventAccounts", ["", "111111111111,222222222222", "111111111111, 222222222222 "], ["111111111111 222222222222", "1"]),
+    ("DenyTypes", ["", "AWS::RDS::*,AWS::S?::Bucket", "Custom::My-Db"], ["AWS::RDS::* AWS::S3::*"]),
     ("CompatibleWith", ["", "cfb42a1"], ["d5b45fc"]),
 ])
 def test_the_limits_of_a_parameter(name: str, allowed: list[str], refused: list[str]) -> None:
