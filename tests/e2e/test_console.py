@@ -51,7 +51,7 @@ def test_a_person_tears_a_stack_down(app: App, operator: Dashboard, small: Calla
     assert f"{len(stack.rows)} resources" in plan.text, plan.text
     assert "Nothing was changed" in operator.press(plan, "Tear down", confirm=stack.name.lower()).text
     assert "has started" in operator.press(plan, "Tear down", confirm=stack.name).text
-    ended = until(lambda: (shown := operator.show("Ended")) and f"{stack.name} {REGION} Deleted." in " ".join(shown.text.split()) and shown)
+    ended = until(lambda: (shown := operator.show("Ended")) and f"{stack.name} {REGION} · {ACCOUNT} Deleted." in " ".join(shown.text.split()) and shown)
     assert stack.survivors() == [] and "Time line" in operator.press(ended, "Report").text
     notified = [app.emulator.describe(e["executionArn"])["input"] for e in app.emulator.executions(app.outputs["NotifyStateMachineArn"])]
     assert not any(":console-plan-" in one["execution"] for one in notified), "no mail about a plan"
