@@ -216,6 +216,7 @@ def statuses(ran):
 
 
 def test_the_doctor_lets_ebb_tear_down_a_stack_of_its_own(app, ebb):
+    tiny(app, "Bystander")
     mark = app.emulator.mark()
     ran = ebb("doctor", "--teardown", "--json")
     found = statuses(ran)
