@@ -97,7 +97,7 @@ def test_a_neighbours_record_and_rule_hold_their_zone_and_bus(app, stacks):
         return {found["Id"].split("/")[-1] for found in route53.list_hosted_zones()["HostedZones"]}
 
     found = app.tear_down(owner.name, deleteData=True)
-    assert error(found) == ("FAILED", "Partial") and all(guest.name in row["reason"] for row in found["cause"]["left"]), found["cause"]
+    assert error(found) == ("FAILED", "Partial") and warnings(found).count(f" of {guest.name} in ") == 2, found["cause"]
     assert zone in zones() and owner.physical("SpareZone") not in zones()
     assert host in [found["Name"] for found in route53.list_resource_record_sets(HostedZoneId=zone)["ResourceRecordSets"]]
     assert len(events.list_rules(EventBusName=owner.physical("Bus"))["Rules"]) == 1
