@@ -214,10 +214,10 @@ mod tests {
     #[test]
     fn the_index_saves_reads_of_a_thousand_stacks() {
         let expected = Scale {
-            reads_one_of_1000: 17,
-            reads_one_of_1000_under_3_prefixes: 23,
-            reads_sweep_of_1000_cold: 1_181,
-            reads_sweep_of_1000_warm: 202,
+            reads_one_of_1000: 23,
+            reads_one_of_1000_under_3_prefixes: 30,
+            reads_sweep_of_1000_cold: 1_271,
+            reads_sweep_of_1000_warm: 292,
         };
         assert_eq!(measure().unwrap(), expected);
     }

@@ -180,7 +180,7 @@ impl Functions {
     /// The functions of `sim`.
     pub fn new(sim: &Arc<Sim>) -> Self {
         let var = |name: &str| match name {
-            "EBB_APP" => Some("ebb-app".to_owned()),
+            "EBB_APP" => Some("ebb".to_owned()),
             "EBB_ALLOW_DELETE_RETAINED" => Some("*".to_owned()),
             "EBB_MAX_STACKS" => Some("500".to_owned()),
             "EBB_IGNORE_PREFIXES" => Some(super::shapes::IGNORED_PREFIX.to_owned()),
