@@ -193,7 +193,7 @@ impl Aws {
         }
         let mut resources = self.resources();
         let mut rows: Vec<Row> = resources.values().map(|resource| resource.row.clone()).collect();
-        let is_container = |row: &&Row| matches!(row.resource_type.as_str(), "AWS::S3::Bucket" | "AWS::ECR::Repository");
+        let is_container = |row: &&Row| ebb_types::has_contents(&row.resource_type);
         let containers: Vec<String> = rows.iter().filter(is_container).map(|row| row.id.clone()).collect();
         for row in &mut rows {
             row.retained |= row.is_custom && row.needs.iter().any(|id| containers.contains(id) && asked.retains(id));
