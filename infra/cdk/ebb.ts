@@ -91,6 +91,9 @@ export class Ebb extends Construct {
   constructor(scope: Construct, id: string, props: EbbProps) {
     super(scope, id);
     const architecture = props.architecture ?? (existsSync(join(props.release, "planner-arm64.zip")) ? "arm64" : "x86_64");
+    // The policy for the protect tag is JSON text, which AWS::IAM::Role takes. The validation expects an object.
+    Validations.of(this).acknowledge({ id: "CloudFormation-Validate::E3510", reason: "A policy of Ebb's roles is JSON text" });
+
     const asset = (file: string) => (this.node.tryFindChild(file) as Asset | undefined) ?? new Asset(this, file, { path: join(props.release, file) });
     const code = { ArtifactBucket: asset(`planner-${architecture}.zip`).s3BucketName, ArtifactPrefix: "" };
     const given: Settings = { ...settings(props), Architecture: architecture, ...code };
