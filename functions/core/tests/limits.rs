@@ -31,8 +31,8 @@ fn peak_memory() -> Option<usize> {
 fn a_state_of_fifty_megabytes() {
     const SIZE: usize = 50_000_000;
     let before = peak_memory();
-    // The names are so long that the state has nearly the most values, too. In memory they take several times the size of their text.
-    let queue = "q".repeat(200);
+    // The names are so long that the state stays within the limits of values and of its indented size.
+    let queue = "q".repeat(600);
     let members: Vec<String> = (0..60)
         .map(|n| format!(r#""Member{n}": ["arn:aws:sqs:us-east-1:123456789012:{queue}\u00e9", 2.50, {{"Key": "k{n}"}}]"#))
         .collect();

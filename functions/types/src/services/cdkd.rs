@@ -3,7 +3,9 @@ pub(super) const TYPES: &[Type] = &[
         .provider(&["cloudformation:GetResourceRequestStatus"])
         .always()
         .physical_id(PhysicalId::Nothing)
-        .note("a create that a [failed deployment](failed-deployments.md) stopped waiting for: Ebb waits, and names what it made"),
+        .note(
+            "a create that a [failed deployment](failed-deployments.md) stopped waiting for: Ebb waits, and names what it made",
+        ),
     // The templates allow CancelUpdateStack and DeleteStack only for stacks with cdkd's tag.
     Type::new(SIGNAL_RECEIVER)
         .provider(&["cloudformation:DescribeStacks"])

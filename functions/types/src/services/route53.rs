@@ -37,7 +37,10 @@ pub(super) const TYPES: &[Type] = &[
         .duration(3, 10)
         .gone(&["NoSuchHostedZone"])
         // One missing record fails the whole batch. The next call reads them again.
-        .retry(&[("InvalidChangeBatch~it was not found", 1, MINUTE), ("InvalidChangeBatch~do not match the current values", 1, MINUTE)])
+        .retry(&[
+            ("InvalidChangeBatch~it was not found", 1, MINUTE),
+            ("InvalidChangeBatch~do not match the current values", 1, MINUTE),
+        ])
         .rate_limit("ChangeResourceRecordSets", 5, 1)
         .note("if its zone stays and someone has changed one of its records, all of them stay"),
 ];

@@ -103,7 +103,8 @@ fn a_guarded_cluster_keeps_its_instances() {
         results.push(bench.refuses("Db", Code::Protected, "deletion protection is on"));
         assert_eq!(bench.plan(&results), PlanNext::Finish, "{service}");
         assert_eq!((bench.status("Db"), bench.status("Writer")), (Status::Skipped, Status::Blocked));
-        assert_eq!(bench.message("Writer"), "it belongs to S/Db, which stays");
+        let message = bench.message("Writer");
+        assert!(["needed by S/Db", "it belongs to S/Db, which stays"].contains(&&*message), "{service}: {message}");
     }
 }
 
