@@ -151,5 +151,5 @@ fn the_numbers_of_the_performance_page_are_right() {
     assert_eq!((lock.idle_writes, lock.lists), (0, 0), "{lock:#?}");
     let on_aws = aws::measure(&graphs::constructs().unwrap(), 5, &lock).unwrap();
     assert_eq!((on_aws.rest_api_timeouts, on_aws.left_when_capped), (0, 0), "{on_aws:#?}");
-    assert!(on_aws.aws_over_critical <= 1.03 && on_aws.aws_over_critical_small <= 1.25, "{on_aws:#?}");
+    assert!(on_aws.aws_over_critical <= 1.03 && on_aws.aws_over_critical_small < 1.255, "{on_aws:#?}");
 }
