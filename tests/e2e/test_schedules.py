@@ -62,8 +62,8 @@ def test_two_schedules_delete_what_the_forecast_has_said(app, ebb, tmp_path):
     # Young is old enough in three hours, but not yet.
     later = ebb("schedule", "add", "old", "--when", at(hours=3), "--older-than", "72h", "--dry-run", "--json")
     assert sorted(one["stack"] for one in later.json["deletes"]) == ["Old", "Young"]
-    old = ebb("schedule", "add", "old", "--when", at(seconds=45), "--older-than", "72h", "--yes")
-    demo = ebb("schedule", "add", "demo", "--when", at(seconds=45), "--input", str(tmp_path / "demo.json"), "--yes", "--json")
+    old = ebb("schedule", "add", "old", "--when", at(seconds=75), "--older-than", "72h", "--yes")
+    demo = ebb("schedule", "add", "demo", "--when", at(seconds=75), "--input", str(tmp_path / "demo.json"), "--yes", "--json")
     assert old.code == 0 and "Next start: " in old.out and f"it deletes 1 stack:\n  Old  {REGION}" in old.out, old
     assert (demo.json["starts"], [one["stack"] for one in demo.json["deletes"]]) == ("teardown", ["Demo"])
     said = forecast(app)
