@@ -93,7 +93,8 @@ fn skip_guarded_keeps_guarded_resources_and_those_that_they_need() {
 // The protection of a cluster does not protect its instances.
 #[test]
 fn a_guarded_cluster_keeps_its_instances() {
-    for service in ["RDS", "DocDB", "Neptune"] {
+    for (service, why) in [("RDS", "it belongs to S/Db, which stays"), ("DocDB", "needed by S/Db"), ("Neptune", "needed by S/Db")]
+    {
         let (cluster, instance) = (format!("AWS::{service}::DBCluster"), format!("AWS::{service}::DBInstance"));
         let rows = json!([["Writer", instance, "writer", {"DBClusterIdentifier": "db"}, ["Db"]], ["Db", cluster, "db"]]);
         let mut bench = Bench::with(rows, json!({"skipGuarded": true}));
@@ -103,8 +104,7 @@ fn a_guarded_cluster_keeps_its_instances() {
         results.push(bench.refuses("Db", Code::Protected, "deletion protection is on"));
         assert_eq!(bench.plan(&results), PlanNext::Finish, "{service}");
         assert_eq!((bench.status("Db"), bench.status("Writer")), (Status::Skipped, Status::Blocked));
-        let message = bench.message("Writer");
-        assert!(["needed by S/Db", "it belongs to S/Db, which stays"].contains(&&*message), "{service}: {message}");
+        assert_eq!(bench.message("Writer"), why, "{service}");
     }
 }
 
