@@ -63,6 +63,8 @@ async fn only_the_run_that_a_running_teardown_asked_for_gets_the_lock() {
         Run { prefix: "other".into(), ..run() },
         Run { options: Options { delete_data: true, ..Options::default() }, ..run() },
         Run { confirm_resources: vec!["Queue".into()], ..run() },
+        Run { goes_with: vec!["Neighbour".into()], ..run() },
+        Run { expected_last_modified: Some(1), ..run() },
         Run { timestamp: T + 1, ..run() },
     ] {
         refused(&fixture, &other, "not the one that its execution asked for").await;
