@@ -48,6 +48,8 @@ pub(super) fn around(row: &Row, region: &str) -> Vec<Id> {
         let zone = row.physical_id.as_deref().and_then(|id| id.split_once('|'));
         found.extend(zone.map(|(zone, _)| id_of(ZONE, zone, region)));
     }
+    // An imported group can name its zone only in its records.
+    found.extend(row.records_of_group().iter().flat_map(|record| around(record, region)));
     found
 }
 

@@ -128,6 +128,7 @@ fn contents_are_found_in_their_container() {
         ("Zone", needs("AWS::Route53::RecordSet", "a.test", json!({"HostedZoneId": "/hostedzone/Z1"}))),
         ("Zone", needs("AWS::Route53::RecordSet", "Z1|a.test.|A", json!({"HostedZoneName": "test."}))),
         ("Zone", needs("AWS::Route53::RecordSetGroup", "Z1|Records", json!({}))),
+        ("Zone", needs("AWS::Route53::RecordSetGroup", "imported", json!({"RecordSets": [{"HostedZoneId": "Z1"}]}))),
         ("Bus", needs("AWS::Events::Rule", "r", json!({"EventBusName": "shop"}))),
         ("Bus", needs("AWS::Events::Rule", "r", json!({"EventBusName": "arn:aws:events:us-east-1:123456789012:event-bus/shop"}))),
         ("Glue", needs("AWS::Glue::Table", "sales|items", json!({"DatabaseName": "sales"}))),
