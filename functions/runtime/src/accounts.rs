@@ -139,8 +139,8 @@ impl Accounts for AwsAccounts {
             return self.state_bucket(at, name, Vec::new()).await;
         }
         let candidates = Candidates::of(at.account, region.unwrap_or(self.sessions.home_region()));
-        let current = self.probe(at, &candidates.current).await?;
-        let legacy = self.probe(at, &candidates.legacy).await?;
+        let (current, legacy) = tokio::join!(self.probe(at, &candidates.current), self.probe(at, &candidates.legacy));
+        let (current, legacy) = (current?, legacy?);
         let both_exist = (current, legacy) == (Probe::Exists, Probe::Exists);
         let only_legacy_is_used =
             both_exist && !self.is_used(at, &candidates.current).await? && self.is_used(at, &candidates.legacy).await?;
