@@ -1,5 +1,7 @@
 //! Roles and instance profiles.
 
+use futures::future::join3;
+
 use super::{deleted, name};
 use crate::prelude::*;
 
@@ -8,18 +10,23 @@ use crate::prelude::*;
 pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let iam = cx.aws.iam();
     let role = name(&r.physical_id);
-    let profiles = iam.list_instance_profiles_for_role().role_name(role).into_paginator().items().send().try_collect().await?;
+    // At the same time, because a role is the last delete of most stacks.
+    let (profiles, attached, inline) = join3(
+        iam.list_instance_profiles_for_role().role_name(role).into_paginator().items().send().try_collect(),
+        iam.list_attached_role_policies().role_name(role).into_paginator().items().send().try_collect(),
+        iam.list_role_policies().role_name(role).into_paginator().items().send().try_collect(),
+    )
+    .await;
+    let (profiles, attached, inline) = (profiles?, attached?, inline?);
     if !profiles.is_empty() {
         let by = profiles.iter().map(|profile| format!("instance profile {}", profile.instance_profile_name())).collect();
         return Err(CallError::inside("DeleteConflict", "the role is in an instance profile").in_use_by(by).into());
     }
     let mut attachments = Vec::new();
-    let attached = iam.list_attached_role_policies().role_name(role).into_paginator().items().send().try_collect().await?;
     for arn in attached.iter().filter_map(|policy| policy.policy_arn()) {
         cx.remove(iam.detach_role_policy().role_name(role).policy_arn(arn).send()).await?;
         attachments.push(format!("policy {arn} (attached)"));
     }
-    let inline = iam.list_role_policies().role_name(role).into_paginator().items().send().try_collect().await?;
     for policy in &inline {
         cx.remove(iam.delete_role_policy().role_name(role).policy_name(policy).send()).await?;
         attachments.push(format!("policy {policy} (inline)"));

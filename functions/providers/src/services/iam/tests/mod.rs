@@ -83,10 +83,10 @@ async fn the_policies_of_a_role_are_removed_first() {
     let script = free_role()
         .page("ListAttachedRolePolicies", &["RoleName=app-role"], "AttachedPolicies", &[attached("One")], Some("more"))
         .page("ListAttachedRolePolicies", &["Marker=more"], "AttachedPolicies", &[attached("Two")], None)
-        .done("DetachRolePolicy", &["RoleName=app-role", "policy%2FOne"])
-        .done("DetachRolePolicy", &["policy%2FTwo"])
         .page("ListRolePolicies", &[], "PolicyNames", &["inline-1".into()], Some("next"))
         .page("ListRolePolicies", &["Marker=next"], "PolicyNames", &["inline-2".into()], None)
+        .done("DetachRolePolicy", &["RoleName=app-role", "policy%2FOne"])
+        .done("DetachRolePolicy", &["policy%2FTwo"])
         .done("DeleteRolePolicy", &["PolicyName=inline-1"])
         .fails("DeleteRolePolicy", "NoSuchEntity")
         .done("DeleteRole", &["RoleName=app-role"]);
@@ -97,13 +97,11 @@ async fn the_policies_of_a_role_are_removed_first() {
 /// Its instances would lose their permissions.
 #[tokio::test]
 async fn a_role_stays_in_the_instance_profile_of_another_stack() {
-    let script = Script::new().page("ListInstanceProfilesForRole", &[], "InstanceProfiles", &[profile("p1")], Some("last")).page(
-        "ListInstanceProfilesForRole",
-        &["Marker=last"],
-        "InstanceProfiles",
-        &[profile("p2")],
-        None,
-    );
+    let script = Script::new()
+        .page("ListInstanceProfilesForRole", &[], "InstanceProfiles", &[profile("p1")], Some("last"))
+        .page("ListInstanceProfilesForRole", &["Marker=last"], "InstanceProfiles", &[profile("p2")], None)
+        .page("ListAttachedRolePolicies", &[], "AttachedPolicies", &[attached("Stays")], None)
+        .page("ListRolePolicies", &[], "PolicyNames", &["stays".into()], None);
     let progress = role().next(script).await;
     let named = "in use by instance profile p1, instance profile p2";
     assert!(matches!(&progress, Ok(Progress::InProgress { message: note, .. }) if *note == named), "{progress:?}");
@@ -111,7 +109,8 @@ async fn a_role_stays_in_the_instance_profile_of_another_stack() {
 
 #[tokio::test]
 async fn a_missing_role_counts_as_deleted() {
-    let script = Script::new().fails("ListInstanceProfilesForRole", "NoSuchEntity");
+    let lists = ["ListInstanceProfilesForRole", "ListAttachedRolePolicies", "ListRolePolicies"];
+    let script = lists.into_iter().fold(Script::new(), |script, list| script.fails(list, "NoSuchEntity"));
     assert_eq!(role().delete(&script).await, Ok(Progress::AlreadyGone));
     let script = bare_role().fails("DeleteRole", "NoSuchEntity");
     assert_eq!(role().delete(&script).await, Ok(Progress::AlreadyGone));
@@ -140,8 +139,8 @@ async fn a_delete_conflict_is_retried_for_ninety_seconds() {
 async fn after_a_conflict_the_message_names_what_is_attached() {
     let script = free_role()
         .page("ListAttachedRolePolicies", &[], "AttachedPolicies", &[attached("One")], None)
-        .done("DetachRolePolicy", &[])
         .page("ListRolePolicies", &[], "PolicyNames", &["inline".into()], None)
+        .done("DetachRolePolicy", &[])
         .done("DeleteRolePolicy", &[])
         .fails("DeleteRole", "DeleteConflict");
     let progress = role().delete(&script).await;
@@ -173,6 +172,7 @@ async fn quotas_and_service_linked_roles_are_final() {
 async fn a_closing_fence_stops_the_next_call() {
     let script = free_role()
         .page("ListAttachedRolePolicies", &[], "AttachedPolicies", &[attached("One"), attached("Two")], None)
+        .page("ListRolePolicies", &[], "PolicyNames", &[], None)
         .done("DetachRolePolicy", &["policy%2FOne"]);
     let mut bench = role();
     bench.close_after(1);
