@@ -107,12 +107,20 @@ def test_only_events_and_retained_json_are_left_under_the_stacks_keys(finished: 
     assert finished.app.keys("custom-resource-responses/") == []
 
 
-def test_old_versions_of_the_state_are_kept_and_those_of_the_lock_are_deleted(finished: Teardown) -> None:
+def test_old_versions_of_the_state_are_kept_and_those_of_the_journal_are_deleted(finished: Teardown) -> None:
     pages = finished.app.emulator.direct_client("s3").list_object_versions(Bucket=STATE_BUCKET)
     old = {v["Key"] for kind in ("Versions", "DeleteMarkers") for v in pages.get(kind, []) if not v["IsLatest"]}
     assert finished.key("state.json") in old, "the old versions of the state are a backup"
-    assert not old & {finished.key("lock.json"), finished.key("rollback-journal.json")}
+    assert finished.key("rollback-journal.json") not in old
     assert not [key for key in old if key.startswith("custom-resource-responses/")]
+
+
+def test_the_lock_is_released_when_the_teardown_ends_and_the_keeper_deletes_its_old_versions(fast_app: App, small) -> None:
+    stack = small(fast_app)
+    found = fast_app.tear_down(stack.name)
+    assert outcome(found) == ("SUCCEEDED", "Deleted") and fast_app.lock(stack.name) is None
+    assert fast_app.emulator.wait(found["executionArn"].replace(":ebb-teardown:", ":ebb-keeper:"))["status"] == "SUCCEEDED"
+    assert [latest for _, _, latest in fast_app.versions(f"cdkd/{stack.name}/{REGION}/lock.json")] == [True], "only a delete marker"
 
 
 def test_only_the_stacks_entries_are_removed_from_the_exports_index(finished: Teardown) -> None:

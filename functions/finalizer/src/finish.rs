@@ -65,7 +65,7 @@ pub async fn finish_planned(planned: Recorded, files: &mut Files, services: &Ser
     // Both at the same time: the run has had all its locks since before its first plan.
     let (ended, locks) = tokio::join!(finisher.settle_and_end(planned, None, None, files), locks(finisher.bucket, &run));
     match ended? {
-        Some(ended) => Ok(Finisher { locks: locks.ok(), ..finisher }.publish(ended, false).await),
+        Some(ended) => Ok(Finisher { caller: Caller::LastPlan, locks: locks.ok(), ..finisher }.publish(ended, false).await),
         // Another call ends the run, too.
         None => finish(&run, services).await,
     }
@@ -103,18 +103,34 @@ struct Settled {
     is_kept: bool,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Caller {
+    /// The teardown's execution waits for the answer, and the keeper ends the run once more afterwards.
+    LastPlan,
+    /// A repeated plan, or the keeper.
+    Other,
+}
+
 struct Finisher<'a> {
     bucket: &'a dyn Bucket,
     clock: &'a dyn Clock,
     run: &'a Run,
     compatibility: Compatibility,
+    caller: Caller,
     /// The run's locks, if they are listed already.
     locks: Option<Vec<StackKey>>,
 }
 
 impl<'a> Finisher<'a> {
     fn new(bucket: &'a dyn Bucket, services: &'a Services, run: &'a Run) -> Self {
-        Finisher { bucket, clock: services.clock.as_ref(), run, compatibility: services.compatibility, locks: None }
+        Finisher {
+            bucket,
+            clock: services.clock.as_ref(),
+            run,
+            compatibility: services.compatibility,
+            caller: Caller::Other,
+            locks: None,
+        }
     }
 
     /// Ends a run without a record: it has deleted nothing, or its record was lost. Only the locks are released.
@@ -303,14 +319,21 @@ impl<'a> Finisher<'a> {
         answer::of_record(&record, files, forecast.as_ref())
     }
 
-    /// Writes the report after the release, because the report names a lock that could not be released.
+    /// Releases the locks and writes the report. The report is written again if it has to name a lock that is left.
     async fn release_and_report(&self, mut record: RunRecord, etag: &str, repeated: bool) -> (RunRecord, ReportFiles) {
-        let (released, warnings) = self.release().await;
-        if !repeated && add_warnings(&mut record, warnings) && self.write(&record, etag).await.is_err() {
-            tracing::warn!(run = %self.run.run_id, "could not add the warnings of the release to the run's record");
+        let ((mut released, warnings), mut files) =
+            tokio::join!(self.release(), report::write(self.bucket, &record, None, self.compatibility));
+        if !repeated && add_warnings(&mut record, warnings) {
+            if self.write(&record, etag).await.is_err() {
+                tracing::warn!(run = %self.run.run_id, "could not add the warnings of the release to the run's record");
+            }
+            files = report::write(self.bucket, &record, None, self.compatibility).await;
         }
-        let (files, ()) =
-            tokio::join!(report::write(self.bucket, &record, None, self.compatibility), purge_locks(self.bucket, &released));
+        if self.caller == Caller::LastPlan {
+            // The keeper purges that one, while nobody waits. It would not find the locks of deleted nested stacks.
+            released.retain(|key| *key != self.run.key());
+        }
+        purge_locks(self.bucket, &released).await;
         (record, files)
     }
 

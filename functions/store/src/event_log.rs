@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 use ebb_core::run::is_run_id;
 use ebb_core::state::events::with_run;
 pub use ebb_core::state::events::{Counts, Event, EventError, EventResult, EventType, RunEvents, VERSION};
-use ebb_core::{Bucket, BucketError, Put, StackKey, When, text};
+use ebb_core::{Bucket, BucketError, Object, Put, StackKey, When, text};
+use futures::future::join;
 
 use crate::{keys_under, purge};
 
@@ -19,22 +20,28 @@ pub async fn write_run(bucket: &dyn Bucket, key: &StackKey, run: &RunEvents) -> 
     if run.events.is_empty() {
         return Vec::new();
     }
-    // The stream is first, so that the index never lists a missing one.
-    if let Err(warning) = write_stream(bucket, key, &run.run_id, &run.events).await {
+    // The stream is written first, so that the index never lists a missing one.
+    let (written, old) = join(write_stream(bucket, key, &run.run_id, &run.events), bucket.get(&key.events_index())).await;
+    if let Err(warning) = written {
         return vec![warning];
     }
-    match add_to_index(bucket, key, run).await {
+    match add_to_index(bucket, key, run, old).await {
         Ok(Some(oldest_kept)) => prune(bucket, key, &oldest_kept).await,
         other => Vec::from_iter(other.err()),
     }
 }
 
 /// Returns the oldest run's ID if the index is full. It has no lock; the last write wins. The error is the text of a warning.
-async fn add_to_index(bucket: &dyn Bucket, key: &StackKey, run: &RunEvents) -> Result<Option<String>, String> {
+async fn add_to_index(
+    bucket: &dyn Bucket,
+    key: &StackKey,
+    run: &RunEvents,
+    old: Result<Option<Object>, BucketError>,
+) -> Result<Option<String>, String> {
     let index = key.events_index();
     let failed = |error| warning("could not add the run to the index of deployment events", &error);
     // After a failed read, a new index would lose the other runs. Only a corrupt one is replaced.
-    let old = bucket.get(&index).await.map_err(failed)?.map(|object| object.body).unwrap_or_default();
+    let old = old.map_err(failed)?.map(|object| object.body).unwrap_or_default();
     let new = with_run(&old, key, run).map_err(|why| text::display(&format!("could not add the run to {index}: {why}")))?;
     bucket.put(&index, Put::json(new.body), When::Always).await.map(|_| new.oldest_if_full).map_err(failed)
 }

@@ -180,6 +180,18 @@ async fn after_a_stop_the_state_lists_only_what_exists() {
 
 /// The user can restore the state from them.
 #[tokio::test(start_paused = true)]
+async fn the_last_plan_releases_every_lock_and_the_keeper_purges_that_of_the_root() {
+    let fixture = prepare(mark_removed);
+    let planned = record_file::read(&*fixture.bucket, &fixture.run).await.unwrap().unwrap();
+    finish_planned(planned, &mut Files::default(), &fixture.deps.services).await.unwrap();
+    assert_deleted(&fixture, "after the last plan");
+    let versions = async |stack: &str| fixture.bucket.versions(&key(stack).lock()).await.unwrap().len();
+    assert_eq!((versions("S").await, versions("S~Child").await), (2, 1), "each has a delete marker");
+    fixture.finish_last().await.unwrap();
+    assert_eq!(versions("S").await, 1);
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_old_versions_of_the_state_stay_and_those_of_the_journal_are_purged() {
     let fixture = prepare(|_| {});
     fixture.finish().await.unwrap();
