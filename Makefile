@@ -110,11 +110,12 @@ model: ## model-check the lock: every order of what two runs, a keeper, cdkd and
 PROFILE ?= dev
 BUILT = $(CARGO_TARGET_DIR)/$(if $(filter dev,$(PROFILE)),debug,$(PROFILE))
 .PHONY: bench
-bench: setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; ONLY=<makespan, planner, lock, scale or accounts>
+bench: setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale or accounts>
 	@cargo build --quiet --profile $(PROFILE) $(addprefix --bin ,$(FUNCTIONS) bench bare)
 	@"$(BUILT)/bench" $(ONLY)
 	@$(if $(ONLY),,$(PYTHON) tests/start "$(BUILT)")
 	@$(if $(ONLY),,$(PYTHON) tests/overhead "$(BUILT)")
+	@$(if $(ONLY),,$(if $(CDKD),CDKD="$(CDKD)" $(PYTHON) tests/overhead/beside_cdkd.py "$(BUILT)"))
 
 .PHONY: mutants
 mutants: setup ## break rules of a teardown on purpose, one by one, and check that a test fails; ONLY=<names from tests/mutants/mutants.toml>
