@@ -60,11 +60,14 @@ const FIELDS: [(&str, &str); 23] = [
     ("why", "--why"),
 ];
 
+/// How the ends of messages begin that offer JSON. The words before them, or a command after them, say the same.
+const ENDS_IN_JSON: [&str; 2] = [r#" Then start again with "stack":"#, ". If the holder is dead, "];
+
 /// A message of the app, with flags in place of the fields of a request.
 pub(crate) fn with_flags(message: &str) -> String {
     let message = text::display(message);
-    // It proposes the fields of a request. The names before it say the same.
-    let mut message = message.split(r#" Then start again with "stack":"#).next().unwrap_or_default().to_owned();
+    let before_json = |message: &str, start: &str| message.split(start).next().unwrap_or_default().to_owned();
+    let mut message = without_dry_run(&ENDS_IN_JSON.into_iter().fold(message, |message, start| before_json(&message, start)));
     for (field, flag) in FIELDS.iter().chain(&OPTIONS) {
         message = message.replace(&format!("`{field}`"), flag).replace(&format!(r#""{field}": true"#), flag);
     }
@@ -76,6 +79,15 @@ pub(crate) fn with_flags(message: &str) -> String {
             .map_or_else(|| word.to_owned(), |(field, flag)| word.replace(field, flag))
     };
     message.split(' ').map(word).collect::<Vec<_>>().join(" ")
+}
+
+/// A sweep's dry run advises `with "confirm": "name" instead of "dryRun": true`. The command confirms by itself.
+fn without_dry_run(message: &str) -> String {
+    let parts = message.split_once(r#"with "confirm": ""#);
+    match parts.and_then(|(before, rest)| Some((before, rest.split_once(r#"" instead of "dryRun": true"#)?.1))) {
+        Some((before, after)) => format!("{before}without --dry-run{after}"),
+        None => message.to_owned(),
+    }
 }
 
 /// `ebb` with `words` and the flags that find the same app, quoted for a POSIX shell.
@@ -177,6 +189,14 @@ mod tests {
             ("set removeProtection, or skipGuarded.", "set --remove-protection, or --skip-guarded."),
             ("the bucket of S/deleteData in this region", "the bucket of S/deleteData in this region"),
             (r#"Did you mean Shop in x? Then start again with "stack": "Shop", "region": "x""#, "Did you mean Shop in x?"),
+            (
+                r#"the lock is held. If the holder is dead, invoke the lock-keeper with {"action": "force-unlock"}"#,
+                "the lock is held",
+            ),
+            (
+                r#"start the sweep again with "confirm": "old" instead of "dryRun": true and add "skipGuarded": true"#,
+                "start the sweep again without --dry-run and add --skip-guarded",
+            ),
         ] {
             assert_eq!(with_flags(message), shown);
         }

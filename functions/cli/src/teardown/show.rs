@@ -35,6 +35,7 @@ pub(super) fn plan(plan: &Plan, request: &Value, screen: &Screen) {
     by_type(&format!("Delete {}", count(deleted.len(), "resource")), &deleted, stack, screen);
     by_type(&format!("Leave {} in AWS", count(retained.len(), "retained resource")), &retained, stack, screen);
     let more = |list: &str| found.more.get(list).copied().unwrap_or(0);
+    with_contents(&found.deleted_with_contents, more("deletedWithContents"), stack, screen);
     let guarded = match request["skipGuarded"] == true {
         true => "Keep in the stack, with everything that they need",
         false => "These stop the teardown",
@@ -72,6 +73,15 @@ fn by_type(heading: &str, resources: &[&ResourceProgress], stack: &str, screen: 
         vec![vec![format!("{:>3}", names.len()), kind.clone(), text::first(&names, MAX_NAMES, ", ")]]
     };
     screen.table(if screen.is_verbose { "  " } else { "" }, &types.iter().flat_map(rows).collect::<Vec<Vec<String>>>());
+}
+
+fn with_contents(ids: &[String], more: usize, stack: &str, screen: &Screen) {
+    if ids.is_empty() {
+        return;
+    }
+    screen.heading(Tone::Note, "These are deleted with their contents");
+    let names = ids.iter().map(|id| name_in(stack, id)).chain((more > 0).then(|| format!("and {more} more")));
+    screen.text("  ", Vec::from_iter(names).join(", "));
 }
 
 fn reasons(heading: &str, resources: &[LeftResource], more: usize, stack: &str, screen: &Screen) {
