@@ -54,6 +54,12 @@ def foreign_lock(app, stack):
 # ---- destroy and plan
 
 
+def test_the_plan_names_what_goes_with_its_contents(app, ebb, small):
+    stack = small(app)
+    assert "These are deleted with their contents\n  Carts\n" in ebb("plan", stack.name).out
+    assert "with their contents" not in ebb("plan", stack.name, "--retain-resource", "Carts").out
+
+
 def test_a_pipeline_closes_twice(app, ebb):
     stack, other = tiny(app, "Preview-101"), tiny(app, "Preview-102")
     unasked = ebb("destroy", stack.name)

@@ -7,9 +7,10 @@ import shutil
 
 from emulator import Emulator, seed
 from test_released import EXECUTIONS, RELEASED, replay
+from test_roles import OTHER, STATE, TARGET, OtherStack, answer_to, with_parameter
 
 # Names of stacks and resources are keys of these objects.
-MAPS = {"resources", "stacks", "written", "logGroups", "arns"}
+MAPS = {"resources", "stacks", "written", "logGroups", "arns", "states"}
 
 
 def fields(value, path=""):
@@ -28,14 +29,18 @@ def form(key, stored):
 
 
 def stored_objects():
-    """What the executions of the last release store today, and a teardown that retains a resource by request."""
+    """What the executions of the last release store today, a teardown that retains a resource, and one for another account."""
     with Emulator() as emulator:
-        app = replay(emulator, "d5b45fc", EXECUTIONS["d5b45fc"]).app
+        app = replay(emulator, "d5b45fc", EXECUTIONS["d5b45fc"], AllowedTargetRoles=TARGET["roleArn"], EventAccounts=OTHER).app
         stack = seed.StackBuilder(emulator, "Retaining")
         seed.queue(stack, "Jobs")
         stack.write()
         assert app.tear_down("Retaining", retainResources=["Jobs"])["status"] == "SUCCEEDED"
-        return {key: app.read(key) for key in app.keys("ebb/") if re.match(r"ebb/(runs|sweeps|leftovers|retained)/.*\.json$", key)}
+        emulator.client("s3", account=OTHER).create_bucket(Bucket=STATE)
+        answer = answer_to(app, OTHER, with_parameter(OtherStack(emulator, "Asked")).name)
+        assert answer["output"]["result"] == "Deleted"
+        own = {key: app.read(key) for key in app.keys("ebb/") if re.match(r"ebb/(runs|sweeps|leftovers|retained|index)/.*\.json$", key)}
+        return own | {f"ebb/answers/{answer['output']['runId']}.json": json.dumps(answer).encode()}
 
 
 def test_a_stored_form_that_changes_gets_a_new_version_and_a_fixture():
@@ -50,7 +55,7 @@ def test_a_stored_form_that_changes_gets_a_new_version_and_a_fixture():
         fixture = json.loads(path.read_text())
         known.setdefault(form(path.as_posix().rpartition("/bucket/")[2], fixture), set()).update(fields(fixture))
     today = {key: json.loads(body) for key, body in objects.items()}
-    assert {form(key, stored)[0] for key, stored in today.items()} == {"runs", "sweeps", "leftovers", "retained"}
+    assert {form(key, stored)[0] for key, stored in today.items()} == {"runs", "sweeps", "leftovers", "retained", "index", "answers"}
     # The fields of a record depend on the timing of its run. `forms/` has them all.
     for key, stored in ((key, stored) for key, stored in today.items() if form(key, stored)[:2] != ("runs", "")):
         assert fields(stored) - known.get(form(key, stored), set()) == set(), f"{key}: tests/released/README.md says what to do"

@@ -13,7 +13,7 @@ use crate::notification::{Finished, teardown_output};
 use crate::run::is_run_id;
 use crate::{Millis, Request, Result, Run, RunOutput, account_of_role, json, run_id};
 
-const VERSION: u64 = 1;
+pub(crate) const VERSION: u64 = 1;
 /// Where the answers are in the sender's state bucket.
 pub const FOLDER: &str = "ebb/answers/";
 

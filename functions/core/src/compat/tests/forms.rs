@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use super::schemas::fields;
 use super::{released, repository};
+use crate::answer::{self, Answer};
 use crate::kept::Kept;
 use crate::leftovers::List;
 use crate::record::RECORD_VERSION;
@@ -22,7 +23,7 @@ struct Form {
     key: &'static str,
 }
 
-fn forms() -> [Form; 6] {
+fn forms() -> [Form; 7] {
     let version = |object: Value| object["version"].as_u64().unwrap();
     let (kept, list) = (serde_json::json!(Kept::new(0, "", "", 0)), serde_json::json!(List::default()));
     [
@@ -32,6 +33,7 @@ fn forms() -> [Form; 6] {
         Form { name: "sweep-report", version: sweep::RECORD_VERSION, schema: schema::<SweepReport>(), key: "/report.json" },
         Form { name: "keep", version: version(kept), schema: schema::<Kept>(), key: "/ebb/kept/" },
         Form { name: "leftovers", version: version(list), schema: schema::<List>(), key: "/ebb/leftovers/" },
+        Form { name: "answer", version: answer::VERSION, schema: schema::<Answer>(), key: "/ebb/answers/" },
     ]
 }
 

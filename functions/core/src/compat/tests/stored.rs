@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{at, leaves, parsed, released};
+use crate::answer::Answer;
 use crate::compat::{group, selection};
 use crate::kept::Kept;
 use crate::leftovers::List;
@@ -37,6 +38,7 @@ fn every_stored_object_of_every_release_opens_whole() {
             _ if file.contains("/ebb/runs/") => json!(RunRecord::parse(&body).unwrap()),
             _ if file.contains("/ebb/kept/") => json!(Kept::parse(&body).unwrap()),
             _ if file.contains("/ebb/leftovers/") => json!(List::parse(&body).unwrap()),
+            _ if file.contains("/ebb/answers/") => json!(Answer::parse(&body).unwrap()),
             _ => panic!("this test does not open {file}"),
         };
         for (path, value) in leaves(&parsed(&body)).into_iter().filter(|(path, _)| path[0] != "recordVersion") {
