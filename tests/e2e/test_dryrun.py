@@ -24,6 +24,7 @@ def test_a_dry_run_returns_the_plan_and_changes_nothing(app: App, name: Callable
     found = app.run({"stack": stack.name, "region": REGION, "dryRun": True})
 
     assert outcome(found) == ("SUCCEEDED", "DryRun"), "it takes no lock, so it works while another process holds the lock"
+    assert found["output"]["warnings"][0].startswith("the stack is locked by maria@build-7:1. A teardown that starts now ends LockHeld")
     plan = found["output"]["plan"]
     assert plan["resources"] == 5 and plan["waves"] == 2
     assert {row["id"].partition("/")[2]: row["code"] for row in plan["guarded"]} == {"Photos": "DataGuard", "Accounts": "Protected"}

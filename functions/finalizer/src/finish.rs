@@ -301,7 +301,11 @@ impl<'a> Finisher<'a> {
         let mut forecast = None;
         let files;
         if record.run.dry_run {
-            forecast = forecast::forecast(self.bucket, &record).await;
+            let locked;
+            (forecast, locked) =
+                tokio::join!(forecast::forecast(self.bucket, &record), forecast::lock_warning(self.bucket, self.clock, self.run));
+            // It is first, because the execution's output shows only the first warnings.
+            record.warnings.splice(0..0, locked);
             files = report::write(self.bucket, &record, forecast.as_ref(), self.compatibility).await;
         } else {
             let events = events::publish(self.bucket, self.clock, &record, repeated);

@@ -1,7 +1,8 @@
 //! The forecast of a dry run: the order of the deletes, and the typical time of the longest chain. If a state cannot be read,
 //! there is no forecast.
 
-use ebb_core::{Bucket, CriticalPath, Graph, RunRecord, text};
+use ebb_core::lock::Reading;
+use ebb_core::{Bucket, Clock, CriticalPath, Graph, Run, RunRecord, text};
 use ebb_store::state_file;
 use serde::Serialize;
 
@@ -18,6 +19,13 @@ pub struct Forecast {
 pub(crate) async fn forecast(bucket: &dyn Bucket, record: &RunRecord) -> Option<Forecast> {
     let graph = state_file::graph(bucket, record).await?;
     Some(Forecast { levels: levels(&graph, record), longest_path_seconds: CriticalPath::of(&graph).longest().ceil() as u64 })
+}
+
+/// The warning for a lock that would refuse the teardown now. A lock that cannot be read gives none: the teardown reads it again.
+pub(crate) async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Option<String> {
+    let object = bucket.get(&run.key().lock()).await.ok()??;
+    let Reading::Lock(lock) = Reading::of(&object.body) else { return None };
+    lock.warning(clock.now(), object.date)
 }
 
 fn levels(graph: &Graph, record: &RunRecord) -> Vec<Vec<String>> {

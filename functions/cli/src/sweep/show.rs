@@ -79,7 +79,7 @@ fn row(stack: &StackReport, screen: &Screen) -> Vec<String> {
     let after = if stack.after.is_empty() { String::new() } else { format!(", after {}", text::first(&stack.after, 3, ", ")) };
     let result = match stack.result {
         StackEnd::Teardown(RunResult::DryRun) if stack.is_done() => {
-            text::display(&format!("delete in {}{after}", roughly(stack.plan.forecast.seconds * 1000)))
+            text::display(&format!("delete in {}{after}", roughly(stack.plan.forecast.seconds * 1000))) + &message
         }
         StackEnd::Teardown(RunResult::DryRun) => screen.paint(Tone::Note, "not as a whole") + &message,
         result if stack.is_done() => screen.paint(Tone::Good, result.to_string()),

@@ -20,6 +20,9 @@ impl Identity {
     }
 }
 
+/// The beginning of [`LockInfo::warning`].
+pub(crate) const LOCKED: &str = "the stack is locked by";
+
 /// What Ebb writes into `lock.json`: four fields, and nothing from an earlier lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -95,6 +98,13 @@ impl Reading {
 }
 
 impl LockInfo {
+    /// The warning of a dry run. `None` if the lock has expired.
+    pub fn warning(&self, now: Millis, date: Option<Millis>) -> Option<String> {
+        let owner = if self.named { text::brief(&self.owner, 150) } else { "another process".to_owned() };
+        (!self.expired(now, date))
+            .then(|| format!("{LOCKED} {owner}. A teardown that starts now ends LockHeld, unless it has lockWait"))
+    }
+
     /// Whether `identity` holds the lock: the displayed owner and the timestamp are the same.
     pub fn is(&self, identity: &Identity) -> bool {
         self.named && self.owner == text::display(&identity.owner) && self.timestamp == Some(identity.timestamp)

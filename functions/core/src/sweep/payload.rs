@@ -7,6 +7,7 @@ use super::{BucketLocation, Sweep};
 use crate::crash::Crash;
 use crate::fit::fit;
 use crate::record::Counts;
+use crate::state::lock_body::LOCKED;
 use crate::{FailState, RunError, RunOutput, RunResult, text};
 
 /// The longest message without an input to copy, in bytes. One payload has all results of a wave.
@@ -248,7 +249,8 @@ impl StackResult {
         message.extend(output.crash.filter(|_| result == RunResult::Error).map(|crash| format!(": {crash}")));
         // A success needs no message, except for a dry run that found a problem.
         let is_clean = result.succeeds() && guarded.unwrap_or(0) == 0 && counts.is_none_or(|counts| counts.is_clean());
-        let message = (!is_clean && !message.is_empty()).then_some(message);
+        let locked = output.warnings.into_iter().find(|warning| warning.starts_with(LOCKED));
+        let message = (!is_clean && !message.is_empty()).then_some(message).or(locked);
         let run_id = output.run_id.map(|id| text::brief(&id, 64));
         let report = output.report.and_then(|report| report.html).filter(|key| key.len() <= 400);
         StackResult { n, step, result, run_id, counts, report, message, guarded }.fitted()
