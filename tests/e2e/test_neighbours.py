@@ -175,6 +175,26 @@ def test_stacks_that_only_name_each_other_go_in_a_sweep_of_both(app, stacks):
     assert first.survivors() == second.survivors() == []
 
 
+@pytest.mark.parametrize("obstacle", ["data", "lock", None])
+def test_a_sweep_keeps_what_a_stack_of_a_cycle_names_if_that_stack_stays(app, stacks, obstacle):
+    first, second = stacks("First", "Second")
+    seed.key(first, "Key")
+    seed.bucket(second, "Photos", objects=int(obstacle == "data"))
+    link(first, "UsesPhotos", f"s3://{second.physical('Photos')}/2026")
+    link(second, "UsesKey", first.arn("Key"))
+    first.write()
+    second.write()
+    if obstacle == "lock":
+        app.put(f"cdkd/{second.name}/{REGION}/lock.json", {"owner": "jo@build:7", "timestamp": 1, "expiresAt": 32503680000000})
+    found = app.sweep({"name": "pair", "confirm": "pair", "select": {"stacks": [first.name, second.name]}})
+    if obstacle == "lock":
+        assert found["status"] == "FAILED" and (first.survivors(), second.survivors()) == (["Key"], ["Photos", "UsesKey"])
+    elif obstacle == "data":
+        assert "Photos" in second.survivors() and first.survivors() == ["Key"]
+    else:
+        assert found["status"] == "SUCCEEDED" and first.survivors() == second.survivors() == []
+
+
 def test_a_sweep_deletes_the_user_of_a_table_before_the_table(app, stacks):
     data, user = stacks("Data", "User")
     link(user, "Orders", data.arn(seed.table(data, "Orders")))

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::payload::{Item, StackResult};
 use super::select::Selection;
+use super::together::Check;
 use super::{RECORD_VERSION, Sweep, together};
 use crate::input::STARTED_BY;
 use crate::run::deployed_again;
@@ -45,6 +46,8 @@ pub struct Row {
     /// Numbers of the stacks with which it is in a cycle of reads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goes_with: Vec<usize>,
+    /// Its dry run. A stack of a cycle has one before the first of them is torn down.
+    pub check: Option<Check>,
     /// `lastModified` of its state, and of its nested stacks' states, when the stack was chosen.
     pub written: BTreeMap<String, Option<Millis>>,
     pub status: Status,
@@ -70,7 +73,18 @@ impl Group {
         let members = selection.chosen.iter().enumerate().filter(|(_, chosen)| chosen.group == group);
         let row = |(n, chosen): (usize, &Chosen)| {
             let Chosen { stack, region, after, goes_with, written, .. } = chosen.clone();
-            Row { n, stack, region, after, goes_with, written, status: Status::Waiting, blocked_by: None, result: None }
+            Row {
+                n,
+                stack,
+                region,
+                after,
+                goes_with,
+                check: None,
+                written,
+                status: Status::Waiting,
+                blocked_by: None,
+                result: None,
+            }
         };
         let stacks = members.map(row).collect();
         Group { record_version: RECORD_VERSION, execution: selection.execution.clone(), step: 0, stacks }
@@ -79,8 +93,12 @@ impl Group {
     /// The next step: records the results of teardowns, and blocks the producers of stacks that stay. Starts nothing yet.
     pub fn advance(mut self, results: &[StackResult], dry_run: bool) -> Group {
         let asked = self.step;
-        for row in self.stacks.iter_mut().filter(|row| row.status == Status::Running) {
+        for row in self.stacks.iter_mut().filter(|row| row.is_in_wave()) {
             let reported = results.iter().find(|result| result.n == row.n && result.step == asked).cloned();
+            if row.is_being_checked() {
+                row.check = Some(Check::of(reported.as_ref()));
+                continue;
+            }
             let mut result = reported
                 .unwrap_or_else(|| StackResult::of(row.n, asked, RunResult::Error, "the result of its teardown is unknown"));
             if dry_run && result.result == RunResult::ActiveImports && !row.after.is_empty() {
@@ -98,10 +116,10 @@ impl Group {
     /// The stacks whose teardowns can start now, as many as fit into the wave. Their states must be checked first. A dry run
     /// does not wait for consumers.
     pub fn free(&self, dry_run: bool) -> Vec<&Row> {
-        let running = self.stacks.iter().filter(|row| row.status == Status::Running).count();
-        let free = |row: &&Row| {
-            let mut consumers = self.stacks.iter().filter(|consumer| row.after.contains(&consumer.n));
-            row.status == Status::Waiting && (dry_run || consumers.all(Row::is_gone))
+        let running = self.stacks.iter().filter(|row| row.is_in_wave()).count();
+        let free = |row: &&Row| match dry_run {
+            true => row.status == Status::Waiting,
+            false => row.is_ready(&self.stacks) && !together::waits_for_checks(row, &self.stacks),
         };
         self.stacks.iter().filter(free).take(MOST_ITEMS.saturating_sub(running)).collect()
     }
@@ -110,14 +128,17 @@ impl Group {
     pub fn start(mut self, checks: Vec<(usize, Result<()>)>, dry_run: bool) -> Group {
         let step = self.step;
         for (n, check) in checks {
-            let Some(row) = self.stacks.iter_mut().find(|row| row.n == n && row.status == Status::Waiting) else { continue };
-            row.status = match check {
-                Ok(()) => Status::Running,
+            let Some(at) = self.stacks.iter().position(|row| row.n == n && row.status == Status::Waiting) else { continue };
+            let needs_check = !dry_run && together::needs_check(&self.stacks[at], &self.stacks);
+            let row = &mut self.stacks[at];
+            match check {
+                Ok(()) if needs_check => row.check = Some(Check::Running),
+                Ok(()) => row.status = Status::Running,
                 Err(run_error) => {
                     row.result = Some(StackResult::of(n, step, run_error.run_result, &run_error.message));
-                    Status::Ended
+                    row.status = Status::Ended;
                 }
-            };
+            }
         }
         self.block(dry_run);
         self
@@ -140,7 +161,7 @@ impl Group {
 
     /// The teardowns of this step. A repeated call returns the same ones.
     pub fn items(&self, sweep: &Sweep, location: usize) -> Vec<Item> {
-        let running = self.stacks.iter().filter(|row| row.status == Status::Running);
+        let running = self.stacks.iter().filter(|row| row.is_in_wave());
         let item = |row: &Row| Item {
             n: row.n,
             step: self.step,
@@ -164,7 +185,7 @@ impl Row {
     /// The input for the teardown of the stack. It has the time of the chosen state, because the stack may be deployed again.
     fn request(&self, sweep: &Sweep, location: usize, goes_with: Vec<String>) -> Value {
         let mut request = json!({"stack": self.stack, "region": self.region, STARTED_BY: sweep.execution});
-        if sweep.dry_run {
+        if sweep.dry_run || self.is_being_checked() {
             request["dryRun"] = true.into();
         } else {
             request["confirm"] = self.stack.as_str().into();
@@ -188,7 +209,21 @@ impl Row {
         request
     }
 
-    fn is_gone(&self) -> bool {
+    /// Whether it could start: its consumers in `group` are deleted.
+    pub(super) fn is_ready(&self, group: &[Row]) -> bool {
+        let mut consumers = group.iter().filter(|consumer| self.after.contains(&consumer.n));
+        self.status == Status::Waiting && !self.is_being_checked() && consumers.all(Row::is_gone)
+    }
+
+    pub(super) fn is_being_checked(&self) -> bool {
+        self.check == Some(Check::Running)
+    }
+
+    fn is_in_wave(&self) -> bool {
+        self.status == Status::Running || self.is_being_checked()
+    }
+
+    pub(super) fn is_gone(&self) -> bool {
         self.result.as_ref().is_some_and(StackResult::is_gone)
     }
 
@@ -197,9 +232,10 @@ impl Row {
     }
 }
 
-/// `{sweepId}-{location}.{n}-{stack}`: unique, and easy to recognise.
+/// `{sweepId}-{location}.{n}-{stack}`: unique, and easy to recognise. The dry run before a teardown has `.check` after the ID.
 fn execution_name(sweep: &Sweep, location: usize, row: &Row) -> String {
-    let name = format!("{}-{location}.{}-{}", sweep.sweep_id, row.n, row.stack);
+    let kind = if row.is_being_checked() { ".check" } else { "" };
+    let name = format!("{}{kind}-{location}.{}-{}", sweep.sweep_id, row.n, row.stack);
     name.chars().filter(|c| c.is_ascii_alphanumeric() || "-_.".contains(*c)).take(MOST_NAME).collect()
 }
 

@@ -1,11 +1,51 @@
 //! Stacks that name each other without imports. Each of their teardowns alone would be refused, or would retain what the others
-//! name. If a sweep has chosen all of them, it tells each teardown that the others go, too.
+//! name. If a sweep has chosen all of them, and a dry run of each shows that nothing keeps it, the sweep tells each teardown that
+//! the others go, too.
 
 use std::collections::BTreeMap;
 
-use super::group::Row;
+use serde::{Deserialize, Serialize};
+
+use super::group::{Row, Status};
 use super::order::Edge;
+use super::payload::StackResult;
+use crate::RunResult;
 use crate::request::{MAX_ID_BYTES, MAX_IDS};
+
+/// The dry run of a stack in a cycle.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum Check {
+    Running,
+    /// Its teardown would delete the whole stack.
+    Passed,
+    /// Something would stay, or the result is not known.
+    Failed,
+}
+
+impl Check {
+    /// A dry run has a message if it has found a guard, a lock or a resource that would stay.
+    pub(super) fn of(result: Option<&StackResult>) -> Check {
+        let is_clean = |result: &StackResult| result.result == RunResult::DryRun && result.message.is_none();
+        if result.is_some_and(is_clean) { Check::Passed } else { Check::Failed }
+    }
+}
+
+fn others<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
+    group.iter().filter(|other| row.goes_with.contains(&other.n))
+}
+
+/// Whether the stack's dry run comes next. The last one of a cycle needs none.
+pub(super) fn needs_check(row: &Row, group: &[Row]) -> bool {
+    row.check.is_none() && others(row, group).any(|other| other.status == Status::Waiting)
+}
+
+/// Whether the stack's teardown waits for the dry run of another one. It does not wait for a stack that waits for it.
+pub(super) fn waits_for_checks(row: &Row, group: &[Row]) -> bool {
+    let is_open = |other: &Row| other.is_being_checked() || other.is_ready(group) && needs_check(other, group);
+    !needs_check(row, group) && others(row, group).any(is_open)
+}
 
 /// The edges that let all stacks of a cycle wait for the consumers of each. If one of those stays, none of the cycle starts.
 pub(super) fn common_consumers(edges: &[Edge], cycles: &[Vec<usize>]) -> Vec<Edge> {
@@ -34,8 +74,8 @@ pub(super) fn companions(edges: &[Edge], cycles: &[Vec<usize>], position: &BTree
     companions
 }
 
-/// `goesWith` for the teardown of `row`. It is empty as soon as one of the cycle stays, because that one needs the others. A dry
-/// run deletes nothing, so there it also has the consumers, which a real sweep deletes first.
+/// `goesWith` for the teardown of `row`. It is empty if one of the cycle stays or may stay, because that one needs the others.
+/// A dry run deletes nothing, so there it also has the consumers, which a real sweep deletes first.
 pub(super) fn goes_with(row: &Row, group: &[Row], dry_run: bool) -> Vec<String> {
     let is_meant = |other: &&Row| row.goes_with.contains(&other.n) || dry_run && row.after.contains(&other.n);
     let others: Vec<&Row> = group.iter().filter(is_meant).collect();
@@ -45,13 +85,14 @@ pub(super) fn goes_with(row: &Row, group: &[Row], dry_run: bool) -> Vec<String> 
     };
     let names: Vec<String> = others.iter().map(name).collect();
     let fits = names.len() <= MAX_IDS && names.iter().map(String::len).sum::<usize>() <= MAX_ID_BYTES;
-    if fits && (dry_run || !others.iter().any(|other| other.stays())) { names } else { Vec::new() }
+    let goes = |one: &Row| one.is_gone() || one.check == Some(Check::Passed) && !one.stays();
+    let all_go = goes(row) && others.iter().all(|other| goes(other));
+    if fits && (dry_run || row.is_being_checked() || all_go) { names } else { Vec::new() }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sweep::group::Status;
 
     /// 0 and 1 name each other, and 2 reads from 1.
     const EDGES: [Edge; 3] = [(0, 1), (1, 0), (2, 1)];
@@ -79,6 +120,7 @@ mod tests {
             region: region.into(),
             after: vec![3],
             goes_with: vec![1, 2],
+            check: Some(Check::Passed),
             written: BTreeMap::new(),
             status,
             blocked_by: None,

@@ -46,6 +46,62 @@ fn row<'a>(groups: &'a [Group], stack: &str) -> &'a Row {
     groups.iter().flat_map(|group| &group.stacks).find(|row| row.stack == stack).unwrap()
 }
 
+/// The requests of each wave of a real sweep, in short. `check` gives the result of a stack's dry run, if there is one.
+fn waves_of_a_cycle(stacks: &[Stack], check: impl Fn(&Item) -> Option<StackResult>) -> Vec<Vec<String>> {
+    let (sweep, unchanged) = (sweep(everything(), false), deployed_again(&[]));
+    let (mut group, mut results, mut waves) = (Group::begin(&selection(stacks, &everything()), 0), Vec::new(), Vec::new());
+    let mut names = BTreeSet::new();
+    loop {
+        group = begun(group.advance(&results, false), false, &unchanged);
+        let items = group.items(&sweep, 0);
+        if items.is_empty() {
+            assert!(group.stacks.iter().all(Row::is_gone), "{group:?}");
+            return waves;
+        }
+        assert!(items.len() <= MOST_ITEMS && items.iter().all(|item| names.insert(item.name.clone())));
+        let is_check = |item: &Item| item.request["dryRun"] == true;
+        let short = |item: &Item| {
+            let with = if item.request.get("goesWith").is_some() { "together" } else { "alone" };
+            format!("{} {}", item.request["stack"].as_str().unwrap(), if is_check(item) { "check" } else { with })
+        };
+        waves.push(BTreeSet::from_iter(items.iter().map(short)).into_iter().collect());
+        let deleted = |item: &Item| Some(StackResult::of(item.n, item.step, RunResult::Deleted, ""));
+        results = items.iter().filter_map(|item| if is_check(item) { check(item) } else { deleted(item) }).collect();
+    }
+}
+
+fn passed(item: &Item) -> Option<StackResult> {
+    Some(StackResult::of(item.n, item.step, RunResult::DryRun, ""))
+}
+
+#[test]
+fn a_cycle_goes_together_only_after_a_clean_dry_run_of_each_stack() {
+    let pair = [stack("A").reads_outputs(&["B"]), stack("B").reads_outputs(&["A"])];
+    assert_eq!(waves_of_a_cycle(&pair, passed), [["A check", "B check"], ["A together", "B together"]]);
+    for of_b in [Some((RunResult::DryRun, "1 resource holds data")), Some((RunResult::Refused, "")), None] {
+        let check = |item: &Item| match item.request["stack"] == "B" {
+            true => of_b.map(|(result, message)| StackResult::of(item.n, item.step, result, message)),
+            false => passed(item),
+        };
+        assert_eq!(waves_of_a_cycle(&pair, check), [["A check", "B check"], ["A alone", "B alone"]], "{of_b:?}");
+    }
+}
+
+#[test]
+fn a_cycle_that_is_larger_than_a_wave_is_checked_whole_before_its_first_teardown() {
+    let ring: Vec<Stack> = (0..7).map(|n| stack(&format!("S{n}")).reads_outputs(&[&format!("S{}", (n + 1) % 7)])).collect();
+    let requests = waves_of_a_cycle(&ring, passed).concat();
+    let kinds: Vec<&str> = requests.iter().map(|request| &request[3..]).collect();
+    assert_eq!(kinds, [["check"; 7], ["together"; 7]].concat());
+}
+
+/// The producer's dry run would only say that the importer still exists.
+#[test]
+fn an_importer_in_a_cycle_goes_first_and_alone() {
+    let pair = [stack("A").imports(&["B"]), stack("B").reads_outputs(&["A"])];
+    assert_eq!(waves_of_a_cycle(&pair, passed), [["A check"], ["A alone"], ["B alone"]]);
+}
+
 fn three_chains() -> Vec<Stack> {
     vec![
         stack("Net"),
