@@ -13,6 +13,7 @@ use crate::{Arn, Row, json};
 const NOTIFICATIONS: &str = "Custom::S3BucketNotifications";
 const RECORD: &str = "AWS::Route53::RecordSet";
 const ZONE: &str = "AWS::Route53::HostedZone";
+const ZONE_NAMES: [&str; 2] = ["HostedZoneName", "ParentZoneName"];
 
 /// For each type, the types of the containers that it can be in.
 static CONTAINERS: LazyLock<HashMap<&str, Vec<&str>>> = LazyLock::new(|| {
@@ -31,7 +32,8 @@ fn is_container(resource_type: &str) -> bool {
 /// The ids by which its contents name the resource, if it is a container.
 pub(super) fn ids(row: &Row, region: &str) -> Vec<Id> {
     let id = row.physical_id.as_deref().filter(|_| is_container(&row.resource_type));
-    id.into_iter().flat_map(|id| id.split('|')).map(|name| id_of(&row.resource_type, name, region)).collect()
+    let domain = row.properties.get("Name").and_then(Value::as_str).filter(|_| row.resource_type == ZONE).map(of_domain);
+    id.into_iter().flat_map(|id| id.split('|')).map(|name| id_of(&row.resource_type, name, region)).chain(domain).collect()
 }
 
 /// The containers that the resource is in.
@@ -50,7 +52,17 @@ pub(super) fn around(row: &Row, region: &str) -> Vec<Id> {
     }
     // An imported group can name its zone only in its records.
     found.extend(row.records_of_group().iter().flat_map(|record| around(record, region)));
+    // Without the zone's id, every zone of that domain may be meant. A custom resource can add records, as for a delegation.
+    let has_zone_id = row.properties.keys().any(|name| name.ends_with("ZoneId"))
+        || row.resource_type.starts_with(RECORD) && row.physical_id.as_deref().is_some_and(|id| id.contains('|'));
+    if !has_zone_id && (row.resource_type.starts_with(RECORD) || ebb_types::is_custom_resource(&row.resource_type)) {
+        found.extend(ZONE_NAMES.iter().filter_map(|name| row.properties.get(*name)?.as_str()).map(of_domain));
+    }
     found
+}
+
+fn of_domain(domain: &str) -> Id {
+    Id::of_kind(ZONE, "", &format!("{}.", domain.trim_end_matches('.').to_ascii_lowercase()))
 }
 
 fn id_of(container: &str, name: &str, region: &str) -> Id {

@@ -36,7 +36,7 @@ fn owner() -> StateDoc {
         "Secret": plain("AWS::SecretsManager::Secret", &format!("{SECRET}-AbCdEf")),
         "Stream": with_arn("AWS::Kinesis::Stream", "clicks", STREAM),
         "Table": row("AWS::DynamoDB::GlobalTable", "orders", replicas, json!({"Arn": TABLE})),
-        "Zone": plain("AWS::Route53::HostedZone", "Z1"),
+        "Zone": row("AWS::Route53::HostedZone", "Z1", json!({"Name": "Test."}), json!({})),
     }))
 }
 
@@ -129,6 +129,8 @@ fn contents_are_found_in_their_container() {
         ("Zone", needs("AWS::Route53::RecordSet", "Z1|a.test.|A", json!({"HostedZoneName": "test."}))),
         ("Zone", needs("AWS::Route53::RecordSetGroup", "Z1|Records", json!({}))),
         ("Zone", needs("AWS::Route53::RecordSetGroup", "imported", json!({"RecordSets": [{"HostedZoneId": "Z1"}]}))),
+        ("Zone", needs("AWS::Route53::RecordSetGroup", "imported", json!({"HostedZoneName": "test."}))),
+        ("Zone", needs("Custom::CrossAccountZoneDelegation", "d", json!({"ParentZoneName": "test"}))),
         ("Bus", needs("AWS::Events::Rule", "r", json!({"EventBusName": "shop"}))),
         ("Bus", needs("AWS::Events::Rule", "r", json!({"EventBusName": "arn:aws:events:us-east-1:123456789012:event-bus/shop"}))),
         ("Glue", needs("AWS::Glue::Table", "sales|items", json!({"DatabaseName": "sales"}))),
@@ -137,6 +139,12 @@ fn contents_are_found_in_their_container() {
     }
     assert_eq!(needs("AWS::Events::Rule", "r", json!({"Name": "shop"})), []);
     assert_eq!(needs("AWS::Route53::RecordSet", "Z2|a.test.|A", json!({"HostedZoneId": "Z2"})), []);
+    assert_eq!(needs("AWS::Route53::RecordSet", "Z2|a.test.|A", json!({"HostedZoneName": "test."})), []);
+    let copy = json!({
+        "Zone": row("AWS::Route53::HostedZone", "Z2", json!({"Name": "test."}), json!({})),
+        "Records": row("AWS::Route53::RecordSetGroup", "imported", json!({"HostedZoneName": "test."}), json!({})),
+    });
+    assert_eq!(needs_of(&owner(), REGION, copy), [], "another copy of the app means its own zone");
     assert_eq!(needs("AWS::IAM::Policy", "P", json!({"Roles": ["Dev-Role1ABCC5F0"]})), []);
 }
 
