@@ -96,7 +96,7 @@ impl Guardrails {
         Ok(Guardrails {
             app,
             default_bucket,
-            default_prefix,
+            default_prefix: default_prefix.clone(),
             paused,
             extended_rights: text("EBB_EXTENDED_RIGHTS").is_none_or(|granted| granted != "false"),
             max_resources: limit("EBB_MAX_RESOURCES", "MaxResources", 1000)?,
@@ -104,12 +104,10 @@ impl Guardrails {
             protect_tags: ProtectTags::of(&protect_tag),
             protect_tag,
             denied_options: values("EBB_DENY_OPTIONS", "DenyOptions", |name| DENIABLE.contains(&name))?,
-            ignored_prefixes: IgnoredPrefixes::new(patterns(
-                "EBB_IGNORE_PREFIXES",
-                "IgnorePrefixes",
-                "",
-                IgnoredPrefixes::patterns,
-            )?),
+            ignored_prefixes: IgnoredPrefixes::new(
+                patterns("EBB_IGNORE_PREFIXES", "IgnorePrefixes", "", IgnoredPrefixes::patterns)?,
+                &default_prefix,
+            ),
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
             deny_patterns: list("EBB_DENY_STACKS", ""),

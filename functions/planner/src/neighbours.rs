@@ -89,7 +89,7 @@ impl Neighbourhood<'_> {
 
     fn not_known(self, prefix: &str, why: &RunError) -> RunError {
         let mut run_error = not_known(&format!("others use {}", text::display(&self.run.stack)), why);
-        if prefix != self.run.prefix && why.run_result != RunResult::Error {
+        if prefix != self.run.prefix && prefix != self.guardrails.default_prefix && why.run_result != RunResult::Error {
             let prefix = shown_prefix(prefix);
             run_error.message +=
                 &format!(". If {prefix} has no deployed stacks, the app's owner adds it to the parameter IgnorePrefixes");
@@ -110,7 +110,8 @@ impl Neighbourhood<'_> {
         let Answer { overlap, imports, is_parsed, warning } = answer;
         let (StackKey { prefix, stack, .. }, region) = (key, listed.region.clone());
         let protection = protection.map(|protection| protection.to_string());
-        Ok((Seen { prefix, stack, region, imports, overlap, is_parsed, protection, goes_too }, warning))
+        let is_prefix_of_app = prefix == self.guardrails.default_prefix;
+        Ok((Seen { prefix, is_prefix_of_app, stack, region, imports, overlap, is_parsed, protection, goes_too }, warning))
     }
 
     /// Whether the request names the stack in `goesWith`, and a request could tear it down.

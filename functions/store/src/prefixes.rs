@@ -87,8 +87,7 @@ impl Prefixes<'_> {
 
     /// Whether the listing of the own prefix does not have the folder, and the app's owner does not ignore it.
     fn is_elsewhere(self, folder: &str) -> bool {
-        !folder.starts_with(&format!("{}/", self.key.prefix))
-            && !self.ignored.contains(folder.strip_suffix('/').unwrap_or(folder))
+        !folder.starts_with(&format!("{}/", self.key.prefix)) && !self.ignored.covers(folder)
     }
 
     async fn marked_folder(self) -> Result<Option<String>, BucketError> {

@@ -20,7 +20,11 @@ pub fn can_have_states(folder: &str) -> bool {
 
 /// The prefixes whose states are no neighbours, such as backups: the parameter `IgnorePrefixes`.
 #[derive(Clone, Debug, Default)]
-pub struct IgnoredPrefixes(GlobSet);
+pub struct IgnoredPrefixes {
+    patterns: GlobSet,
+    /// The app's own prefix is never ignored. Otherwise a teardown of a backup could delete the resources of a protected stack.
+    own: String,
+}
 
 impl IgnoredPrefixes {
     /// A slash at the end of a pattern does not count, so `/` is the empty prefix.
@@ -28,13 +32,19 @@ impl IgnoredPrefixes {
         glob::exact(&Vec::from_iter(patterns.iter().map(|pattern| pattern.trim_end_matches('/').to_owned())))
     }
 
-    pub(crate) fn new(patterns: GlobSet) -> Self {
-        IgnoredPrefixes(patterns)
+    pub(crate) fn new(patterns: GlobSet, own: &str) -> Self {
+        IgnoredPrefixes { patterns, own: own.to_owned() }
     }
 
     /// Whether a pattern matches the prefix, or a folder that it is in.
     pub fn contains(&self, prefix: &str) -> bool {
-        prefix.match_indices('/').map(|(at, _)| &prefix[..at]).chain([prefix]).any(|folder| self.0.is_match(folder))
+        let mut folders = prefix.match_indices('/').map(|(at, _)| &prefix[..at]).chain([prefix]);
+        prefix != self.own && folders.any(|folder| self.patterns.is_match(folder))
+    }
+
+    /// Whether every prefix in the folder is ignored. `folder` ends with a slash.
+    pub fn covers(&self, folder: &str) -> bool {
+        !self.own.starts_with(folder) && self.contains(folder.strip_suffix('/').unwrap_or(folder))
     }
 }
 
@@ -59,7 +69,9 @@ mod tests {
 
     #[test]
     fn a_pattern_ignores_a_prefix_and_those_below_it() {
-        let ignored = IgnoredPrefixes::new(IgnoredPrefixes::patterns(&["backup/".into(), "teams/old-*".into()]).unwrap());
+        let ignored =
+            IgnoredPrefixes::new(IgnoredPrefixes::patterns(&["backup/".into(), "teams/old-*".into()]).unwrap(), "backup/live");
+        assert!(!ignored.contains("backup/live") && !ignored.covers("backup/") && ignored.covers("teams/old-a/"));
         for prefix in ["backup", "backup/2026/cdkd", "teams/old-a"] {
             assert!(ignored.contains(prefix), "{prefix}");
         }

@@ -17,6 +17,8 @@ const NAMED: usize = 12;
 #[derive(Debug, Default)]
 pub struct Seen {
     pub prefix: String,
+    /// `IgnorePrefixes` has no effect on the app's own prefix.
+    pub is_prefix_of_app: bool,
     pub stack: String,
     /// `None` if neither the key nor the state has it.
     pub region: Option<String>,
@@ -98,9 +100,14 @@ impl Judge<'_> {
             let is_same = |node: &&Node| twin.overlap.shared.contains_key(&node.id) && !is_setting(&node.row.resource_type);
             let Some(node) = nodes.iter().find(is_same) else { continue };
             let (name, id, prefix) = (self.name(twin), text::display(&node.id), shown_prefix(&twin.prefix));
+            let fix = match twin.is_prefix_of_app {
+                true => "That is the app's own prefix: tear the stack down there, or".to_owned(),
+                false => {
+                    format!("If that state is a backup, the app's owner adds {prefix} to the parameter IgnorePrefixes. Otherwise")
+                }
+            };
             return Err(RunResult::Refused.because(format!(
-                "{name} has the same name and records the same resources, such as {id}. If that state is a backup, the app's owner \
-                 adds {prefix} to the parameter IgnorePrefixes. Otherwise remove the state that is out of date"
+                "{name} has the same name and records the same resources, such as {id}. {fix} remove the state that is out of date"
             )));
         }
         Ok(())

@@ -251,6 +251,21 @@ async fn a_twin_under_another_prefix_refuses_unless_the_prefix_is_ignored() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_teardown_of_a_backup_never_ignores_the_apps_own_prefix() {
+    for ignored in ["", "backup", "cdkd", "*"] {
+        let fixture = Fixture::with(&[("EBB_IGNORE_PREFIXES", ignored)]);
+        put(&fixture, "cdkd/Data", data());
+        put(&fixture, "backup/Data", data());
+        let cause = refusal(&fixture, "Data", json!({"prefix": "backup"})).await.unwrap();
+        assert!(
+            cause.contains("the app's own prefix: tear the stack down there") && !cause.contains("IgnorePrefixes"),
+            "{cause}"
+        );
+        assert_eq!(refusal(&fixture, "Data", json!({})).await.is_none(), ["backup", "*"].contains(&ignored), "{ignored}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn equal_names_under_another_prefix_refuse_nothing() {
     let fixture = Fixture::new();
     // Both copies set the same policy of a third stack's role.
