@@ -191,6 +191,17 @@ def test_a_lock_is_removed_only_if_it_is_the_one_that_was_shown(app, ebb):
     assert ebb.shell(held.command("To remove the lock") + " --yes").code == 0 and app.lock(stack.name) is None
 
 
+def test_a_sweep_leaves_a_stack_that_is_deployed_while_it_asks(app, ebb):
+    same, changed = tiny(app, "Asked-1"), tiny(app, "Asked-2")
+    with ebb.on_terminal("sweep", "Asked-*") as terminal:
+        terminal.shows("type 2 stacks: ")
+        seed.table(changed, "Orders")
+        changed.write(lastModified=int(time.time() * 1000))
+        terminal.type("2 stacks\n")
+        ended = terminal.end()
+    assert same.survivors() == [] and is_whole(changed) and "Asked-2 in us-east-1 stays: it was deployed on" in ended.out
+
+
 def test_a_sweep_deletes_only_the_stacks_that_it_has_shown(app, ebb):
     shown = [tiny(app, f"Old-{number}") for number in (1, 2)]
     assert "add --yes" in ebb("sweep", "Old-*").err and all(map(is_whole, shown))

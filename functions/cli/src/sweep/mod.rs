@@ -9,11 +9,12 @@ use aws_sdk_sfn::types::ExecutionStatus;
 pub(crate) use choice::Choice;
 use ebb_core::page::count;
 use ebb_core::sweep::summary::SweepOutput;
-use ebb_core::{RunResult, run_id, text};
+use ebb_core::{Millis, RunResult, run_id, text};
 use serde_json::{Value, json};
 
 use crate::app::{App, Machine};
 use crate::args::Global;
+use crate::clock;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::executions::{self, Execution};
@@ -46,6 +47,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
     let mut input = args.choice.input(&args.name)?;
     let (app, only_plans) = (&App::find(global).await?, args.dry_run || input.request["dryRun"] == true);
     if only_plans || !args.yes {
+        let planned_at = clock::now();
         let mut ended = plan(&input.request, app, screen).await?;
         let output: SweepOutput = ended.read();
         if only_plans || output.result != RunResult::DryRun || output.counts.chosen == 0 || output.over_max_stacks.is_some() {
@@ -53,7 +55,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
             return Ok(show::end(ended, &input.request, app, screen));
         }
         show::stacks(&output, screen);
-        if !narrow(&mut input.request, &output) {
+        if !narrow(&mut input.request, &output, planned_at) {
             screen.warn("the sweep chooses again when it starts, so it also deletes a stack that meets the conditions by then");
         }
         let stacks = count(output.counts.chosen, "stack");
@@ -89,8 +91,8 @@ fn foreseen(dry_run: &SweepOutput) -> ExitCode {
     }
 }
 
-/// Lets the request name only the stacks of its plan. Returns whether that is possible.
-fn narrow(request: &mut Value, plan: &SweepOutput) -> bool {
+/// Lets the request name only the stacks of its plan, as they were then. Returns whether that is possible.
+fn narrow(request: &mut Value, plan: &SweepOutput, planned_at: Millis) -> bool {
     let names: BTreeSet<&str> = plan.stacks.iter().map(|stack| stack.stack.as_str()).collect();
     let has_own_select = request["accounts"].as_array().into_iter().flatten().any(|account| account.get("select").is_some());
     let is_possible = plan.stacks.len() == plan.counts.chosen && names.len() <= MAX_NAMES && !has_own_select;
@@ -98,6 +100,8 @@ fn narrow(request: &mut Value, plan: &SweepOutput) -> bool {
     // With several accounts or regions, a name that is chosen in one can also be that of a stack in another. The other conditions stay.
     select.remove("names");
     select.insert("stacks".to_owned(), json!(names));
+    let given = select.get("deployedBefore").and_then(Value::as_u64);
+    select.insert("deployedBefore".to_owned(), given.map_or(planned_at, |given| given.min(planned_at)).into());
     true
 }
 

@@ -1,6 +1,7 @@
 //! Prints the plan and the end of a sweep.
 
 use ebb_core::page::{count, roughly, sentence};
+use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::summary::{StackEnd, StackReport, SweepOutput};
 use ebb_core::{RunResult, text};
 use serde_json::Value;
@@ -62,16 +63,22 @@ pub(crate) fn stacks(output: &SweepOutput, screen: &Screen) {
         let said = format!("{} in {} stays: {}", stack.stack, stack.region, stack.reason);
         match stack.problem {
             Some(_) => screen.text(&screen.paint(Tone::Note, "Needs attention: "), with_flags(&said)),
-            None if screen.is_verbose => screen.text("", with_flags(&said)),
+            None if screen.is_verbose || is_surprise(stack) => screen.text("", with_flags(&said)),
             None => {}
         }
     }
-    let others = output.counts.excluded.saturating_sub(output.counts.problems);
+    let told = output.excluded.iter().filter(|stack| stack.problem.is_none() && is_surprise(stack)).count();
+    let others = output.counts.excluded.saturating_sub(output.counts.problems + told);
     if screen.is_verbose {
         more("excluded");
-    } else if output.dry_run && others > 0 {
+    } else if (output.dry_run || output.counts.chosen == 0) && others > 0 {
         screen.text("", format!("Not chosen: {}. --verbose says why.", count(others, "other stack")));
     }
+}
+
+/// Whether the stack meets the conditions that the person gave: a guardrail or a keep holds it, or it was deployed after the plan.
+fn is_surprise(stack: &Excluded) -> bool {
+    stack.code == RunResult::Refused.name() || stack.reason.contains("`deployedBefore`")
 }
 
 fn row(stack: &StackReport, screen: &Screen) -> Vec<String> {

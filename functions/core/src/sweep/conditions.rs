@@ -23,7 +23,8 @@ impl Candidate<'_> {
     /// Why the stack stays. A problem counts only if no other condition leaves the stack out: a sweep for one team's stacks does
     /// not fail because of another team's date.
     pub(super) fn unmet(&self, select: &Select) -> Option<Excluded> {
-        let too_young = select.older_than.and_then(|age| self.too_young(age));
+        let too_young =
+            select.older_than.and_then(|age| self.too_young(age)).or_else(|| self.deployed_since(select.deployed_before?));
         if let Some(run_error) = self.facts.unreadable_nested.as_ref().filter(|_| select.reads_tags()) {
             return too_young.or_else(|| Some(Excluded::unreadable(self.tree, run_error)));
         }
@@ -37,6 +38,15 @@ impl Candidate<'_> {
         let Some(at) = self.facts.deployed_at else { return Some(self.without_time(ExclusionReason::TooYoung)) };
         let reason = format!("it was deployed on {} UTC, less than {} before the sweep", day_and_time(at), in_words(age));
         (self.now.saturating_sub(at) < age.saturating_mul(1000)).then(|| self.stays(ExclusionReason::TooYoung, &reason))
+    }
+
+    /// Every deployment writes its time, so a state without one was not deployed since.
+    fn deployed_since(&self, since: Millis) -> Option<Excluded> {
+        let at = self.facts.deployed_at.filter(|at| *at >= since)?;
+        Some(self.stays(
+            ExclusionReason::TooYoung,
+            &format!("it was deployed on {} UTC, after the time of the plan (`deployedBefore`)", day_and_time(at)),
+        ))
     }
 
     fn not_due(&self, tag: &str) -> Option<Excluded> {

@@ -119,6 +119,10 @@ pub struct Select {
     #[serde(with = "age", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(with = "Option::<String>"))]
     pub older_than: Option<u64>,
+    /// Only stacks whose last change was deployed before this time, in milliseconds since 1970. With the time of a dry run, a stack
+    /// that was deployed after it stays.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub deployed_before: Option<Millis>,
     /// Only stacks whose date in this tag is over, for example `teardown-after` with the value `2026-11-30`. The day ends in
     /// UTC, unless the value has a zone (`2026-11-30+01:00`). Other forms work if they have one meaning. Every resource
     /// that has tags must have this one, and so must every resource that can hold data: use `Tags.of(stack).add(…)`. Types

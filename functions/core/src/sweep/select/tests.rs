@@ -358,3 +358,10 @@ proptest! {
         prop_assert!(NOW > 0);
     }
 }
+
+#[test]
+fn a_stack_that_was_deployed_after_the_plan_stays() {
+    let stacks = [stack("Old").written(3), stack("New").written(1)];
+    let selected = selection(&stacks, &Select { deployed_before: Some(NOW - 2 * HOUR * 1000), ..everything() });
+    assert_eq!((chosen(&selected), excluded(&selected)), (vec!["Old"], vec![("New", "TooYoung")]));
+}
