@@ -1,6 +1,7 @@
 //! Turns the app's advice, which speaks of requests, into commands and flags.
 
 use ebb_core::client::Place;
+use ebb_core::run::deployed_again;
 use ebb_core::{RunOutput, RunResult, text};
 use serde::Serialize;
 use serde_json::Value;
@@ -147,9 +148,18 @@ pub(crate) fn next_commands(global: &Global, request: &Value, output: &RunOutput
             let mut waiting = request.clone();
             waiting["lockWait"] = request["lockWait"].as_u64().unwrap_or(0).max(1800).into();
             commands.push(next("To wait for the lock", "destroy", options(&waiting)));
-            if global.app_account.is_none() {
-                commands.push(next("To remove the lock, if its owner does not run any more", "unlock", Vec::new()));
+            match global.app_account {
+                Some(_) => {}
+                // `unlock` refuses the valid lock of a teardown.
+                None if output.message.contains(" is held by ebb@") => {
+                    let effect = "To follow the teardown that holds it".to_owned();
+                    commands.push(NextCommand { effect, command: command(global, ["watch", stack]) });
+                }
+                None => commands.push(next("To remove the lock, if its owner does not run any more", "unlock", Vec::new())),
             }
+        }
+        RunResult::Refused if output.message.starts_with(&deployed_again(None).message) => {
+            commands.push(next("To tear it down as it is now", "destroy", options(request)));
         }
         RunResult::Refused if output.message.starts_with("Kept: ") && global.app_account.is_none() => {
             commands.push(next("To release it", "release", Vec::new()));
@@ -221,6 +231,22 @@ mod tests {
         let Command::Destroy(destroy) = args.command else { panic!("{command}") };
         assert_eq!(destroy.flags.request(&destroy.stacks[0]).unwrap(), input);
         assert_eq!((args.global.app_name, args.global.profile), (global.app_name, global.profile));
+    }
+
+    #[test]
+    fn a_held_lock_and_a_changed_state_have_their_commands() {
+        let commands = |result, message: &str| {
+            let next = next_commands(
+                &Global { app_name: DEFAULT_APP.into(), ..Global::default() },
+                &json!({"stack": "S"}),
+                &RunOutput::new(result, message),
+            );
+            Vec::from_iter(next.into_iter().map(|next| next.command))
+        };
+        let wait = "ebb destroy S --lock-wait 1800";
+        assert_eq!(commands(RunResult::LockHeld, "the lock of S in x is held by jo@build:7"), [wait, "ebb unlock S"]);
+        assert_eq!(commands(RunResult::LockHeld, "the lock of S in x is held by ebb@1:x/ebb-teardown/S"), [wait, "ebb watch S"]);
+        assert_eq!(commands(RunResult::Refused, &deployed_again(Some(1)).message), ["ebb destroy S"]);
     }
 
     #[test]

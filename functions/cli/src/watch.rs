@@ -1,6 +1,7 @@
 //! `ebb watch` and `ebb stop`.
 
 use aws_sdk_sfn::types::ExecutionStatus;
+use ebb_core::client::PLAN_PREFIX;
 use ebb_core::page::sentence;
 use ebb_core::{ExecutionArn, RunResult, account_of_role, text};
 use futures::{StreamExt, TryStreamExt, stream};
@@ -16,6 +17,8 @@ use crate::{advice, clock, sweep, teardown};
 const MACHINES: [Machine; 2] = [Machine::Teardown, Machine::Sweep];
 /// How many of the executions that have ended are searched for a stack or a sweep.
 const RECENT: i32 = 50;
+/// The most that one call of ListExecutions returns.
+const LONGEST_LIST: i32 = 1000;
 
 #[derive(clap::Args)]
 pub(crate) struct WatchArgs {
@@ -107,10 +110,15 @@ async fn latest(name: &str, app: &App) -> Result<Execution> {
 
 /// The latest executions of both machines, without dry runs.
 async fn read(app: &App, status: Option<ExecutionStatus>, most: i32) -> Result<Vec<Execution>> {
-    let list = |machine| executions::list(app, machine, status.clone(), most);
+    // The command makes a plan for each teardown, and more. Their names say so, so they take no place and no request.
+    let list = async |machine| {
+        let listed = executions::list(app, machine, status.clone(), LONGEST_LIST).await?;
+        let without_plans = listed.into_iter().filter(|one| !one.name.starts_with(PLAN_PREFIX));
+        Ok::<_, Error>(without_plans.take(most.unsigned_abs() as usize))
+    };
     let (teardowns, sweeps) = tokio::try_join!(list(Machine::Teardown), list(Machine::Sweep))?;
     let describe = async |listed: Listed| executions::describe(app, &listed.arn).await;
-    let all: Vec<_> = stream::iter(teardowns.into_iter().chain(sweeps)).map(describe).buffered(8).try_collect().await?;
+    let all: Vec<_> = stream::iter(teardowns.chain(sweeps)).map(describe).buffered(8).try_collect().await?;
     Ok(all.into_iter().flatten().filter(|execution| execution.request["dryRun"] != true).collect())
 }
 

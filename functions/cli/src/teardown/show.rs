@@ -143,7 +143,9 @@ fn report(output: &RunOutput, stack: &str, request: &Value, global: &Global, scr
     match global.app_account {
         Some(_) => screen.line(format!("The report is {}", text::display(object))),
         None => {
-            let command = advice::about(global, "report", stack, output.region.as_deref(), &place_of(request), Vec::new());
+            // A later plan has a report, too.
+            let run = output.run_id.iter().flat_map(|id| ["--run".to_owned(), id.clone()]).collect();
+            let command = advice::about(global, "report", stack, output.region.as_deref(), &place_of(request), run);
             screen.command("To save the report", &command);
         }
     }
