@@ -16,7 +16,7 @@ use crate::{advice, clock, sweep, teardown};
 
 const MACHINES: [Machine; 2] = [Machine::Teardown, Machine::Sweep];
 /// How many of the executions that have ended are searched for a stack or a sweep.
-const RECENT: i32 = 50;
+const RECENT: usize = 50;
 /// The most that one call of ListExecutions returns.
 const LONGEST_LIST: i32 = 1000;
 
@@ -109,12 +109,12 @@ async fn latest(name: &str, app: &App) -> Result<Execution> {
 }
 
 /// The latest executions of both machines, without dry runs.
-async fn read(app: &App, status: Option<ExecutionStatus>, most: i32) -> Result<Vec<Execution>> {
+async fn read(app: &App, status: Option<ExecutionStatus>, most: usize) -> Result<Vec<Execution>> {
     // The command makes a plan for each teardown, and more. Their names say so, so they take no place and no request.
     let list = async |machine| {
         let listed = executions::list(app, machine, status.clone(), LONGEST_LIST).await?;
         let without_plans = listed.into_iter().filter(|one| !one.name.starts_with(PLAN_PREFIX));
-        Ok::<_, Error>(without_plans.take(most.unsigned_abs() as usize))
+        Ok::<_, Error>(without_plans.take(most))
     };
     let (teardowns, sweeps) = tokio::try_join!(list(Machine::Teardown), list(Machine::Sweep))?;
     let describe = async |listed: Listed| executions::describe(app, &listed.arn).await;

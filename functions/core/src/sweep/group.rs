@@ -10,6 +10,7 @@ use super::payload::{Item, StackResult};
 use super::select::Selection;
 use super::together::Check;
 use super::{RECORD_VERSION, Sweep, together};
+use crate::client::PLAN_PREFIX;
 use crate::input::STARTED_BY;
 use crate::run::deployed_again;
 use crate::sweep::Chosen;
@@ -232,10 +233,11 @@ impl Row {
     }
 }
 
-/// `{sweepId}-{location}.{n}-{stack}`: unique, and easy to recognise. The dry run before a teardown has `.check` after the ID.
+/// `{sweepId}-{location}.{n}-{stack}`: unique, and easy to recognise. The dry run before a teardown is named like a
+/// plan, so it sends no mail.
 fn execution_name(sweep: &Sweep, location: usize, row: &Row) -> String {
-    let kind = if row.is_being_checked() { ".check" } else { "" };
-    let name = format!("{}{kind}-{location}.{}-{}", sweep.sweep_id, row.n, row.stack);
+    let prefix = if row.is_being_checked() { PLAN_PREFIX } else { "" };
+    let name = format!("{prefix}{}-{location}.{}-{}", sweep.sweep_id, row.n, row.stack);
     name.chars().filter(|c| c.is_ascii_alphanumeric() || "-_.".contains(*c)).take(MOST_NAME).collect()
 }
 
