@@ -1,7 +1,6 @@
 //! `ebb watch` and `ebb stop`.
 
 use aws_sdk_sfn::types::ExecutionStatus;
-use ebb_core::client::PLAN_PREFIX;
 use ebb_core::page::sentence;
 use ebb_core::{ExecutionArn, RunResult, account_of_role, text};
 use futures::{StreamExt, TryStreamExt, stream};
@@ -110,15 +109,15 @@ async fn latest(name: &str, app: &App) -> Result<Execution> {
 
 /// The latest executions of both machines, without dry runs.
 async fn read(app: &App, status: Option<ExecutionStatus>, most: usize) -> Result<Vec<Execution>> {
-    // The command makes a plan for each teardown, and more. Their names say so, so they take no place and no request.
-    let list = async |machine| {
-        let listed = executions::list(app, machine, status.clone(), LONGEST_LIST).await?;
-        let without_plans = listed.into_iter().filter(|one| !one.name.starts_with(PLAN_PREFIX));
-        Ok::<_, Error>(without_plans.take(most))
-    };
+    // The list leaves plans out, but they count for the size of its page.
+    let list = |machine| executions::list(app, machine, status.clone(), LONGEST_LIST);
     let (teardowns, sweeps) = tokio::try_join!(list(Machine::Teardown), list(Machine::Sweep))?;
     let describe = async |listed: Listed| executions::describe(app, &listed.arn).await;
-    let all: Vec<_> = stream::iter(teardowns.chain(sweeps)).map(describe).buffered(8).try_collect().await?;
+    let all: Vec<_> = stream::iter(teardowns.into_iter().take(most).chain(sweeps.into_iter().take(most)))
+        .map(describe)
+        .buffered(8)
+        .try_collect()
+        .await?;
     Ok(all.into_iter().flatten().filter(|execution| execution.request["dryRun"] != true).collect())
 }
 
