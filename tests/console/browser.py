@@ -93,7 +93,7 @@ def walk(address: str) -> int:
         page.click("Tear down", "#popup")
         page.see("has started", "#popup")
         page.close()
-        page.wait(r"/Preview-8 us-east-1\s+Deleted/.test(document.body.innerText)")
+        page.wait(r"/Preview-8 us-east-1 · 0+\s+Deleted/.test(document.body.innerText)")
         page.click("Report", "section:nth-child(3)")
         page.see("Time line", "#popup")
         page.close()
@@ -109,20 +109,15 @@ def walk(address: str) -> int:
         page.click("Yes", "#question")
         page.see("The teardown is stopped", "#popup")
         page.close()
-        page.wait(r"/Shop us-east-1\s+Stopped/.test(document.body.innerText)")
+        page.wait(r"/Shop us-east-1 · 0+\s+Stopped/.test(document.body.innerText)")
     print("The page works.")
     return 0
 
 
 def pictures(address: str) -> int:
-    """Make the pictures of the dashboard and of a plan."""
+    """Make the picture of the dashboard."""
     with opened() as browser:
         page = Page(browser, address, 1400)
         page.wait("/[2-9][0-9] of 84 deleted/.test(document.body.innerText)", 300)
         browser.screenshot(IMAGES / "dashboard.png")
-        page.click("Tear down", row="OrdersApi")
-        page.see("Decide about this resource", "#popup")
-        page.run("(() => { const popup = document.querySelector('#popup > div'); document.body.replaceChildren(popup); popup.style.padding = '24px'; })()")
-        browser.call("Emulation.setDeviceMetricsOverride", width=700, height=10, deviceScaleFactor=1, mobile=False)
-        browser.screenshot(IMAGES / "plan.png")
     return 0

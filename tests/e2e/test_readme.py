@@ -8,6 +8,7 @@ import re
 from render import render
 
 from app import ROOT
+from type_cases import CASES
 
 README = (ROOT / "README.md").read_text()
 TEARDOWNS = (ROOT / "docs/teardowns.md").read_text()
@@ -35,10 +36,10 @@ def test_the_table_of_fields_agrees_with_the_schema() -> None:
 
 
 def test_every_section_with_commands_has_a_test() -> None:
-    """`.ci/run` runs the commands of the first section, `test_commands.py` those of the others."""
+    """`.ci/run` runs the commands of the first section, `test_release.py` those for a release, `test_commands.py` the others."""
     sections = [section for section in README.split("\n## ") if re.search(r"^```\n\w", section, re.M)]
     assert [section.partition("\n")[0] for section in sections] == [
-        "# Ebb", "Install", "Remove", "Delete stacks when they are due", "Keep a stack"]
+        "# Ebb", "Install", "Install from a release", "Remove", "Delete stacks when they are due", "Keep a stack"]
 
 
 def test_every_command_and_file_in_the_readme_exists() -> None:
@@ -46,6 +47,12 @@ def test_every_command_and_file_in_the_readme_exists() -> None:
     assert set(re.findall(r"(?:^|`)make ([a-z0-9-]+)", README, re.M)) - {"test", "alone"} <= targets
     links = [link for link in re.findall(r"(?:\]\(|src=\")([^)#\"]+)", README) if not link.startswith("http")]
     assert links and [link for link in links if not (ROOT / link).exists()] == []
+
+
+def test_the_readme_counts_the_types_that_ebb_and_its_tests_delete() -> None:
+    (deletable,) = re.findall(r"\*\*(\d+) resource types\*\*", (ROOT / "docs/supported-types.md").read_text())
+    tested = [case for case in CASES.values() if case.type.startswith("AWS::")]
+    assert f"[{int(deletable):,} resource types]" in README and f"The tests delete {len(tested)} of them" in README
 
 
 def test_every_parameter_in_the_readme_exists() -> None:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from app import ROOT
 from shell import refused, succeeded
+from test_commands import commands
 
 
 def make_release(*arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
@@ -17,6 +18,7 @@ def make_release(*arguments: str, **variables: str) -> subprocess.CompletedProce
 def test_a_release_installs_uses_and_removes_ebb_without_a_checkout() -> None:
     printed = succeeded(make_release(EBB_PROFILE="dev"))
     assert "installs Ebb, tears down 84 resources" in printed, printed
+    assert [command for command in commands("Install from a release") if "\n$ " + command.replace('"', "") not in printed] == []
 
 
 def test_a_release_is_compiled_without_a_wrapper_from_the_lock_file(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ from pathlib import Path
 from chromium import Chromium, find
 
 ROOT = Path(__file__).parents[2]
-PICTURES = (("report", "report", 1200), ("report-partial", "report-partial", 1200), ("report-390", "report-partial", 390))
+PICTURES = (("report-partial", "report-partial", 1200),)
 
 
 def main() -> int:

@@ -42,9 +42,10 @@ def main(release: Path) -> None:
         seed.state_bucket(emulator)
         stack = seed.mixed_stack(emulator, RESOURCES, "Shop")
         stack.write()
-        run("infra/deploy", f"Architecture={ARCHITECTURE}")
-        run("infra/configure", "DenyStacks=Prod*")
+        run("infra/deploy", "DenyStacks=Prod*", f"Architecture={ARCHITECTURE}")
+        run("infra/configure", "MaxResources=200")
         emulator.mirror()
+        run("./ebb", "doctor")
         run("./ebb", "destroy", "Shop", "--yes", "--delete-data", "--remove-protection")
         if left := [name for name in stack.survivors() if not stack.rows[name].get("deletionPolicy", "").startswith("Retain")]:
             sys.exit(f"The release does not work: AWS still has {', '.join(left)}.")

@@ -27,8 +27,11 @@ pub fn text() -> String {
         "\
 # Supported resource types
 
-Ebb deletes **{deletable} resource types** of AWS and every custom resource. AWS offers no way to delete {refused} other types. To
-find a type, search for the last part of its name.
+Ebb has a way to delete **{deletable} resource types** of AWS, and every custom resource. A type counts if Ebb has its own delete for
+it, or if its CloudFormation schema has a delete handler and Ebb's roles have the rights that this handler lists. Only
+[some of them](../README.md#limits) were ever deleted in a test. AWS offers no way to delete {refused} other types.
+
+To find a type, search for the last part of its name.
 
 `make types` writes this page from the code.
 
