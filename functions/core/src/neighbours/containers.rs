@@ -62,7 +62,7 @@ pub(super) fn around(row: &Row, region: &str) -> Vec<Id> {
 }
 
 fn of_domain(domain: &str) -> Id {
-    Id::of_kind(ZONE, "", &format!("{}.", domain.trim_end_matches('.').to_ascii_lowercase()))
+    Id::of_kind("domain", "", &domain.trim_end_matches('.').to_ascii_lowercase())
 }
 
 fn id_of(container: &str, name: &str, region: &str) -> Id {
