@@ -331,7 +331,7 @@ impl<'a> Finisher<'a> {
             if self.write(&record, etag).await.is_err() {
                 tracing::warn!(run = %self.run.run_id, "could not add the warnings of the release to the run's record");
             }
-            files = report::write(self.bucket, &record, None, self.compatibility).await;
+            files = report::replace(self.bucket, &record, self.compatibility).await;
         }
         if self.caller == Caller::LastPlan {
             // The keeper purges that one, while nobody waits. It would not find the locks of deleted nested stacks.

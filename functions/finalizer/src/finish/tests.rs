@@ -181,7 +181,10 @@ async fn after_a_stop_the_state_lists_only_what_exists() {
 /// The user can restore the state from them.
 #[tokio::test(start_paused = true)]
 async fn the_last_plan_releases_every_lock_and_the_keeper_purges_that_of_the_root() {
-    let fixture = prepare(mark_removed);
+    let fixture = prepare(|_| {});
+    let mut record = fixture.stored().unwrap();
+    mark_removed(&mut record);
+    fixture.store(&record);
     let planned = record_file::read(&*fixture.bucket, &fixture.run).await.unwrap().unwrap();
     finish_planned(planned, &mut Files::default(), &fixture.deps.services).await.unwrap();
     assert_deleted(&fixture, "after the last plan");

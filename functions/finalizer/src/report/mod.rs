@@ -154,17 +154,32 @@ pub(crate) async fn write(
     forecast: Option<&Forecast>,
     compatibility: Compatibility,
 ) -> ReportFiles {
+    write_when(When::Absent, bucket, record, forecast, compatibility).await
+}
+
+/// Writes the report of a teardown again, after its record got a warning.
+pub(crate) async fn replace(bucket: &dyn Bucket, record: &RunRecord, compatibility: Compatibility) -> ReportFiles {
+    write_when(When::Always, bucket, record, None, compatibility).await
+}
+
+async fn write_when(
+    when: When,
+    bucket: &dyn Bucket,
+    record: &RunRecord,
+    forecast: Option<&Forecast>,
+    compatibility: Compatibility,
+) -> ReportFiles {
     let report = Report::of(record, forecast);
     let (run, key, id) = (&record.run, record.run.key(), &record.run.run_id);
     let page = Put { content_type: "text/html; charset=utf-8", ..Put::json(report.page()) };
-    let json = put(bucket, key.report_json(id), Put::json(file(&compatibility.report(json!(report), record))));
-    let (json, html) = tokio::join!(json, put(bucket, key.report_html(id), page));
+    let json = put(bucket, key.report_json(id), Put::json(file(&compatibility.report(json!(report), record))), when.clone());
+    let (json, html) = tokio::join!(json, put(bucket, key.report_html(id), page, when));
     let url = html.as_ref().and_then(|html| links::object(&run.execution, &run.bucket_region, html));
     ReportFiles { json, html, url }
 }
 
-async fn put(bucket: &dyn Bucket, key: String, put: Put) -> Option<String> {
-    match bucket.put(&key, put, When::Absent).await {
+async fn put(bucket: &dyn Bucket, key: String, put: Put, when: When) -> Option<String> {
+    match bucket.put(&key, put, when).await {
         Err(error) if error.kind != BucketErrorKind::Precondition => {
             tracing::warn!(%error, "could not write the report");
             None
