@@ -168,7 +168,8 @@ async fn denied_missing_and_failing_default_buckets_have_different_errors() {
     assert_eq!(run_error.run_result, RunResult::AccessDenied);
     let run_error = find([answer(404, ""), answer(404, "")], None).await.0.unwrap_err();
     assert_eq!(run_error.run_result, RunResult::BucketNotFound);
-    for failing in [[Answer::Lost, Answer::Lost, Answer::Lost], [answer(500, ""), answer(500, ""), answer(500, "")]] {
+    // Three tries for each of the two buckets.
+    for failing in [[(); 6].map(|()| Answer::Lost), [(); 6].map(|()| answer(500, ""))] {
         let run_error = find(failing, None).await.0.unwrap_err();
         assert_eq!(run_error.run_result, RunResult::Error, "{run_error}");
     }

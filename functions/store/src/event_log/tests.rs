@@ -203,7 +203,8 @@ fn run_ids_are_distinguished_from_other_names() {
 async fn after_a_failure_nothing_more_is_written_and_there_is_one_warning() {
     const DENIED: &str = "<Error><Code>AccessDenied</Code></Error>";
     let written = || answer(200, "").with("etag", "\"e\"");
-    for answers in [vec![answer(403, DENIED)], vec![written(), answer(403, DENIED)]] {
+    let no_index = answer(404, "<Error><Code>NoSuchKey</Code></Error>");
+    for answers in [[answer(403, DENIED), no_index], [written(), answer(403, DENIED)]] {
         let replay = Replay::new(answers);
         let warnings = write_run(&S3Bucket::new(&replay.config(), "b", "123456789012"), &key(), &run(RUN)).await;
         assert_eq!(warnings.len(), 1, "{warnings:?}");

@@ -82,8 +82,8 @@ fn role() -> Bench {
 async fn the_policies_of_a_role_are_removed_first() {
     let script = free_role()
         .page("ListAttachedRolePolicies", &["RoleName=app-role"], "AttachedPolicies", &[attached("One")], Some("more"))
-        .page("ListAttachedRolePolicies", &["Marker=more"], "AttachedPolicies", &[attached("Two")], None)
         .page("ListRolePolicies", &[], "PolicyNames", &["inline-1".into()], Some("next"))
+        .page("ListAttachedRolePolicies", &["Marker=more"], "AttachedPolicies", &[attached("Two")], None)
         .page("ListRolePolicies", &["Marker=next"], "PolicyNames", &["inline-2".into()], None)
         .done("DetachRolePolicy", &["RoleName=app-role", "policy%2FOne"])
         .done("DetachRolePolicy", &["policy%2FTwo"])
@@ -99,9 +99,9 @@ async fn the_policies_of_a_role_are_removed_first() {
 async fn a_role_stays_in_the_instance_profile_of_another_stack() {
     let script = Script::new()
         .page("ListInstanceProfilesForRole", &[], "InstanceProfiles", &[profile("p1")], Some("last"))
-        .page("ListInstanceProfilesForRole", &["Marker=last"], "InstanceProfiles", &[profile("p2")], None)
         .page("ListAttachedRolePolicies", &[], "AttachedPolicies", &[attached("Stays")], None)
-        .page("ListRolePolicies", &[], "PolicyNames", &["stays".into()], None);
+        .page("ListRolePolicies", &[], "PolicyNames", &["stays".into()], None)
+        .page("ListInstanceProfilesForRole", &["Marker=last"], "InstanceProfiles", &[profile("p2")], None);
     let progress = role().next(script).await;
     let named = "in use by instance profile p1, instance profile p2";
     assert!(matches!(&progress, Ok(Progress::InProgress { message: note, .. }) if *note == named), "{progress:?}");
