@@ -90,8 +90,8 @@ fn teardown_of(sim: &Sim, stack: &str) -> Option<Millis> {
 /// Deploys some selected stacks again, before their teardown starts. Returns the time and the new state of each.
 async fn redeploy_some(sim: &Arc<Sim>, before: &BTreeMap<String, Bytes>) -> BTreeMap<String, (Millis, Bytes)> {
     let mut again = BTreeMap::new();
-    for _ in 0..sim.scenario.shape.fleet.len() / 4 {
-        sim.sleep(sim.rng.neighbours.millis(2_000, 20_000)).await;
+    for _ in 0..sim.scenario.shape.fleet.len() / 3 {
+        sim.sleep(sim.rng.neighbours.millis(1_500, 15_000)).await;
         let now = sim.bucket.snapshot();
         if !now.keys().any(|key| key.ends_with("/selection.json")) {
             continue;
