@@ -147,6 +147,13 @@ fn file(report: &Value) -> Vec<u8> {
     format!("{report:#}\n").into_bytes()
 }
 
+/// What happens to a file of the report that exists.
+#[derive(Clone, Copy)]
+enum Existing {
+    Stays,
+    IsReplaced,
+}
+
 /// Writes both files unless they exist. A failure is only logged.
 pub(crate) async fn write(
     bucket: &dyn Bucket,
@@ -154,16 +161,16 @@ pub(crate) async fn write(
     forecast: Option<&Forecast>,
     compatibility: Compatibility,
 ) -> ReportFiles {
-    write_when(When::Absent, bucket, record, forecast, compatibility).await
+    write_files(Existing::Stays, bucket, record, forecast, compatibility).await
 }
 
 /// Writes the report of a teardown again, after its record got a warning.
 pub(crate) async fn replace(bucket: &dyn Bucket, record: &RunRecord, compatibility: Compatibility) -> ReportFiles {
-    write_when(When::Always, bucket, record, None, compatibility).await
+    write_files(Existing::IsReplaced, bucket, record, None, compatibility).await
 }
 
-async fn write_when(
-    when: When,
+async fn write_files(
+    existing: Existing,
     bucket: &dyn Bucket,
     record: &RunRecord,
     forecast: Option<&Forecast>,
@@ -172,13 +179,18 @@ async fn write_when(
     let report = Report::of(record, forecast);
     let (run, key, id) = (&record.run, record.run.key(), &record.run.run_id);
     let page = Put { content_type: "text/html; charset=utf-8", ..Put::json(report.page()) };
-    let json = put(bucket, key.report_json(id), Put::json(file(&compatibility.report(json!(report), record))), when.clone());
-    let (json, html) = tokio::join!(json, put(bucket, key.report_html(id), page, when));
+    let json = put(bucket, key.report_json(id), Put::json(file(&compatibility.report(json!(report), record))), existing);
+    let (json, html) = tokio::join!(json, put(bucket, key.report_html(id), page, existing));
     let url = html.as_ref().and_then(|html| links::object(&run.execution, &run.bucket_region, html));
     ReportFiles { json, html, url }
 }
 
-async fn put(bucket: &dyn Bucket, key: String, put: Put, when: When) -> Option<String> {
+async fn put(bucket: &dyn Bucket, key: String, put: Put, existing: Existing) -> Option<String> {
+    let replaced = match existing {
+        Existing::Stays => None,
+        Existing::IsReplaced => bucket.get(&key).await.ok().flatten(),
+    };
+    let when = replaced.map_or(When::Absent, |object| When::Unchanged(object.etag));
     match bucket.put(&key, put, when).await {
         Err(error) if error.kind != BucketErrorKind::Precondition => {
             tracing::warn!(%error, "could not write the report");
