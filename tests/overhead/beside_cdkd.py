@@ -22,6 +22,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent)]
 
 import stacks  # noqa: E402
+
 from emulator import Emulator, seed  # noqa: E402
 
 DELAY_MS = 100
