@@ -334,7 +334,8 @@ impl<'a> Finisher<'a> {
             files = report::replace(self.bucket, &record, self.compatibility).await;
         }
         if self.caller == Caller::LastPlan {
-            // The keeper purges that one, while nobody waits. It would not find the locks of deleted nested stacks.
+            // The keeper deletes the old versions of the root's lock after the execution has ended. Those of nested stacks are
+            // deleted here, because the keeper cannot list a nested stack whose state is gone.
             released.retain(|key| *key != self.run.key());
         }
         purge_locks(self.bucket, &released).await;

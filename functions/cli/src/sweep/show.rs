@@ -63,12 +63,12 @@ pub(crate) fn stacks(output: &SweepOutput, screen: &Screen) {
         let said = format!("{} in {} stays: {}", stack.stack, stack.region, stack.reason);
         match stack.problem {
             Some(_) => screen.text(&screen.paint(Tone::Note, "Needs attention: "), with_flags(&said)),
-            None if screen.is_verbose || is_surprise(stack) => screen.text("", with_flags(&said)),
+            None if screen.is_verbose || is_worth_a_line(stack) => screen.text("", with_flags(&said)),
             None => {}
         }
     }
-    let told = output.excluded.iter().filter(|stack| stack.problem.is_none() && is_surprise(stack)).count();
-    let others = output.counts.excluded.saturating_sub(output.counts.problems + told);
+    let already_printed = output.excluded.iter().filter(|stack| stack.problem.is_none() && is_worth_a_line(stack)).count();
+    let others = output.counts.excluded.saturating_sub(output.counts.problems + already_printed);
     if screen.is_verbose {
         more("excluded");
     } else if (output.dry_run || output.counts.chosen == 0) && others > 0 {
@@ -77,7 +77,7 @@ pub(crate) fn stacks(output: &SweepOutput, screen: &Screen) {
 }
 
 /// Whether the stack meets the conditions that the person gave: a guardrail or a keep holds it, or it was deployed after the plan.
-fn is_surprise(stack: &Excluded) -> bool {
+fn is_worth_a_line(stack: &Excluded) -> bool {
     stack.code == RunResult::Refused.name() || stack.reason.contains("`deployedBefore`")
 }
 
