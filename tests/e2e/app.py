@@ -80,6 +80,16 @@ class App:
 
         return until(sent)
 
+    def wait_for_keepers(self) -> None:
+        """Wait until the earlier runs are settled, so that later changes are those of the test.
+
+        A run's own keeper has the name of its teardown. The keeper of a refused request changes nothing, and waits five minutes.
+        """
+        teardowns = {e["name"] for e in self.emulator.executions(self.outputs["TeardownStateMachineArn"])}
+        for keeper in self.emulator.executions(self.outputs["KeeperStateMachineArn"]):
+            if keeper["name"] in teardowns:
+                self.emulator.wait(keeper["executionArn"])
+
     def segments(self, run_id: str) -> list[dict[str, Any]]:
         """The descriptions of a run's segments."""
         found = self.emulator.executions(self.outputs["SegmentStateMachineArn"])
@@ -105,12 +115,22 @@ class App:
         return [item["Key"] for page in pages for item in page.get("Contents", [])]
 
     def versions(self, prefix: str = "") -> list[tuple[str, str, bool]]:
-        """Every version of every object: key, version id and whether it is a delete marker. If the list is the same later, nothing was written."""
-        pages = self.emulator.direct_client("s3").get_paginator("list_object_versions").paginate(Bucket=STATE_BUCKET, Prefix=prefix)
+        """Every version of every object: key, version id and whether it is a delete marker."""
+        return sorted((item["Key"], item["VersionId"], marker) for item, marker in self._versions(prefix))
+
+    def written(self, prefix: str = "") -> list[tuple[str, str, bool]]:
+        """`versions` without the old ones of locks, which the keeper of an earlier test deletes at any time.
+
+        If the list is the same later, nothing was written: a lock that was taken and released has a new delete marker.
+        """
         return sorted(
-            (item["Key"], item["VersionId"], kind == "DeleteMarkers")
-            for page in pages for kind in ("Versions", "DeleteMarkers") for item in page.get(kind, [])
+            (item["Key"], item["VersionId"], marker)
+            for item, marker in self._versions(prefix) if item["IsLatest"] or not item["Key"].endswith("/lock.json")
         )
+
+    def _versions(self, prefix: str) -> list[tuple[dict[str, Any], bool]]:
+        pages = self.emulator.direct_client("s3").get_paginator("list_object_versions").paginate(Bucket=STATE_BUCKET, Prefix=prefix)
+        return [(item, kind == "DeleteMarkers") for page in pages for kind in ("Versions", "DeleteMarkers") for item in page.get(kind, [])]
 
     def state(self, stack: str) -> dict[str, Any] | None:
         return _json(self.read(f"cdkd/{stack}/{REGION}/state.json"))

@@ -22,7 +22,7 @@ STATE = f"cdkd-state-{OTHER}"
 
 @pytest.fixture(scope="module")
 def strict_rights() -> Iterator[App]:
-    with Emulator(iam=True) as emulator:
+    with Emulator(iam=True, wait_scale=0.1) as emulator:
         yield App.with_its_own_rights(emulator, AllowedTargetRoles=ROLE, EventAccounts=OTHER)
 
 
@@ -120,6 +120,7 @@ def test_an_event_can_only_tear_down_stacks_of_the_account_that_sent_it(strict_r
     home = seed.StackBuilder(strict_rights.emulator, "AtHome")
     seed.queue(home, "Jobs")
     home.write()
+    strict_rights.wait_for_keepers()
     before = [entry["Key"] for entry in target.client("s3").list_objects_v2(Bucket=STATE)["Contents"]]
     mark = strict_rights.emulator.mark()
     for account, request in (
@@ -172,6 +173,7 @@ def test_a_sweep_of_other_accounts_writes_nothing_to_the_apps_account(strict_rig
     home = seed.StackBuilder(strict_rights.emulator, target.name)
     seed.queue(home, "Jobs")
     home.write()
+    strict_rights.wait_for_keepers()
     objects = strict_rights.versions()
     mark = strict_rights.emulator.mark()
     entry = {"account": OTHER, "roleArn": ROLE, "externalId": REQUEST["target"]["externalId"], "regions": [target.region]}

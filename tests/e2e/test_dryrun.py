@@ -19,7 +19,7 @@ def test_a_dry_run_returns_the_plan_and_changes_nothing(app: App, name: Callable
     seed.function(stack, "Api", "Role")
     stack.write(orphans=[{"logicalId": "Old", "orphanedAt": 1, "state": {"physicalId": "old"}}])
     held = app.put(f"cdkd/{stack.name}/{REGION}/lock.json", {"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": 32503680000000})
-    objects, mark = app.versions("cdkd/"), app.emulator.mark()
+    objects, mark = app.written("cdkd/"), app.emulator.mark()
 
     found = app.run({"stack": stack.name, "region": REGION, "dryRun": True})
 
@@ -30,7 +30,7 @@ def test_a_dry_run_returns_the_plan_and_changes_nothing(app: App, name: Callable
     assert {row["id"].partition("/")[2]: row["code"] for row in plan["guarded"]} == {"Photos": "DataGuard", "Accounts": "Protected"}
     assert plan["retained"] == [f"{stack.name}/Ledger"] and plan["orphans"] == [f"{stack.name}/Old"]
     assert found["output"]["counts"]["deleted"] == 0
-    assert app.versions("cdkd/") == objects and app.read(f"cdkd/{stack.name}/{REGION}/lock.json") == held
+    assert app.written("cdkd/") == objects and app.read(f"cdkd/{stack.name}/{REGION}/lock.json") == held
     assert app.changes(mark) == [] and stack.survivors() == list(stack.rows)
     report = app.read(found["output"]["report"]["json"].removeprefix(f"s3://{STATE_BUCKET}/"))
     assert json.loads(report or b"")["result"] == "DryRun"

@@ -29,12 +29,12 @@ def stack(app: App) -> seed.StackBuilder:
 
 def refused(app: App, request: Any, expected: str, *texts: str) -> None:
     """Check that the request fails with `expected`, that the message contains `texts`, and that nothing has changed."""
-    objects, mark = app.versions("cdkd/"), app.emulator.mark()
+    objects, mark = app.written("cdkd/"), app.emulator.mark()
     found = app.run(request)
     assert error(found) == ("FAILED", expected), found
     reported = message(found)
     assert [text for text in texts if text not in reported] == [], reported
-    assert app.versions("cdkd/") == objects, "no other object was written"
+    assert app.written("cdkd/") == objects, "no other object was written"
     assert app.changes(mark) == [], "nothing was deleted"
     entered = [e["stateEnteredEventDetails"]["name"] for e in app.emulator.history(found["executionArn"]) if "stateEnteredEventDetails" in e]
     assert entered == ["Check the request", "Is the request valid", "Refused"]

@@ -119,7 +119,9 @@ def test_the_lock_is_released_when_the_teardown_ends_and_the_keeper_deletes_its_
     stack = small(fast_app)
     found = fast_app.tear_down(stack.name)
     assert outcome(found) == ("SUCCEEDED", "Deleted") and fast_app.lock(stack.name) is None
+    written = fast_app.written(f"cdkd/{stack.name}/")
     assert fast_app.emulator.wait(found["executionArn"].replace(":ebb-teardown:", ":ebb-keeper:"))["status"] == "SUCCEEDED"
+    assert fast_app.written(f"cdkd/{stack.name}/") == written, "the keeper changes nothing else"
     assert [latest for _, _, latest in fast_app.versions(f"cdkd/{stack.name}/{REGION}/lock.json")] == [True], "only a delete marker"
 
 

@@ -208,10 +208,10 @@ def test_a_dry_run_returns_the_selection_its_order_and_the_plans_and_changes_not
     stacks = [fleet.stack(app.emulator, net), fleet.stack(app.emulator, web, imports=[net])]
     seed.bucket(stacks[1], "Photos", objects=1)
     stacks[1].write(imports=[{"sourceStack": net, "sourceRegion": REGION, "exportName": "Url"}], lastModified=1)
-    objects, mark = app.versions("cdkd/"), app.emulator.mark()
+    objects, mark = app.written("cdkd/"), app.emulator.mark()
     found = app.sweep({"name": "preview", "dryRun": True, "select": {"stacks": [net, web]}})
     assert outcome(found) == ("SUCCEEDED", "DryRun")
-    assert app.versions("cdkd/") == objects and app.changes(mark) == []
+    assert app.written("cdkd/") == objects and app.changes(mark) == []
     first, second = found["output"]["stacks"]
     assert (first["stack"], first["level"], first["plan"]["resources"], first["plan"]["guarded"]) == (web, 0, 3, 1)
     assert (second["stack"], second["after"], second["plan"]["resources"]) == (net, [web], 2)
