@@ -44,7 +44,7 @@ MAKEFLAGS += --no-print-directory
 .DEFAULT_GOAL := help
 .PHONY: help
 help: ## this list
-	@awk -F ':.*## ' '/^##@/ { printf "\n%s\n", substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^##@/ { printf "\n%s\n", substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	@echo
 
 ##@ Try and test
@@ -116,6 +116,14 @@ bench: setup ## measure duration of teardowns, planner time, S3 requests, start 
 	@$(if $(ONLY),,$(PYTHON) tests/start "$(BUILT)")
 	@$(if $(ONLY),,$(PYTHON) tests/overhead "$(BUILT)")
 	@$(if $(ONLY),,$(if $(CDKD),CDKD="$(CDKD)" $(PYTHON) tests/overhead/beside_cdkd.py "$(BUILT)"))
+
+RELEASED = $(CARGO_TARGET_DIR)/unchanged/$(shell uname -m)-unknown-linux-gnu/dist
+.PHONY: bench-release
+bench-release: setup ## measure size, start, memory and overhead of the functions that `make release` has built for this machine; CDKD=<command> also times cdkd
+	@test -x "$(RELEASED)/worker" || { echo "There is no release for this machine. On Linux, build one with: make release" >&2; exit 2; }
+	@$(PYTHON) tests/start "$(RELEASED)"
+	@$(PYTHON) tests/overhead "$(RELEASED)"
+	@$(if $(CDKD),CDKD="$(CDKD)" $(PYTHON) tests/overhead/beside_cdkd.py "$(RELEASED)")
 
 .PHONY: mutants
 mutants: setup ## break rules of a teardown on purpose, one by one, and check that a test fails; ONLY=<names from tests/mutants/mutants.toml>

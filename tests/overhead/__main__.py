@@ -46,6 +46,7 @@ def main() -> None:
         vpc = fastest(emulator, outputs, "vpc mix", stacks.vpc_mix, rounds)
         wide = fastest(emulator, outputs, "independent", lambda emulator, name: stacks.independent(emulator, name, 200), rounds)
         sized = {n: fastest(emulator, outputs, f"services {n}", lambda emulator, name, n=n: stacks.services(emulator, name, n), rounds) for n in SIZES}
+        most_memory = peaks(emulator)
         widget = measure(emulator)
     measured: dict[str, object] = {
         "profile": folder.name, "rounds": rounds, "cpus": os.cpu_count(), "load_before": round(load, 2),
@@ -54,6 +55,8 @@ def main() -> None:
     }
     measured |= {f"peak_kib_warm_{name.replace('-', '_')}": kib for name, kib in sorted(memory.items())}
     print("\npeak memory, warm, with a stack of 100: " + ", ".join(f"{name} {kib} KiB" for name, kib in sorted(memory.items())))
+    measured |= {f"peak_kib_all_{name.replace('-', '_')}": kib for name, kib in sorted(most_memory.items())}
+    print("peak memory after all these stacks: " + ", ".join(f"{name} {kib} KiB" for name, kib in sorted(most_memory.items())))
     for size, one in sized.items():
         measured |= {f"seconds_{size}": round(one.seconds, 2), f"waves_{size}": one.waves,
                      f"overhead_ms_per_wave_{size}": round(one.overhead_ms / one.waves, 1),

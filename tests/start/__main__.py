@@ -22,7 +22,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "infra"))
 
 from package import write_zip  # noqa: E402
 
-FUNCTIONS = ("bare", "planner", "worker", "lock-keeper", "finalizer", "console")
+FUNCTIONS = ("planner", "worker", "lock-keeper", "finalizer", "console")
 # One file with all root certificates, as on Amazon Linux. With one file for each certificate, a start takes some milliseconds longer.
 BUNDLES = ("/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/certs/ca-certificates.crt")
 # No function knows this action.
@@ -132,7 +132,8 @@ def main():
     optimised = folder.name != "debug"
     measured = {"folder": folder.name, "starts": starts}
     print(f"{'function':<12} {'start p50':>10} {'p90':>8} {'memory':>10} {'binary':>10} {'zip':>10}")
-    for name in FUNCTIONS:
+    # A release has no empty function.
+    for name in ("bare", *FUNCTIONS) if (folder / "bare").exists() else FUNCTIONS:
         binary = folder / name
         runs = sorted(start(binary) for _ in range(starts))
         times, memory = [took for took, _ in runs], max(kib for _, kib in runs)
