@@ -296,7 +296,7 @@ def test_each_common_error_is_one_sentence_with_the_fix(app, ebb):
     definition = json.dumps({"StartAt": "End", "States": {"End": {"Type": "Succeed"}}})
     role = "arn:aws:iam::000000000000:role/old"
     app.emulator.client("stepfunctions").create_state_machine(name="old-teardown", definition=definition, roleArn=role)
-    assert error(ebb("list", "--app-name", "old")).endswith("is older than this command: update it with `make deploy`")
+    assert error(ebb("list", "--app-name", "old")).endswith("is older than this command: update it with `infra/deploy` of a release or a checkout")
     app.emulator.add_faults({"service": "stepfunctions", "action": "StartExecution", "agent": "cli", "code": "AccessDeniedException"})
     denied = error(ebb("destroy", "Any", "--yes"))
     assert denied == "you may not call states:StartExecution: attach the policy ebb-us-east-1-pipeline to your user or role"

@@ -14,6 +14,9 @@ use crate::args::{Global, OneStack};
 use crate::aws;
 use crate::error::{Error, Result};
 
+/// The folder of a release has no `make`.
+pub(crate) const INSTALLER: &str = "`infra/deploy` of a release or a checkout";
+
 pub(crate) struct App {
     pub(crate) name: String,
     pub(crate) region: String,
@@ -79,12 +82,12 @@ impl App {
         let listed = self.sfn.list_executions().state_machine_arn(self.machine(Machine::Teardown)).max_results(1).send().await;
         let (name, at) = (&self.name, format!("account {} and region {}", self.installation.account, self.region));
         Ok(Error::new(match listed.map_err(|error| self.failed("states:ListExecutions", &error)) {
-            Ok(_) => format!("the Ebb in {at} is older than this command: update it with `make deploy`"),
+            Ok(_) => format!("the Ebb in {at} is older than this command: update it with {INSTALLER}"),
             Err(error) if error.is("StateMachineDoesNotExist") => format!(
-                "there is no Ebb named {name} in {at}: install it with `make deploy`, or say where it is with --region, --profile, \
+                "there is no Ebb named {name} in {at}: install it with {INSTALLER}, or say where it is with --region, --profile, \
                  --app-name or --app-account"
             ),
-            Err(_) => format!("there is no Ebb named {name} in {at}, or an older one than this command: run `make deploy`"),
+            Err(_) => format!("there is no Ebb named {name} in {at}, or an older one than this command: run {INSTALLER}"),
         }))
     }
 

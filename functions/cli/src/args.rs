@@ -17,7 +17,8 @@ Exit codes: 0 done, 1 refused or failed, 2 a part of the stack is left, 130 inte
 
 /// Tears down stacks that cdkd deployed, through the Ebb that is installed in your AWS account
 #[derive(Parser)]
-#[command(name = "ebb", version, max_term_width = 110, after_help = AFTER_HELP)]
+// The file of a release has the name of its processor.
+#[command(name = "ebb", bin_name = "ebb", version, max_term_width = 110, after_help = AFTER_HELP)]
 pub(crate) struct Args {
     #[command(subcommand)]
     pub(crate) command: Command,

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::progress::Progress;
 use super::sender::Sender;
-use crate::app::{App, Machine};
+use crate::app::{App, INSTALLER, Machine};
 use crate::args::{Global, PlaceFlags};
 use crate::aws;
 use crate::ended::Ended;
@@ -96,9 +96,9 @@ impl Plan {
     pub(super) fn bind(&self, request: &mut Value) -> Result<()> {
         let RunOutput { region, plan, .. } = self.ended.read();
         let Some((region, at)) = region.zip(plan.and_then(|plan| plan.last_modified)) else {
-            return Err(Error::new(
-                "nothing was changed: the plan does not say which state it is for, so update Ebb with `make deploy`",
-            ));
+            return Err(Error::new(format!(
+                "nothing was changed: the plan does not say which state it is for, so update Ebb with {INSTALLER}"
+            )));
         };
         (request["region"], request["expectedLastModified"]) = (region.into(), at.into());
         Ok(())

@@ -41,7 +41,7 @@ pub async fn handle(payload: Value, installation: &Installation, deps: &Deps) ->
     let answer = match read::<Question>(payload) {
         Ok(question) => answer(question, installation, deps).await,
         Err(_) => {
-            Err(RunResult::InvalidRequest.because("the installed Ebb is older than this command: update it with `make deploy`"))
+            Err(RunResult::InvalidRequest.because("the installed Ebb is older than this command: update it with `infra/deploy`"))
         }
     };
     json!(answer.map_or_else(Reply::Error, Reply::Answer))
