@@ -15,11 +15,23 @@ HERE = Path(__file__).resolve().parent
 # What only a build needs.
 NOT_INSTALLER = ("__pycache__", "*.asl.json", "*.txt", "build", "bundle.py", "cdk", "check.py", "dependencies.py", "package.py", "policies",
                  "render.py", "templates.py")
+# The messages of the installer and of the command name pages of the docs.
+DOCUMENTS = ("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE")
 LAUNCHER = """#!/bin/sh
-# Starts the command that was built for this machine. To install it, copy that file into a folder of your PATH as `ebb`.
+# Starts the command that was built for this machine. To install it, link this file into a folder of your PATH.
 machine="$(uname -s | sed 's/Linux/linux/; s/Darwin/macos/')-$(uname -m | sed 's/aarch64/arm64/')"
-command="$(dirname "$0")/bin/ebb-$machine"
-[ -x "$command" ] || { echo "This release has no ebb for $machine. In a checkout: cargo install --locked --path functions/cli" >&2; exit 1; }
+self="$0"
+# Older macOS has no `readlink -f`.
+while [ -L "$self" ]; do
+    target="$(readlink "$self")"
+    case "$target" in /*) self="$target" ;; *) self="$(dirname "$self")/$target" ;; esac
+done
+release="$(dirname "$self")"
+command="$release/bin/ebb-$machine"
+fail() { echo "$1" >&2; exit 1; }
+[ -f "$release/infra/deploy" ] || fail "This file works only in its release. Link it with ln -s, or copy the release's bin/ebb-$machine."
+[ -f "$command" ] || fail "This release has no ebb for $machine. In a checkout: cargo install --locked --path functions/cli"
+[ -x "$command" ] || fail "$command may not be executed. Allow it with chmod +x."
 exec "$command" "$@"
 """
 
@@ -27,6 +39,9 @@ exec "$command" "$@"
 def main(folder: Path, commands: list[Path]) -> None:
     shutil.copytree(HERE, folder / "infra", ignore=shutil.ignore_patterns(*NOT_INSTALLER))
     shutil.copytree(HERE.parent / "events", folder / "events")
+    shutil.copytree(HERE.parent / "docs", folder / "docs")
+    for name in DOCUMENTS:
+        shutil.copy(HERE.parent / name, folder)
     (folder / "bin").mkdir()
     for command in commands:
         with command.open("rb") as program:

@@ -43,7 +43,10 @@ def aws_cli() -> Iterator[str]:
 def serve(folder: str) -> None:
     """Runs each command in a copy of this process, until the standard input ends."""
     from awscli import clidriver, handlers  # noqa: F401
+    from awscli.customizations.overridesslcommonname import SSL_COMMON_NAMES
 
+    # Version 1 sends the commands of SQS, RDS and some other services to AWS, whatever AWS_ENDPOINT_URL says.
+    SSL_COMMON_NAMES.clear()
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     with socket.socket(socket.AF_UNIX) as server:
         server.bind(f"{folder}/socket")

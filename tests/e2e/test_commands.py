@@ -223,6 +223,39 @@ def test_a_release_is_installed_without_rust_if_its_checksums_are_correct(emulat
     assert described(emulator)["status"] == "CREATE_COMPLETE"
 
 
+def test_a_missing_architecture_is_named_and_cannot_be_configured(emulator: Emulator, release: Path, deploy: Run) -> None:
+    (packed,) = (path.stem.removeprefix("planner-") for path in release.glob("planner-*.zip"))
+    other, run = {"arm64": "x86_64", "x86_64": "arm64"}[packed], on(emulator)
+    assert f"no functions for {other} in this folder, so Ebb gets those for {packed}" in succeeded(deploy(run, f"Architecture={other}"))
+    before = described(emulator)
+    assert before["Architecture"] == packed
+    assert f"Install them: infra/deploy Architecture={other}" in refused(run("infra/configure", f"Architecture={other}"))
+    assert described(emulator) == before
+    succeeded(run("infra/configure", f"Architecture={packed}", "MaxStacks=9"))
+
+    s3, bucket, prefix = emulator.client("s3"), before["ArtifactBucket"], before["ArtifactPrefix"]
+    for path in release.glob(f"*-{packed}.zip"):
+        s3.put_object(Bucket=bucket, Key=prefix + path.name.replace(packed, other), Body=path.read_bytes())
+    succeeded(run("infra/configure", f"Architecture={other}"))
+    assert described(emulator)["Architecture"] == other
+
+
+def test_help_and_wrong_arguments_change_nothing(emulator: Emulator) -> None:
+    run = on(emulator)
+    for command in ("infra/deploy", "infra/configure", "infra/undeploy"):
+        assert f"{command} " in succeeded(run(command, "--help"))
+    assert "takes only the name of a stack" in refused(run("infra/undeploy", "--region", "eu-west-1"))
+    assert "--target-role AppAccount=<12 digits>" in refused(run("infra/deploy", "--target-role"))
+    assert emulator.client("cloudformation").describe_stacks()["Stacks"] == []
+
+
+def test_the_aws_cli_of_the_tests_sends_every_service_to_the_emulator(emulator: Emulator) -> None:
+    emulator.client("sqs").create_queue(QueueName="Jobs")
+    # If it did not, the proxy would keep the call on this machine.
+    assert "/Jobs" in succeeded(on(emulator)("aws", "sqs", "list-queues", HTTPS_PROXY="http://127.0.0.1:9", https_proxy="http://127.0.0.1:9",
+                                              NO_PROXY="127.0.0.1", no_proxy="127.0.0.1"))
+
+
 def test_the_readme_leads_to_a_teardown_and_a_schedule(deploy: Run) -> None:
     inputs = [json.loads(text) for text in re.findall(r"^```json\n(.*?)^```$", (ROOT / "README.md").read_text(), re.M | re.S)]
     (nightly,), (configure,) = commands("Delete stacks when they are due"), commands("Keep a stack")

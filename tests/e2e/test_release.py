@@ -1,13 +1,19 @@
-"""`make release`, with the programs of the other tests in place of those that take an hour to build."""
+"""`make release`, with the programs of the other tests in place of those that take hours to build."""
 
 from __future__ import annotations
 
 import os
+import re
+import shutil
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from app import ROOT
-from shell import refused, succeeded
+from aws_cli import aws_cli
+from emulator import Emulator
+from shell import on, refused, succeeded
 from test_commands import commands
 
 
@@ -15,10 +21,44 @@ def make_release(*arguments: str, **variables: str) -> subprocess.CompletedProce
     return subprocess.run(["make", "release", *arguments], cwd=ROOT, env={**os.environ, **variables}, capture_output=True, text=True, check=False)
 
 
-def test_a_release_installs_uses_and_removes_ebb_without_a_checkout() -> None:
-    printed = succeeded(make_release(EBB_PROFILE="dev"))
+def run(*command: str | Path) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(command, capture_output=True, text=True, check=False)
+
+
+@pytest.fixture(scope="module")
+def printed() -> str:
+    return succeeded(make_release(EBB_PROFILE="dev"))
+
+
+@pytest.fixture(scope="module")
+def release(printed: str) -> Path:
+    return Path(re.findall(r"^The release in (.+) installs", printed, re.M)[0])
+
+
+def test_a_release_installs_uses_and_removes_ebb_without_a_checkout(printed: str) -> None:
     assert "installs Ebb, tears down 84 resources" in printed, printed
     assert [command for command in commands("Install from a release") if "\n$ " + command.replace('"', "") not in printed] == []
+
+
+def test_a_release_has_its_licence_and_the_pages_that_its_installer_names(release: Path) -> None:
+    installer = "".join(path.read_text() for path in (release / "infra").iterdir() if path.is_file())
+    pages = set(re.findall(r"docs/[a-z-]+\.md", installer))
+    assert pages and [name for name in ("LICENSE", "README.md", *pages) if not (release / name).exists()] == []
+
+
+def test_the_command_works_through_links_and_a_copy_says_what_to_do(release: Path, tmp_path: Path) -> None:
+    (tmp_path / "a b").mkdir()
+    (tmp_path / "absolute").symlink_to(release / "ebb")
+    (tmp_path / "a b/ebb").symlink_to("../absolute")
+    assert "Usage: ebb " in succeeded(run(tmp_path / "a b/ebb", "--help"))
+    assert "Link it with ln -s" in refused(run(shutil.copy(release / "ebb", tmp_path)))
+
+
+def test_a_release_without_its_checksums_is_not_taken_for_a_checkout(release: Path, tmp_path: Path) -> None:
+    shutil.copytree(release / "infra", tmp_path / "infra")
+    with aws_cli() as tools, Emulator() as emulator:
+        done = on(emulator)(str(tmp_path / "infra/deploy"), PATH=f"{tools}:{os.environ['PATH']}")
+    assert f"{tmp_path} cannot be read as a release of Ebb" in refused(done) and "SHA256SUMS" in done.stderr
 
 
 def test_a_release_is_compiled_without_a_wrapper_from_the_lock_file(tmp_path: Path) -> None:
