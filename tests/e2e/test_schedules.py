@@ -69,8 +69,11 @@ def test_two_schedules_delete_what_the_forecast_has_said(app, ebb, tmp_path):
     said = forecast(app)
     assert [stack.name for stack in stacks if f"{stack.name} {REGION}" in " ".join(said.split())] == ["Old", "Demo"], said
 
-    for machine in ("SweepStateMachineArn", "TeardownStateMachineArn"):
-        until(lambda machine=machine: (found := app.emulator.executions(app.outputs[machine])) and all(one["status"] == "SUCCEEDED" for one in found))
+    def statuses(machine):
+        return [one["status"] for one in app.emulator.executions(app.outputs[machine])]
+
+    # The sweep starts one of the two teardowns, and can end before the second schedule starts.
+    until(lambda: (statuses("SweepStateMachineArn"), statuses("TeardownStateMachineArn")) == (["SUCCEEDED"], ["SUCCEEDED"] * 2))
     assert fleet.deleted(stacks) == ["Old", "Demo"]
 
 
