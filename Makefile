@@ -185,7 +185,7 @@ ARCHITECTURES ?= arm64 x86_64
 .PHONY: release
 release: setup ## build the folder to publish from unchanged crates, and try it on the emulator: [ARCHITECTURES="arm64 x86_64"]
 	@ARCHITECTURES="$(ARCHITECTURES)" infra/build release
-	@$(PYTHON) tests/trial "$(CARGO_TARGET_DIR)/dist/ebb-$$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)"
+	@$(PYTHON) tests/trial "$(CARGO_TARGET_DIR)/dist/ebb-$$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)$(if $(filter dev,$(EBB_PROFILE)),-dev)"
 
 .PHONY: cdk
 cdk: ## test the CDK construct of infra/cdk and synthesize its example (needs Node 20)

@@ -1,4 +1,4 @@
-"""Which processor the functions get. A release can have the functions for one processor only, and an installation always has."""
+"""Which processor the functions get. A release may lack the zips of one processor, and infra/deploy uploads only those of one."""
 
 from __future__ import annotations
 

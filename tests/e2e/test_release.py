@@ -1,4 +1,4 @@
-"""`make release`, with the programs of the other tests in place of those that take hours to build."""
+"""`make release`, with the programs of the other tests in place of those that take more than an hour to build."""
 
 from __future__ import annotations
 
@@ -38,6 +38,10 @@ def release(printed: str) -> Path:
 def test_a_release_installs_uses_and_removes_ebb_without_a_checkout(printed: str) -> None:
     assert "installs Ebb, tears down 84 resources" in printed, printed
     assert [command for command in commands("Install from a release") if "\n$ " + command.replace('"', "") not in printed] == []
+
+
+def test_the_programs_of_the_tests_do_not_replace_a_real_release(release: Path) -> None:
+    assert re.fullmatch(r"ebb-[0-9.]+-dev", release.name)
 
 
 def test_a_release_has_its_licence_and_the_pages_that_its_installer_names(release: Path) -> None:
