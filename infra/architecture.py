@@ -21,4 +21,5 @@ def refuse_without_code(installed: dict[str, str], settings: dict[str, str]) -> 
     except AwsError as error:
         # After any other error CloudFormation may still be able to read the zips.
         if "(404)" in str(error):
-            stop(f"The installation has no functions for {wanted}. Nothing was changed. Install them: infra/deploy Architecture={wanted}")
+            stop(f"The installation has no functions for {wanted}. Nothing was changed. Install them: infra/deploy Architecture={wanted}\n"
+                 f"Run it in a checkout, or in a release that has planner-{wanted}.zip.")
