@@ -1,0 +1,25 @@
+//! Compiles only while every public path, signature, field and variant of each release exists. Nothing calls the included
+//! functions. `tests/released/README.md` says how they are made.
+
+use std::fs;
+use std::path::Path;
+
+#[allow(warnings, clippy::all, reason = "generated")]
+mod release_1f67e34 {
+    include!("../released/1f67e34/api.rs.in");
+}
+
+#[test]
+fn the_api_of_every_release_is_included() -> std::io::Result<()> {
+    let mut recorded = 0;
+    for release in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("released"))? {
+        let release = release?;
+        if release.path().join("api.rs.in").exists() {
+            let line = format!("include!(\"../released/{}/api.rs.in\");", release.file_name().display());
+            assert!(include_str!("released_api.rs").contains(&line), "add a module with {line}");
+            recorded += 1;
+        }
+    }
+    assert_ne!(recorded, 0);
+    Ok(())
+}
