@@ -12,6 +12,11 @@ from aws import AwsError, aws, stop
 Settings = dict[str, str]
 # They decide whether the schedule deletes something, and what.
 NAMES = ("ScheduleExpression", "ScheduleTimezone", "ScheduleState", "ScheduleStarts", "ScheduleInput", "ScheduleNoticeHours", "ScheduleWindowMinutes")
+# The two parts of a schedule, with values that the app accepts. They stand in for a part that a command leaves as it is.
+ANY_TIME = {"ScheduleExpression": "rate(1 day)", "ScheduleTimezone": "UTC", "ScheduleWindowMinutes": "0"}
+ANY_REQUEST = {"ScheduleStarts": "teardown", "ScheduleInput": '{"stack": "Any", "dryRun": true}', "ScheduleNoticeHours": "0"}
+# The template's default.
+NO_INPUT = "{}"
 
 
 class NoAnswer(Exception):
@@ -19,23 +24,47 @@ class NoAnswer(Exception):
 
 
 def checked(app: str, installed: Settings, given: Settings) -> Settings:
-    """The given settings, with the ScheduleStarts that a new input needs. Ends the program if the schedule could never work."""
-    if "ScheduleInput" in given and "ScheduleStarts" not in given:
-        given = given | machine_of(given["ScheduleInput"], installed)
-    if not is_changed_and_on(installed, given):
-        return given
+    """The given settings, with the ScheduleStarts that their input needs. Ends the program if what they change could never work."""
+    settings = with_machine(installed, given)
+    values = installed | settings
+    if not is_on(values) or changes(installed, given).isdisjoint(NAMES):
+        return settings
+    if values.get("ScheduleNoticeHours", "0") != "0" and values.get("ScheduleStarts") != "sweep":
+        refuse("only a sweep can announce what it will delete: add ScheduleNoticeHours=0")
     try:
-        reply = ask(app, "checkSchedule", installed | given)
+        reply = ask(app, "checkSchedule", values | stand_ins(installed, given))
     except NoAnswer:
-        return given
+        return settings
     if "error" in reply:
-        stop(f"Nothing was changed: {reply['error']['message']}\nThe schedule's parameters are {', '.join(NAMES)}.")
-    return given
+        refuse(reply["error"]["message"])
+    return settings
+
+
+def refuse(why: str) -> None:
+    stop(f"Nothing was changed: {why}\nThe schedule's parameters are {', '.join(NAMES)}.")
+
+
+def stand_ins(installed: Settings, given: Settings) -> Settings:
+    """Stand-ins for the parts that must not fail this command, so that a script can repeat its values or set them one by one.
+
+    Nobody has checked a schedule that was off. So it is new as a whole when it is switched on, except for an input that is still to come.
+    """
+    changed = changes(installed, given)
+    new = changed if is_on(installed) else set(NAMES)
+    awaits_input = "ScheduleInput" not in changed and installed.get("ScheduleInput", NO_INPUT) == NO_INPUT
+    time = {} if new & ANY_TIME.keys() else ANY_TIME
+    request = {} if new & ANY_REQUEST.keys() and not awaits_input else ANY_REQUEST
+    return time | request
+
+
+def changes(installed: Settings, given: Settings) -> set[str]:
+    """The names of the settings that get another value."""
+    return {name for name, value in given.items() if value.strip() != installed.get(name, "").strip()}
 
 
 def print_preview(app: str, installed: Settings, given: Settings) -> None:
     """Prints the next start and what it would delete. Call it after the update, so that new guardrails count."""
-    if not is_changed_and_on(installed, given):
+    if given.keys().isdisjoint(NAMES) or not is_on(installed | given):
         return
     try:
         reply = ask(app, "previewSchedule", installed | given)
@@ -45,10 +74,18 @@ def print_preview(app: str, installed: Settings, given: Settings) -> None:
     print("", *reply["answer"]["lines"] if "answer" in reply else [f"Warning: {reply['error']['message']}"], sep="\n")
 
 
-def is_changed_and_on(installed: Settings, given: Settings) -> bool:
+def is_on(values: Settings) -> bool:
     """Switching a schedule off always works, whatever is wrong with it."""
-    values = installed | given
-    return any(name in given for name in NAMES) and bool(values.get("ScheduleExpression")) and values.get("ScheduleState") != "DISABLED"
+    return bool(values.get("ScheduleExpression")) and values.get("ScheduleState") != "DISABLED"
+
+
+def with_machine(installed: Settings, given: Settings) -> Settings:
+    if "ScheduleInput" not in given or "ScheduleStarts" in given:
+        return given
+    # With a notice, CloudFormation accepts only a sweep. So another machine would fail a command that repeats its input.
+    if "ScheduleInput" not in changes(installed, given) and (installed | given).get("ScheduleNoticeHours", "0") != "0":
+        return given
+    return given | machine_of(given["ScheduleInput"], installed)
 
 
 def machine_of(text: str, installed: Settings) -> Settings:
@@ -64,9 +101,7 @@ def machine_of(text: str, installed: Settings) -> Settings:
 
 
 def ask(app: str, question: str, values: Settings) -> dict[str, Any]:
-    text, hours, starts = values.get("ScheduleInput", "{}"), values.get("ScheduleNoticeHours", "0"), values.get("ScheduleStarts", "teardown")
-    if hours != "0" and starts != "sweep":
-        return {"error": {"message": "only a sweep can announce what it will delete: add ScheduleNoticeHours=0"}}
+    text, hours, starts = values.get("ScheduleInput", NO_INPUT), values.get("ScheduleNoticeHours", "0"), values.get("ScheduleStarts", "teardown")
     payload = {
         "question": question, "expression": values["ScheduleExpression"], "timezone": values.get("ScheduleTimezone", "UTC"), "starts": starts,
         "windowMinutes": int(values.get("ScheduleWindowMinutes", "0")),

@@ -120,7 +120,7 @@ def test_configure_checks_the_schedule_and_says_what_it_would_delete(app, monkey
             return on(app.emulator)("infra/configure", f"ScheduleExpression={NIGHTLY}", *settings)
 
         for settings, cause in (
-            ((), "the input is empty"),
+            (("ScheduleInput={ }",), "the input is empty"),
             (("ScheduleInput={name: due}",), "JSON"),
             ((f"ScheduleInput={json.dumps(sweep | {'select': {'olderThen': '3d'}})}",), "olderThan"),
             ((f"ScheduleInput={json.dumps(sweep)}", "ScheduleStarts=teardown"), "sweep"),
