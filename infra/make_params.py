@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import glob
+import os
 import re
 import shlex
 
@@ -18,7 +20,17 @@ def split(text: str) -> list[str]:
             arguments[-1] += f" {word}"
         else:
             arguments.append(word)
-    return [unquoted(argument) for argument in arguments]
+    return [word for argument in arguments for word in expanded(argument)]
+
+
+def expanded(argument: str) -> list[str]:
+    """A path gets `~` and wildcards expanded as in a shell. A parameter does not: both are parts of patterns for stacks."""
+    text = unquoted(argument)
+    if BEGINS_ARGUMENT.match(argument):
+        return [text]
+    path = os.path.expanduser(text) if argument.startswith("~") else text
+    has_quotes = text != argument
+    return [path] if has_quotes else sorted(glob.glob(path)) or [path]
 
 
 def unquoted(argument: str) -> str:

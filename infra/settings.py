@@ -31,11 +31,14 @@ def read_settings(pairs, template):
 
 
 def refuse_variables(known, settings):
-    """`DenyStacks=Prod* infra/deploy` sets a variable of the environment, which protects nothing."""
+    """`DenyStacks=Prod* infra/deploy` sets a variable of the environment, which protects nothing. The emergency stop only gets a warning."""
     for name in known:
         if name.startswith(("Allow", "Deny", "Protect", "Max", "Paused")) and name in os.environ and name not in settings:
-            stop(f"{name} is set in the environment, where Ebb does not read it. Give it after the command, or in PARAMS of make: "
-                 f"{shlex.quote(f'{name}={os.environ[name]}')}. Or unset it. Nothing was changed.")
+            problem = (f"{name} is set in the environment, where Ebb does not read it. Give it after the command, or in PARAMS of make: "
+                       f"{shlex.quote(f'{name}={os.environ[name]}')}. Or unset it.")
+            if settings.get("Paused") != "true":
+                stop(f"{problem} Nothing was changed.")
+            print(f"Warning: {problem}", flush=True)
 
 
 def read_parameters(template):

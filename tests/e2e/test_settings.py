@@ -5,8 +5,10 @@ from __future__ import annotations
 import json
 import os
 import shlex
+import subprocess
 import sys
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -78,6 +80,28 @@ def test_a_setting_that_would_be_dropped_changes_nothing(app: App, run: Run) -> 
     }.items():
         assert why in refused(run("bash", "-c", command)), command
     assert described(app.emulator) == before
+
+
+def test_no_variable_refuses_the_emergency_stop(app: App, run: Run) -> None:
+    before = described(app.emulator)
+    variables = {"MaxStacks": "1", "DenyStacks": "Other*", "Paused": "false"}
+    printed = succeeded(run("infra/configure", "Paused=true", **variables))
+    assert "Warning: MaxStacks is set in the environment" in printed and "Warning: DenyStacks is set in the environment" in printed
+    assert described(app.emulator) == before | {"status": "UPDATE_COMPLETE", "Paused": "true"}
+    assert "is set in the environment" in refused(run("infra/configure", "Paused=false", **variables))
+    assert described(app.emulator)["Paused"] == "true"
+    succeeded(run("infra/configure", "Paused=false"))
+
+
+@pytest.mark.parametrize("params", [
+    "--release ~/ebb-1 MaxStacks=9", "MaxStacks=9 --release ~", "--release ~/'my ebb'", "--release '~/ebb-1'", r"--release \~/ebb-1",
+    "--release ~/ebb-*", "--release ~/none-*", "--release ~/'ebb-*'", "--release a~b", "DenyStacks=~*,Shop~Db AllowStacks=*",
+])
+def test_paths_in_params_are_expanded_as_by_a_shell(params: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "ebb-1").mkdir()
+    monkeypatch.setenv("HOME", str(tmp_path))
+    by_shell = subprocess.run(["sh", "-c", rf"printf '%s\n' {params}"], capture_output=True, text=True, check=True)
+    assert split(params) == by_shell.stdout.splitlines()
 
 
 @pytest.mark.parametrize(("params", "arguments"), [
