@@ -1,15 +1,24 @@
-"""Tells before an update what unchanged inputs will delete afterwards. The entries are those of docs/upgrading.md, which each release contains."""
+"""Tells before an update where unchanged inputs will delete more or fail. The entries are those of docs/upgrading.md, which each release has."""
 
 from __future__ import annotations
 
 import re
 import textwrap
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
-from aws import AwsError, aws, parameters
+from aws import AwsError, aws, outputs, parameters
 
 PAGE = "upgrading.md"
+# An account can have millions of schedules.
+MOST_SCHEDULES = 1000
+
+
+class Schedules(NamedTuple):
+    """The schedules that start an app."""
+
+    names: list[str]
+    are_all: bool
 
 
 def print_notice(stack: dict[str, Any], installed_release: str, release: Path) -> None:
@@ -21,13 +30,37 @@ def print_notice(stack: dict[str, Any], installed_release: str, release: Path) -
     new = [entry for entry in entries((release / PAGE).read_text(encoding="utf-8"), installed_release) if entry not in known]
     if not new:
         return
-    if not installed.get("ScheduleExpression"):
-        print("After this update, unchanged inputs can delete more than before. docs/upgrading.md says what.", flush=True)
+    schedules = schedules_of(stack)
+    if schedules.are_all and not schedules.names:
+        print("After this update, unchanged inputs can delete more than before, or fail. docs/upgrading.md says where.", flush=True)
         return
-    print(f"\nThis installation has a schedule, {installed['ScheduleExpression']}. After the update, unchanged inputs also delete:\n")
+    if schedules.names:
+        print("\n" + wrapped(f"These schedules start this installation: {', '.join(schedules.names)}."))
+    if not schedules.are_all:
+        print("\nNot all schedules of this account could be listed (scheduler:ListSchedules). Any of them may start this installation.")
+    print("After the update, unchanged inputs also delete the following, or fail where it says so:\n")
     for entry in new:
-        print(textwrap.fill(entry, 120, initial_indent="  - ", subsequent_indent="    ", break_on_hyphens=False))
-    print("\nTo see what that means for your stacks, start a dry run. To stop the schedule: infra/configure ScheduleState=DISABLED\n", flush=True)
+        print(wrapped(entry, first="  - ", others="    "))
+    print("\nTo see what that means for your stacks, start a dry run. "
+          f"To stop all teardowns: APP={stack['StackName']} infra/configure Paused=true\n", flush=True)
+
+
+def wrapped(text: str, first: str = "", others: str = "") -> str:
+    return textwrap.fill(text, 120, initial_indent=first, subsequent_indent=others, break_on_hyphens=False)
+
+
+def schedules_of(stack: dict[str, Any]) -> Schedules:
+    """Asks Scheduler, because an older app cannot list them. One that is off counts, too: someone may switch it on."""
+    app = stack["StackName"]
+    machines = {arn for name, arn in outputs(stack).items() if name in ("TeardownStateMachineArn", "SweepStateMachineArn")}
+    names = {f"default/{app}-nightly"} if parameters(stack).get("ScheduleExpression") else set()
+    try:
+        found = aws("scheduler", "list-schedules", "--max-items", str(MOST_SCHEDULES))
+    except AwsError:
+        return Schedules(sorted(names), are_all=False)
+    names |= {f"{one['GroupName']}/{one['Name']}" for one in found["Schedules"] if one["Target"]["Arn"] in machines}
+    # The same names as in `ebb schedule list`.
+    return Schedules(sorted(name.removeprefix(f"{app}/") for name in names), are_all="NextToken" not in found)
 
 
 def entries(page: str, release: str) -> list[str]:

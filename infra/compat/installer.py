@@ -12,7 +12,9 @@ from aws import outputs, parameters, running_executions, stop
 Stack = dict[str, Any]
 Settings = dict[str, str]
 
-FIRST, SECOND = "cfb42a1", "d5b45fc"
+FIRST, SECOND, THIRD = "cfb42a1", "d5b45fc", "0.1.0"
+# All three call themselves 0.1.0, so a stack output that each one added tells them apart. The newest comes first.
+ADDED_OUTPUT = {THIRD: "PipelinePolicyArn", SECOND: "SegmentStateMachineArn", FIRST: "DriveStateMachineArn"}
 SWITCH = "CompatibleWith"
 # What an installation of cfb42a1 needs to behave as before: its names and values, its bus, and no clean-up of records and reports.
 AS_FIRST = {SWITCH: FIRST, "BusLogicalId": "EventBus", "HistoryDays": "0"}
@@ -24,11 +26,9 @@ def take_bucket(words: list[str]) -> str | None:
 
 
 def installed_release(stack: Stack | None) -> str | None:
-    """The release of an installed app; SECOND stands for the later ones, too. None if no deployment of the stack has succeeded."""
+    """The release of an installed app; THIRD stands for the later ones, too. None if no deployment of the stack has succeeded."""
     names = outputs(stack or {})
-    if "SegmentStateMachineArn" in names:
-        return SECOND
-    return FIRST if "DriveStateMachineArn" in names else None
+    return next((release for release, output in ADDED_OUTPUT.items() if output in names), None)
 
 
 def app_settings(stack: Stack | None, given: Settings, *, old_form: bool) -> Settings:
@@ -65,7 +65,7 @@ def refuse_update_while_running(app: str, stack: Stack | None, settings: Setting
 
 
 def refuse_switch_while_running(app: str, stack: Stack | None, settings: Settings) -> None:
-    if installed_release(stack) == SECOND and keeps_old_forms(stack, settings) != keeps_old_forms(stack, {}):
+    if installed_release(stack) not in (None, FIRST) and keeps_old_forms(stack, settings) != keeps_old_forms(stack, {}):
         refuse_while_running(app, f"A change of {SWITCH} replaces the roles that they use")
 
 

@@ -17,6 +17,7 @@ import pytest
 from app import ACCOUNT, ARTIFACTS, REGION, ROOT, outcome
 from aws_cli import aws_cli
 from emulator import Emulator, seed, until
+from emulator.command import Command
 from emulator.deploy import FUNCTIONS, function_zip
 from shell import Run, described, installed, on, refused, succeeded
 from upgrade_notice import entries
@@ -151,7 +152,7 @@ def test_given_values_win_over_those_of_the_first_release(emulator: Emulator, de
     install_first_release(emulator)
     printed = succeeded(deploy("--release", str(build), "CompatibleWith=", "HistoryDays=90"))
     assert chosen(emulator) == ["", "EventBus", "90"] and planner_role(emulator) == f"ebb-{REGION}-planner"
-    assert "unchanged inputs can delete more" in printed and "has a schedule" not in printed
+    assert "unchanged inputs can delete more" in printed and "These schedules" not in printed
 
 
 def test_the_old_form_installs_the_old_names_and_they_can_be_left_when_nothing_runs(emulator: Emulator, deploy: Run) -> None:
@@ -177,16 +178,75 @@ def test_the_old_form_installs_the_old_names_and_they_can_be_left_when_nothing_r
 def test_a_later_release_prints_only_its_new_entries(emulator: Emulator, deploy: Run, build: Path) -> None:
     first = succeeded(deploy("--release", str(build), "--bucket", "my-code", "ScheduleExpression=rate(1 day)", "ScheduleState=DISABLED"))
     assert "unchanged inputs" not in first and chosen(emulator) == ["", "RequestBus", "365"]
-    (build / "upgrading.md").write_text(PAGE.replace("### Since d5b45fc\n", "### Since d5b45fc\n\n- Widgets that nobody\n  uses.\n"))
+    (build / "upgrading.md").write_text(PAGE + "- Widgets that nobody\n  uses.\n")
     write_sums(build)
     printed = succeeded(deploy("--release", str(build)))
     assert [line for line in printed.splitlines() if line.startswith("  - ")] == ["  - Widgets that nobody uses."]
+    assert "These schedules start this installation: default/ebb-nightly." in printed
+
+
+def test_an_installation_of_0_1_0_with_added_schedules_gets_the_entries_since_then(
+        emulator: Emulator, deploy: Run, build: Path, tmp_path: Path) -> None:
+    # Today's template has all outputs of 0.1.0. Without the installed page, only they can tell the release.
+    (build / "upgrading.md").unlink()
+    write_sums(build)
+    succeeded(deploy("--release", str(build), "--bucket", "my-code"))
+    installed(emulator)
+    seed.state_bucket(emulator)
+    ebb = Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path)
+    assert ebb("schedule", "add", "previews", "--when", "rate(7 days)", "--older-than", "3d", "--yes").code == 0
+    scheduler = emulator.client("scheduler")
+    for name, target in (("own", TEARDOWNS), ("foreign", f"{TEARDOWNS}-of-another-app")):
+        scheduler.create_schedule(Name=name, ScheduleExpression="rate(7 days)", State="DISABLED", FlexibleTimeWindow={"Mode": "OFF"},
+                                  Target={"Arn": target, "RoleArn": f"arn:aws:iam::{ACCOUNT}:role/own"})
+
+    (build / "upgrading.md").write_text("### Since d5b45fc\n\n- Old.\n\n### Since 0.1.0\n\n- Widgets.\n- Now fails: gadgets.\n")
+    write_sums(build)
+    notice = succeeded(deploy("--release", str(build))).partition("CloudFormation creates")[0]
+    assert "These schedules start this installation: default/own, previews." in notice
+    assert [line for line in notice.splitlines() if line.startswith("  - ")] == ["  - Widgets.", "  - Now fails: gadgets."]
+
+
+def test_the_entries_are_printed_if_the_schedules_cannot_be_listed(emulator: Emulator, deploy: Run, build: Path) -> None:
+    install_first_release(emulator)
+    emulator.add_faults({"service": "scheduler", "action": "ListSchedules", "forever": True, "status": 403, "code": "AccessDeniedException"})
+    printed = succeeded(deploy("--release", str(build)))
+    assert "Not all schedules of this account could be listed" in printed and says(printed, "Stacks whose state has a version from 12 to 18")
+
+
+def test_a_deployment_can_repeat_a_schedule_whose_time_is_past(emulator: Emulator, deploy: Run, build: Path) -> None:
+    script = ("--release", str(build), "--bucket", "my-code", 'ScheduleInput={"stack": "Shop", "dryRun": true}')
+    # A first installation has no app that could refuse the time.
+    succeeded(deploy(*script, "ScheduleExpression=at(2020-01-31T22:00:00)"))
+    assert "never starts" in succeeded(deploy(*script, "ScheduleExpression=at(2020-01-31T22:00:00)", "MaxStacks=7"))
+    assert "never starts" in refused(deploy(*script, "ScheduleExpression=at(2021-01-31T22:00:00)", "MaxStacks=8"))
+    assert described(emulator)["MaxStacks"] == "7"
+
+
+@pytest.mark.parametrize(("stack", "arguments"), [("ebb", ()), ("ebb-target", ("--target-role", f"AppAccount={ACCOUNT}"))])
+def test_undeploy_detaches_every_policy_that_is_made_for_people(
+        emulator: Emulator, deploy: Run, build: Path, stack: str, arguments: tuple[str, ...]) -> None:
+    succeeded(deploy("--release", str(build), "--bucket", "my-code", *arguments))
+    resources = json.loads((build / ("target-role.json" if arguments else "template.json")).read_text())["Resources"]
+    made = emulator.client("cloudformation").describe_stack_resources(StackName=stack)["StackResources"]
+    # The template attaches its other policies itself.
+    policies = [one["PhysicalResourceId"] for one in made
+                if one["ResourceType"] == "AWS::IAM::ManagedPolicy" and "Roles" not in resources[one["LogicalResourceId"]]["Properties"]]
+    iam = emulator.client("iam")
+    trust = {"Statement": [{"Effect": "Allow", "Principal": {"AWS": ACCOUNT}, "Action": "sts:AssumeRole"}]}
+    iam.create_role(RoleName="ci", AssumeRolePolicyDocument=json.dumps(trust))
+    for policy in policies:
+        iam.attach_role_policy(RoleName="ci", PolicyArn=policy)
+    succeeded(on(emulator)("infra/undeploy", stack))
+    assert policies and len(emulator.journal(action="DetachRolePolicy")) == len(policies)
+    assert iam.list_attached_role_policies(RoleName="ci")["AttachedPolicies"] == []
 
 
 def test_the_entries_for_a_release_are_those_of_its_section_and_the_later_ones() -> None:
     page = "# Upgrading\n\n- no\n\n### Since a\n\n- one\n\n### Since b\n\n- two\n- three\n\n## Old names\n\n- no\n"
     assert (entries(page, "a"), entries(page, "b")) == (["one", "two", "three"], ["two", "three"])
-    assert "\n### Since cfb42a1\n" in PAGE.partition("\n### Since d5b45fc\n")[0] and "\n### Since d5b45fc\n" in PAGE
+    headings = [line for line in PAGE.splitlines() if line.startswith("### Since ")]
+    assert headings[:3] == ["### Since cfb42a1", "### Since d5b45fc", "### Since 0.1.0"]
 
 
 def test_a_release_that_cannot_keep_the_old_names_is_refused(emulator: Emulator, deploy: Run, build: Path) -> None:

@@ -1,0 +1,33 @@
+"""The packages, the changelog and the installer agree on the releases."""
+
+from __future__ import annotations
+
+import json
+import re
+import sys
+import tomllib
+
+from app import ROOT
+
+sys.path.append(str(ROOT / "infra"))
+from compat.installer import installed_release
+
+NEWEST, *RELEASED = re.findall(r"^## (.+)$", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
+
+
+def test_the_packages_have_the_version_of_the_changelog() -> None:
+    assert tomllib.loads((ROOT / "Cargo.toml").read_text())["workspace"]["package"]["version"] == NEWEST
+    assert json.loads((ROOT / "infra/cdk/package.json").read_text())["version"] == NEWEST
+
+
+def test_the_page_about_upgrades_has_steps_and_a_list_for_each_release() -> None:
+    page = (ROOT / "docs/upgrading.md").read_text()
+    assert re.findall(r"^## From (.+)$", page, re.MULTILINE) == RELEASED
+    assert re.findall(r"^### Since (.+)$", page, re.MULTILINE) == RELEASED[::-1]
+
+
+def test_the_installer_tells_the_releases_apart_that_call_themselves_0_1_0() -> None:
+    for folder, release in (("cfb42a1", "cfb42a1"), ("d5b45fc", "d5b45fc"), ("1f67e34", "0.1.0")):
+        names = json.loads((ROOT / "tests/released" / folder / "installation.json").read_text())["app"]["outputs"]
+        assert installed_release({"Outputs": [{"OutputKey": name, "OutputValue": "any"} for name in names]}) == release
+    assert installed_release({}) is None
