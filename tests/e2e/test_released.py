@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 
+import released_stacks
 from app import REGION, ROOT, App
 from emulator import Emulator, seed
 
@@ -22,12 +23,26 @@ RELEASED = ROOT / "tests/released"
 EXECUTIONS = {
     "cfb42a1": ["dry-run", "complete", "partial", "refused-dry-run", "sweep"],
     "d5b45fc": ["dry-run", "complete", "partial", "kept", "needs-key", "key-retained", "sweep"],
+    "1f67e34": ["sweep-dry-run", "sweep", "sweep-account-ids", "dry-run", "complete", "if-exists", "not-found", "partial", "guarded", "invalid",
+                "retain-resources", "key-retained", "final-snapshot"],
+}
+# As `deploy` leaves the app after an update from the release.
+PARAMETERS = {"cfb42a1": {"CompatibleWith": "cfb42a1"}, "d5b45fc": {}, "1f67e34": released_stacks.PARAMETERS}
+# The stacks that are made before an execution, if not all are there from the start.
+SCENES = {"1f67e34": {"sweep-dry-run": released_stacks.for_sweeps, "dry-run": released_stacks.for_teardowns}}
+SURVIVORS = {
+    "cfb42a1": {"Partial": ["Jobs"], "Untagged": ["Jobs", "First"]},
+    "d5b45fc": {"Partial": ["Jobs"], "Data": ["Archive"], "Keys": ["Key"]}
+    | {name: ["Jobs", "First"] for name in ("Untagged", "Protected", "Preview-kept", "Preview-later")},
+    "1f67e34": {"OldPartial": ["Layer"], "OldShop": ["Archive"], "OldData": ["Orders"], "OldKeys": ["Key"], "OldGuarded": ["Orders", "Setting"]}
+    | {name: ["Setting"] for name in ("OldSwept-later", "OldSwept-unclear", "OldUnswept")},
 }
 SENTENCES = {"message", "todo", "nextStep", "nextSteps", "reason", "what", "effect", "text", "warnings"}
 MEASURED = {"startedAt", "endedAt", "durationMs", "workedMs"}
 # They depend on how a release plans, or on its estimates. A stored form that changes gets a higher version.
 AT_LEAST_ONE = {"wave", "seconds", "longestPathSeconds", "reportVersion", "recordVersion"}
 UNIQUE = re.compile(r"\d{8}T\d{9}Z-[0-9a-f]{8}|localhost:\d+|127\.0\.0\.1:\d+|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+REPORT = re.compile(r"s3://[\w-]+/(ebb/[^\"]+report\.json)")
 
 
 def load(release, path):
@@ -42,7 +57,7 @@ def differences(then, now, path="", name="") -> Iterator[str]:
     elif isinstance(then, list) and isinstance(now, list):
         if name in SENTENCES:
             yield from [f"{path} is empty"] if then and not now else []
-        elif name in ("resources", "leftovers", "nextInputs"):
+        elif name in ("resources", "leftovers", "nextInputs", "nextCommands", "checks"):
             # The order of deletes in one wave is open, and these lists may grow.
             for item in then:
                 found = [list(differences(item, other, f"{path}[{item.get('id', '')}]")) for other in now]
@@ -97,10 +112,12 @@ class Replayed:
 
 def replay(emulator, release, names, **parameters):
     app = App.deployed(emulator, **parameters)
-    replayed = Replayed(release, app, restore(app, release))
+    replayed = Replayed(release, app, {} if release in SCENES else restore(app, release))
     denied = {"service": "sqs", "action": "DeleteQueue", "match": "Partial-Jobs", "agent": "rust", "code": "AccessDenied", "status": 403}
     emulator.add_faults(denied | {"forever": True})
     for name in names:
+        if scene := SCENES.get(release, {}).get(name):
+            replayed.stacks |= {stack.name: stack for stack in scene(app)}
         then = load(release, f"executions/{name}.json")
         machine, execution = then["executionArn"].split(":")[-2:]
         arn = app.outputs["SweepStateMachineArn" if machine == "ebb-sweep" else "TeardownStateMachineArn"]
@@ -110,13 +127,17 @@ def replay(emulator, release, names, **parameters):
 
 @pytest.fixture(scope="module", params=EXECUTIONS)
 def replayed(request):
-    """The app as `deploy` leaves it after an update from the release."""
     with Emulator() as emulator:
-        yield replay(emulator, request.param, EXECUTIONS[request.param], **{"CompatibleWith": "cfb42a1"} if request.param == "cfb42a1" else {})
+        yield replay(emulator, request.param, EXECUTIONS[request.param], **PARAMETERS[request.param])
 
 
 def ending(execution):
     return {name: execution[name] for name in ("status", "output", "error", "cause") if name in execution}
+
+
+def report_of(execution):
+    """The key of its report, if it has one."""
+    return next(iter(REPORT.findall(json.dumps(ending(execution)))), None)
 
 
 def test_every_release_and_execution_is_replayed():
@@ -146,17 +167,20 @@ def test_reports(replayed):
         return found
 
     bucket, app = RELEASED / replayed.release / "bucket", replayed.app
-    then = by_place((path.relative_to(bucket).as_posix(), path.read_text()) for path in bucket.rglob("*report.json"))
-    now = by_place((key, app.read(key)) for key in app.keys("ebb/") if key.endswith("report.json"))
-    assert len(then) >= 5
+    recorded = [path.relative_to(bucket).as_posix() for path in bucket.rglob("*report.json")]
+    written = [key for key in app.keys("ebb/") if key.endswith("report.json")]
+    if replayed.release in SCENES:
+        # Its bucket has the reports of some executions only, and those of others.
+        pairs = [(report_of(load(replayed.release, f"executions/{name}.json")), report_of(now)) for name, now in replayed.executions.items()]
+        recorded, written = zip(*(pair for pair in pairs if pair[0] in recorded), strict=True)
+    then, now = by_place((key, (bucket / key).read_text()) for key in recorded), by_place((key, app.read(key)) for key in written)
+    assert len(then) >= (3 if replayed.release in SCENES else 5)
     assert list(differences(then, now)) == []
 
 
 def test_the_same_resources_are_left(replayed):
     left = {name: stack.survivors() for name, stack in replayed.stacks.items() if stack.survivors()}
-    untouched = {"cfb42a1": ["Untagged"], "d5b45fc": ["Untagged", "Protected", "Preview-kept", "Preview-later"]}[replayed.release]
-    retained = {"Data": ["Archive"], "Keys": ["Key"]} if replayed.release == "d5b45fc" else {}
-    assert left == {"Partial": ["Jobs"]} | {name: ["Jobs", "First"] for name in untouched} | retained
+    assert left == SURVIVORS[replayed.release]
 
 
 def test_the_old_fields_need_no_parameter(emulator):
@@ -170,12 +194,13 @@ def test_the_old_fields_need_no_parameter(emulator):
     assert (answer["exitClass"], answer["exitCode"]) == (0, 0)
 
 
-def test_a_key_that_d5b45fc_marked_as_needed_stays(emulator):
+@pytest.mark.parametrize("release", ["d5b45fc", "1f67e34"])
+def test_a_key_that_a_release_marked_as_needed_stays(emulator, release):
     app = App.deployed(emulator)
     stack = seed.StackBuilder(emulator, "Keys")
     needed, _ = seed.key(stack, "Needed"), seed.key(stack, "Other")
     stack.write()
-    ((key, body),) = load("d5b45fc", "text-objects.json").items()
+    ((key, body),) = load(release, "text-objects.json").items()
     app.put(UNIQUE.sub(stack.physical(needed), key), body.encode())
     assert app.tear_down("Keys")["status"] == "SUCCEEDED"
     assert stack.survivors() == [needed]

@@ -24,7 +24,7 @@ TEMPLATES = {part: render.render(file) for part, file in FILES.items()}
 # The machines that cfb42a1 called otherwise. Their old outputs name today's machines.
 RENAMED = {"ebb-drive": "ebb-segment", "ebb-announce": "ebb-notify"}
 
-each_release = pytest.mark.parametrize("release", ["cfb42a1", "d5b45fc"])
+each_release = pytest.mark.parametrize("release", RELEASES)
 each_template = pytest.mark.parametrize("part", FILES)
 
 
@@ -62,6 +62,7 @@ def test_every_parameter_takes_the_values_that_it_took(release: str, part: str) 
         values = then.get("AllowedValues", [])
         if "MinValue" in then:
             values = range(then["MinValue"], then["MaxValue"] + 1)
+        values = [*values, *RELEASES[release][part].get("accepted", {}).get(name, [])]
         assert [value for value in values if not is_allowed(str(value), now[name])] == [], name
         if "AllowedPattern" in then and name not in ("EventAccounts", "AllowedRegions", "AppRegion", "RoleName", "DenyTypes"):
             assert TEMPLATES[part]["Parameters"][name]["AllowedPattern"] == then["AllowedPattern"], name
@@ -102,10 +103,12 @@ def test_an_update_keeps_each_named_resource_under_its_logical_id(release: str, 
 
 
 @each_release
-@pytest.mark.parametrize(("part", "role"), [("app", "WorkerRole"), ("targetRole", "TargetRole")])
+@pytest.mark.parametrize(("part", "role"), [
+    ("app", "WorkerRole"), ("targetRole", "TargetRole"), *((part, f"DeleteRole{number}") for part in FILES for number in (1, 2, 3))])
 def test_during_an_update_the_old_and_new_policies_fit_on_the_role(release: str, part: str, role: str) -> None:
     """CloudFormation detaches the old ones last. IAM allows ten, and one is for ExtraDeletePolicyArn."""
-    assert len(set(RELEASES[release][part]["deletePolicies"]) | updated(release, part).policies_of(role)) <= 9
+    old = {key for key in RELEASES[release][part]["deletePolicies"] if key.startswith(role) or "DeleteRole" not in key + role}
+    assert len(old | updated(release, part).policies_of(role)) <= 9
 
 
 def rights(app: Evaluated, role: str) -> list[Any]:
@@ -152,10 +155,11 @@ def test_every_command_and_flag_exists(release: str) -> None:
     assert set(RELEASES[release]["deployFlags"]) <= set(re.findall(r"--?[a-z-]+", usage.partition("positional arguments")[2]))
 
 
-def test_the_construct_has_its_properties_and_no_new_one_is_required() -> None:
+@pytest.mark.parametrize("release", [release for release, offered in RELEASES.items() if "construct" in offered])
+def test_the_construct_has_its_properties_and_no_new_one_is_required(release: str) -> None:
     source = (ROOT / "infra/cdk/ebb.ts").read_text()
     bodies = dict(re.findall(r"^export (?:interface|class) (\w+).*\n((?:.*\n)*?)\}", source, re.M))
-    for name, then in RELEASES["d5b45fc"]["construct"].items():
+    for name, then in RELEASES[release]["construct"].items():
         now = set(re.findall(r"^  readonly (.+);$", bodies[name], re.M))
         assert now >= set(then) and all("?:" in added for added in now - set(then)), name
 

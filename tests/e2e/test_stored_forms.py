@@ -1,12 +1,14 @@
-"""An object under `ebb/` has no field that the fixtures of its version lack. `make fixtures` records the fixtures in `tests/released/next`."""
+"""An object under `ebb/` has no field that the fixtures of its version lack. `make fixtures` records those of versions that no release has."""
 
 import json
 import os
 import re
 import shutil
 
+import pytest
+
 from emulator import Emulator, seed
-from test_released import EXECUTIONS, RELEASED, replay
+from test_released import EXECUTIONS, RELEASED, differences, replay
 from test_roles import OTHER, STATE, TARGET, OtherStack, answer_to, with_parameter
 
 # Names of stacks and resources are keys of these objects.
@@ -24,12 +26,13 @@ def fields(value, path=""):
 
 def form(key, stored):
     """The kind of an object, and its version."""
-    name = re.search(r"report|selection|group|$", key.rpartition("/")[2])[0]
-    return key.split("/")[1], name, next(value for field, value in stored.items() if field.lower().endswith("version"))
+    name = re.search(r"report|selection|group|cleaned|$", key.rpartition("/")[2])[0]
+    return key.split("/")[1], name, next((value for field, value in stored.items() if field.lower().endswith("version")), None)
 
 
-def stored_objects():
-    """What the executions of the last release store today, a teardown that retains a resource, and one for another account."""
+@pytest.fixture(scope="module")
+def objects():
+    """What the executions of d5b45fc store today, a teardown that retains a resource, and one for another account."""
     with Emulator() as emulator:
         app = replay(emulator, "d5b45fc", EXECUTIONS["d5b45fc"], AllowedTargetRoles=TARGET["roleArn"], EventAccounts=OTHER).app
         stack = seed.StackBuilder(emulator, "Retaining")
@@ -43,19 +46,58 @@ def stored_objects():
         return own | {f"ebb/answers/{answer['output']['runId']}.json": json.dumps(answer).encode()}
 
 
-def test_a_stored_form_that_changes_gets_a_new_version_and_a_fixture():
-    objects = stored_objects()
-    if os.environ.get("EBB_WRITE_FIXTURES"):
-        shutil.rmtree(RELEASED / "next", ignore_errors=True)
-        for key, body in objects.items():
-            (RELEASED / "next/bucket" / key).parent.mkdir(parents=True, exist_ok=True)
-            (RELEASED / "next/bucket" / key).write_bytes(body)
+def recorded(folders):
+    """The fields of each form in the buckets of these folders."""
     known = {}
-    for path in RELEASED.glob("*/bucket/ebb/**/*.json"):
+    for path in (path for folder in folders for path in folder.glob("bucket/ebb/**/*.json")):
         fixture = json.loads(path.read_text())
         known.setdefault(form(path.as_posix().rpartition("/bucket/")[2], fixture), set()).update(fields(fixture))
+    return known
+
+
+def released_forms(root):
+    return recorded(folder for folder in root.iterdir() if folder.name != "next")
+
+
+def known_forms(root):
+    """Only the releases say what a released version has."""
+    return recorded([root / "next"]) | released_forms(root)
+
+
+def record(root, objects):
+    released = released_forms(root)
+    shutil.rmtree(root / "next/bucket", ignore_errors=True)
+    for key, body in objects.items():
+        if form(key, json.loads(body)) not in released:
+            (root / "next/bucket" / key).parent.mkdir(parents=True, exist_ok=True)
+            (root / "next/bucket" / key).write_bytes(body)
+
+
+def test_a_stored_form_that_changes_gets_a_new_version_and_a_fixture(objects):
+    if os.environ.get("EBB_WRITE_FIXTURES"):
+        record(RELEASED, objects)
+    known = known_forms(RELEASED)
     today = {key: json.loads(body) for key, body in objects.items()}
     assert {form(key, stored)[0] for key, stored in today.items()} == {"runs", "sweeps", "leftovers", "retained", "index", "answers"}
     # The fields of a record depend on the timing of its run. `forms/` has them all.
     for key, stored in ((key, stored) for key, stored in today.items() if form(key, stored)[:2] != ("runs", "")):
         assert fields(stored) - known.get(form(key, stored), set()) == set(), f"{key}: tests/released/README.md says what to do"
+
+
+def test_an_answer_has_what_the_ebb_of_a_release_reads(objects):
+    (now,) = (json.loads(body) for key, body in objects.items() if key.startswith("ebb/answers/"))
+    (path,) = RELEASED.glob("1f67e34/bucket/ebb/answers/*.json")
+    # An event gives its execution a random name.
+    then = json.loads(re.sub(r"emulator-[0-9a-f]{12}", now["execution"].rpartition(":")[2], path.read_text()))
+    assert list(differences(then, now)) == []
+
+
+def test_recording_neither_deletes_nor_widens_a_released_form(tmp_path):
+    old = tmp_path / "abc1234/bucket/ebb/kept/a.json"
+    old.parent.mkdir(parents=True)
+    old.write_text('{"version": 1, "until": 5}')
+    record(tmp_path, {"ebb/kept/a.json": b'{"version": 1, "until": 5, "more": 1}', "ebb/kept/b.json": b'{"version": 2, "more": 1}'})
+    assert known_forms(tmp_path) == {("kept", "", 1): {".version", ".until"}, ("kept", "", 2): {".version", ".more"}}
+    assert [path.name for path in (tmp_path / "next").rglob("*.json")] == ["b.json"]
+    (tmp_path / "next/bucket/ebb/kept/a.json").write_text('{"version": 1, "more": 1}')
+    assert known_forms(tmp_path)["kept", "", 1] == {".version", ".until"}

@@ -12,6 +12,8 @@ from syntax import Syntax, angled, written
 NO_GENERICS: Json = {"params": [], "where_predicates": []}
 # No program on a stable compiler can name the first four. The others change with every private field, and Ebb catches no panic.
 SKIPPED_TRAITS = {"Freeze", "StructuralPartialEq", "TrivialClone", "UnsafeUnpin", "RefUnwindSafe", "UnwindSafe", "Unpin"}
+# rustdoc does not say which futures are Send. If the output does not compile at its release, name the function here.
+NOT_SEND = {"ebb_cli::run"}
 
 
 def uses(rust: Syntax, public: Public) -> Iterator[str]:
@@ -54,14 +56,18 @@ def call(rust: Syntax, path: str, item: Json, outer: Json = NO_GENERICS) -> str:
     lending = replace(rust, elided=receiver["lifetime"] or "'this") if receiver else rust
     if receiver:
         types[0] = lending.type(inputs[0][1])
-    result = lending.result(item["sig"]["output"])
+    result = lending.type(item["sig"]["output"] or {"tuple": []})
     chosen = angled(one["name"] for one in written(item["generics"]) if "lifetime" not in one["kind"])
-    body = f"{path}{'::' * bool(chosen)}{chosen}({', '.join(f'a{n}' for n in range(len(types)))}){'.await' * header['is_async']}"
-    if not is_nameable(result):
-        result, body = "", f"let _: {result.removeprefix(' -> ')} = {body};"
-    signature = f"({', '.join(f'a{n}: {text}' for n, text in enumerate(types))}){result}"
+    body = f"{path}{'::' * bool(chosen)}{chosen}({', '.join(f'a{n}' for n in range(len(types)))})"
+    if header["is_async"]:
+        # With a type parameter, the caller's type decides whether the future is Send.
+        is_generic = any("type" in one["kind"] for one in outer["params"] + item["generics"]["params"])
+        result = f"impl std::future::Future<Output = {result}>{' + Send' * (not is_generic and path not in NOT_SEND)}"
+    elif not is_nameable(result):
+        result, body = "()", f"let _: {result} = {body};"
+    signature = f"({', '.join(f'a{n}: {text}' for n, text in enumerate(types))}) -> {result}"
     lifetimes = ["'this"] * (lending.elided == "'this")
-    return "const " * header["is_const"] + "async " * header["is_async"] + function(rust, [outer, item["generics"]], signature, body, *lifetimes)
+    return "const " * header["is_const"] + function(rust, [outer, item["generics"]], signature, body, *lifetimes)
 
 
 def fields(rust: Syntax, path: str, item: Json) -> Iterator[str]:

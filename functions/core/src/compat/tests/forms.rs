@@ -1,4 +1,4 @@
-//! A stored form that changes gets a new version and a fixture. `tests/released/forms` lists the fields of each version.
+//! A stored form that changes gets a new version and a fixture. `tests/released/*/forms` lists the fields of each version.
 
 use std::fs;
 
@@ -40,13 +40,18 @@ fn forms() -> [Form; 7] {
 #[test]
 fn the_fields_of_a_version_never_change() {
     for Form { name, version, schema, .. } in forms() {
-        let path = repository().join(format!("tests/released/forms/{name}-{version}.txt"));
+        let file = format!("/forms/{name}-{version}.txt");
         let today: String = fields(&schema).into_iter().map(|field| field + "\n").collect();
-        if !path.exists() && std::env::var_os("EBB_WRITE_SCHEMAS").is_some() {
-            fs::write(&path, &today).unwrap();
+        let is_released = released("forms").keys().any(|listed| listed.ends_with(&file) && !listed.starts_with("next/"));
+        if !is_released && std::env::var_os("EBB_WRITE_SCHEMAS").is_some() {
+            fs::create_dir_all(repository().join("tests/released/next/forms")).unwrap();
+            fs::write(repository().join(format!("tests/released/next{file}")), &today).unwrap();
         }
-        let listed = fs::read_to_string(&path).unwrap_or_else(|_| panic!("{name} has a new version: run `make schemas`"));
-        assert_eq!(today, listed, "the form of {name} has changed: tests/released/README.md says what to do");
+        let lists: Vec<_> = released("forms").into_iter().filter(|(listed, _)| listed.ends_with(&file)).collect();
+        assert!(!lists.is_empty(), "{name} has a new version: run `make schemas`");
+        for (listed, fields) in lists {
+            assert_eq!(today, String::from_utf8(fields).unwrap(), "{listed} differs: tests/released/README.md says what to do");
+        }
     }
 }
 

@@ -32,7 +32,7 @@ fn every_stored_object_of_every_release_opens_whole() {
     for (file, body) in released("bucket/ebb").into_iter().chain(released("unfinished/bucket/ebb/runs")) {
         let today = match file.rsplit('/').next().unwrap() {
             // Ebb reads no report, and of a mark it needs only that it exists. The store's tests open the index.
-            name if name.ends_with("report.json") || file.contains("/retained/") || file.contains("/index/") => continue,
+            name if name.contains("report.") || file.contains("/retained/") || file.contains("/index/") => continue,
             "selection.json" => json!(selection(&body).unwrap()),
             name if name.starts_with("group-") => json!(group(&body).unwrap()),
             _ if file.contains("/ebb/runs/") => json!(RunRecord::parse(&body).unwrap()),
@@ -49,7 +49,7 @@ fn every_stored_object_of_every_release_opens_whole() {
         }
         opened += 1;
     }
-    assert!(opened >= 17, "{opened}");
+    assert!(opened >= 40, "{opened}");
 }
 
 /// The record of cfb42a1's partial teardown, with other resources.

@@ -1,0 +1,22 @@
+"""The recordings of a release are the measure of the other tests, so no command and no edit may change them."""
+
+import hashlib
+from pathlib import Path
+
+RELEASED = Path(__file__).resolve().parents[1] / "released"
+# Add a line for a new release. Never change one.
+DIGESTS = {
+    "cfb42a1": "ca35ed3bda033bf4e399313950330629",
+    "d5b45fc": "b3d18976dbef1676424747a073fc66bb",
+    "1f67e34": "a26c98a4f493c7ec0f2d8be538754e50",
+}
+
+
+def digest(folder):
+    files = sorted((path.relative_to(folder).as_posix(), path.read_bytes()) for path in folder.rglob("*") if path.is_file())
+    return hashlib.sha256(b"".join(f"{name} {len(body)}\n".encode() + body for name, body in files)).hexdigest()[:32]
+
+
+def test_no_file_of_a_release_is_changed_added_or_removed():
+    folders = [folder for folder in RELEASED.iterdir() if folder.is_dir() and folder.name not in ("next", "rust_api")]
+    assert {folder.name: digest(folder) for folder in folders} == DIGESTS
