@@ -59,9 +59,13 @@ def differences(then, now, path="", name="") -> Iterator[str]:
             yield from [f"{path} is empty"] if then and not now else []
         elif name in ("resources", "leftovers", "nextInputs", "nextCommands", "checks"):
             # The order of deletes in one wave is open, and these lists may grow.
+            # One item of today stands for one of then. The smallest comes first, because a larger one may be needed for another.
+            unused = sorted(now, key=lambda other: len(json.dumps(other)))
             for item in then:
-                found = [list(differences(item, other, f"{path}[{item.get('id', '')}]")) for other in now]
-                yield from min(found, key=len, default=[f"{path} is empty"])
+                found = [list(differences(item, other, f"{path}[{item.get('id', '')}]")) for other in unused]
+                yield from (closest := min(found, key=len, default=[f"{path} lacks an item"]))
+                if not closest:
+                    del unused[found.index(closest)]
         elif len(then) != len(now):
             yield f"{path} has {len(now)} items, not {len(then)}"
         else:

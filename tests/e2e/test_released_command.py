@@ -32,7 +32,9 @@ def steady(value, name=""):
     if isinstance(value, dict):
         # `why` of a resource is a sentence. That of a keep or a protection is data.
         return {key: bool(member) if key == "why" and "id" in value else steady(member, key) for key, member in value.items()}
-    if name in TIMES | {"etag", "lines"} or name == "html" and value.startswith("<"):
+    if name in TIMES:
+        return type(value).__name__
+    if name in ("etag", "lines") or name == "html" and value.startswith("<"):
         return f"{type(value).__name__}, {'set' if value else 'empty'}"
     if isinstance(value, list):
         return [steady(item) for item in value]
@@ -60,17 +62,13 @@ class Replay:
             then = OUTPUTS[name]
             ran = self.ebb.having(**variables)(*self.todays(then["arguments"]))
             lines = [json.loads(line) for line in ran.out.splitlines()]
-            assert missed(then, then | {"exitCode": ran.code, "lines": lines}) == [], name
+            assert (ran.code, missed(then["lines"], lines)) == (then["exitCode"], []), name
             self.ids |= {then["lines"][0][key]: lines[0][key] for key in ("execution", "sweepId") if key in then["lines"][0]}
-        return lines[0]
-
-    def missed_in_reply(self, name):
-        then = CALLS[name]
-        return missed(then["reply"], self.app.emulator.invoke(then["function"], self.todays(then["payload"])))
 
     def calls(self, *names):
         for name in names:
-            assert self.missed_in_reply(name) == [], name
+            then = CALLS[name]
+            assert missed(then["reply"], self.app.emulator.invoke(then["function"], self.todays(then["payload"]))) == [], name
 
 
 @pytest.fixture(scope="module")
@@ -95,6 +93,21 @@ def replay(app, ebb):
 def test_every_recording_is_repeated():
     quoted = set(re.findall(r'"([a-z-]+)"', Path(__file__).read_text()))
     assert {*OUTPUTS, *CALLS, *RUNS} - quoted == set()
+
+
+def without_one_field(value):
+    """Copies of a recording, each of which lacks one field."""
+    if isinstance(value, dict):
+        for key, member in value.items():
+            yield {name: value[name] for name in value if name != key}
+            yield from (value | {key: less} for less in without_one_field(member))
+    elif isinstance(value, list):
+        yield from ([*value[:n], less, *value[n + 1:]] for n, item in enumerate(value) for less in without_one_field(item))
+
+
+def test_the_comparison_notices_the_loss_of_any_field():
+    for then in [one["lines"] for one in OUTPUTS.values()] + [one["reply"] for one in CALLS.values()] + [one["outputs"] for one in RUNS.values()]:
+        assert missed(then, then) == [] and [less for less in without_one_field(then) if not missed(then, less)] == []
 
 
 def test_plan_and_destroy(app, replay):
