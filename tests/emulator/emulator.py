@@ -13,15 +13,19 @@ import json
 import os
 import subprocess
 import sys
+import urllib.parse
 import urllib.request
 import uuid
 from pathlib import Path
 from typing import Any
 
+from . import schedules
 from .clients import ON_STRICT, make_client
 from .deploy import deploy
+from .holds import Hold
 from .mirror import mirror
 from .until import until
+from .waits import WAIT_STATE
 
 ACCOUNT = "000000000000"
 REGION = "us-east-1"
@@ -173,6 +177,14 @@ class Emulator:
         pages = self.client("stepfunctions").get_paginator("list_executions").paginate(stateMachineArn=machine_arn)
         return [e for page in pages for e in page["executions"]]
 
+    def end_wait(self, execution_arn: str) -> None:
+        """If the execution is in a Wait state of the strict engine that no rule holds, end that state now."""
+        _http("DELETE", f"{self.endpoint}/_emulator/wait?execution={urllib.parse.quote(execution_arn)}")
+
+    def fire_schedule(self, name: str, group: str = "default") -> str:
+        """Do now what the schedule does at its time; returns the ARN of the execution that it starts."""
+        return schedules.fire(self, name, group)
+
     # ---- journal and faults
 
     def journal(self, service: str = "", action: str = "", agent: str = "", since: int = 0) -> list[dict[str, Any]]:
@@ -189,8 +201,18 @@ class Emulator:
         """Inject faults (see `faults`); returns the ids of the rules."""
         return _http("POST", f"{self.endpoint}/_emulator/faults", list(rules))["ids"]
 
+    def hold(self, **rule: Any) -> Hold:
+        """Hold every call that the rule matches (see `faults`), until the test releases it."""
+        (id,) = self.add_faults({"forever": True, **rule, "hold": True})
+        return Hold(id, lambda method, page: _http(method, f"{self.endpoint}/_emulator/{page}"))
+
+    def hold_wait(self, state: str, match: str = "") -> Hold:
+        """Make the Wait state of this name last until the test releases it, neither shorter nor longer. `match` is a text in the ARN
+        or the input of the execution. Needs the strict engine."""
+        return self.hold(service=WAIT_STATE, action=state, match=match)
+
     def remove_faults(self) -> None:
-        """Remove the rules for faults."""
+        """Remove the rules for faults, and release the calls that they hold."""
         _http("DELETE", f"{self.endpoint}/_emulator/faults")
 
     def fired(self) -> list[dict[str, Any]]:

@@ -1,4 +1,4 @@
-"""Faults that tests inject: by a rule, the proxy returns an error, waits, or closes the connection.
+"""Faults that tests inject: by a rule, the proxy returns an error, waits, holds the call, or closes the connection.
 
 A rule is a JSON object:
 
@@ -8,10 +8,11 @@ A rule is a JSON object:
 | `match` | a text, or a list of texts, that the path, the query or the body must contain |
 | `agent` | the caller: `rust`, `cli`, `strict`, `cloudcontrol` or `boto3`; default: all |
 | `spare` | actions to which the rule does not apply |
-| `code`, `message`, `status` | the error to return; without `code` and `drop`, the rule only delays the call |
+| `code`, `message`, `status` | the error to return; without `code` and `drop`, the rule only delays or holds the call |
 | `times` (1), `forever` (false), `skip` (0) | how many calls fail, and how many matching calls succeed before |
 | `probability` (1), `seed` (0) | the probability with which a matching call fails; with the same seed, the same calls fail |
 | `delay_ms` (0) | wait before the call continues |
+| `hold` (false) | the call waits until the rule is released or removed; if its caller has given up by then, it has no effect |
 | `after` (false) | fail after the call took effect, as with a lost reply |
 | `drop` (false) | close the connection without an answer |
 """
@@ -21,9 +22,11 @@ from __future__ import annotations
 import random
 import threading
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field, fields
 from typing import Any
 
+from .holds import Gate
 from .protocol import Call
 
 
@@ -45,6 +48,7 @@ class Fault:
     probability: float = 1
     seed: int = 0
     delay_ms: int = 0
+    hold: bool = False
     after: bool = False
     drop: bool = False
     id: int = 0
@@ -84,6 +88,7 @@ class Faults:
     def __init__(self) -> None:
         self._rules: list[Fault] = []
         self._fired: list[dict[str, Any]] = []
+        self._gates: dict[int, Gate] = {}
         self._count = 0
         self._lock = threading.Lock()
 
@@ -94,16 +99,24 @@ class Faults:
             for fault in added:
                 self._count += 1
                 fault.id = self._count
+                if fault.hold:
+                    self._gates[fault.id] = Gate()
             self._rules.extend(added)
         return [fault.id for fault in added]
 
-    def take(self, call: Call) -> Fault | None:
+    def gate(self, id: int) -> Gate:
+        """Where the calls of a rule with `hold` wait."""
+        return self._gates[id]
+
+    def take(self, call: Call, applies: Callable[[Fault], bool] = lambda _: True) -> Fault | None:
         """The rule that makes `call` fail, if any. Records the fault."""
         if not self._rules:
             return None
         with self._lock:
             for fault in self._rules:
-                if not (fault.forever or fault.fired < fault.times) or not fault.meets(call):
+                if not (fault.forever or fault.fired < fault.times) or not applies(fault) or not fault.meets(call):
+                    continue
+                if fault.hold and self._gates[fault.id].is_open:
                     continue
                 fault.seen += 1
                 if fault.seen <= fault.skip or not fault.falls():
@@ -124,11 +137,13 @@ class Faults:
             }
 
     def remove_faults(self) -> None:
-        """Remove the rules, but not the record of the faults."""
+        """Remove the rules and release their calls, but keep the record of the faults."""
         with self._lock:
             self._rules.clear()
+            for gate in self._gates.values():
+                gate.open()
 
     def clear(self) -> None:
+        self.remove_faults()
         with self._lock:
-            self._rules.clear()
             self._fired.clear()

@@ -5,18 +5,22 @@ forwards other calls to MiniStack or, for Step Functions and the services that M
 calls that change something (journal) and the times of calls of traced functions (timings). To control the proxy:
 
     GET /_emulator/journal[?since=N]     POST /_emulator/faults [rules]    DELETE /_emulator/faults    GET /_emulator/fired
-    GET /_emulator/timings               GET /_emulator/mark
+    GET /_emulator/timings               GET /_emulator/mark               GET, DELETE /_emulator/held?id=N
+    POST /_emulator/wait (see waits)     DELETE /_emulator/wait?execution=ARN
     POST /_emulator/reset                POST /_emulator/config {"cloudcontrol_seconds": 0.4}    GET /_emulator/health
 """
 
 from __future__ import annotations
 
+import contextlib
 import http.client
 import json
+import select
 import socket
 import sys
 import threading
 import time
+from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import urlsplit
@@ -25,10 +29,11 @@ from . import other_accounts, rules
 from .clients import ON_STRICT, Clients
 from .cloudcontrol import CloudControl
 from .faults import Faults
-from .journal import Journal
+from .journal import Journal, key_parameters
 from .response_fixes import fix
 from .timings import Timings
 from .protocol import Call, Reply, error_reply, json_reply
+from .waits import Waits
 
 _HOP_BY_HOP = {"expect", "connection", "keep-alive", "transfer-encoding", "te", "trailer", "upgrade", "proxy-connection"}
 _UPSTREAM_SECONDS = 3700  # longer than every function and every long poll
@@ -45,6 +50,7 @@ class Proxy:
         self.journal = Journal()
         self.timings = Timings()
         self.faults = Faults()
+        self.waits = Waits(self.faults)
         self.clients = Clients()
         self.cloudcontrol = CloudControl(self.clients)
         self.memory: dict[str, Any] = {}
@@ -73,7 +79,7 @@ class Proxy:
         self.clients.forget()
         self.memory.clear()
 
-    def answer(self, call: Call) -> Reply:
+    def answer(self, call: Call, has_given_up: Callable[[], bool]) -> Reply:
         """Answer one request."""
         if call.path.startswith("/_emulator/"):
             return self._own_page(call)
@@ -81,12 +87,16 @@ class Proxy:
             return Reply(503, [("Content-Type", "text/plain")], b"the emulator is starting")
         began = time.time()
         try:
-            return self._answer(call, began)
+            return self._answer(call, began, has_given_up)
         finally:
             self.timings.write(call, began)
 
-    def _answer(self, call: Call, began: float) -> Reply:
+    def _answer(self, call: Call, began: float, has_given_up: Callable[[], bool]) -> Reply:
         fault = self.faults.take(call)
+        if fault and fault.hold:
+            self.faults.gate(fault.id).stop(call, key_parameters(call))
+            if has_given_up():
+                raise Cut
         if fault and fault.delay_ms:
             time.sleep(fault.delay_ms / 1000)
         fails = fault is not None and (bool(fault.code) or fault.drop)
@@ -171,6 +181,17 @@ class Proxy:
         if page == ("DELETE", "faults"):
             self.faults.remove_faults()
             return json_reply({})
+        if page == ("GET", "held"):
+            return json_reply(self.faults.gate(int(call.query["id"])).calls())
+        if page == ("DELETE", "held"):
+            self.faults.gate(int(call.query["id"])).open()
+            return json_reply({})
+        if page == ("POST", "wait"):
+            self.waits.wait(call)
+            return json_reply({})
+        if page == ("DELETE", "wait"):
+            self.waits.end(call.query["execution"])
+            return json_reply({})
         if page == ("POST", "reset"):
             self.reset()
             return json_reply({})
@@ -213,14 +234,21 @@ class _Handler(BaseHTTPRequestHandler):
         body = self._body()
         try:
             call = Call.read(self.command, self.path, self.headers, body)
-            self._send(self.proxy.answer(call))
+            self._send(self.proxy.answer(call, self._has_given_up))
         except Cut:
             self.close_connection = True
-            self.connection.shutdown(socket.SHUT_RDWR)
+            with contextlib.suppress(OSError):  # the caller has closed it
+                self.connection.shutdown(socket.SHUT_RDWR)
         except (OSError, http.client.HTTPException) as error:
             self._send(Reply(502, [("Content-Type", "text/plain")], f"MiniStack does not answer: {error}".encode()))
 
     do_GET = do_PUT = do_POST = do_DELETE = do_HEAD = do_PATCH = do_OPTIONS = _handle
+
+    def _has_given_up(self) -> bool:
+        """A caller sends nothing while it waits for its answer, so there is something to read only if it has closed the connection."""
+        readable = select.poll()
+        readable.register(self.connection, select.POLLIN)
+        return bool(readable.poll(0))
 
     def _body(self) -> bytes:
         if "chunked" not in self.headers.get("Transfer-Encoding", "").lower():

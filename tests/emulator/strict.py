@@ -11,6 +11,7 @@ These changes are made at run time; the installed package stays as it is:
   * an execution that was started without a name gets a UUID
   * an execution that is stopped in a Map has the status ABORTED
   * WAIT_SCALE is a factor for the duration of Wait states, and for the time that a worker waits for a delete (`task.maxWaitMs`)
+  * the time of a Wait state passes in the proxy, where a test can hold it or end it (see `waits`)
   * the end of an execution is an event, for which EventBridge rules can start state machines (see `strict_events`)
   * CodeCommit lists its repositories, because AWS's delete handler finds a repository by its id
 """
@@ -24,12 +25,15 @@ import os
 import socket
 import sys
 import time
+import urllib.request
 import uuid
+from concurrent import futures
 from enum import Enum
 from types import SimpleNamespace
 from typing import Any
 
 from . import strict_events
+from .wait_scale import scaled
 
 ACCOUNT = "000000000000"
 # Milliseconds: a worker polls again after a second.
@@ -54,7 +58,7 @@ def main() -> None:
     _name_lambda_errors()
     _name_executions()
     _abort_what_is_stopped()
-    _scale_waits(wait_scale)
+    _wait_in_the_proxy(tasks_url, wait_scale)
     _parse_definitions_once()
     _remember_paths_and_services()
     strict_events.publish_ends(tasks_url, url)
@@ -199,15 +203,31 @@ def _abort_what_is_stopped() -> None:
     Environment.set_error = unless_stopped
 
 
-def _scale_waits(scale: float) -> None:
+def _wait_in_the_proxy(proxy_url: str, scale: float) -> None:
     """Replace moto's wait, which counts whole seconds and would never end for a fraction."""
     from moto.stepfunctions.parser.asl.component.state.wait.wait_function.wait_function import WaitFunction
 
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    threads = futures.ThreadPoolExecutor(max_workers=10_000)
+    first_entered: dict[tuple[str, str], float] = {}
+
+    def wake(event: Any) -> None:
+        event.set()
+        event.clear()
+
     def wait(self: Any, env: Any, wait_seconds: int) -> None:
-        until = time.monotonic() + wait_seconds * scale
-        while env.is_running() and (left := until - time.monotonic()) > 0:
-            if env.program_state_event.wait(left) and env.is_running():
-                time.sleep(min(left, 0.05))  # woken up for another reason
+        context = env.states.context_object.context_object_data
+        name, execution = context["State"]["Name"], context["Execution"]
+        looping = time.monotonic() - first_entered.setdefault((execution["Id"], name), time.monotonic())
+        state = {"state": name, "seconds": scaled(wait_seconds, scale, looping), "execution": execution["Id"], "input": execution.get("Input")}
+        request = urllib.request.Request(f"{proxy_url}/_emulator/wait", json.dumps(state).encode(), {"Content-Type": "application/json"})
+        # In a thread of its own, because a stop must end the state.
+        over = threads.submit(lambda: opener.open(request).close())
+        over.add_done_callback(lambda _: wake(env.program_state_event))
+        while env.is_running() and not over.done():
+            env.program_state_event.wait(0.25)  # not for ever: it may have been woken just before
+        if over.done():
+            over.result()
 
     WaitFunction._wait_interval = wait
 

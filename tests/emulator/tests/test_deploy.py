@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 from typing import Any
 from collections.abc import Iterator
@@ -59,10 +58,12 @@ def test_a_refused_request_is_the_error_of_the_execution(app: tuple[Emulator, di
 def test_the_rule_starts_a_keeper_for_a_stopped_teardown(app: tuple[Emulator, dict[str, str]]) -> None:
     emulator, outputs = app
     set_answers(emulator, {**SCRIPT, "acquire": {"next": "wait", "seconds": 3000}, "renew": {"next": "held"}})
+    waiting = emulator.hold_wait("Wait for the lock", ":third")
     execution = emulator.start(outputs["TeardownStateMachineArn"], {"stack": "Orders"}, "third")
-    time.sleep(1)
+    waiting.wait()
     before = len(emulator.executions(outputs["KeeperStateMachineArn"]))
     emulator.stop(execution)
+    waiting.release()
     set_answers(emulator, SCRIPT)
     found = until(lambda: len(found := emulator.executions(outputs["KeeperStateMachineArn"])) > before and found)
     assert emulator.describe(found[0]["executionArn"])["input"] == {"execution": execution, "run": None, "workers": []}

@@ -116,8 +116,9 @@ def test_fail_and_wait_states_read_their_values_from_paths(emulator: Emulator, s
 def test_an_execution_that_is_stopped_inside_a_map_is_aborted(emulator: Emulator, stack: seed.StackBuilder) -> None:
     waits = {"StartAt": "Wait", "States": {"Wait": {"Type": "Wait", "Seconds": 30, "Next": "After"}, "After": echo(stack, {}, End=True)}}
     item = {"StartAt": "Inner", "States": {"Inner": {"Type": "Map", "ItemsPath": "$.items", "ItemProcessor": waits, "End": True}}}
+    waiting = emulator.hold_wait("Wait")
     execution = emulator.start(machine(stack, "maps", one({"Type": "Map", "ItemsPath": "$.items", "ItemProcessor": item})), {"items": [{"items": [1, 2]}]})
-    time.sleep(0.5)
+    waiting.wait(2)
     emulator.stop(execution, "Enough", "by hand")
     assert emulator.wait(execution)["status"] == "ABORTED"
     assert emulator.journal(agent="strict", action="Invoke") == [], "no item continues"
@@ -138,7 +139,7 @@ def test_the_waits_of_a_worker_are_scaled_like_wait_states() -> None:
 
 
 def test_a_stopped_execution_starts_the_target_of_the_rule(emulator: Emulator, stack: seed.StackBuilder) -> None:
-    slow = machine(stack, "slow", one({"Type": "Wait", "Seconds": 30}))
+    slow = machine(stack, "slow", one({"Type": "Wait", "Seconds": 3600}))
     keeper = machine(stack, "keeper", one({"Type": "Pass"}))
     events = emulator.client("events")
     events.put_rule(Name="over", EventPattern=json.dumps({
@@ -149,7 +150,7 @@ def test_a_stopped_execution_starts_the_target_of_the_rule(emulator: Emulator, s
         "InputTransformer": {"InputPathsMap": {"e": "$.detail.executionArn"}, "InputTemplate": '{"execution": <e>}'}}])
     execution = emulator.start(slow)
     emulator.stop(execution)
-    assert emulator.describe(execution)["status"] == "ABORTED"
+    assert emulator.wait(execution)["status"] == "ABORTED"
     started = until(lambda: emulator.executions(keeper))
     assert [emulator.describe(e["executionArn"])["input"] for e in started] == [{"execution": execution}]
 

@@ -1,0 +1,24 @@
+"""Fires a schedule of EventBridge Scheduler now, so that no test has to wait for its time."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from .emulator import Emulator
+
+
+def fire(emulator: Emulator, name: str, group: str) -> str:
+    """Start the state machine of a schedule with the schedule's input; returns the ARN of the execution."""
+    scheduler = emulator.client("scheduler")
+    schedule = scheduler.get_schedule(Name=name, GroupName=group)
+    target = schedule["Target"]
+    if schedule["State"] != "ENABLED":
+        raise ValueError(f"the schedule {group}/{name} is {schedule['State']}, so it never fires")
+    if ":stateMachine:" not in target["Arn"]:
+        raise ValueError(f"the schedule {group}/{name} has the target {target['Arn']}, but the emulator fires only at state machines")
+    execution = emulator.start(target["Arn"], json.loads(target.get("Input") or "{}"))
+    if schedule["ScheduleExpression"].startswith("at(") and schedule.get("ActionAfterCompletion") == "DELETE":
+        scheduler.delete_schedule(Name=name, GroupName=group)
+    return execution
