@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import gc
 import json
 import os
 import select
@@ -45,8 +46,12 @@ def serve(folder: str) -> None:
     from awscli import clidriver, handlers  # noqa: F401
     from awscli.customizations.overridesslcommonname import SSL_COMMON_NAMES
 
+    from aws_models import preload
+
     # Version 1 sends the commands of SQS, RDS and some other services to AWS, whatever AWS_ENDPOINT_URL says.
     SSL_COMMON_NAMES.clear()
+    preload()
+    gc.disable()  # or each copy would search all these objects for garbage, and so copy their memory
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     with socket.socket(socket.AF_UNIX) as server:
         server.bind(f"{folder}/socket")
