@@ -11,6 +11,7 @@ import pytest
 from emulator import Emulator, seed
 
 from app import App
+from no_cargo import NoCargo
 
 
 # The files that take longest. They run first, so that the processes of `make test` end at about the same time.
@@ -26,6 +27,18 @@ def pytest_terminal_summary(terminalreporter: Any) -> None:
     deleted = [report for report in terminalreporter.stats.get("passed", []) if report.when == "call" and "::test_delete[" in report.nodeid]
     if deleted:
         terminalreporter.write_line(f"{len(deleted)} resource types were deleted on the emulator")
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _no_cargo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[NoCargo]:
+    with pytest.MonkeyPatch.context() as patch:
+        yield NoCargo.install(tmp_path_factory.mktemp("no-cargo"), patch)
+
+
+@pytest.fixture(autouse=True)
+def _fail_after_cargo(_no_cargo: NoCargo) -> Iterator[None]:
+    yield
+    assert _no_cargo.take_refused() == [], "a test must use the programs that were built before pytest started"
 
 
 @pytest.fixture(scope="session")
@@ -53,7 +66,7 @@ def name(request: pytest.FixtureRequest) -> Callable[[str], str]:
 
 @pytest.fixture(autouse=True)
 def _remove_faults(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Remove the injected faults after each test."""
+    """Remove the injected faults after each test, which releases the calls that they hold."""
     # Asked for first, so that an app that lasts for one test ends after this fixture.
     apps = [request.getfixturevalue(fixture) for fixture in ("app", "fast_app") if fixture in request.fixturenames]
     yield

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import threading
@@ -17,8 +19,9 @@ from pathlib import Path
 import pytest
 
 from emulator import Emulator, seed, until
+from emulator.deploy import zipped
 
-from app import ACCOUNT, REGION, ROOT, STATE_BUCKET, error, message, outcome
+from app import ACCOUNT, ARTIFACTS, REGION, ROOT, STATE_BUCKET, error, message, outcome
 from aws_cli import aws_cli
 from shell import Run, described, installed, on, refused, succeeded
 
@@ -53,10 +56,25 @@ def release() -> Path:
     return Path(re.findall(r"^packed in (.+)$", succeeded(done), re.M)[0])
 
 
+@pytest.fixture(scope="session")
+def light_release(release: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The same with small zips that only start the functions. To upload and unpack the whole ones takes longer than most tests."""
+    folder = tmp_path_factory.mktemp("light")
+    for path in release.iterdir():
+        if path.suffix == ".zip":
+            program = shlex.quote(str(ARTIFACTS / path.stem.rpartition("-")[0]))
+            (folder / path.name).write_bytes(zipped({"bootstrap": f"#!/bin/sh\nexec {program}\n".encode()}))
+        elif path.name != "SHA256SUMS":
+            shutil.copy(path, folder)
+    sums = [f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in sorted(folder.iterdir())]
+    (folder / "SHA256SUMS").write_text("".join(sums))
+    return folder
+
+
 @pytest.fixture
-def deploy(release: Path) -> Callable[..., subprocess.CompletedProcess[str]]:
+def deploy(light_release: Path) -> Callable[..., subprocess.CompletedProcess[str]]:
     """Makes a function that installs this folder."""
-    return lambda run, *arguments, **environment: run("infra/deploy", "--release", str(release), *arguments, **environment)
+    return lambda run, *arguments, **environment: run("infra/deploy", "--release", str(light_release), *arguments, **environment)
 
 
 def commands(heading: str, page: str = "README.md") -> list[str]:
@@ -183,7 +201,7 @@ def test_ebb_can_be_installed_in_a_second_region_with_another_bucket_for_the_cod
     assert described(emulator)["status"] == "CREATE_COMPLETE" and len(emulator.client("lambda").list_functions()["Functions"]) == functions
 
 
-def test_the_error_for_a_user_who_may_not_create_roles_says_what_to_do(emulator: Emulator, release: Path, tmp_path: Path) -> None:
+def test_the_error_for_a_user_who_may_not_create_roles_says_what_to_do(emulator: Emulator, light_release: Path, tmp_path: Path) -> None:
     """The emulator's CloudFormation has all permissions, so a fake AWS CLI returns the error."""
     event = {"LogicalResourceId": "WorkerRole", "ResourceStatus": "CREATE_FAILED",
              "ResourceStatusReason": "User: arn:aws:iam::000000000000:user/dev is not authorized to perform: iam:CreateRole"}
@@ -194,7 +212,7 @@ def test_the_error_for_a_user_who_may_not_create_roles_says_what_to_do(emulator:
             f"if [ -e {tmp_path}/failed ]; then echo '{json.dumps({'Stacks': [{'StackStatus': 'ROLLBACK_COMPLETE'}]})}'; else echo does not exist >&2; exit 255; fi",
         "cloudformation describe-stack-events --stack-name ebb *": f"echo '{json.dumps({'StackEvents': [event]})}'",
     })
-    why = refused(on(emulator)("infra/deploy", "--release", str(release), PATH=path))
+    why = refused(on(emulator)("infra/deploy", "--release", str(light_release), PATH=path))
     assert "You may not create roles in this account" in why and "PermissionsBoundaryArn" in why and "WorkerRole" in why
 
 
@@ -223,8 +241,8 @@ def test_a_release_is_installed_without_rust_if_its_checksums_are_correct(emulat
     assert described(emulator)["status"] == "CREATE_COMPLETE"
 
 
-def test_a_missing_architecture_is_named_and_cannot_be_configured(emulator: Emulator, release: Path, deploy: Run) -> None:
-    (packed,) = (path.stem.removeprefix("planner-") for path in release.glob("planner-*.zip"))
+def test_a_missing_architecture_is_named_and_cannot_be_configured(emulator: Emulator, light_release: Path, deploy: Run) -> None:
+    (packed,) = (path.stem.removeprefix("planner-") for path in light_release.glob("planner-*.zip"))
     other, run = {"arm64": "x86_64", "x86_64": "arm64"}[packed], on(emulator)
     assert f"no functions for {other} in this folder, so Ebb gets those for {packed}" in succeeded(deploy(run, f"Architecture={other}"))
     before = described(emulator)
@@ -234,7 +252,7 @@ def test_a_missing_architecture_is_named_and_cannot_be_configured(emulator: Emul
     succeeded(run("infra/configure", f"Architecture={packed}", "MaxStacks=9"))
 
     s3, bucket, prefix = emulator.client("s3"), before["ArtifactBucket"], before["ArtifactPrefix"]
-    for path in release.glob(f"*-{packed}.zip"):
+    for path in light_release.glob(f"*-{packed}.zip"):
         s3.put_object(Bucket=bucket, Key=prefix + path.name.replace(packed, other), Body=path.read_bytes())
     succeeded(run("infra/configure", f"Architecture={other}"))
     assert described(emulator)["Architecture"] == other
@@ -360,6 +378,9 @@ def test_selftest_uses_every_way_to_sign_in_that_the_aws_cli_knows(emulator: Emu
         "sts get-caller-identity": "exit 0",
         "configure export-credentials --format env": "printf 'export AWS_ACCESS_KEY_ID=test\\nexport AWS_SECRET_ACCESS_KEY=test\\n'",
     })
+    # In place of `cargo run`, the program that was built before the tests.
+    (tmp_path / "cargo").write_text(f'#!/bin/sh\n[ "$1 $3 $5" = "run --bin --" ] || exit 1\nprogram="$4"\nshift 5\nexec "{ARTIFACTS}/$program" "$@"\n')
+    (tmp_path / "cargo").chmod(0o755)
     printed = succeeded(on(emulator)("bash", "-c", selftest, **{**SIGNED_OUT, "PATH": path}))
     assert " 0 failed" in printed
 
