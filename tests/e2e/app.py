@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from emulator import Emulator, seed, until
+from emulator.holds import Hold
 
 ROOT = Path(__file__).resolve().parents[2]
 ARTIFACTS = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug"
@@ -81,14 +82,30 @@ class App:
         return until(sent)
 
     def wait_for_keepers(self) -> None:
-        """Wait until the earlier runs are settled, so that later changes are those of the test.
+        """Let the keepers settle the runs that have ended, without their waits, so that later changes are those of the test.
 
         A run's own keeper has the name of its teardown. The keeper of a refused request changes nothing, and waits five minutes.
         """
-        teardowns = {e["name"] for e in self.emulator.executions(self.outputs["TeardownStateMachineArn"])}
-        for keeper in self.emulator.executions(self.outputs["KeeperStateMachineArn"]):
-            if keeper["name"] in teardowns:
-                self.emulator.wait(keeper["executionArn"])
+        ended = {e["name"] for e in self.emulator.executions(self.outputs["TeardownStateMachineArn"]) if e["status"] != "RUNNING"}
+
+        def are_settled() -> bool:
+            keepers = self.emulator.executions(self.outputs["KeeperStateMachineArn"])
+            running = [e["executionArn"] for e in keepers if e["status"] == "RUNNING" and e["name"] in ended]
+            for keeper in running:
+                self.emulator.end_wait(keeper)
+            return not running
+
+        until(are_settled)
+
+    def wait_for_segments(self, execution: str) -> None:
+        """Wait until the segments of a teardown have ended. On the emulator, they continue when it is stopped."""
+        for segment in self.emulator.executions(self.outputs["SegmentStateMachineArn"]):
+            if segment["status"] == "RUNNING" and execution in json.dumps(self.emulator.describe(segment["executionArn"])["input"]):
+                self.emulator.wait(segment["executionArn"])
+
+    def hold_delete(self, stack: seed.StackBuilder, parameter: str) -> Hold:
+        """Hold the delete of a parameter of the stack, so that its teardown runs until the test releases the delete."""
+        return self.emulator.hold(service="ssm", action="DeleteParameter", match=json.dumps(stack.physical(parameter)), agent="rust")
 
     def segments(self, run_id: str) -> list[dict[str, Any]]:
         """The descriptions of a run's segments."""
@@ -175,11 +192,6 @@ def message(found: dict[str, Any]) -> str:
     assert isinstance(cause, dict), f"the Cause is not a JSON object: {cause!r}"
     assert cause["result"] == found["error"] and cause["exitCode"] in (1, 2) and cause["nextStep"], cause
     return cause["message"]
-
-
-def began(entry: dict[str, Any]) -> float:
-    """When the proxy received the call of a journal entry."""
-    return entry["time"] - entry["ms"] / 1000
 
 
 def _json(body: bytes | None) -> dict[str, Any] | None:

@@ -1,4 +1,4 @@
-"""The AWS CLI of the tests' packages, in a process that has loaded it already. A command then takes 0.4 s instead of 1.2 s."""
+"""The AWS CLI of the tests' packages, in a process that has loaded it already. A command then takes a fraction of the time."""
 
 from __future__ import annotations
 

@@ -1,20 +1,24 @@
-"""Stops a teardown while it runs, and records what happens until the keeper has settled it.
+"""Stops a teardown in the middle of a delete, and records what happens until the keeper has settled it.
 
-Each run has its own emulator, so they can run at the same time.
+The delete and the keeper's Wait states are held, so each step follows the last on a machine of any speed. The times are those that
+the keeper spends in its Wait states on AWS.
 """
 
 from __future__ import annotations
 
-import threading
+import json
 import time
-from concurrent.futures import Future
 from dataclasses import dataclass, field
 from typing import Any
-from collections.abc import Callable
 
-from emulator import Emulator, seed, until
+from emulator import seed, until
+from emulator.holds import Hold
 
-from app import REGION, App, began
+from app import REGION, App
+
+RENEWAL, DRAIN = "Wait for the next renewal", "Drain"
+# The steps are deleted from the last to the first. The run is stopped during the last of these deletes.
+BEFORE_THE_STOP = ["Step007", "Step006", "Step005", "Step004"]
 
 
 @dataclass
@@ -24,11 +28,12 @@ class Stopped:
     app: App
     stack: seed.StackBuilder
     execution: str
-    stopped_at: float
-    closed_at: float = 0
+    delete: Hold
+    keeper: str = ""
     lock: dict[str, Any] = field(default_factory=dict)
-    released_at: float = 0
-    deletes: list[dict[str, Any]] = field(default_factory=list)
+    closed_by: float = 0
+    lock_during_the_drain: dict[str, Any] | None = None
+    deletes: list[str] = field(default_factory=list)
     record: dict[str, Any] = field(default_factory=dict)
     state: dict[str, Any] = field(default_factory=dict)
     left: list[str] = field(default_factory=list)
@@ -36,82 +41,72 @@ class Stopped:
     left_at_the_end: list[str] = field(default_factory=list)
 
 
-def stop_one(app: App, name: str, length: int = 30) -> Stopped:
-    """Start a teardown with `length` deletes, one after the other, stop it while it runs, and wait until its lock is closed."""
+def in_a_delete(app: App, name: str) -> Stopped:
+    """Start a teardown with eight deletes, one after the other, and wait until the fourth is held."""
     stack = seed.StackBuilder(app.emulator, name)
     seed.queue(stack, "Jobs")
     seed.queue_policy(stack, "JobsPolicy", "Jobs")
-    for number in range(length):
+    for number in range(8):
         seed.parameter(stack, f"Step{number:03}", needs=[f"Step{number - 1:03}"] if number else [])
     stack.write()
-    # The deletes are slow, so that a wave is running at the stop, and the segment would continue for a long time.
-    app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "match": f"/{name}/", "agent": "rust", "forever": True, "delay_ms": 1500})
-    request = {"stack": name, "region": REGION, "confirm": name}
-    execution = app.start(request, f"stop-{name}")
-    until(lambda: len(_deletes(app, name)) >= 3)
-    app.emulator.stop(execution, "Interrupted", "stopped by hand")
-    seen = Stopped(app, stack, execution, time.time())
-    seen.lock = until(lambda: (lock := app.lock(name)) and lock["operation"] != "destroy" and lock, every=0.05)
-    seen.closed_at = time.time()
+    delete = app.hold_delete(stack, BEFORE_THE_STOP[-1])
+    execution = app.start({"stack": name, "region": REGION, "confirm": name}, f"stop-{name}")
+    delete.wait()
+    return Stopped(app, stack, execution, delete)
+
+
+def stop(seen: Stopped) -> None:
+    seen.app.emulator.stop(seen.execution, "Interrupted", "stopped by hand")
+    assert seen.app.emulator.wait(seen.execution)["status"] == "ABORTED"
+
+
+def closed(seen: Stopped) -> Stopped:
+    """Wait until the lock is closed."""
+    seen.lock = until(lambda: (lock := seen.app.lock(seen.stack.name)) and lock["operation"] != "destroy" and lock)
+    seen.closed_by = time.time()
     return seen
 
 
-def settled(seen: Stopped) -> Stopped:
-    """Wait until the lock is released, record the remaining resources, and delete them with a second execution."""
-    app, name = seen.app, seen.stack.name
-    until(lambda: app.lock(name) is None, every=0.05)
-    seen.released_at = time.time()
-    seen.deletes = _deletes(app, name)
+def settled(app: App, name: str, *, renews: bool) -> Stopped:
+    """Stop a run, let a keeper settle it, and delete the rest with a second execution. `renews`: the first keeper's wait for its next
+    renewal ends after the stop. Otherwise it lasts until the run is settled."""
+    emulator = app.emulator
+    with emulator.hold_wait(RENEWAL, f":stop-{name}") as renewal, emulator.hold_wait(DRAIN, f":stop-{name}") as drain:
+        seen = in_a_delete(app, name)
+        renewal.wait()
+        stop(seen)
+        if renews:
+            renewal.release()
+        seen.keeper = drain.wait()[0]["parameters"]["execution"]
+        closed(seen)
+        # The emulator does not stop the segment with the teardown, so only the closed lock keeps it from deleting the rest.
+        seen.delete.release()
+        app.wait_for_segments(seen.execution)
+        seen.lock_during_the_drain = app.lock(name)
+        drain.release()
+        emulator.wait(seen.keeper)
+        until(lambda: app.lock(name) is None)
+    names = (e["parameters"].get("Name", "") for e in emulator.journal(agent="rust", action="DeleteParameter"))
+    seen.deletes = [one.rpartition("/")[2] for one in names if one.startswith(f"/{name}/")]
     seen.record = app.record(name, seen.execution) or {}
     seen.state = app.state(name) or {}
     seen.left = seen.stack.survivors()
-    app.emulator.remove_faults()
-    seen.second = app.run({"stack": name, "region": REGION, "confirm": name})
+    seen.second = app.tear_down(name)
     seen.left_at_the_end = seen.stack.survivors()
     return seen
 
 
-def settled_by_rule() -> Stopped:
-    """On the strict engine with real wait times. The EventBridge rule for ABORTED starts a keeper."""
-    with Emulator() as emulator:
-        return settled(stop_one(App.deployed(emulator), "ByTheRule"))
+def keepers(seen: Stopped) -> list[str]:
+    """The keepers of the stopped run, newest first."""
+    emulator = seen.app.emulator
+    every = (e["executionArn"] for e in emulator.executions(seen.app.outputs["KeeperStateMachineArn"]))
+    return [keeper for keeper in every if emulator.describe(keeper)["input"]["execution"] == seen.execution]
 
 
-def settled_by_keeper() -> Stopped:
-    """The same without the rule. The run's first keeper notices the stop at its next renewal."""
-    with Emulator() as emulator:
-        app = App.deployed(emulator)
-        events = emulator.client("events")
-        for rule in events.list_rules()["Rules"]:
-            events.disable_rule(Name=rule["Name"])
-        # The emulator does not stop the segment with the teardown. The segment continues until the lock is closed, and must not finish before.
-        return settled(stop_one(app, "ByTheKeeper", 110))
-
-
-def on_ministacks_engine() -> Stopped:
-    """With MiniStack's Step Functions engine and event bus."""
-    with Emulator(strict=False) as emulator:
-        return stop_one(App.deployed(emulator), "OwnEngine")
-
-
-def in_background(work: Callable[[], Stopped]) -> Future[Stopped]:
-    """Start `work` in a daemon thread, so it does not keep the session from ending."""
-    future: Future[Stopped] = Future()
-
-    def run() -> None:
-        try:
-            future.set_result(work())
-        except BaseException as error:
-            future.set_exception(error)
-
-    threading.Thread(target=run, daemon=True, name=work.__name__).start()
-    return future
-
-
-def begun_after(seen: Stopped, instant: float) -> list[str]:
-    """The deletes of the run that started after `instant`."""
-    return [f"{e['action']} {began(e) - seen.closed_at:+.1f} s" for e in seen.deletes if began(e) > instant]
-
-
-def _deletes(app: App, name: str) -> list[dict[str, Any]]:
-    return [e for e in app.emulator.journal(agent="rust", action="DeleteParameter") if e["parameters"].get("Name", "").startswith(f"/{name}/")]
+def seconds_until(app: App, keeper: str, state: str) -> int:
+    """How long the keeper has waited before it entered `state`, by the deployed definition."""
+    machine = app.emulator.client("stepfunctions").describe_state_machine(stateMachineArn=app.outputs["KeeperStateMachineArn"])
+    states, history = json.loads(machine["definition"])["States"], app.emulator.history(keeper)
+    assert [e for e in history if e["type"].endswith(("Failed", "TimedOut"))] == [], "a retry would wait, too"
+    entered = [e["stateEnteredEventDetails"]["name"] for e in history if "stateEnteredEventDetails" in e]
+    return sum(states.get(name, {}).get("Seconds", 0) for name in entered[:entered.index(state)])

@@ -33,13 +33,12 @@ def tiny(app, title, **fields):
 
 
 def slow(app, title):
-    """A stack whose teardown lasts until the test removes the faults."""
+    """A stack, and a delete that its teardown waits for."""
     stack = tiny(app, title)
     for number in range(8):
         seed.parameter(stack, f"Step{number}", needs=[f"Step{number - 1}" if number else "Setting"])
     stack.write()
-    app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "match": f"/{title}/", "forever": True, "delay_ms": 4000})
-    return stack
+    return stack, app.hold_delete(stack, "Step5")
 
 
 def is_whole(stack):
@@ -136,9 +135,10 @@ def test_on_a_terminal_it_asks_for_the_name_and_runs_only_the_plan_that_it_has_s
 
 
 def test_ctrl_c_stops_watching_and_says_how_to_stop_the_teardown(app, ebb):
-    stack = slow(app, "Slow")
+    stack, delete = slow(app, "Slow")
     with ebb.on_terminal("destroy", stack.name, "--yes") as terminal:
         terminal.shows("of 10 deleted")
+        delete.wait()
         terminal.type("\x03")
         ended = terminal.end()
     execution = app.emulator.executions(app.outputs["TeardownStateMachineArn"])
@@ -149,8 +149,9 @@ def test_ctrl_c_stops_watching_and_says_how_to_stop_the_teardown(app, ebb):
     assert ebb.shell(ended.command("To stop it")).code == 0 and app.emulator.wait(running)["status"] == "ABORTED"
     watched = ebb.shell(ended.command("To follow it"))
     assert watched.code == 130 and ebb("stop", stack.name).code == 1
-    app.emulator.remove_faults()
     until(lambda: app.lock(stack.name) is None)
+    delete.release()
+    app.wait_for_segments(running)
     assert stack.survivors()
     started = ebb.shell(watched.command("To continue") + " --yes --no-wait --json")
     assert (started.code, started.json["result"]) == (0, "Started")
@@ -258,11 +259,14 @@ def test_the_doctor_cleans_up_after_a_failure(app, ebb, fault, flags, said):
 
 
 def test_the_doctor_cleans_up_after_ctrl_c(app, ebb):
-    app.emulator.add_faults({"service": "ssm", "action": "PutParameter", "match": "-Second", "delay_ms": 3000})
+    create = app.emulator.hold(service="ssm", action="PutParameter", match="-Second")
     with ebb.on_terminal("doctor", "--teardown") as terminal:
         terminal.shows("Making the stack")
-        until(lambda: samples(app))
+        create.wait()
+        assert samples(app)
         terminal.type("\x03")
+        terminal.shows("Cleaning up first")
+        create.release()
         assert terminal.end().code == 130
     assert samples(app) == []
 

@@ -74,12 +74,15 @@ def test_a_person_stops_a_teardown(fast_app: App, small: Callable[..., seed.Stac
     for number in range(20):
         seed.parameter(stack, f"Step{number:02}", needs=[f"Step{number - 1:02}" if number else "First"])
     stack.write()
-    fast_app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "match": f"/{stack.name}/", "agent": "rust", "forever": True, "delay_ms": 1000})
+    delete = fast_app.hold_delete(stack, "Step18")
     execution = fast_app.start({"stack": stack.name, "region": REGION, "confirm": stack.name})
+    delete.wait()
     running = until(lambda: (shown := operator.show("Running")) and f"of {len(stack.rows)} deleted" in shown.text and shown)
     assert "The teardown is stopped." in operator.call({"action": "stop", "execution": execution}, {}, {}).text
     assert running.button("Stop") and fast_app.emulator.wait(execution)["status"] == "ABORTED"
     until(lambda: fast_app.lock(stack.name) is None)
+    delete.release()
+    fast_app.wait_for_segments(execution)
     assert stack.survivors()
 
 
@@ -94,8 +97,7 @@ def test_a_person_removes_a_lock(app: App, operator: Dashboard, small: Callable[
 
 @pytest.fixture(scope="module")
 def notice_app() -> Iterator[App]:
-    """An hour of notice takes eleven seconds."""
-    with Emulator(wait_scale=0.003) as emulator:
+    with Emulator() as emulator:
         request = json.dumps({"name": "due", "confirm": "due", "select": {"dueTag": "teardown-after"}})
         yield App.deployed(emulator, ScheduleExpression="cron(0 22 * * ? *)", ScheduleStarts="sweep", ScheduleNoticeHours="1", ScheduleInput=request)
 
@@ -105,12 +107,12 @@ def test_a_sweep_deletes_only_announced_stacks_that_were_not_kept_or_deployed_ag
     kept, deployed, gone = (fleet.stack(emulator, name, tags=DUE) for name in ("Kept", "Deployed", "Gone"))
     operator = Dashboard(emulator, notice_app.outputs["DashboardName"])
     assert operator.show("Stacks").text.count("By the schedule ebb-nightly, which announces it") == 3
-    scheduled = emulator.client("scheduler").get_schedule(Name="ebb-nightly")["Target"]["Input"]
-    execution = emulator.start(notice_app.outputs["SweepStateMachineArn"], json.loads(scheduled))
-    until(lambda: any(e["type"] == "WaitStateEntered" for e in emulator.history(execution)))
+    notice = emulator.hold_wait("Wait for the end of the notice")
+    execution = emulator.fire_schedule("ebb-nightly")
+    notice.wait()
 
     notified = [emulator.describe(e["executionArn"]) for e in emulator.executions(notice_app.outputs["NotifyStateMachineArn"])]
-    [mail] = [one["output"] for one in notified if "notification" in one["input"]]
+    [mail] = [emulator.wait(one["executionArn"])["output"] for one in notified if "notification" in one["input"]]
     assert mail["subject"].startswith("ebb: 3 stacks will be deleted on ") and f"Gone in {REGION} of account {ACCOUNT}: 2 resources" in mail["text"]
     assert "3 stacks will be deleted to" in operator.show("Running").text, "today or tomorrow"
     assert operator.show("Stacks").text.count("by the sweep due") == 3
@@ -120,6 +122,7 @@ def test_a_sweep_deletes_only_announced_stacks_that_were_not_kept_or_deployed_ag
     operator.press(form, "Keep", days="1", who="Ana", why="demo")
     deployed.write(lastModified=int(time.time() * 1000))
     new = fleet.stack(emulator, "NewlyDue", tags=DUE)
+    notice.release()
     found = emulator.wait(execution)
     assert error(found) == ("FAILED", "Partial"), found
     results = {one["stack"]: (one["result"], one.get("message", "")) for one in found["cause"]["stacks"]}

@@ -116,10 +116,9 @@ def test_stop(fast_app: App) -> None:
     for number in range(8):
         seed.parameter(stack, f"P{number}", needs=[f"P{number - 1}"] if number else [])
     stack.write()
-    fast_app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "match": "/StopEvent/", "forever": True, "delay_ms": 1000, "agent": "rust"})
-    mark = fast_app.emulator.mark()
+    delete = fast_app.hold_delete(stack, "P5")
     execution = fast_app.start({"stack": "StopEvent", "region": "us-east-1", "confirm": "StopEvent"})
-    until(lambda: fast_app.emulator.journal(action="DeleteParameter", agent="rust", since=mark))
+    delete.wait()
     fast_app.emulator.client("stepfunctions").stop_execution(**{**event("stop"), "executionArn": execution})
     until(lambda: fast_app.lock("StopEvent") is None)
     record = fast_app.record("StopEvent", execution)

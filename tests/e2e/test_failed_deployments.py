@@ -128,7 +128,11 @@ def test_after_a_stop_each_resource_that_exists_has_its_record(app, stop_at):
                              "code": "ServiceUnavailable", "status": 503})
     execution = app.start({"stack": failed.name, "region": REGION, "confirm": failed.name})
     until(lambda: any(failed.name in str(e["parameters"]) and e["code"] for e in app.emulator.journal(agent="rust", action="DeleteQueue")))
-    app.emulator.stop(execution, "Interrupted", "stopped by hand")
+    # The wait scale would let the keeper settle the run while a worker is still deleting.
+    with app.emulator.hold_wait("Drain", execution) as drain:
+        app.emulator.stop(execution, "Interrupted", "stopped by hand")
+        drain.wait()
+        app.wait_for_segments(execution)
     until(lambda: app.lock(failed.name) is None)
 
     left, state = failed.survivors(), app.state(failed.name)

@@ -29,6 +29,7 @@ def stack(app: App) -> seed.StackBuilder:
 
 def refused(app: App, request: Any, expected: str, *texts: str) -> None:
     """Check that the request fails with `expected`, that the message contains `texts`, and that nothing has changed."""
+    app.wait_for_keepers()
     objects, mark = app.written("cdkd/"), app.emulator.mark()
     found = app.run(request)
     assert error(found) == ("FAILED", expected), found

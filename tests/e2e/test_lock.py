@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import time
 from typing import Any
 from collections.abc import Callable
@@ -36,8 +37,10 @@ def test_a_lock_of_another_process_is_named_and_not_changed(app: App, small: Sma
 
     assert error(found) == ("FAILED", "LockHeld"), found
     reported = message(found)
-    for text in ("maria@build-7:4242", "operation: deploy", "17 min left"):
+    for text in ("maria@build-7:4242", "operation: deploy"):
         assert text in reported, reported
+    at_least = math.ceil((json.loads(body)["expiresAt"] - time.time() * 1000) / MINUTE)
+    assert any(f"({left} min left)" in reported for left in range(at_least, 18)), reported
     unlock = json.loads(reported[reported.index("{"):reported.rindex("}") + 1])
     assert unlock == {"action": "force-unlock", "stack": stack.name, "region": REGION, "bucket": STATE_BUCKET, "prefix": "cdkd"}
     assert app.read(key(stack)) == body
@@ -82,10 +85,13 @@ def test_an_expired_lock_is_taken_over(app: App, small: Small, lock: dict[str, A
 def test_a_request_with_lock_wait_waits_for_the_lock(fast_app: App, small: Small) -> None:
     stack = small(fast_app)
     stack.write_earlier(minutes=6)
-    fast_app.put(key(stack), lock_of("maria@build-7:4242", 3_000))
-    found = fast_app.tear_down(stack.name, lockWait=60)
-    assert outcome(found) == ("SUCCEEDED", "Deleted")
-    assert (found["stopDate"] - found["startDate"]).total_seconds() >= 3
+    body = fast_app.put(key(stack), lock_of("maria@build-7:4242", 60 * MINUTE))
+    with fast_app.emulator.hold_wait("Wait for the lock", stack.name) as waiting:
+        execution = fast_app.start({"stack": stack.name, "region": REGION, "confirm": stack.name, "lockWait": 3600})
+        waiting.wait()
+        assert fast_app.read(key(stack)) == body and stack.survivors() == list(stack.rows)
+        fast_app.put(key(stack), lock_of("maria@build-7:4242", -1))
+    assert outcome(fast_app.emulator.wait(execution)) == ("SUCCEEDED", "Deleted"), "the lock has expired meanwhile"
 
 
 @pytest.mark.parametrize("dry_run", [False, True])
@@ -118,13 +124,15 @@ def test_a_stack_that_is_deployed_while_a_run_waits_for_the_lock_is_kept(fast_ap
 
 def test_a_second_teardown_of_the_same_stack_names_the_lock_owner(app: App, small: Small) -> None:
     stack = small(app)
-    app.emulator.add_faults({"service": "dynamodb", "action": "DeleteTable", "match": stack.named("Carts"), "delay_ms": 6000})
+    delete = app.hold_delete(stack, "First")
     request = {"stack": stack.name, "region": REGION, "confirm": stack.name}
     first = app.start(request, f"first-{stack.name}")
-    lock = until(lambda: app.lock(stack.name))
+    delete.wait()
+    lock = app.lock(stack.name)
     second = app.run(request, f"second-{stack.name}")
     assert error(second) == ("FAILED", "LockHeld"), second
     assert lock["owner"] in message(second) and f"first-{stack.name}" in lock["owner"]
+    delete.release()
     assert outcome(app.emulator.wait(first)) == ("SUCCEEDED", "Deleted"), "the first teardown continues"
     assert stack.survivors() == []
 
@@ -133,19 +141,23 @@ def test_a_repeated_acquire_recognises_its_lock(app: App, small: Small) -> None:
     stack = small(app)
     # The run waits for the lock of another process. Then the test repeats the run's acquire.
     app.put(key(stack), lock_of("maria@build-7:4242", 60 * MINUTE))
+    waiting = app.emulator.hold_wait("Wait for the lock", stack.name)
     execution = app.start({"stack": stack.name, "region": REGION, "confirm": stack.name, "lockWait": 600})
     try:
-        entered = until(lambda: [e for e in app.emulator.history(execution) if e["type"] == "WaitStateEntered"])
+        waiting.wait()
+        entered = [e for e in app.emulator.history(execution) if e["type"] == "WaitStateEntered"]
         run = json.loads(entered[0]["stateEnteredEventDetails"]["input"])["run"]
         assert app.emulator.invoke("ebb-lock-keeper", {"action": "acquire", "run": run})["next"] == "wait"
         app.emulator.invoke("ebb-lock-keeper", {"action": "force-unlock", "stack": stack.name, "region": REGION})
+        before = int(time.time() * 1000)
         assert app.emulator.invoke("ebb-lock-keeper", {"action": "acquire", "run": run}) == {"next": "segment"}
         held = app.lock(stack.name)
         assert held and (held["owner"], held["timestamp"], held["operation"]) == (run["owner"], run["timestamp"], "destroy")
-        assert 29 * MINUTE < held["expiresAt"] - time.time() * 1000 <= 30 * MINUTE
+        assert before <= held["expiresAt"] - 30 * MINUTE <= time.time() * 1000
         assert app.emulator.invoke("ebb-lock-keeper", {"action": "acquire", "run": run}) == {"next": "segment"}
         again = app.lock(stack.name)
         assert again and (again["owner"], again["timestamp"]) == (run["owner"], run["timestamp"])
+        waiting.release()
         assert outcome(app.emulator.wait(execution)) == ("SUCCEEDED", "Deleted"), "the run's next acquire recognises the lock, too"
     finally:
         if app.emulator.describe(execution)["status"] == "RUNNING":
@@ -164,11 +176,12 @@ def test_force_unlock_removes_the_lock_and_ends_its_run(app: App, name: Callable
     for number in range(6):
         seed.parameter(stack, f"P{number}", needs=[f"P{number - 1}"] if number else [])
     stack.write()
-    app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "match": f"/{stack.name}/P4", "delay_ms": 4000})
+    delete = app.hold_delete(stack, "P4")
     execution = app.start({"stack": stack.name, "region": REGION, "confirm": stack.name})
-    until(lambda: [e for e in app.emulator.journal(action="DeleteParameter", agent="rust") if e["parameters"].get("Name") == f"/{stack.name}/P5"])
+    delete.wait()
     answer = app.emulator.invoke("ebb-lock-keeper", {"action": "force-unlock", "stack": stack.name})
     assert len(answer["removed"]) == 1 and answer["failed"] == [], answer
+    delete.release()
     found = app.emulator.wait(execution)
     assert error(found) == ("FAILED", "LockLost"), found
     assert "P0" in stack.survivors(), "a run without its lock stops"

@@ -1,9 +1,8 @@
-"""Schedules and events that start teardowns. On the emulator, both use MiniStack's Step Functions engine."""
+"""Schedules and events that start teardowns, on MiniStack's Step Functions engine."""
 
 from __future__ import annotations
 
 import json
-from datetime import datetime, timedelta, timezone
 from typing import Any
 
 from emulator import Emulator, seed, until
@@ -13,9 +12,8 @@ import fleet
 from app import ACCOUNT, ARTIFACTS, REGION, ROOT, App
 from templates import Evaluated
 
-
-def soon() -> str:
-    return (datetime.now(timezone.utc) + timedelta(seconds=15)).strftime("at(%Y-%m-%dT%H:%M:%S)")
+# The tests fire the schedule, long before its time.
+LATER = "at(2999-01-01T00:00:00)"
 
 
 def deployed(emulator: Emulator, **parameters: str) -> App:
@@ -30,9 +28,10 @@ def test_a_schedule_starts_a_teardown() -> None:
         seed.parameter(stack, "First")
         seed.state_bucket(emulator)
         stack.write()
-        app = deployed(emulator, ScheduleExpression=soon(), ScheduleInput=json.dumps(request))
-        found = until(lambda: emulator.executions(app.outputs["TeardownStateMachineArn"]))
-        assert emulator.wait(found[0]["executionArn"])["status"] == "SUCCEEDED"
+        app = deployed(emulator, ScheduleExpression=LATER, ScheduleInput=json.dumps(request))
+        assert emulator.client("scheduler").get_schedule(Name="ebb-nightly")["ScheduleExpression"] == LATER
+        ended = emulator.wait(emulator.fire_schedule("ebb-nightly"))
+        assert (ended["stateMachineArn"], ended["status"]) == (app.outputs["TeardownStateMachineArn"], "SUCCEEDED")
         assert stack.survivors() == []
 
 
@@ -42,12 +41,12 @@ def test_a_schedule_starts_a_sweep() -> None:
         seed.state_bucket(emulator)
         due = {"teardown-after": "2020-01-01"}
         stacks = [fleet.stack(emulator, "Net", tags=due), fleet.stack(emulator, "Web", tags=due, imports=["Net"]), fleet.stack(emulator, "Stays")]
-        app = deployed(emulator, ScheduleExpression=soon(), ScheduleStarts="sweep", ScheduleInput=json.dumps(request), ScheduleWindowMinutes="1")
+        app = deployed(emulator, ScheduleExpression=LATER, ScheduleStarts="sweep", ScheduleInput=json.dumps(request), ScheduleWindowMinutes="1")
         schedule = emulator.client("scheduler").get_schedule(Name="ebb-nightly")
         assert schedule["FlexibleTimeWindow"] == {"Mode": "FLEXIBLE", "MaximumWindowInMinutes": 1}
         assert schedule["Target"]["DeadLetterConfig"]["Arn"].endswith(":ebb-undelivered")
-        found = until(lambda: emulator.executions(app.outputs["SweepStateMachineArn"]))
-        ended = emulator.wait(found[0]["executionArn"])
+        ended = emulator.wait(emulator.fire_schedule("ebb-nightly"))
+        assert (schedule["ScheduleExpression"], ended["stateMachineArn"]) == (LATER, app.outputs["SweepStateMachineArn"])
         assert ended["status"] == "SUCCEEDED" and ended["output"]["result"] == "Deleted", ended
         assert fleet.deleted(stacks) == ["Net", "Web"]
 

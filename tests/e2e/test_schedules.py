@@ -27,7 +27,7 @@ NIGHTLY = "cron(0 22 * * ? *)"
 
 @pytest.fixture
 def app() -> Iterator[App]:
-    # Only this engine runs what a schedule starts.
+    # This engine starts faster.
     with Emulator(strict=False) as emulator:
         yield App.deployed(emulator, DenyStacks="Prod*")
 
@@ -62,18 +62,25 @@ def test_two_schedules_delete_what_the_forecast_has_said(app, ebb, tmp_path):
     # Young is old enough in three hours, but not yet.
     later = ebb("schedule", "add", "old", "--when", at(hours=3), "--older-than", "72h", "--dry-run", "--json")
     assert sorted(one["stack"] for one in later.json["deletes"]) == ["Old", "Young"]
-    old = ebb("schedule", "add", "old", "--when", at(seconds=75), "--older-than", "72h", "--yes")
-    demo = ebb("schedule", "add", "demo", "--when", at(seconds=75), "--input", str(tmp_path / "demo.json"), "--yes", "--json")
+    when = at(hours=1)
+    old = ebb("schedule", "add", "old", "--when", when, "--older-than", "72h", "--yes")
+    demo = ebb("schedule", "add", "demo", "--when", when, "--input", str(tmp_path / "demo.json"), "--yes", "--json")
     assert old.code == 0 and "Next start: " in old.out and f"it deletes 1 stack:\n  Old  {REGION}" in old.out, old
     assert (demo.json["starts"], [one["stack"] for one in demo.json["deletes"]]) == ("teardown", ["Demo"])
     said = forecast(app)
     assert [stack.name for stack in stacks if f"{stack.name} {REGION}" in " ".join(said.split())] == ["Old", "Demo"], said
 
+    for name in ("old", "demo"):
+        stored = app.emulator.client("scheduler").get_schedule(Name=name, GroupName="ebb")
+        assert (stored["ScheduleExpression"], stored.get("StartDate"), stored.get("EndDate")) == (when, None, None)
+    for execution in [app.emulator.fire_schedule(name, "ebb") for name in ("old", "demo")]:
+        app.emulator.wait(execution)
+
     def statuses(machine):
         return [one["status"] for one in app.emulator.executions(app.outputs[machine])]
 
-    # The sweep starts one of the two teardowns, and can end before the second schedule starts.
-    until(lambda: (statuses("SweepStateMachineArn"), statuses("TeardownStateMachineArn")) == (["SUCCEEDED"], ["SUCCEEDED"] * 2))
+    # The sweep starts one of the two teardowns.
+    assert (statuses("SweepStateMachineArn"), statuses("TeardownStateMachineArn")) == (["SUCCEEDED"], ["SUCCEEDED"] * 2)
     assert fleet.deleted(stacks) == ["Old", "Demo"]
 
 

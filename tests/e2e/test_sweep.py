@@ -102,10 +102,11 @@ def test_a_stack_that_is_kept_blocks_only_its_producers(app: App, name: Callable
 def test_a_sweep_with_lock_wait_waits_for_a_lock(app: App, name: Callable[[str], str]) -> None:
     one = fleet.stack(app.emulator, name("Busy"))
     app.put(f"cdkd/{one.name}/{REGION}/lock.json", {"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": 32503680000000})
-    execution = app.emulator.start(app.outputs["SweepStateMachineArn"], asked("patient", stacks=[one.name]) | {"lockWait": 120})
-    teardowns = app.outputs["TeardownStateMachineArn"]
-    until(lambda: any(e["name"].endswith(one.name) and e["status"] == "RUNNING" for e in app.emulator.executions(teardowns)))
+    waiting = app.emulator.hold_wait("Wait for the lock", one.name)
+    execution = app.emulator.start(app.outputs["SweepStateMachineArn"], asked("patient", stacks=[one.name]) | {"lockWait": 3600})
+    waiting.wait()
     app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=f"cdkd/{one.name}/{REGION}/lock.json")
+    waiting.release()
     assert outcome(app.emulator.wait(execution)) == ("SUCCEEDED", "Deleted")
     assert fleet.deleted([one]) == [one.name]
 
@@ -115,12 +116,14 @@ def test_a_stack_that_is_deployed_again_while_it_waits_for_its_consumer_is_kept(
     web = fleet.stack(app.emulator, name("Web"), imports=[net.name])
     lock = f"cdkd/{web.name}/{REGION}/lock.json"
     app.put(lock, {"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": 32503680000000})
-    request = asked("again", names=[net.name, web.name], olderThan="72h") | {"lockWait": 120}
+    request = asked("again", names=[net.name, web.name], olderThan="72h") | {"lockWait": 3600}
+    waiting = app.emulator.hold_wait("Wait for the lock", web.name)
     execution = app.emulator.start(app.outputs["SweepStateMachineArn"], request)
     teardowns = app.outputs["TeardownStateMachineArn"]
-    until(lambda: any(e["name"].endswith(web.name) and e["status"] == "RUNNING" for e in app.emulator.executions(teardowns)))
+    waiting.wait()
     state = app.read(net.write(outputs={"Url": "x"}, exportNames=["Url"], lastModified=int(time.time() * 1000)))
     app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=lock)
+    waiting.release()
     found = app.emulator.wait(execution)
     assert error(found) == ("FAILED", "Partial")
     rows = {one["stack"]: one for one in found["cause"]["stacks"]}
@@ -134,16 +137,12 @@ def test_a_stack_that_is_deployed_while_its_teardown_waits_for_the_lock_is_kept(
     one = fleet.stack(app.emulator, name("Fresh"))
     lock = f"cdkd/{one.name}/{REGION}/lock.json"
     app.put(lock, {"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": 32503680000000})
-    execution = app.emulator.start(app.outputs["SweepStateMachineArn"], asked("fresh", stacks=[one.name], olderThan="72h") | {"lockWait": 120})
-    teardowns = app.outputs["TeardownStateMachineArn"]
-
-    def waits() -> bool:
-        begun = [e["executionArn"] for e in app.emulator.executions(teardowns) if e["name"].endswith(one.name)]
-        return any(e["type"] == "WaitStateEntered" for arn in begun for e in app.emulator.history(arn))
-
-    until(waits)
+    waiting = app.emulator.hold_wait("Wait for the lock", one.name)
+    execution = app.emulator.start(app.outputs["SweepStateMachineArn"], asked("fresh", stacks=[one.name], olderThan="72h") | {"lockWait": 3600})
+    waiting.wait()
     state = app.read(one.write(outputs={"Url": "x"}, exportNames=["Url"], lastModified=int(time.time() * 1000)))
     app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=lock)
+    waiting.release()
     found = app.emulator.wait(execution)
     assert error(found) == ("FAILED", "Partial")
     [row] = found["cause"]["stacks"]
@@ -152,12 +151,11 @@ def test_a_stack_that_is_deployed_while_its_teardown_waits_for_the_lock_is_kept(
     assert app.read(f"cdkd/{one.name}/{REGION}/state.json") == state
 
 
-def slow(app: App, stack: seed.StackBuilder, imports: list[str]) -> seed.StackBuilder:
-    """Add twelve deletes to a stack, one after the other, each of which takes a second."""
-    for number in range(12):
+def longer(stack: seed.StackBuilder, imports: list[str]) -> seed.StackBuilder:
+    """Add five deletes to a stack, one after the other."""
+    for number in range(5):
         seed.parameter(stack, f"Step{number:02}", needs=[f"Step{number - 1:02}" if number else "First"])
     stack.write(imports=[{"sourceStack": source, "sourceRegion": REGION, "exportName": "Url"} for source in imports], lastModified=1)
-    app.emulator.add_faults({"service": "ssm", "action": "DeleteParameter", "match": f"/{stack.name}/", "agent": "rust", "forever": True, "delay_ms": 1000})
     return stack
 
 
@@ -165,12 +163,14 @@ def test_a_stopped_sweep_starts_no_more_teardowns_and_a_second_one_deletes_the_r
     """The emulator does not stop the teardowns of a stopped sweep. The test stops one of them, as the runbook says; the other one continues."""
     emulator = fast_app.emulator
     net = fleet.stack(emulator, name("Net"))
-    web, job = slow(fast_app, fleet.stack(emulator, name("Web")), [net.name]), slow(fast_app, fleet.stack(emulator, name("Job")), [])
+    web, job = longer(fleet.stack(emulator, name("Web")), [net.name]), longer(fleet.stack(emulator, name("Job")), [])
+    of_web, of_job = (fast_app.hold_delete(one, "Step02") for one in (web, job))
     stacks = [net, web, job]
     whole = fast_app.read(f"cdkd/{net.name}/{REGION}/state.json")
     request = asked("stopped", stacks=[one.name for one in stacks])
     sweep = emulator.start(fast_app.outputs["SweepStateMachineArn"], request)
-    until(lambda: all(2 <= len(one.rows) - len(one.survivors()) for one in (web, job)))
+    of_web.wait()
+    of_job.wait()
     emulator.stop(sweep, "Enough", "stopped by hand")
     ended = emulator.wait(sweep)
     assert ended["status"] == "ABORTED", ended
@@ -179,6 +179,7 @@ def test_a_stopped_sweep_starts_no_more_teardowns_and_a_second_one_deletes_the_r
     runs = {stack.name: e["executionArn"] for e in emulator.executions(teardowns) for stack in stacks if e["name"].endswith(f"-{stack.name}")}
     assert set(runs) == {web.name, job.name}, "the wave that was running"
     emulator.stop(runs[job.name], "Enough", "stopped by hand")
+    of_web.release()
     assert outcome(emulator.wait(runs[web.name])) == ("SUCCEEDED", "Deleted"), "the other teardown ends normally"
     until(lambda: all(fast_app.lock(one.name) is None for one in stacks))
 
@@ -196,7 +197,8 @@ def test_a_stopped_sweep_starts_no_more_teardowns_and_a_second_one_deletes_the_r
     assert fast_app.keys(f"ebb/sweeps/cdkd/{message['detail']['sweepId']}.0/"), "the objects of the sweep have its id in their keys"
     assert fast_app.notification(runs[job.name])["subject"] == f"ebb: {job.name} in {REGION}: stopped"
 
-    emulator.remove_faults()
+    of_job.release()
+    fast_app.wait_for_segments(runs[job.name])
     again = fast_app.sweep(request)
     assert outcome(again) == ("SUCCEEDED", "Deleted")
     assert fleet.results(again) == {net.name: "Deleted", job.name: "Deleted"} and fleet.left(again) == {web.name: "StackNotFound"}
@@ -208,6 +210,7 @@ def test_a_dry_run_returns_the_selection_its_order_and_the_plans_and_changes_not
     stacks = [fleet.stack(app.emulator, net), fleet.stack(app.emulator, web, imports=[net])]
     seed.bucket(stacks[1], "Photos", objects=1)
     stacks[1].write(imports=[{"sourceStack": net, "sourceRegion": REGION, "exportName": "Url"}], lastModified=1)
+    app.wait_for_keepers()
     objects, mark = app.written("cdkd/"), app.emulator.mark()
     found = app.sweep({"name": "preview", "dryRun": True, "select": {"stacks": [net, web]}})
     assert outcome(found) == ("SUCCEEDED", "DryRun")

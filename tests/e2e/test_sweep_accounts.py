@@ -93,9 +93,13 @@ def test_a_notice_names_the_share_of_each_account_that_it_can_read(app):
     # The choice reads a selection once, before it is written. The notice reads it again.
     rule = {"service": "s3", "action": "GetObject", "match": ".2/selection.json", "agent": "rust", "code": "AccessDenied", "status": 403}
     app.emulator.add_faults(rule | {"skip": 1, "times": 1})
-    found = app.sweep({"noticeHours": 1, "request": asked("Told*", ONE, TWO, BROKEN, totalLimit=3)})
+    request = {"noticeHours": 1, "request": asked("Told*", ONE, TWO, BROKEN, totalLimit=3)}
+    with app.emulator.hold_wait("Wait for the end of the notice") as waiting:
+        sweep = app.emulator.start(app.outputs["SweepStateMachineArn"], request)
+        waiting.wait()
+    found = app.emulator.wait(sweep)
     assert [one.is_gone() for one in stacks] == [True, False, True, False, False, False]
-    assert error(found) == ("FAILED", "Partial") and found["output"]["counts"]["waiting"] == 2
+    assert error(found) == ("FAILED", "Partial") and found["cause"]["counts"]["waiting"] == 2
     inputs = [app.emulator.describe(one["executionArn"])["input"] for one in app.emulator.executions(app.outputs["NotifyStateMachineArn"])]
     (notice,) = [one["notification"]["detail"] for one in inputs if "notification" in one]
     assert [(one["account"], one["stack"]) for one in notice["stacks"]] == [(ONE, "Told0"), (TWO, "Told0")]
