@@ -22,7 +22,7 @@ def table(heading: str) -> list[list[str]]:
 
 
 def test_the_table_of_results_agrees_with_the_code() -> None:
-    source = (ROOT / "functions/core/src/run_result.rs").read_text()
+    source = (ROOT / "functions/core/src/base/run_result.rs").read_text()
     rows = re.findall(r'^    (?:#\[default\] )?(\w+), (\d+), "\w+", "([^"]+)", "[^"]+";$', source, re.M)
     assert len(rows) > 20
     assert [(name, code) for name, code, _ in rows] == [(name, code) for name, code, _ in table("Results")]

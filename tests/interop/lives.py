@@ -84,7 +84,7 @@ class Lives:
             found = self.ebb.tear_down(stack, **options)
             require(outcome(found) == ("SUCCEEDED", "Deleted"), f"the teardown of {stack} has failed", found.get("cause") or found.get("output"))
             unknown = [warning for warning in found["output"].get("warnings", []) if "Ebb does not know" in warning]
-            require(not unknown, "cdkd has new fields; see functions/core/src/state/fields.rs", unknown)
+            require(not unknown, "cdkd has new fields; see functions/core/src/cdkd/state/fields.rs", unknown)
         left = [row for row in rows if self.exists(row)]
         require(tuple(sorted(row["resourceType"] for row in left)) == retained, f"only {retained} may be left", names(left))
         require(self.snapshots() - before == self.expected.final_snapshots, "the number of final snapshots is wrong", self.snapshots() - before)

@@ -5,13 +5,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::payload::{DeleteRequest, PlanAnswer, PlanNext, PlanRequest};
-use ebb_core::plan::{EVENT_BUDGET, MAX_TASKS, PlanContext};
+use ebb_core::cdkd::state::MAX_BYTES;
 use ebb_core::request::{MAX_ID_BYTES, MAX_IDS};
-use ebb_core::state::MAX_BYTES;
+use ebb_core::teardown::plan;
+use ebb_core::teardown::plan::{EVENT_BUDGET, MAX_TASKS, PlanContext};
+use ebb_core::tell::payload::{DeleteRequest, PlanAnswer, PlanNext, PlanRequest};
 use ebb_core::{
     CallbackContext, CriticalPath, FailState, Graph, Layout, Node, Reason, Run, RunRecord, Span, StackKey, StateDoc, TaskOutcome,
-    TaskResult, plan,
+    TaskResult,
 };
 use serde_json::{Value, json};
 

@@ -7,8 +7,9 @@ use super::names::{
     CODES, GROUP_ROW, GROUP_STATUSES, LOCATION, RESULT, STACK_RESULTS, SWEEP, SWEEP_COUNTS, items, rename_old_fields,
     to_todays_value,
 };
+use crate::ExecutionArn;
+use crate::base::links;
 use crate::sweep::{Group, RECORD_VERSION, Selection};
-use crate::{ExecutionArn, links};
 
 /// The output or the Cause of `execution`. Step Functions keeps it for 90 days, so an earlier release may have written it.
 pub(crate) fn output<T: DeserializeOwned>(text: &str, execution: &str) -> Option<T> {

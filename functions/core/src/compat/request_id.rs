@@ -2,7 +2,7 @@
 //! these response objects: it may not invoke a handler twice, and an answer can contain secrets.
 
 use crate::Run;
-use crate::keys::custom_resource_response;
+use crate::cdkd::keys::custom_resource_response;
 use crate::ports::provider::token;
 
 /// The key that an earlier release has used for the response to the request with the number `delivery`.

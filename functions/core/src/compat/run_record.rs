@@ -4,9 +4,10 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::names::{CODES, RECORD, RECORD_ROW, RUN_ERROR, STATUSES, rename_old_fields, to_todays_value};
-use crate::progress::Protection;
+use crate::base::json;
+use crate::ports::progress::Protection;
 use crate::record::RECORD_VERSION;
-use crate::{CallbackContext, Code, Preflight, Reason, RunRecord, json};
+use crate::{CallbackContext, Code, Preflight, Reason, RunRecord};
 
 /// How cfb42a1 ends the reason of a failure after which it switched the deletion protection on again.
 const PROTECTED_AGAIN: &str = "deletion protection is on again";

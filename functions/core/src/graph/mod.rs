@@ -3,6 +3,7 @@
 
 mod computed;
 mod depends_on;
+pub mod final_snapshot;
 mod references;
 mod remnants;
 mod rules;
@@ -18,7 +19,8 @@ use petgraph::acyclic::Acyclic;
 use petgraph::algo::{astar, kosaraju_scc};
 use petgraph::graph::{DiGraph, NodeIndex};
 
-use crate::{Fate, Result, Row, RunResult, StateDoc, text};
+use crate::base::text;
+use crate::{Fate, Result, Row, RunResult, StateDoc};
 
 #[derive(Debug, Clone)]
 pub struct Node {
@@ -26,7 +28,7 @@ pub struct Node {
     pub id: String,
     pub stack: String,
     pub row: Row,
-    /// What the state says, until [`crate::plan::disposition`] adds what the request says.
+    /// What the state says, until [`crate::teardown::plan::disposition`] adds what the request says.
     pub fate: Fate,
 }
 

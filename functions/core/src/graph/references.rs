@@ -4,7 +4,8 @@ use foldhash::HashMap;
 use serde_json::{Map, Value};
 
 use super::{Node, Stack};
-use crate::{is_masked, json};
+use crate::base::json;
+use crate::is_masked;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Reference<'a> {

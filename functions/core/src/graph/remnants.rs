@@ -1,7 +1,7 @@
 //! The place of remnants in the order. No state records an edge that leads to one of them.
 
 use super::{Edge, Index, Node, may_name};
-use crate::state::Origin;
+use crate::cdkd::state::Origin;
 
 /// An old copy goes after its replacement and after all that depends on their logical ID, which may still use the old one. What a
 /// failed deployment created goes first, because the journal does not say what it needs.

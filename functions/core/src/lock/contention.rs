@@ -3,7 +3,8 @@
 use serde::Serialize;
 
 use super::{CLOSED, LockInfo};
-use crate::{Millis, Run, StackKey, Target, text};
+use crate::base::text;
+use crate::{Millis, Run, StackKey, Target};
 
 /// A longer owner is cut in the message, so that the input for force-unlock fits.
 const MAX_OWNER: usize = 256;

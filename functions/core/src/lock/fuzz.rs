@@ -7,7 +7,7 @@ use super::testing::{T, me};
 use super::{
     Acquire, Close, FenceView, LockBody, LockRequest, Machine, ReadAt, Reading, Release, Renew, Reply, Transition, fence,
 };
-use crate::text::MAX_TEXT;
+use crate::base::text::MAX_TEXT;
 
 fn config(cases: u32) -> ProptestConfig {
     ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() }

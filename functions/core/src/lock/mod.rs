@@ -16,7 +16,7 @@ pub(crate) mod testing;
 
 use std::time::Duration;
 
-pub use crate::state::lock_body::{Identity, LockBody, LockInfo, Reading};
+pub use crate::cdkd::state::lock_body::{Identity, LockBody, LockInfo, Reading};
 pub use acquire::{Acquire, Acquired, AcquiredBy, LockError};
 pub use close::{Close, Closed};
 pub use contention::{Contention, ContentionReason, ForceUnlockInput};

@@ -4,7 +4,9 @@
 mod accounts;
 mod bucket;
 mod clock;
+pub mod current;
 mod executions;
+pub mod progress;
 pub mod provider;
 
 use std::sync::Arc;

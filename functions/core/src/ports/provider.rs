@@ -7,8 +7,9 @@ pub use ebb_types::is_custom_resource;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::state::{Location, TypedLeaves};
-use crate::{CallbackContext, Clock, Current, DeleteError, Millis, Preflight, Progress, Run, json, text};
+use crate::base::{json, text};
+use crate::cdkd::state::{Location, TypedLeaves};
+use crate::{CallbackContext, Clock, Current, DeleteError, Millis, Preflight, Progress, Run};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ProvisionedBy {
@@ -36,7 +37,7 @@ pub struct Resource {
     pub attributes: Map<String, Value>,
     pub provisioned_by: ProvisionedBy,
     /// For a resource that is not among the `resources` of its state.
-    pub remnant: Option<crate::state::Remnant>,
+    pub remnant: Option<crate::cdkd::state::Remnant>,
     /// Whether the effective DeletionPolicy asks for a snapshot first.
     pub snapshot: bool,
     /// See [`crate::Row::typed_leaves`].
@@ -181,10 +182,10 @@ pub fn request_id(run: &Run, stack: &str, logical_id: &str, delivery: u32) -> St
 /// The keys of all response objects that the handler of a custom resource may have written, in the order of the requests.
 pub fn response_keys(run: &Run, stack: &str, logical_id: &str) -> Vec<String> {
     let ids = (0..DELIVERIES).map(|delivery| request_id(run, stack, logical_id, delivery));
-    ids.map(|id| crate::keys::custom_resource_response(&id)).collect()
+    ids.map(|id| crate::cdkd::keys::custom_resource_response(&id)).collect()
 }
 
-/// Deletes resources. The worker uses it through [`crate::call`], which adds what is the same for every type.
+/// Deletes resources. The worker uses it through [`crate::teardown::call`], which adds what is the same for every type.
 #[async_trait]
 pub trait Provider: Send + Sync {
     /// Makes the next call that the deletion of `resource` needs, and returns its progress. Ebb calls it again while the

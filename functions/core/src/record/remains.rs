@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::RunRecord;
-use crate::json::is_default;
-use crate::state::RetainedResource;
+use crate::base::json::is_default;
+use crate::cdkd::state::RetainedResource;
 use crate::{Node, Status};
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]

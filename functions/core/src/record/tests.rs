@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::graph::testing;
-use crate::plan;
+use crate::teardown::plan;
 
 /// A record with everything in it that a record can hold.
 fn full() -> RunRecord {

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::names::check_stack;
-use crate::input::Input;
+use crate::request::input::Input;
 use crate::{Result, Target, compat};
 
 const EXAMPLE: &str = r#"{"action": "force-unlock", "stack": "OrdersApi", "region": "us-west-2"}"#;

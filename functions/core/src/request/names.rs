@@ -1,6 +1,6 @@
 //! The names in an input. Ebb checks each name before it uses it in a key, an endpoint or a call.
 
-use crate::input::require;
+use crate::request::input::require;
 use crate::{Arn, Result, Target};
 
 pub(crate) fn check_stack(

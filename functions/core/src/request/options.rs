@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::ResourceTimeout;
 use crate::Result;
-use crate::input::require;
+use crate::request::input::require;
 
 /// The longest `lockWait`, in seconds: a day.
 pub const MAX_LOCK_WAIT: u64 = 86_400;

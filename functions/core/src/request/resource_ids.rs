@@ -1,7 +1,8 @@
 //! The lists in which a request names single resources: `retainResources` and `confirmResources`.
 
-use crate::input::require;
-use crate::{Request, Result, is_region, is_stack_name, text};
+use crate::base::text;
+use crate::request::input::require;
+use crate::{Request, Result, is_region, is_stack_name};
 
 /// The most IDs in one list.
 pub const MAX_IDS: usize = 100;

@@ -7,7 +7,7 @@ use serde::de::value::SeqAccessDeserializer;
 use serde::de::{Error, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 
-use crate::input::{invalid, require};
+use crate::request::input::{invalid, require};
 use crate::{Millis, Result};
 
 const MAX_VALUES: usize = 20;

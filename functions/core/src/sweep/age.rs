@@ -47,7 +47,7 @@ pub(super) fn seconds(text: &str) -> Result<u64, NoDuration> {
 pub fn in_words(seconds: u64) -> String {
     let units = [(WEEK, "week"), (DAY, "day"), (HOUR, "hour")];
     let (unit, word) = units.into_iter().find(|(unit, _)| seconds.is_multiple_of(*unit)).unwrap_or((MINUTE, "minute"));
-    crate::page::count(usize::try_from(seconds / unit).unwrap_or(usize::MAX), word)
+    crate::base::page::count(usize::try_from(seconds / unit).unwrap_or(usize::MAX), word)
 }
 
 #[expect(clippy::ref_option, reason = "serde hands over the field")]

@@ -7,7 +7,7 @@ use super::excluded::{Excluded, ExclusionReason, Problem};
 use super::tag_values::{NO_SINGLE_VALUE, hash};
 use super::tree::{Facts, Tree};
 use crate::Millis;
-use crate::page::day_and_time;
+use crate::base::page::day_and_time;
 
 /// In `select.tags`: the tag may have any value.
 pub(super) const ANY_VALUE: &str = "*";

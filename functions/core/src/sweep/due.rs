@@ -7,8 +7,9 @@ use std::fmt::{Debug, Display};
 use super::Deployment;
 use super::excluded::Problem;
 use super::tag_values::{TagValues, ValueHash};
-use crate::state_summary::{MAX_NAMED, TagSummary};
-use crate::{Millis, StateSummary, text};
+use crate::base::text;
+use crate::stays::neighbours::state_summary::{MAX_NAMED, TagSummary};
+use crate::{Millis, StateSummary};
 
 /// The tags of the states of a stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

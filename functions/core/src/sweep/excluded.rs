@@ -6,7 +6,9 @@ use serde::{Deserialize, Serialize};
 use super::Chosen;
 use super::due::Unknown;
 use super::tree::Tree;
-use crate::{RunError, RunResult, text, unfinished};
+use crate::base::text;
+use crate::cdkd::unfinished;
+use crate::{RunError, RunResult};
 
 /// The longest reason, in bytes. That of a problem can name resources, and may be longer.
 const MAX_REASON: usize = 400;

@@ -10,11 +10,12 @@ use super::payload::{Item, StackResult};
 use super::select::Selection;
 use super::together::Check;
 use super::{RECORD_VERSION, Sweep, together};
-use crate::client::PLAN_PREFIX;
-use crate::input::STARTED_BY;
-use crate::run::deployed_again;
+use crate::base::text;
+use crate::request::input::STARTED_BY;
+use crate::request::run::deployed_again;
 use crate::sweep::Chosen;
-use crate::{Millis, Result, RunResult, text};
+use crate::tell::client::PLAN_PREFIX;
+use crate::{Millis, Result, RunResult};
 
 /// How many teardowns one wave starts: as many as the state machine runs at the same time. A stack that had to wait there
 /// could be deployed again after the check of its state.

@@ -6,7 +6,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::{BucketLocation, Location, Select};
 use crate::Target;
-use crate::json::is_default;
+use crate::base::json::is_default;
 
 #[serde_with::skip_serializing_none]
 #[derive(Serialize, Deserialize)]

@@ -35,7 +35,8 @@ use serde_json::{Value, json};
 pub use tag_values::{TagValues, ValueHash};
 pub use tree::{Tree, trees};
 
-use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id, text};
+use crate::base::text;
+use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
 pub const RECORD_VERSION: u64 = 2;
@@ -64,7 +65,7 @@ pub struct Sweep {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub total_limit: Option<usize>,
     /// Whether the request has a list of accounts. Some of them may not use cdkd.
-    #[serde(default, skip_serializing_if = "crate::json::is_default")]
+    #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub lists_accounts: bool,
     #[serde(with = "locations")]
     pub locations: Vec<Location>,

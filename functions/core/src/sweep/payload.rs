@@ -4,11 +4,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{BucketLocation, Sweep};
-use crate::crash::Crash;
-use crate::fit::fit;
+use crate::base::crash::Crash;
+use crate::base::fit::fit;
+use crate::base::text;
+use crate::cdkd::state::lock_body::LOCKED;
 use crate::record::Counts;
-use crate::state::lock_body::LOCKED;
-use crate::{FailState, RunError, RunOutput, RunResult, text};
+use crate::{FailState, RunError, RunOutput, RunResult};
 
 /// The longest message without an input to copy, in bytes. One payload has all results of a wave.
 const MOST_MESSAGE: usize = 300;
@@ -52,7 +53,7 @@ pub struct Selected {
     pub excluded: usize,
     pub groups: usize,
     /// Whether it is an account of the sweep's list that does not have cdkd's default bucket. It has nothing to do.
-    #[serde(skip_serializing_if = "crate::json::is_default")]
+    #[serde(skip_serializing_if = "crate::base::json::is_default")]
     pub without_bucket: bool,
     /// The name of the error, if the location could not be read.
     pub error: Option<String>,
@@ -114,7 +115,7 @@ pub struct AuthorizeAnswer {
 pub struct Notice {
     /// When the sweep goes on, as a time that Step Functions can read.
     pub until: String,
-    /// The event and the mail; see [`crate::notification::announcement`].
+    /// The event and the mail; see [`crate::tell::notification::announcement`].
     pub notification: Value,
 }
 

@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use super::conditions::ANY_VALUE;
 use super::{Location, Select, locations};
-use crate::input::{Input, Kind, invalid, require};
+use crate::request::input::{Input, Kind, invalid, require};
 use crate::request::{check_confirm, check_location, check_target};
 use crate::{Options, Result, Target, account_of_role, is_account, is_region, is_stack_name};
 

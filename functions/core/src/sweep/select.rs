@@ -13,7 +13,9 @@ pub use super::excluded::{Excluded, Problem};
 use super::order::{self, Edge};
 use super::tree::{Facts, Reads, Tree, normal};
 use super::{RECORD_VERSION, Select, Sweep, together};
-use crate::{Millis, Result, RunError, RunResult, glob, importers, is_region, is_stack_name, root_of, text};
+use crate::base::{glob, text};
+use crate::stays::neighbours::importers;
+use crate::{Millis, Result, RunError, RunResult, is_region, is_stack_name, root_of};
 
 /// The forecast for the teardown of a chosen stack.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

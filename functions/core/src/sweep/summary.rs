@@ -9,7 +9,7 @@ use super::group::Status;
 use super::payload::Selected;
 use super::select::{Excluded, Problem};
 use crate::RunResult;
-use crate::fit::{More, fit, shorten_longest};
+use crate::base::fit::{More, fit, shorten_longest};
 
 mod location;
 mod page;
@@ -93,7 +93,7 @@ pub struct SweepOutput {
     #[serde(default, skip_serializing_if = "More::is_empty")]
     pub more: More,
     /// The error of a function or a state machine that crashed.
-    pub crash: Option<crate::crash::Crash>,
+    pub crash: Option<crate::base::crash::Crash>,
 }
 
 /// How many stacks ended how.
@@ -196,7 +196,7 @@ impl SweepOutput {
         fit(&mut output.owners, MAX_OWNERS, |owners, _| shorten_longest(&mut [("owners", owners)], &mut output.more));
         (output.locations, output.stacks) = (reports, stacks);
         fit(&mut output, MAX_OUTPUT, |o, _| {
-            let lists: &mut [(&str, &mut dyn crate::fit::List)] =
+            let lists: &mut [(&str, &mut dyn crate::base::fit::List)] =
                 &mut [("locations", &mut o.locations), ("stacks", &mut o.stacks), ("excluded", &mut o.excluded)];
             shorten_longest(lists, &mut o.more)
         });

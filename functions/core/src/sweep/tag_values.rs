@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 use super::age::{self, NoDuration};
 use super::date::{self, NoDate};
 use crate::Millis;
-use crate::json::is_default;
+use crate::base::json::is_default;
 
 /// A hash of a tag's key and value.
 pub type ValueHash = u64;

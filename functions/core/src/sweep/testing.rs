@@ -123,7 +123,7 @@ pub(super) fn begun(mut group: Group, dry_run: bool, check: impl Fn(&str) -> Res
 pub(super) fn deployed_again(stacks: &[&str]) -> impl Fn(&str) -> Result<(), RunError> + use<> {
     let again: BTreeSet<String> = stacks.iter().map(|stack| (*stack).to_owned()).collect();
     move |stack| match again.contains(stack) {
-        true => Err(crate::run::deployed_again(None)),
+        true => Err(crate::request::run::deployed_again(None)),
         false => Ok(()),
     }
 }

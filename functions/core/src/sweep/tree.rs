@@ -3,10 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::due::{Due, StackTags};
-use crate::importers::imports_in_text;
-use crate::state::{Import, imports_of};
-use crate::state_summary::only_owner;
-use crate::{Layout, Millis, Result, RunError, StateDoc, StateSummary, root_of, text, unfinished};
+use crate::base::text;
+use crate::cdkd::state::{Import, imports_of};
+use crate::cdkd::unfinished;
+use crate::stays::neighbours::importers::imports_in_text;
+use crate::stays::neighbours::state_summary::only_owner;
+use crate::{Layout, Millis, Result, RunError, StateDoc, StateSummary, root_of};
 
 #[derive(Clone, Debug)]
 pub struct ListedState {

@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 use super::{at, leaves, parsed, released};
 use crate::compat::Compatibility::{Cfb42a1, Current};
 use crate::compat::{Compatibility, output};
-use crate::notification::{Finished, Subject, notification};
-use crate::payload::{CheckAnswer, FinishAnswer};
 use crate::sweep::summary::{NoResult, StackEnd, SweepOutput};
+use crate::tell::notification::{Finished, Subject, notification};
+use crate::tell::payload::{CheckAnswer, FinishAnswer};
 use crate::{RunOutput, RunRecord, RunResult, Status};
 
 const SWEEP: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-sweep:night";

@@ -6,14 +6,15 @@ use serde_json::Value;
 
 use super::schemas::fields;
 use super::{released, repository};
-use crate::answer::{self, Answer};
-use crate::kept::Kept;
-use crate::leftovers::List;
+use crate::RunRecord;
+use crate::base::json;
 use crate::record::RECORD_VERSION;
-use crate::schemas::schema;
+use crate::record::leftovers::List;
+use crate::stays::kept::Kept;
 use crate::sweep::summary::SweepReport;
 use crate::sweep::{self, Group, Selection};
-use crate::{RunRecord, json};
+use crate::tell::answer::{self, Answer};
+use crate::tell::schemas::schema;
 
 struct Form {
     name: &'static str,

@@ -6,7 +6,7 @@ use std::fs;
 use serde_json::Value;
 
 use super::{leaves, parsed, released, repository};
-use crate::json::items;
+use crate::base::json::items;
 
 fn today(name: &str) -> Value {
     parsed(&fs::read(repository().join("events").join(name)).unwrap())

@@ -3,13 +3,13 @@
 use serde_json::{Value, json};
 
 use super::{at, leaves, parsed, released};
-use crate::answer::Answer;
 use crate::compat::{group, selection};
-use crate::kept::Kept;
-use crate::leftovers::List;
-use crate::progress::Protection;
+use crate::ports::progress::Protection;
 use crate::record::RECORD_VERSION;
+use crate::record::leftovers::List;
+use crate::stays::kept::Kept;
 use crate::sweep::group::Status as GroupStatus;
+use crate::tell::answer::Answer;
 use crate::{Code, Preflight, Reason, RunRecord, RunResult, Status};
 
 /// Where today's form has a field of cfb42a1. `None` for `attempt`, which the start time implies.

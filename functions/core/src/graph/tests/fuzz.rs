@@ -4,8 +4,8 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use super::super::{Graph, testing};
-use crate::self_protection::SelfProtection;
-use crate::state::props::any_property;
+use crate::cdkd::state::props::any_property;
+use crate::stays::self_protection::SelfProtection;
 
 /// Types whose properties are read for edges.
 const TYPES: [&str; 18] = [

@@ -1,7 +1,7 @@
 use serde_json::json;
 
 use super::super::testing::{graph, nodes, rows, rows_in};
-use crate::state::samples::{NETWORK, changed};
+use crate::cdkd::state::samples::{NETWORK, changed};
 use crate::{Graph, RunResult};
 
 const ANY: &str = "AWS::SQS::Queue";

@@ -1,7 +1,7 @@
 use serde_json::{Value, json};
 
 use super::super::testing::graph;
-use crate::state::samples::{NETWORK, changed};
+use crate::cdkd::state::samples::{NETWORK, changed};
 
 /// Every pair of cdkd's list: (deleted later, deleted earlier).
 const PAIRS: [(&str, &str); 26] = [

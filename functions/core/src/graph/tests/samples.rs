@@ -1,5 +1,5 @@
 use super::super::testing::nodes;
-use crate::state::samples::{self, doc};
+use crate::cdkd::state::samples::{self, doc};
 use crate::{Graph, Layout};
 
 fn graph(stack: &str, sample: &str, layout: Layout) -> Graph {

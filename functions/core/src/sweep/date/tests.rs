@@ -1,7 +1,7 @@
 use proptest::prelude::*;
 
 use super::{NoDate, end_of};
-use crate::text::iso;
+use crate::base::text::iso;
 
 #[test]
 fn every_date_with_one_meaning_is_read() {

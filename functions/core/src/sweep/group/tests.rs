@@ -236,7 +236,7 @@ fn a_stack_is_refused_if_its_state_or_a_nested_state_has_changed() {
     for (state, now) in [("Web", Some(7)), ("Web", Some(4)), ("Web", None), ("Web~Nested", Some(8)), ("Web~Other", None)] {
         assert_eq!(row.unchanged(state, now).unwrap_err().run_result, RunResult::Refused, "{state} {now:?}");
     }
-    assert_eq!(row.unchanged("Web", Some(NOW)), Err(crate::run::deployed_again(Some(NOW))));
+    assert_eq!(row.unchanged("Web", Some(NOW)), Err(crate::request::run::deployed_again(Some(NOW))));
 }
 
 /// The teardown compares it again when it has the lock.

@@ -2,7 +2,7 @@
 //! input of a schedule.
 
 use super::{Account, SweepRequest};
-use crate::input::require;
+use crate::request::input::require;
 use crate::request::{check_target, is_role_arn};
 use crate::{Result, Target, is_account};
 

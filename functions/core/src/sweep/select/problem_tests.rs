@@ -3,8 +3,9 @@
 use serde_json::{Value, json};
 
 use super::{Problem, Select, Selection};
+use crate::RunResult;
+use crate::cdkd::unfinished;
 use crate::sweep::testing::{NOW, Stack, chosen, everything, selection, selection_by, stack};
-use crate::{RunResult, unfinished};
 
 const TAG: &str = "teardown-after";
 

@@ -2,9 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::ReportFiles;
+use crate::base::{links, text};
 use crate::sweep::payload::Selected;
 use crate::sweep::{Group, Selection, Sweep};
-use crate::{ReportFiles, links, text};
 
 #[derive(Clone, Debug)]
 pub struct LocationOutcome {

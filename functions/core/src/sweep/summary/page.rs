@@ -3,8 +3,9 @@
 use maud::{Markup, html};
 
 use super::{Excluded, StackReport, SweepReport};
-use crate::page::{Tone, count, day_and_time, duration, headline, page as whole_page, sentence};
-use crate::{RunResult, links};
+use crate::RunResult;
+use crate::base::links;
+use crate::base::page::{Tone, count, day_and_time, duration, headline, page as whole_page, sentence};
 
 pub(super) fn page(report: &SweepReport) -> String {
     let (done, left): (Vec<&StackReport>, Vec<&StackReport>) = report.stacks.iter().partition(|stack| stack.is_done());

@@ -3,11 +3,12 @@
 use serde::{Deserialize, Serialize};
 
 use super::location::LocationOutcome;
+use crate::RunResult;
+use crate::base::{links, text};
 use crate::sweep::group::{Row, Status};
 use crate::sweep::payload::StackResult;
 use crate::sweep::select::Forecast;
 use crate::sweep::{Chosen, Selection, Sweep};
-use crate::{RunResult, links, text};
 
 /// A chosen stack and its result.
 #[serde_with::skip_serializing_none]

@@ -1,10 +1,10 @@
 use serde_json::{Value, json};
 
 use super::*;
+use crate::base::text;
 use crate::sweep::payload::StackResult;
 use crate::sweep::testing::{Stack, begun, deployed_again, everything, selection, stack, sweep};
 use crate::sweep::{Group, Select};
-use crate::text;
 
 fn swept(stacks: &[Stack], ends: impl Fn(&str) -> RunResult, dry_run: bool) -> LocationOutcome {
     swept_by(stacks, &everything(), |name: &str| StackResult::of(0, 0, ends(name), "because"), dry_run)

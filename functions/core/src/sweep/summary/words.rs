@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Counts, LocationReport, Plans, Problem};
 use crate::RunResult;
-use crate::page::count;
+use crate::base::page::count;
 use crate::sweep::Sweep;
 
 /// What happened. `unreadable` are the locations that could not be read.

@@ -1,0 +1,322 @@
+//! Why a resource has its status: a code of Ebb, or an error code of AWS.
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::text;
+
+macro_rules! codes {
+    ($($(#[$doc:meta])* $name:ident $(=> $advice:literal)?,)*) => {
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+        #[cfg_attr(test, derive(schemars::JsonSchema))]
+        pub enum Code {
+            $($(#[$doc])* $name,)*
+        }
+
+        impl Code {
+            pub const ALL: &[Code] = &[$(Code::$name),*];
+
+            pub fn name(self) -> &'static str {
+                match self {
+                    $(Code::$name => stringify!($name),)*
+                }
+            }
+
+            /// What a person does about a resource with this code before the next teardown.
+            fn advice(self) -> Option<&'static str> {
+                match self {
+                    $(Code::$name => [$($advice)?].first().copied(),)*
+                }
+            }
+        }
+    };
+}
+
+codes! {
+    /// The recorded `ServiceToken` cannot be called.
+    BadServiceToken => "Delete by hand what its handler created, then name it in retainResources",
+    /// A resource that needs it was not deleted.
+    Blocked,
+    /// The provider has more data for the next call than fits into the run record.
+    CallbackContextTooLarge => "Delete it by hand if it exists, then name it in retainResources",
+    /// It is a setting of a resource that stays, and someone has changed it since the deployment.
+    Changed => "Check whether it is still needed. If it is, name it in retainResources. If not, name it in confirmResources",
+    /// Resources of the nested stack failed.
+    ChildFailed,
+    /// Resources of the nested stack were skipped.
+    ChildSkipped,
+    /// AWS created it after the stack's last deployment, so it is another resource with the same name.
+    CreatedAgain => "Find out who created it. If it belongs to the stack, name it in confirmResources. If not, name it in retainResources",
+    /// It holds data, and the request does not allow to delete data.
+    DataGuard => "Save its data. Then empty it, or set deleteData",
+    /// One of its properties tells CloudFormation to keep something when it is deleted, and Ebb cannot pass that on.
+    DeleteOptionUnsupported => "Delete it by hand with the option that the reason names, then name it in retainResources",
+    /// The role has no right to delete it.
+    Denied => "If the reason names an explicit deny, look for the protect tag on the resource in AWS: remove it there, or name the resource in retainResources. Otherwise allow the action with the parameter ExtraDeletePolicyArn",
+    /// The lock is not ours, closed, or about to end.
+    FenceClosed,
+    /// No final snapshot could be taken.
+    FinalSnapshotFailed => "Take a snapshot by hand, or set skipFinalSnapshot",
+    /// The final snapshot was not complete in time.
+    FinalSnapshotTimeout => "Wait until AWS has finished the snapshot, then start again. Ebb takes another one, usually in less time",
+    /// No final snapshot can be taken of it.
+    FinalSnapshotUnsupported => "Copy its data by hand, then set skipFinalSnapshot",
+    /// A guardrail does not allow its delete. The app's owner has changed a parameter since the run began.
+    Guardrail => "Ask the app's owner about the parameter that the reason names, then start again",
+    /// It is protected or holds data, and the request has `skipGuarded`.
+    Guarded => "Save its data. Then set what the reason names: deleteData, removeProtection or skipFinalSnapshot",
+    /// The custom resource's handler did not answer.
+    HandlerDidNotComplete => "Read the log of its handler. If the handler cannot answer any more, name the resource in retainResources",
+    /// The custom resource's handler reported a failure.
+    HandlerFailed => "Read the log of its handler and fix the error. Or name the resource in retainResources, and Ebb deletes the rest",
+    /// The custom resource's handler does not exist any more.
+    HandlerGone => "Delete by hand what its handler created, then name it in retainResources",
+    /// Roles or users may still use the key.
+    HasGrants => "Ask who uses the key. Revoke the grants if no one needs them",
+    /// It is a backup vault with recovery points.
+    HasRecoveryPoints => "Copy the recovery points that you need. Then set deleteData and name the vault in confirmResources. To keep the vault, name it in retainResources",
+    /// A retained resource needs it.
+    HoldsRetained => "A retained resource needs it. To delete it, delete that resource by hand or with deleteRetained, then start again. To keep it and end the teardown, name it in retainResources",
+    /// The answer of AWS does not have what the next call needs.
+    InvalidResponse,
+    /// The recorded physical id cannot be read.
+    MalformedPhysicalId => "Delete it by hand if it exists, then name it in retainResources",
+    /// A value that the delete needs is masked or dynamic.
+    MaskedAddress => "Delete it, or what its handler created, by hand. Then name it in retainResources",
+    /// A value that the delete needs is not recorded.
+    MissingAddress => "Delete it by hand if it exists, then name it in retainResources",
+    /// AWS did not answer.
+    NoAnswer,
+    /// The custom resource has no properties.
+    NoProperties => "Delete by hand what its handler created, then name it in retainResources",
+    /// Ebb cannot delete resources of this type.
+    NoProvider => "Delete it by hand, then name it in retainResources. For a type of another vendor, you can set the app's parameter ExtraDeletePolicyArn",
+    /// The custom resource has no `ServiceToken`.
+    NoServiceToken => "Delete by hand what its handler created, then name it in retainResources",
+    /// Ebb could not check whether it is protected or holds data.
+    NotChecked => "Fix the error that the reason names",
+    /// AWS does not delete it while it has contents, and Ebb does not remove them.
+    NotEmpty => "Remove what the reason names. To keep it, name it in retainResources",
+    /// This run itself needs it.
+    OwnResource => "Tear this stack down from another app: Ebb needs this resource for its own work",
+    /// Its deletion protection is on.
+    Protected => "Switch its deletion protection off, or set removeProtection",
+    /// The state does not record it any more.
+    RecordGone,
+    /// The request to the custom resource's handler is too large to be sent.
+    RequestTooLarge => "Delete by hand what its handler created, then name it in retainResources",
+    /// Its delete took too long.
+    ResourceTimeout => "Check in the AWS console whether AWS is still deleting it. If it only needs more time, set resourceTimeout",
+    /// Its `DeletionPolicy` retains it.
+    Retained,
+    /// `retainResources` names it, or has named it in an earlier run.
+    RetainedByRequest,
+    /// Another stack records it, too, or records something in it.
+    Shared => "Tear down the stack that the reason names, or remove the resource from that stack",
+    /// The stack's state does not exist.
+    StateNotFound,
+    /// It is retained, because another stack or the state bucket needs it.
+    StillNeeded,
+    /// The state, or the role for the delete, could not be used.
+    Unavailable,
+    /// Its `DeletionPolicy` is not known.
+    UnknownDeletionPolicy => "Deploy the stack with a DeletionPolicy that Ebb knows, or name it in retainResources",
+    /// A failed deployment or a replacement left a resource with its name, but nothing proves that it is still the same one.
+    Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources",
+    /// The worker crashed.
+    WorkerCrashed => "Read the log of the worker function",
+    /// Lambda did not start the worker, because the account has reached its limit of concurrent functions.
+    WorkerNotStarted,
+    /// It belongs to another account than recorded.
+    WrongAccount => "Delete it by hand in its account if no one needs it, then name it in retainResources",
+    /// It is in another region than recorded.
+    WrongRegion => "Delete it by hand in its region if no one needs it, then name it in retainResources",
+}
+
+/// What ends a stack that a resource keeps. `retainResources` always does, too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WayOut {
+    /// The same request again: the cause can pass, or someone can remove it.
+    Retry,
+    /// This option of a request deletes the resource.
+    Option(&'static str),
+    /// `confirmResources` deletes the resource. Only a person can decide that.
+    Confirm,
+    /// Ebb cannot delete the resource.
+    Retain,
+}
+
+impl WayOut {
+    pub fn option(self) -> Option<&'static str> {
+        match self {
+            WayOut::Option(option) => Some(option),
+            WayOut::Retry | WayOut::Confirm | WayOut::Retain => None,
+        }
+    }
+}
+
+impl Code {
+    /// The option of a request that lets Ebb delete the resource nevertheless.
+    pub fn option(self) -> Option<&'static str> {
+        self.way_out()?.option()
+    }
+
+    /// What helps if a run leaves a resource with this code. `None` if it only waits for another resource, or if no request helps.
+    pub fn way_out(self) -> Option<WayOut> {
+        Some(match self {
+            Code::DataGuard => WayOut::Option("deleteData"),
+            Code::FinalSnapshotUnsupported => WayOut::Option("skipFinalSnapshot"),
+            Code::Protected => WayOut::Option("removeProtection"),
+            Code::Changed | Code::CreatedAgain | Code::HasRecoveryPoints | Code::Unproven => WayOut::Confirm,
+            Code::BadServiceToken
+            | Code::CallbackContextTooLarge
+            | Code::DeleteOptionUnsupported
+            | Code::Guarded
+            | Code::HandlerGone
+            | Code::HoldsRetained
+            | Code::MalformedPhysicalId
+            | Code::MaskedAddress
+            | Code::MissingAddress
+            | Code::NoProperties
+            | Code::NoProvider
+            | Code::NoServiceToken
+            | Code::NotEmpty
+            | Code::RequestTooLarge
+            | Code::UnknownDeletionPolicy
+            | Code::WrongAccount
+            | Code::WrongRegion => WayOut::Retain,
+            Code::Denied
+            | Code::FenceClosed
+            | Code::FinalSnapshotFailed
+            | Code::FinalSnapshotTimeout
+            | Code::Guardrail
+            | Code::HandlerDidNotComplete
+            | Code::HandlerFailed
+            | Code::HasGrants
+            | Code::InvalidResponse
+            | Code::NoAnswer
+            | Code::NotChecked
+            | Code::ResourceTimeout
+            | Code::Shared
+            | Code::StateNotFound
+            | Code::Unavailable
+            | Code::WorkerCrashed
+            | Code::WorkerNotStarted => WayOut::Retry,
+            Code::Blocked
+            | Code::ChildFailed
+            | Code::ChildSkipped
+            | Code::OwnResource
+            | Code::RecordGone
+            | Code::Retained
+            | Code::RetainedByRequest
+            | Code::StillNeeded => return None,
+        })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, derive_more::Display, derive_more::From)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum Reason {
+    #[from]
+    Ebb(Code),
+    Aws(String),
+}
+
+impl Reason {
+    pub fn aws(code: &str) -> Self {
+        Reason::Aws(text::brief(code, 64))
+    }
+
+    pub fn name(&self) -> &str {
+        match self {
+            Reason::Ebb(code) => code.name(),
+            Reason::Aws(code) => code,
+        }
+    }
+
+    /// What a person does about the resource before the next teardown.
+    pub fn advice(&self) -> Option<&'static str> {
+        match self {
+            Reason::Ebb(code) => code.advice(),
+            Reason::Aws(code) => match code.as_str() {
+                "AccessDenied" => Code::Denied.advice(),
+                "DeleteConflict" | "DependencyViolation" | "ResourceInUse" | "ResourceInUseException" => {
+                    Some("Find what still uses it, also outside this stack, and remove that use")
+                }
+                _ => None,
+            },
+        }
+    }
+
+    pub fn code(&self) -> Option<Code> {
+        match self {
+            Reason::Ebb(code) => Some(*code),
+            Reason::Aws(_) => None,
+        }
+    }
+}
+
+impl PartialEq<Code> for Reason {
+    fn eq(&self, code: &Code) -> bool {
+        self.code() == Some(*code)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_code_of_aws_is_never_read_as_one_of_ebb() {
+        let (ours, theirs) = (Reason::from(Code::Protected), Reason::aws("Protected"));
+        assert_eq!((ours.name(), theirs.name()), ("Protected", "Protected"));
+        assert_ne!(ours, theirs);
+        for (reason, written) in [(ours, json!({"ebb": "Protected"})), (theirs, json!({"aws": "Protected"}))] {
+            assert_eq!(serde_json::to_value(&reason).unwrap(), written);
+            assert_eq!(serde_json::from_value::<Reason>(written).unwrap(), reason);
+        }
+    }
+
+    /// The others are the results of resources that need nothing, or a part of another reason.
+    #[test]
+    fn every_code_that_a_person_can_act_on_has_advice() {
+        use Code::*;
+        let without = [
+            Blocked,
+            ChildFailed,
+            ChildSkipped,
+            FenceClosed,
+            InvalidResponse,
+            NoAnswer,
+            RecordGone,
+            Retained,
+            RetainedByRequest,
+            StateNotFound,
+            StillNeeded,
+            Unavailable,
+            WorkerNotStarted,
+        ];
+        let found: Vec<Code> = Code::ALL.iter().copied().filter(|code| code.advice().is_none()).collect();
+        assert_eq!(found, without);
+        assert_eq!(Reason::aws("AccessDenied").advice(), Denied.advice());
+        assert_eq!(Reason::aws("Throttling").advice(), None);
+    }
+
+    #[test]
+    fn no_advice_sends_a_person_to_the_state() {
+        for code in Code::ALL {
+            let advice = code.advice().unwrap_or_default();
+            assert!(!advice.contains("the state") && !advice.contains("cdkd state"), "{code}: {advice}");
+        }
+    }
+
+    #[test]
+    fn every_code_is_written_by_its_name() {
+        assert!(Code::ALL.is_sorted());
+        for code in Code::ALL {
+            assert_eq!(serde_json::to_value(code).unwrap(), json!(code.name()));
+        }
+    }
+}

@@ -1,0 +1,6 @@
+//! cdkd's formats: the keys of its bucket, its states and what lies beside them, and what a recorded resource means in AWS.
+
+pub mod keys;
+pub mod service_token;
+pub mod state;
+pub mod unfinished;

@@ -1,0 +1,252 @@
+//! `rollback-journal.json`: a create that failed after AWS had made the resource is recorded only here.
+
+use serde_json::{Value, json};
+
+use super::{Origin, Proof, Remnant, remnant_id, text_of};
+use crate::RunRecord;
+use crate::base::text;
+use crate::cdkd::state::{RETAINED_BY_REQUEST, Row, StateDoc};
+
+const NEWEST_VERSION: u64 = 1;
+const MARK: &str = "@failed-";
+const FAILED: &str = "failedOperations";
+/// `true` if the create has made the resource, and `false` if cdkd has found that something else may own it now.
+const CREATED: &str = "physicalIdRecoveredFromError";
+const PENDING: &str = "pendingCloudControlRequest";
+
+/// AWS makes up the IDs of these types and never uses one again, so the ID alone proves which resource it is.
+const UNIQUE_IDS: &[&str] = &[
+    "AWS::AppSync::GraphQLApi",
+    "AWS::CertificateManager::Certificate",
+    "AWS::Cognito::UserPool",
+    "AWS::EC2::EIP",
+    "AWS::EC2::Instance",
+    "AWS::EC2::NatGateway",
+    "AWS::EC2::SecurityGroup",
+    "AWS::EC2::Subnet",
+    "AWS::EC2::VPC",
+    "AWS::EFS::FileSystem",
+    "AWS::EFS::MountTarget",
+    "AWS::EMR::Cluster",
+    "AWS::EMR::InstanceFleetConfig",
+    "AWS::EMR::InstanceGroupConfig",
+    "AWS::ElasticLoadBalancingV2::Listener",
+    "AWS::ElasticLoadBalancingV2::LoadBalancer",
+    "AWS::ElasticLoadBalancingV2::TargetGroup",
+    "AWS::FSx::FileSystem",
+    "AWS::IAM::AccessKey",
+    "AWS::KMS::Key",
+    "AWS::Kinesis::StreamConsumer",
+    "AWS::Route53::HostedZone",
+    "AWS::ServiceDiscovery::HttpNamespace",
+    "AWS::ServiceDiscovery::PrivateDnsNamespace",
+    "AWS::ServiceDiscovery::PublicDnsNamespace",
+    "AWS::ServiceDiscovery::Service",
+];
+
+/// The rollback journal of a stack. `Debug` does not show it, because it has properties.
+#[derive(Clone, PartialEq, derive_more::Debug)]
+#[debug("Journal")]
+pub struct Journal(Value);
+
+/// A failed create that has made a resource, or still may.
+struct Create<'a> {
+    /// The place of its segment, from the oldest.
+    segment: usize,
+    operation: &'a Value,
+    row: Row,
+}
+
+/// Whether the ID is one that a resource of a journal gets.
+pub fn is_journal_id(logical_id: &str) -> bool {
+    logical_id.contains(MARK)
+}
+
+impl Journal {
+    /// `None` for a body that cdkd cannot read either.
+    pub fn parse(body: &[u8]) -> Option<Journal> {
+        serde_json::from_slice::<Value>(body).ok().filter(|journal| journal["segments"].is_array()).map(Journal)
+    }
+
+    /// Whether a teardown has to keep it up to date.
+    pub fn has_creates(&self) -> bool {
+        !self.is_newer() && !self.creates().is_empty()
+    }
+
+    /// Whether a newer cdkd wrote it. Ebb then deletes nothing that it records, and never rewrites it.
+    pub fn is_newer(&self) -> bool {
+        self.0.get("journalVersion").is_some_and(|version| version.as_u64().is_none_or(|version| version > NEWEST_VERSION))
+    }
+
+    /// The journal of `stack` without the creates whose resources the run has deleted or left to another stack, and with `Retain`
+    /// for those that it keeps. As in cdkd, a segment stays when its last failed operation goes.
+    pub fn after(&self, record: &RunRecord, stack: &str) -> Journal {
+        let gone: Vec<&str> = record.deleted_in(stack).collect();
+        let gone: Vec<_> = record.in_stack(stack).filter(|(id, _)| gone.contains(id)).collect();
+        let is_gone = |row: &Row| {
+            if record.resources.contains_key(&format!("{stack}/{}", row.logical_id)) {
+                return gone.iter().any(|(id, _)| *id == row.logical_id);
+            }
+            // The state has recorded the same resource, or a later create has.
+            let physical_id = row.physical_id.as_deref().map(text::display).unwrap_or_default();
+            gone.iter().any(|(_, other)| other.resource_type == row.resource_type && other.physical_id == physical_id)
+        };
+        let mut after = self.clone();
+        for segment in after.0["segments"].as_array_mut().into_iter().flatten() {
+            let found = segment.clone();
+            let Some(operations) = segment.get_mut(FAILED).and_then(Value::as_array_mut) else { continue };
+            let dropped = |operation: &&Value| row_of(operation, &found).is_some_and(|row| is_gone(&row));
+            let dropped: Vec<&Value> = list(&found[FAILED]).iter().filter(dropped).collect();
+            operations
+                .retain(|operation| !dropped.iter().any(|create| *create == operation || is_replacement(operation, create)));
+            for operation in operations.iter_mut() {
+                let Some(row) = row_of(operation, &found) else { continue };
+                if record.retained_by_request_in(stack).any(|id| id == row.logical_id) {
+                    (operation["deletionPolicy"], operation[RETAINED_BY_REQUEST]) = (json!("Retain"), json!(true));
+                } else if record.kept_keys_in(stack).any(|id| id == row.logical_id) {
+                    operation["deletionPolicy"] = json!("Retain");
+                }
+            }
+            if let Some(members) = segment.as_object_mut().filter(|members| !dropped.is_empty() && members[FAILED] == json!([])) {
+                members.remove(FAILED);
+            }
+        }
+        after
+    }
+
+    pub fn to_body(&self) -> Vec<u8> {
+        format!("{:#}", self.0).into_bytes()
+    }
+
+    fn segments(&self) -> &[Value] {
+        list(&self.0["segments"])
+    }
+
+    /// The newest first.
+    fn creates(&self) -> Vec<Create<'_>> {
+        let mut creates = Vec::new();
+        for (segment, found) in self.segments().iter().enumerate() {
+            let operations = list(&found[FAILED]).iter();
+            creates
+                .extend(operations.filter_map(|operation| Some(Create { segment, operation, row: row_of(operation, found)? })));
+        }
+        creates.reverse();
+        creates
+    }
+
+    /// Whether a later deployment has recorded something that can be the same resource.
+    fn is_overtaken(&self, Create { segment, operation, .. }: &Create<'_>) -> bool {
+        let of_type = |other: &&Value| other["resourceType"] == operation["resourceType"];
+        let has_id =
+            |other: &Value| [&other["physicalId"], &other["previousState"]["physicalId"]].contains(&&operation["physicalId"]);
+        let may_own = |later: &Value| {
+            list(&later["operations"]).iter().filter(of_type).any(|other| other["changeType"] == "CREATE" || has_id(other))
+                || list(&later[FAILED]).iter().filter(of_type).any(has_id)
+        };
+        let since = &self.segments()[*segment..];
+        since[1..].iter().any(may_own)
+            || since.iter().any(|later| list(&later["supersededLogicalIds"]).contains(&operation["logicalId"]))
+    }
+}
+
+impl StateDoc {
+    /// The state with the resources that only this journal records, instead of those of an earlier one.
+    pub fn with_journal(mut self, journal: &Journal) -> StateDoc {
+        self.remnants.rows.retain(|_, row| row.origin() != Some(Origin::Journal));
+        let creates = journal.creates();
+        if creates.is_empty() {
+            return self;
+        }
+        let (mut known, orphans): (Vec<Row>, _) = (self.rows().collect(), self.orphan_rows());
+        for create in creates {
+            if known.iter().any(|other| other.is_same_resource(&create.row)) {
+                continue;
+            }
+            match doubt(journal, &create, &known, &orphans) {
+                Some(why) => self.add_doubtful(create.row, why),
+                None => {
+                    known.push(create.row.clone());
+                    self.add_remnant(create.row);
+                }
+            }
+        }
+        self
+    }
+}
+
+/// Why the resource of a create may not be the journal's any more.
+fn doubt(journal: &Journal, create: &Create<'_>, known: &[Row], orphans: &[Row]) -> Option<&'static str> {
+    let Create { operation, row, .. } = create;
+    let is_replaced = |current: &Row| {
+        operation["replacedResourceType"] == *current.resource_type
+            && current.physical_id.as_deref().is_some_and(|id| operation["replacedPhysicalId"] == id)
+    };
+    let has_its_name = |other: &Row| other.logical_id == row.template_id();
+    let has_its_id = |other: &Row| other.resource_type == row.resource_type && other.physical_id == row.physical_id;
+    let is_orphan = |orphan: &Row| has_its_name(orphan) || orphan.is_same_resource(row) || has_its_id(orphan);
+    if journal.is_newer() {
+        Some("a newer cdkd has recorded it in the rollback journal")
+    } else if row.resource_type == ebb_types::PENDING_CREATE {
+        None
+    } else if operation[CREATED] == false || journal.is_overtaken(create) || orphans.iter().any(is_orphan) {
+        Some("a failed deployment created it, and a later one may own it")
+    } else if known.iter().any(has_its_id) {
+        Some("a failed deployment created it, and a resource of the stack has the same ID")
+    } else if known.iter().any(|current| has_its_name(current) && !is_replaced(current)) {
+        Some("a failed deployment created it, and the state has another ID under its logical ID")
+    } else {
+        None
+    }
+}
+
+/// `None` unless the operation has made a resource that no state has recorded, or still may.
+fn row_of(operation: &Value, segment: &Value) -> Option<Row> {
+    let (name, resource_type) = (text_of(operation, "logicalId"), text_of(operation, "resourceType"));
+    let properties = Value::Object(operation["attemptedProperties"].as_object().cloned().unwrap_or_default());
+    let mut resource = json!({"properties": properties, RETAINED_BY_REQUEST: operation[RETAINED_BY_REQUEST]});
+    let mut remnant = Remnant::new(Origin::Journal, name);
+    if operation[PENDING].is_object() {
+        (resource["resourceType"], resource["physicalId"]) =
+            (json!(ebb_types::PENDING_CREATE), operation[PENDING]["requestToken"].clone());
+        if operation[RETAINED_BY_REQUEST] == true {
+            resource["deletionPolicy"] = json!("Retain");
+        }
+    } else {
+        // The state records what `cdkd import` has adopted, perhaps with another form of the ID.
+        let is_imported = list(&segment["importedResources"]).iter().any(|one| one["logicalId"] == name);
+        let is_created = operation["changeType"] == "CREATE" && operation[CREATED].is_boolean();
+        // Such a segment belongs to a deployment of the parent.
+        if !is_created
+            || is_imported
+            || segment["reason"] == "nested-pending-parent"
+            || text_of(operation, "physicalId").is_empty()
+        {
+            return None;
+        }
+        (resource["resourceType"], resource["physicalId"]) = (json!(resource_type), operation["physicalId"].clone());
+        resource["provisionedBy"] = operation["provisionedBy"].clone();
+        match operation.get("deletionPolicy") {
+            Some(policy) if policy == "RetainExceptOnCreate" => resource["deletionPolicy"] = json!("Delete"),
+            Some(policy) => resource["deletionPolicy"] = policy.clone(),
+            None => {}
+        }
+        remnant.recorded_at = segment["timestamp"].as_u64().filter(|at| *at > 0);
+        if !UNIQUE_IDS.contains(&resource_type) && operation["createdIdentifierUnique"] != true {
+            remnant.proof = Proof::Needed { token: operation["createdResourceIdentity"].as_str().map(str::to_owned) };
+        }
+    }
+    let id = remnant_id(name, MARK, &[text_of(&resource, "resourceType"), text_of(&resource, "physicalId")]);
+    Some(remnant.into_row(&id, &resource))
+}
+
+/// Whether it is the failed update that made `create` to replace a resource. Without the create, a rollback would revert the old
+/// resource, which the update never changed.
+fn is_replacement(operation: &Value, create: &Value) -> bool {
+    operation["changeType"] == "UPDATE"
+        && operation["logicalId"] == create["logicalId"]
+        && create["replacedPhysicalId"].is_string()
+}
+
+fn list(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}

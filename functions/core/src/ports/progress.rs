@@ -1,0 +1,243 @@
+//! The result of a provider's call, in the terms of CloudFormation, and what it stores for the next call.
+
+use std::borrow::Cow;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::base::text;
+use crate::{Code, Millis, Reason};
+
+/// The progress of a delete after a call, like CloudFormation's `ProgressEvent`.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "one exists at a time")]
+pub enum Progress {
+    /// It is deleted. The report shows the `note`, such as the name of the final snapshot.
+    Deleted {
+        note: Option<Cow<'static, str>>,
+    },
+    AlreadyGone,
+    /// The delete is in progress: call again after `callback_delay`. Fields that `context` does not set keep their values.
+    InProgress {
+        callback_delay: Duration,
+        message: Cow<'static, str>,
+        context: CallbackContext,
+    },
+    /// No call could address it, or Ebb could not verify that it is deleted. It stays in the state.
+    Skipped {
+        reason: Code,
+        message: Cow<'static, str>,
+    },
+}
+
+impl Progress {
+    pub const DELETED: Progress = Progress::Deleted { note: None };
+
+    /// Deleted by this call, or `already` before it.
+    pub fn gone(already: bool) -> Progress {
+        if already { Progress::AlreadyGone } else { Progress::DELETED }
+    }
+
+    pub fn deleted_with(note: impl Into<Cow<'static, str>>) -> Progress {
+        Progress::Deleted { note: Some(note.into()) }
+    }
+
+    pub fn in_progress(callback_delay: Duration, message: impl Into<Cow<'static, str>>) -> Progress {
+        Progress::in_progress_with(callback_delay, message, CallbackContext::default())
+    }
+
+    pub fn in_progress_with(
+        callback_delay: Duration,
+        message: impl Into<Cow<'static, str>>,
+        context: impl Into<CallbackContext>,
+    ) -> Progress {
+        Progress::InProgress { callback_delay, message: message.into(), context: context.into() }
+    }
+
+    /// The same progress with an error that occurred at `now`. The next call waits for at least `callback_delay`.
+    #[must_use]
+    pub fn after_error(mut self, reason: impl Into<Reason>, now: Millis) -> Progress {
+        if let Progress::InProgress { context, .. } = &mut self {
+            context.error = Some(PassingError { reason: reason.into(), since: now, in_use: false });
+        }
+        self
+    }
+
+    /// No call could address it, or Ebb could not verify that it is deleted.
+    pub fn skipped(reason: Code, message: impl Into<Cow<'static, str>>) -> Progress {
+        Progress::Skipped { reason, message: message.into() }
+    }
+}
+
+/// What one call stores for the next. It is part of the run record, and the report uses it.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct CallbackContext {
+    /// When AWS accepted the delete.
+    pub requested_at: Option<Millis>,
+    pub protection: Option<Protection>,
+    pub final_snapshot: Option<String>,
+    /// The error of the last call, if Ebb retries it.
+    pub error: Option<PassingError>,
+    /// Why the delete failed. Ebb reports it after it has switched the deletion protection on again.
+    pub failure: Option<DeleteError>,
+    /// Data that only the type's provider reads.
+    pub provider: Option<Value>,
+}
+
+impl CallbackContext {
+    pub fn is_empty(&self) -> bool {
+        *self == CallbackContext::default()
+    }
+
+    /// The context for the next call: `new`, and the old value of each field that `new` does not set. An old error is removed.
+    #[must_use]
+    pub fn updated(&self, new: CallbackContext) -> CallbackContext {
+        let CallbackContext { requested_at, protection, final_snapshot, error, failure, provider } = new;
+        CallbackContext {
+            requested_at: requested_at.or(self.requested_at),
+            protection: protection.or_else(|| self.protection.clone()),
+            final_snapshot: final_snapshot.or_else(|| self.final_snapshot.clone()),
+            error,
+            failure: failure.or_else(|| self.failure.clone()),
+            provider: provider.or_else(|| self.provider.clone()),
+        }
+    }
+
+    /// The next call only switches the deletion protection on again, and its errors have their own time limits.
+    pub(crate) fn fail(&mut self, failure: DeleteError) {
+        (self.failure, self.error) = (Some(failure.shortened()), None);
+    }
+
+    /// Whether this run switched the deletion protection off and has not switched it on again.
+    pub fn is_unprotected(&self) -> bool {
+        matches!(self.protection, Some(Protection::Removed { .. }))
+    }
+}
+
+impl From<Value> for CallbackContext {
+    /// Data that only the type's provider reads.
+    fn from(provider: Value) -> Self {
+        CallbackContext { provider: Some(provider), ..CallbackContext::default() }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum Protection {
+    /// It is off, or will be in a moment.
+    Removed { at: Millis, was: String },
+    /// It is on again, because the delete failed.
+    Restored,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct PassingError {
+    pub reason: Reason,
+    pub since: Millis,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub in_use: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum ErrorKind {
+    /// The service reports that this resource does not exist.
+    AlreadyGone,
+    /// Call again after `after`. The error is final if it lasts for `give_up`, or when the delete times out.
+    Retry {
+        after: Duration,
+        give_up: Option<Duration>,
+    },
+    /// Other resources use this one; `by` names them. Call again after `after`, as for `Retry`.
+    InUse {
+        after: Duration,
+        give_up: Option<Duration>,
+        by: Vec<String>,
+    },
+    Protected,
+    Denied,
+    /// The lock is not ours, closed, or its lease is too short.
+    FenceClosed,
+    Fatal,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[error("{reason}: {message}")]
+pub struct DeleteError {
+    pub reason: Reason,
+    pub kind: ErrorKind,
+    /// The message of the service or of Ebb. Ebb's messages contain no property values. It is sanitized only when it is stored.
+    pub message: String,
+}
+
+impl DeleteError {
+    pub fn fatal(reason: impl Into<Reason>, message: impl Into<String>) -> Self {
+        DeleteError { reason: reason.into(), kind: ErrorKind::Fatal, message: message.into() }
+    }
+
+    /// The same with a message that fits the callback context.
+    #[must_use]
+    pub fn shortened(self) -> Self {
+        const LONGEST: usize = 100;
+        DeleteError { message: text::brief(&self.message, LONGEST), ..self }
+    }
+
+    /// Whether another call would have the same result.
+    pub fn is_final(&self) -> bool {
+        matches!(self.kind, ErrorKind::Protected | ErrorKind::Denied | ErrorKind::Fatal)
+    }
+
+    pub fn fence_closed(message: impl Into<String>) -> Self {
+        DeleteError { kind: ErrorKind::FenceClosed, ..DeleteError::fatal(Code::FenceClosed, message) }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum Preflight {
+    /// Ebb found nothing that would refuse the delete.
+    Clear,
+    /// A protection or a data guard would refuse it, or nothing can delete it.
+    Refuses { reason: Code, message: String },
+    /// The check failed, so it is unknown.
+    Unknown { reason: Reason, message: String },
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_next_context_keeps_all_old_values_except_an_old_error() {
+        let before = CallbackContext {
+            requested_at: Some(1),
+            protection: Some(Protection::Removed { at: 2, was: "on".into() }),
+            final_snapshot: Some("orders-final".into()),
+            error: Some(PassingError { reason: Reason::aws("Busy"), since: 3, in_use: true }),
+            failure: Some(DeleteError::fatal(Code::ResourceTimeout, "too late")),
+            provider: Some(json!({"token": "t"})),
+        };
+        assert_eq!(before.updated(CallbackContext::default()), CallbackContext { error: None, ..before.clone() });
+        let new = CallbackContext { requested_at: Some(9), ..json!("other").into() };
+        let next = before.updated(new);
+        assert_eq!(
+            (next.requested_at, next.provider, next.protection),
+            (Some(9), Some(json!("other")), before.protection.clone())
+        );
+        let written = serde_json::to_value(&before).unwrap();
+        assert_eq!(serde_json::from_value::<CallbackContext>(written).unwrap(), before);
+        assert_eq!(serde_json::to_value(CallbackContext::default()).unwrap(), json!({}));
+    }
+}

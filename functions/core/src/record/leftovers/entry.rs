@@ -1,0 +1,97 @@
+//! One thing that a teardown left in AWS. It has names, types and IDs, but no other value of a property.
+
+use serde::{Deserialize, Serialize};
+
+use crate::Millis;
+use crate::base::text;
+
+const DAY: Millis = 86_400_000;
+/// AWS deletes a key at the latest after this time.
+const LONGEST_WAITING_PERIOD: Millis = 30 * DAY;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum Kind {
+    /// A resource that its policy, the request or other data retains.
+    Retained,
+    /// A resource that a deleted state listed and the run had no order to delete.
+    Orphan,
+    FinalSnapshot,
+    /// Backups that AWS keeps of a deleted resource. The entry has the ID of that resource.
+    Backups,
+    /// A KMS key in its waiting period.
+    PendingDeletion,
+    /// A log group that AWS makes for a deleted resource.
+    LogGroup,
+}
+
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Entry {
+    pub kind: Kind,
+    /// `stack/LogicalId` of the resource, or of the deleted resource that it belonged to.
+    pub id: String,
+    /// For a snapshot or backups: the type of the deleted resource.
+    #[serde(rename = "type")]
+    pub resource_type: String,
+    /// The ID or name of what is left. Empty if the state had none.
+    pub physical_id: String,
+    /// Why it is left, for people.
+    pub why: String,
+    /// Whether Ebb only expects it to exist, such as the log group of a function that may never have run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unverified: bool,
+    /// Its page in the AWS console, if Ebb knows one.
+    pub link: Option<String>,
+    /// The value of the stack's tag `owner`.
+    pub owner: Option<String>,
+    pub left_at: Millis,
+    /// The run that left it.
+    pub run_id: String,
+    /// A dismissed entry stays in the list for a while, so that its run does not add it again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub dismissed: bool,
+}
+
+impl Entry {
+    /// Tells it from all other entries of its list, also from one for the same resource that a later run has left again.
+    pub fn key(&self) -> String {
+        let parts = format!("{}\n{:?}\n{}\n{}", self.run_id, self.kind, self.id, self.physical_id);
+        text::digest(parts.as_bytes()).chars().take(16).collect()
+    }
+
+    /// Whether people still need to see it.
+    pub fn is_open(&self, now: Millis) -> bool {
+        let is_over = self.kind == Kind::PendingDeletion && now > self.left_at.saturating_add(LONGEST_WAITING_PERIOD);
+        !self.dismissed && !is_over
+    }
+
+    /// Whether it is the entry of this resource. A snapshot or a backup is not: it outlives its resource.
+    pub(super) fn is_of(&self, id: &str, resource_type: &str, physical_id: &str) -> bool {
+        !self.is_copy() && self.has_address(id, resource_type, physical_id)
+    }
+
+    pub(super) fn is_same(&self, other: &Entry) -> bool {
+        let is_same_kind = self.kind == other.kind || !(self.is_copy() || other.is_copy());
+        is_same_kind && self.has_address(&other.id, &other.resource_type, &other.physical_id)
+    }
+
+    fn is_copy(&self) -> bool {
+        matches!(self.kind, Kind::FinalSnapshot | Kind::Backups)
+    }
+
+    fn has_address(&self, id: &str, resource_type: &str, physical_id: &str) -> bool {
+        self.resource_type == resource_type
+            && self.physical_id == physical_id
+            && (self.id == id || !physical_id.is_empty() && is_whole_address(resource_type))
+    }
+}
+
+/// Whether a physical ID alone names a resource of the type. It does not for a stage: every API can have a `prod`.
+pub(super) fn is_whole_address(resource_type: &str) -> bool {
+    ebb_types::find(resource_type).physical_id == ebb_types::PhysicalId::Unique
+        && ebb_types::registry::find(resource_type).is_some_and(|registered| registered.identifier.len() == 1)
+}

@@ -1,0 +1,60 @@
+//! Retained resources whose names the next deployment of the stack will ask for again.
+
+use serde_json::Value;
+
+use super::entry::is_whole_address;
+use crate::base::text;
+use crate::cdkd::state::Origin;
+use crate::{Node, Row, RunRecord, StateDoc};
+
+/// cdkd takes an existing resource of these types for the one that it wanted to create.
+const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];
+/// Several resources of these types can have the same name.
+const LABELS: [&str; 3] = ["AWS::Cognito::UserPool", "AWS::Cognito::IdentityPool", "AWS::Route53::HostedZone"];
+/// cdkd shortens a long name, but not to fewer letters and digits than this.
+const KEPT_OF_NAME: usize = 16;
+const MAX_NAMED: usize = 3;
+
+/// Whether the next deployment fails while this resource exists. `state` is that of its stack.
+pub(super) fn blocks_deployment(Node { stack, row, .. }: &Node, state: &StateDoc) -> bool {
+    let resource_type = row.resource_type.as_str();
+    let is_exempt = ADOPTED.contains(&resource_type) || LABELS.contains(&resource_type);
+    let Some(id) = row.physical_id.as_deref().filter(|_| !is_exempt && is_whole_address(resource_type)) else { return false };
+    // The template does not ask for the name of a replaced resource any more.
+    if row.is_nested_stack() || row.origin() == Some(Origin::Superseded) {
+        return false;
+    }
+    if sets_name(row, id) {
+        return true;
+    }
+    // With an ID of this life of the stack, cdkd generates other names in the next one.
+    let has_own_names = state.member("stackInstanceId").as_ref().is_some_and(Value::is_string);
+    let generated: String = letters(stack).chain(letters(&row.logical_id)).take(KEPT_OF_NAME).collect();
+    !has_own_names && letters(id.rsplit([':', '/']).next().unwrap_or(id)).collect::<String>().starts_with(&generated)
+}
+
+/// Whether a property of the resource is the name in its physical ID `id`.
+pub(crate) fn sets_name(row: &Row, id: &str) -> bool {
+    // Secrets Manager adds `-` and six characters to the name.
+    let id = if row.resource_type == "AWS::SecretsManager::Secret" { id.rsplit_once('-').map_or(id, |(id, _)| id) } else { id };
+    let is_name = |name: &str| {
+        let before = id.len().checked_sub(name.len()).and_then(|at| id.split_at_checked(at));
+        before.is_some_and(|(before, end)| end.eq_ignore_ascii_case(name) && (before.is_empty() || before.ends_with([':', '/'])))
+    };
+    let mut names = row.properties.iter().filter(|(key, _)| key.ends_with("Name") || key.ends_with("Identifier"));
+    names.any(|(_, name)| name.as_str().is_some_and(|name| !name.is_empty() && is_name(name)))
+}
+
+fn letters(name: &str) -> impl Iterator<Item = char> {
+    name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase())
+}
+
+/// The warning for a run after which no state records its retained resources.
+pub fn name_warning(record: &RunRecord) -> Option<String> {
+    let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.shared.is_none());
+    let short = |id: &String| text::brief(id.split_once('/').map_or(id.as_str(), |(_, name)| name), 40);
+    let names: Vec<String> = record.traces.fixed_names.iter().filter(is_left).map(short).collect();
+    let fix = "Before you deploy again, delete them or import them with `cdkd import`";
+    let why = "the next deployment of the stack will fail if it asks for the names that retained resources keep";
+    (!names.is_empty()).then(|| format!("{why}: {}. {fix}", text::first(&names, MAX_NAMED, ", ")))
+}

@@ -1,0 +1,89 @@
+//! What the teardowns of one stack have left: the object `ebb/leftovers/{prefix}/{stack}/{region}.json`.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Entry, Update};
+use crate::Millis;
+use crate::base::json;
+
+const VERSION: u64 = 1;
+/// After this time no call of an entry's run can come any more, which would add it again.
+const RUN_IS_OVER: Millis = 7 * 86_400_000;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct List {
+    version: u64,
+    pub entries: Vec<Entry>,
+    /// Log groups that a resource retains which the state of a stack that is torn down in part does not record any more.
+    /// `deleteLogs` leaves them. They are no entries, so no one can dismiss them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub retained_logs: BTreeSet<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ListError {
+    #[error("it is not a list of leftovers: repair or delete the object")]
+    Unreadable,
+    #[error("it has version {0}, and this release knows up to {VERSION}: upgrade Ebb")]
+    Newer(u64),
+}
+
+impl Default for List {
+    fn default() -> Self {
+        List { version: VERSION, entries: Vec::new(), retained_logs: BTreeSet::new() }
+    }
+}
+
+impl List {
+    pub fn parse(body: &[u8]) -> Result<List, ListError> {
+        match json::member(body, "version") {
+            Some(version) if version > VERSION => Err(ListError::Newer(version)),
+            _ => serde_json::from_slice(body).map_err(|_| ListError::Unreadable),
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.entries.is_empty() && self.retained_logs.is_empty()
+    }
+
+    /// The entries that people still need to see.
+    pub fn open(&self, now: Millis) -> impl Iterator<Item = &Entry> {
+        self.entries.iter().filter(move |entry| entry.is_open(now))
+    }
+
+    /// Adds what a run has left, and removes what it has deleted. Applying the same update again changes nothing.
+    pub fn apply(&mut self, update: &Update, now: Millis) {
+        // After a teardown in part, the resources with the tag may be gone.
+        let last_owner = self.entries.iter().max_by_key(|entry| &entry.run_id).and_then(|entry| entry.owner.clone());
+        // IDs of runs sort by time. A late call of an old run does not undo what a newer one wrote.
+        self.entries.retain(|entry| entry.run_id > update.run_id || !update.removes(entry));
+        for new in &update.left {
+            let new = Entry { owner: new.owner.clone().or_else(|| last_owner.clone()), ..new.clone() };
+            match self.entries.iter_mut().find(|old| old.is_same(&new)) {
+                Some(old) if old.run_id > new.run_id => {}
+                Some(old) if old.run_id == new.run_id => *old = Entry { dismissed: old.dismissed, left_at: old.left_at, ..new },
+                Some(old) => *old = new,
+                None => self.entries.push(new),
+            }
+        }
+        match update.ends_stack {
+            true => self.retained_logs.clear(),
+            false => self.retained_logs.extend(update.retained_logs.iter().cloned()),
+        }
+        self.drop_closed(now);
+    }
+
+    /// Dismisses the entries that `is_meant` chooses.
+    pub fn dismiss(&mut self, is_meant: impl Fn(&Entry) -> bool, now: Millis) {
+        self.entries.iter_mut().filter(|entry| is_meant(entry)).for_each(|entry| entry.dismissed = true);
+        self.drop_closed(now);
+    }
+
+    fn drop_closed(&mut self, now: Millis) {
+        self.entries.retain(|entry| entry.is_open(now) || now < entry.left_at.saturating_add(RUN_IS_OVER));
+    }
+}

@@ -1,0 +1,116 @@
+//! What a run notes in its record about the things that it may leave. The states do not tell it later, because deleted resources
+//! leave them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use super::fixed_names::blocks_deployment;
+use super::log_groups::bare_row;
+use super::{Keep, LogGroup, NamedLogs};
+use crate::base::json::is_default;
+use crate::base::{json, text};
+use crate::graph::final_snapshot;
+use crate::stays::neighbours::state_summary::{only_owner, owners_of};
+use crate::{Arn, Node, ResourceRecord, Row, RunRecord, StateDoc, Status, is_custom_resource, is_masked};
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct Traces {
+    /// The value of the tag `owner`, if all resources with that tag have the same.
+    pub owner: Option<String>,
+    /// The ARNs of retained resources, for their links.
+    pub arns: BTreeMap<String, String>,
+    /// Retained resources whose names the next deployment needs.
+    pub fixed_names: BTreeSet<String>,
+    /// Resources of which AWS keeps backups that are no final snapshot.
+    pub backups: BTreeSet<String>,
+    pub orphans: Vec<Address>,
+    /// The log groups that AWS makes for the resources, by name.
+    pub log_groups: BTreeMap<String, LogGroup>,
+    /// The deletes of these groups, by [`LogGroup::task_id`]. They begin when all resources are settled. They are not among the
+    /// resources, because no state records them: one that fails does not keep the stack.
+    pub log_deletes: BTreeMap<String, ResourceRecord>,
+}
+
+/// A resource in AWS. The texts are display-safe.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Address {
+    /// `stack/LogicalId`.
+    pub id: String,
+    #[serde(rename = "type")]
+    pub resource_type: String,
+    pub physical_id: String,
+}
+
+impl Traces {
+    /// From the first record of a run, its resources, and its states by stack.
+    pub fn of(record: &RunRecord, nodes: &[Node], states: &BTreeMap<&str, &StateDoc>) -> Traces {
+        let left =
+            |state: &StateDoc| [state.orphan_rows(), state.doubtful().map(|doubtful| doubtful.row.clone()).collect()].concat();
+        let orphans: Vec<Node> =
+            states.iter().flat_map(|(stack, state)| left(state).into_iter().map(|row| Node::new(stack, row))).collect();
+        let is_retained = |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Retained);
+        let retained = || nodes.iter().filter(is_retained);
+        let blocks = |node: &&Node| states.get(node.stack.as_str()).is_some_and(|state| blocks_deployment(node, state));
+        let leaves_backups = |node: &&Node| {
+            final_snapshot::keeps_backups(&node.row.properties)
+                || final_snapshot::is_taken_anyway(node) && !record.run.options.skip_final_snapshot
+        };
+        Traces {
+            owner: only_owner(nodes.iter().flat_map(|node| owners_of(&node.row)).collect()),
+            arns: retained().filter_map(|node| Some((node.id.clone(), own_arn(&node.row)?))).collect(),
+            fixed_names: retained().filter(blocks).map(|node| node.id.clone()).collect(),
+            backups: nodes.iter().filter(leaves_backups).map(|node| node.id.clone()).collect(),
+            log_groups: LogGroup::all(nodes, &orphans),
+            orphans: orphans.iter().map(Address::of).collect(),
+            log_deletes: BTreeMap::new(),
+        }
+    }
+
+    /// Keeps the groups that `is_kept` chooses by name, unless something keeps them already.
+    pub fn keep_logs(&mut self, why: &Keep, is_kept: impl Fn(&str) -> bool) {
+        for (_, group) in self.log_groups.iter_mut().filter(|(name, _)| is_kept(name)) {
+            group.kept.get_or_insert_with(|| why.clone());
+        }
+    }
+
+    pub fn keep_logs_of_others(&mut self, others: &NamedLogs, region: &str) {
+        self.keep_logs(&Keep::OtherStack, |name| others.contains(name, region));
+    }
+}
+
+impl Address {
+    pub(super) fn of(Node { id, row, .. }: &Node) -> Address {
+        let physical_id = row.physical_id.as_deref().map(text::display).unwrap_or_default();
+        Address { id: text::display(id), resource_type: row.shown_type(), physical_id }
+    }
+}
+
+/// The attributes of a custom resource are the answer of its handler, which can be a secret.
+fn own_arn(row: &Row) -> Option<String> {
+    let arn = row.attributes.get("Arn")?.as_str().filter(|_| !is_custom_resource(&row.resource_type))?;
+    (Arn::parse(arn).is_some() && !is_masked(arn)).then(|| text::display(arn))
+}
+
+impl StateDoc {
+    /// The type and the ID of each orphan.
+    pub fn orphan_rows(&self) -> Vec<Row> {
+        let row = |orphan: &serde_json::Value| {
+            let (id, state) = (orphan["logicalId"].as_str()?, &orphan["state"]);
+            Some(bare_row(id, state["resourceType"].as_str().unwrap_or_default(), state["physicalId"].as_str()?))
+        };
+        json::items(&self.member("orphans").unwrap_or_default()).iter().filter_map(row).collect()
+    }
+}
+
+impl RunRecord {
+    /// Whether the run deletes the state that has the resource `stack/LogicalId`.
+    pub fn is_state_removed(&self, id: &str) -> bool {
+        id.split_once('/').and_then(|(stack, _)| self.stacks.get(stack)).is_some_and(|state| state.removed)
+    }
+}

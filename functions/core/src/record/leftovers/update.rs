@@ -1,0 +1,145 @@
+//! What a run changes in the list of its stack. It depends only on the run record, so every call makes the same update.
+
+use std::collections::BTreeSet;
+
+use super::link::{resource_link, snapshot_link};
+use super::snapshot_note::Snapshot;
+use super::traces::Address;
+use super::{Entry, Kind, LOG_GROUP, LogFate, LogGroup};
+use crate::base::text;
+use crate::{ResourceRecord, RunRecord, Status};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Update {
+    pub(super) run_id: String,
+    pub left: Vec<Entry>,
+    /// What the run has deleted.
+    deleted: Vec<Address>,
+    pub(super) retained_logs: BTreeSet<String>,
+    /// Whether the stack's state is deleted.
+    pub(super) ends_stack: bool,
+    /// Whether the request deletes things of the kinds that teardowns leave.
+    cleans_up: bool,
+}
+
+impl Update {
+    pub fn of(record: &RunRecord) -> Update {
+        let (run, traces) = (&record.run, &record.traces);
+        if run.dry_run {
+            return Update::default();
+        }
+        let of_resources = record.resources.iter().flat_map(|(id, row)| [itself(record, id, row), copy(record, id, row)]);
+        let orphans = traces.orphans.iter().filter(|orphan| record.is_state_removed(&orphan.id));
+        let orphans = orphans.map(|orphan| not_deleted(record, orphan, "an earlier deployment or its rollback left it in AWS"));
+        let logs = traces.log_groups.iter().filter_map(|(name, group)| log_group(record, name, group));
+        let deleted = record.resources.iter().chain(&traces.log_deletes).filter(|(_, row)| row.status == Status::Deleted);
+        let address = |(id, row): (&String, &ResourceRecord)| Address {
+            id: text::display(id),
+            resource_type: row.resource_type.clone(),
+            physical_id: row.physical_id.clone(),
+        };
+        let ends_stack = record.stacks.get(&run.stack).is_some_and(|state| state.removed);
+        let retained_logs = traces.log_groups.iter().filter(|(_, group)| !ends_stack && group.loses_its_keeper(record));
+        Update {
+            run_id: run.run_id.clone(),
+            left: of_resources.flatten().chain(orphans).chain(logs).collect(),
+            deleted: deleted.map(address).collect(),
+            retained_logs: retained_logs.map(|(name, _)| name.clone()).collect(),
+            ends_stack,
+            cleans_up: run.options.delete_logs || run.options.delete_retained,
+        }
+    }
+
+    /// Whether the list has to be read. Most runs leave nothing, and do not pay a request to look for what they have deleted.
+    pub fn is_needed(&self) -> bool {
+        !self.left.is_empty() || !self.retained_logs.is_empty() || self.cleans_up && !self.deleted.is_empty()
+    }
+
+    /// Whether the run has deleted what an entry names. A deleted key keeps an entry for its waiting period.
+    pub(super) fn removes(&self, entry: &Entry) -> bool {
+        self.deleted.iter().any(|gone| entry.is_of(&gone.id, &gone.resource_type, &gone.physical_id))
+            && !self.left.iter().any(|left| left.is_same(entry))
+    }
+}
+
+fn is_in_aws(resource_type: &str) -> bool {
+    ebb_types::find(resource_type).method != ebb_types::Method::RecordOnly
+}
+
+fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical_id: &str, why: &str) -> Entry {
+    let arn = record.traces.arns.get(id).map(String::as_str).filter(|_| kind == Kind::Retained);
+    Entry {
+        kind,
+        id: text::display(id),
+        resource_type: text::display(resource_type),
+        physical_id: text::display(physical_id),
+        why: text::brief(why, 400),
+        unverified: false,
+        link: match kind {
+            Kind::FinalSnapshot => snapshot_link(&record.run, resource_type, physical_id),
+            Kind::Backups => None,
+            _ => resource_link(&record.run, resource_type, physical_id, arn),
+        },
+        owner: record.traces.owner.clone(),
+        left_at: record.at,
+        run_id: record.run.run_id.clone(),
+        dismissed: false,
+    }
+}
+
+fn not_deleted(record: &RunRecord, orphan: &Address, why: &str) -> Entry {
+    entry(record, Kind::Orphan, &orphan.id, &orphan.resource_type, &orphan.physical_id, why)
+}
+
+/// A resource that is still in AWS although no state records it any more.
+fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
+    let of = |kind, why: &str| Some(entry(record, kind, id, &row.resource_type, &row.physical_id, why));
+    match row.status {
+        // The other stack's state is the trace of a shared resource.
+        Status::Retained
+            if row.is_retained() && row.shared.is_none() && record.is_state_removed(id) && is_in_aws(&row.resource_type) =>
+        {
+            of(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))
+        }
+        Status::Deleted if ebb_types::is_kms_key(&row.resource_type) && !row.already => {
+            of(Kind::PendingDeletion, "AWS deletes the key after a waiting period of 7 to 30 days. Until then you can keep it")
+        }
+        _ => None,
+    }
+}
+
+/// The final snapshot or the backups of a resource.
+fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
+    let context = &row.callback_context;
+    let snapshot = match row.status {
+        _ if ebb_types::find(&row.resource_type).snapshot.is_none() => None,
+        Status::Deleted => row.message.as_deref().and_then(Snapshot::in_note),
+        // AWS goes on with the delete, and the next run does not know the name of the snapshot.
+        _ if row.is_being_deleted() || context.requested_at.is_some() => context.final_snapshot.as_deref().map(Snapshot::Unsure),
+        _ => None,
+    };
+    let of = |kind, name: &str, why: &str| entry(record, kind, id, &row.resource_type, name, why);
+    let of_snapshot = |name| of(Kind::FinalSnapshot, name, &format!("the final snapshot of {}", row.physical_id));
+    match snapshot {
+        Some(Snapshot::Taken(name)) => Some(of_snapshot(name)),
+        Some(Snapshot::Unsure(name)) => Some(Entry { unverified: true, ..of_snapshot(name) }),
+        None if row.status == Status::Deleted && record.traces.backups.contains(id) => {
+            Some(Entry { unverified: true, ..of(Kind::Backups, &row.physical_id, "AWS keeps backups of it after its delete") })
+        }
+        None => None,
+    }
+}
+
+fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> {
+    let why = match (record.traces.log_deletes.get(&LogGroup::task_id(&record.run, name)), group.fate(record)) {
+        (_, LogFate::None | LogFate::OtherStack) => return None,
+        (Some(delete), _) if delete.status == Status::Deleted => return None,
+        (Some(delete), _) if delete.status.is_settled() => {
+            format!("Ebb could not delete it: {}", delete.message.as_deref().unwrap_or("AWS gave no reason"))
+        }
+        _ if !group.expected => return None,
+        (_, LogFate::Stays(why)) => why,
+        (_, LogFate::Delete) => "the teardown has not deleted it".to_owned(),
+    };
+    Some(Entry { unverified: true, ..entry(record, Kind::LogGroup, &group.of, LOG_GROUP, name, &why) })
+}

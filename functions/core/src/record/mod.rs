@@ -1,0 +1,388 @@
+//! The run record: what a run stores between two calls. The planner writes it before the plan takes effect, so that each plan
+//! counts once. The report and the event log are made from it. It has names, types, ids and errors, but no property values.
+
+pub mod leftovers;
+mod remains;
+pub mod status;
+pub mod wave;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+pub use remains::Remains;
+use serde::{Deserialize, Serialize};
+
+use crate::base::json::is_default;
+use crate::base::{json, text};
+use crate::record::leftovers::Traces;
+use crate::stays::neighbours::identity::{Hash, Id};
+use crate::{CallbackContext, Code, Millis, Preflight, Reason, Run, RunError, RunResult, StateDoc, Status, TaskResult};
+
+/// The record's format. A newer one is refused, and an older one is converted when it is read.
+pub const RECORD_VERSION: u64 = 2;
+
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct RunRecord {
+    pub record_version: u64,
+    /// The run. Its `execution` tells which execution the record belongs to.
+    pub run: Run,
+    /// The number of the last plan; the finish counts, too. It shows whether a request comes a second time.
+    pub step: u64,
+    /// When this plan was made. The state has the same time as `lastModified`.
+    pub at: Millis,
+    /// When the first plan was made.
+    pub started_at: Millis,
+    /// The current segment, from 1.
+    pub segment: u32,
+    /// Estimated events in that segment's history.
+    pub events: u64,
+    pub wave: u64,
+    /// The answer of this plan, without the tasks.
+    pub answer: Answer,
+    /// The run does not end before this time, because a call that crashed or was retried may still be running.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub drain_until: Millis,
+    /// Preflight checks before this time do not count, because the run was paused or interrupted after them.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub checks_from: Millis,
+    /// When the state was written that the run found: nothing in it was created later. 0 if unknown.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub deployed_at: Millis,
+    /// In a dry run: the `lastModified` of the state that it read, or 0 if the state has none.
+    pub planned_state: Option<Millis>,
+    /// The age and the due dates that the stack keeps if a part of it stays.
+    pub deployment: Option<crate::sweep::Deployment>,
+    pub stacks: BTreeMap<String, StateDigests>,
+    /// Every resource, by `stack/LogicalId`.
+    pub resources: BTreeMap<String, ResourceRecord>,
+    /// Orphans that the state lists (`stack/LogicalId`): left in AWS by earlier rollbacks, not deleted by this run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub orphans: Vec<String>,
+    /// What the run may leave in AWS, and the deletes of log groups.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub traces: Traces,
+    /// What the run has to do in the bucket besides the states of its resources.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub remains: Remains,
+    /// What other stacks may use of these stacks.
+    #[serde(default)]
+    pub exports: Exports,
+    /// When the neighbours were last read; see [`crate::stays::neighbours`].
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub neighbours_at: Millis,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+    /// Whether the state did not exist any more when the run had the lock.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub absent: bool,
+    pub run_error: Option<RunError>,
+    /// How it ended. This is the last write of a run.
+    pub ended: Option<Ended>,
+}
+
+/// What the stacks of a run exported when it began.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default)]
+pub struct Exports {
+    /// The stacks from which others may import.
+    pub stacks: Vec<String>,
+    /// The ids among the exported values.
+    pub ids: BTreeSet<Hash>,
+    /// The stacks (`region/Stack`) from which these import. The first delete removes the imports from the states.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub producers: BTreeSet<String>,
+}
+
+impl Exports {
+    pub fn of<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, region: &str) -> Exports {
+        let mut exports = Exports::default();
+        for (stack, state) in states {
+            exports.producers.extend(state.imports().iter().map(crate::stays::neighbours::producer));
+            // A partial teardown removes the outputs, but other stacks may still use what is left.
+            if state.resource_count() > 0 || !state.output_names().is_empty() {
+                exports.stacks.push(stack.to_owned());
+                exports.ids.extend(Id::exported(state, region).iter().map(Id::hash));
+            }
+        }
+        exports
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Answer {
+    pub next: PlanNext,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub seconds: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum PlanNext {
+    Wave,
+    #[default]
+    Wait,
+    /// Continue in a new segment: the history of this execution is nearly full.
+    Again,
+    /// Nothing was left to do: the run has ended, and its lock is released.
+    Finish,
+    /// The run has lost its lock, state or record: close the lock, and let the keeper settle the run.
+    Stop,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Ended {
+    pub result: RunResult,
+    pub at: Millis,
+    /// For people; display-safe.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+}
+
+/// The digests of a state file, by which a run recognises its own writes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct StateDigests {
+    /// sha256 of the file before the write of this plan.
+    pub before: String,
+    /// sha256 of the file after the write of this plan.
+    pub after: String,
+    /// Whether the state file was deleted, with everything that belongs to it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub removed: bool,
+}
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct ResourceRecord {
+    #[serde(rename = "type")]
+    #[serde_with(skip_apply)]
+    pub resource_type: String,
+    /// Its physical id, as recorded in the state; display-safe.
+    pub physical_id: String,
+    /// Its place in the CDK app, if the state has it; display-safe.
+    pub construct_path: Option<String>,
+    #[serde_with(skip_apply)]
+    pub status: Status,
+    pub crashes: u32,
+    /// Whether it is in flight for its preflight check.
+    pub preflight: bool,
+    pub preflight_result: Option<Preflight>,
+    pub checked_at: Millis,
+    /// Since when the check has had no result, or the worker could not read the state or use its role.
+    pub unknown_since: Millis,
+    /// When its first call was planned.
+    pub started_at: Millis,
+    /// When AWS accepted the first call and did not throttle it. The timeout counts from this time.
+    pub accepted_at: Millis,
+    /// When its worker saw the end. Without a worker: when the planner settled it.
+    pub ended_at: Millis,
+    /// The last resource (`stack/LogicalId`) that had to be deleted before this one. For a blocked resource: the cause.
+    pub waited_for: Option<String>,
+    /// How long its worker in the current wave may wait for the delete.
+    pub max_wait_ms: Millis,
+    pub next_poll_at: Millis,
+    pub callback_context: CallbackContext,
+    /// Why it has its status. For a delete in progress: the last error.
+    pub reason: Option<Reason>,
+    /// For people; sanitized.
+    pub message: Option<String>,
+    /// Whether it did not exist any more.
+    pub already: bool,
+    /// The wave of its first call.
+    pub wave: u64,
+    /// Another stack that records it, too.
+    pub shared: Option<Shared>,
+    /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
+    pub own_entries_only: bool,
+    /// For a retained resource that keeps others from being deleted: whether it still exists.
+    pub existence: Option<Existence>,
+    /// It is a helper of CDK whose handler has failed. It waits for the delete of its bucket or repository, and blocks nothing.
+    pub goes_with_target: bool,
+    /// Whether it is not among the `resources` of its state, but cdkd records it elsewhere.
+    pub is_remnant: bool,
+    /// How long all its calls took, in milliseconds.
+    pub ms: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum Existence {
+    NotAsked,
+    /// The question is in the current wave.
+    Asked,
+    Exists,
+    Gone,
+    /// AWS did not say, so it counts as existing.
+    Unknown,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Shared {
+    /// The logical id there and the stack, display-safe.
+    pub with: String,
+    pub stage: SharedStage,
+}
+
+/// How far a stack has given up a resource that another one records, too.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum SharedStage {
+    #[default]
+    Recorded,
+    /// This stack's state says that it gives the resource up.
+    GivenUp,
+    /// This stack's state no longer records it.
+    Left,
+}
+
+/// The number of resources by result.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default)]
+pub struct Counts {
+    pub deleted: usize,
+    pub retained: usize,
+    pub skipped: usize,
+    pub failed: usize,
+    pub blocked: usize,
+}
+
+impl Counts {
+    /// How many resources still exist, without the retained ones.
+    pub fn left(&self) -> usize {
+        self.skipped + self.failed + self.blocked
+    }
+
+    pub fn is_clean(&self) -> bool {
+        self.left() == 0
+    }
+}
+
+impl ResourceRecord {
+    /// Whether its preflight check has no result yet and is repeated.
+    pub fn is_unchecked(&self) -> bool {
+        matches!(self.preflight_result, Some(Preflight::Unknown { .. }))
+    }
+
+    fn shared_stage(&self) -> Option<SharedStage> {
+        self.shared.as_ref().map(|shared| shared.stage)
+    }
+
+    pub fn is_in_wave(&self) -> bool {
+        self.status == Status::InFlight || self.existence == Some(Existence::Asked)
+    }
+
+    /// Whether it is retained and may still exist.
+    pub fn is_retained(&self) -> bool {
+        self.status == Status::Retained && self.existence != Some(Existence::Gone)
+    }
+
+    pub fn is_being_deleted(&self) -> bool {
+        matches!(self.status, Status::InFlight | Status::InProgress) && !self.preflight
+    }
+
+    pub fn has_reason(&self, code: Code) -> bool {
+        self.reason.as_ref().is_some_and(|reason| *reason == code)
+    }
+}
+
+impl RunRecord {
+    /// Whether a resource is deleted, or is being deleted.
+    pub fn has_begun(&self) -> bool {
+        self.resources.values().any(|row| row.status == Status::Deleted || row.is_being_deleted())
+    }
+
+    /// Whether this plan begins a delete or can remove the state, or an earlier one did. Until then, a run changes nothing.
+    pub fn takes_effect(&self) -> bool {
+        let is_complete = self.answer.next == PlanNext::Finish && self.run_error.is_none();
+        !self.run.dry_run && (self.has_begun() || is_complete)
+    }
+
+    /// Marks a resource as deleted whose delete had not ended when the run was stopped.
+    pub fn was_deleted(&mut self, result: &TaskResult) {
+        if let Some(resource) = self.resources.get_mut(&result.id).filter(|resource| resource.is_being_deleted()) {
+            (resource.status, resource.ended_at) = (Status::Deleted, result.ended_at.max(resource.started_at));
+            (resource.reason, resource.already) = (result.reason.clone(), result.already);
+            resource.message = result.message.as_deref().map(text::display);
+            resource.callback_context = CallbackContext::default();
+        }
+    }
+
+    /// Resources that are not settled count as blocked, but not in a dry run: a real run would delete them.
+    pub fn counts(&self) -> Counts {
+        let mut counts = Counts::default();
+        for resource in self.resources.values().filter(|r| r.status.is_settled() || !self.run.dry_run) {
+            match resource.status {
+                Status::Deleted => counts.deleted += 1,
+                Status::Retained => counts.retained += 1,
+                Status::Skipped => counts.skipped += 1,
+                Status::Failed => counts.failed += 1,
+                Status::Blocked | Status::Waiting | Status::InFlight | Status::InProgress => counts.blocked += 1,
+            }
+        }
+        counts
+    }
+
+    /// Logical ids of a stack's resources that its state no longer records: deleted ones, and those that another stack keeps.
+    pub fn deleted_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
+        let left = |row: &ResourceRecord| row.shared_stage() == Some(SharedStage::Left);
+        self.in_stack(stack).filter(move |(_, row)| row.status == Status::Deleted || left(row)).map(|(id, _)| id)
+    }
+
+    pub fn given_up_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
+        let given_up = |row: &ResourceRecord| row.status == Status::Waiting && row.shared_stage() == Some(SharedStage::GivenUp);
+        self.in_stack(stack).filter(move |(_, row)| given_up(row)).map(|(id, _)| id)
+    }
+
+    /// Logical ids of a stack's keys that this run retains because of what they encrypt. After this run, the state may not show
+    /// the reason any more.
+    pub fn kept_keys_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
+        let is_kept = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::HoldsRetained);
+        self.in_stack(stack).filter(move |(_, row)| is_kept(row)).map(|(id, _)| id)
+    }
+
+    /// Logical ids of a stack's resources that a request retains.
+    pub fn retained_by_request_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
+        let is_named = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::RetainedByRequest);
+        self.in_stack(stack).filter(move |(_, row)| is_named(row)).map(|(id, _)| id)
+    }
+
+    pub fn in_stack<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = (&'a str, &'a ResourceRecord)> {
+        let from = format!("{stack}/");
+        self.resources.range(from..).map_while(move |(id, r)| Some((id.strip_prefix(stack)?.strip_prefix('/')?, r)))
+    }
+
+    /// Reads a record. One of a newer release is an error.
+    pub fn parse(body: &[u8]) -> Result<RunRecord, RecordError> {
+        match json::member(body, "recordVersion") {
+            Some(version) if version > RECORD_VERSION => Err(RecordError::Newer(version)),
+            Some(version) if version < RECORD_VERSION => crate::compat::run_record(body).ok_or(RecordError::Unreadable),
+            _ => serde_json::from_slice(body).map_err(|_| RecordError::Unreadable),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum RecordError {
+    #[error("the run record cannot be read")]
+    Unreadable,
+    #[error("the run record has version {0}, this release knows up to {RECORD_VERSION}")]
+    Newer(u64),
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,185 @@
+//! The tasks of a wave and their results. The state machine passes them between the planner and the worker.
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::fit::fit;
+use crate::base::json::is_default;
+use crate::base::text;
+use crate::{CallbackContext, Code, Millis, Preflight, Reason};
+
+/// The position of a resource in its stack's state. With it, the worker need not read the whole of a large state.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Span {
+    /// The ETag of the state, quotes included. In another version of the state, the position is wrong.
+    pub etag: String,
+    /// First byte of the resource, with its name.
+    pub first: u64,
+    /// Last byte (inclusive), as in a `Range` header.
+    pub last: u64,
+}
+
+impl Span {
+    /// The longest ETag that a task can have, in bytes. ETags of S3 have 34 bytes, or up to 40 after an upload in parts.
+    pub const LONGEST_ETAG: usize = 40;
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
+#[serde(rename_all = "camelCase")]
+pub enum TaskMode {
+    /// Make the preflight check, which changes nothing.
+    #[default]
+    Check,
+    /// Make the preflight check again, because the last one is old. The delete begins only if nothing refuses it.
+    CheckAndDelete,
+    /// Make the next call that the delete needs.
+    Delete,
+    /// The run was stopped during the delete: read whether the resource still exists, and change nothing.
+    CheckExists,
+    /// It is retained and keeps other resources: read whether it still exists, and change nothing.
+    CheckRetained,
+}
+
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
+#[serde(rename_all = "camelCase")]
+pub struct Task {
+    /// `stack/LogicalId`.
+    pub id: String,
+    /// The resource type, for readers of the execution's history.
+    #[serde(rename = "type")]
+    pub resource_type: String,
+    /// The step of the plan that made this task. The result has the same step.
+    pub step: u64,
+    /// When the first call of the delete was planned.
+    pub started_at: Millis,
+    /// When cdkd wrote the state. 0 if that is unknown.
+    #[serde(default)]
+    pub deployed_at: Millis,
+    /// It is a setting of something that this run does not delete.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub parent_stays: bool,
+    /// What to do. A payload must have it, so that no worker deletes what another version of the planner wants to check.
+    pub mode: TaskMode,
+    /// For a container, such as a hosted zone: how many of the things in it can be the run's own. `None` if that is unknown.
+    pub own_contents: Option<usize>,
+    /// The run also deletes what it is a part of: the VPC of a subnet, or the cluster of a database instance.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub whole_goes: bool,
+    /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub own_entries_only: bool,
+    /// For an ECS cluster: the fingerprints of the run's task definitions and services. `None` if they are unknown.
+    pub own_workloads: Option<Vec<String>>,
+    #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]
+    pub callback_context: CallbackContext,
+    /// How long the worker may wait for the delete, in milliseconds, before it returns that the delete is in progress.
+    #[serde(default)]
+    pub max_wait_ms: Millis,
+    /// The position of the resource, if its state is large.
+    pub span: Option<Span>,
+}
+
+impl Task {
+    pub fn is_preflight(&self) -> bool {
+        matches!(self.mode, TaskMode::Check | TaskMode::CheckRetained)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
+#[serde(rename_all = "camelCase")]
+pub enum TaskOutcome {
+    Deleted,
+    /// The delete is in progress, or Ebb has to try it again.
+    #[default]
+    InProgress,
+    /// No call could address it, or Ebb could not verify that it is deleted. It stays in the state.
+    Skipped,
+    /// The delete failed. It stays in the state.
+    Failed,
+    /// No delete has begun. This is the result of the preflight check.
+    Checked(Preflight),
+}
+
+/// The result of a task. At most [`TaskResult::MAX_BYTES`] as JSON, so that the results of a wave of 100 fit into a payload.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
+#[serde(rename_all = "camelCase")]
+pub struct TaskResult {
+    /// `stack/LogicalId`.
+    pub id: String,
+    pub step: u64,
+    pub outcome: TaskOutcome,
+    /// Whether it did not exist any more before this run deleted it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub already: bool,
+    /// Why. For a delete in progress: the error after which Ebb has to try again.
+    pub reason: Option<Reason>,
+    /// For people; sanitized.
+    pub message: Option<String>,
+    /// How long to wait before the next call, in milliseconds.
+    pub callback_delay_ms: Option<u64>,
+    /// The context for the next call. `None` keeps the old one.
+    pub callback_context: Option<CallbackContext>,
+    /// How long the worker took, in milliseconds.
+    #[serde(default)]
+    pub ms: u64,
+    #[serde(default)]
+    pub ended_at: Millis,
+    /// How often the same task was sent before (`$$.State.RetryCount`). Above 0, an earlier call may still be running.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub retry: u32,
+}
+
+impl TaskResult {
+    /// The largest result, in bytes of JSON.
+    pub const MAX_BYTES: usize = 1024;
+    /// The largest callback context, in bytes of JSON. The message is shortened to make room for it.
+    pub const MAX_CONTEXT_BYTES: usize = 512;
+
+    pub fn new(id: &str, step: u64, outcome: TaskOutcome) -> Self {
+        TaskResult { id: id.to_owned(), step, outcome, ..TaskResult::default() }
+    }
+
+    /// Adds the reason, and a message that is sanitized here.
+    pub fn because(mut self, reason: impl Into<Reason>, message: &str) -> Self {
+        self.reason = Some(reason.into());
+        self.message = Some(text::display(message)).filter(|message| !message.is_empty());
+        self
+    }
+
+    /// Shortens the result to [`Self::MAX_BYTES`]. A callback context over its limit makes it `failed`, because a request
+    /// token could be lost with the context.
+    pub fn fit(mut self) -> Self {
+        if let Some(context) = &mut self.callback_context {
+            // Without its context, the next call could not switch the deletion protection on again.
+            fit(context, Self::MAX_CONTEXT_BYTES, |context, excess| {
+                context.failure.as_mut().is_some_and(|failure| shorten(&mut failure.message, excess))
+            });
+        }
+        let size = |context: &CallbackContext| serde_json::to_vec(context).map_or(usize::MAX, |bytes| bytes.len());
+        if self.callback_context.as_ref().is_some_and(|context| size(context) > Self::MAX_CONTEXT_BYTES) {
+            self.callback_context = None;
+            self.outcome = TaskOutcome::Failed;
+            self = self.because(Code::CallbackContextTooLarge, "the callback context is over 512 bytes");
+        }
+        fit(&mut self, Self::MAX_BYTES, |result, excess| result.text_mut().is_some_and(|text| shorten(text, excess)));
+        self
+    }
+
+    /// The text for people. Only this part can be cut.
+    fn text_mut(&mut self) -> Option<&mut String> {
+        match &mut self.outcome {
+            TaskOutcome::Checked(Preflight::Refuses { message, .. } | Preflight::Unknown { message, .. }) => Some(message),
+            _ => self.message.as_mut(),
+        }
+    }
+}
+
+/// Removes at least `excess` bytes. Returns `false` if the text is empty.
+fn shorten(text: &mut String, excess: usize) -> bool {
+    if text.is_empty() {
+        return false;
+    }
+    *text = text::cut(text, text.len().saturating_sub(excess.max(16)));
+    true
+}

@@ -1,0 +1,134 @@
+//! The input of the teardown machine. It is read strictly, because a misspelt field that is ignored can cost a database.
+
+mod force_unlock;
+pub(crate) mod input;
+mod names;
+mod options;
+mod resource_ids;
+mod resource_timeout;
+pub mod run;
+
+pub use force_unlock::ForceUnlockRequest;
+pub use names::{account_of_role, check_prefix, is_account, is_bucket_name, is_region, is_role_arn, is_stack_name};
+pub(crate) use names::{check_location, check_stack, check_target};
+pub use options::{MAX_LOCK_WAIT, Options};
+pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id, split_id};
+pub use resource_timeout::ResourceTimeout;
+use serde::Deserialize;
+
+use crate::request::input::{Input, Kind, invalid, require};
+use crate::{Millis, Result, Target};
+
+pub const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
+/// The largest `expectedLastModified`: JavaScript writes no larger whole number exactly (`Number.MAX_SAFE_INTEGER`).
+pub const MAX_LAST_MODIFIED: Millis = (1 << 53) - 1;
+
+/// A teardown of one stack: the input of the state machine `ebb-teardown`.
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Request {
+    /// The stack's name, as cdkd shows it.
+    pub stack: String,
+    /// The stack's name again. Required unless `dryRun` is true.
+    pub confirm: Option<String>,
+    /// The stack's region. Required if the stack has state in more than one region.
+    pub region: Option<String>,
+    /// Answer what a teardown would delete and what would make it refuse. Change nothing, and do not take the stack's lock.
+    #[serde(default)]
+    pub dry_run: bool,
+    /// Succeed with `NothingToDo` if the stack is gone: the state bucket exists, and no region has a state of the stack.
+    #[serde(default)]
+    pub if_exists: bool,
+    /// What is allowed beyond a plain teardown.
+    #[serde(skip)]
+    #[cfg_attr(test, schemars(!skip, flatten))]
+    pub options: Options,
+    /// Resources that stay in AWS, as if their `DeletionPolicy` were `Retain`: logical IDs, or `Stack~Child/LogicalId` in a nested
+    /// stack. Later runs retain them, too.
+    #[serde(default)]
+    #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
+    pub retain_resources: Vec<String>,
+    /// Resources that Ebb deletes although they were created again or changed since the deployment. The IDs are as in
+    /// `retainResources`. Every other check still applies. With `deleteData`, a backup vault that is named here loses its
+    /// recovery points. A key or data store that is named here is deleted although an IAM policy of a protected stack names it.
+    #[serde(default)]
+    #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
+    pub confirm_resources: Vec<String>,
+    /// Stacks under the same prefix that are torn down, too: `Stack`, or `region/Stack`. What they name without an import neither
+    /// refuses this teardown nor is retained, unless they are protected. A sweep sets it for stacks that name each other.
+    #[serde(default)]
+    #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
+    pub goes_with: Vec<String>,
+    /// Refuse a stack that was deployed, or torn down in part, after you looked at it. The value is the `lastModified` of the
+    /// state that you saw, in milliseconds since 1970.
+    #[cfg_attr(test, schemars(range(max = MAX_LAST_MODIFIED)))]
+    pub expected_last_modified: Option<Millis>,
+    /// The state bucket. Default: the app's. With `target`, cdkd's default bucket of that account. Any other one must be
+    /// the parameter `StateBucket` of the app or of the target role.
+    pub bucket: Option<String>,
+    /// The prefix of the stack's state in the bucket. Default: the app's, which is `cdkd` unless the app's owner changed it.
+    pub prefix: Option<String>,
+    /// The role that Ebb assumes, if the stack is in another account.
+    pub target: Option<Target>,
+    /// For a request by event: Ebb writes the result through `target` to `ebb/answers/{answerId}.json` in the sender's state
+    /// bucket. The time in UTC and 8 random hexadecimal digits, such as `20260815T093012123Z-1a2b3c4d`.
+    pub answer_id: Option<String>,
+    /// The account that an event came from; `None` when no event started the execution.
+    #[serde(skip)]
+    pub requested_by: Option<String>,
+}
+
+/// What the rule for `Ebb Teardown Requested` events adds to a request.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Sender {
+    requested_by: String,
+}
+
+impl Request {
+    /// Reads an execution's input: a request, or an event's `{requestedBy, request}`.
+    pub fn parse(json: &str) -> Result<Self> {
+        let mut input = Input::parse(json, EXAMPLE)?;
+        let Some(request) = input.take("request") else { return Self::read(input, None) };
+        input.refuse_misplaced(Kind::Teardown)?;
+        // EventBridge adds the account of the event. A request must not have this field itself.
+        let Sender { requested_by } = input.rest()?;
+        require(is_account(&requested_by), "requestedBy", "must be the id of the account that the event came from")?;
+        Self::read(Input::parse(request, EXAMPLE)?, Some(requested_by))
+    }
+
+    fn read(mut input: Input<'_>, requested_by: Option<String>) -> Result<Self> {
+        input.refuse_misplaced(Kind::Teardown)?;
+        let options: Options = input.part()?;
+        let request = Request { options, requested_by, ..input.rest()? };
+        let Request { stack, region, bucket, prefix, target, .. } = &request;
+        names::check_stack(stack, region.as_deref(), bucket.as_deref(), prefix.as_deref(), target.as_ref())?;
+        check_confirm(request.confirm.as_deref(), request.dry_run, stack, "stack")?;
+        request.options.check()?;
+        resource_ids::check(stack, &request.retain_resources, &request.confirm_resources)?;
+        resource_ids::check_goes_with(&request)?;
+        let last_modified = request.expected_last_modified.is_none_or(|at| at <= MAX_LAST_MODIFIED);
+        require(last_modified, "expectedLastModified", "must be milliseconds since 1970")?;
+        crate::tell::answer::check(&request)?;
+        Ok(request)
+    }
+}
+
+/// Nothing is deleted unless `confirm` repeats the `name` of what is to be deleted.
+pub(crate) fn check_confirm(confirm: Option<&str>, dry_run: bool, name: &str, of: &str) -> Result<()> {
+    let what = match confirm {
+        _ if dry_run => return Ok(()),
+        Some(confirm) if confirm == name => return Ok(()),
+        Some(_) => "is not",
+        None => "is missing. It must be",
+    };
+    Err(invalid(format!(
+        r#"`confirm` {what} the {of}'s name. To delete, add "confirm": "{name}"; to see the plan, add "dryRun": true"#
+    )))
+}
+
+#[cfg(test)]
+mod misplaced_tests;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,232 @@
+//! A run: one teardown of one stack. The check makes it from the execution, and the state machines pass it to the functions.
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::base::text;
+use crate::request::split_id;
+use crate::{Arn, Millis, Options, Resource, Result, RunError, RunResult, StackKey};
+
+/// The role that Ebb assumes in another account.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[debug("{role_arn}")] // Without the external ID.
+pub struct Target {
+    /// The role's ARN. The other account deploys the role with `infra/target-role.yaml`.
+    pub role_arn: String,
+    /// The external ID that the role asks for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub external_id: Option<String>,
+}
+
+impl Target {
+    /// For texts that others read: says that the role needs an external id, but not which one.
+    pub fn without_external_id(&self) -> Target {
+        let external_id = self.external_id.as_ref().map(|_| "<the external id of the request>".to_owned());
+        Target { external_id, ..self.clone() }
+    }
+}
+
+/// One teardown of one stack. `owner` and `timestamp` come from the execution.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Run {
+    /// The run's id, in the form of cdkd: start time, `-`, eight hex digits of the execution's hash.
+    pub run_id: String,
+    pub execution: String,
+    pub owner: String,
+    /// The execution's start in milliseconds, the lock's `timestamp`.
+    pub timestamp: Millis,
+    /// The account that owns the state and the stack. Every call for the state bucket has it as `ExpectedBucketOwner`.
+    pub account: String,
+    pub bucket: String,
+    /// The state bucket's region, which may differ from the stack's.
+    pub bucket_region: String,
+    pub prefix: String,
+    pub stack: String,
+    pub region: String,
+    pub target: Option<Target>,
+    /// The value of the stack's tag `owner`, once the check has read the stack.
+    pub stack_owner: Option<String>,
+    /// Only make a plan, and change nothing.
+    pub dry_run: bool,
+    /// `lastModified` of the state when the stack was chosen, in milliseconds; 0 if the state had none. `None` allows any state.
+    pub expected_last_modified: Option<Millis>,
+    #[serde(default)]
+    pub options: Options,
+    /// The IDs as the request has them; see [`Run::retains`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub retain_resources: Vec<String>,
+    /// The IDs as the request has them; see [`Run::confirms`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub confirm_resources: Vec<String>,
+    /// The parameter `DenyOptions` when the run began. Its advice offers none of these.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub denied_options: Vec<String>,
+    /// The stacks as the request has them; see [`Run::goes_with`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub goes_with: Vec<String>,
+}
+
+impl Run {
+    pub fn key(&self) -> StackKey {
+        StackKey::new(&self.prefix, &self.stack, &self.region)
+    }
+
+    /// Whether `retainResources` names the resource. [`crate::Fate`] says whether it is retained.
+    pub fn retains(&self, stack: &str, logical_id: &str) -> bool {
+        self.retain_resources.iter().any(|id| split_id(&self.stack, id) == (stack, logical_id))
+    }
+
+    /// Whether `confirmResources` names the resource. A provider finds the run in its context.
+    pub fn confirms(&self, resource: &Resource) -> bool {
+        self.confirms_id(&resource.stack, &resource.logical_id)
+    }
+
+    pub fn confirms_id(&self, stack: &str, logical_id: &str) -> bool {
+        self.confirm_resources.iter().any(|id| split_id(&self.stack, id) == (stack, logical_id))
+    }
+
+    pub fn may_offer(&self, option: &str) -> bool {
+        self.denied_options.iter().all(|denied| denied != option)
+    }
+
+    /// Whether `goesWith` names the stack, or the one in which it is nested.
+    pub fn goes_with(&self, other: &StackKey) -> bool {
+        let is_meant = |name: &String| split_id(&self.region, name) == (other.region.as_str(), crate::root_of(&other.stack));
+        other.prefix == self.prefix && self.goes_with.iter().any(is_meant)
+    }
+
+    /// Whether the request waives the final snapshot of a resource. One that a replacement has promised needs `confirmResources`, too.
+    pub fn skips_snapshot(&self, stack: &str, row: &crate::Row) -> bool {
+        let is_owed = row.remnant.as_ref().is_some_and(|remnant| remnant.owes_snapshot);
+        self.options.skip_final_snapshot && (!is_owed || self.confirms_id(stack, &row.logical_id))
+    }
+
+    pub fn is_of(&self, arn: &ExecutionArn<'_>, execution_arn: &str, started_at: Millis) -> bool {
+        self.execution == execution_arn
+            && self.owner == arn.owner()
+            && (self.timestamp, &*self.run_id) == (started_at, &*run_id(execution_arn, started_at))
+    }
+
+    /// Refuses a stack whose state has changed since it was chosen. Works only until this run writes the state.
+    pub fn refuse_fresh(&self, last_modified: Option<Millis>) -> Result<()> {
+        match self.expected_last_modified {
+            Some(then) if then != last_modified.unwrap_or(0) => Err(deployed_again(last_modified)),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// The error for a stack whose state was written at `last_modified`, after the stack was chosen. Its age, due date and
+/// contents may be different now.
+pub fn deployed_again(last_modified: Option<Millis>) -> RunError {
+    let at = last_modified.map_or_else(String::new, |at| format!(": its state was written at {}", text::iso(at)));
+    RunResult::Refused.because(format!("the stack was deployed again, or torn down in part, after it was chosen{at}"))
+}
+
+/// The fields of a run in outputs and Causes: id, stack, region, account and owner. Without a run, the id is null.
+pub fn summary(run: Option<&Run>) -> Value {
+    let Some(run) = run else { return json!({"runId": null}) };
+    let mut summary = json!({"runId": run.run_id, "stack": run.stack, "region": run.region, "account": run.account});
+    if let Some(owner) = &run.stack_owner {
+        summary["owner"] = owner.as_str().into();
+    }
+    summary
+}
+
+/// The parts of an execution's ARN: `arn:{partition}:states:{region}:{account}:execution:{machine}:{name}`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExecutionArn<'a> {
+    pub partition: &'a str,
+    pub region: &'a str,
+    pub account: &'a str,
+    pub machine: &'a str,
+    pub name: &'a str,
+}
+
+impl<'a> ExecutionArn<'a> {
+    /// `None` when the text is not an execution's ARN.
+    pub fn parse(arn: &'a str) -> Option<Self> {
+        let Arn { partition, service: "states", region, account, resource } = Arn::parse(arn)? else { return None };
+        let ["execution", machine, name] = Vec::from_iter(resource.split(':'))[..] else { return None };
+        (!machine.is_empty() && !name.is_empty()).then_some(ExecutionArn { partition, region, account, machine, name })
+    }
+
+    /// The ARN of the keeper that a teardown starts: it has the same name.
+    pub fn keeper(&self) -> String {
+        let ExecutionArn { partition, region, account, machine, name } = self;
+        let app = machine.strip_suffix("-teardown").unwrap_or(machine);
+        format!("arn:{partition}:states:{region}:{account}:execution:{app}-keeper:{name}")
+    }
+
+    /// The owner of this execution's locks: `ebb@{account}:{region}/{machine}/{name}`, unchanged by the sanitiser.
+    pub fn owner(&self) -> String {
+        let owner = format!("ebb@{}:{}/{}/{}", self.account, self.region, self.machine, self.name);
+        text::cut(&owner.chars().filter(|c| c.is_ascii_alphanumeric() || "@:/._-".contains(*c)).collect::<String>(), 256)
+    }
+}
+
+/// The run's id: sorts by time, and two executions never share one.
+pub fn run_id(execution_arn: &str, started_at: Millis) -> String {
+    let hex = &text::digest(execution_arn.as_bytes())[..8];
+    let instant: String = crate::base::text::iso(started_at).chars().filter(|c| !"-:.".contains(*c)).collect();
+    format!("{instant}-{hex}")
+}
+
+/// Whether `id` has the format of cdkd's run IDs, which sort by time. Files with other names are never deleted for their age.
+pub fn is_run_id(id: &str) -> bool {
+    let form = |text: &str, mask: &str| {
+        text.len() == mask.len()
+            && text.bytes().zip(mask.bytes()).all(|(c, m)| if m == b'0' { c.is_ascii_digit() } else { c == m })
+    };
+    let hex = |text: &str| text.len() == 8 && text.bytes().all(|c| c.is_ascii_hexdigit());
+    id.split_once('-').is_some_and(|(instant, suffix)| form(instant, "00000000T000000000Z") && hex(suffix))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ARN: &str = "arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:nightly-7";
+
+    #[test]
+    fn the_owner_is_derived_from_the_execution() {
+        let arn = ExecutionArn::parse(ARN).unwrap();
+        assert_eq!(arn.owner(), "ebb@123456789012:us-east-1/ebb-teardown/nightly-7");
+        assert_eq!(ExecutionArn::parse("arn:aws:states:us-east-1:1:stateMachine:x"), None);
+    }
+
+    /// An older state, or one without a time, is a change, too: someone may have restored it.
+    #[test]
+    fn a_stack_is_refused_if_its_state_changed_after_it_was_chosen() {
+        let run = |expected: Option<Millis>| -> Run {
+            serde_json::from_value(serde_json::json!({
+                "runId": "r", "execution": ARN, "owner": "o", "timestamp": 1, "account": "123456789012", "bucket": "b",
+                "bucketRegion": "us-east-1", "prefix": "cdkd", "stack": "S", "region": "us-east-1", "dryRun": false,
+                "expectedLastModified": expected,
+            }))
+            .unwrap()
+        };
+        let (chosen, any) = (run(Some(1_786_786_212_123)), run(None));
+        assert_eq!(chosen.refuse_fresh(Some(1_786_786_212_123)), Ok(()));
+        for now in [None, Some(0), Some(1_786_786_212_122), Some(1_786_786_212_124)] {
+            assert_eq!(chosen.refuse_fresh(now), Err(deployed_again(now)));
+            assert_eq!(any.refuse_fresh(now), Ok(()));
+        }
+        let undated = run(Some(0));
+        assert_eq!((undated.refuse_fresh(None), undated.refuse_fresh(Some(1))), (Ok(()), Err(deployed_again(Some(1)))));
+        let run_error = deployed_again(Some(1_786_786_212_124));
+        let expected = "the stack was deployed again, or torn down in part, after it was chosen: its state was written at 2026-08-15T09:30:12.124Z";
+        assert_eq!((run_error.run_result, run_error.message.as_str()), (RunResult::Refused, expected));
+    }
+
+    #[test]
+    fn the_run_id_has_cdkds_form() {
+        assert_eq!(run_id(ARN, 1_786_786_212_123), "20260815T093012123Z-".to_owned() + &run_id(ARN, 0)[20..]);
+        assert_ne!(run_id(ARN, 0), run_id("arn:aws:states:us-east-1:123456789012:execution:ebb-teardown:other", 0));
+    }
+}

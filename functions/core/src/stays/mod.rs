@@ -1,0 +1,6 @@
+//! What stays: the stacks that guardrails and keeps protect, and the resources that other stacks need.
+
+pub mod guardrails;
+pub mod kept;
+pub mod neighbours;
+pub mod self_protection;

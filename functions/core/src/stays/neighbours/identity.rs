@@ -1,0 +1,410 @@
+//! Tells whether two states record the same resource, and which ids of other resources a state contains.
+//!
+//! Two records mean the same resource when account, region (except for global services), type, parent and id are equal. All
+//! states of a bucket belong to its account. The parent counts where ids are unique only inside it: CDK gives the default
+//! policy of a role the same name in every environment, and every REST API can have a stage `prod`.
+
+use std::collections::BTreeSet;
+
+use ebb_types::{PhysicalId, registry};
+use serde_json::Value;
+use sha2::{Digest, Sha256};
+
+use crate::base::json;
+use crate::{Arn, Row, StateDoc, is_custom_resource, is_masked};
+
+/// The hash of an identity or an id in the index. Two different ones can have the same hash, so Ebb also compares the texts.
+pub type Hash = u32;
+
+/// A resource in AWS, as the states of one account name it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Identity {
+    resource_type: String,
+    /// Empty for a global service.
+    region: String,
+    /// Its id and the ids of its parents, sorted.
+    names: BTreeSet<String>,
+}
+
+/// The resources that a record means: mostly one. It is none for a nested stack, for an unknown id, and for a custom resource,
+/// whose handler can choose any id.
+pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
+    if row.resource_type == crate::cdkd::state::record_set_group::GROUP {
+        return row.records_of_group().iter().flat_map(|record| identities(record, region)).collect();
+    }
+    let (resource_type, meaning) = (row.resource_type.as_str(), ebb_types::find(&row.resource_type).physical_id);
+    let is_record = ["AWS::CDK::", "AWS::CloudFormation::"].iter().any(|service| resource_type.starts_with(service));
+    if is_custom_resource(resource_type) || is_record || meaning == PhysicalId::Nothing {
+        return Vec::new();
+    }
+    let Some(id) = row.physical_id.as_deref().filter(|id| !is_masked(id)) else { return Vec::new() };
+    let identity = |names: BTreeSet<String>, of: &str| Identity {
+        resource_type: ebb_types::find(resource_type).same_as.unwrap_or(resource_type).to_owned(),
+        region: match ebb_types::is_global(resource_type) {
+            true => String::new(),
+            false => Arn::parse(of).map(|arn| arn.region).filter(|region| !region.is_empty()).unwrap_or(region).to_owned(),
+        },
+        names,
+    };
+    if let Some(properties) = ebb_types::part_of(resource_type) {
+        let is_named = meaning == PhysicalId::PolicyName;
+
+        // Old records have the role in the id: `policy:role`.
+        let (name, role) = id.split_once(':').filter(|_| is_named).unwrap_or((id, ""));
+        let listed =
+            properties.iter().filter_map(|name| row.properties.get(*name)).flat_map(json::items).filter_map(Value::as_str);
+        let mut holders: BTreeSet<&str> = listed.filter(|holder| !is_masked(holder)).collect();
+        if holders.is_empty() {
+            holders.extend(Some(if is_named { role } else { name }).filter(|holder| !holder.is_empty()));
+        }
+        let of = |holder: &&str| {
+            let names = [short(holder)].into_iter().chain(is_named.then(|| name.to_owned()));
+            identity(names.collect(), holder)
+        };
+        return holders.iter().map(of).collect();
+    }
+    let mut names: BTreeSet<String> = id.split('|').map(short).collect();
+    let properties = match resource_type {
+        // An ARN contains its region.
+        _ if id.starts_with("arn:") => Vec::new(),
+        // Such an id contains the zone and the type.
+        "AWS::Route53::RecordSet" if id.contains('|') => vec!["SetIdentifier"],
+        _ => unique_with(resource_type),
+    };
+    for value in properties.iter().filter_map(|name| row.properties.get(*name).or_else(|| row.attributes.get(*name))) {
+        match value.as_str() {
+            Some(text) if is_masked(text) => return Vec::new(),
+            // A state may name the default group or event bus, or leave it out.
+            Some("default") => {}
+            Some(text) => drop(names.insert(short(text))),
+            None => return Vec::new(),
+        }
+    }
+    vec![identity(names, id)]
+}
+
+/// The properties that make a recorded id unique: the other fields of the type's identifier.
+fn unique_with(resource_type: &str) -> Vec<&'static str> {
+    if let PhysicalId::UniqueWith(properties) = ebb_types::find(resource_type).physical_id {
+        return properties.to_vec();
+    }
+    let Some(registered) = registry::find(resource_type) else { return Vec::new() };
+    let Some(recorded) = registered.physical_id else { return Vec::new() };
+    registered.identifier.into_iter().filter(|field| *field != recorded).collect()
+}
+
+/// The bucket that a custom resource of CDK's `autoDeleteObjects` empties.
+pub fn emptied_bucket(row: &Row) -> Option<Identity> {
+    let bucket = row.properties.get("BucketName").and_then(Value::as_str).filter(|name| !is_masked(name));
+    bucket.filter(|_| row.resource_type == "Custom::S3AutoDeleteObjects").map(|name| Identity {
+        resource_type: "AWS::S3::Bucket".into(),
+        region: String::new(),
+        names: BTreeSet::from([name.to_owned()]),
+    })
+}
+
+impl Identity {
+    pub fn hash(&self) -> Hash {
+        let names = self.names.iter().map(String::as_str);
+        hash([self.resource_type.as_str(), &self.region].into_iter().chain(names))
+    }
+
+    /// Whether a state that cannot be parsed may record this resource: its text contains all the names.
+    pub fn is_in(&self, text: &str) -> bool {
+        self.names.iter().all(|name| contains_name(text, name))
+    }
+}
+
+/// An id in a state: an ARN without its partition, or a name that was generated for one resource in one region.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Id(String);
+
+impl Id {
+    pub fn hash(&self) -> Hash {
+        hash([self.0.as_str()])
+    }
+
+    /// Finds the ids in a value of a state in `region`, at any depth. Names that a person chose, such as `orders`, do not
+    /// count: a resource of another region or type may have the same name.
+    pub fn all(value: &Value, region: &str, found: &mut BTreeSet<Id>) {
+        json::texts(value).into_iter().for_each(|text| Id::in_text(text, region, found));
+    }
+
+    /// The ids in the values that other stacks may import.
+    pub fn exported(state: &StateDoc, region: &str) -> BTreeSet<Id> {
+        let mut found = BTreeSet::new();
+        state.exported_values().for_each(|value| Id::all(&value, region, &mut found));
+        found
+    }
+
+    pub fn of_row(row: &Row, region: &str) -> BTreeSet<Id> {
+        let mut found = BTreeSet::new();
+        let is_own = !matches!(ebb_types::find(&row.resource_type).physical_id, PhysicalId::OfParent | PhysicalId::PolicyHolder);
+        // A composite id contains the ids of other resources.
+        let Some(id) = row.physical_id.as_deref().filter(|id| is_own && !id.contains('|')) else { return found };
+        Id::in_text(id, region, &mut found);
+        if row.resource_type == "AWS::S3::Bucket" {
+            found.insert(Id::of_bucket(id));
+        }
+        for (name, value) in row.attributes.iter().filter_map(|(name, value)| Some((name, value.as_str()?))) {
+            if name == "Arn" || value.contains(id) {
+                Id::in_text(value, region, &mut found);
+            }
+        }
+        found
+    }
+
+    pub(super) fn in_text(text: &str, region: &str, found: &mut BTreeSet<Id>) {
+        if is_masked(text) {
+            return;
+        }
+        // An ARN ends at the first character that no ARN has. Wildcards and object keys are not part of a resource's ARN.
+        for (at, _) in text.match_indices("arn:") {
+            let end = text[at..].find(|c: char| c.is_whitespace() || "*\"',|{}()".contains(c)).map_or(text.len(), |end| at + end);
+            found.extend(Arn::parse(&text[at..end]).as_ref().and_then(Id::of_arn));
+        }
+        let names = text.split(|c: char| !(c.is_ascii_alphanumeric() || c == '-' || c == '_'));
+        found.extend(names.filter(|name| is_generated(name)).map(|name| Id::generated(region, name)));
+    }
+
+    /// `None` for a resource of AWS itself, such as a managed policy.
+    pub(super) fn of_arn(arn: &Arn<'_>) -> Option<Id> {
+        arn.is_own().then(|| Id(arn.whole()))
+    }
+
+    pub(super) fn of_bucket(name: &str) -> Id {
+        Id(format!("s3:::{name}"))
+    }
+
+    pub(super) fn generated(region: &str, name: &str) -> Id {
+        Id(format!("{region}/{name}"))
+    }
+
+    /// A name that is unique only among the resources of one `kind` in one `scope`, such as the tables of a region.
+    pub(super) fn of_kind(kind: &str, scope: &str, name: &str) -> Id {
+        Id(format!("/{kind}/{scope}/{name}"))
+    }
+
+    /// Its parts, if it is an ARN.
+    pub(super) fn arn(&self) -> Option<Arn<'_>> {
+        let [service, region, account, resource] = Vec::from_iter(self.0.splitn(4, ':'))[..] else { return None };
+        (!service.contains('/')).then_some(Arn { partition: "", service, region, account, resource })
+    }
+
+    pub fn text(&self) -> &str {
+        self.0.split_once('/').filter(|(region, _)| !region.contains(':')).map_or(&self.0, |(_, name)| name)
+    }
+}
+
+/// Whether a name was generated: a part of it is long and has a digit, as in `vpc-0a1b2c3d4e5f` and `Dev-Bucket83908E77`.
+pub(super) fn is_generated(name: &str) -> bool {
+    let part = |part: &str| part.len() >= 8 && part.bytes().any(|byte| byte.is_ascii_digit());
+    name.len() >= 10 && name.bytes().any(|byte| byte.is_ascii_alphabetic()) && name.split(['-', '_']).any(part)
+}
+
+impl Arn<'_> {
+    fn is_own(&self) -> bool {
+        self.service == "s3" || self.account.len() == 12
+    }
+
+    /// Without its partition, and without what follows the resource's own name.
+    fn whole(&self) -> String {
+        let resource = match self.service {
+            "s3" => self.resource.split('/').next().unwrap_or_default(),
+            _ => self.resource.trim_end_matches(['/', ':']),
+        };
+        format!("{}:{}:{}:{resource}", self.service, self.region, self.account)
+    }
+}
+
+/// The name in an ARN, without its kind: `role/R` and `function:F` are `R` and `F`.
+pub(super) fn short(id: &str) -> String {
+    let Some(arn) = Arn::parse(id) else { return id.to_owned() };
+    let name = match arn.service {
+        // The path is not part of the name.
+        "iam" => arn.resource.rsplit('/').next(),
+        _ => arn.resource.split_once(['/', ':']).map(|(_, name)| name),
+    };
+    name.unwrap_or(arn.resource).to_owned()
+}
+
+/// Whether a text contains a name that is not part of a longer name.
+fn contains_name(text: &str, name: &str) -> bool {
+    let is_name = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+    let is_whole = |at: usize| !text[..at].ends_with(is_name) && !text[at + name.len()..].starts_with(is_name);
+    !name.is_empty() && text.match_indices(name).any(|(at, _)| is_whole(at))
+}
+
+pub(crate) fn hash<'a>(parts: impl IntoIterator<Item = &'a str>) -> Hash {
+    let mut digest = Sha256::new();
+    for part in parts {
+        digest.update(part.as_bytes());
+        digest.update([0]);
+    }
+    let digest = digest.finalize();
+    Hash::from_be_bytes([digest[0], digest[1], digest[2], digest[3]])
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::Layout;
+
+    fn row(resource_type: &str, id: &str, properties: Value) -> Row {
+        let row = json!({"resourceType": resource_type, "physicalId": id, "properties": properties});
+        let state = json!({"resources": {"Row": row}}).to_string();
+        StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap().row("Row").unwrap()
+    }
+
+    type Recorded = (&'static str, &'static str, Value);
+
+    fn are_same(one: Recorded, other: Recorded) -> bool {
+        let of = |(resource_type, id, properties): Recorded| identities(&row(resource_type, id, properties), "us-east-1");
+        let (one, other) = (of(one), of(other));
+        one.iter().any(|identity| other.contains(identity))
+    }
+
+    #[test]
+    fn stacks_of_one_template_share_no_resource() {
+        let in_api = |api: &str| json!({"RestApiId": api});
+        let from = |group: &str| json!({"SourceSecurityGroupId": group});
+        for (one, other) in [
+            (
+                ("AWS::IAM::Policy", "HandlerDefaultPolicy1", json!({"Roles": ["Dev-Handler"]})),
+                ("AWS::IAM::Policy", "HandlerDefaultPolicy1", json!({"Roles": ["Prod-Handler"]})),
+            ),
+            (("AWS::ApiGateway::Stage", "prod", in_api("a1")), ("AWS::ApiGateway::Stage", "prod", in_api("b2"))),
+            (
+                (
+                    "AWS::ApiGateway::Account",
+                    "ApiGatewayAccount",
+                    json!({"CloudWatchRoleArn": "arn:aws:iam::123456789012:role/A"}),
+                ),
+                (
+                    "AWS::ApiGateway::Account",
+                    "ApiGatewayAccount",
+                    json!({"CloudWatchRoleArn": "arn:aws:iam::123456789012:role/B"}),
+                ),
+            ),
+            (
+                ("AWS::EC2::SecurityGroupIngress", "sg-db|tcp|5432|5432", from("sg-a")),
+                ("AWS::EC2::SecurityGroupIngress", "sg-db|tcp|5432|5432", from("sg-b")),
+            ),
+            (
+                ("AWS::Route53::RecordSet", "Z1|api.example.com.|A", json!({"SetIdentifier": "blue"})),
+                ("AWS::Route53::RecordSet", "Z1|api.example.com.|A", json!({"SetIdentifier": "green"})),
+            ),
+            (
+                ("AWS::Route53::RecordSet", "db.internal", json!({"HostedZoneId": "Z1", "Type": "A"})),
+                ("AWS::Route53::RecordSet", "db.internal", json!({"HostedZoneId": "Z2", "Type": "A"})),
+            ),
+            (
+                ("AWS::SNS::Subscription", "PendingConfirmation", json!({"Endpoint": "a@example.com", "TopicArn": "Dev-T"})),
+                ("AWS::SNS::Subscription", "PendingConfirmation", json!({"Endpoint": "a@example.com", "TopicArn": "Prod-T"})),
+            ),
+            (
+                ("AWS::Lambda::Permission", "AllowRule", json!({"FunctionName": "Dev-F"})),
+                ("AWS::Lambda::Permission", "AllowRule", json!({"FunctionName": "Prod-F"})),
+            ),
+            (("Custom::Thing", "thing", json!({})), ("Custom::Thing", "thing", json!({}))),
+            (("AWS::CDK::Metadata", "Metadata", json!({})), ("AWS::CDK::Metadata", "Metadata", json!({}))),
+            (("AWS::SQS::Queue", "https://sqs/1/a", json!({})), ("AWS::SNS::Topic", "https://sqs/1/a", json!({}))),
+            (("AWS::S3::Bucket", "***", json!({})), ("AWS::S3::Bucket", "***", json!({}))),
+        ] {
+            assert!(!are_same(one.clone(), other.clone()), "{one:?} {other:?}");
+        }
+    }
+
+    #[test]
+    fn different_records_can_mean_the_same_resource() {
+        for (one, other) in [
+            (("AWS::S3::Bucket", "data", json!({})), ("AWS::S3::Bucket", "data", json!({"BucketName": "data"}))),
+            (("AWS::IAM::Role", "R", json!({})), ("AWS::IAM::Role", "arn:aws:iam::123456789012:role/team/R", json!({}))),
+            (
+                ("AWS::IAM::Policy", "P", json!({"Roles": ["A", "Shared"]})),
+                ("AWS::IAM::RolePolicy", "P", json!({"RoleName": "Shared"})),
+            ),
+            (("AWS::IAM::Policy", "P:Shared", json!({})), ("AWS::IAM::Policy", "P", json!({"Roles": ["Shared"]}))),
+            (
+                ("AWS::Lambda::Permission", "Allow", json!({"FunctionName": "F"})),
+                (
+                    "AWS::Lambda::Permission",
+                    "F|Allow",
+                    json!({"FunctionName": "arn:aws:lambda:us-east-1:123456789012:function:F"}),
+                ),
+            ),
+            (("AWS::DynamoDB::Table", "T", json!({})), ("AWS::DynamoDB::GlobalTable", "T", json!({}))),
+            (
+                ("AWS::Route53::RecordSet", "db.internal", json!({"HostedZoneId": "Z1", "Type": "A"})),
+                ("AWS::Route53::RecordSet", "Z1|db.internal|A", json!({"HostedZoneId": "Z1", "Type": "A"})),
+            ),
+            (
+                ("AWS::Route53::RecordSet", "Z1|db.internal|A", json!({"HostedZoneId": "***", "Type": "A"})),
+                ("AWS::Route53::RecordSet", "Z1|db.internal|A", json!({"HostedZoneId": "Z1", "Type": "A"})),
+            ),
+            (
+                ("AWS::SQS::QueuePolicy", "q", json!({"Queues": ["q", "r"]})),
+                ("AWS::SQS::QueuePolicy", "r", json!({"Queues": ["r"]})),
+            ),
+        ] {
+            assert!(are_same(one.clone(), other.clone()), "{one:?} {other:?}");
+        }
+    }
+
+    /// Each region can have a table of that name. The names of roles and buckets are unique in all regions.
+    #[test]
+    fn the_region_counts_except_for_global_services() {
+        for (resource_type, is_same) in [("AWS::DynamoDB::Table", false), ("AWS::IAM::Role", true), ("AWS::S3::Bucket", true)] {
+            let row = row(resource_type, "orders", json!({}));
+            assert_eq!(identities(&row, "us-east-1") == identities(&row, "eu-west-1"), is_same, "{resource_type}");
+        }
+    }
+
+    fn ids(text: &str) -> Vec<String> {
+        let mut found = BTreeSet::new();
+        Id::all(&json!({"Any": [text]}), "us-east-1", &mut found);
+        found.iter().map(|id| id.text().to_owned()).collect()
+    }
+
+    #[test]
+    fn finds_ids_in_any_text_and_ignores_chosen_names() {
+        assert_eq!(ids("vpc-0a1b2c3d4e5f"), ["vpc-0a1b2c3d4e5f"]);
+        assert_eq!(ids("arn:aws:sns:us-east-1:123456789012:orders"), ["sns:us-east-1:123456789012:orders"]);
+        assert_eq!(ids("arn:aws:s3:::data/reports/*"), ["s3:::data"]);
+        assert_eq!(ids("https://a1b2c3d4e5.execute-api.us-east-1.amazonaws.com/prod"), ["a1b2c3d4e5"]);
+        assert_eq!(ids("one arn:aws:sqs:us-east-1:123456789012:a, arn:aws:sqs:us-east-1:123456789012:b").len(), 2);
+        for none in [
+            "orders",
+            "orders-table",
+            "us-east-1a",
+            "2012-10-17",
+            "123456789012",
+            "10.0.0.0/16",
+            "python3.13",
+            "***",
+            "arn:aws:iam::aws:policy/service-role/AWSLambdaBasicExecutionRole",
+            "s3:GetObject*",
+            "443",
+            "",
+        ] {
+            assert_eq!(ids(none), [""; 0], "{none}");
+        }
+    }
+
+    #[test]
+    fn a_part_of_a_longer_name_does_not_count() {
+        assert!(contains_name(r#"{"physicalId": "orders"}"#, "orders"));
+        assert!(contains_name("orders-x orders", "orders"));
+        assert!(!contains_name("orders-x, my_orders", "orders"));
+        assert!(!contains_name("x", ""));
+    }
+
+    #[test]
+    fn the_policies_of_one_bucket_are_the_same_whatever_their_ids_are() {
+        let policy = |id, bucket: &str| ("AWS::S3::BucketPolicy", id, json!({"Bucket": bucket}));
+        assert!(are_same(policy("photos", "photos"), policy("Imported-Policy", "photos")));
+        assert!(!are_same(policy("photos", "photos"), policy("videos", "videos")));
+    }
+}

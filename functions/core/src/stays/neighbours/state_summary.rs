@@ -1,0 +1,218 @@
+//! What the index stores about a state, so that checks of other stacks need not read it again. It has hashes, names, dates,
+//! lifetimes and the owner, but no other values of properties.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::sync::LazyLock;
+
+use serde::{Deserialize, Serialize};
+
+use super::{needs, stores};
+use crate::base::json::is_default;
+use crate::base::text;
+use crate::cdkd::state::Import;
+use crate::cdkd::unfinished;
+use crate::record::leftovers::log_hashes;
+use crate::stays::guardrails::ProtectTags;
+use crate::stays::neighbours::identity::{Hash, Id, hash, identities};
+use crate::sweep::{Deployment, TagValues};
+use crate::{Millis, Row, StateDoc};
+
+/// The key of the tag that says whose stack it is, in upper or lower case.
+const OWNER: &str = "owner";
+/// The longest owner, in bytes.
+const MAX_OWNER: usize = 64;
+/// How many of the resources that lack a tag are named.
+pub(crate) const MAX_NAMED: usize = 10;
+
+/// A hash of the release's version. The index has it beside a hash of the source, and a release uses only its own index.
+pub static RULES: LazyLock<Hash> = LazyLock::new(|| hash([env!("CARGO_PKG_VERSION")]));
+
+/// What other stacks and sweeps need to know about a state.
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct StateSummary {
+    pub region: Option<String>,
+    /// When it was last written, according to the state.
+    pub last_modified: Option<Millis>,
+    /// What the metadata of a state that was torn down in part says. Whoever reads the object sets this.
+    pub before_teardown: Option<Deployment>,
+    pub nested: bool,
+    pub termination_protection: bool,
+    /// Why only cdkd can delete it, as far as the state itself says so.
+    pub needs_cdkd: Option<String>,
+    /// Whether it has outputs, which other stacks may import.
+    pub has_outputs: bool,
+    #[serde_with(skip_apply)]
+    pub resources: usize,
+    /// The types of its resources.
+    pub types: BTreeSet<String>,
+    /// Ids of its resources that its outputs export.
+    pub exported: BTreeSet<Hash>,
+    /// Ids of its keys, data stores and containers, which others can need without an export.
+    pub needable: BTreeSet<Hash>,
+    /// Strong reads of other stacks' exports.
+    pub imports: Vec<Import>,
+    /// Weak reads of other stacks' outputs.
+    pub output_reads: Vec<Import>,
+    /// How many resources need the tag with the due date.
+    #[serde_with(skip_apply)]
+    pub tagged: usize,
+    /// The first of them, if the tag may be in another state of the same stack only.
+    pub first_tagged: Vec<String>,
+    pub tags: BTreeMap<String, TagSummary>,
+    /// The value of the tag `owner`, if all resources with that tag have the same.
+    pub owner: Option<String>,
+    /// Which resources it records; see [`crate::stays::neighbours::identity::Identity`].
+    pub identities: Vec<Hash>,
+    /// Ids of other stacks' resources that it uses; see [`Id`].
+    pub uses: Vec<Hash>,
+    /// The log groups with AWS's default names that it records or uses.
+    pub log_groups: BTreeSet<Hash>,
+}
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct TagSummary {
+    /// How many of the resources that need the tag with the due date have this one.
+    #[serde_with(skip_apply)]
+    pub resources: usize,
+    /// Whether one of them has another value than `false`. If this is the protecting tag, it then protects the stack.
+    pub protects: bool,
+    /// Hashes of its values, for a `ProtectTag` with a value.
+    pub plain_values: BTreeSet<Hash>,
+    pub values: TagValues,
+    /// For a tag that may choose the stack: the first resources that need it and do not have it.
+    pub lacking: Vec<String>,
+}
+
+impl StateSummary {
+    pub fn of(doc: &StateDoc, region: &str) -> StateSummary {
+        let (mut recorded, mut own, mut named) = (HashSet::new(), BTreeSet::new(), BTreeSet::new());
+        let (mut offered, mut borrowed) = (BTreeSet::new(), BTreeSet::new());
+        let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
+        let mut types = BTreeSet::new();
+        let tags = StateSummary::read_tags(doc, |row| {
+            recorded.extend(identities(row, region).iter().map(|identity| identity.hash()));
+            own.extend(Id::of_row(row, region));
+            offered.extend(needs::offered(row, region));
+            named.extend(needs::wanted(row, region));
+            borrowed.extend(stores::borrowed_id(row));
+            owners.extend(owners_of(row));
+            types.insert(row.shown_type());
+            log_groups.extend(log_hashes(row, region));
+        });
+        let mut summary = StateSummary {
+            region: doc.region.text().map(str::to_owned),
+            nested: doc.parent().is_some(),
+            termination_protection: doc.has_termination_protection(),
+            needs_cdkd: doc.too_new().or_else(|| unfinished::in_state(doc).map(str::to_owned)),
+            has_outputs: !doc.output_names().is_empty(),
+            resources: doc.resource_count(),
+            types,
+            imports: doc.imports(),
+            output_reads: doc.output_reads(),
+            ..tags
+        };
+        summary.log_groups.extend(log_groups);
+        summary.log_groups.extend(doc.orphan_rows().iter().flat_map(|orphan| log_hashes(orphan, region)));
+        summary.owner = only_owner(owners);
+        summary.identities = recorded.into_iter().collect();
+        summary.identities.sort_unstable();
+        summary.uses = named.difference(&offered).filter(|id| !own.contains(id) || borrowed.contains(id)).map(Id::hash).collect();
+        summary.needable = offered.iter().map(Id::hash).collect();
+        summary.uses.sort_unstable();
+        summary.exported = Id::exported(doc, region).intersection(&own).map(Id::hash).collect();
+        summary
+    }
+
+    /// Adds the KMS key that encrypts the object of the state to what the stack uses.
+    pub fn encrypted_with(mut self, key: Option<&str>) -> StateSummary {
+        self.uses.extend(key.into_iter().flat_map(|key| stores::of_key(key, "")).map(|id| id.hash()));
+        self.uses.sort_unstable();
+        self
+    }
+
+    /// Only the time and the tags, which is much faster.
+    pub fn of_tags(doc: &StateDoc) -> StateSummary {
+        StateSummary::read_tags(doc, |_| {})
+    }
+
+    /// When cdkd last wrote the state.
+    pub fn deployed_at(&self) -> Option<Millis> {
+        self.before_teardown.as_ref().map(|deployment| deployment.at).or(self.last_modified)
+    }
+
+    /// Passes each resource on to `also`, so that it is parsed only once.
+    fn read_tags(doc: &StateDoc, mut also: impl FnMut(&Row)) -> StateSummary {
+        let mut tags: BTreeMap<String, TagSummary> = BTreeMap::new();
+        let mut needing: Vec<(String, BTreeSet<String>)> = Vec::new();
+        let mut has_other_states = doc.parent().is_some();
+        for row in doc.rows() {
+            also(&row);
+            has_other_states |= row.is_nested_stack();
+            let keys: BTreeSet<String> = row.tags().map(|(key, _)| key.to_owned()).collect();
+            for key in &keys {
+                tags.entry(key.clone()).or_default().protects |= row.protected_by(key);
+            }
+            for (key, value) in row.tags() {
+                tags.entry(key.to_owned()).or_default().plain_values.insert(ProtectTags::hash_of(value));
+            }
+            // A remnant has the tags of an earlier deployment. They can protect the stack, but do not say when it is due.
+            if row.remnant.is_some() {
+                continue;
+            }
+            for (key, value) in row.tags() {
+                let tag = tags.entry(key.to_owned()).or_default();
+                tag.values = tag.values.and(TagValues::of(key, value));
+            }
+            if needs_due_tag(&row) {
+                needing.push((row.logical_id, keys));
+            }
+        }
+        let lacking = |key: Option<&str>| -> Vec<String> {
+            let lacking = needing.iter().filter(|(_, keys)| !key.is_some_and(|key| keys.contains(key)));
+            lacking.take(MAX_NAMED).map(|(id, _)| text::brief(id, 255)).collect()
+        };
+        for (key, tag) in &mut tags {
+            tag.resources = needing.iter().filter(|(_, keys)| keys.contains(key)).count();
+            if tag.values.may_choose_a_stack() {
+                tag.lacking = lacking(Some(key));
+            }
+        }
+        let first_tagged = if has_other_states { lacking(None) } else { Vec::new() };
+        StateSummary { last_modified: doc.last_modified(), tagged: needing.len(), first_tagged, tags, ..StateSummary::default() }
+    }
+}
+
+/// A resource needs the tag if it has tags or can hold data, and `Tags.of` reaches it. CDK's own helpers have no tags, even if the
+/// app tags the whole stack.
+fn needs_due_tag(row: &Row) -> bool {
+    let kind = row.resource_type.as_str();
+    let is_unreachable = ebb_types::is_custom_resource(kind) || ebb_types::registry::is_untaggable(kind);
+    (ebb_types::can_hold_data(kind) || row.tags().next().is_some()) && (!is_unreachable || may_be_table_v2(row))
+}
+
+/// `Tags.of` reaches the global table of a `TableV2`, but no `CfnGlobalTable`. Only the logical ID tells them apart: CDK ends it
+/// with a hash for a resource inside another construct.
+fn may_be_table_v2(row: &Row) -> bool {
+    let hash = row.logical_id.as_bytes().last_chunk::<8>();
+    row.resource_type == "AWS::DynamoDB::GlobalTable"
+        && hash.is_some_and(|hash| hash.iter().all(|byte| matches!(byte, b'0'..=b'9' | b'A'..=b'F')))
+}
+
+/// The value of the tag `owner`, if all resources with that tag in these states have the same.
+pub fn owner_of<'a>(states: impl Iterator<Item = &'a StateDoc>) -> Option<String> {
+    only_owner(states.flat_map(StateDoc::rows).flat_map(|row| Vec::from_iter(owners_of(&row))).collect())
+}
+
+/// The values of a resource's tag `owner`.
+pub(crate) fn owners_of(row: &Row) -> impl Iterator<Item = String> {
+    let tags = row.tags().filter(|(key, _)| key.eq_ignore_ascii_case(OWNER));
+    tags.filter_map(|(_, value)| Some(text::brief(value?.as_str().filter(|owner| !owner.trim().is_empty())?, MAX_OWNER)))
+}
+
+pub(crate) fn only_owner(mut owners: BTreeSet<String>) -> Option<String> {
+    owners.pop_first().filter(|owner| owners.is_empty() && !owner.is_empty())
+}

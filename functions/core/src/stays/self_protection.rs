@@ -1,0 +1,207 @@
+//! Protects what a run itself needs: the app's functions, roles, state machines, rules and logs, the state bucket, and the
+//! role that Ebb assumes. A run that deleted one of them would stop in the middle and keep its lock.
+
+mod names;
+
+use names::Names;
+use serde_json::Value;
+
+use crate::Row;
+
+/// The app's functions, `{app}-{part}`.
+pub const PARTS: [&str; 7] = ["planner", "worker", "lock-keeper", "finalizer", "console", "operator", "query"];
+const FUNCTION_PARTS: [&str; 5] = ["Alias", "EventInvokeConfig", "Permission", "Url", "Version"];
+
+/// What a run must not delete, because it needs it.
+#[derive(Clone, Copy, Debug)]
+pub struct SelfProtection<'a> {
+    pub app: &'a str,
+    pub bucket: &'a str,
+    pub state_key: Option<&'a str>,
+    pub target_role: Option<&'a str>,
+}
+
+impl SelfProtection<'_> {
+    /// Why this run must not delete `row`, if it needs it. Only names are compared, so a resource with the same name in
+    /// another account is refused, too.
+    pub fn reason(&self, row: &Row) -> Option<&'static str> {
+        let property = |name: &str| row.properties.get(name).and_then(Value::as_str);
+        let (physical_id, own) = (row.physical_id.as_deref(), Names { app: self.app });
+        let any = |name: &str, test: &dyn Fn(&str) -> bool| [physical_id, property(name)].into_iter().flatten().any(test);
+        let roles = || {
+            let listed = row.properties.get("Roles").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
+            listed.chain(property("RoleName")).any(|role| self.is_role(role))
+        };
+        let (yes, reason) = match row.resource_type.as_str() {
+            "AWS::Lambda::Function" => (any("FunctionName", &|n| self.is_function(n)), "it is one of this app's functions"),
+            name if name.strip_prefix("AWS::Lambda::").is_some_and(|part| FUNCTION_PARTS.contains(&part)) => {
+                (property("FunctionName").is_some_and(|n| self.is_function(n)), "it is part of one of this app's functions")
+            }
+            "AWS::IAM::Role" => (any("RoleName", &|n| self.is_role(n)), "it is a role that this app uses"),
+            "AWS::IAM::Policy" | "AWS::IAM::RolePolicy" => (roles(), "it is a policy of a role that this app uses"),
+            "AWS::IAM::ManagedPolicy" => {
+                (roles() || any("ManagedPolicyName", &|n| own.is_policy(last(n))), "it is a policy of a role that this app uses")
+            }
+            "AWS::StepFunctions::StateMachine" => {
+                (any("StateMachineName", &|n| own.is_machine(last(n))), "it is one of this app's state machines")
+            }
+            "AWS::Events::Rule" => (any("Name", &|n| own.is_rule(last(n))), "it is one of this app's rules"),
+            "AWS::Scheduler::Schedule" => {
+                let is_own = any("Name", &|n| own.is_schedule(last(n))) || property("GroupName") == Some(self.app);
+                (is_own, "it is one of this app's schedules")
+            }
+            "AWS::Scheduler::ScheduleGroup" => (any("Name", &|n| last(n) == self.app), "it holds this app's schedules"),
+            // The bus has the name of the app.
+            "AWS::Events::EventBus" => (any("Name", &|n| last(n) == self.app), "it is this app's event bus"),
+            "AWS::Events::EventBusPolicy" => {
+                (property("EventBusName").is_some_and(|n| last(n) == self.app), "it is the policy of this app's event bus")
+            }
+            "AWS::Logs::LogGroup" => (any("LogGroupName", &|n| self.is_log_group(n)), "it holds this app's logs"),
+            "AWS::S3::Bucket" if any("BucketName", &|n| own.is_code_bucket(n)) => (true, "it holds this app's code"),
+            "AWS::S3::Bucket" => (any("BucketName", &|n| n == self.bucket), "it is the state bucket of this run"),
+            "AWS::SQS::Queue" => {
+                (any("QueueName", &|n| own.is_queue(last(n))), "it holds what could not be delivered to this app")
+            }
+            "AWS::S3::BucketPolicy" => (any("Bucket", &|n| n == self.bucket), "it is the policy of the state bucket of this run"),
+            name if ebb_types::is_kms_key(name) => (any("KeyId", &|n| self.is_state_key(n)), "it encrypts the state of this run"),
+            "AWS::KMS::Alias" => (
+                property("TargetKeyId").is_some_and(|n| self.is_state_key(n)),
+                "it is the alias of the key that encrypts the state of this run",
+            ),
+            _ => return None,
+        };
+        yes.then_some(reason)
+    }
+
+    fn is_state_key(&self, key: &str) -> bool {
+        self.state_key.is_some_and(|state_key| last(state_key) == last(key))
+    }
+
+    /// A name, an ARN, or either with a qualifier.
+    fn is_function(&self, name: &str) -> bool {
+        let name = name.split_once(":function:").map_or(name, |(_, rest)| rest);
+        let name = name.split(':').next().unwrap_or_default();
+        name.strip_prefix(self.app).and_then(|rest| rest.strip_prefix('-')).is_some_and(|part| PARTS.contains(&part))
+    }
+
+    /// The delete roles of another account have the name of the role that the run assumes, with a suffix.
+    fn is_role(&self, role: &str) -> bool {
+        let role = last(role);
+        Names { app: self.app }.is_role(role) || self.target_role.is_some_and(|arn| names::is_role_of_target(role, last(arn)))
+    }
+
+    fn is_log_group(&self, name: &str) -> bool {
+        if let Some(function) = name.strip_prefix("/aws/lambda/") {
+            return self.is_function(function);
+        }
+        name.strip_prefix("/aws/vendedlogs/states/").is_some_and(|name| Names { app: self.app }.is_machine_log(name))
+    }
+}
+
+fn last(name: &str) -> &str {
+    name.rsplit(['/', ':', '|']).next().unwrap_or(name)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::{Layout, StateDoc};
+
+    fn reason(resource_type: &str, physical_id: &str, properties: Value) -> Option<&'static str> {
+        let own = SelfProtection {
+            app: "ebb",
+            bucket: "cdkd-state-123456789012",
+            state_key: Some("arn:aws:kms:us-east-1:123456789012:key/1a2b"),
+            target_role: Some("arn:aws:iam::210987654321:role/teams/teardown"),
+        };
+        let row = json!({"resourceType": resource_type, "physicalId": physical_id, "properties": properties});
+        let state = json!({"resources": {"Row": row}}).to_string();
+        own.reason(&StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap().row("Row").unwrap())
+    }
+
+    #[test]
+    fn a_run_refuses_to_delete_what_it_needs() {
+        for (resource_type, id, properties) in [
+            ("AWS::Lambda::Function", "ebb-planner", json!({})),
+            ("AWS::Lambda::Function", "arn:aws:lambda:us-east-1:123456789012:function:ebb-lock-keeper", json!({})),
+            ("AWS::Lambda::Function", "", json!({"FunctionName": "ebb-worker"})),
+            ("AWS::Lambda::Permission", "Allow-1", json!({"FunctionName": "ebb-finalizer:live"})),
+            ("AWS::IAM::Role", "ebb-worker", json!({})),
+            ("AWS::IAM::Role", "ebb-keeper-machine", json!({})),
+            ("AWS::IAM::Role", "teardown", json!({})),
+            ("AWS::IAM::Role", "teardown-delete-1", json!({})),
+            ("AWS::IAM::Policy", "p", json!({"Roles": ["other", "ebb-trigger"]})),
+            ("AWS::IAM::RolePolicy", "p", json!({"RoleName": "teardown"})),
+            ("AWS::IAM::ManagedPolicy", "arn:aws:iam::123456789012:policy/ebb-delete-identity", json!({})),
+            ("AWS::StepFunctions::StateMachine", "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-segment", json!({})),
+            ("AWS::Events::Rule", "arn:aws:events:us-east-1:123456789012:rule/ebb-ended-badly", json!({})),
+            ("AWS::Scheduler::Schedule", "ebb-nightly", json!({})),
+            ("AWS::Events::EventBus", "ebb", json!({})),
+            ("AWS::Events::EventBusPolicy", "x", json!({"EventBusName": "arn:aws:events:us-east-1:123456789012:event-bus/ebb"})),
+            ("AWS::Logs::LogGroup", "/aws/lambda/ebb-worker", json!({})),
+            ("AWS::Logs::LogGroup", "/aws/vendedlogs/states/ebb", json!({})),
+            ("AWS::KMS::Key", "1a2b", json!({})),
+            ("AWS::KMS::ReplicaKey", "1a2b", json!({})),
+            ("AWS::KMS::Alias", "alias/state", json!({"TargetKeyId": "arn:aws:kms:us-east-1:123456789012:key/1a2b"})),
+            ("AWS::S3::Bucket", "cdkd-state-123456789012", json!({})),
+            ("AWS::S3::Bucket", "ebb-artifacts-123456789012-us-east-1", json!({})),
+            ("AWS::SQS::Queue", "https://sqs.us-east-1.amazonaws.com/123456789012/ebb-undelivered", json!({})),
+            ("AWS::S3::BucketPolicy", "policy-1", json!({"Bucket": "cdkd-state-123456789012"})),
+        ] {
+            assert!(reason(resource_type, id, properties).is_some(), "{resource_type} {id}");
+        }
+    }
+
+    /// A resource with a new name in the template needs that name in `names.rs`.
+    #[test]
+    fn every_name_in_the_template_is_known() {
+        let (mut resource_type, mut is_in_name, mut names) = ("", false, 0);
+        for line in include_str!("../../../../infra/template.yaml").lines() {
+            if let Some(name) = line.strip_prefix("    Type: ") {
+                resource_type = name;
+            }
+            if line.len() - line.trim_start().len() <= "      ".len() {
+                is_in_name = line.contains("Name:")
+                    && !["DashboardName", "AlarmName", "EventBusName", " PolicyName"].iter().any(|other| line.contains(other));
+            }
+            let Some((_, name)) = line.split_once("Fn::Sub: ").filter(|_| is_in_name) else { continue };
+            let name = name.replace("${AWS::StackName}", "ebb").replace("${AWS::Region}", "eu-central-1");
+            assert!(reason(resource_type, &name, json!({"FunctionName": name})).is_some(), "{resource_type} {name}");
+            names += 1;
+        }
+        assert!(names > 40, "{names}");
+    }
+
+    #[test]
+    fn a_similar_name_is_not_refused() {
+        for (resource_type, id, properties) in [
+            ("AWS::Lambda::Function", "ebb-plannerish", json!({})),
+            ("AWS::Lambda::Function", "ebb-orders", json!({})),
+            ("AWS::Lambda::Function", "webb-planner", json!({})),
+            ("AWS::IAM::Role", "ebbing-role", json!({})),
+            // What cdkd names for a stack `ebb-test`.
+            ("AWS::IAM::Role", "ebb-test-Role1A2B3C4D", json!({})),
+            ("AWS::IAM::Role", "ebb-test-worker", json!({})),
+            ("AWS::IAM::Role", "ebb-us-east-1-Role1A2B3C4D", json!({})),
+            ("AWS::IAM::Role", "teardown-delete-me", json!({})),
+            ("AWS::IAM::Policy", "p", json!({"Roles": ["ebb-test-Role1A2B3C4D"]})),
+            ("AWS::IAM::ManagedPolicy", "arn:aws:iam::123456789012:policy/ebb-test-Policy", json!({})),
+            ("AWS::StepFunctions::StateMachine", "arn:aws:states:us-east-1:123456789012:stateMachine:ebb-test-Flow", json!({})),
+            ("AWS::Events::Rule", "ebb-test-Rule", json!({})),
+            ("AWS::Scheduler::Schedule", "ebb-test-nightly", json!({})),
+            ("AWS::Logs::LogGroup", "/aws/vendedlogs/states/ebb-test", json!({})),
+            ("AWS::S3::Bucket", "ebb-test-artifacts-1a2b", json!({})),
+            ("AWS::SQS::Queue", "https://sqs.us-east-1.amazonaws.com/123456789012/ebb-test-undelivered", json!({})),
+            ("AWS::IAM::Policy", "ebb-worker", json!({"Roles": ["other"]})),
+            ("AWS::Events::EventBus", "ebb-orders", json!({})),
+            ("AWS::Logs::LogGroup", "/aws/lambda/ebb-orders", json!({})),
+            ("AWS::S3::Bucket", "cdkd-state-123456789012-copy", json!({})),
+            ("AWS::KMS::Key", "3c4d", json!({})),
+            ("AWS::SQS::Queue", "ebb-worker", json!({})),
+        ] {
+            assert_eq!(reason(resource_type, id, properties), None, "{resource_type} {id}");
+        }
+    }
+}

@@ -1,0 +1,5 @@
+//! The teardown of one stack: the plan of its waves, the call that deletes one resource, and its output.
+
+pub mod call;
+pub mod output;
+pub mod plan;

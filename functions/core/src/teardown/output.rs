@@ -1,0 +1,134 @@
+//! The output of a teardown, which is also the Cause of a failed one. The finalizer writes it, and the notification reads it.
+
+use serde::{Deserialize, Serialize};
+
+use crate::RunResult;
+use crate::base::crash::Crash;
+use crate::base::fit::More;
+use crate::record::Counts;
+
+/// The output of a teardown's execution.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct RunOutput {
+    /// How it ended.
+    pub result: RunResult,
+    /// cdkd's exit code.
+    #[serde(default)]
+    pub exit_code: u8,
+    /// The run's id. `None` when Ebb refused the request before it made a run.
+    #[serde(default)]
+    #[serialize_always]
+    pub run_id: Option<String>,
+    /// The stack.
+    pub stack: Option<String>,
+    /// The stack's region.
+    pub region: Option<String>,
+    /// The stack's account.
+    pub account: Option<String>,
+    /// The value of its tag `owner`.
+    pub owner: Option<String>,
+    /// How many resources ended how.
+    pub counts: Option<Counts>,
+    /// Where the report is.
+    pub report: Option<ReportFiles>,
+    /// What happened.
+    #[serde(default)]
+    pub message: String,
+    /// What to do next.
+    pub next_step: Option<String>,
+    /// Inputs for a new start. If there are several, choose one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub next_inputs: Vec<NextInput>,
+    /// The first resources that could not be deleted, without those that only wait for them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub left: Vec<LeftResource>,
+    /// The first warnings.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+    /// What a dry run found.
+    pub plan: Option<Plan>,
+    /// How many entries `left` and `warnings` lack. The report has them all.
+    #[serde(default, skip_serializing_if = "More::is_empty")]
+    pub more: More,
+    /// The error of a function or a state machine that crashed.
+    pub crash: Option<Crash>,
+}
+
+impl RunOutput {
+    pub fn new(result: RunResult, message: impl Into<String>) -> Self {
+        RunOutput { result, exit_code: result.exit_code(), message: message.into(), ..RunOutput::default() }
+    }
+}
+
+/// An input for the next teardown of the stack.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct NextInput {
+    /// What it does.
+    pub effect: String,
+    /// The request, with a placeholder for an external id.
+    pub input: serde_json::Value,
+}
+
+/// Where a report is. `None` for a file that could not be written.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default)]
+pub struct ReportFiles {
+    /// For programs: `s3://bucket/key`.
+    pub json: Option<String>,
+    /// The page for people: `s3://bucket/key`.
+    pub html: Option<String>,
+    /// The page in the S3 console.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
+}
+
+/// A resource that still exists, or that a real run would not delete.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct LeftResource {
+    /// `stack/LogicalId`.
+    pub id: String,
+    /// Its place in the CDK app, if the state has it.
+    pub construct_path: Option<String>,
+    /// Ebb's code or AWS's.
+    pub code: Option<String>,
+    /// Why.
+    pub reason: Option<String>,
+}
+
+/// What a dry run found.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct Plan {
+    /// How many resources the stack has.
+    pub resources: usize,
+    /// How many waves they need at least.
+    pub waves: Option<usize>,
+    /// Typical time of the longest chain of deletes, in seconds.
+    pub longest_path_seconds: Option<u64>,
+    /// As `expectedLastModified`, it lets a teardown refuse if the stack was deployed after this plan.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_modified: Option<u64>,
+    /// Resources because of which the teardown would refuse before its first delete.
+    pub guarded: Vec<LeftResource>,
+    /// Resources that Ebb could not delete.
+    pub left: Vec<LeftResource>,
+    /// Resources that their DeletionPolicy retains.
+    pub retained: Vec<String>,
+    /// Resources that an earlier rollback left in AWS.
+    pub orphans: Vec<String>,
+    /// Tables, databases, file systems and the like. They are deleted with their contents, also without `deleteData`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub deleted_with_contents: Vec<String>,
+    /// How many entries the lists lack. The report has them all.
+    #[serde(skip_serializing_if = "More::is_empty")]
+    pub more: More,
+}

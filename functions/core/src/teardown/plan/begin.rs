@@ -1,0 +1,100 @@
+//! The first record of a run: all its resources, and what Ebb can decide about them without a call.
+
+use std::collections::BTreeMap;
+
+use super::kept_with::keep_needed;
+use super::{existence, helpers, remnants};
+use crate::base::text;
+use crate::cdkd::service_token;
+use crate::cdkd::state::NoAddress;
+use crate::graph::final_snapshot;
+use crate::ports::provider::holds_mask;
+use crate::record::{RECORD_VERSION, StateDigests};
+use crate::{Code, Fate, Graph, Millis, Node, Preflight, Resource, ResourceRecord, Run, RunRecord, Status, is_custom_resource};
+
+/// The handler of a custom resource would use a mask as data.
+const MASKED: &str = "a property is masked or dynamic, so Ebb does not call the handler: run `cdkd destroy`, which has NoEcho values, or name it in retainResources";
+
+fn refuses(reason: Code, message: &str) -> Preflight {
+    Preflight::Refuses { reason, message: text::display(message) }
+}
+
+fn no_provider(resource_type: &str) -> Option<Preflight> {
+    let why = ebb_types::cannot_delete(resource_type)?;
+    Some(refuses(Code::NoProvider, &format!("cannot delete {resource_type}: {why}")))
+}
+
+/// Why the delete cannot succeed, as far as the state tells.
+fn known_problem(row: &Resource) -> Option<Preflight> {
+    if let Some(reason) = final_snapshot::unsupported(row) {
+        return Some(refuses(Code::FinalSnapshotUnsupported, &reason));
+    }
+    let (reason, message) = is_custom_resource(&row.resource_type).then(|| service_token::of(&row.properties).err())??;
+    Some(refuses(reason, &message))
+}
+
+/// The record before the first plan. `digests` are those of the state files, read while the run holds the lock.
+pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans: Vec<String>, now: Millis) -> RunRecord {
+    let in_order = graph.by_id().iter().map(|&n| &graph.nodes()[n]);
+    let mut resources = in_order.map(|node| (node.id.clone(), first_record(&run, node, now))).collect();
+    let unchanged = |digest: String| StateDigests { before: digest.clone(), after: digest, removed: false };
+    keep_needed(&run, graph, &mut resources, now);
+    helpers::defer_masked(graph, &mut resources);
+    existence::mark(graph, &mut resources);
+    let warnings = graph.warnings.iter().cloned().chain(graph.nodes().iter().filter_map(lost_option));
+    let warnings = warnings.chain(remnants::snapshot_warnings(&run, graph)).collect();
+    RunRecord {
+        record_version: RECORD_VERSION,
+        run,
+        at: now,
+        started_at: now,
+        stacks: digests.into_iter().map(|(stack, digest)| (stack, unchanged(digest))).collect(),
+        resources,
+        orphans,
+        warnings,
+        ..RunRecord::default()
+    }
+}
+
+/// The warning about a property with which CloudFormation would delete more.
+fn lost_option(Node { id, row, fate, .. }: &Node) -> Option<String> {
+    let property = ebb_types::delete_options::deleting_more(&row.resource_type, &row.properties).filter(|_| fate.is_deleted())?;
+    Some(text::display(&format!("Ebb cannot pass {property} of {id} on: AWS may refuse the delete, or leave what belongs to it")))
+}
+
+fn first_record(run: &Run, node: &Node, now: Millis) -> ResourceRecord {
+    let physical_id = node.row.physical_id.as_deref().map(text::display).unwrap_or_default();
+    let waiting = ResourceRecord {
+        resource_type: node.row.shown_type(),
+        construct_path: node.row.construct_path.clone(),
+        physical_id,
+        is_remnant: node.row.remnant.is_some(),
+        ..ResourceRecord::default()
+    };
+    match check(run, node) {
+        Ok(preflight_result) => ResourceRecord { preflight_result, ..waiting },
+        Err((status, code, why)) => {
+            ResourceRecord { status, reason: Some(code.into()), message: Some(why), ended_at: now, ..waiting }
+        }
+    }
+}
+
+/// The refusal that the state alone shows, if any. The error is the final status of a resource for which Ebb makes no call.
+fn check(run: &Run, Node { stack, row, fate, .. }: &Node) -> Result<Option<Preflight>, (Status, Code, String)> {
+    let no_address = |no: NoAddress| (if no.is_skipped { Status::Skipped } else { Status::Failed }, no.code, no.reason.into());
+    let is_custom = is_custom_resource(&row.resource_type);
+    match fate {
+        Fate::Retain(why) => Err((Status::Retained, why.code(), text::display(&why.message()))),
+        Fate::Unknown(name) => {
+            Err((Status::Failed, Code::UnknownDeletionPolicy, format!("the DeletionPolicy {name} is not known")))
+        }
+        // Ebb finds a nested stack by name and logical id. cdkd makes up its physical id.
+        _ if row.is_nested_stack() => Ok(None),
+        // Most resources need no copy of their properties, which can be long.
+        Fate::Delete if !is_custom => row.address().map(|_| no_provider(&row.resource_type)).map_err(no_address),
+        _ => match row.to_resource(&run.key().sibling(stack), run.skips_snapshot(stack, row)).map_err(no_address)? {
+            _ if is_custom && holds_mask(&row.properties) => Err((Status::Skipped, Code::MaskedAddress, MASKED.into())),
+            resource => Ok(known_problem(&resource).or_else(|| no_provider(&row.resource_type))),
+        },
+    }
+}

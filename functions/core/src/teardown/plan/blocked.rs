@@ -1,0 +1,286 @@
+//! Changes of status without a call: deletes that take too long, resources that a failure blocks, and nested stacks whose
+//! resources are settled.
+
+use std::collections::{BTreeMap, HashMap};
+
+use super::blocking::{BlockingState, blocking_state, blocking_states};
+use super::holds::{Hold, holds};
+use super::plan_state::PlanState;
+use super::{helpers, parts};
+use crate::base::{page, text};
+use crate::record::Existence;
+use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status};
+
+/// How long a deletion protection may take to be switched on again after its resource timed out.
+const RESTORE: Millis = 5 * 60_000;
+/// How long the worker may be unable to read the state or to use its role.
+const LONGEST_UNAVAILABLE: Millis = 10 * 60_000;
+/// How long AWS may throttle a delete before its timeout begins. A thousand REST APIs take more than eight hours.
+const LONGEST_THROTTLE: Millis = 12 * 3_600_000;
+
+/// A delete that is still in progress after its type's timeout has failed. The resource stays in the state, and AWS may still
+/// delete it. This is checked only for resources that have just `answered`: another one may have been deleted since its last
+/// poll, for example during a pause. A crash is no answer.
+pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
+    for node in answered {
+        let in_progress = |r: &&ResourceRecord| r.status == Status::InProgress && !r.has_reason(Code::WorkerCrashed);
+        let Some(resource) = state.row(node).filter(in_progress) else { continue };
+        if resource.unknown_since > 0 && state.record.at.saturating_sub(resource.unknown_since) >= LONGEST_UNAVAILABLE {
+            let message = format!("for 10 minutes: {}", resource.message.as_deref().unwrap_or("no answer"));
+            state.settle(node, Status::Failed, Code::Unavailable, message);
+            continue;
+        }
+        let timeout = state.timeout(node);
+        // While AWS throttles every call, the delete has not begun.
+        let begun_at = if resource.accepted_at > 0 { resource.accepted_at } else { resource.started_at + LONGEST_THROTTLE };
+        let elapsed = state.record.at.saturating_sub(begun_at);
+        let context = &resource.callback_context;
+        let failure = match &context.failure {
+            Some(failure) if elapsed >= timeout + RESTORE => failure.clone(),
+            None if elapsed >= timeout => timed_out(state, node, resource, timeout),
+            _ => continue,
+        };
+        // Before the delete fails, another call switches the protection on again, unless AWS has accepted the delete.
+        if context.failure.is_none() && context.is_unprotected() && context.requested_at.is_none() {
+            if let Some(resource) = state.row_mut(node) {
+                resource.callback_context.fail(failure);
+            }
+            continue;
+        }
+        state.settle(node, Status::Failed, failure.reason, failure.message);
+    }
+}
+
+fn timed_out(state: &PlanState<'_>, node: usize, resource: &ResourceRecord, timeout: Millis) -> DeleteError {
+    let last: Vec<&str> = resource.reason.iter().map(Reason::name).chain(resource.message.as_deref()).collect();
+    let last = if last.is_empty() { String::new() } else { format!("; last: {}", last.join(": ")) };
+    let message = format!("not deleted after {}{last}", page::duration(timeout));
+    // AWS does not delete a resource that is in use, so another run would not help.
+    let by = state.graph.needed_by(node).iter().find(|&&by| state.row(by).is_some_and(ResourceRecord::is_retained));
+    let Some(&by) = by.filter(|_| is_in_use(resource)) else { return DeleteError::fatal(Code::ResourceTimeout, message) };
+    DeleteError::fatal(Code::HoldsRetained, format!("{message}; {} is retained and needs it", text::display(state.id(by))))
+}
+
+fn is_in_use(resource: &ResourceRecord) -> bool {
+    let error = resource.callback_context.error.as_ref();
+    error.is_some_and(|error| error.in_use && resource.reason.as_ref() == Some(&error.reason))
+}
+
+/// Blocks the resources that a failed or blocked resource needs. With `nested_too`, also settles nested stacks after their resources.
+/// That can delete their states, so it is not for a dry run, and comes only after the preflight checks.
+pub(super) fn settle(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
+    helpers::settle(state);
+    loop {
+        let blocking_states = settle_once(state, nested_too);
+        // If the bucket of a helper is blocked now, the helper needs its handler again.
+        if !helpers::settle(state) {
+            return blocking_states;
+        }
+    }
+}
+
+fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
+    let graph = state.graph;
+    // `shared` decides about the resources that another stack records, too.
+    let retained = state.rows().filter(|(_, row)| row.is_retained() && row.shared.is_none()).map(|(node, _)| node);
+    let holds = holds(graph, retained);
+    let guarded: Vec<usize> = state.rows().filter(|(_, row)| row.has_reason(Code::Guarded)).map(|(node, _)| node).collect();
+    let parts = parts::of_guarded(graph, &guarded);
+    let mut settling = Settling { blocking_states: blocking_states(state), holds, parts, roots: HashMap::new(), state };
+    for &node in graph.in_order() {
+        if settling.state.status(node) == Some(Status::Blocked) {
+            // A resource that needs this one may have been settled just now.
+            settling.update_blocking_state(node);
+        }
+        if settling.state.status(node) != Some(Status::Waiting) {
+            continue;
+        }
+        if !graph.nodes()[node].row.is_nested_stack() {
+            if let Some(by) = settling.blocker(node) {
+                settling.block(node, by);
+            }
+        } else if nested_too {
+            settling.nested(node);
+        }
+        settling.update_blocking_state(node);
+    }
+    settling.blocking_states
+}
+
+struct Settling<'a, 'b> {
+    state: &'a mut PlanState<'b>,
+    blocking_states: Vec<BlockingState>,
+    holds: BTreeMap<usize, Hold>,
+    /// What stays with the resources that a guard keeps, each with that resource.
+    parts: BTreeMap<usize, usize>,
+    /// For each blocked resource: the resource that caused it, if it was searched for.
+    roots: HashMap<usize, usize>,
+}
+
+impl Settling<'_, '_> {
+    fn update_blocking_state(&mut self, node: usize) {
+        self.blocking_states[node] = match blocking_state(self.state, node, &self.blocking_states) {
+            // A part must go on working. The rotation of a secret, for example, only has a `DependsOn` for its permission.
+            BlockingState::Blocks if self.parts.contains_key(&node) => BlockingState::BlocksAll,
+            other => other,
+        };
+    }
+
+    /// The first resource that needs `node` and blocks its delete.
+    fn blocker(&self, node: usize) -> Option<usize> {
+        let blocks = |by: &usize| match self.blocking_states[*by] {
+            BlockingState::BlocksAll => true,
+            BlockingState::Blocks => !self.state.graph.is_only_depends_on(*by, node),
+            BlockingState::Open | BlockingState::Free => false,
+        };
+        let direct = self.state.graph.needed_by(node).iter().copied().find(blocks);
+        let contained = || self.contained_resources(node).first().copied();
+        let holder = || Some(self.holds.get(&node)?.holder);
+        direct.or_else(contained).or_else(holder).or_else(|| self.guarded_whole(node)).or_else(|| self.guarded_parent(node))
+    }
+
+    /// The guarded resource that does not work without `node`, for example a protected cluster without its instance. AWS does not
+    /// protect the instance.
+    fn guarded_whole(&self, node: usize) -> Option<usize> {
+        let graph = self.state.graph;
+        let resource_type = graph.nodes()[node].row.resource_type.as_str();
+        let is_guarded = |of| self.state.row(of).is_some_and(|resource| resource.has_reason(Code::Guarded));
+        let has_member = |of: usize| self.state.critical_path.entries[of].members.contains(&resource_type);
+        graph.needs(node).iter().copied().find(|&of| has_member(of) && is_guarded(of))
+    }
+
+    /// The guarded resource that `node` configures, or that its delete could empty.
+    fn guarded_parent(&self, node: usize) -> Option<usize> {
+        self.parts.get(&node).copied()
+    }
+
+    /// The resources that stay although AWS would delete them together with `node`. They can also be in the parent stack or in a
+    /// nested stack.
+    fn contained_resources(&self, node: usize) -> Vec<usize> {
+        let nodes = self.state.graph.nodes();
+        let contains = self.state.critical_path.entries[node].contains;
+        if contains.is_empty() {
+            return Vec::new();
+        }
+        let parent_of = |&of: &usize| {
+            let is_parent = |&n: &usize| {
+                nodes[n].row.is_nested_stack() && nodes[of].stack == format!("{}~{}", nodes[n].stack, nodes[n].row.logical_id)
+            };
+            self.state.graph.needs(of).iter().copied().find(is_parent)
+        };
+        let above = std::iter::successors(parent_of(&node), parent_of);
+        let of_parent =
+            above.flat_map(|n| self.state.graph.needed_by(n).iter().filter(move |&&by| nodes[by].stack == nodes[n].stack));
+        self.state.graph.needed_by(node).iter().chain(of_parent).flat_map(|&by| self.staying(by, contains)).collect()
+    }
+
+    /// `by`, or the resources of the nested stack `by`, if they have one of these types and stay.
+    fn staying(&self, by: usize, types: &[&str]) -> Vec<usize> {
+        let nodes = self.state.graph.nodes();
+        match (nodes[by].row.is_nested_stack(), self.state.status(by)) {
+            // Ebb does not read the state of a retained stack, so it may contain any type.
+            (true, Some(Status::Retained)) => vec![by],
+            (false, _) if self.state.row(by).is_some_and(|row| row.existence == Some(Existence::Gone)) => Vec::new(),
+            (true, _) => {
+                let members = self.state.graph.needed_by(by).iter().filter(|&&member| nodes[member].stack != nodes[by].stack);
+                members.flat_map(|&member| self.staying(member, types)).collect()
+            }
+            (false, Some(Status::Retained | Status::Skipped)) if types.contains(&nodes[by].row.resource_type.as_str()) => {
+                vec![by]
+            }
+            (false, _) => Vec::new(),
+        }
+    }
+
+    /// A retained resource of `stack`, and its container or its network in another stack, which a later run could delete.
+    fn retained_in_container(&self, stack: &str) -> Option<(usize, usize)> {
+        let nodes = self.state.graph.nodes();
+        let is_left = |row: &ResourceRecord| !matches!(row.status, Status::Deleted | Status::Retained);
+        let mut others = self.state.rows().filter(|&(n, row)| is_left(row) && nodes[n].stack != stack);
+        others.find_map(|(n, _)| {
+            let holding = self.holds.get(&n).into_iter().flat_map(|hold| [hold.holder, hold.named_by]);
+            let mut kept = self.contained_resources(n).into_iter().chain(holding);
+            Some((kept.find(|&kept| nodes[kept].stack == stack)?, n))
+        })
+    }
+
+    fn block(&mut self, node: usize, by: usize) {
+        let root = self.root_of(by);
+        self.roots.insert(node, root);
+        let name = |n: usize| text::display(self.state.id(n));
+        let reason = match self.blocking_states[by].blocks() {
+            _ if self.guarded_parent(node) == Some(by) => format!("it belongs to {}, which stays", name(by)),
+            true if root == by => format!("needed by {}", name(by)),
+            true => format!("needed by {}, which waits for {}", name(by), name(root)),
+            false if self.contained_resources(node).is_empty() => format!("needed by {}, which stays", name(by)),
+            false => format!("needed by {}, which stays and would be deleted with it", name(by)),
+        };
+        let reason = match self.state.row(root).and_then(|row| row.existence) {
+            Some(Existence::Unknown) => format!("{reason}; AWS did not say whether {} still exists", name(root)),
+            _ => reason,
+        };
+        let code = if self.state.status(root) == Some(Status::Retained) { Code::HoldsRetained } else { Code::Blocked };
+        self.state.waited_for(node, Some(root));
+        self.state.settle(node, Status::Blocked, code, reason);
+    }
+
+    /// The resource that caused a chain of blocked resources: its delete failed, or it stays.
+    fn root_of(&self, mut node: usize) -> usize {
+        while self.state.status(node) == Some(Status::Blocked) {
+            if let Some(&root) = self.roots.get(&node) {
+                return root;
+            }
+            let Some(by) = self.blocker(node) else { break };
+            node = by;
+        }
+        node
+    }
+
+    /// Settles a nested stack in the same way as its resources: as failed or skipped if one of them is, as blocked if another
+    /// resource blocks them all, and otherwise as deleted, with its state. cdkd, too, removes it from the parent only after
+    /// its resources.
+    fn nested(&mut self, node: usize) {
+        if self.state.graph.needed_by(node).iter().any(|&by| self.blocking_states[by] == BlockingState::Open) {
+            return;
+        }
+        let nodes = self.state.graph.nodes();
+        let child = format!("{}~{}", nodes[node].stack, nodes[node].row.logical_id);
+        let by_id = self.state.graph.by_id();
+        let within = &by_id[by_id.partition_point(|&n| *nodes[n].id < *child)..];
+        let (mut failed, mut skipped, mut left) = (0, 0, None);
+        for &n in within.iter().take_while(|&&n| nodes[n].id.starts_with(&child)) {
+            // Resources of this nested stack and of stacks nested in it, but not of a stack with a longer name.
+            if nodes[n].id[child.len()..].starts_with(['/', '~']) {
+                failed += usize::from(self.state.status(n) == Some(Status::Failed));
+                skipped += usize::from(self.state.status(n) == Some(Status::Skipped));
+                left = left.or(Some(n).filter(|_| failed + skipped > 0));
+            }
+        }
+        self.state.waited_for(node, left);
+        if failed > 0 {
+            let reason = format!("{failed} of the nested stack's resources failed; see {child}");
+            self.state.settle(node, Status::Failed, Code::ChildFailed, reason);
+        } else if skipped > 0 {
+            let reason = format!("nested stack skipped {skipped} resource(s); see {child}");
+            self.state.settle(node, Status::Skipped, Code::ChildSkipped, reason);
+        } else if let Some(by) = self.blocker(node) {
+            self.block(node, by);
+        } else if let Some((kept, container)) = self.retained_in_container(&child) {
+            // Without this state, the next run would delete the container and the retained resource in it.
+            let [kept, container] = [kept, container].map(|n| self.state.id(n));
+            let reason = format!("its state stays, because {kept} is retained and needs {container}");
+            self.state.settle(node, Status::Skipped, Code::HoldsRetained, reason);
+        } else {
+            if let Some(digests) = self.state.record.stacks.get_mut(&child) {
+                digests.removed = true;
+            }
+            let last = self.state.last_before(node);
+            self.state.waited_for(node, last);
+            self.state.set(node, Status::Deleted);
+            let ended_at = last.and_then(|last| Some(self.state.row(last)?.ended_at));
+            if let Some((row, ended_at)) = self.state.row_mut(node).zip(ended_at) {
+                row.ended_at = ended_at;
+            }
+        }
+    }
+}

@@ -1,0 +1,275 @@
+//! Chooses what to do next: all deletes that can begin, and all deletes in progress that are due for a poll.
+
+use std::collections::BTreeSet;
+
+use super::blocking::BlockingState;
+use super::plan_state::PlanState;
+use super::waiting::Waits;
+use super::{EVENT_BUDGET, PlanContext, blocked, shared, waiting};
+use crate::base::text;
+use crate::record::{Answer, PlanNext};
+use crate::{Code, DeleteError, Millis, Preflight, ResourceRecord, Run, RunRecord, RunResult, Status};
+
+/// The largest wave: a hundred items and their results fit a state's payload.
+pub const MAX_TASKS: usize = 100;
+/// How many of them take as much room as the longest `retainResources` and `confirmResources`, which are in the same payload.
+const ROOM_FOR_IDS: usize = 3;
+/// Polls that fall this close together share a wave.
+const TOGETHER: Millis = 500;
+/// The longest single wait. After it, the planner reads the lock.
+const MAX_WAIT: Millis = 120_000;
+/// How old a preflight check may be when the delete begins.
+pub(super) const FRESH: Millis = 5 * 60_000;
+const PAUSED_WAIT: u64 = 60;
+
+/// How many events the history gets for a plan, for a wave, for each task of the wave, and for a wait.
+const PLAN_EVENTS: u64 = 8;
+const WAVE_EVENTS: u64 = 5;
+const TASK_EVENTS: u64 = 9;
+const WAIT_EVENTS: u64 = 2;
+
+/// Chooses what to do now and records it.
+pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
+    let answer = |next, seconds| Answer { next, seconds };
+    let dry_run = state.record.run.dry_run;
+    let has_begun = state.has_deleted || state.rows().any(|(_, row)| row.started_at > 0 || row.status == Status::Deleted);
+    // After the first delete, each task makes its own check.
+    let mut tasks = if has_begun { Vec::new() } else { without_preflight(state) };
+    let is_preflight = !tasks.is_empty();
+    let (mut next_start, mut waits) = (None, Waits::new());
+    if !is_preflight {
+        if !has_begun && unchecked(state).next().is_some() {
+            return idle(state, None);
+        }
+        if dry_run {
+            forecast(state);
+            return answer(PlanNext::Finish, 0);
+        }
+        guard(state, has_begun);
+        if state.record.run_error.is_some() {
+            return answer(PlanNext::Finish, 0);
+        }
+        let blocking_states = blocked::settle(state, true);
+        let mut ready = ready(state, &blocking_states);
+        state.critical_path.sort(&mut ready);
+        next_start = super::rate_limit::hold_back(state, &mut ready);
+        waits = waiting::waits(state, &ready, &blocking_states, next_start);
+        tasks = Vec::from_iter(BTreeSet::from_iter(due(state).into_iter().chain(ready).chain(waits.keys().copied())));
+        let is_last = tasks.is_empty() && next_start.is_none() && state.with_status(Status::InProgress).next().is_none();
+        if is_last && shared::give_up(state, &blocking_states) {
+            return wait_until(state.record, state.record.at + 1);
+        }
+    }
+    if tasks.is_empty() {
+        return idle(state, next_start);
+    }
+    start(state, context, tasks, is_preflight, &waits)
+}
+
+/// Ends a run that has an error. Before that, workers switch the deletion protections on again that this run has switched off,
+/// unless AWS has accepted the delete.
+pub(super) fn end(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
+    let at = state.record.at;
+    let is_off = |row: &ResourceRecord| row.callback_context.is_unprotected() && row.callback_context.requested_at.is_none();
+    let off: Vec<usize> = state.with_status(Status::InProgress).filter(|(_, row)| is_off(row)).map(|(n, _)| n).collect();
+    for &node in &off {
+        if let Some(row) = state.row_mut(node).filter(|row| row.callback_context.failure.is_none()) {
+            row.callback_context.fail(DeleteError::fatal(Code::Blocked, "the run ended before AWS accepted the delete"));
+            row.next_poll_at = at;
+        }
+    }
+    let next_poll = off.iter().filter_map(|&node| Some(state.row(node)?.next_poll_at)).min();
+    match next_poll {
+        None => Answer { next: PlanNext::Finish, seconds: 0 },
+        Some(until) if until > at + TOGETHER => wait_until(state.record, until),
+        Some(_) => start(state, context, off, false, &Waits::new()),
+    }
+}
+
+/// The largest wave of this run.
+pub(super) fn max_tasks(run: &Run) -> usize {
+    if [&run.retain_resources, &run.confirm_resources, &run.goes_with].iter().all(|ids| ids.is_empty()) {
+        MAX_TASKS
+    } else {
+        MAX_TASKS - ROOM_FOR_IDS
+    }
+}
+
+/// Starts a wave, unless the app is paused or the history is full. `waits` says how long workers may wait for their deletes.
+fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>, is_preflight: bool, waits: &Waits) -> Answer {
+    let answer = |next, seconds| Answer { next, seconds };
+    if let Some(later) = not_now(state.record, context, tasks.len().min(max_tasks(&state.record.run))) {
+        return later;
+    }
+    state.critical_path.sort(&mut tasks);
+    tasks.truncate(max_tasks(&state.record.run));
+    state.record.wave += 1;
+    let (at, wave) = (state.record.at, state.record.wave);
+    for node in tasks {
+        if !is_preflight && state.row(node).is_some_and(|row| row.started_at == 0) {
+            let by = state.last_before(node);
+            state.waited_for(node, by);
+        }
+        if let Some(resource) = state.row_mut(node) {
+            resource.preflight = is_preflight;
+            resource.max_wait_ms = waits.get(&node).copied().unwrap_or(0);
+            if resource.started_at == 0 {
+                resource.started_at = at;
+                resource.wave = wave;
+            }
+        }
+        state.set(node, Status::InFlight);
+    }
+    answer(PlanNext::Wave, 0)
+}
+
+/// What comes instead of a wave while the app is paused or the history is full.
+pub(super) fn not_now(record: &RunRecord, context: PlanContext, tasks: usize) -> Option<Answer> {
+    if context.paused && !record.run.dry_run {
+        return Some(budget(record, 0).unwrap_or(Answer { next: PlanNext::Wait, seconds: PAUSED_WAIT }));
+    }
+    budget(record, tasks)
+}
+
+/// Continues in a new segment before the history is full.
+fn budget(record: &RunRecord, tasks: usize) -> Option<Answer> {
+    let next = PLAN_EVENTS + WAIT_EVENTS + WAVE_EVENTS + TASK_EVENTS * tasks as u64;
+    (record.events + next > EVENT_BUDGET).then_some(Answer { next: PlanNext::Again, seconds: 0 })
+}
+
+/// How many events the last answer adds to the segment's history.
+pub(super) fn events_of(record: &RunRecord) -> u64 {
+    let rows = record.resources.values().chain(record.traces.log_deletes.values());
+    let in_flight = || rows.filter(|r| r.is_in_wave()).count() as u64;
+    PLAN_EVENTS
+        + match record.answer.next {
+            PlanNext::Wave => WAVE_EVENTS + TASK_EVENTS * in_flight(),
+            PlanNext::Wait => WAIT_EVENTS,
+            PlanNext::Again | PlanNext::Finish | PlanNext::Stop => 0,
+        }
+}
+
+/// Resources that may be protected or hold data and need a preflight check now. All checks come before the first delete.
+fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
+    let record = &*state.record;
+    let is_due = |row: &ResourceRecord| match row.preflight_result {
+        None => true,
+        Some(Preflight::Unknown { .. }) => row.next_poll_at <= record.at + TOGETHER,
+        // Some results come from the state, not from AWS, and do not need a new check.
+        Some(_) => row.checked_at > 0 && row.checked_at < record.checks_from,
+    };
+    let due = state.with_status(Status::Waiting).filter(|(_, row)| is_due(row) && has_preflight(record, row));
+    // A resource that another stack also records is not deleted, so it needs no check.
+    due.map(|(n, _)| n).filter(|&n| !shared::is_shared(state, n)).collect()
+}
+
+/// Whether the resource may have a guard that the request does not override. A dry run also checks what a delete would compare.
+fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
+    let run = &record.run;
+    if run.dry_run && (row.is_remnant || record.deployed_at > 0 && ebb_types::is_compared(&row.resource_type)) {
+        return true;
+    }
+    let all = run.dry_run || !(run.options.remove_protection && run.options.delete_data);
+    ebb_types::has_preflight(&row.resource_type) && (all || ebb_types::is_always_checked(&row.resource_type))
+}
+
+/// Whether a recent preflight check found nothing that refuses the delete.
+fn is_checked(record: &RunRecord, row: &ResourceRecord) -> bool {
+    row.preflight_result == Some(Preflight::Clear) && row.checked_at >= record.checks_from && record.at <= row.checked_at + FRESH
+}
+
+/// Whether a delete has to check the guards before it begins: they may have changed since the last check.
+pub(super) fn needs_check(record: &RunRecord, row: &ResourceRecord) -> bool {
+    !is_checked(record, row) && row.callback_context.is_empty() && has_preflight(record, row)
+}
+
+/// Resources whose preflight check has no result yet.
+fn unchecked<'a>(state: &'a PlanState<'_>) -> impl Iterator<Item = &'a ResourceRecord> {
+    state.with_status(Status::Waiting).map(|(_, row)| row).filter(|row| row.is_unchecked())
+}
+
+impl ResourceRecord {
+    /// Why this resource would make the run refuse before its first delete. A resource that is not deleted cannot.
+    pub fn guard(&self) -> Option<(Code, &str)> {
+        let Some(Preflight::Refuses { reason, message }) = &self.preflight_result else { return None };
+        (self.status == Status::Waiting && self.shared.is_none()).then_some((*reason, message))
+    }
+}
+
+/// Handles all guards at once: before the first delete the run refuses and names them, or skips these resources and those that
+/// they need. After the first delete, it can only skip them.
+fn guard(state: &mut PlanState<'_>, has_begun: bool) {
+    let of = |&n: &usize| state.row(n)?.guard().map(|(reason, message)| (n, reason, format!("{reason}: {message}")));
+    let guarded: Vec<(usize, Code, String)> = state.graph.by_id().iter().filter_map(of).collect();
+    if guarded.is_empty() {
+        return;
+    }
+    if has_begun || state.record.run.options.skip_guarded {
+        for (node, _, message) in guarded {
+            state.settle(node, Status::Skipped, Code::Guarded, message);
+        }
+        return;
+    }
+    let name = |(node, _, message): &(usize, Code, String)| format!("{} ({message})", text::display(state.id(*node)));
+    let named = text::cut(&guarded.iter().take(8).map(name).collect::<Vec<_>>().join("; "), 800);
+    let more = if guarded.len() > 8 { format!(" and {} more", guarded.len() - 8) } else { String::new() };
+    let reasons: Vec<Code> = guarded.iter().map(|(_, reason, _)| *reason).collect();
+    let message =
+        format!("nothing was deleted, because the preflight checks found problems: {named}{more}. {}", what_helps(&reasons));
+    state.record.run_error = Some(RunResult::Refused.because(message));
+}
+
+/// In a dry run: settles what its delete would leave, because it is not the recorded resource any more. A real run finds that out
+/// only then, unless the type has a guard.
+fn forecast(state: &mut PlanState<'_>) {
+    for node in 0..state.graph.nodes().len() {
+        let guard = state.row(node).filter(|row| !ebb_types::has_preflight(&row.resource_type)).and_then(ResourceRecord::guard);
+        let Some((reason @ (Code::Changed | Code::CreatedAgain | Code::NotChecked | Code::Unproven), message)) = guard else {
+            continue;
+        };
+        let message = message.to_owned();
+        state.settle(node, if reason == Code::Changed { Status::Skipped } else { Status::Failed }, reason, message);
+    }
+    blocked::settle(state, false);
+}
+
+fn what_helps(reasons: &[Code]) -> String {
+    let options: Vec<Option<&str>> = reasons.iter().map(|code| code.option()).collect();
+    let helpful: BTreeSet<&str> = options.iter().copied().flatten().collect();
+    match Vec::from_iter(helpful).join(" and ") {
+        none if none.is_empty() => "Set skipGuarded to keep these resources and those that they need".into(),
+        _ if options.contains(&None) => "Set skipGuarded or retainResources: no option deletes all of them".into(),
+        helpful => format!("Set {helpful} to delete them, or skipGuarded to keep them"),
+    }
+}
+
+/// The resources whose delete can begin: everything that needs them is settled.
+fn ready(state: &PlanState<'_>, blocking_states: &[BlockingState]) -> Vec<usize> {
+    let graph = state.graph;
+    let is_due = |row: &ResourceRecord| !row.is_unchecked() || row.next_poll_at <= state.record.at + TOGETHER;
+    let waiting = state.with_status(Status::Waiting).filter(|&(n, row)| !graph.nodes()[n].row.is_nested_stack() && is_due(row));
+    let waiting = waiting.filter(|(_, row)| !row.goes_with_target).map(|(n, _)| n).filter(|&n| !shared::is_shared(state, n));
+    // A resource that is blocked does not have the status `Waiting` any more.
+    waiting.filter(|n| graph.needed_by(*n).iter().all(|&by| blocking_states[by] != BlockingState::Open)).collect()
+}
+
+fn due(state: &PlanState<'_>) -> Vec<usize> {
+    let is_due = |r: &ResourceRecord| r.next_poll_at <= state.record.at + TOGETHER;
+    state.with_status(Status::InProgress).filter(|(_, r)| is_due(r)).map(|(n, _)| n).collect()
+}
+
+/// What to do without a task: wait for the next poll or for `next_start`, when a rate limit lets a delete begin, or finish.
+fn idle(state: &PlanState<'_>, next_start: Option<Millis>) -> Answer {
+    let in_progress = state.with_status(Status::InProgress).map(|(_, row)| row);
+    let next_poll = in_progress.chain(unchecked(state)).map(|row| row.next_poll_at).min();
+    match next_poll.into_iter().chain(next_start).min() {
+        Some(until) => wait_until(state.record, until),
+        None => Answer { next: PlanNext::Finish, seconds: 0 },
+    }
+}
+
+/// A wait of at most [`MAX_WAIT`], so that the planner reads the lock in between. If the history is full, a new segment.
+pub(super) fn wait_until(record: &RunRecord, until: Millis) -> Answer {
+    let wait = until.saturating_sub(record.at).clamp(1, MAX_WAIT);
+    budget(record, 0).unwrap_or(Answer { next: PlanNext::Wait, seconds: wait.div_ceil(1000) })
+}

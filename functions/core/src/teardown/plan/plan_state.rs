@@ -1,0 +1,103 @@
+//! The data of a plan: the run record, with its resources by node, which is faster than by id.
+
+use std::collections::BTreeMap;
+
+use super::critical_path::CriticalPath;
+use crate::base::text;
+use crate::record::status::transition;
+use crate::{CallbackContext, Graph, Reason, ResourceRecord, RunRecord, RunResult, Status};
+
+pub(super) struct PlanState<'a> {
+    /// The record. Its resources are in `rows`.
+    pub(super) record: &'a mut RunRecord,
+    pub(super) graph: &'a Graph,
+    pub(super) critical_path: &'a CriticalPath,
+    /// Whether an earlier plan recorded a deleted resource. The state does not have it any more, so the graph does not, either.
+    pub(super) has_deleted: bool,
+    rows: Vec<Option<&'a mut ResourceRecord>>,
+}
+
+impl<'a> PlanState<'a> {
+    /// `resources` have been taken out of `record`.
+    pub(super) fn of(
+        record: &'a mut RunRecord,
+        resources: &'a mut BTreeMap<String, ResourceRecord>,
+        graph: &'a Graph,
+        critical_path: &'a CriticalPath,
+    ) -> Self {
+        let has_deleted = resources.values().any(|row| row.status == Status::Deleted && row.started_at > 0);
+        PlanState { record, graph, critical_path, has_deleted, rows: graph.by_node(resources) }
+    }
+
+    /// `stack/LogicalId` of a node.
+    pub(super) fn id(&self, node: usize) -> &'a str {
+        &self.graph.nodes()[node].id
+    }
+
+    /// The record of a node. `None` if the resource does not belong to this run.
+    pub(super) fn row(&self, node: usize) -> Option<&ResourceRecord> {
+        self.rows[node].as_deref()
+    }
+
+    pub(super) fn row_mut(&mut self, node: usize) -> Option<&mut ResourceRecord> {
+        self.rows[node].as_deref_mut()
+    }
+
+    /// A delete that takes longer has failed.
+    pub(super) fn timeout(&self, node: usize) -> crate::Millis {
+        let resource_type = &self.graph.nodes()[node].row.resource_type;
+        self.record.run.options.resource_timeout.of(resource_type, self.critical_path.timeout(node))
+    }
+
+    pub(super) fn status(&self, node: usize) -> Option<Status> {
+        self.row(node).map(|row| row.status)
+    }
+
+    pub(super) fn rows(&self) -> impl Iterator<Item = (usize, &ResourceRecord)> {
+        self.rows.iter().enumerate().filter_map(|(node, row)| Some((node, row.as_deref()?)))
+    }
+
+    pub(super) fn with_status(&self, status: Status) -> impl Iterator<Item = (usize, &ResourceRecord)> {
+        self.rows().filter(move |(_, row)| row.status == status)
+    }
+
+    /// Gives a resource a new status. An illegal change is a bug in Ebb and stops the run.
+    pub(super) fn set(&mut self, node: usize, to: Status) {
+        let (at, id) = (self.record.at, self.id(node));
+        let Some(row) = self.row_mut(node) else { return };
+        if let Err(illegal) = transition(row.status, to) {
+            self.record.run_error.get_or_insert(RunResult::Error.because(format!("{id}: {illegal}")));
+            return;
+        }
+        row.status = to;
+        if to.is_settled() {
+            row.ended_at = at;
+        }
+        if to == Status::Deleted {
+            row.callback_context = CallbackContext::default();
+        }
+    }
+
+    /// The last resource whose end the delete of `node` had to wait for.
+    pub(super) fn last_before(&self, node: usize) -> Option<usize> {
+        // A nested stack has no delete, but it waited for its resources.
+        let was_worked_on = |row: &ResourceRecord| row.started_at > 0 || row.waited_for.is_some();
+        let ended = |&by: &usize| Some((self.row(by).filter(|row| was_worked_on(row))?.ended_at, by));
+        self.graph.needed_by(node).iter().filter_map(ended).max().map(|(_, by)| by)
+    }
+
+    pub(super) fn waited_for(&mut self, node: usize, by: Option<usize>) {
+        let by = by.map(|by| self.id(by).to_owned());
+        if let Some(row) = self.row_mut(node) {
+            row.waited_for = by;
+        }
+    }
+
+    pub(super) fn settle(&mut self, node: usize, to: Status, reason: impl Into<Reason>, message: impl AsRef<str>) {
+        self.set(node, to);
+        if let Some(row) = self.row_mut(node) {
+            row.reason = Some(reason.into());
+            row.message = Some(text::display(message.as_ref())).filter(|message| !message.is_empty());
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! The answer to an account that asked for a teardown by event. Such an account cannot read the execution, so Ebb writes the
+//! result through the sender's own target role into the sender's state bucket, under an ID that the sender chose.
+
+mod address;
+#[cfg(test)]
+mod tests;
+
+pub use address::Address;
+use serde::{Deserialize, Serialize};
+
+use crate::base::json;
+use crate::request::input::require;
+use crate::request::run::is_run_id;
+use crate::tell::notification::{Finished, teardown_output};
+use crate::{Millis, Request, Result, Run, RunOutput, account_of_role, run_id};
+
+pub(crate) const VERSION: u64 = 1;
+/// Where the answers are in the sender's state bucket.
+pub const FOLDER: &str = "ebb/answers/";
+
+/// What Ebb says about a request. It is written when the check has passed, and again when the execution has ended.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Answer {
+    version: u64,
+    /// ARN of the execution, in the app's account.
+    pub execution: String,
+    /// While the teardown runs: the key of its run record in the same bucket. The record appears once the stack is locked.
+    pub run_record: Option<String>,
+    /// When the execution has ended: its output, or its Cause if it failed.
+    pub output: Option<RunOutput>,
+}
+
+/// Why an object is no [`Answer`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Unreadable {
+    #[error("the answer has version {0}, which only a newer release of Ebb reads")]
+    Newer(u64),
+    #[error("the object is not an answer of Ebb")]
+    Malformed,
+}
+
+impl Answer {
+    pub fn accepted(run: &Run) -> Answer {
+        let run_record = Some(run.key().run_record(&run.run_id));
+        Answer { version: VERSION, execution: run.execution.clone(), run_record, output: None }
+    }
+
+    pub fn ended(finished: &Finished) -> Answer {
+        let output = Some(teardown_output(finished));
+        Answer { version: VERSION, execution: finished.execution.clone(), run_record: None, output }
+    }
+
+    pub fn parse(body: &[u8]) -> Result<Answer, Unreadable> {
+        match json::member(body, "version") {
+            Some(VERSION) => serde_json::from_slice(body).map_err(|_| Unreadable::Malformed),
+            Some(newer) if newer > VERSION => Err(Unreadable::Newer(newer)),
+            _ => Err(Unreadable::Malformed),
+        }
+    }
+}
+
+/// A value for `answerId`. `unique` is any text that no other sender has in the same millisecond. The ID has the form of a run's,
+/// so its name says when the answer is old.
+pub fn new_id(unique: &str, now: Millis) -> String {
+    run_id(unique, now)
+}
+
+pub fn key(id: &str) -> String {
+    format!("{FOLDER}{id}.json")
+}
+
+/// Refuses a request that asks for an answer and cannot get one: it would delete while its sender waits in vain.
+pub(crate) fn check(request: &Request) -> Result<()> {
+    let Some(id) = &request.answer_id else { return Ok(()) };
+    let form = "must be the time in UTC and 8 random hexadecimal digits, such as 20260815T093012123Z-1a2b3c4d";
+    require(is_run_id(id), "answerId", form)?;
+    let sender = request.requested_by.as_deref();
+    require(sender.is_some(), "answerId", "is for requests by event. Remove it, and read the output of the execution")?;
+    let account = request.target.as_ref().map(|target| account_of_role(&target.role_arn));
+    require(
+        account == sender,
+        "answerId",
+        "needs `target` with a role of the account that sends the event: Ebb answers through it",
+    )
+}

@@ -1,0 +1,136 @@
+//! The questions that the function `{app}-query` answers.
+
+use serde::{Deserialize, Serialize};
+
+use crate::record::leftovers::Entry;
+use crate::request::{check_location, check_stack, check_target};
+use crate::tell::schedule::Definition;
+use crate::{Result, RunError, StackRef, Target};
+
+/// Each variant names the type of its answer.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "question", rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Question {
+    /// [`Installation`].
+    Installation,
+    /// [`super::Stacks`].
+    Stacks { place: Place },
+    /// A [`super::FoundStack`] for each region in which the stack has a state or a lock.
+    Stack { place: Place, stack: String, region: Option<String> },
+    /// The [`super::RunProgress`] of a teardown. `null` until it has made its first plan.
+    Progress { execution: String },
+    /// The [`super::RunProgress`] of a dry run. `null` if it left no record.
+    Plan { place: Place, stack: StackRef, run_id: String },
+    /// [`Leftovers`] of all stacks, or of those with this name or region.
+    Leftovers { place: Place, stack: Option<String>, region: Option<String> },
+    /// [`Page`].
+    Report { place: Place, of: ReportOf },
+    /// [`BucketCheck`]. The checks write objects under `ebb/selftest/`, and delete them.
+    Bucket { place: Place },
+    /// [`crate::tell::schedule::Schedules`].
+    Schedules,
+    /// The [`crate::tell::schedule::Starts`] of a schedule that is valid. It reads no state.
+    CheckSchedule(Definition),
+    /// [`crate::tell::schedule::Preview`].
+    PreviewSchedule(Definition),
+}
+
+/// The answer to a question, or why there is none.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Reply<T> {
+    Answer(T),
+    Error(RunError),
+}
+
+/// Where states are. The members and their defaults are those of a request.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Place {
+    pub bucket: Option<String>,
+    pub prefix: Option<String>,
+    pub target: Option<Target>,
+}
+
+impl Place {
+    pub fn check(&self) -> Result<()> {
+        check_location("", self.bucket.as_deref(), self.prefix.as_deref())?;
+        self.target.as_ref().map_or(Ok(()), |target| check_target("target.", target))
+    }
+
+    /// Also checks the name and the region of a stack in it.
+    pub fn check_stack(&self, stack: &str, region: Option<&str>) -> Result<()> {
+        check_stack(stack, region, self.bucket.as_deref(), self.prefix.as_deref(), self.target.as_ref())
+    }
+}
+
+/// The app, and those of its parameters that the command needs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Installation {
+    pub partition: String,
+    pub account: String,
+    pub paused: bool,
+    /// The patterns of `AllowedTargetRoles`.
+    pub target_roles: Vec<String>,
+    pub has_result_topic: bool,
+    pub has_alarm_topic: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Leftovers {
+    /// The newest first.
+    pub leftovers: Vec<Leftover>,
+    /// How many older ones the answer has no room for.
+    pub more: usize,
+    /// Why lists are missing.
+    pub errors: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Leftover {
+    #[serde(flatten)]
+    pub stack: StackRef,
+    #[serde(flatten)]
+    pub entry: Entry,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum ReportOf {
+    /// The latest run of a stack, or the one with this ID.
+    Stack {
+        stack: String,
+        region: Option<String>,
+        run_id: Option<String>,
+    },
+    Sweep {
+        sweep_id: String,
+    },
+}
+
+/// The page of a report.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Page {
+    /// `s3://bucket/key`.
+    pub object: String,
+    pub html: String,
+}
+
+/// Whether a bucket does what the lock and the state need.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BucketCheck {
+    pub bucket: String,
+    pub region: String,
+    pub prefix: String,
+    pub warnings: Vec<String>,
+    pub passed: usize,
+    pub failed: Vec<FailedCheck>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailedCheck {
+    /// What the bucket should do.
+    pub check: String,
+    pub why: String,
+}

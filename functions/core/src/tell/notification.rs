@@ -1,0 +1,242 @@
+//! Reports how a teardown or a sweep ended: an event with a versioned detail for programs, and a mail for people. Both come
+//! from what Step Functions knows about the execution. They contain no property values and no external id.
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+
+use crate::base::{links, text};
+use crate::teardown::output::NextInput;
+use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, compat};
+
+mod announcement;
+mod mail;
+mod one_mail;
+mod owners;
+mod sweep;
+mod teardown;
+
+pub use announcement::{announcement, announcement_within};
+pub use one_mail::SweepMails;
+pub use sweep::SweepDetail;
+pub use teardown::TeardownDetail;
+pub(crate) use teardown::teardown_output;
+
+/// The version of the detail. Members may be added under the same version; none is renamed or removed.
+pub const DETAIL_VERSION: u64 = 1;
+/// SNS takes a subject of less than 100 characters (`Publish` in its API reference).
+const MAX_SUBJECT: usize = 99;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finished {
+    pub execution: String,
+    /// `SUCCEEDED`, `FAILED`, `TIMED_OUT` or `ABORTED`.
+    pub status: String,
+    /// Its input, JSON text.
+    pub input: String,
+    /// The output of one that succeeded, JSON text.
+    pub output: Option<String>,
+    pub error: Option<String>,
+    pub cause: Option<String>,
+    pub started_at: Millis,
+}
+
+impl Finished {
+    /// `None` if Step Functions does not know the end yet.
+    pub fn of(execution_arn: &str, execution: Execution) -> Option<Self> {
+        let Execution { input, started_at, end, .. } = execution;
+        let crate::End { status, output, error, cause } = end?;
+        Some(Finished { execution: execution_arn.to_owned(), status, input, output, error, cause, started_at })
+    }
+}
+
+/// The event and the mail about the end of an execution.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Notification {
+    /// `Ebb Teardown Ended` or `Ebb Sweep Ended`.
+    pub detail_type: &'static str,
+    pub detail: Detail,
+    /// The subject of the mail: one line, plain ASCII.
+    pub subject: String,
+    pub text: String,
+    /// The message attributes of the mail, if it has some.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub attributes: Option<Value>,
+    /// Whether only the event is sent, because the mail of a sweep has the result.
+    #[serde(skip_serializing_if = "crate::base::json::is_default")]
+    pub skips_mail: bool,
+}
+
+/// The detail of the event.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Detail {
+    /// The version of these members. Ebb may add members to a version, but renames and removes none.
+    pub version: u64,
+    /// The app's name.
+    pub app: String,
+    /// ARN of the execution.
+    pub execution: String,
+    /// Its status in Step Functions.
+    pub status: String,
+    /// `completed`, `partial`, `refused`, `interrupted` or `failed`.
+    pub outcome: &'static str,
+    /// How it ended.
+    pub result: RunResult,
+    /// cdkd's exit code.
+    pub exit_code: u8,
+    /// What happened.
+    pub message: String,
+    /// What to do next.
+    pub next_step: String,
+    /// Inputs for a new start. If there are several, choose one.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub next_inputs: Vec<NextInput>,
+    /// When it began.
+    pub started_at: String,
+    /// Pages in the AWS console.
+    pub links: Links,
+    /// The members that only a teardown or only a sweep has.
+    #[serde(flatten)]
+    pub subject: Subject,
+}
+
+/// Pages in the AWS console.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Links {
+    /// The execution.
+    pub execution: Option<String>,
+    /// The report.
+    pub report: Option<String>,
+    /// The dashboard for operators.
+    pub dashboard: Option<String>,
+}
+
+/// What has ended.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(untagged)]
+pub enum Subject {
+    /// A teardown.
+    Teardown(TeardownDetail),
+    /// A sweep.
+    Sweep(SweepDetail),
+}
+
+/// The event and the mail for an execution. `None` when its ARN is not valid.
+pub fn notification(finished: &Finished, app: &str) -> Option<Notification> {
+    let arn = ExecutionArn::parse(&finished.execution)?;
+    let input: Value = serde_json::from_str(&finished.input).unwrap_or_default();
+    Some(match arn.machine == format!("{app}-sweep") {
+        true => sweep::notification(finished, app, &input),
+        false => teardown::notification(finished, app, &input, arn.account),
+    })
+}
+
+impl Detail {
+    /// Of `end`, only the result, the message, what to do next and the crash count. `report` is a link.
+    fn new(finished: &Finished, app: &str, end: RunOutput, report: Option<String>, subject: Subject) -> Self {
+        let result = end.result;
+        let mut message = text::display(if end.message.is_empty() { result.meaning() } else { &end.message });
+        let (execution, dashboard) = (links::execution(&finished.execution), links::dashboard(&finished.execution, app));
+        if let Some(crash) = end.crash {
+            message += &format!(": {crash}");
+        }
+        Detail {
+            version: DETAIL_VERSION,
+            app: app.to_owned(),
+            execution: finished.execution.clone(),
+            status: text::ascii(&finished.status),
+            outcome: result.outcome(),
+            result,
+            exit_code: result.exit_code(),
+            message,
+            next_step: end.next_step.map_or_else(|| result.next_step().to_owned(), |step| text::shorten(&step, text::MAX_TEXT)),
+            next_inputs: end.next_inputs,
+            started_at: text::iso(finished.started_at),
+            links: Links { execution, report, dashboard },
+            subject,
+        }
+    }
+
+    /// How it ended, in a few words: `deleted`, `2 of 84 resources are left`, `not deleted (LockHeld)`.
+    pub fn in_short(&self) -> String {
+        let left = match &self.subject {
+            Subject::Teardown(TeardownDetail { counts: Some(counts), .. }) => {
+                (counts.left(), counts.deleted + counts.retained + counts.left(), "resources")
+            }
+            Subject::Teardown(_) => (0, 0, ""),
+            Subject::Sweep(sweep) => (sweep.counts.chosen.saturating_sub(sweep.counts.deleted), sweep.counts.chosen, "stacks"),
+        };
+        let problems = if let Subject::Sweep(sweep) = &self.subject { sweep.counts.problems } else { 0 };
+        match (self.result, self.result.outcome()) {
+            (RunResult::Partial, _) if problems > 0 && left.0 == 0 => crate::sweep::summary::need_attention(problems),
+            (RunResult::DryRun, _) => "dry run, nothing was changed".to_owned(),
+            (RunResult::NothingToDo, _) => "nothing to delete".to_owned(),
+            (_, "completed") => "deleted".to_owned(),
+            (_, "interrupted") => "stopped".to_owned(),
+            (RunResult::Partial, _) if left.0 == 1 => format!("1 of {} {} is left", left.1, left.2),
+            (RunResult::Partial, _) if left.0 > 1 => format!("{} of {} {} are left", left.0, left.1, left.2),
+            (RunResult::Partial, _) => "deleted in part".to_owned(),
+            (result, "refused") => format!("not deleted ({result})"),
+            (result, _) => format!("failed ({result})"),
+        }
+    }
+
+    /// The page of its report: `s3://bucket/key`. `None` for a sweep with several.
+    pub fn report(&self) -> Option<&str> {
+        let files = match &self.subject {
+            Subject::Teardown(teardown) => &teardown.report,
+            Subject::Sweep(sweep) => &sweep.locations.first().filter(|_| sweep.locations.len() == 1)?.report,
+        };
+        files.as_ref()?.html.as_deref()
+    }
+}
+
+/// The output of a successful execution, or the Cause of a failed one. A stopped execution has none: its Cause comes from the
+/// person who stopped it.
+fn output<T: DeserializeOwned>(finished: &Finished) -> Option<T> {
+    let output = match finished.status.as_str() {
+        "SUCCEEDED" => finished.output.as_deref(),
+        "ABORTED" | "TIMED_OUT" => None,
+        _ => finished.cause.as_deref(),
+    };
+    compat::output(output?, &finished.execution)
+}
+
+/// How an execution without an output was interrupted. If it failed, the error is a message about that.
+fn interrupted(finished: &Finished) -> Result<&'static str, String> {
+    match finished.status.as_str() {
+        "ABORTED" => Ok("was stopped"),
+        "TIMED_OUT" => Ok("took longer than its state machine allows"),
+        _ => Err(format!("the execution failed with {}", text::display(finished.error.as_deref().unwrap_or("no error name")))),
+    }
+}
+
+/// The request. An event has it in another object, next to the account that sent it.
+fn request(input: &Value) -> &Value {
+    input.get("request").unwrap_or(input)
+}
+
+/// `app: what: how it ended`.
+fn subject(what: &str, detail: &Detail) -> String {
+    subject_line(&format!("{}: {what}", detail.app), &detail.in_short())
+}
+
+/// `about: end`. Long names are cut, so that the end fits.
+pub(crate) fn subject_line(about: &str, end: &str) -> String {
+    const CUT: &str = "...";
+    let (about, end) = (text::ascii(about), format!(": {end}"));
+    let room = MAX_SUBJECT - end.len();
+    match about.len() <= room {
+        true => about + &end,
+        false => about.chars().take(room - CUT.len()).collect::<String>() + CUT + &end,
+    }
+}
+
+#[cfg(test)]
+mod tests;

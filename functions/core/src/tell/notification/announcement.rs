@@ -1,0 +1,90 @@
+//! The event and the mail that say what a sweep will delete, and when.
+
+use std::collections::BTreeSet;
+
+use serde_json::{Value, json};
+
+use super::{DETAIL_VERSION, MAX_SUBJECT, owners};
+use crate::base::page::{count, day_and_time};
+use crate::base::{links, text};
+use crate::sweep::{Chosen, Sweep};
+use crate::{ExecutionArn, Millis};
+
+/// The state machine that sends it answers with its input and its output, and that answer has at most 256 KiB.
+const MAX_BYTES: usize = 110 * 1024;
+
+/// The announcement of a sweep that waits `until` then. `stacks` are the chosen ones, with their accounts.
+pub fn announcement(sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
+    announcement_within(MAX_BYTES, sweep, app, until, stacks)
+}
+
+/// The same in at most `bytes` of JSON. It names as many stacks as fit.
+pub fn announcement_within(bytes: usize, sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
+    let mut named = stacks.len();
+    loop {
+        let announcement = naming(named, sweep, app, until, stacks);
+        if named == 0 || announcement.to_string().len() <= bytes.min(MAX_BYTES) {
+            return announcement;
+        }
+        named -= named.div_ceil(16);
+    }
+}
+
+fn naming(first: usize, sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
+    let (when, stacks_in_words) = (day_and_time(until), count(stacks.len(), "stack"));
+    let (execution, dashboard) = (links::execution(&sweep.execution), links::dashboard(&sweep.execution, app));
+    let named = stacks.iter().take(first);
+    let more = stacks.len().saturating_sub(first);
+    let link = |link: &Option<String>| link.clone().unwrap_or_else(|| sweep.execution.clone());
+    let age = sweep.age_in_words().map(|age| format!(" (`olderThan` is {age})")).unwrap_or_default();
+    let mut mail = format!(
+        "To keep a stack, press Keep in the dashboard before {when} UTC, or deploy a change of it. A deployment that changes nothing \
+         does not keep it.{}\n\nDashboard: {}\n\n\
+         The sweep {} will then delete {stacks_in_words}{age}:\n",
+        elsewhere(sweep, stacks),
+        link(&dashboard),
+        sweep.name
+    );
+    for (account, chosen) in named.clone() {
+        let (stack, region) = (text::display(&chosen.stack), text::display(&chosen.region));
+        let owner = owners::in_brackets(chosen.owner.as_ref());
+        mail += &format!("  {stack} in {region} of account {account}{owner}: {}\n", count(chosen.forecast.resources, "resource"));
+    }
+    if more > 0 {
+        mail += &format!("  and {more} more\n");
+    }
+    mail += &format!("\nTo keep all of them, stop the execution: {}\n", link(&execution));
+    let subject = format!("{app}: {stacks_in_words} will be deleted on {when} UTC (sweep {})", sweep.name);
+    let mut announcement = json!({
+        "detailType": "Ebb Sweep Announced",
+        "subject": text::ascii(&subject).chars().take(MAX_SUBJECT).collect::<String>(),
+        "text": mail,
+        "detail": {
+            "version": DETAIL_VERSION, "app": app, "execution": sweep.execution, "sweepId": sweep.sweep_id, "name": sweep.name,
+            "until": text::iso(until), "count": stacks.len(), "links": {"execution": execution, "dashboard": dashboard},
+            "stacks": named.map(|(account, chosen)| stack(account, chosen)).collect::<Vec<_>>(),
+        },
+    });
+    let all_owners: BTreeSet<&String> = stacks.iter().filter_map(|(_, chosen)| chosen.owner.as_ref()).collect();
+    if let Some(attributes) = owners::attributes(all_owners.iter().copied()) {
+        announcement["attributes"] = attributes;
+        announcement["detail"]["owners"] = json!(all_owners);
+    }
+    announcement
+}
+
+fn stack(account: &str, chosen: &Chosen) -> Value {
+    let (stack, region) = (text::display(&chosen.stack), text::display(&chosen.region));
+    let mut stack = json!({"stack": stack, "region": region, "account": account, "resources": chosen.forecast.resources});
+    if let Some(owner) = &chosen.owner {
+        stack["owner"] = owner.as_str().into();
+    }
+    stack
+}
+
+/// How to keep the stacks of other accounts, if there are some: the dashboard lists only those of the app's own account.
+fn elsewhere(sweep: &Sweep, stacks: &[(String, Chosen)]) -> String {
+    let own = ExecutionArn::parse(&sweep.execution).map(|arn| arn.account);
+    let Some(own) = own.filter(|own| stacks.iter().any(|(account, _)| account != own)) else { return String::new() };
+    format!(" The dashboard lists only the stacks of account {own}. To keep another stack, deploy a change of it.")
+}

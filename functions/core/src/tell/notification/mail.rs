@@ -1,0 +1,72 @@
+//! The mail: what to do, what happened to which stack or sweep, and where to read more. Long lists are cut, with the number of
+//! missing entries.
+
+use super::Detail;
+use crate::RunResult;
+use crate::base::page::sentence;
+
+/// How many entries of a list a mail has. The report has all of them.
+pub(super) const MAX_ENTRIES: usize = 20;
+
+pub(super) struct Mail {
+    lines: Vec<String>,
+    /// Inputs for the next start. They are last, because they are hard to read on a phone.
+    inputs: Vec<String>,
+}
+
+impl Mail {
+    /// Begins with what to do, then says what happened. The subject has the name and the result.
+    pub(super) fn new(what: &str, detail: &Detail) -> Self {
+        let inputs =
+            detail.next_inputs.iter().map(|next| format!("{}, start with this input: {}", next.effect, next.input)).collect();
+        let step = match detail.next_step == RunResult::Deleted.next_step() {
+            true => "You have nothing to do.".to_owned(),
+            false => format!("What to do: {}", sentence(&detail.next_step)),
+        };
+        Mail { lines: vec![step, String::new(), format!("{what}: {}", sentence(&detail.message))], inputs }
+    }
+
+    /// Adds a title and a line for each entry, but nothing for an empty list. `all` is the number of entries before any were cut.
+    pub(super) fn list<T>(&mut self, title: &str, entries: &[T], all: usize, line: impl Fn(&T) -> String) {
+        let shown = entries.len().min(MAX_ENTRIES);
+        let more = all.saturating_sub(shown);
+        if shown + more == 0 {
+            return;
+        }
+        self.gap();
+        self.lines.push(format!("{title}:"));
+        self.lines.extend(entries.iter().take(MAX_ENTRIES).map(|entry| format!("  {}", line(entry))));
+        if more > 0 {
+            self.lines.push(format!("  and {more} more"));
+        }
+    }
+
+    /// Adds a title and all of some short entries, several in a line.
+    pub(super) fn all(&mut self, title: &str, entries: &[String]) {
+        if !entries.is_empty() {
+            self.gap();
+            self.lines.push(format!("{title}:"));
+            self.lines.extend(entries.chunks(5).map(|line| format!("  {}", line.join(" "))));
+        }
+    }
+
+    pub(super) fn gap(&mut self) {
+        self.lines.push(String::new());
+    }
+
+    pub(super) fn fact(&mut self, name: &str, value: Option<&String>) {
+        self.lines.extend(value.map(|value| format!("{name}: {value}")));
+    }
+
+    pub(super) fn links(&mut self, detail: &Detail) {
+        self.fact("Dashboard", detail.links.dashboard.as_ref());
+        self.fact("Execution", Some(detail.links.execution.as_ref().unwrap_or(&detail.execution)));
+        if detail.result == RunResult::Error {
+            self.lines.push(format!("Logs: log groups /aws/lambda/{}-*", detail.app));
+        }
+    }
+
+    pub(super) fn end(self) -> String {
+        [self.lines.join("\n")].into_iter().chain(self.inputs).collect::<Vec<_>>().join("\n\n")
+    }
+}

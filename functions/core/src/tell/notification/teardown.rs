@@ -1,0 +1,135 @@
+//! The notification of a teardown.
+
+use serde::Serialize;
+use serde_json::Value;
+
+use super::mail::Mail;
+use super::{Detail, Finished, Notification, Subject, interrupted, output, owners, request, subject};
+use crate::base::fit::More;
+use crate::base::text;
+use crate::record::Counts;
+use crate::teardown::output::LeftResource;
+use crate::{ReportFiles, RunOutput, RunResult, account_of_role, is_account, is_region, is_stack_name, run_id};
+
+/// The members that only the event of a teardown has.
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct TeardownDetail {
+    /// The run.
+    pub run_id: Option<String>,
+    /// The stack.
+    pub stack: Option<String>,
+    /// Its region.
+    pub region: Option<String>,
+    /// Its account.
+    pub account: Option<String>,
+    /// The value of its tag `owner`.
+    pub owner: Option<String>,
+    /// The account of the role that the request names.
+    pub target_account: Option<String>,
+    /// The account that sent the request as an event.
+    pub requested_by: Option<String>,
+    /// How many resources ended how.
+    pub counts: Option<Counts>,
+    /// The first resources that could not be deleted.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub left: Vec<LeftResource>,
+    /// How many entries `left` lacks.
+    #[serde(skip_serializing_if = "More::is_empty")]
+    pub more: More,
+    /// Where the report is.
+    pub report: Option<ReportFiles>,
+}
+
+pub(super) fn notification(finished: &Finished, app: &str, input: &Value, home: &str) -> Notification {
+    let output = teardown_output(finished);
+    let detail = TeardownDetail {
+        run_id: output.run_id.clone(),
+        counts: output.counts,
+        owner: output.owner.clone(),
+        left: output.left.clone(),
+        more: output.more.get("left").map(|left| ("left".to_owned(), *left)).into_iter().collect(),
+        report: output.report.clone(),
+        ..place(&output, input, home)
+    };
+    let what = match (&detail.stack, &detail.region) {
+        (Some(stack), Some(region)) => format!("{stack} in {region}"),
+        (Some(stack), None) => stack.clone(),
+        _ => "a request that names no stack".to_owned(),
+    };
+    let report = output.report.as_ref().and_then(|report| report.url.clone());
+    let attributes = owners::attributes(&output.owner);
+    let warnings = output.warnings.clone();
+    let detail = Detail::new(finished, app, output, report, Subject::Teardown(detail));
+    Notification {
+        detail_type: "Ebb Teardown Ended",
+        subject: subject(&what, &detail),
+        text: mail(&what, &detail, &warnings),
+        detail,
+        attributes,
+        skips_mail: false,
+    }
+}
+
+/// How a teardown ended, also if its execution has no output.
+pub(crate) fn teardown_output(finished: &Finished) -> RunOutput {
+    output(finished).unwrap_or_else(|| without_output(finished, &serde_json::from_str(&finished.input).unwrap_or_default()))
+}
+
+fn mail(what: &str, detail: &Detail, warnings: &[String]) -> String {
+    let mut mail = Mail::new(what, detail);
+    if let Subject::Teardown(teardown) = &detail.subject {
+        mail.list("Not deleted", &teardown.left, teardown.left.len() + teardown.more.get("left").unwrap_or(&0), |resource| {
+            let name = resource.construct_path.as_ref().map(|path| format!("{} ({path})", resource.id));
+            let parts = [name.as_deref().or(Some(&resource.id)), resource.code.as_deref(), resource.reason.as_deref()];
+            parts.into_iter().flatten().collect::<Vec<_>>().join(": ")
+        });
+        mail.list("Warnings", warnings, warnings.len(), |warning| text::display(warning));
+        mail.gap();
+        mail.fact("Report", detail.links.report.as_ref().or(teardown.report.as_ref().and_then(|report| report.html.as_ref())));
+        mail.links(detail);
+        mail.fact("Account", teardown.account.as_ref());
+        mail.fact("Owner", teardown.owner.as_ref());
+        mail.fact("Requested by account", teardown.requested_by.as_ref());
+        mail.fact("Run", teardown.run_id.as_ref());
+    }
+    mail.end()
+}
+
+/// A stopped execution has no output, so its run id is derived the same way as in Check.
+fn without_output(finished: &Finished, input: &Value) -> RunOutput {
+    let how = match interrupted(finished) {
+        Err(message) => return RunOutput::new(RunResult::Error, message),
+        Ok(how) => how,
+    };
+    let message = match request(input)["dryRun"] == true {
+        true => format!("the dry run {how}; nothing was changed"),
+        false => {
+            format!("the execution {how}; it starts no more deletes. Ebb updates the state and releases the lock within minutes")
+        }
+    };
+    let run_id = Some(run_id(&finished.execution, finished.started_at));
+    RunOutput { run_id, ..RunOutput::new(RunResult::Interrupted, message) }
+}
+
+/// Stack, region and account: from the output if it has them, otherwise from the request.
+fn place(output: &RunOutput, input: &Value, home: &str) -> TeardownDetail {
+    let request = request(input);
+    let known = |of_run: &Option<String>, name: &str, is: fn(&str) -> bool| {
+        [of_run.as_deref(), request[name].as_str()].into_iter().flatten().find(|value| is(value)).map(str::to_owned)
+    };
+    let stack = known(&output.stack, "stack", is_stack_name);
+    let account = |account: Option<&str>| account.filter(|account| is_account(account)).map(str::to_owned);
+    let target_account = account(request["target"]["roleArn"].as_str().map(account_of_role));
+    let home = stack.as_ref().filter(|_| request["target"].is_null()).map(|_| home.to_owned());
+    TeardownDetail {
+        region: known(&output.region, "region", is_region),
+        account: account(output.account.as_deref()).or_else(|| target_account.clone()).or(home),
+        requested_by: account(input["requestedBy"].as_str()),
+        target_account,
+        stack,
+        ..TeardownDetail::default()
+    }
+}

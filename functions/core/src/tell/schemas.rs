@@ -1,0 +1,104 @@
+//! The JSON schemas of inputs, outputs and events, and the tables of the inputs' fields in the docs. They come from the structs.
+//! `make schemas` writes the files. Without it, the test fails if one of them is out of date.
+
+use std::fs;
+use std::path::Path;
+
+use schemars::JsonSchema;
+use schemars::generate::SchemaSettings;
+use serde_json::{Value, json};
+
+use crate::compat::schemas::with_old_names;
+use crate::request::ForceUnlockRequest;
+use crate::request::input::NOTES;
+use crate::sweep::SweepRequest;
+use crate::sweep::summary::SweepOutput;
+use crate::tell::notification::Detail;
+use crate::{Request, RunOutput};
+
+const TABLE: &str = "<!-- `make schemas` writes this table -->\n";
+const END: &str = "<!-- end of the table -->";
+
+#[test]
+fn schemas_and_tables_are_up_to_date() {
+    let (teardown, mut sweep) = (input::<Request>(), input::<SweepRequest>());
+    sweep["properties"].as_object_mut().unwrap().shift_remove("allowNestedChild");
+    let mut force_unlock = input::<ForceUnlockRequest>();
+    force_unlock["properties"]["action"] = json!({"const": "force-unlock"});
+    force_unlock["required"] = json!(["action", "stack"]);
+
+    let files = [
+        ("events/teardown.schema.json", format!("{teardown:#}\n")),
+        ("events/sweep.schema.json", format!("{sweep:#}\n")),
+        ("events/force-unlock.schema.json", format!("{force_unlock:#}\n")),
+        ("events/teardown-output.schema.json", format!("{:#}\n", with_old_names(schema::<RunOutput>()))),
+        ("events/sweep-output.schema.json", format!("{:#}\n", with_old_names(schema::<SweepOutput>()))),
+        ("events/ended.schema.json", format!("{:#}\n", with_old_names(schema::<Detail>()))),
+        ("docs/teardowns.md", with_table("docs/teardowns.md", &teardown)),
+        ("docs/sweeps.md", with_table("docs/sweeps.md", &sweep)),
+    ];
+    for (file, expected) in files {
+        if std::env::var_os("EBB_WRITE_SCHEMAS").is_some() {
+            fs::write(path(file), expected).unwrap();
+        } else {
+            assert!(
+                fs::read_to_string(path(file)).is_ok_and(|text| text == expected),
+                "{file} is out of date: run `make schemas`"
+            );
+        }
+    }
+}
+
+fn path(file: &str) -> std::path::PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(file)
+}
+
+pub(crate) fn schema<T: JsonSchema>() -> Value {
+    let settings = SchemaSettings::draft2020_12().with(|settings| settings.inline_subschemas = true);
+    settings.into_generator().into_root_schema_for::<T>().to_value()
+}
+
+fn input<T: JsonSchema>() -> Value {
+    let mut schema = schema::<T>();
+    forbid_null(&mut schema);
+    let meanings =
+        ["A note for people. Ebb does not read it.", "The address of the JSON schema, for your editor. Ebb does not read it."];
+    for (note, meaning) in NOTES.into_iter().zip(meanings) {
+        schema["properties"][note] = json!({"description": meaning, "type": "string"});
+    }
+    schema
+}
+
+/// Inputs have no `null`: a field has a value or is left out.
+fn forbid_null(schema: &mut Value) {
+    if let Some(types) = schema.get("type").and_then(Value::as_array) {
+        schema["type"] = types.iter().find(|kind| *kind != "null").cloned().unwrap_or_default();
+    }
+    let properties = schema.get_mut("properties").and_then(Value::as_object_mut).into_iter().flat_map(|all| all.values_mut());
+    properties.for_each(forbid_null);
+    schema.get_mut("items").into_iter().for_each(forbid_null);
+}
+
+/// The file with the table of an input's fields.
+fn with_table(file: &str, schema: &Value) -> String {
+    let text = fs::read_to_string(path(file)).unwrap();
+    let (before, rest) = text.split_once(TABLE).unwrap();
+    let (_, after) = rest.split_once(END).unwrap();
+    let mut rows = Vec::new();
+    add_rows(schema, "", &mut rows);
+    format!("{before}{TABLE}| field | meaning |\n| --- | --- |\n{}\n{END}{after}", rows.join("\n"))
+}
+
+fn add_rows(schema: &Value, of: &str, rows: &mut Vec<String>) {
+    for (name, field) in schema["properties"].as_object().into_iter().flatten() {
+        let is_required = schema["required"].as_array().is_some_and(|required| required.contains(&json!(name)));
+        let required = if is_required { "Required. " } else { "" };
+        let description = field["description"].as_str().unwrap().replace('\n', " ");
+        rows.push(format!("| `{of}{name}` | {required}{description} |"));
+        // One level is enough: the table already has the deeper fields.
+        if of.is_empty() {
+            add_rows(field, &format!("{name}."), rows);
+            add_rows(&field["items"], &format!("{name}[]."), rows);
+        }
+    }
+}
