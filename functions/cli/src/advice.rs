@@ -1,8 +1,9 @@
 //! Turns the app's advice, which speaks of requests, into commands and flags.
 
-use ebb_core::client::Place;
-use ebb_core::run::deployed_again;
-use ebb_core::{RunOutput, RunResult, text};
+use ebb_core::base::text;
+use ebb_core::request::run::deployed_again;
+use ebb_core::tell::client::Place;
+use ebb_core::{RunOutput, RunResult};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -185,7 +186,7 @@ fn options(request: &Value) -> Vec<String> {
 mod tests {
     use clap::Parser;
     use ebb_core::Options;
-    use ebb_core::output::NextInput;
+    use ebb_core::teardown::output::NextInput;
     use serde_json::json;
 
     use super::*;

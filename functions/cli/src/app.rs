@@ -5,7 +5,7 @@ use aws_sdk_lambda::primitives::Blob;
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
 use aws_smithy_runtime_api::client::result::SdkError;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata;
-use ebb_core::client::{FoundStack, Installation, Question, Reply};
+use ebb_core::tell::client::{FoundStack, Installation, Question, Reply};
 use ebb_core::{RunResult, StackRef};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

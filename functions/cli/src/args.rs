@@ -1,7 +1,7 @@
 //! The commands, and the flags that several of them share. A flag has cdkd's name where cdkd has one.
 
 use clap::{Parser, Subcommand};
-use ebb_core::client::Place;
+use ebb_core::tell::client::Place;
 use ebb_core::{Target, is_account, is_region};
 
 use crate::{doctor, keep, leftovers, list, report, schedule, sweep, teardown, unlock, watch};

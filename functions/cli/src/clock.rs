@@ -4,7 +4,7 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use ebb_core::Millis;
-use ebb_core::page::day_and_hour;
+use ebb_core::base::page::day_and_hour;
 
 pub(crate) fn now() -> Millis {
     Millis::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()).unwrap_or(Millis::MAX)

@@ -1,7 +1,8 @@
 //! How an execution ended. The command passes the app's JSON on as it is, so that members of a newer app reach a program.
 
-use ebb_core::notification::{Finished, notification};
-use ebb_core::{RunOutput, RunResult, text};
+use ebb_core::base::text;
+use ebb_core::tell::notification::{Finished, notification};
+use ebb_core::{RunOutput, RunResult};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 

@@ -1,6 +1,7 @@
 //! Why a command ends early. Each message is one sentence that names the fix.
 
-use ebb_core::{RunError, RunResult, text};
+use ebb_core::base::text;
+use ebb_core::{RunError, RunResult};
 use serde_json::{Value, json};
 
 use crate::advice;

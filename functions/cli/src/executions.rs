@@ -2,9 +2,10 @@
 
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
-use ebb_core::client::PLAN_PREFIX;
-use ebb_core::notification::Finished;
-use ebb_core::{ExecutionArn, Millis, RunResult, text};
+use ebb_core::base::text;
+use ebb_core::tell::client::PLAN_PREFIX;
+use ebb_core::tell::notification::Finished;
+use ebb_core::{ExecutionArn, Millis, RunResult};
 use serde_json::Value;
 
 use crate::app::{App, Machine};

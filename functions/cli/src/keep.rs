@@ -1,9 +1,10 @@
 //! `ebb keep` and `ebb release`.
 
-use ebb_core::client::{KeepRequest, Keeping, MAX_KEEP, ReleaseRequest, Released};
-use ebb_core::page::sentence;
-use ebb_core::payload::KeeperRequest;
-use ebb_core::{Millis, StackRef, text};
+use ebb_core::base::page::sentence;
+use ebb_core::base::text;
+use ebb_core::tell::client::{KeepRequest, Keeping, MAX_KEEP, ReleaseRequest, Released};
+use ebb_core::tell::payload::KeeperRequest;
+use ebb_core::{Millis, StackRef};
 use serde_json::{Value, json};
 
 use crate::app::App;

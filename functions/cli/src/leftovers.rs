@@ -1,9 +1,9 @@
 //! `ebb leftovers`.
 
-use ebb_core::client::{Leftover, Leftovers, Question};
-use ebb_core::leftovers::Kind;
-use ebb_core::page::{count, sentence};
-use ebb_core::text;
+use ebb_core::base::page::{count, sentence};
+use ebb_core::base::text;
+use ebb_core::record::leftovers::Kind;
+use ebb_core::tell::client::{Leftover, Leftovers, Question};
 
 use crate::app::App;
 use crate::args::StackFlags;

@@ -1,8 +1,8 @@
 //! `ebb list`.
 
-use ebb_core::client::{HeldLock, ListedStack, Question, Stacks, Standing};
+use ebb_core::base::text;
 use ebb_core::lock::CLOSED;
-use ebb_core::text;
+use ebb_core::tell::client::{HeldLock, ListedStack, Question, Stacks, Standing};
 
 use crate::app::App;
 use crate::args::{PlaceFlags, WHERE, region};

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use ebb_core::client::{Page, Question, ReportOf};
-use ebb_core::text;
+use ebb_core::base::text;
+use ebb_core::tell::client::{Page, Question, ReportOf};
 use serde_json::json;
 
 use crate::app::App;

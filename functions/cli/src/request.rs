@@ -1,7 +1,7 @@
 //! The flags that become the options of a request. A flag is the field's name in kebab case.
 
 use ebb_core::Options;
-use ebb_core::client::Place;
+use ebb_core::tell::client::Place;
 use serde_json::{Value, json};
 
 use crate::args::seconds;

@@ -2,9 +2,9 @@
 
 use aws_sdk_scheduler::primitives::DateTime;
 use aws_sdk_scheduler::types::{DeadLetterConfig, FlexibleTimeWindow, FlexibleTimeWindowMode, RetryPolicy, Target};
-use ebb_core::client::Question;
-use ebb_core::schedule::{Definition, Listed, Preview, Schedules, Starts};
-use ebb_core::text;
+use ebb_core::base::text;
+use ebb_core::tell::client::Question;
+use ebb_core::tell::schedule::{Definition, Listed, Preview, Schedules, Starts};
 use serde_json::json;
 
 use crate::app::{App, Machine};

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use console::{Alignment, Style, Term, measure_text_width, pad_str};
 use ebb_core::RunResult;
-use ebb_core::page::sentence;
+use ebb_core::base::page::sentence;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 use serde_json::json;
@@ -163,7 +163,7 @@ impl Screen {
         match typed.ok().flatten().as_deref().map(str::trim) {
             Some(typed) if typed == name => Ok(()),
             Some("") | None => refused(format!("you did not type {name}")),
-            Some(typed) => refused(format!("you typed {}, not {name}", ebb_core::text::escaped(typed))),
+            Some(typed) => refused(format!("you typed {}, not {name}", ebb_core::base::text::escaped(typed))),
         }
     }
 

@@ -1,7 +1,8 @@
 //! `ebb unlock`.
 
-use ebb_core::client::HeldLock;
-use ebb_core::{RunResult, StackRef, text};
+use ebb_core::base::text;
+use ebb_core::tell::client::HeldLock;
+use ebb_core::{RunResult, StackRef};
 use serde_json::{Value, json};
 
 use crate::app::App;

@@ -1,8 +1,9 @@
 //! `ebb watch` and `ebb stop`.
 
 use aws_sdk_sfn::types::ExecutionStatus;
-use ebb_core::page::sentence;
-use ebb_core::{ExecutionArn, RunResult, account_of_role, text};
+use ebb_core::base::page::sentence;
+use ebb_core::base::text;
+use ebb_core::{ExecutionArn, RunResult, account_of_role};
 use futures::{StreamExt, TryStreamExt, stream};
 use serde_json::json;
 

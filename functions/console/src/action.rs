@@ -1,7 +1,8 @@
 //! What a widget or a button asks for. A button carries its action as JSON, and CloudWatch adds the theme and the fields that
 //! the person filled in.
 
-use ebb_core::{Result, RunResult, StackRef, is_region, is_stack_name, text};
+use ebb_core::base::text;
+use ebb_core::{Result, RunResult, StackRef, is_region, is_stack_name};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

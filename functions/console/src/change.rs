@@ -2,7 +2,7 @@
 //! other actions are for state machines.
 
 use ebb_core::RunResult;
-use ebb_core::client::Reply;
+use ebb_core::tell::client::Reply;
 use serde_json::{Value, json};
 
 use crate::Deps;

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::sync::{Arc, PoisonError};
 
-use ebb_core::client::PLAN_PREFIX;
-use ebb_core::notification::{Detail, Finished, Subject, notification};
+use ebb_core::tell::client::PLAN_PREFIX;
+use ebb_core::tell::notification::{Detail, Finished, Subject, notification};
 
 use crate::prelude::*;
 use crate::stopped::{self, Knowledge};

@@ -1,8 +1,8 @@
 //! Keeps a stack until a date, and releases it.
 
 use ebb_core::When;
-use ebb_core::kept::Kept;
 use ebb_core::lock::Reading;
+use ebb_core::stays::kept::Kept;
 use ebb_store::if_unchanged;
 
 use crate::prelude::*;

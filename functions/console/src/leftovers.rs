@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use ebb_core::leftovers::{Entry, Kind, is_console_link};
+use ebb_core::record::leftovers::{Entry, Kind, is_console_link};
 use ebb_core::{is_region, is_stack_name};
 use ebb_store::leftovers::{self, StackList};
 use serde::{Deserialize, Serialize};
@@ -29,7 +29,7 @@ impl Tab {
         let own = match entry.kind {
             Kind::FinalSnapshot | Kind::Backups => Tab::Snapshots,
             _ if entry.resource_type.starts_with("AWS::KMS::") => Tab::Keys,
-            _ if entry.resource_type == ebb_core::leftovers::LOG_GROUP => Tab::LogGroups,
+            _ if entry.resource_type == ebb_core::record::leftovers::LOG_GROUP => Tab::LogGroups,
             _ => Tab::Resources,
         };
         self == Tab::All || self == own

@@ -35,9 +35,9 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use action::{Action, Call};
-use ebb_core::notification::Detail;
-use ebb_core::page::Tone;
+use ebb_core::base::page::Tone;
 use ebb_core::ports::Services;
+use ebb_core::tell::notification::Detail;
 use ebb_core::{Guardrails, Result, Run, RunResult};
 use ebb_store::StateIndex;
 use ebb_store::leftovers::Lists;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use ebb_core::Bucket;
-use ebb_core::guardrails::ProtectTags;
-use ebb_core::kept::Kept;
-use ebb_core::keys::kept_folder;
+use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::lock::{LockInfo, Reading};
-use ebb_core::notification::Subject;
+use ebb_core::stays::guardrails::ProtectTags;
+use ebb_core::stays::kept::Kept;
 use ebb_core::sweep::{Tree, trees};
+use ebb_core::tell::notification::Subject;
 use ebb_store::index::listed_states;
 use ebb_store::{Content, IndexedState, keys_under, objects_under};
 

@@ -1,7 +1,8 @@
 //! What most widgets need.
 
-pub(crate) use ebb_core::page::{Tone, bullets, construct_path, count, duration, roughly, sentence};
-pub(crate) use ebb_core::{Millis, Result, RunError, RunResult, StackRef, text};
+pub(crate) use ebb_core::base::page::{Tone, bullets, construct_path, count, duration, roughly, sentence};
+pub(crate) use ebb_core::base::text;
+pub(crate) use ebb_core::{Millis, Result, RunError, RunResult, StackRef};
 pub(crate) use ebb_store::try_at_once;
 pub(crate) use maud::{Markup, html};
 

@@ -1,6 +1,6 @@
 //! The widget with sweeps that have announced what they will delete, and with running teardowns.
 
-use ebb_core::links;
+use ebb_core::base::links;
 
 use crate::announced::Announced;
 use crate::next::still_announced;

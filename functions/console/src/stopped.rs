@@ -1,7 +1,7 @@
 //! A stopped execution has no output. Its keeper finishes the run, and the run record then says what was deleted.
 
-use ebb_core::notification::{Detail, Subject};
-use ebb_core::page::count;
+use ebb_core::base::page::count;
+use ebb_core::tell::notification::{Detail, Subject};
 use ebb_core::{Millis, ReportFiles, Result};
 use ebb_store::record_file;
 

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
 use ebb_core::ports::Services;
-use ebb_core::schedule::Definition;
+use ebb_core::tell::schedule::Definition;
 use ebb_core::{Bucket, BucketError, End, Execution, ExecutionArn, Executions, Guardrails, Millis, Run, RunError, run_id};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, SingleAccount, VirtualClock};
 use serde_json::{Value, json};

@@ -5,7 +5,7 @@ mod schedules;
 use std::collections::BTreeSet;
 use std::iter::successors;
 
-use ebb_core::kept::Kept;
+use ebb_core::stays::kept::Kept;
 use ebb_core::{End, Guardrails, Run, StackRef};
 use serde_json::{Value, json};
 

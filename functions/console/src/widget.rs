@@ -2,7 +2,7 @@
 //! frames, and binds a `cwdb-action` to the element before it.
 
 use ebb_core::Millis;
-use ebb_core::page::{Tone, day_and_hour, nested_style, sentence};
+use ebb_core::base::page::{Tone, day_and_hour, nested_style, sentence};
 use maud::{Markup, PreEscaped, html};
 
 use crate::Settings;

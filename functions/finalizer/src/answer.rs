@@ -1,9 +1,10 @@
 //! The answer to the state machine: the run's output, which is also the Cause of a failed run.
 
-use ebb_core::fit::{List, fit, limit, shorten_longest};
-use ebb_core::output::{LeftResource, Plan};
-use ebb_core::payload::FinishAnswer;
-use ebb_core::{ReportFiles, ResourceRecord, Run, RunOutput, RunRecord, RunResult, Status, text};
+use ebb_core::base::fit::{List, fit, limit, shorten_longest};
+use ebb_core::base::text;
+use ebb_core::teardown::output::{LeftResource, Plan};
+use ebb_core::tell::payload::FinishAnswer;
+use ebb_core::{ReportFiles, ResourceRecord, Run, RunOutput, RunRecord, RunResult, Status};
 use serde_json::json;
 
 use crate::forecast::Forecast;
@@ -100,9 +101,10 @@ fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
 mod tests {
     use std::collections::BTreeMap;
 
-    use ebb_core::payload::{FinishNext, PlanNext};
     use ebb_core::record::Ended;
-    use ebb_core::{Code, CriticalPath, Graph, Layout, Node, Preflight, StateDoc, Task, TaskOutcome, TaskResult, plan};
+    use ebb_core::teardown::plan;
+    use ebb_core::tell::payload::{FinishNext, PlanNext};
+    use ebb_core::{Code, CriticalPath, Graph, Layout, Node, Preflight, StateDoc, Task, TaskOutcome, TaskResult};
     use serde_json::Value;
 
     use super::*;

@@ -3,8 +3,8 @@
 //! not ended, so that the state machine can find out whether their resources still exist.
 
 use ebb_core::Run;
-use ebb_core::payload::CloseAnswer;
-use ebb_core::plan::existence_checks;
+use ebb_core::teardown::plan::existence_checks;
+use ebb_core::tell::payload::CloseAnswer;
 use ebb_runtime::Failure;
 use ebb_store::lock::close_all;
 use ebb_store::record_file;

@@ -4,11 +4,12 @@
 
 use std::time::Duration;
 
+use ebb_core::base::text;
 use ebb_core::compat::Compatibility;
-use ebb_core::payload::FinishAnswer;
 use ebb_core::ports::Services;
 use ebb_core::record::Ended;
-use ebb_core::{Bucket, Clock, FailState, ReportFiles, ResourceRecord, Run, RunError, RunRecord, RunResult, StackKey, text};
+use ebb_core::tell::payload::FinishAnswer;
+use ebb_core::{Bucket, Clock, FailState, ReportFiles, ResourceRecord, Run, RunError, RunRecord, RunResult, StackKey};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
 use ebb_store::lock::{locks, purge_locks, read_fence, release_all, release_listed};

@@ -1,8 +1,9 @@
 //! The forecast of a dry run: the order of the deletes, and the typical time of the longest chain. If a state cannot be read,
 //! there is no forecast.
 
+use ebb_core::base::text;
 use ebb_core::lock::Reading;
-use ebb_core::{Bucket, Clock, CriticalPath, Graph, Run, RunRecord, text};
+use ebb_core::{Bucket, Clock, CriticalPath, Graph, Run, RunRecord};
 use ebb_store::state_file;
 use serde::Serialize;
 

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use ebb_core::leftovers::{Keep, LogFate, LogGroup, name_warning};
-use ebb_core::{Bucket, Clock, RunRecord, Status, text};
+use ebb_core::base::text;
+use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, name_warning};
+use ebb_core::{Bucket, Clock, RunRecord, Status};
 use ebb_store::leftovers;
 
 /// The pauses before the tries, in seconds. No state can wait for the list, and a lock must not.

@@ -20,8 +20,8 @@ mod verdict;
 mod testing;
 
 use ebb_core::Guardrails;
-use ebb_core::payload::FinalizerRequest;
 use ebb_core::ports::Services;
+use ebb_core::tell::payload::FinalizerRequest;
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::write;
 use ebb_store::history::delete_old;

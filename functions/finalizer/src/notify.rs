@@ -1,8 +1,8 @@
 //! `notify` writes the notification about an execution that has ended. The state machine sends it. If an event asked for
 //! an answer, `notify` writes that, too.
 
-use ebb_core::answer::{Address, Answer};
-use ebb_core::notification::{Finished, Notification, SweepMails, notification};
+use ebb_core::tell::answer::{Address, Answer};
+use ebb_core::tell::notification::{Finished, Notification, SweepMails, notification};
 use ebb_core::{RunResult, run_id};
 use ebb_runtime::{Failure, answers};
 

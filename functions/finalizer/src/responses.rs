@@ -1,10 +1,11 @@
 //! Deletes the answers of custom resources' handlers after every run, because they can contain secrets. So can the signals of wait
 //! conditions.
 
+use ebb_core::base::text;
+use ebb_core::cdkd::state::wait_signals;
 use ebb_core::compat::earlier_response_key;
 use ebb_core::ports::provider::{DELIVERIES, response_keys};
-use ebb_core::state::wait_signals;
-use ebb_core::{Bucket, ResourceRecord, RunRecord, Status, When, is_custom_resource, text};
+use ebb_core::{Bucket, ResourceRecord, RunRecord, Status, When, is_custom_resource};
 use ebb_store::purge;
 
 /// Deletes the answers of all custom resources whose delete this run has started, and their old versions. Returns warnings.

@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use ebb_core::lock::{Identity, LockBody};
-use ebb_core::payload::{FinalizerRequest, PlanNext};
 use ebb_core::record::{Answer, Ended, RECORD_VERSION, StateDigests};
+use ebb_core::tell::payload::{FinalizerRequest, PlanNext};
 use ebb_core::{
     BucketError, BucketErrorKind, Clock, Code, Execution, Millis, Preflight, Reason, ResourceRecord, Run, RunRecord, RunResult,
     Status, When,

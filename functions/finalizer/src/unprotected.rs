@@ -1,6 +1,7 @@
 //! Resources whose deletion protection this run switched off and that still exist without it.
 
-use ebb_core::{ResourceRecord, RunRecord, Status, text};
+use ebb_core::base::text;
+use ebb_core::{ResourceRecord, RunRecord, Status};
 
 pub(crate) const WHAT: &str = "this run switched its deletion protection off and did not switch it on again";
 
@@ -16,7 +17,7 @@ pub(crate) fn warnings(record: &RunRecord) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use ebb_core::CallbackContext;
-    use ebb_core::progress::Protection;
+    use ebb_core::ports::progress::Protection;
 
     use super::*;
     use crate::testing::{record, resource};

@@ -1,7 +1,8 @@
 //! Decides the result of a run. If there are several errors, a fixed order decides which one counts.
 
-use ebb_core::page::count;
-use ebb_core::{Millis, ResourceRecord, RunError, RunRecord, RunResult, Status, text};
+use ebb_core::base::page::count;
+use ebb_core::base::text;
+use ebb_core::{Millis, ResourceRecord, RunError, RunRecord, RunResult, Status};
 use serde_json::Value;
 
 use crate::reason::{name_in, reason};

@@ -1,7 +1,7 @@
 //! `acquire`: takes the locks of the stack and its nested stacks, or none. If another owner holds a lock, the run waits as long
 //! as `lockWait` allows. It never removes such a lock.
 
-use ebb_core::payload::AcquireAnswer;
+use ebb_core::tell::payload::AcquireAnswer;
 use ebb_core::{Millis, Run, RunResult};
 use ebb_runtime::Failure;
 use ebb_store::lock::acquire_all;

@@ -1,7 +1,7 @@
 //! Decides whether a run may take its locks. The worker deletes only under a lock, so whoever invokes the functions directly has
 //! to pass here. Renewals and releases are never checked: a changed parameter must not strand a lock.
 
-use ebb_core::payload::AcquireAnswer;
+use ebb_core::tell::payload::AcquireAnswer;
 use ebb_core::{Execution, ExecutionArn, Guardrails, Request, Result, Run, RunError, RunResult};
 use ebb_runtime::Failure;
 use ebb_runtime::runs::started;

@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
+use ebb_core::base::text;
 use ebb_core::lock::Reading;
 use ebb_core::request::ForceUnlockRequest;
-use ebb_core::{Bucket, Caller, Result, RunResult, StackKey, When, text};
+use ebb_core::{Bucket, Caller, Result, RunResult, StackKey, When};
 use ebb_runtime::Failure;
 use ebb_store::{purge, regions_of};
 use serde::{Deserialize, Serialize};
@@ -187,7 +188,7 @@ mod tests {
             "EBB_ALLOWED_REGIONS" => Some("eu-west-1".to_owned()),
             _ => None,
         };
-        fixture.deps.guardrails = ebb_core::guardrails::Guardrails::from_vars(vars).unwrap();
+        fixture.deps.guardrails = ebb_core::stays::guardrails::Guardrails::from_vars(vars).unwrap();
         fixture.put("cdkd/S/us-west-2/state.json", "{}");
         fixture.put("cdkd/S/eu-west-1/state.json", "{}");
         fixture.put_lock("S", &foreign(T));

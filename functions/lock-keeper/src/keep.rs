@@ -1,8 +1,8 @@
 //! `keep` and `release`, for the command `ebb`. The dashboard's function cannot do them for another account, because no target role
 //! trusts it.
 
-use ebb_core::client::{KeepRequest, Keeping, Place, ReleaseRequest, Released};
-use ebb_core::kept::Kept;
+use ebb_core::stays::kept::Kept;
+use ebb_core::tell::client::{KeepRequest, Keeping, Place, ReleaseRequest, Released};
 use ebb_core::{Result, StackRef, When};
 use ebb_runtime::places::OpenPlace;
 use ebb_store::kept_file;

@@ -10,9 +10,9 @@ mod renew;
 #[cfg(test)]
 mod testing;
 
-use ebb_core::payload::{AcquireAnswer, KeeperRequest};
 use ebb_core::ports::Services;
 use ebb_core::request::ForceUnlockRequest;
+use ebb_core::tell::payload::{AcquireAnswer, KeeperRequest};
 use ebb_core::{Guardrails, RunError};
 use ebb_runtime::lambda::write;
 use ebb_runtime::{Failure, lambda};

@@ -3,7 +3,7 @@
 //! After an error, the state machine tries again at the next renewal; a lock lasts for several of them.
 
 use ebb_core::Run;
-use ebb_core::payload::RenewAnswer;
+use ebb_core::tell::payload::RenewAnswer;
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{Resolution, find_run};
 use ebb_store::lock::renew_all;

@@ -1,9 +1,10 @@
 //! Keeps the default KMS key of the state bucket. Without it, cdkd and Ebb could write nothing there, and read nothing that was
 //! written with it.
 
-use ebb_core::neighbours::Needable;
-use ebb_core::plan::{self, Need};
-use ebb_core::{Bucket, BucketErrorKind, Graph, Result, RunRecord, text};
+use ebb_core::base::text;
+use ebb_core::stays::neighbours::Needable;
+use ebb_core::teardown::plan::{self, Need};
+use ebb_core::{Bucket, BucketErrorKind, Graph, Result, RunRecord};
 
 pub(crate) enum BucketKey {
     /// The bucket has no key of its own, or the run deletes no key.

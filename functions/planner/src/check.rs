@@ -1,9 +1,10 @@
 //! Checks whether an execution may tear down its stack. Changes nothing, but tells the sender of an event that its request was accepted.
 
-use ebb_core::answer::{Address, Answer};
-use ebb_core::payload::CheckAnswer;
-use ebb_core::state_summary::owner_of;
-use ebb_core::{Execution, Request, Result, Run, RunError, RunResult, plan};
+use ebb_core::stays::neighbours::state_summary::owner_of;
+use ebb_core::teardown::plan;
+use ebb_core::tell::answer::{Address, Answer};
+use ebb_core::tell::payload::CheckAnswer;
+use ebb_core::{Execution, Request, Result, Run, RunError, RunResult};
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
 use ebb_store::not_found;

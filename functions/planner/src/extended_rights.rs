@@ -1,7 +1,8 @@
 //! Refuses a stack whose delete needs rights that the owner of the roles has switched off. IAM would deny the delete anyway, but
 //! only after the rest of the stack is gone.
 
-use ebb_core::{Node, Result, Run, RunResult, text};
+use ebb_core::base::text;
+use ebb_core::{Node, Result, Run, RunResult};
 use ebb_types::extended_rights::needed_by;
 
 use crate::Deps;
@@ -43,7 +44,7 @@ async fn are_granted(run: &Run, deps: &Deps) -> Result<bool> {
 
 #[cfg(test)]
 mod tests {
-    use ebb_core::payload::{CheckAnswer, CheckNext};
+    use ebb_core::tell::payload::{CheckAnswer, CheckNext};
     use serde_json::{Value, json};
 
     use crate::testing::{Fixture, NETWORK, edit};

@@ -1,9 +1,10 @@
 //! Answers a request with `ifExists` whose stack has no state. It succeeds only if the stack is gone everywhere, because a
 //! pipeline takes success for "nothing costs money any more".
 
+use ebb_core::base::text;
 use ebb_core::lock::{LockInfo, Reading};
-use ebb_core::payload::CheckAnswer;
-use ebb_core::{Bucket, Clock, Result, Run, RunOutput, RunResult, text};
+use ebb_core::tell::payload::CheckAnswer;
+use ebb_core::{Bucket, Clock, Result, Run, RunOutput, RunResult};
 use ebb_store::last_deletion::last_deletion;
 use ebb_store::stacks::no_state;
 use ebb_store::{keys_under, regions_of};

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::state::Doubtful;
-use ebb_core::{Result, text};
+use ebb_core::Result;
+use ebb_core::base::text;
+use ebb_core::cdkd::state::Doubtful;
 use ebb_store::state_file::StateFile;
 use ebb_store::unfinished::Unfinished;
 

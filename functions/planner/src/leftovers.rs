@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::leftovers::{Keep, LOG_GROUP, NamedLogs, Traces};
+use ebb_core::record::leftovers::{Keep, LOG_GROUP, NamedLogs, Traces};
 use ebb_core::{Graph, Guardrails, Result, RunError, RunRecord, RunResult, StackRef};
 use ebb_store::leftovers::{self, LeftoversError};
 use ebb_store::reconcile::Files;

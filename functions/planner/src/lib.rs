@@ -24,9 +24,9 @@ mod tests;
 
 use std::sync::{Arc, Mutex};
 
-use ebb_core::payload::PlannerRequest;
 use ebb_core::ports::Services;
 use ebb_core::sweep::payload::{Selected, StackResult};
+use ebb_core::tell::payload::PlannerRequest;
 use ebb_core::{Bucket, Guardrails, Run};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::write;

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::nearest::nearest;
+use ebb_core::base::nearest::nearest;
+use ebb_core::base::text;
 use ebb_core::request::{short_id, split_id};
-use ebb_core::{Bucket, Node, Result, Run, RunError, RunRecord, RunResult, text};
+use ebb_core::{Bucket, Node, Result, Run, RunError, RunRecord, RunResult};
 use ebb_store::{keys_under, state_file};
 
 use crate::survey::is_invalid_state;

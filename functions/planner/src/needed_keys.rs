@@ -1,8 +1,10 @@
 //! Keeps a KMS key for the data of another stack. When that stack's state is deleted, nothing shows any more that its final
 //! snapshots and retained resources need the key. So its teardown writes an object, and the teardown of the key's stack reads it.
 
-use ebb_core::keys::needed_key;
-use ebb_core::{Bucket, Graph, Put, Result, RunRecord, When, plan, text};
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::needed_key;
+use ebb_core::teardown::plan;
+use ebb_core::{Bucket, Graph, Put, Result, RunRecord, When};
 use ebb_store::{at_once, try_at_once};
 
 /// Writes which keys the run's data needs.

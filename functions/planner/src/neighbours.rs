@@ -1,15 +1,17 @@
 //! Reads the neighbours of a run under all prefixes of the bucket, and compares those that matter with the run's stacks.
-//! [`ebb_core::neighbours`] says what follows.
+//! [`ebb_core::stays::neighbours`] says what follows.
 
-use ebb_core::importers::{imports_in_text, imports_of_unparsed, not_known};
-use ebb_core::leftovers::NamedLogs;
+use ebb_core::base::text;
+use ebb_core::cdkd::state::Import;
 use ebb_core::lock::Reading;
-use ebb_core::neighbours::{self, Claims, How, Overlap, Seen, Use, Verdict, shown_prefix};
 use ebb_core::record::Exports;
-use ebb_core::state::Import;
+use ebb_core::record::leftovers::NamedLogs;
+use ebb_core::stays::neighbours::importers::{imports_in_text, imports_of_unparsed, not_known};
+use ebb_core::stays::neighbours::{self, Claims, How, Overlap, Seen, Use, Verdict, shown_prefix};
+use ebb_core::teardown::plan;
 use ebb_core::{
     Bucket, BucketErrorKind, Clock, CriticalPath, Graph, Guardrails, Layout, Node, Result, Run, RunError, RunRecord, RunResult,
-    StackKey, StackRef, StateDoc, StateSummary, plan, root_of, text,
+    StackKey, StackRef, StateDoc, StateSummary, root_of,
 };
 use ebb_store::kept_file::check_kept;
 use ebb_store::prefixes::{AllStates, Prefixes};

@@ -4,15 +4,17 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::leftovers::NamedLogs;
+use ebb_core::base::text;
 use ebb_core::lock::FenceView;
-use ebb_core::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
-use ebb_core::plan::{PlanContext, disposition};
-use ebb_core::run::summary;
+use ebb_core::record::leftovers::NamedLogs;
+use ebb_core::request::run::summary;
 use ebb_core::sweep::Deployment;
+use ebb_core::teardown::plan;
+use ebb_core::teardown::plan::{PlanContext, disposition};
+use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_core::{
     Bucket, Code, CriticalPath, FailState, Graph, Millis, Node, ResourceRecord, Result, Run, RunError, RunRecord, RunResult,
-    StackKey, Status, plan, text,
+    StackKey, Status,
 };
 use ebb_finalizer::{finish, finish_planned, mark_removed};
 use ebb_runtime::Failure;
@@ -293,7 +295,7 @@ impl Planner<'_> {
         // The newest one: a deployment that was killed may have written only the state of a nested stack.
         let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
         let deployment = Deployment::of(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
-        let unknown_fields = ebb_core::state::warn_of_unknown_fields(survey.files.values().map(|file| &file.doc));
+        let unknown_fields = ebb_core::cdkd::state::warn_of_unknown_fields(survey.files.values().map(|file| &file.doc));
         let root = survey.files.get(&self.run.stack).filter(|_| self.run.dry_run);
         let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(0));
         for (stack, file) in survey.files {

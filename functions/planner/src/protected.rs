@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::keys::kept_folder;
-use ebb_core::{BucketError, Caller, Guardrails, Result, RunResult, StackKey, StackRef, StateSummary, root_of, text};
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::kept_folder;
+use ebb_core::{BucketError, Caller, Guardrails, Result, RunResult, StackKey, StackRef, StateSummary, root_of};
 use ebb_store::kept_file::check_kept_among;
 use ebb_store::{Content, IndexedState, at_once, keys_under};
 use serde::Serialize;

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::{Guardrails, Result, Row, RunResult, StackKey, text};
+use ebb_core::base::text;
+use ebb_core::{Guardrails, Result, Row, RunResult, StackKey};
 use ebb_store::at_once;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::unfinished::Unfinished;

@@ -3,11 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::plan::disposition;
+use ebb_core::base::text;
+use ebb_core::cdkd::state::{RegionNote, is_read_only, size};
 use ebb_core::record::{Exports, Remains};
-use ebb_core::self_protection::SelfProtection;
-use ebb_core::state::{RegionNote, is_read_only, size};
-use ebb_core::{Fate, Graph, Guardrails, Node, Result, Row, Run, RunError, RunResult, StateDoc, root_of, text};
+use ebb_core::stays::self_protection::SelfProtection;
+use ebb_core::teardown::plan::disposition;
+use ebb_core::{Fate, Graph, Guardrails, Node, Result, Row, Run, RunError, RunResult, StateDoc, root_of};
 use ebb_store::kept_file::check_kept;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::unfinished::Unfinished;

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use ebb_core::lock::{Identity, LockBody};
-use ebb_core::payload::{CheckAnswer, PlanAnswer, PlanRequest, PlannerRequest};
+use ebb_core::tell::payload::{CheckAnswer, PlanAnswer, PlanRequest, PlannerRequest};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Execution, Guardrails, Millis, Object, Run, RunError, RunRecord, StackKey, TaskOutcome,
     TaskResult, run_id,

@@ -1,7 +1,8 @@
 //! Chooses what deletes a resource. A type's own provider serves it whoever created the resource, because only the provider takes
 //! final snapshots, empties containers and calls other regions. Cloud Control deletes the other types.
 
-use ebb_core::{Code, DeleteError, Options, ProvisionedBy, Resource, final_snapshot};
+use ebb_core::graph::final_snapshot;
+use ebb_core::{Code, DeleteError, Options, ProvisionedBy, Resource};
 use ebb_types::{Method, cannot_delete, is_third_party, registry};
 
 use crate::call::ProviderError;

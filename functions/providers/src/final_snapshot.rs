@@ -4,8 +4,8 @@
 //! (`by_cloud_control`).
 
 use aws_smithy_async::future::pagination_stream::PaginationStream;
-use ebb_core::leftovers::snapshot_note::Snapshot;
-use ebb_core::text;
+use ebb_core::base::text;
+use ebb_core::record::leftovers::snapshot_note::Snapshot;
 use serde::{Deserialize, Serialize};
 
 use crate::prelude::*;

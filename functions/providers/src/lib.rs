@@ -35,7 +35,7 @@ pub use call::{CallError, DeleteResult, ProviderError};
 use classify::classify;
 pub use clients::Clients;
 pub use delete_method::delete_method;
-use ebb_core::state::Proof;
+use ebb_core::cdkd::state::Proof;
 use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress, Provider, Resource};
 use ebb_types::{Method, Type};
 pub use fence_guard::with_fence;
@@ -247,7 +247,7 @@ mod tests {
             let mut bench = Bench::new("AWS::DynamoDB::Table", "orders", json!({}));
             bench.run.options.remove_protection = true;
             bench.resource.locations =
-                vec![ebb_core::state::Location { account: Some(account.into()), region: Some(region.into()) }];
+                vec![ebb_core::cdkd::state::Location { account: Some(account.into()), region: Some(region.into()) }];
             let script = Script::new();
             assert_eq!(bench.delete(&script).await.unwrap_err().reason, code);
             assert_eq!(script.seen(), Vec::<String>::new());

@@ -9,10 +9,11 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::progress::Protection;
+use ebb_core::ports::progress::Protection;
+use ebb_core::teardown::call;
 use ebb_core::{
     Bucket, BucketError, CallbackContext, Clock, Code, Context, DeleteError, ErrorKind, Fence, Millis, Preflight, Progress,
-    ProvisionedBy, Resource, Run, call,
+    ProvisionedBy, Resource, Run,
 };
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
 use serde_json::Value;
@@ -244,7 +245,7 @@ impl Bench {
 /// Adds the call that reads the protection, or the call that sets it, with the protection on or off.
 type Scripted<'a> = &'a dyn Fn(Script, bool) -> Script;
 
-/// Tests that [`ebb_core::call`] can read and set the protection of a type: it is off before the delete, on again after a
+/// Tests that [`ebb_core::teardown::call`] can read and set the protection of a type: it is off before the delete, on again after a
 /// delete that `fails`, and the preflight check names it.
 pub(crate) async fn assert_protection(
     bench: impl Fn() -> Bench,

@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use ebb_core::answer::{Address, Answer};
 use ebb_core::ports::Services;
+use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::{Caller, Put, Result, RunResult, When};
 
 const TRIES: u32 = 3;

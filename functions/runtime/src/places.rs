@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use ebb_core::client::Place;
 use ebb_core::ports::Services;
+use ebb_core::tell::client::Place;
 use ebb_core::{Bucket, Caller, Guardrails, Result, StackKey, StateBucket};
 
 pub struct OpenPlace {

@@ -4,11 +4,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use ebb_core::base::{json, text};
+use ebb_core::cdkd::state::peek_region;
 use ebb_core::ports::Services;
-use ebb_core::state::peek_region;
-use ebb_core::{
-    Bucket, Caller, Execution, ExecutionArn, Guardrails, Millis, Request, Result, Run, RunResult, json, run_id, text,
-};
+use ebb_core::{Bucket, Caller, Execution, ExecutionArn, Guardrails, Millis, Request, Result, Run, RunResult, run_id};
 use ebb_store::{keys_under, not_found};
 
 use crate::Failure;

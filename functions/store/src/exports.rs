@@ -3,8 +3,9 @@
 
 use std::time::Duration;
 
-use ebb_core::state::exports_index::without_stack;
-use ebb_core::{Bucket, Clock, Put, StackKey, When, text};
+use ebb_core::base::text;
+use ebb_core::cdkd::state::exports_index::without_stack;
+use ebb_core::{Bucket, Clock, Put, StackKey, When};
 
 use crate::{at_once, keys_under};
 

@@ -4,9 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use ebb_core::keys::{history_cleaned, own_folder};
-use ebb_core::run::is_run_id;
-use ebb_core::{Bucket, BucketError, Clock, Millis, Put, StackKey, Version, When, answer, run_id};
+use ebb_core::cdkd::keys::{history_cleaned, own_folder};
+use ebb_core::request::run::is_run_id;
+use ebb_core::tell::answer;
+use ebb_core::{Bucket, BucketError, Clock, Millis, Put, StackKey, Version, When, run_id};
 use serde_json::json;
 
 use crate::{at_once, objects_under, purge, try_at_once};
@@ -48,7 +49,7 @@ async fn claim_day(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str) -> Resu
     let (key, now) = (history_cleaned(prefix), clock.now());
     let (last, when) = match bucket.get(&key).await? {
         None => (None, When::Absent),
-        Some(object) => (ebb_core::json::member(&object.body, "cleanedAt"), When::Unchanged(object.etag)),
+        Some(object) => (ebb_core::base::json::member(&object.body, "cleanedAt"), When::Unchanged(object.etag)),
     };
     if last.is_some_and(|at| now.saturating_sub(at) < DAY) {
         return Ok(false);

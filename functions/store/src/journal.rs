@@ -1,6 +1,6 @@
 //! Keeps a stack's rollback journal true while a run deletes the resources that only the journal records.
 
-use ebb_core::state::Journal;
+use ebb_core::cdkd::state::Journal;
 use ebb_core::{Bucket, Clock, Put, Result, RunRecord, RunResult, StackKey, StateDoc};
 
 use crate::if_unchanged::{self, ChangeError};

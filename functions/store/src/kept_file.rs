@@ -1,9 +1,9 @@
 //! Reads and writes whether a person keeps a stack.
 
-use ebb_core::client::Keeping;
-use ebb_core::kept::{Kept, is_meant_for, refuse_kept_by};
-use ebb_core::keys::kept_folder;
+use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::lock::Reading;
+use ebb_core::stays::kept::{Kept, is_meant_for, refuse_kept_by};
+use ebb_core::tell::client::Keeping;
 use ebb_core::{Bucket, Clock, Result, StackKey};
 
 use crate::{if_unchanged, keys_under};

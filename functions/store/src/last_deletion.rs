@@ -2,8 +2,9 @@
 
 use std::fmt;
 
-use ebb_core::keys::own_folder;
-use ebb_core::{Bucket, Millis, Run, RunRecord, RunResult, text};
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::own_folder;
+use ebb_core::{Bucket, Millis, Run, RunRecord, RunResult};
 
 use crate::keys_under;
 

@@ -1,12 +1,13 @@
 //! Reads and changes the lists of what teardowns have left: one object for each stack under `ebb/leftovers/`. The rules are in
-//! `ebb_core::leftovers`.
+//! `ebb_core::record::leftovers`.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use ebb_core::keys::leftovers_folder;
-use ebb_core::leftovers::{Entry, List, ListError, Update};
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Result, RunError, RunRecord, RunResult, StackKey, StackRef, text};
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::leftovers_folder;
+use ebb_core::record::leftovers::{Entry, List, ListError, Update};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Result, RunError, RunRecord, RunResult, StackKey, StackRef};
 
 use crate::if_unchanged::{self, ChangeError};
 use crate::{at_once, objects_under};

@@ -6,11 +6,12 @@ mod drive;
 mod tree;
 
 use drive::drive;
+use ebb_core::base::text;
 use ebb_core::lock::{
     Acquire, Acquired, AcquiredBy, Close, Closed, FenceView, ForceUnlockInput, Identity, LockError, ReadAt, Reading, Release,
     Released, Renew, Renewed, fence,
 };
-use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey, text};
+use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
 pub use tree::{locks, tree};
 
 use crate::{at_once, purge};

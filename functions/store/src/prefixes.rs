@@ -5,11 +5,12 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::keys::parse_state_key;
-use ebb_core::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
-use ebb_core::neighbours::shown_prefix;
-use ebb_core::state::marked_prefix;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, RunResult, StackKey, StackRef, text};
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::parse_state_key;
+use ebb_core::cdkd::state::marked_prefix;
+use ebb_core::stays::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
+use ebb_core::stays::neighbours::shown_prefix;
+use ebb_core::{Bucket, BucketError, BucketErrorKind, RunResult, StackKey, StackRef};
 use futures::future::{join, try_join};
 
 use crate::stacks::PAGE;

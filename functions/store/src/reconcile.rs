@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use ebb_core::base::text::digest;
 use ebb_core::record::StateDigests;
-use ebb_core::text::digest;
 use ebb_core::{Bucket, Clock, Fate, Layout, Result, RunError, RunRecord, RunResult, StackKey, StateDoc};
 use futures::future::{join, join3, join4};
 
@@ -217,8 +217,9 @@ impl OneState<'_> {
 mod tests {
     use std::sync::Arc;
 
-    use ebb_core::text::digest;
-    use ebb_core::{BucketError, BucketErrorKind, Graph, Node, Status, plan};
+    use ebb_core::base::text::digest;
+    use ebb_core::teardown::plan;
+    use ebb_core::{BucketError, BucketErrorKind, Graph, Node, Status};
     use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
 
     use super::*;

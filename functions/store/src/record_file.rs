@@ -40,7 +40,8 @@ pub async fn write(
 mod tests {
     use std::sync::Arc;
 
-    use ebb_core::{Graph, plan};
+    use ebb_core::Graph;
+    use ebb_core::teardown::plan;
     use ebb_testing::{MemoryBucket, VirtualClock};
 
     use super::*;

@@ -1,7 +1,8 @@
 //! What the workers of a run have deleted. A state machine that is stopped loses the results of its last wave, so each worker also
 //! writes its result into the bucket. The last finish reads what the run record lacks, and deletes the folder.
 
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Put, ResourceRecord, Run, RunRecord, TaskResult, When, text};
+use ebb_core::base::text;
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Put, ResourceRecord, Run, RunRecord, TaskResult, When};
 
 use crate::{keys_under, try_at_once};
 
@@ -43,7 +44,8 @@ pub async fn remove(bucket: &dyn Bucket, run: &Run) -> Option<String> {
 mod tests {
     use std::sync::Arc;
 
-    use ebb_core::{Graph, Status, TaskOutcome, plan};
+    use ebb_core::teardown::plan;
+    use ebb_core::{Graph, Status, TaskOutcome};
     use ebb_testing::{MemoryBucket, VirtualClock};
 
     use super::*;

@@ -2,9 +2,10 @@
 //! state does not keep that: the next deployment writes the template's policy again, and a complete teardown deletes the state.
 //! `deleteRetained` never deletes a marked resource. Ebb never deletes a mark.
 
-use ebb_core::keys::retained_mark;
-use ebb_core::plan::disposition::{Marks, released};
-use ebb_core::{Bucket, Code, Graph, Node, Put, Result, Run, RunRecord, Status, When, json, text};
+use ebb_core::base::{json, text};
+use ebb_core::cdkd::keys::retained_mark;
+use ebb_core::teardown::plan::disposition::{Marks, released};
+use ebb_core::{Bucket, Code, Graph, Node, Put, Result, Run, RunRecord, Status, When};
 use serde::{Deserialize, Serialize};
 
 use crate::{at_once, try_at_once};

@@ -21,7 +21,7 @@ use aws_sdk_s3::types::{Delete, EncodingType, ObjectIdentifier};
 use aws_types::SdkConfig;
 use bytes::Bytes;
 use calls::{DateOfAnswer, decode_key};
-use ebb_core::state::size;
+use ebb_core::cdkd::state::size;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
 pub use errors::{code_and_message, error_of, text_of};
 

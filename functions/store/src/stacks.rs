@@ -3,10 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::keys::{StateKey, parse_state_key};
-use ebb_core::nearest::nearest;
-use ebb_core::state::peek_region;
-use ebb_core::{Bucket, BucketError, Run, RunError, RunResult, StackKey, StackRef, is_region, is_stack_name, text};
+use ebb_core::base::nearest::nearest;
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::{StateKey, parse_state_key};
+use ebb_core::cdkd::state::peek_region;
+use ebb_core::{Bucket, BucketError, Run, RunError, RunResult, StackKey, StackRef, is_region, is_stack_name};
 
 use crate::last_deletion::last_deletion;
 

@@ -8,11 +8,12 @@ mod legacy;
 
 pub use after_end::{delete_marker, write_retained};
 use bytes::Bytes;
-use ebb_core::state::{Belonging, peek_region};
+use ebb_core::base::text;
+use ebb_core::cdkd::state::{Belonging, peek_region};
 use ebb_core::sweep::deployment::{DEPLOYED_AT, Deployment};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
-    RunResult, Span, StackKey, StateDoc, text,
+    RunResult, Span, StackKey, StateDoc,
 };
 pub use end::{delete_journal, delete_ledger, delete_state, ledgers, may_have_journal, read_ledger};
 pub(crate) use end::{delete_state_of, read_at_end};
@@ -108,7 +109,7 @@ pub async fn graph(bucket: &dyn Bucket, record: &RunRecord) -> Option<Graph> {
         }
         nodes.extend(Node::all([(stack.as_str(), &doc)]));
     }
-    ebb_core::plan::disposition::restore(&mut nodes, record);
+    ebb_core::teardown::plan::disposition::restore(&mut nodes, record);
     Graph::build(nodes).ok()
 }
 

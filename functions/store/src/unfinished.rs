@@ -1,7 +1,9 @@
-//! Reads what a deployment or `cdkd refactor` has not finished. `ebb_core::unfinished` has the refusals.
+//! Reads what a deployment or `cdkd refactor` has not finished. `ebb_core::cdkd::unfinished` has the refusals.
 
-use ebb_core::state::Journal;
-use ebb_core::{Bucket, Object, Result, RunError, StackKey, StateDoc, text, unfinished};
+use ebb_core::base::text;
+use ebb_core::cdkd::state::Journal;
+use ebb_core::cdkd::unfinished;
+use ebb_core::{Bucket, Object, Result, RunError, StackKey, StateDoc};
 use futures::future::try_join;
 
 use crate::state_file::StateFile;

@@ -1,7 +1,8 @@
 //! Deletes the old versions of an object. A versioned bucket keeps them after a delete, so Ebb purges objects that may contain
 //! secrets or that are of no use any more. It never purges a state, so that the user can restore it.
 
-use ebb_core::{Bucket, BucketError, Version, text};
+use ebb_core::base::text;
+use ebb_core::{Bucket, BucketError, Version};
 
 /// Deletes the noncurrent versions and delete markers of exactly `key`. Returns a warning if it cannot.
 pub async fn purge(bucket: &dyn Bucket, key: &str) -> Option<String> {

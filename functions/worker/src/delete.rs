@@ -4,8 +4,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::payload::DeleteRequest;
-use ebb_core::{Context, Fence, Millis, Preflight, Progress, StackKey, Task, TaskMode, TaskOutcome, TaskResult, call};
+use ebb_core::teardown::call;
+use ebb_core::tell::payload::DeleteRequest;
+use ebb_core::{Context, Fence, Millis, Preflight, Progress, StackKey, Task, TaskMode, TaskOutcome, TaskResult};
 use ebb_providers::with_fence;
 
 use crate::fence::{LockFence, ReadOnly};

@@ -15,8 +15,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 pub use aws::AwsProviders;
-use ebb_core::payload::{DeleteRequest, WorkerRequest};
 use ebb_core::ports::Services;
+use ebb_core::tell::payload::{DeleteRequest, WorkerRequest};
 use ebb_core::{Bucket, Guardrails, Provider, Result, Run, RunError, RunResult, StackKey, TaskOutcome, TaskResult};
 use ebb_runtime::Failure;
 use ebb_store::results;

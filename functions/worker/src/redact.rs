@@ -1,7 +1,8 @@
 //! Removes secrets from AWS's texts, because a service may repeat a resource's properties in its errors. A property is secret if
 //! its name suggests it.
 
-use ebb_core::{Resource, text};
+use ebb_core::Resource;
+use ebb_core::base::text;
 use serde_json::Value;
 
 const MASK: &str = "***";

@@ -1,8 +1,8 @@
 //! Reads a task's resource from the current state. If a large state has not changed since the plan, only the part with the
 //! resource is read.
 
-use ebb_core::leftovers::LogGroup;
-use ebb_core::state::is_journal_id;
+use ebb_core::cdkd::state::is_journal_id;
+use ebb_core::record::leftovers::LogGroup;
 use ebb_core::{Bucket, Code, Fate, Resource, Result, Row, Run, RunError, StackKey, Task, TaskOutcome, TaskResult};
 use ebb_store::{journal, state_file};
 

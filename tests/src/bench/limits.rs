@@ -3,11 +3,10 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use ebb_core::payload::PlanNext;
-use ebb_core::plan::PlanContext;
-use ebb_core::{
-    Code, CriticalPath, Graph, Millis, Preflight, Reason, RunError, RunResult, Status, TaskOutcome, TaskResult, plan,
-};
+use ebb_core::teardown::plan;
+use ebb_core::teardown::plan::PlanContext;
+use ebb_core::tell::payload::PlanNext;
+use ebb_core::{Code, CriticalPath, Graph, Millis, Preflight, Reason, RunError, RunResult, Status, TaskOutcome, TaskResult};
 use serde_json::json;
 
 use super::graphs::Template;

@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
-use ebb_core::payload::{KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
 use ebb_core::ports::Services;
+use ebb_core::tell::payload::{KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
 use ebb_core::{BucketError, Execution, Guardrails, Millis, Preflight, Run, RunResult, TaskOutcome, TaskResult, run_id};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;

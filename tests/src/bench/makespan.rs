@@ -1,9 +1,10 @@
 //! Computes how long the teardown of one stack takes: with Ebb's waves, with cdkd's levels, and on the critical path. All three
 //! use the same random durations of the deletes.
 
-use ebb_core::payload::PlanNext;
-use ebb_core::plan::PlanContext;
-use ebb_core::{CriticalPath, Graph, Millis, Preflight, Run, RunError, RunResult, Status, Task, TaskOutcome, TaskResult, plan};
+use ebb_core::teardown::plan;
+use ebb_core::teardown::plan::PlanContext;
+use ebb_core::tell::payload::PlanNext;
+use ebb_core::{CriticalPath, Graph, Millis, Preflight, Run, RunError, RunResult, Status, Task, TaskOutcome, TaskResult};
 
 use super::latency::{CALL, Latencies};
 

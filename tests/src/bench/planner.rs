@@ -6,8 +6,9 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use ebb_core::plan::PlanContext;
-use ebb_core::{CriticalPath, Graph, Layout, Node, RunError, StateDoc, plan};
+use ebb_core::teardown::plan;
+use ebb_core::teardown::plan::PlanContext;
+use ebb_core::{CriticalPath, Graph, Layout, Node, RunError, StateDoc};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 

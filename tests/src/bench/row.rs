@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use ebb_core::payload::{DeleteRequest, KeeperRequest, PlanAnswer, PlanRequest, PlannerRequest};
+use ebb_core::tell::payload::{DeleteRequest, KeeperRequest, PlanAnswer, PlanRequest, PlannerRequest};
 use ebb_core::{
     Bucket, Context, Current, DeleteError, Millis, Preflight, Progress, Provider, Resource, Run, RunError, TaskOutcome,
 };

@@ -5,9 +5,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ebb_core::payload::{CheckAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
 use ebb_core::ports::Services;
 use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, WaveAnswer, WaveNext};
+use ebb_core::tell::payload::{CheckAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest};
 use ebb_core::{Execution, Guardrails, Millis, Run, RunResult, TaskOutcome, TaskResult};
 use ebb_runtime::Failure;
 use ebb_runtime::lambda::read;

@@ -4,8 +4,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ebb_core::cdkd::keys;
 use ebb_core::ports::provider::request_id;
-use ebb_core::{BucketErrorKind, Code, Context, DeleteError, ErrorKind, Progress, Put, Resource, When, keys};
+use ebb_core::{BucketErrorKind, Code, Context, DeleteError, ErrorKind, Progress, Put, Resource, When};
 use serde_json::Value;
 
 use super::aws::{Behaviour, Call};

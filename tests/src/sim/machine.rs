@@ -7,7 +7,8 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::{Millis, text};
+use ebb_core::Millis;
+use ebb_core::base::text;
 use futures::future::join_all;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;

@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use ebb_core::payload::{
+use ebb_core::ports::Services;
+use ebb_core::tell::payload::{
     CheckAnswer, DeleteRequest, FinalizerRequest, FinishAnswer, KeeperRequest, PlanAnswer, PlanNext, PlanRequest, PlannerRequest,
 };
-use ebb_core::ports::Services;
 use ebb_core::{Code, Execution, Guardrails, Run, RunOutput, RunRecord, Task, TaskOutcome, TaskResult};
 use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
 use futures::future::LocalBoxFuture;

@@ -2,7 +2,7 @@
 
 use std::panic::AssertUnwindSafe;
 
-use ebb_core::output::NextInput;
+use ebb_core::teardown::output::NextInput;
 use ebb_core::{Code, Preflight, Reason, ResourceRecord, RunOutput, RunResult};
 use futures::FutureExt;
 use serde_json::{Value, json};
@@ -238,7 +238,7 @@ async fn check(code: Code) {
             }
             assert_eq!(app.existing(), before);
         }
-        Case::NeverLeft(why) => assert_ne!(code.way_out(), Some(ebb_core::reason::WayOut::Retain), "{code}: {why}"),
+        Case::NeverLeft(why) => assert_ne!(code.way_out(), Some(ebb_core::base::reason::WayOut::Retain), "{code}: {why}"),
     }
 }
 

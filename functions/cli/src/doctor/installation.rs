@@ -1,9 +1,10 @@
 //! The checks of `ebb doctor` in the app's own account. The app makes most of the calls, so they test its rights, not the caller's.
 
 use aws_sdk_sqs::types::QueueAttributeName;
-use ebb_core::client::{BucketCheck, Place, Question, Stacks, Standing};
-use ebb_core::page::count;
-use ebb_core::{RunResult, text};
+use ebb_core::RunResult;
+use ebb_core::base::page::count;
+use ebb_core::base::text;
+use ebb_core::tell::client::{BucketCheck, Place, Question, Stacks, Standing};
 use futures::{StreamExt, stream};
 
 use super::Health::{Failed, Ok as Good, Warning};

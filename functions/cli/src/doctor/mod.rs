@@ -4,8 +4,9 @@ mod installation;
 mod samples;
 mod trial;
 
-use ebb_core::page::{count, sentence};
-use ebb_core::{RunOutput, RunResult, text};
+use ebb_core::base::page::{count, sentence};
+use ebb_core::base::text;
+use ebb_core::{RunOutput, RunResult};
 use serde::Serialize;
 use serde_json::json;
 

@@ -4,7 +4,7 @@
 use std::cell::Cell;
 
 use aws_config::SdkConfig;
-use ebb_core::page::duration;
+use ebb_core::base::page::duration;
 use ebb_core::{Millis, RunOutput, RunResult, StackKey};
 use futures::FutureExt;
 use serde_json::{Map, Value, json};

@@ -7,9 +7,10 @@ use std::collections::{BTreeSet, HashSet};
 
 use aws_sdk_sfn::types::ExecutionStatus;
 pub(crate) use choice::Choice;
-use ebb_core::page::count;
+use ebb_core::base::page::count;
+use ebb_core::base::text;
 use ebb_core::sweep::summary::SweepOutput;
-use ebb_core::{Millis, RunResult, run_id, text};
+use ebb_core::{Millis, RunResult, run_id};
 use serde_json::{Value, json};
 
 use crate::app::{App, Machine};

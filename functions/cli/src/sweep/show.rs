@@ -1,9 +1,10 @@
 //! Prints the plan and the end of a sweep.
 
-use ebb_core::page::{count, roughly, sentence};
+use ebb_core::RunResult;
+use ebb_core::base::page::{count, roughly, sentence};
+use ebb_core::base::text;
 use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::summary::{StackEnd, StackReport, SweepOutput};
-use ebb_core::{RunResult, text};
 use serde_json::Value;
 
 use crate::advice::{self, with_flags};

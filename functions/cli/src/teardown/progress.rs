@@ -3,9 +3,10 @@
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
-use ebb_core::client::{ResourceProgress, RunProgress};
-use ebb_core::page::{duration, roughly};
-use ebb_core::{Millis, Status, text};
+use ebb_core::base::page::{duration, roughly};
+use ebb_core::base::text;
+use ebb_core::tell::client::{ResourceProgress, RunProgress};
+use ebb_core::{Millis, Status};
 
 use super::show::{name_in, short_type};
 use crate::clock;

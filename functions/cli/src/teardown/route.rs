@@ -1,7 +1,7 @@
 //! The two ways of a request to the app: an execution in the caller's own account, or an event from another one.
 
-use ebb_core::client::{Question, ResourceProgress, RunProgress};
-use ebb_core::page::sentence;
+use ebb_core::base::page::sentence;
+use ebb_core::tell::client::{Question, ResourceProgress, RunProgress};
 use ebb_core::{RunOutput, RunResult, StackRef};
 use serde_json::{Value, json};
 

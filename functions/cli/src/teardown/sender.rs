@@ -3,10 +3,11 @@
 
 use aws_config::SdkConfig;
 use aws_sdk_eventbridge::types::PutEventsRequestEntry;
-use ebb_core::answer::{self, Answer};
-use ebb_core::client::RunProgress;
-use ebb_core::page::{duration, sentence};
-use ebb_core::{Millis, RunOutput, RunRecord, RunResult, account_of_role, text};
+use ebb_core::base::page::{duration, sentence};
+use ebb_core::base::text;
+use ebb_core::tell::answer::{self, Answer};
+use ebb_core::tell::client::RunProgress;
+use ebb_core::{Millis, RunOutput, RunRecord, RunResult, account_of_role};
 use serde_json::{Value, json};
 
 use super::progress::Progress;

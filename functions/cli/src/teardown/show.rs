@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::client::ResourceProgress;
-use ebb_core::output::LeftResource;
-use ebb_core::page::{count, roughly, sentence};
-use ebb_core::{RunOutput, RunResult, Status, text};
+use ebb_core::base::page::{count, roughly, sentence};
+use ebb_core::base::text;
+use ebb_core::teardown::output::LeftResource;
+use ebb_core::tell::client::ResourceProgress;
+use ebb_core::{RunOutput, RunResult, Status};
 use serde_json::{Value, json};
 
 use super::route::Plan;

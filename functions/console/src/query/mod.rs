@@ -10,8 +10,9 @@ mod tests;
 
 use std::cmp::Reverse;
 
-use ebb_core::client::{BucketCheck, FailedCheck, Installation, Leftover, Leftovers, Place, Question, Reply};
-use ebb_core::{Arn, Result, RunResult, StackRef, text};
+use ebb_core::base::text;
+use ebb_core::tell::client::{BucketCheck, FailedCheck, Installation, Leftover, Leftovers, Place, Question, Reply};
+use ebb_core::{Arn, Result, RunResult, StackRef};
 use ebb_runtime::lambda::read;
 use ebb_runtime::places::OpenPlace;
 use ebb_store::conformance;

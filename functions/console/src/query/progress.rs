@@ -1,6 +1,6 @@
 //! The resources of a run, and how far each is.
 
-use ebb_core::client::{Place, RunProgress};
+use ebb_core::tell::client::{Place, RunProgress};
 use ebb_core::{ExecutionArn, Result, RunRecord, RunResult, StackRef};
 use ebb_runtime::runs::run_in;
 use ebb_store::{record_file, state_file};

@@ -1,8 +1,9 @@
 //! The page of a report. The key comes from a listing of Ebb's own folders, because the bucket has secrets, too.
 
-use ebb_core::client::{Page, Place, ReportOf};
-use ebb_core::keys::own_folder;
-use ebb_core::{Result, RunResult, text};
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::own_folder;
+use ebb_core::tell::client::{Page, Place, ReportOf};
+use ebb_core::{Result, RunResult};
 use ebb_store::keys_under;
 
 use super::open;

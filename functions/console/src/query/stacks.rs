@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::client::{FoundStack, HeldLock, ListedStack, Place, Stacks, Standing};
-use ebb_core::kept::{Kept, is_meant_for};
-use ebb_core::keys::kept_folder;
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::kept_folder;
+use ebb_core::stays::kept::{Kept, is_meant_for};
 use ebb_core::sweep::{Tree, trees};
-use ebb_core::{Millis, Object, Result, RunError, StackRef, StateSummary, is_region, text};
+use ebb_core::tell::client::{FoundStack, HeldLock, ListedStack, Place, Stacks, Standing};
+use ebb_core::{Millis, Object, Result, RunError, StackRef, StateSummary, is_region};
 use ebb_runtime::places::OpenPlace;
 use ebb_store::index::listed_states;
 use ebb_store::{Content, IndexedState, keys_under, objects_under, regions_of, try_at_once};

@@ -1,4 +1,4 @@
-use ebb_core::client::Installation;
+use ebb_core::tell::client::Installation;
 use serde_json::{Value, json};
 
 use super::{handle, installation};

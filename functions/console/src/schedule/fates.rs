@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::base::text;
 use ebb_core::sweep::Selection;
-use ebb_core::{Millis, Result, StackRef, text};
+use ebb_core::{Millis, Result, StackRef};
 use ebb_store::at_once;
 
 use super::start::Start;

@@ -6,7 +6,7 @@ mod scheduler;
 mod start;
 mod when;
 
-use ebb_core::schedule::{Listed, Schedules, Starts};
+use ebb_core::tell::schedule::{Listed, Schedules, Starts};
 use ebb_core::{Millis, Result};
 pub(crate) use fates::{Deletion, Fate, Fates};
 pub(crate) use preview::{check, preview};

@@ -1,8 +1,9 @@
 //! Checks a schedule before it is added, and says what its first start would delete, in every account that it names.
 
-use ebb_core::page::count;
-use ebb_core::schedule::{ChosenStack, Definition, Preview, Starts};
-use ebb_core::{Millis, Result, RunResult, text};
+use ebb_core::base::page::count;
+use ebb_core::base::text;
+use ebb_core::tell::schedule::{ChosenStack, Definition, Preview, Starts};
+use ebb_core::{Millis, Result, RunResult};
 use ebb_planner::Choice;
 
 use super::start::Start;

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use aws_sdk_scheduler::operation::list_schedules::builders::ListSchedulesFluentBuilder;
 use aws_sdk_scheduler::types::ScheduleState;
 use aws_types::SdkConfig;
-use ebb_core::schedule::{Definition, Starts};
+use ebb_core::tell::schedule::{Definition, Starts};
 use ebb_core::{Millis, Result, RunResult};
 use ebb_runtime::executions::millis;
 use ebb_store::s3::code_and_message;

@@ -1,7 +1,7 @@
 //! One start of a schedule. A teardown is forecast as a sweep that names its stack, so both have the same checks.
 
-use ebb_core::schedule::{Definition, Starts};
 use ebb_core::sweep::{Location, Select, Sweep, SweepRequest};
+use ebb_core::tell::schedule::{Definition, Starts};
 use ebb_core::{Millis, Request, Result, RunResult};
 use ebb_planner::{Choice, Forecaster};
 

@@ -2,7 +2,8 @@
 
 use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
-use ebb_core::{Millis, Result, RunError, RunResult, text};
+use ebb_core::base::text;
+use ebb_core::{Millis, Result, RunError, RunResult};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;

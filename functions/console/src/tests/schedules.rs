@@ -1,7 +1,7 @@
 //! The forecast of the list, and the check of a new schedule. It is 13:31, and `nightly` starts at 22:00.
 
-use ebb_core::kept::Kept;
-use ebb_core::schedule::{Definition, Starts};
+use ebb_core::stays::kept::Kept;
+use ebb_core::tell::schedule::{Definition, Starts};
 use ebb_core::{Guardrails, RunResult};
 use serde_json::{Value, json};
 

@@ -5,10 +5,10 @@ mod leftovers;
 
 use std::collections::BTreeMap;
 
+use ebb_core::base::text::digest;
+use ebb_core::ports::progress::Protection;
 use ebb_core::ports::provider::response_keys;
-use ebb_core::progress::Protection;
 use ebb_core::record::StateDigests;
-use ebb_core::text::digest;
 use ebb_core::{Code, Layout, ResourceRecord, StackKey, StateDoc, Status, TaskOutcome, TaskResult};
 use ebb_store::reconcile::trimmed;
 use serde_json::{Value, json};

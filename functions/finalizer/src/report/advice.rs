@@ -3,10 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::output::NextInput;
-use ebb_core::reason::WayOut;
+use ebb_core::base::reason::WayOut;
+use ebb_core::base::text;
 use ebb_core::request::short_id;
-use ebb_core::{Code, Options, ResourceRecord, Run, RunRecord, RunResult, Status, is_custom_resource, text};
+use ebb_core::teardown::output::NextInput;
+use ebb_core::{Code, Options, ResourceRecord, Run, RunRecord, RunResult, Status, is_custom_resource};
 
 use super::next_input::NextRequest;
 use super::obstacles::{Obstacle, needed_by_guarded, obstacles};

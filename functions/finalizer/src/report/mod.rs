@@ -12,10 +12,11 @@ mod resource;
 mod timeline;
 
 pub(crate) use advice::Advice;
+use ebb_core::base::{links, text};
 use ebb_core::compat::Compatibility;
-use ebb_core::output::NextInput;
 use ebb_core::record::Counts;
-use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, ReportFiles, RunRecord, RunResult, When, links, text};
+use ebb_core::teardown::output::NextInput;
+use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, ReportFiles, RunRecord, RunResult, When};
 pub use leftovers::Leftover;
 pub use resource::ResourceReport;
 use serde::{Serialize, Serializer};

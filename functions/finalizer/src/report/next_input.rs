@@ -1,8 +1,9 @@
 //! Builds the input for the next teardown of a stack from the request of the last one.
 
-use ebb_core::output::NextInput;
+use ebb_core::base::text;
 use ebb_core::request::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id};
-use ebb_core::{Run, RunRecord, RunResult, text};
+use ebb_core::teardown::output::NextInput;
+use ebb_core::{Run, RunRecord, RunResult};
 use serde_json::json;
 
 use crate::finish::STATE_NOT_WRITTEN;

@@ -1,6 +1,6 @@
 //! The resources because of which a stack does not end, without those that only wait for them.
 
-use ebb_core::reason::WayOut;
+use ebb_core::base::reason::WayOut;
 use ebb_core::{Code, Preflight, Reason, ResourceRecord, RunRecord, Status};
 
 pub(super) struct Obstacle<'a> {

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::iter::successors;
 
-use ebb_core::page::{Tone, bullets, construct_path, count, duration, headline, page as whole_page, period, sentence};
-use ebb_core::{RunResult, Status, links};
+use ebb_core::base::links;
+use ebb_core::base::page::{Tone, bullets, construct_path, count, duration, headline, page as whole_page, period, sentence};
+use ebb_core::{RunResult, Status};
 use maud::{Markup, html};
 
 use super::resource::short_type;

@@ -1,6 +1,7 @@
 //! One resource of a report.
 
-use ebb_core::{Millis, ResourceRecord, RunRecord, Status, text};
+use ebb_core::base::text;
+use ebb_core::{Millis, ResourceRecord, RunRecord, Status};
 use serde::{Serialize, Serializer};
 
 use crate::reason::{advice, name_in, reason};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::Millis;
-use ebb_core::page::{count, duration};
+use ebb_core::base::page::{count, duration};
 use maud::{Markup, html};
 
 use super::resource::short_type;

@@ -1,10 +1,11 @@
 //! Checks the request of a sweep, and later the number of chosen stacks, which it limits and announces.
 
-use ebb_core::notification::announcement_within;
+use ebb_core::base::text;
 use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
 use ebb_core::sweep::request::{MAX_STACKS, refuse_overlap};
 use ebb_core::sweep::{Chosen, Selection, Sweep, SweepRequest};
-use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, compat, text};
+use ebb_core::tell::notification::announcement_within;
+use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, compat};
 use ebb_runtime::Failure;
 use ebb_runtime::runs::{parse_arn, started};
 use ebb_store::at_once;

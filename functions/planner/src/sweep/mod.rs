@@ -11,8 +11,9 @@ use std::sync::Arc;
 
 pub(crate) use authorize::{authorize, check};
 pub(crate) use choose::choose;
+use ebb_core::base::json;
 use ebb_core::sweep::{BucketLocation, Location, RECORD_VERSION, Sweep};
-use ebb_core::{Bucket, Caller, Result, Run, RunResult, json};
+use ebb_core::{Bucket, Caller, Result, Run, RunResult};
 pub(crate) use summarize::summarize;
 pub(crate) use wave::wave;
 

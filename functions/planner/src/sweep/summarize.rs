@@ -1,9 +1,9 @@
 //! Reports the results of a sweep: in a report for each location, and in the execution's output.
 
-use ebb_core::payload::FinishAnswer;
 use ebb_core::sweep::payload::{Selected, SelectedSweep};
 use ebb_core::sweep::summary::{LocationOutcome, SweepOutput, SweepReport};
 use ebb_core::sweep::{Group, Selection, Sweep};
+use ebb_core::tell::payload::FinishAnswer;
 use ebb_core::{Put, Result, RunError, RunResult, When, compat};
 use ebb_runtime::Failure;
 use ebb_store::{at_once, try_at_once};

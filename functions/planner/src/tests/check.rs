@@ -1,5 +1,5 @@
-use ebb_core::kept::Kept;
-use ebb_core::payload::{CheckAnswer, CheckNext};
+use ebb_core::stays::kept::Kept;
+use ebb_core::tell::payload::{CheckAnswer, CheckNext};
 use ebb_core::{BucketErrorKind, Execution, RunResult, run_id};
 use serde_json::{Value, json};
 

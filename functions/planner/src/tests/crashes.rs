@@ -1,6 +1,6 @@
 use std::collections::BTreeMap;
 
-use ebb_core::payload::PlanNext;
+use ebb_core::tell::payload::PlanNext;
 use ebb_core::{Bucket, BucketErrorKind, Code, Put, Run, RunResult, Status, TaskOutcome, When};
 use serde_json::{Value, json};
 
@@ -40,7 +40,7 @@ async fn a_state_that_was_not_written_is_written_by_the_next_plan() {
         assert_eq!((answer.next, answer.step), (PlanNext::Wave, 2));
         assert_eq!(fixture.record(&run), claimed);
         let state = fixture.object(&run.key().state()).unwrap();
-        assert_eq!(ebb_core::text::digest(state.as_bytes()), claimed.stacks["EdgeNetwork"].after);
+        assert_eq!(ebb_core::base::text::digest(state.as_bytes()), claimed.stacks["EdgeNetwork"].after);
         let state: Value = serde_json::from_str(&state).unwrap();
         assert_eq!((state["resources"].as_object().unwrap().len(), &state["lastModified"]), (23, &json!(claimed.at)));
     }

@@ -1,6 +1,7 @@
-use ebb_core::payload::{CheckAnswer, CheckNext};
 use ebb_core::record::Ended;
-use ebb_core::{BucketErrorKind, Graph, Run, RunResult, plan};
+use ebb_core::teardown::plan;
+use ebb_core::tell::payload::{CheckAnswer, CheckNext};
+use ebb_core::{BucketErrorKind, Graph, Run, RunResult};
 use serde_json::{Value, json};
 
 use crate::testing::*;

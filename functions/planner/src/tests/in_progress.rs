@@ -1,5 +1,5 @@
 use ebb_core::TaskOutcome;
-use ebb_core::payload::PlanNext;
+use ebb_core::tell::payload::PlanNext;
 use serde_json::{Value, json};
 
 use crate::testing::*;

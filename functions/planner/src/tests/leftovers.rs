@@ -1,7 +1,7 @@
 //! Whole runs that leave something, with and without `deleteLogs`.
 
-use ebb_core::leftovers::List;
-use ebb_core::payload::PlanNext;
+use ebb_core::record::leftovers::List;
+use ebb_core::tell::payload::PlanNext;
 use ebb_core::{BucketErrorKind, Code, Preflight, Run, TaskOutcome};
 use serde_json::{Value, json};
 

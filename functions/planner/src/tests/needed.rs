@@ -1,6 +1,6 @@
 //! Tests runs whose neighbours need a resource without an export, or have their states under another prefix.
 
-use ebb_core::payload::{CheckNext, PlanNext};
+use ebb_core::tell::payload::{CheckNext, PlanNext};
 use ebb_core::{BucketErrorKind, Code, Preflight, Run, RunRecord, Status, TaskOutcome};
 use serde_json::{Value, json};
 
@@ -227,7 +227,7 @@ async fn goes_with_counts_only_for_a_stack_that_could_be_torn_down() {
         put(&fixture, "cdkd/A", exporter("A", "B", &[]));
         put(&fixture, "cdkd/B", exporter("B", "A", &[]));
         if is_kept {
-            fixture.put(&run_of("A").key().kept(), &json!(ebb_core::kept::Kept::new(T * 2, "Ana", "", T)).to_string());
+            fixture.put(&run_of("A").key().kept(), &json!(ebb_core::stays::kept::Kept::new(T * 2, "Ana", "", T)).to_string());
         }
         let refused = refusal(&fixture, "B", json!({"goesWith": [goes_with]})).await;
         assert_eq!(refused.is_some_and(|cause| cause.contains("A in us-east-1 uses")), is_refused, "{guardrail:?} {goes_with}");

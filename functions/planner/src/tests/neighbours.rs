@@ -1,8 +1,8 @@
 //! Tests runs whose neighbours record the same resources, or use values of the run's stacks.
 
-use ebb_core::kept::Kept;
-use ebb_core::keys::needed_key;
-use ebb_core::payload::{CheckNext, PlanNext, PlanRequest};
+use ebb_core::cdkd::keys::needed_key;
+use ebb_core::stays::kept::Kept;
+use ebb_core::tell::payload::{CheckNext, PlanNext, PlanRequest};
 use ebb_core::{BucketErrorKind, Code, Preflight, Run, RunRecord, RunResult, Status, TaskOutcome};
 use serde_json::{Value, json};
 

@@ -1,5 +1,5 @@
 use ebb_core::lock::{Identity, LockBody};
-use ebb_core::payload::{PlanAnswer, PlanNext};
+use ebb_core::tell::payload::{PlanAnswer, PlanNext};
 use ebb_core::{BucketErrorKind, Preflight, Run, RunResult, Status, TaskOutcome};
 use serde_json::{Value, json};
 
@@ -80,7 +80,8 @@ async fn every_plan_of_a_run_can_be_repeated_in_a_new_container() {
         let run = run(sample.1, serde_json::from_str::<Value>(sample.0).unwrap()["region"].as_str().unwrap(), FAST());
         fixture.put(&run.key().state(), sample.0);
         fixture.put_lock(&run.key(), &run, None);
-        let mut request = ebb_core::payload::PlanRequest { run, segment: 1, step: 0, errors_since: None, results: Vec::new() };
+        let mut request =
+            ebb_core::tell::payload::PlanRequest { run, segment: 1, step: 0, errors_since: None, results: Vec::new() };
         loop {
             let first = fixture.plan_value(&request).await;
             fixture.cold();
@@ -166,11 +167,13 @@ async fn a_missing_or_invalid_run_record_ends_the_run() {
     segment.all(TaskOutcome::Deleted, &[]);
     stopped(&fixture.plan(&segment.request).await, RunResult::RunRecordLost);
     // A new segment does not start over either.
-    let next = ebb_core::payload::PlanRequest { segment: 2, step: 0, errors_since: None, results: Vec::new(), run: run.clone() };
+    let next =
+        ebb_core::tell::payload::PlanRequest { segment: 2, step: 0, errors_since: None, results: Vec::new(), run: run.clone() };
     stopped(&fixture.plan(&next).await, RunResult::RunRecordLost);
     // Someone has restored an older record.
     fixture.put(&key, &record);
-    let ahead = ebb_core::payload::PlanRequest { segment: 1, step: 7, errors_since: None, results: Vec::new(), run: run.clone() };
+    let ahead =
+        ebb_core::tell::payload::PlanRequest { segment: 1, step: 7, errors_since: None, results: Vec::new(), run: run.clone() };
     stopped(&fixture.plan(&ahead).await, RunResult::RunRecordLost);
     assert_eq!(fixture.object(&run.key().state()), before);
 }
@@ -239,7 +242,7 @@ async fn a_stack_that_was_deployed_while_the_run_waited_for_the_lock_is_refused(
         if fresh {
             // A dry run succeeds and says why a teardown would be refused.
             assert_eq!((answer.next, answer.fail.error.as_deref()), (PlanNext::Finish, (!dry_run).then_some("Refused")));
-            assert_eq!(fixture.record(&run).run_error, Some(ebb_core::run::deployed_again(Some(T))));
+            assert_eq!(fixture.record(&run).run_error, Some(ebb_core::request::run::deployed_again(Some(T))));
             assert!(fixture.record(&run).resources.is_empty());
             assert_eq!(fixture.object(&run.key().state()), Some(state));
             continue;

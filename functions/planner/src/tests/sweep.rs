@@ -2,7 +2,7 @@
 
 mod problems;
 
-use ebb_core::kept::Kept;
+use ebb_core::stays::kept::Kept;
 use ebb_core::sweep::Sweep;
 use ebb_core::sweep::payload::{AuthorizeAnswer, Selected, StackResult, SweepAnswer, SweepNext, WaveAnswer, WaveNext};
 use ebb_core::{BucketErrorKind, Execution, RunResult, StackKey};

@@ -1,4 +1,4 @@
-use ebb_core::payload::{PlanNext, PlanRequest};
+use ebb_core::tell::payload::{PlanNext, PlanRequest};
 use ebb_core::{Layout, Row, StateDoc, TaskOutcome};
 use serde_json::{Value, json};
 

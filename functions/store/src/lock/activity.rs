@@ -2,7 +2,8 @@
 
 use std::collections::HashMap;
 
-use ebb_core::{Bucket, BucketError, Clock, Millis, StackKey, root_of, text};
+use ebb_core::base::text;
+use ebb_core::{Bucket, BucketError, Clock, Millis, StackKey, root_of};
 use serde::Deserialize;
 
 use crate::{keys_under, try_at_once};

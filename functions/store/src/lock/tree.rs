@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::keys::{StateKey, parse_state_key};
+use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::{Bucket, BucketError, Run, StackKey};
 
 use crate::keys_under;

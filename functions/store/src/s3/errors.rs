@@ -2,7 +2,8 @@
 
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use aws_smithy_runtime_api::client::orchestrator::HttpResponse;
-use ebb_core::{BucketError, BucketErrorKind, text};
+use ebb_core::base::text;
+use ebb_core::{BucketError, BucketErrorKind};
 
 pub fn error_of<E>(operation: &'static str, key: &str, error: &SdkError<E, HttpResponse>) -> BucketError
 where

@@ -1,4 +1,4 @@
-use ebb_core::keys::{StateKey, parse_state_key};
+use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::{StackKey, StackRef};
 use ebb_testing::{Replay, answer};
 

@@ -1,8 +1,9 @@
 //! What cdkd writes after it has deleted a state, under the stack's lock: `retained.json` and the registry marker. A failure is only
 //! a warning, because neither is the record of a resource.
 
-use ebb_core::state::{RetainedFile, marked_prefix};
-use ebb_core::{Bucket, BucketErrorKind, Clock, Millis, Put, RunRecord, StackKey, When, root_of, text};
+use ebb_core::base::text;
+use ebb_core::cdkd::state::{RetainedFile, marked_prefix};
+use ebb_core::{Bucket, BucketErrorKind, Clock, Millis, Put, RunRecord, StackKey, When, root_of};
 
 use crate::if_unchanged::{self, ChangeError};
 

@@ -1,7 +1,8 @@
 //! Deletes the files of a stack without resources: the ledgers, then the state, then the rollback journal.
 
-use ebb_core::state::{Belonging, peek_region};
-use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Result, RunError, RunRecord, RunResult, StackKey, text};
+use ebb_core::base::text;
+use ebb_core::cdkd::state::{Belonging, peek_region};
+use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Result, RunError, RunRecord, RunResult, StackKey};
 use futures::future::join;
 
 use super::legacy::{LegacyState, unreadable};

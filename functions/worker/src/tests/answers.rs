@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use ebb_core::progress::PassingError;
+use ebb_core::ports::progress::PassingError;
 use ebb_core::{CallbackContext, Clock, Code, DeleteError, ErrorKind, Progress, Reason, TaskOutcome, TaskResult};
 use serde_json::json;
 

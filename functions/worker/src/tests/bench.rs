@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_core::lock::{Identity, LockBody};
-use ebb_core::payload::DeleteRequest;
+use ebb_core::tell::payload::DeleteRequest;
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, CallbackContext, Clock, Context, Current, DeleteError, Guardrails, Millis, Preflight,
     Progress, Provider, Resource, Run, RunError, Task, TaskMode, TaskResult,

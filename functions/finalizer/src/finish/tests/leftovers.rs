@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ebb_core::leftovers::{List, LogGroup};
+use ebb_core::record::leftovers::{List, LogGroup};
 
 use super::*;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::kept::Kept;
-use ebb_core::notification::{Finished, notification};
+use ebb_core::stays::kept::Kept;
 use ebb_core::sweep::payload::{StackResult, SweepNext};
+use ebb_core::tell::notification::{Finished, notification};
 use ebb_core::{Bucket, Put, RunResult, When};
 use serde_json::{Value, json};
 

@@ -18,7 +18,10 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
     // Cloud Control's delete has no parameter for a final snapshot.
     if r.snapshot {
-        return Err(ProviderError::refuse(Code::FinalSnapshotUnsupported, ebb_core::final_snapshot::none_of(&r.resource_type)));
+        return Err(ProviderError::refuse(
+            Code::FinalSnapshotUnsupported,
+            ebb_core::graph::final_snapshot::none_of(&r.resource_type),
+        ));
     }
     super::delete(r, cx).await.map_err(|error| match error {
         // The role could not empty it. The advice for `DataGuard` is an option that the request has already.

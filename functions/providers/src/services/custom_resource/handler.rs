@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use aws_sdk_lambda::types::{FunctionConfiguration, LastUpdateStatus, State};
-use ebb_core::service_token;
+use ebb_core::cdkd::service_token;
 
 use super::{HandlerState, READINESS, send};
 use crate::prelude::*;

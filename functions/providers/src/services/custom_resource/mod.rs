@@ -14,9 +14,10 @@ mod target;
 mod tests;
 
 use answer::{Answer, Payload};
+use ebb_core::base::text;
+use ebb_core::cdkd::keys;
 use ebb_core::compat::earlier_response_key;
 use ebb_core::ports::provider::{DELIVERIES, holds_mask, request_id};
-use ebb_core::{keys, text};
 use handler::{Handler, Readiness};
 use response::{Found, Mark};
 use send::Sent;

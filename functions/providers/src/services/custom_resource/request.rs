@@ -1,6 +1,6 @@
 //! The Delete event in CloudFormation's form.
 
-use ebb_core::state::{Step, TypedLeaves};
+use ebb_core::cdkd::state::{Step, TypedLeaves};
 use ebb_core::{ExecutionArn, Run};
 
 use crate::prelude::*;

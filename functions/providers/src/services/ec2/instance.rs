@@ -1,7 +1,7 @@
 //! AWS still lists a terminated instance for about an hour. Volumes without DeleteOnTermination outlive their instance.
 
 use aws_sdk_ec2::types::{AttributeBooleanValue, InstanceAttributeName, InstanceStateName};
-use ebb_core::progress::Protection;
+use ebb_core::ports::progress::Protection;
 
 use crate::prelude::*;
 

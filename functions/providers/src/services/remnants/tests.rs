@@ -1,4 +1,4 @@
-use ebb_core::state::{Origin, Proof, Remnant};
+use ebb_core::cdkd::state::{Origin, Proof, Remnant};
 use ebb_core::{Code, Progress};
 use serde_json::{Value, json};
 

@@ -3,7 +3,7 @@
 //! certificate hold nothing: AWS adds them and leaves them behind.
 
 use aws_sdk_route53::types::{AcceleratedRecoveryStatus, HostedZone, ResourceRecordSet, RrType};
-use ebb_core::text;
+use ebb_core::base::text;
 
 use super::{bare, batches, delete_sets, name, zone_id};
 use crate::prelude::*;

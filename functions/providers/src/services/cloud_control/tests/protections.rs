@@ -1,7 +1,7 @@
 //! Deletion protections that Cloud Control switches: only if the request asks for it and they are on, and on again after a
 //! final failure.
 
-use ebb_core::progress::Protection;
+use ebb_core::ports::progress::Protection;
 use ebb_core::{ErrorKind, Progress};
 use serde_json::{Value, json};
 
