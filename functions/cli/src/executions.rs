@@ -3,7 +3,7 @@
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use ebb_core::base::text;
-use ebb_core::tell::client::PLAN_PREFIX;
+use ebb_core::request::PLAN_PREFIX;
 use ebb_core::tell::notification::Finished;
 use ebb_core::{ExecutionArn, Millis, RunResult};
 use serde_json::Value;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::sweep::tree::Read;
+use ebb_core::stays::neighbours::read::Read;
 use ebb_core::sweep::trees;
 use ebb_core::{CriticalPath, Graph, Node, StateDoc};
 use ebb_store::index::listed_states;

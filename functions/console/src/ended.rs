@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::sync::{Arc, PoisonError};
 
-use ebb_core::tell::client::PLAN_PREFIX;
+use ebb_core::request::PLAN_PREFIX;
 use ebb_core::tell::notification::{Detail, Finished, Subject, notification};
 
 use crate::prelude::*;

@@ -6,9 +6,8 @@ use std::time::Duration;
 
 use ebb_core::base::links;
 use ebb_core::base::reason::WayOut;
-use ebb_core::request::short_id;
+use ebb_core::request::{PLAN_PREFIX, short_id};
 use ebb_core::teardown::output::{LeftResource, Plan};
-use ebb_core::tell::client::PLAN_PREFIX;
 use ebb_core::{Code, Request, RunOutput};
 use ebb_store::state_file;
 use serde_json::json;

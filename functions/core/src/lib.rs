@@ -18,25 +18,31 @@ pub mod teardown;
 pub mod tell;
 
 pub use base::arn::Arn;
+pub use base::clock::{Clock, Millis};
+pub use base::execution::{ExecutionArn, run_id};
+pub use base::names::{account_of_role, is_account, is_region, is_stack_name};
 pub use base::reason::{Code, Reason};
 pub use base::run_result::{FailState, Result, RunError, RunResult};
 pub use cdkd::keys::{StackKey, StackRef, root_of};
+pub use cdkd::resource::{ProvisionedBy, Resource, is_masked};
 pub use cdkd::state::{Layout, Policy, Row, StateDoc};
+pub use ebb_types::is_custom_resource;
+pub use graph::fate::{Fate, Retention};
 pub use graph::{Graph, Node};
 pub use old_paths::of_root::*;
+pub use ports::Span;
 pub use ports::current::Current;
 pub use ports::progress::{CallbackContext, DeleteError, ErrorKind, Preflight, Progress};
 pub use ports::{
-    Accounts, Bucket, BucketError, BucketErrorKind, Caller, Clock, Context, End, Execution, Executions, Fence, Listing, Millis,
-    Object, Provider, ProvisionedBy, Put, Resource, Services, StateBucket, Version, When, is_custom_resource, is_masked,
+    Accounts, Bucket, BucketError, BucketErrorKind, Caller, Context, End, Execution, Executions, Fence, Listing, Object,
+    Provider, Put, Services, StateBucket, Version, When,
 };
 pub use record::status::Status;
-pub use record::wave::{Span, Task, TaskMode, TaskOutcome, TaskResult};
+pub use record::wave::{Task, TaskMode, TaskOutcome, TaskResult};
 pub use record::{ResourceRecord, RunRecord};
-pub use request::run::{ExecutionArn, Run, Target, run_id};
-pub use request::{Options, Request, account_of_role, is_account, is_region, is_stack_name};
+pub use request::run::{Run, Target};
+pub use request::{Options, Request};
 pub use stays::guardrails::Guardrails;
 pub use stays::neighbours::state_summary::StateSummary;
 pub use teardown::output::{ReportFiles, RunOutput};
 pub use teardown::plan::CriticalPath;
-pub use teardown::plan::disposition::{Fate, Retention};

@@ -4,8 +4,8 @@
 
 use std::time::Duration;
 
+use ebb_core::base::compatibility::Compatibility;
 use ebb_core::base::text;
-use ebb_core::compat::Compatibility;
 use ebb_core::ports::Services;
 use ebb_core::record::Ended;
 use ebb_core::tell::payload::FinishAnswer;

@@ -2,8 +2,8 @@
 //! written with it.
 
 use ebb_core::base::text;
-use ebb_core::stays::neighbours::Needable;
-use ebb_core::teardown::plan::{self, Need};
+use ebb_core::stays::neighbours::{Need, Needable};
+use ebb_core::teardown::plan;
 use ebb_core::{Bucket, BucketErrorKind, Graph, Result, RunRecord};
 
 pub(crate) enum BucketKey {

@@ -1,6 +1,6 @@
 //! Checks whether an execution may tear down its stack. Changes nothing, but tells the sender of an event that its request was accepted.
 
-use ebb_core::stays::neighbours::state_summary::owner_of;
+use ebb_core::cdkd::owner::owner_of;
 use ebb_core::teardown::plan;
 use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::tell::payload::CheckAnswer;

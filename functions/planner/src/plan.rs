@@ -5,10 +5,10 @@
 use std::collections::BTreeMap;
 
 use ebb_core::base::text;
+use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::lock::FenceView;
 use ebb_core::record::leftovers::NamedLogs;
 use ebb_core::request::run::summary;
-use ebb_core::sweep::Deployment;
 use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::{PlanContext, disposition};
 use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};

@@ -1,6 +1,6 @@
 //! Reads recorded ids for AWS calls: refuses masked and empty ids, and splits composite ids at their `|`.
 
-use ebb_core::ports::provider::Masked;
+use ebb_core::cdkd::resource::Masked;
 use ebb_core::{ProvisionedBy, Resource, is_masked};
 use ebb_types::registry;
 

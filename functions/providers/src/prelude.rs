@@ -2,7 +2,7 @@
 
 pub(crate) use std::time::Duration;
 
-pub(crate) use ebb_core::ports::provider::{Masked, is_masked, is_true};
+pub(crate) use ebb_core::cdkd::resource::{Masked, is_masked, is_true};
 pub(crate) use ebb_core::{
     Arn, CallbackContext, Code, Current, DeleteError, ErrorKind, Millis, Preflight, Progress, Reason, Resource,
 };

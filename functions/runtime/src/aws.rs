@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ebb_core::Clock;
-use ebb_core::compat::Compatibility;
+use ebb_core::base::compatibility::Compatibility;
 use ebb_core::ports::Services;
 
 use crate::{AwsAccounts, Sessions, SfnExecutions, SystemClock};

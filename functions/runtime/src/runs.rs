@@ -97,7 +97,7 @@ async fn only_region(bucket: &dyn Bucket, run: &Run) -> Result<String> {
     let stack = text::display(&run.stack);
     let refuse = |message: String| Err(RunResult::InvalidRequest.because(message));
     match regions.iter().collect::<Vec<_>>()[..] {
-        [region] if ebb_core::request::is_region(region) => Ok(region.clone()),
+        [region] if ebb_core::base::names::is_region(region) => Ok(region.clone()),
         [region] => refuse(format!("the key of the state of {stack} contains {}, which is not a region", text::ascii(region))),
         [] if has_legacy => refuse(format!("the key of the state of {stack} contains no region: set `region`")),
         [] => Err(not_found(bucket, run).await),

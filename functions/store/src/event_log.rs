@@ -6,10 +6,10 @@ mod tests;
 
 use std::collections::BTreeMap;
 
+use ebb_core::base::execution::is_run_id;
 use ebb_core::base::text;
 use ebb_core::cdkd::state::events::with_run;
 pub use ebb_core::cdkd::state::events::{Counts, Event, EventError, EventResult, EventType, RunEvents, VERSION};
-use ebb_core::request::run::is_run_id;
 use ebb_core::{Bucket, BucketError, Object, Put, StackKey, When};
 use futures::future::join;
 

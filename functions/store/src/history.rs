@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use ebb_core::base::execution::is_run_id;
 use ebb_core::cdkd::keys::{history_cleaned, own_folder};
-use ebb_core::request::run::is_run_id;
 use ebb_core::tell::answer;
 use ebb_core::{Bucket, BucketError, Clock, Millis, Put, StackKey, Version, When, run_id};
 use serde_json::json;

@@ -7,12 +7,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
 use ebb_core::base::json;
+use ebb_core::cdkd::deployment::Deployment;
+use ebb_core::cdkd::identity::Hash;
 use ebb_core::cdkd::keys::{StateKey, parse_state_key, states_index};
 use ebb_core::cdkd::state::peek_region;
-use ebb_core::stays::neighbours::identity::Hash;
 use ebb_core::stays::neighbours::reads_by_use;
 use ebb_core::stays::neighbours::state_summary::RULES;
-use ebb_core::sweep::Deployment;
 use ebb_core::sweep::tree::ListedState;
 use ebb_core::{Bucket, BucketError, Layout, Put, RunError, StackRef, StateDoc, StateSummary, When};
 use serde::{Deserialize, Serialize};

@@ -9,8 +9,8 @@ mod legacy;
 pub use after_end::{delete_marker, write_retained};
 use bytes::Bytes;
 use ebb_core::base::text;
+use ebb_core::cdkd::deployment::{DEPLOYED_AT, Deployment};
 use ebb_core::cdkd::state::{Belonging, peek_region};
-use ebb_core::sweep::deployment::{DEPLOYED_AT, Deployment};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
     RunResult, Span, StackKey, StateDoc,

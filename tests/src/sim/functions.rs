@@ -8,7 +8,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::compat::Compatibility;
+use ebb_core::base::compatibility::Compatibility;
 use ebb_core::ports::Services;
 use ebb_core::{
     Accounts, Bucket, Caller, Clock, Execution, Executions, Guardrails, Millis, Provider, Run, RunError, RunResult, StateBucket,

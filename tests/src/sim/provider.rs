@@ -178,7 +178,7 @@ fn run_error(refused: Refused, resource: &Resource) -> DeleteError {
 }
 
 fn masked(resource: &Resource) -> bool {
-    resource.properties.values().filter_map(|value| value.as_str()).any(ebb_core::ports::provider::is_masked)
+    resource.properties.values().filter_map(|value| value.as_str()).any(ebb_core::cdkd::resource::is_masked)
 }
 
 /// Whether a type supports snapshots.

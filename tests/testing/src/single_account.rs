@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use ebb_core::compat::Compatibility;
+use ebb_core::base::compatibility::Compatibility;
 use ebb_core::ports::Services;
 use ebb_core::{Accounts, Bucket, Caller, Clock, Execution, Executions, Run, RunError, StateBucket, Target};
 use serde_json::json;

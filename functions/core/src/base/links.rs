@@ -37,7 +37,7 @@ pub(crate) fn host(partition: &str, region: &str) -> Option<String> {
         "aws-us-gov" => "console.amazonaws-us-gov.com",
         _ => return None,
     };
-    crate::request::is_region(region).then(|| format!("{region}.{domain}"))
+    crate::base::names::is_region(region).then(|| format!("{region}.{domain}"))
 }
 
 #[cfg(test)]

@@ -1,14 +1,22 @@
 //! What every room uses: texts, JSON, names, times, reason codes and results. It knows nothing of stacks.
 
+pub mod age;
 pub(crate) mod arn;
+pub mod clock;
+pub mod compatibility;
 pub mod crash;
+pub(crate) mod date;
+pub mod execution;
 pub mod fit;
 pub(crate) mod glob;
 pub mod json;
 pub mod json_indent;
 pub mod links;
+pub mod members;
+pub mod names;
 pub mod nearest;
 pub mod page;
 pub mod reason;
 pub mod run_result;
+pub(crate) mod subject;
 pub mod text;

@@ -1,6 +1,11 @@
 //! cdkd's formats: the keys of its bucket, its states and what lies beside them, and what a recorded resource means in AWS.
 
+pub mod deployment;
+pub mod identity;
 pub mod keys;
+pub mod owner;
+pub mod resource;
 pub mod service_token;
 pub mod state;
+pub mod tag_values;
 pub mod unfinished;

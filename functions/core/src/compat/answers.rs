@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::Compatibility;
 use super::names::{CODES, LOCATION, RESULT, STACK_RESULTS, SWEEP, SWEEP_COUNTS, add_old_fields, items, to_old_value};
+use crate::base::compatibility::Compatibility;
+use crate::base::subject::subject_line;
 use crate::record::Counts;
-use crate::tell::notification::subject_line;
 use crate::{ReportFiles, RunResult};
 
 impl Compatibility {

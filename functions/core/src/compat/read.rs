@@ -9,6 +9,7 @@ use super::names::{
 };
 use crate::ExecutionArn;
 use crate::base::links;
+use crate::request::ForceUnlockRequest;
 use crate::sweep::{Group, RECORD_VERSION, Selection};
 
 /// The output or the Cause of `execution`. Step Functions keeps it for 90 days, so an earlier release may have written it.
@@ -55,8 +56,14 @@ pub fn group(body: &[u8]) -> Option<Group> {
     Some(Group { record_version: RECORD_VERSION, ..serde_json::from_value(group).ok()? })
 }
 
+impl ForceUnlockRequest {
+    pub fn parse(payload: &Value) -> crate::Result<Self> {
+        Self::read(&force_unlock_request(payload).to_string())
+    }
+}
+
 /// A request of `force-unlock`. For cfb42a1, an optional field that is null is missing.
-pub(crate) fn force_unlock_request(payload: &Value) -> Value {
+fn force_unlock_request(payload: &Value) -> Value {
     let mut request = payload.clone();
     let mut remove_null = |pointer: &str, optional: &[&str]| {
         if let Some(Value::Object(members)) = request.pointer_mut(pointer) {

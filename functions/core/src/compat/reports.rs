@@ -2,9 +2,9 @@
 
 use serde_json::Value;
 
-use super::Compatibility;
 use super::names::{CODES, REPORT, REPORT_ROW, STATUSES, add_old_fields, items, to_old_value};
 use crate::RunRecord;
+use crate::base::compatibility::Compatibility;
 
 impl Compatibility {
     /// The JSON report of a run, with the fields that cfb42a1 has.

@@ -6,14 +6,25 @@ use serde_json::{Value, json};
 use super::names::{CODES, RECORD, RECORD_ROW, RUN_ERROR, STATUSES, rename_old_fields, to_todays_value};
 use crate::base::json;
 use crate::ports::progress::Protection;
-use crate::record::RECORD_VERSION;
+use crate::record::{RECORD_VERSION, RecordError};
 use crate::{CallbackContext, Code, Preflight, Reason, RunRecord};
 
 /// How cfb42a1 ends the reason of a failure after which it switched the deletion protection on again.
 const PROTECTED_AGAIN: &str = "deletion protection is on again";
 
+impl RunRecord {
+    /// Reads a record. One of a newer release is an error.
+    pub fn parse(body: &[u8]) -> Result<RunRecord, RecordError> {
+        match json::member(body, "recordVersion") {
+            Some(version) if version > RECORD_VERSION => Err(RecordError::Newer(version)),
+            Some(version) if version < RECORD_VERSION => run_record(body).ok_or(RecordError::Unreadable),
+            _ => serde_json::from_slice(body).map_err(|_| RecordError::Unreadable),
+        }
+    }
+}
+
 /// A record of an earlier version as one of today's. `None` if it cannot be read.
-pub(crate) fn run_record(body: &[u8]) -> Option<RunRecord> {
+fn run_record(body: &[u8]) -> Option<RunRecord> {
     let mut record: Value = serde_json::from_slice(body).ok()?;
     if record.get("drive").is_some() {
         rename_old_fields(Some(&mut record), RECORD);

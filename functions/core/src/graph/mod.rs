@@ -3,6 +3,7 @@
 
 mod computed;
 mod depends_on;
+pub mod fate;
 pub mod final_snapshot;
 mod references;
 mod remnants;

@@ -3,6 +3,7 @@
 //! the time is an argument.
 
 mod acquire;
+pub(crate) mod body;
 mod close;
 mod contention;
 mod fence;
@@ -16,7 +17,7 @@ pub(crate) mod testing;
 
 use std::time::Duration;
 
-pub use crate::cdkd::state::lock_body::{Identity, LockBody, LockInfo, Reading};
+pub use crate::lock::body::{Identity, LockBody, LockInfo, Reading};
 pub use acquire::{Acquire, Acquired, AcquiredBy, LockError};
 pub use close::{Close, Closed};
 pub use contention::{Contention, ContentionReason, ForceUnlockInput};

@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use serde::{Deserialize, Serialize};
 
 use super::Millis;
-use crate::{RunError, RunResult, Span};
+use crate::{RunError, RunResult};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum When {
@@ -180,4 +181,20 @@ pub trait Bucket: Send + Sync {
 
     /// A presigned URL for a PUT of `key` by the code of others. It signs no content type and no expected owner.
     async fn presign_put(&self, key: &str, expires: Duration) -> Result<String, BucketError>;
+}
+
+/// The position of a resource in its stack's state. With it, the worker need not read the whole of a large state.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Span {
+    /// The ETag of the state, quotes included. In another version of the state, the position is wrong.
+    pub etag: String,
+    /// First byte of the resource, with its name.
+    pub first: u64,
+    /// Last byte (inclusive), as in a `Range` header.
+    pub last: u64,
+}
+
+impl Span {
+    /// The longest ETag that a task can have, in bytes. ETags of S3 have 34 bytes, or up to 40 after an upload in parts.
+    pub const LONGEST_ETAG: usize = 40;
 }

@@ -7,8 +7,8 @@ use serde_json::{Map, Value};
 
 use crate::base::json::items;
 use crate::base::text;
+use crate::cdkd::resource::is_placeholder;
 use crate::cdkd::state::Proof;
-use crate::ports::provider::is_placeholder;
 use crate::{Code, Context, DeleteError, Millis, ProvisionedBy, Resource, is_masked};
 
 /// The clocks of a service and of S3 may differ by this much.

@@ -3,7 +3,6 @@
 
 mod accounts;
 mod bucket;
-mod clock;
 pub mod current;
 mod executions;
 pub mod progress;
@@ -12,12 +11,12 @@ pub mod provider;
 use std::sync::Arc;
 
 pub use accounts::{Accounts, Caller, StateBucket};
-pub use bucket::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
-pub use clock::{Clock, Millis};
+pub use bucket::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
 pub use executions::{End, Execution, Executions};
-pub use provider::{Context, Fence, Provider, ProvisionedBy, Resource, is_custom_resource, is_masked};
+pub use provider::{Context, Fence, Provider};
 
-use crate::compat::Compatibility;
+use crate::base::compatibility::Compatibility;
+pub use crate::old_paths::of_ports::*;
 
 #[derive(Clone)]
 pub struct Services {

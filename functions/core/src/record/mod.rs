@@ -1,6 +1,7 @@
 //! The run record: what a run stores between two calls. The planner writes it before the plan takes effect, so that each plan
 //! counts once. The report and the event log are made from it. It has names, types, ids and errors, but no property values.
 
+mod journal;
 pub mod leftovers;
 mod remains;
 pub mod status;
@@ -12,9 +13,9 @@ pub use remains::Remains;
 use serde::{Deserialize, Serialize};
 
 use crate::base::json::is_default;
-use crate::base::{json, text};
+use crate::base::text;
+use crate::cdkd::identity::{Hash, Id};
 use crate::record::leftovers::Traces;
-use crate::stays::neighbours::identity::{Hash, Id};
 use crate::{CallbackContext, Code, Millis, Preflight, Reason, Run, RunError, RunResult, StateDoc, Status, TaskResult};
 
 /// The record's format. A newer one is refused, and an older one is converted when it is read.
@@ -53,7 +54,7 @@ pub struct RunRecord {
     /// In a dry run: the `lastModified` of the state that it read, or 0 if the state has none.
     pub planned_state: Option<Millis>,
     /// The age and the due dates that the stack keeps if a part of it stays.
-    pub deployment: Option<crate::sweep::Deployment>,
+    pub deployment: Option<crate::cdkd::deployment::Deployment>,
     pub stacks: BTreeMap<String, StateDigests>,
     /// Every resource, by `stack/LogicalId`.
     pub resources: BTreeMap<String, ResourceRecord>,
@@ -100,7 +101,7 @@ impl Exports {
     pub fn of<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, region: &str) -> Exports {
         let mut exports = Exports::default();
         for (stack, state) in states {
-            exports.producers.extend(state.imports().iter().map(crate::stays::neighbours::producer));
+            exports.producers.extend(state.imports().iter().map(crate::cdkd::state::producer));
             // A partial teardown removes the outputs, but other stacks may still use what is left.
             if state.resource_count() > 0 || !state.output_names().is_empty() {
                 exports.stacks.push(stack.to_owned());
@@ -364,15 +365,6 @@ impl RunRecord {
     pub fn in_stack<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = (&'a str, &'a ResourceRecord)> {
         let from = format!("{stack}/");
         self.resources.range(from..).map_while(move |(id, r)| Some((id.strip_prefix(stack)?.strip_prefix('/')?, r)))
-    }
-
-    /// Reads a record. One of a newer release is an error.
-    pub fn parse(body: &[u8]) -> Result<RunRecord, RecordError> {
-        match json::member(body, "recordVersion") {
-            Some(version) if version > RECORD_VERSION => Err(RecordError::Newer(version)),
-            Some(version) if version < RECORD_VERSION => crate::compat::run_record(body).ok_or(RecordError::Unreadable),
-            _ => serde_json::from_slice(body).map_err(|_| RecordError::Unreadable),
-        }
     }
 }
 

@@ -5,23 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::base::fit::fit;
 use crate::base::json::is_default;
 use crate::base::text;
+use crate::ports::Span;
 use crate::{CallbackContext, Code, Millis, Preflight, Reason};
-
-/// The position of a resource in its stack's state. With it, the worker need not read the whole of a large state.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Span {
-    /// The ETag of the state, quotes included. In another version of the state, the position is wrong.
-    pub etag: String,
-    /// First byte of the resource, with its name.
-    pub first: u64,
-    /// Last byte (inclusive), as in a `Range` header.
-    pub last: u64,
-}
-
-impl Span {
-    /// The longest ETag that a task can have, in bytes. ETags of S3 have 34 bytes, or up to 40 after an upload in parts.
-    pub const LONGEST_ETAG: usize = 40;
-}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "camelCase")]

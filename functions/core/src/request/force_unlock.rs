@@ -1,11 +1,10 @@
 //! The input of `force-unlock`, which an operator sends to the lock-keeper.
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use super::names::check_stack;
 use crate::request::input::Input;
-use crate::{Result, Target, compat};
+use crate::{Result, Target};
 
 const EXAMPLE: &str = r#"{"action": "force-unlock", "stack": "OrdersApi", "region": "us-west-2"}"#;
 
@@ -27,9 +26,9 @@ pub struct ForceUnlockRequest {
 }
 
 impl ForceUnlockRequest {
-    pub fn parse(payload: &Value) -> Result<Self> {
-        let json = compat::force_unlock_request(payload).to_string();
-        let mut input = Input::parse(&json, EXAMPLE)?;
+    /// Reads today's form. [`ForceUnlockRequest::parse`] also takes that of earlier releases.
+    pub(crate) fn read(json: &str) -> Result<Self> {
+        let mut input = Input::parse(json, EXAMPLE)?;
         input.take("action");
         let request: ForceUnlockRequest = input.rest()?;
         let ForceUnlockRequest { stack, region, bucket, prefix, target } = &request;

@@ -7,9 +7,9 @@ use serde::de::{DeserializeOwned, Deserializer, Error, Expected, IntoDeserialize
 use serde::forward_to_deserialize_any;
 use serde_json::value::RawValue;
 
+use crate::base::members::Members;
 use crate::base::nearest::nearest;
 use crate::base::text;
-use crate::cdkd::state::Members;
 use crate::{Result, RunError, RunResult};
 
 /// Step Functions asks state machines to add this field when they start an execution. The console then links the two executions.

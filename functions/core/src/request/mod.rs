@@ -9,19 +9,24 @@ mod resource_timeout;
 pub mod run;
 
 pub use force_unlock::ForceUnlockRequest;
-pub use names::{account_of_role, check_prefix, is_account, is_bucket_name, is_region, is_role_arn, is_stack_name};
 pub(crate) use names::{check_location, check_stack, check_target};
 pub use options::{MAX_LOCK_WAIT, Options};
 pub use resource_ids::{MAX_ID_BYTES, MAX_IDS, is_resource_id, short_id, split_id};
 pub use resource_timeout::ResourceTimeout;
 use serde::Deserialize;
 
+pub use crate::old_paths::of_request::*;
 use crate::request::input::{Input, Kind, invalid, require};
 use crate::{Millis, Result, Target};
 
 pub const EXAMPLE: &str = r#"{"stack": "OrdersApi", "region": "us-west-2", "confirm": "OrdersApi"}"#;
 /// The largest `expectedLastModified`: JavaScript writes no larger whole number exactly (`Number.MAX_SAFE_INTEGER`).
 pub const MAX_LAST_MODIFIED: Millis = (1 << 53) - 1;
+
+/// The names of the dry runs that a person asks for begin like this. No mail is sent about their end.
+pub const PLAN_PREFIX: &str = "console-plan-";
+/// The largest `limit` of a sweep, and the most stacks of any sweep. The history of an execution has room for the events of so many.
+pub const MAX_STACKS: usize = 500;
 
 /// A teardown of one stack: the input of the state machine `ebb-teardown`.
 #[derive(Clone, Debug, Deserialize)]
@@ -110,7 +115,7 @@ impl Request {
         resource_ids::check_goes_with(&request)?;
         let last_modified = request.expected_last_modified.is_none_or(|at| at <= MAX_LAST_MODIFIED);
         require(last_modified, "expectedLastModified", "must be milliseconds since 1970")?;
-        crate::tell::answer::check(&request)?;
+        names::check_answer(&request)?;
         Ok(request)
     }
 }

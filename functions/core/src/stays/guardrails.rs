@@ -16,11 +16,11 @@ use globset::GlobSet;
 pub use protect_tags::ProtectTags;
 pub use protection::Protection;
 
+use crate::base::names::{check_prefix, is_bucket_name};
 use crate::base::{glob, text};
-use crate::request::{check_prefix, is_bucket_name};
+use crate::request::MAX_STACKS;
 use crate::stays::neighbours::prefixes::IgnoredPrefixes;
 use crate::stays::self_protection::SelfProtection;
-use crate::sweep::request::MAX_STACKS;
 use crate::{Options, Request, Result, Row, Run, RunError, RunResult, StateDoc, Target, account_of_role, is_account, is_region};
 
 /// The tag that always protects, whatever the parameter `ProtectTag` adds.

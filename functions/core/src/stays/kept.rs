@@ -5,9 +5,9 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::base::date::end_of;
 use crate::base::text;
 use crate::cdkd::keys::kept_folder;
-use crate::sweep::date::end_of;
 use crate::{Millis, Result, RunResult, StackKey, root_of};
 
 const VERSION: u64 = 1;

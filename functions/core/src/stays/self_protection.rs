@@ -2,6 +2,7 @@
 //! role that Ebb assumes. A run that deleted one of them would stop in the middle and keep its lock.
 
 mod names;
+mod old_names;
 
 use names::Names;
 use serde_json::Value;

@@ -1,13 +1,13 @@
 //! The conditions of a sweep that a stack's states answer: its age, and its tags.
 
 use super::Select;
-use super::age::in_words;
 use super::due::Verdict;
 use super::excluded::{Excluded, ExclusionReason, Problem};
-use super::tag_values::{NO_SINGLE_VALUE, hash};
 use super::tree::{Facts, Tree};
 use crate::Millis;
+use crate::base::age::in_words;
 use crate::base::page::day_and_time;
+use crate::cdkd::tag_values::{NO_SINGLE_VALUE, hash};
 
 /// In `select.tags`: the tag may have any value.
 pub(super) const ANY_VALUE: &str = "*";

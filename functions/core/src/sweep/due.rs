@@ -6,8 +6,8 @@ use std::fmt::{Debug, Display};
 
 use super::Deployment;
 use super::excluded::Problem;
-use super::tag_values::{TagValues, ValueHash};
 use crate::base::text;
+use crate::cdkd::tag_values::{TagValues, ValueHash};
 use crate::stays::neighbours::state_summary::{MAX_NAMED, TagSummary};
 use crate::{Millis, StateSummary};
 

@@ -11,10 +11,10 @@ use super::select::Selection;
 use super::together::Check;
 use super::{RECORD_VERSION, Sweep, together};
 use crate::base::text;
+use crate::request::PLAN_PREFIX;
 use crate::request::input::STARTED_BY;
 use crate::request::run::deployed_again;
 use crate::sweep::Chosen;
-use crate::tell::client::PLAN_PREFIX;
 use crate::{Millis, Result, RunResult};
 
 /// How many teardowns one wave starts: as many as the state machine runs at the same time. A stack that had to wait there

@@ -2,20 +2,17 @@
 //! among them ([`select`]), their order ([`order`]), the progress of connected stacks ([`group`]), and the summary ([`summary`]).
 //! There is no I/O here: the planner reads and writes, and the state machine starts the teardowns.
 
-mod age;
 mod conditions;
-pub(crate) mod date;
-pub mod deployment;
 mod due;
 mod excluded;
 pub mod group;
+mod last_deployment;
 mod locations;
 pub mod order;
 pub mod payload;
 pub mod request;
 pub mod select;
 pub mod summary;
-mod tag_values;
 mod together;
 mod total_limit;
 pub mod tree;
@@ -25,17 +22,15 @@ mod testing;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub use age::in_words;
-pub use deployment::Deployment;
 pub use group::Group;
 pub use request::SweepRequest;
 pub use select::{Chosen, Selection};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-pub use tag_values::{TagValues, ValueHash};
 pub use tree::{Tree, trees};
 
 use crate::base::text;
+pub use crate::old_paths::of_sweep::*;
 use crate::{ExecutionArn, Millis, Options, Result, RunError, RunResult, Target, account_of_role, run_id};
 
 /// The format of a sweep's objects in the bucket. A newer one is refused.
@@ -117,7 +112,7 @@ pub struct Select {
     pub tags: BTreeMap<String, String>,
     /// Only stacks whose last change was deployed longer ago than this, such as `3 days`, `90 minutes`, `72h`, `3d` or `2w`.
     /// `3m` means three minutes, not months.
-    #[serde(with = "age", skip_serializing_if = "Option::is_none")]
+    #[serde(with = "crate::base::age", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(with = "Option::<String>"))]
     pub older_than: Option<u64>,
     /// Only stacks whose last change was deployed before this time, in milliseconds since 1970. With the time of a dry run, a stack

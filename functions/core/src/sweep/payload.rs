@@ -7,7 +7,7 @@ use super::{BucketLocation, Sweep};
 use crate::base::crash::Crash;
 use crate::base::fit::fit;
 use crate::base::text;
-use crate::cdkd::state::lock_body::LOCKED;
+use crate::lock::body::LOCKED;
 use crate::record::Counts;
 use crate::{FailState, RunError, RunOutput, RunResult};
 

@@ -6,6 +6,7 @@ use serde::Deserialize;
 
 use super::conditions::ANY_VALUE;
 use super::{Location, Select, locations};
+pub use crate::old_paths::of_sweep_request::*;
 use crate::request::input::{Input, Kind, invalid, require};
 use crate::request::{check_confirm, check_location, check_target};
 use crate::{Options, Result, Target, account_of_role, is_account, is_region, is_stack_name};
@@ -18,8 +19,6 @@ const MAX_ACCOUNTS: usize = 200;
 const MAX_TAGS: usize = 50;
 /// The most names, patterns or regions in one list.
 pub(super) const MAX_LIST: usize = 100;
-/// The largest `limit`, and the most stacks of any sweep. The history of an execution has room for the events of so many.
-pub const MAX_STACKS: usize = 500;
 const MAX_NOTICE_HOURS: u64 = 168;
 /// The largest size of all locations, in bytes of JSON. The state machine passes them on twice, and a payload has 256 KiB.
 const MAX_BYTES: usize = 64 * 1024;

@@ -11,10 +11,11 @@ use super::conditions::Candidate;
 use super::excluded::ExclusionReason;
 pub use super::excluded::{Excluded, Problem};
 use super::order::{self, Edge};
-use super::tree::{Facts, Reads, Tree, normal};
+use super::tree::{Facts, Reads, Tree};
 use super::{RECORD_VERSION, Select, Sweep, together};
 use crate::base::{glob, text};
 use crate::stays::neighbours::importers;
+use crate::stays::neighbours::read::normal;
 use crate::{Millis, Result, RunError, RunResult, is_region, is_stack_name, root_of};
 
 /// The forecast for the teardown of a chosen stack.

@@ -4,10 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::due::{Due, StackTags};
 use crate::base::text;
-use crate::cdkd::state::{Import, imports_of};
+use crate::cdkd::owner::only_owner;
+use crate::cdkd::state::imports_of;
 use crate::cdkd::unfinished;
+pub use crate::old_paths::of_tree::*;
 use crate::stays::neighbours::importers::imports_in_text;
-use crate::stays::neighbours::state_summary::only_owner;
 use crate::{Layout, Millis, Result, RunError, StateDoc, StateSummary, root_of};
 
 #[derive(Clone, Debug)]
@@ -50,15 +51,6 @@ pub struct Reads {
     pub withheld: Option<RunError>,
     /// Whether the imports of one of the states are invalid. cdkd ignores such a state.
     pub odd: bool,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Read {
-    pub stack: String,
-    /// Its region, trimmed and in lower case.
-    pub region: String,
-    /// Whether it is an import, which blocks the teardown of the other stack. A weak read only sets the order.
-    pub strong: bool,
 }
 
 impl ListedState {
@@ -107,17 +99,6 @@ impl ListedState {
 
     pub fn unreadable(stack: String, region: Option<String>, why: RunError) -> ListedState {
         ListedState { stack, region, facts: Err(why.clone()), reads: Reads { withheld: Some(why), ..Reads::default() } }
-    }
-}
-
-impl Read {
-    /// A read that sets the order of two stacks and blocks neither.
-    pub fn weak(stack: &str, region: &str) -> Read {
-        Read { stack: stack.to_owned(), region: normal(region), strong: false }
-    }
-
-    fn all(imports: impl IntoIterator<Item = Import>, strong: bool) -> impl Iterator<Item = Read> {
-        imports.into_iter().map(move |i| Read { stack: i.source_stack, region: normal(&i.source_region), strong })
     }
 }
 
@@ -177,9 +158,4 @@ pub fn trees(mut listed: Vec<ListedState>) -> Vec<Tree> {
         }
     }
     trees.into_values().collect()
-}
-
-/// Regions of reads are compared trimmed and in lower case (cdkd).
-pub(super) fn normal(region: &str) -> String {
-    region.trim().to_lowercase()
 }

@@ -8,4 +8,4 @@ pub mod notification;
 pub mod payload;
 pub mod schedule;
 #[cfg(test)]
-mod schemas;
+pub(crate) mod schemas;

@@ -2,9 +2,9 @@
 
 use proptest::prelude::*;
 
+use crate::base::names::{check_prefix, is_bucket_name, is_role_arn};
 use crate::base::text;
 use crate::cdkd::keys::{StateKey, parse_state_key};
-use crate::request::{check_prefix, is_bucket_name, is_role_arn};
 use crate::{ExecutionArn, StackKey, StackRef, is_region, is_stack_name, run_id};
 
 /// Unusual parts of a key. S3 allows all characters; only a slash ends a part.

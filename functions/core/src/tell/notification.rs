@@ -5,6 +5,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use crate::base::subject::{MAX_SUBJECT, subject_line};
 use crate::base::{links, text};
 use crate::teardown::output::NextInput;
 use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, compat};
@@ -24,8 +25,6 @@ pub(crate) use teardown::teardown_output;
 
 /// The version of the detail. Members may be added under the same version; none is renamed or removed.
 pub const DETAIL_VERSION: u64 = 1;
-/// SNS takes a subject of less than 100 characters (`Publish` in its API reference).
-const MAX_SUBJECT: usize = 99;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finished {
@@ -225,17 +224,6 @@ fn request(input: &Value) -> &Value {
 /// `app: what: how it ended`.
 fn subject(what: &str, detail: &Detail) -> String {
     subject_line(&format!("{}: {what}", detail.app), &detail.in_short())
-}
-
-/// `about: end`. Long names are cut, so that the end fits.
-pub(crate) fn subject_line(about: &str, end: &str) -> String {
-    const CUT: &str = "...";
-    let (about, end) = (text::ascii(about), format!(": {end}"));
-    let room = MAX_SUBJECT - end.len();
-    match about.len() <= room {
-        true => about + &end,
-        false => about.chars().take(room - CUT.len()).collect::<String>() + CUT + &end,
-    }
 }
 
 #[cfg(test)]

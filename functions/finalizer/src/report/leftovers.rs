@@ -1,8 +1,8 @@
 //! What is still in AWS although nothing failed. The list of leftovers keeps the lasting part of it longer than the report.
 
 use ebb_core::base::text;
+use ebb_core::graph::fate::Retention;
 use ebb_core::record::leftovers::{Kind, LOG_GROUP, LogFate, Update};
-use ebb_core::teardown::plan::disposition::Retention;
 use ebb_core::{Code, RunRecord, RunResult, Status};
 use serde::Serialize;
 

@@ -12,8 +12,8 @@ mod resource;
 mod timeline;
 
 pub(crate) use advice::Advice;
+use ebb_core::base::compatibility::Compatibility;
 use ebb_core::base::{links, text};
-use ebb_core::compat::Compatibility;
 use ebb_core::record::Counts;
 use ebb_core::teardown::output::NextInput;
 use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, ReportFiles, RunRecord, RunResult, When};

@@ -1,8 +1,9 @@
 //! Checks the request of a sweep, and later the number of chosen stacks, which it limits and announces.
 
 use ebb_core::base::text;
+use ebb_core::request::MAX_STACKS;
 use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
-use ebb_core::sweep::request::{MAX_STACKS, refuse_overlap};
+use ebb_core::sweep::request::refuse_overlap;
 use ebb_core::sweep::{Chosen, Selection, Sweep, SweepRequest};
 use ebb_core::tell::notification::announcement_within;
 use ebb_core::{Execution, FailState, Millis, Result, RunError, RunResult, compat};

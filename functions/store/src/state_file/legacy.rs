@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::base::text;
-use ebb_core::sweep::deployment::DEPLOYED_AT;
+use ebb_core::cdkd::deployment::DEPLOYED_AT;
 use ebb_core::{Bucket, Clock, Layout, Millis, Put, Result, Row, RunRecord, StackKey, StateDoc};
 
 use crate::if_unchanged;

@@ -24,7 +24,7 @@ async fn the_provider_gets_the_resource_from_the_state() {
         let (resource, callback_context) = fixture.provider.seen.lock().unwrap().pop().unwrap();
         assert_eq!((resource.stack.as_str(), resource.region.as_str()), ("Orders", "us-west-2"));
         assert_eq!((resource.logical_id.as_str(), resource.physical_id.as_str()), ("Queue", "https://q/orders"));
-        assert_eq!(resource.provisioned_by, ebb_core::ports::provider::ProvisionedBy::CloudControl);
+        assert_eq!(resource.provisioned_by, ebb_core::cdkd::resource::ProvisionedBy::CloudControl);
         assert_eq!(resource.snapshot, !skip, "skipFinalSnapshot makes Snapshot a Delete");
         assert_eq!(callback_context, json!({ "token": "t-1" }).into());
     }

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ebb_core::compat::Compatibility;
+use ebb_core::base::compatibility::Compatibility;
 use ebb_core::ports::Services;
 use ebb_core::{Clock, End, Execution, Executions, Guardrails, Millis, RunError};
 use ebb_runtime::Failure;

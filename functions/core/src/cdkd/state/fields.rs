@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use serde_json::value::RawValue;
 
 use super::defects::name;
-use super::members::Pairs;
 use super::parse::elements;
 use super::{Members, StateDoc};
+use crate::base::members::Pairs;
 use crate::base::text;
 
 #[rustfmt::skip]

@@ -5,7 +5,7 @@ use ebb_types::{PhysicalId, registry};
 use serde_json::value::RawValue;
 
 use super::Row;
-use super::members::Pairs;
+use crate::base::members::Pairs;
 use crate::{Arn, is_account, is_custom_resource, is_region};
 
 /// An ARN can lack either part, and cdkd has written `unknown` for them.

@@ -6,8 +6,6 @@ pub mod events;
 pub mod exports_index;
 mod fields;
 mod location;
-pub(crate) mod lock_body;
-mod members;
 mod parse;
 pub mod record_set_group;
 mod region;
@@ -37,12 +35,14 @@ use std::ops::Range;
 pub use fields::warn_of_unknown_fields;
 use indexmap::IndexMap;
 pub use location::Location;
-pub use members::Members;
 pub use parse::{MAX_DEPTH, MAX_INDENTED, imports_of, peek_region};
 pub use region::{Belonging, BodyRegion, RegionNote};
 pub use registry_marker::marked_prefix;
+pub(crate) use remnants::KeptBy;
 pub use remnants::{Doubtful, Journal, Origin, Proof, Remnant, is_journal_id};
+pub(crate) use retained_file::sets_name;
 pub use retained_file::{RetainedFile, RetainedResource};
+pub(crate) use row::bare_row;
 pub use row::{NoAddress, Policy, Row};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -52,6 +52,7 @@ pub use typed_leaves::{Step, TypedLeaves};
 pub use unparsed::imports_of_unparsed;
 pub use version::{NEWEST_VERSION, is_read_only};
 
+use crate::base::members::Members;
 use crate::base::text;
 use crate::{Result, RunResult};
 
@@ -231,4 +232,14 @@ impl StateDoc {
     pub fn protected_by(&self, tag: &str) -> Option<String> {
         self.rows().find(|row| row.protected_by(tag)).map(|row| row.logical_id)
     }
+}
+
+/// `region/Stack` of the outermost stack from which an import reads.
+pub(crate) fn producer(import: &Import) -> String {
+    tree(&import.source_stack, &import.source_region)
+}
+
+/// `region/Stack` of the outermost stack around `stack`.
+pub(crate) fn tree(stack: &str, region: &str) -> String {
+    format!("{}/{}", region.trim().to_lowercase(), crate::root_of(stack))
 }

@@ -9,12 +9,12 @@ use std::ops::Range;
 use serde_json::value::RawValue;
 
 use super::defects::{name, unreadable};
-use super::members::Members;
 use super::size::{self, MAX_BYTES};
 use super::version::{self, Purpose};
 use super::{BodyRegion, Import, Layout, StateDoc, row};
 use crate::Result;
 use crate::base::json_indent::measure;
+use crate::base::members::Members;
 use crate::base::text;
 
 /// The largest state after indentation, in bytes. Ebb indents it as cdkd does, and must be able to read what it writes.

@@ -60,7 +60,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::stays::neighbours::identity::identities;
+    use crate::cdkd::identity::identities;
     use crate::{Layout, StateDoc};
 
     fn ids(id: &str, properties: Value) -> Option<Vec<String>> {

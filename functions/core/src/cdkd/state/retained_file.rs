@@ -84,9 +84,21 @@ impl Row {
                     && self.properties.get(*property).is_none_or(|name| name.is_null() || name == "")
             }
             // For the other types an entry allows nothing. It only lets cdkd name the old copy.
-            None => !crate::record::leftovers::sets_name(self, id),
+            None => !sets_name(self, id),
         }
     }
+}
+
+/// Whether a property of the resource is the name in its physical ID `id`.
+pub(crate) fn sets_name(row: &Row, id: &str) -> bool {
+    // Secrets Manager adds `-` and six characters to the name.
+    let id = if row.resource_type == "AWS::SecretsManager::Secret" { id.rsplit_once('-').map_or(id, |(id, _)| id) } else { id };
+    let is_name = |name: &str| {
+        let before = id.len().checked_sub(name.len()).and_then(|at| id.split_at_checked(at));
+        before.is_some_and(|(before, end)| end.eq_ignore_ascii_case(name) && (before.is_empty() || before.ends_with([':', '/'])))
+    };
+    let mut names = row.properties.iter().filter(|(key, _)| key.ends_with("Name") || key.ends_with("Identifier"));
+    names.any(|(_, name)| name.as_str().is_some_and(|name| !name.is_empty() && is_name(name)))
 }
 
 #[cfg(test)]

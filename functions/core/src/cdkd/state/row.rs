@@ -4,10 +4,10 @@ use ebb_types::delete_options;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
 
-use super::members::{Members, Pairs};
 use super::{Location, TypedLeaves, location};
+use crate::base::members::{Members, Pairs};
 use crate::base::text;
-use crate::ports::provider::names_cluster;
+use crate::cdkd::resource::names_cluster;
 use crate::{Code, ProvisionedBy, Resource, StackKey, is_custom_resource, is_masked};
 
 /// The longest construct path, in bytes.
@@ -234,4 +234,22 @@ impl Row {
 fn pair(tag: &Value) -> Option<(&str, Option<&Value>)> {
     let key = tag.get("Key").or_else(|| tag.get("key"))?;
     Some((key.as_str()?, tag.get("Value").or_else(|| tag.get("value"))))
+}
+
+pub(crate) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str) -> Row {
+    Row {
+        logical_id: logical_id.to_owned(),
+        resource_type: resource_type.to_owned(),
+        physical_id: Some(physical_id.to_owned()),
+        properties: serde_json::Map::new(),
+        attributes: serde_json::Map::new(),
+        dependencies: Vec::new(),
+        deletion_policy: None,
+        provisioned_by: ProvisionedBy::Sdk,
+        retained_by_request: false,
+        construct_path: None,
+        typed_leaves: None,
+        locations: Vec::new(),
+        remnant: None,
+    }
 }

@@ -3,8 +3,9 @@
 use serde_json::{Value, json};
 
 use super::{at, leaves, parsed, released};
-use crate::compat::Compatibility::{Cfb42a1, Current};
-use crate::compat::{Compatibility, output};
+use crate::base::compatibility::Compatibility;
+use crate::base::compatibility::Compatibility::{Cfb42a1, Current};
+use crate::compat::output;
 use crate::sweep::summary::{NoResult, StackEnd, SweepOutput};
 use crate::tell::notification::{Finished, Subject, notification};
 use crate::tell::payload::{CheckAnswer, FinishAnswer};

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashSet};
 use serde_json::Value;
 
 use crate::base::json;
-use crate::stays::neighbours::identity::{Hash, hash};
+use crate::cdkd::identity::{Hash, hash};
 use crate::{Row, is_masked};
 
 pub const LOG_GROUP: &str = "AWS::Logs::LogGroup";

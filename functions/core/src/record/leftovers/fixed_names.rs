@@ -4,8 +4,8 @@ use serde_json::Value;
 
 use super::entry::is_whole_address;
 use crate::base::text;
-use crate::cdkd::state::Origin;
-use crate::{Node, Row, RunRecord, StateDoc};
+use crate::cdkd::state::{Origin, sets_name};
+use crate::{Node, RunRecord, StateDoc};
 
 /// cdkd takes an existing resource of these types for the one that it wanted to create.
 const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];
@@ -31,18 +31,6 @@ pub(super) fn blocks_deployment(Node { stack, row, .. }: &Node, state: &StateDoc
     let has_own_names = state.member("stackInstanceId").as_ref().is_some_and(Value::is_string);
     let generated: String = letters(stack).chain(letters(&row.logical_id)).take(KEPT_OF_NAME).collect();
     !has_own_names && letters(id.rsplit([':', '/']).next().unwrap_or(id)).collect::<String>().starts_with(&generated)
-}
-
-/// Whether a property of the resource is the name in its physical ID `id`.
-pub(crate) fn sets_name(row: &Row, id: &str) -> bool {
-    // Secrets Manager adds `-` and six characters to the name.
-    let id = if row.resource_type == "AWS::SecretsManager::Secret" { id.rsplit_once('-').map_or(id, |(id, _)| id) } else { id };
-    let is_name = |name: &str| {
-        let before = id.len().checked_sub(name.len()).and_then(|at| id.split_at_checked(at));
-        before.is_some_and(|(before, end)| end.eq_ignore_ascii_case(name) && (before.is_empty() || before.ends_with([':', '/'])))
-    };
-    let mut names = row.properties.iter().filter(|(key, _)| key.ends_with("Name") || key.ends_with("Identifier"));
-    names.any(|(_, name)| name.as_str().is_some_and(|name| !name.is_empty() && is_name(name)))
 }
 
 fn letters(name: &str) -> impl Iterator<Item = char> {

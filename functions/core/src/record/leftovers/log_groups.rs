@@ -8,7 +8,8 @@ use serde_json::Value;
 use super::default_logs::{LOG_GROUP, default_log, is_default_name, names_of};
 use crate::base::json::is_default;
 use crate::base::text;
-use crate::{Node, ProvisionedBy, Row, Run, RunRecord, Status, is_masked};
+use crate::cdkd::state::bare_row;
+use crate::{Node, Row, Run, RunRecord, Status, is_masked};
 
 const LOG_RETENTION: &str = "Custom::LogRetention";
 /// In the ID of a task, this and the group's name take the place of a logical ID.
@@ -153,22 +154,4 @@ fn has_unknown_name(row: &Row) -> bool {
         _ => return false,
     };
     name.is_none_or(is_masked)
-}
-
-pub(crate) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str) -> Row {
-    Row {
-        logical_id: logical_id.to_owned(),
-        resource_type: resource_type.to_owned(),
-        physical_id: Some(physical_id.to_owned()),
-        properties: serde_json::Map::new(),
-        attributes: serde_json::Map::new(),
-        dependencies: Vec::new(),
-        deletion_policy: None,
-        provisioned_by: ProvisionedBy::Sdk,
-        retained_by_request: false,
-        construct_path: None,
-        typed_leaves: None,
-        locations: Vec::new(),
-        remnant: None,
-    }
 }

@@ -6,12 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::fixed_names::blocks_deployment;
-use super::log_groups::bare_row;
 use super::{Keep, LogGroup, NamedLogs};
 use crate::base::json::is_default;
 use crate::base::{json, text};
+use crate::cdkd::owner::{only_owner, owners_of};
+use crate::cdkd::state::bare_row;
 use crate::graph::final_snapshot;
-use crate::stays::neighbours::state_summary::{only_owner, owners_of};
 use crate::{Arn, Node, ResourceRecord, Row, RunRecord, StateDoc, Status, is_custom_resource, is_masked};
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]

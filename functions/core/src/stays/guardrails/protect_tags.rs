@@ -4,7 +4,7 @@
 use serde_json::Value;
 
 use super::DEFAULT_PROTECT_TAG;
-use crate::stays::neighbours::identity::{Hash, hash};
+use crate::cdkd::identity::{Hash, hash};
 use crate::{Row, StateSummary};
 
 /// Stands for a value that Ebb cannot see, such as a masked one. It may be the one that protects.

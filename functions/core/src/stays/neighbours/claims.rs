@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::needs::{Needable, Uses};
-use crate::stays::neighbours::identity::{Hash, Id, Identity, emptied_bucket, identities};
-use crate::sweep::tree::Read;
+use crate::cdkd::identity::{Hash, Id, Identity, emptied_bucket, identities};
+use crate::stays::neighbours::read::Read;
 use crate::{Node, StateDoc, StateSummary};
 
 /// What a stack and its nested stacks have and a neighbour could have, too.

@@ -6,9 +6,9 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
-use super::identity::{Id, short};
 use crate::base::json;
-use crate::ports::provider::is_true;
+use crate::cdkd::identity::{Id, short};
+use crate::cdkd::resource::is_true;
 use crate::{Arn, Row};
 
 const NOTIFICATIONS: &str = "Custom::S3BucketNotifications";

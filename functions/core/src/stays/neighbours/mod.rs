@@ -4,15 +4,14 @@
 
 mod claims;
 mod containers;
-pub mod identity;
 pub mod importers;
 mod needs;
 pub mod prefixes;
+pub mod read;
 pub mod state_summary;
 mod stores;
 mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
 pub use needs::{How, Needable, Use, Uses};
-pub(crate) use verdict::producer;
-pub use verdict::{Seen, Verdict, judge, shown_prefix};
+pub use verdict::{Need, Neighbour, Seen, Verdict, judge, shown_prefix};

@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use super::identity::{Hash, Id};
 use super::stores::Mentions;
 use super::{containers, stores};
+use crate::cdkd::identity::{Hash, Id};
 use crate::{Node, Row, StateDoc};
 
 /// How a neighbour needs a resource. A later variant counts more.

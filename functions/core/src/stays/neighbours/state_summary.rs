@@ -9,18 +9,16 @@ use serde::{Deserialize, Serialize};
 use super::{needs, stores};
 use crate::base::json::is_default;
 use crate::base::text;
+use crate::cdkd::deployment::Deployment;
+use crate::cdkd::identity::{Hash, Id, hash, identities};
+use crate::cdkd::owner::{only_owner, owners_of};
 use crate::cdkd::state::Import;
+use crate::cdkd::tag_values::TagValues;
 use crate::cdkd::unfinished;
 use crate::record::leftovers::log_hashes;
 use crate::stays::guardrails::ProtectTags;
-use crate::stays::neighbours::identity::{Hash, Id, hash, identities};
-use crate::sweep::{Deployment, TagValues};
 use crate::{Millis, Row, StateDoc};
 
-/// The key of the tag that says whose stack it is, in upper or lower case.
-const OWNER: &str = "owner";
-/// The longest owner, in bytes.
-const MAX_OWNER: usize = 64;
 /// How many of the resources that lack a tag are named.
 pub(crate) const MAX_NAMED: usize = 10;
 
@@ -63,7 +61,7 @@ pub struct StateSummary {
     pub tags: BTreeMap<String, TagSummary>,
     /// The value of the tag `owner`, if all resources with that tag have the same.
     pub owner: Option<String>,
-    /// Which resources it records; see [`crate::stays::neighbours::identity::Identity`].
+    /// Which resources it records; see [`crate::cdkd::identity::Identity`].
     pub identities: Vec<Hash>,
     /// Ids of other stacks' resources that it uses; see [`Id`].
     pub uses: Vec<Hash>,
@@ -200,19 +198,4 @@ fn may_be_table_v2(row: &Row) -> bool {
     let hash = row.logical_id.as_bytes().last_chunk::<8>();
     row.resource_type == "AWS::DynamoDB::GlobalTable"
         && hash.is_some_and(|hash| hash.iter().all(|byte| matches!(byte, b'0'..=b'9' | b'A'..=b'F')))
-}
-
-/// The value of the tag `owner`, if all resources with that tag in these states have the same.
-pub fn owner_of<'a>(states: impl Iterator<Item = &'a StateDoc>) -> Option<String> {
-    only_owner(states.flat_map(StateDoc::rows).flat_map(|row| Vec::from_iter(owners_of(&row))).collect())
-}
-
-/// The values of a resource's tag `owner`.
-pub(crate) fn owners_of(row: &Row) -> impl Iterator<Item = String> {
-    let tags = row.tags().filter(|(key, _)| key.eq_ignore_ascii_case(OWNER));
-    tags.filter_map(|(_, value)| Some(text::brief(value?.as_str().filter(|owner| !owner.trim().is_empty())?, MAX_OWNER)))
-}
-
-pub(crate) fn only_owner(mut owners: BTreeSet<String>) -> Option<String> {
-    owners.pop_first().filter(|owner| owners.is_empty() && !owner.is_empty())
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use serde_json::{Map, Value};
 
-use super::identity::{Id, is_generated};
 use crate::base::json;
+use crate::cdkd::identity::{Id, is_generated};
 use crate::{Arn, Row, is_masked};
 
 const ALIAS: &str = "AWS::KMS::Alias";

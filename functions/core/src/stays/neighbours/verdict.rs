@@ -6,9 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Overlap;
 use super::needs::{How, Use};
 use crate::base::text;
-use crate::cdkd::state::Import;
+use crate::cdkd::state::{Import, producer, tree};
 use crate::record::Exports;
-use crate::teardown::plan::{Need, Neighbour};
 use crate::{Node, Result, Run, RunResult, root_of};
 
 /// How many neighbours an error names, and how many resources get a warning of their own.
@@ -218,11 +217,28 @@ pub fn shown_prefix(prefix: &str) -> String {
     text::display(&format!("{prefix}/"))
 }
 
-/// `region/Stack` of the outermost stack from which an import reads.
-pub(crate) fn producer(import: &Import) -> String {
-    tree(&import.source_stack, &import.source_region)
+/// What becomes of a resource that another stack needs. The text says who needs it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Need {
+    /// A key or a data store is retained with its parts and its keys, and the rest of the stack goes.
+    Retain(String),
+    /// A container stays in the state until the other stack has removed what it has in it.
+    Hold(String),
+    /// The handler of a bucket's notifications is not called, and the worker removes the recorded entries itself.
+    OwnEntriesOnly(String),
 }
 
-fn tree(stack: &str, region: &str) -> String {
-    format!("{}/{}", region.trim().to_lowercase(), root_of(stack))
+impl Need {
+    /// Whether it replaces `other` for one resource. A record in the state is better than a leftover.
+    pub(crate) fn outweighs(&self, other: &Need) -> bool {
+        matches!((self, other), (Need::Hold(_), Need::Retain(_)))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Neighbour {
+    /// The logical id and the stack, display-safe.
+    pub name: String,
+    /// Whether its state could be parsed. If not, its text contains the resource's names, and this state keeps its record.
+    pub is_certain: bool,
 }

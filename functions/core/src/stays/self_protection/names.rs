@@ -1,8 +1,7 @@
 //! The exact names of the app's resources. They all begin with `{app}-`, but so do those of a stack `ebb-test`, because cdkd names
 //! resources after their stack. The statement `KeepApp` in `infra/parts.yaml` denies the same names.
 
-use super::PARTS;
-use crate::compat::own_names;
+use super::{PARTS, old_names};
 use crate::{is_account, is_region};
 
 const MACHINES: [&str; 5] = ["teardown", "segment", "keeper", "sweep", "notify"];
@@ -23,14 +22,14 @@ impl Names<'_> {
             of_machine || PARTS.contains(&part) || ROLES.contains(&part) || is_delete_role(part)
         };
         self.regional_part(name).is_some_and(is_part)
-            || self.part(name).is_some_and(|part| own_names::ROLES.contains(&part))
+            || self.part(name).is_some_and(|part| old_names::ROLES.contains(&part))
             || is_role_of_target(name, &format!("{}-target", self.app))
     }
 
     /// CloudFormation names the other managed policies, after their logical IDs.
     pub(super) fn is_policy(self, name: &str) -> bool {
         let is_part = |part: &str| {
-            own_names::POLICIES.contains(&part) || part.starts_with("WorkerRolePolicy") || part.starts_with("DeleteRole")
+            old_names::POLICIES.contains(&part) || part.starts_with("WorkerRolePolicy") || part.starts_with("DeleteRole")
         };
         self.regional_part(name).is_some_and(|part| POLICIES.contains(&part)) || self.part(name).is_some_and(is_part)
     }

@@ -2,8 +2,9 @@
 //! input of a schedule.
 
 use super::{Account, SweepRequest};
+use crate::base::names::is_role_arn;
+use crate::request::check_target;
 use crate::request::input::require;
-use crate::request::{check_target, is_role_arn};
 use crate::{Result, Target, is_account};
 
 /// The name that `infra/target-role.yaml` gives the role.

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use super::kept_with::keep_needed;
 use super::{existence, helpers, remnants};
 use crate::base::text;
+use crate::cdkd::resource::holds_mask;
 use crate::cdkd::service_token;
 use crate::cdkd::state::NoAddress;
 use crate::graph::final_snapshot;
-use crate::ports::provider::holds_mask;
 use crate::record::{RECORD_VERSION, StateDigests};
 use crate::{Code, Fate, Graph, Millis, Node, Preflight, Resource, ResourceRecord, Run, RunRecord, Status, is_custom_resource};
 

@@ -3,9 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use super::frontier;
 use super::plan_state::PlanState;
-use super::{PlanContext, holds};
+use super::{PlanContext, frontier, holds};
 use crate::record::{Answer, Existence, PlanNext};
 use crate::{Graph, Preflight, ResourceRecord, Status, TaskOutcome, TaskResult};
 

@@ -6,7 +6,7 @@ use ebb_types::holds::{FREE_TEXT, Named, held, is_holder};
 use serde_json::Value;
 
 use crate::base::json;
-use crate::ports::provider::is_true;
+use crate::cdkd::resource::is_true;
 use crate::{Graph, Row};
 
 /// Why a resource is held.

@@ -7,7 +7,7 @@ use ebb_types::is_kms_key;
 use super::kms_keys::{keep_key, why_copy_stays};
 use super::secret_parts::{SECRET, stays_with};
 use super::shared::names;
-use crate::ports::provider::holds_mask;
+use crate::cdkd::resource::holds_mask;
 use crate::{Code, Graph, Millis, Node, ResourceRecord, Run, Status};
 
 const ALIAS: &str = "AWS::KMS::Alias";

@@ -43,9 +43,9 @@ pub use frontier::MAX_TASKS;
 pub use kept_with::keep_needed;
 pub use kms_keys::{keep_key, needed_keys, own_keys};
 pub use log_deletes::begins_log_delete;
-pub use needed::{Need, keep_for_others};
+pub use needed::keep_for_others;
 use plan_state::PlanState;
-pub use shared::{Neighbour, share};
+pub use shared::share;
 pub use tasks::{existence_checks, tasks};
 pub use warm_up::workers_to_warm_up;
 

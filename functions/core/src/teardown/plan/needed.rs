@@ -6,28 +6,11 @@ use std::collections::BTreeMap;
 use super::kept_with::keep_needed;
 use super::{existence, parents};
 use crate::base::text;
+use crate::stays::neighbours::Need;
 use crate::{Code, Graph, ResourceRecord, RunRecord, Status};
 
 /// How many of these resources get a warning. The report has all of them.
 const WARNED: usize = 12;
-
-/// What becomes of a resource that another stack needs. The text says who needs it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Need {
-    /// A key or a data store is retained with its parts and its keys, and the rest of the stack goes.
-    Retain(String),
-    /// A container stays in the state until the other stack has removed what it has in it.
-    Hold(String),
-    /// The handler of a bucket's notifications is not called, and the worker removes the recorded entries itself.
-    OwnEntriesOnly(String),
-}
-
-impl Need {
-    /// Whether it replaces `other` for one resource. A record in the state is better than a leftover.
-    pub(crate) fn outweighs(&self, other: &Need) -> bool {
-        matches!((self, other), (Need::Hold(_), Need::Retain(_)))
-    }
-}
 
 /// Applies `needed`, which has the resources by `stack/LogicalId`. A resource whose delete has begun does not change, and neither
 /// does one that another stack records.

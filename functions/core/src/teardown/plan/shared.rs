@@ -14,15 +14,8 @@ use super::critical_path::CriticalPath;
 use super::plan_state::PlanState;
 use crate::base::{json, text};
 use crate::record::{Shared, SharedStage};
+use crate::stays::neighbours::Neighbour;
 use crate::{Code, Graph, ResourceRecord, RunRecord, Status};
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Neighbour {
-    /// The logical id and the stack, display-safe.
-    pub name: String,
-    /// Whether its state could be parsed. If not, its text contains the resource's names, and this state keeps its record.
-    pub is_certain: bool,
-}
 
 /// Records which resources the neighbours have, too. `found` has all of them by `stack/LogicalId`. A resource whose delete has
 /// begun does not change.

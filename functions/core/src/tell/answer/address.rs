@@ -2,8 +2,9 @@
 
 use serde_json::Value;
 
-use crate::request::run::is_run_id;
-use crate::request::{check_target, is_bucket_name};
+use crate::base::execution::is_run_id;
+use crate::base::names::is_bucket_name;
+use crate::request::check_target;
 use crate::{Guardrails, Target, account_of_role, is_region};
 
 /// An object in a state bucket of the account that sent an event.

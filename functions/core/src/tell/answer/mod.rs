@@ -9,10 +9,8 @@ pub use address::Address;
 use serde::{Deserialize, Serialize};
 
 use crate::base::json;
-use crate::request::input::require;
-use crate::request::run::is_run_id;
 use crate::tell::notification::{Finished, teardown_output};
-use crate::{Millis, Request, Result, Run, RunOutput, account_of_role, run_id};
+use crate::{Millis, Result, Run, RunOutput, run_id};
 
 pub(crate) const VERSION: u64 = 1;
 /// Where the answers are in the sender's state bucket.
@@ -70,19 +68,4 @@ pub fn new_id(unique: &str, now: Millis) -> String {
 
 pub fn key(id: &str) -> String {
     format!("{FOLDER}{id}.json")
-}
-
-/// Refuses a request that asks for an answer and cannot get one: it would delete while its sender waits in vain.
-pub(crate) fn check(request: &Request) -> Result<()> {
-    let Some(id) = &request.answer_id else { return Ok(()) };
-    let form = "must be the time in UTC and 8 random hexadecimal digits, such as 20260815T093012123Z-1a2b3c4d";
-    require(is_run_id(id), "answerId", form)?;
-    let sender = request.requested_by.as_deref();
-    require(sender.is_some(), "answerId", "is for requests by event. Remove it, and read the output of the execution")?;
-    let account = request.target.as_ref().map(|target| account_of_role(&target.role_arn));
-    require(
-        account == sender,
-        "answerId",
-        "needs `target` with a role of the account that sends the event: Ebb answers through it",
-    )
 }

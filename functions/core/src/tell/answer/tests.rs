@@ -1,6 +1,8 @@
 use serde_json::{Value, json};
 
 use super::*;
+use crate::Request;
+use crate::base::execution::is_run_id;
 use crate::{Guardrails, RunResult};
 
 const SENDER: &str = "210987654321";

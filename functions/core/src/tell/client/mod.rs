@@ -12,6 +12,3 @@ pub use keep::{KeepRequest, Keeping, MAX_KEEP, ReleaseRequest, Released};
 pub use progress::{ResourceProgress, RunProgress};
 pub use question::{BucketCheck, FailedCheck, Installation, Leftover, Leftovers, Page, Place, Question, Reply, ReportOf};
 pub use stacks::{FoundStack, HeldLock, ListedStack, Stacks, Standing};
-
-/// The names of the dry runs that a person asks for begin like this. No mail is sent about their end.
-pub const PLAN_PREFIX: &str = "console-plan-";

@@ -3,8 +3,6 @@
 use serde_json::{Value, json};
 
 use super::{Origin, Proof, Remnant, remnant_id, text_of};
-use crate::RunRecord;
-use crate::base::text;
 use crate::cdkd::state::{RETAINED_BY_REQUEST, Row, StateDoc};
 
 const NEWEST_VERSION: u64 = 1;
@@ -62,6 +60,13 @@ pub fn is_journal_id(logical_id: &str) -> bool {
     logical_id.contains(MARK)
 }
 
+/// Why a teardown keeps the resource of a create.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum KeptBy {
+    Request,
+    Data,
+}
+
 impl Journal {
     /// `None` for a body that cdkd cannot read either.
     pub fn parse(body: &[u8]) -> Option<Journal> {
@@ -78,19 +83,9 @@ impl Journal {
         self.0.get("journalVersion").is_some_and(|version| version.as_u64().is_none_or(|version| version > NEWEST_VERSION))
     }
 
-    /// The journal of `stack` without the creates whose resources the run has deleted or left to another stack, and with `Retain`
-    /// for those that it keeps. As in cdkd, a segment stays when its last failed operation goes.
-    pub fn after(&self, record: &RunRecord, stack: &str) -> Journal {
-        let gone: Vec<&str> = record.deleted_in(stack).collect();
-        let gone: Vec<_> = record.in_stack(stack).filter(|(id, _)| gone.contains(id)).collect();
-        let is_gone = |row: &Row| {
-            if record.resources.contains_key(&format!("{stack}/{}", row.logical_id)) {
-                return gone.iter().any(|(id, _)| *id == row.logical_id);
-            }
-            // The state has recorded the same resource, or a later create has.
-            let physical_id = row.physical_id.as_deref().map(text::display).unwrap_or_default();
-            gone.iter().any(|(_, other)| other.resource_type == row.resource_type && other.physical_id == physical_id)
-        };
+    /// The journal without the creates whose resources are gone, and with `Retain` for those that stay. As in cdkd, a segment
+    /// stays when its last failed operation goes.
+    pub(crate) fn rewritten(&self, is_gone: impl Fn(&Row) -> bool, kept: impl Fn(&Row) -> Option<KeptBy>) -> Journal {
         let mut after = self.clone();
         for segment in after.0["segments"].as_array_mut().into_iter().flatten() {
             let found = segment.clone();
@@ -101,10 +96,10 @@ impl Journal {
                 .retain(|operation| !dropped.iter().any(|create| *create == operation || is_replacement(operation, create)));
             for operation in operations.iter_mut() {
                 let Some(row) = row_of(operation, &found) else { continue };
-                if record.retained_by_request_in(stack).any(|id| id == row.logical_id) {
-                    (operation["deletionPolicy"], operation[RETAINED_BY_REQUEST]) = (json!("Retain"), json!(true));
-                } else if record.kept_keys_in(stack).any(|id| id == row.logical_id) {
-                    operation["deletionPolicy"] = json!("Retain");
+                let Some(by) = kept(&row) else { continue };
+                operation["deletionPolicy"] = json!("Retain");
+                if by == KeptBy::Request {
+                    operation[RETAINED_BY_REQUEST] = json!(true);
                 }
             }
             if let Some(members) = segment.as_object_mut().filter(|members| !dropped.is_empty() && members[FAILED] == json!([])) {

@@ -11,6 +11,7 @@ mod tests;
 use std::collections::BTreeSet;
 
 use indexmap::IndexMap;
+pub(crate) use journal::KeptBy;
 pub use journal::{Journal, is_journal_id};
 use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Value, json};
@@ -18,7 +19,7 @@ use serde_json::{Value, json};
 use super::{RETAINED_BY_REQUEST, Row, StateDoc, row};
 use crate::Millis;
 use crate::base::text;
-use crate::stays::neighbours::identity::identities;
+use crate::cdkd::identity::identities;
 
 /// What Ebb knows about a remnant besides its row.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -82,7 +83,7 @@ impl Remnant {
             Some(row) => Row { remnant: Some(self), ..row },
             None => {
                 let resource_type = resource["resourceType"].as_str().filter(|name| !name.is_empty()).unwrap_or("unknown");
-                let bare = crate::record::leftovers::bare_row(id, resource_type, "");
+                let bare = crate::cdkd::state::bare_row(id, resource_type, "");
                 Row {
                     physical_id: resource["physicalId"].as_str().filter(|id| !id.is_empty()).map(str::to_owned),
                     deletion_policy: (resource[RETAINED_BY_REQUEST] == true).then(|| json!("Retain")),

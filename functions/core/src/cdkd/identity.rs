@@ -154,7 +154,7 @@ impl Id {
         found
     }
 
-    pub(super) fn in_text(text: &str, region: &str, found: &mut BTreeSet<Id>) {
+    pub(crate) fn in_text(text: &str, region: &str, found: &mut BTreeSet<Id>) {
         if is_masked(text) {
             return;
         }
@@ -168,25 +168,25 @@ impl Id {
     }
 
     /// `None` for a resource of AWS itself, such as a managed policy.
-    pub(super) fn of_arn(arn: &Arn<'_>) -> Option<Id> {
+    pub(crate) fn of_arn(arn: &Arn<'_>) -> Option<Id> {
         arn.is_own().then(|| Id(arn.whole()))
     }
 
-    pub(super) fn of_bucket(name: &str) -> Id {
+    pub(crate) fn of_bucket(name: &str) -> Id {
         Id(format!("s3:::{name}"))
     }
 
-    pub(super) fn generated(region: &str, name: &str) -> Id {
+    pub(crate) fn generated(region: &str, name: &str) -> Id {
         Id(format!("{region}/{name}"))
     }
 
     /// A name that is unique only among the resources of one `kind` in one `scope`, such as the tables of a region.
-    pub(super) fn of_kind(kind: &str, scope: &str, name: &str) -> Id {
+    pub(crate) fn of_kind(kind: &str, scope: &str, name: &str) -> Id {
         Id(format!("/{kind}/{scope}/{name}"))
     }
 
     /// Its parts, if it is an ARN.
-    pub(super) fn arn(&self) -> Option<Arn<'_>> {
+    pub(crate) fn arn(&self) -> Option<Arn<'_>> {
         let [service, region, account, resource] = Vec::from_iter(self.0.splitn(4, ':'))[..] else { return None };
         (!service.contains('/')).then_some(Arn { partition: "", service, region, account, resource })
     }
@@ -197,7 +197,7 @@ impl Id {
 }
 
 /// Whether a name was generated: a part of it is long and has a digit, as in `vpc-0a1b2c3d4e5f` and `Dev-Bucket83908E77`.
-pub(super) fn is_generated(name: &str) -> bool {
+pub(crate) fn is_generated(name: &str) -> bool {
     let part = |part: &str| part.len() >= 8 && part.bytes().any(|byte| byte.is_ascii_digit());
     name.len() >= 10 && name.bytes().any(|byte| byte.is_ascii_alphabetic()) && name.split(['-', '_']).any(part)
 }
@@ -218,7 +218,7 @@ impl Arn<'_> {
 }
 
 /// The name in an ARN, without its kind: `role/R` and `function:F` are `R` and `F`.
-pub(super) fn short(id: &str) -> String {
+pub(crate) fn short(id: &str) -> String {
     let Some(arn) = Arn::parse(id) else { return id.to_owned() };
     let name = match arn.service {
         // The path is not part of the name.

@@ -5,15 +5,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use super::age::{self, NoDuration};
-use super::date::{self, NoDate};
 use crate::Millis;
+use crate::base::age::{self, NoDuration};
+use crate::base::date::{self, NoDate};
 use crate::base::json::is_default;
 
 /// A hash of a tag's key and value.
 pub type ValueHash = u64;
 /// Stands for the hash if the resources have different values, or a masked one.
-pub(super) const NO_SINGLE_VALUE: ValueHash = 0;
+pub(crate) const NO_SINGLE_VALUE: ValueHash = 0;
 
 /// The values that one or more resources have in a tag.
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -41,7 +41,7 @@ impl TagValues {
             None | Some(Value::Null) => String::new(),
             Some(_) => return TagValues::unknown(NoDate::NotADate, NoDuration::NotADuration),
         };
-        if crate::ports::is_masked(&text) {
+        if crate::cdkd::resource::is_masked(&text) {
             return TagValues::unknown(NoDate::Masked, NoDuration::Masked);
         }
         let (date, lifetime) = (date::end_of(&text), age::seconds(&text));
@@ -70,7 +70,7 @@ impl TagValues {
 }
 
 /// 52 bits of SHA-256: too many for two values to be taken for each other, and few enough for every reader of JSON.
-pub(super) fn hash(key: &str, value: &str) -> ValueHash {
+pub(crate) fn hash(key: &str, value: &str) -> ValueHash {
     let digest = Sha256::new().chain_update(key).chain_update([0]).chain_update(value.trim()).finalize();
     (digest.iter().take(8).fold(0, |hash, byte| hash << 8 | u64::from(*byte)) >> 12).max(NO_SINGLE_VALUE + 1)
 }

@@ -26,7 +26,7 @@ pub enum NoDuration {
 }
 
 /// Reads a number and a unit. The unit `m` is refused, because people mean minutes as well as months by it.
-pub(super) fn seconds(text: &str) -> Result<u64, NoDuration> {
+pub(crate) fn seconds(text: &str) -> Result<u64, NoDuration> {
     let text = text.trim();
     let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
     let unit = match unit.trim_start().to_ascii_lowercase().as_str() {
@@ -51,12 +51,12 @@ pub fn in_words(seconds: u64) -> String {
 }
 
 #[expect(clippy::ref_option, reason = "serde hands over the field")]
-pub(super) fn serialize<S: Serializer>(seconds: &Option<u64>, serializer: S) -> Result<S::Ok, S::Error> {
+pub(crate) fn serialize<S: Serializer>(seconds: &Option<u64>, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(&format!("{}m", seconds.unwrap_or_default() / MINUTE))
 }
 
 /// In `olderThan`, `90m` means minutes: requests rely on it.
-pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
+pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u64>, D::Error> {
     let mut age = String::deserialize(deserializer)?;
     if age.strip_suffix('m').is_some_and(|number| number.bytes().all(|byte| byte.is_ascii_digit())) {
         age.push_str("in");

@@ -15,7 +15,7 @@ pub struct Members<'a> {
 }
 
 /// The members as a list, with duplicates. For the few fields of a resource, a list is faster than a map.
-pub(super) struct Pairs<'a>(pub(super) Vec<(Cow<'a, str>, &'a RawValue)>);
+pub(crate) struct Pairs<'a>(pub(crate) Vec<(Cow<'a, str>, &'a RawValue)>);
 
 impl<'a> Members<'a> {
     /// Reads one level of an object's text. The error may quote the text: never show it.
@@ -38,7 +38,7 @@ impl<'a> Members<'a> {
         self.get(name).and_then(|raw| serde_json::from_str(raw.get()).ok())
     }
 
-    pub(super) fn to_owned(&self) -> IndexMap<String, Box<RawValue>> {
+    pub(crate) fn to_owned(&self) -> IndexMap<String, Box<RawValue>> {
         self.entries.iter().map(|(name, raw)| (name.clone(), (*raw).to_owned())).collect()
     }
 }

@@ -1,0 +1,103 @@
+//! Whether a teardown deletes a resource or retains it, as far as its record and the request tell. Nothing else reads a
+//! resource's `DeletionPolicy` for that. The planner puts the answer into [`Node::fate`], and the worker asks again.
+
+use crate::{Code, Node, Policy, Row, Run};
+
+/// What a teardown does with a resource.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Fate {
+    Delete,
+    /// Delete it. Its policy asks for a final snapshot first, which `skipFinalSnapshot` can leave out.
+    Snapshot,
+    /// Make no call. The state records it until everything else is deleted.
+    Retain(Retention),
+    /// Its policy is not known (display-safe). The resource fails, because Ebb does not guess.
+    Unknown(String),
+}
+
+/// Why a resource is retained.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Retention {
+    /// By its `DeletionPolicy`.
+    Policy,
+    /// `retainResources` names it, or has named it in an earlier run.
+    Request,
+    /// Its delete could empty this resource (`stack/LogicalId`), which a request retains.
+    Emptier(String),
+    /// By its `DeletionPolicy`, although the request has `deleteRetained`. The text says why.
+    Spared(String),
+}
+
+impl Fate {
+    /// The fate of a resource if the request says nothing about it.
+    pub fn recorded(row: &Row) -> Fate {
+        match row.policy() {
+            Policy::Delete => Fate::Delete,
+            Policy::Snapshot => Fate::Snapshot,
+            Policy::Retain if row.retained_by_request => Fate::Retain(Retention::Request),
+            Policy::Retain => Fate::Retain(Retention::Policy),
+            Policy::Unknown(name) => Fate::Unknown(name),
+        }
+    }
+
+    /// The fate of a resource of `stack` as far as its own record tells. [`crate::teardown::plan::disposition::decide`] can retain more.
+    pub fn of(run: &Run, stack: &str, row: &Row) -> Fate {
+        match Fate::recorded(row) {
+            _ if run.retains(stack, &row.logical_id) => Fate::Retain(Retention::Request),
+            Fate::Retain(Retention::Policy) if run.options.delete_retained => {
+                spared_by_type(row).map_or(Fate::Delete, Fate::Retain)
+            }
+            recorded => recorded,
+        }
+    }
+
+    pub fn is_deleted(&self) -> bool {
+        matches!(self, Fate::Delete | Fate::Snapshot)
+    }
+
+    pub fn is_retained(&self) -> bool {
+        matches!(self, Fate::Retain(_))
+    }
+
+    pub fn is_retained_by_request(&self) -> bool {
+        matches!(self, Fate::Retain(Retention::Request | Retention::Emptier(_)))
+    }
+}
+
+impl Retention {
+    pub fn code(&self) -> Code {
+        match self {
+            Retention::Policy | Retention::Spared(_) => Code::Retained,
+            Retention::Request | Retention::Emptier(_) => Code::RetainedByRequest,
+        }
+    }
+
+    /// For people.
+    pub fn message(&self) -> String {
+        match self {
+            Retention::Policy => "kept by its DeletionPolicy".to_owned(),
+            Retention::Request => "kept by retainResources".to_owned(),
+            Retention::Emptier(id) => format!("kept, because its handler could empty {id}, which retainResources keeps"),
+            Retention::Spared(why) => format!("kept in spite of deleteRetained: {why}"),
+        }
+    }
+}
+
+impl Node {
+    /// Whether it is retained and goes on using what its properties name, such as a key or a network. A custom resource that a
+    /// request retains does not: no one calls its handler again.
+    pub fn holds(&self) -> bool {
+        let is_given_up = self.fate.is_retained_by_request() && ebb_types::is_custom_resource(&self.row.resource_type);
+        self.fate.is_retained() && !is_given_up
+    }
+}
+
+/// Why `deleteRetained` never deletes a resource of this type.
+pub(crate) fn spared_by_type(row: &Row) -> Option<Retention> {
+    let why = match row.resource_type.as_str() {
+        name if ebb_types::is_retained_by_default(name) => "CloudFormation retains its type by default",
+        name if ebb_types::is_account_setting(name) => "it is a setting of the whole account or region",
+        _ => return None,
+    };
+    Some(Retention::Spared(why.to_owned()))
+}

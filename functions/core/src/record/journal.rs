@@ -1,0 +1,28 @@
+//! What a run changes in the rollback journal of a stack.
+
+use super::RunRecord;
+use crate::Row;
+use crate::base::text;
+use crate::cdkd::state::{Journal, KeptBy};
+
+impl Journal {
+    /// The journal of `stack` without the creates whose resources the run has deleted or left to another stack, and with `Retain`
+    /// for those that it keeps.
+    pub fn after(&self, record: &RunRecord, stack: &str) -> Journal {
+        let gone: Vec<&str> = record.deleted_in(stack).collect();
+        let gone: Vec<_> = record.in_stack(stack).filter(|(id, _)| gone.contains(id)).collect();
+        let is_gone = |row: &Row| {
+            if record.resources.contains_key(&format!("{stack}/{}", row.logical_id)) {
+                return gone.iter().any(|(id, _)| *id == row.logical_id);
+            }
+            // The state has recorded the same resource, or a later create has.
+            let physical_id = row.physical_id.as_deref().map(text::display).unwrap_or_default();
+            gone.iter().any(|(_, other)| other.resource_type == row.resource_type && other.physical_id == physical_id)
+        };
+        let kept = |row: &Row| match &row.logical_id {
+            name if record.retained_by_request_in(stack).any(|id| id == name) => Some(KeptBy::Request),
+            name => record.kept_keys_in(stack).any(|id| id == name).then_some(KeptBy::Data),
+        };
+        self.rewritten(is_gone, kept)
+    }
+}
