@@ -9,6 +9,8 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import shrinking
+
 ROOT = Path(__file__).resolve().parent.parent
 UNCHECKED = Path(".ci/unchecked-python.txt")
 # What git and the builds put into a checkout.
@@ -18,14 +20,17 @@ GENERATED = {".git", ".venv", "__pycache__", "cdk.out", "node_modules", "target"
 def main() -> int:
     os.chdir(ROOT)
     found = set(python_files())
-    unchecked = {Path(line) for line in UNCHECKED.read_text().splitlines() if line and not line.startswith("#")}
+    unchecked = shrinking.listed(UNCHECKED.read_text())
     # Otherwise, a new file could take over the name and with it the exception.
     gone = sorted(unchecked - found)
     for file in gone:
         print(f"{UNCHECKED}: {file} does not exist any more. Remove its line.", file=sys.stderr)
+    added = sorted(shrinking.added(UNCHECKED))
+    for file in added:
+        print(f"{UNCHECKED}: {file} was added, but the list can only shrink. Remove its line, and correct the file.", file=sys.stderr)
 
     files = sorted(found - unchecked)
-    passed = [not gone, passes(["ruff", "check", "--quiet", "--no-cache", *sys.argv[1:]], files)]
+    passed = [not gone, not added, passes(["ruff", "check", "--quiet", "--no-cache", *sys.argv[1:]], files)]
     typed = [file for file in files if not file.is_relative_to("tests")]
     cache = Path(sys.prefix, "mypy-cache")
     # Each folder by itself, because mypy refuses two modules with the same name.
