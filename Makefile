@@ -66,9 +66,8 @@ console: binaries ## use the dashboards in a browser, on an emulated AWS; FLAGS=
 	@$(PYTHON) tests/console $(FLAGS)
 
 .PHONY: test
-test: ## all tests that a change must pass: cargo test, the emulator's tests, end-to-end tests
-	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) --workspace --all-targets
-	@$(PYTHON) .ci/test.py $(PYTEST) -q $(SIDE_BY_SIDE) tests/emulator/tests tests/e2e
+test: compiled ## all tests that a change must pass: cargo test, the emulator's tests, end-to-end tests
+	@$(PYTHON) .ci/test.py $(PYTEST) -q --durations=10 $(SIDE_BY_SIDE) tests/emulator/tests tests/e2e
 
 CRATE ?= core
 TEST ?=
@@ -143,6 +142,10 @@ lint: setup python ## check formatting, clippy, Python, state machines, template
 python: ## check the Python files with ruff and mypy, in seconds; FLAGS=--fix lets ruff correct what it can
 	@.ci/setup $(REQUIREMENTS) $(CHECKERS)
 	$(PYTHON) .ci/check_python.py $(FLAGS)
+
+.PHONY: compiled
+compiled: # all programs and Rust tests
+	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) --workspace --all-targets
 
 .PHONY: binaries
 binaries: # the functions and the command for the demo and the tests, in the profile of the unit tests
