@@ -16,8 +16,8 @@ from no_cargo import NoCargo
 
 # The files that take longest. They run first, so that the processes of `make test` end at about the same time.
 LONGEST = (
-    "test_commands.py", "test_cli.py", "test_sweep.py", "test_identity.py", "test_types.py", "test_release.py", "test_failed_deployments.py",
-    "test_schedules.py", "test_upgrade.py", "test_lock.py", "test_stop.py",
+    "test_commands.py", "test_cli.py", "test_released_command.py", "test_sweep.py", "test_identity.py", "test_types.py", "test_release.py",
+    "test_failed_deployments.py", "test_schedules.py", "test_upgrade.py", "test_lock.py", "test_stop.py",
 )
 
 
