@@ -20,6 +20,7 @@ mod polling;
 mod preflights;
 mod props;
 mod protection;
+mod survivors;
 mod timeouts;
 mod waiting;
 
