@@ -183,9 +183,15 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// The NAT gateways, routes, gateway attachments and endpoints of the stack. A handler in a VPC answers through them.
+    /// The NAT gateways, routes with their associations, gateway attachments and endpoints of the stack. A handler in a VPC answers through them.
     fn handler_network(&self, custom: usize, handler: usize, edges: &mut Vec<Edge>) {
-        let network = ["AWS::EC2::NatGateway", "AWS::EC2::Route", "AWS::EC2::VPCGatewayAttachment", "AWS::EC2::VPCEndpoint"];
+        let network = [
+            "AWS::EC2::NatGateway",
+            "AWS::EC2::Route",
+            "AWS::EC2::SubnetRouteTableAssociation",
+            "AWS::EC2::VPCGatewayAttachment",
+            "AWS::EC2::VPCEndpoint",
+        ];
         if !self.at(handler, "VpcConfig.SubnetIds").is_empty() {
             edges.extend(self.of_types(&network).into_iter().map(|connection| (custom, connection)));
         }

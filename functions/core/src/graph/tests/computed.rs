@@ -24,6 +24,7 @@ fn edges_of_handler(token: Value, function: Value) -> Vec<String> {
         ["AllowOther", "AWS::Lambda::Permission", "b", {"FunctionName": "other"}],
         ["Nat", "AWS::EC2::NatGateway", "nat-1"],
         ["Way", "AWS::EC2::Route", "r"],
+        ["Joined", "AWS::EC2::SubnetRouteTableAssociation", "rtbassoc-1"],
         ["Attach", "AWS::EC2::VPCGatewayAttachment", "a|b"],
         ["Endpoint", "AWS::EC2::VPCEndpoint", "vpce-1"],
     ]);
@@ -55,7 +56,7 @@ fn a_custom_resource_is_deleted_before_everything_that_its_handler_needs() {
 fn a_custom_resource_is_deleted_before_the_network_of_its_handler() {
     let inside = json!({"Role": "role-1", "VpcConfig": {"SubnetIds": ["subnet-1"], "SecurityGroupIds": []}});
     let edges = edges_of_handler(json!(arn("handler")), inside);
-    for connection in ["Custom>Nat", "Custom>Way", "Custom>Attach", "Custom>Endpoint"] {
+    for connection in ["Custom>Nat", "Custom>Way", "Custom>Joined", "Custom>Attach", "Custom>Endpoint"] {
         assert!(edges.contains(&connection.to_owned()), "{edges:?}");
     }
     assert!(edges_of_handler(json!(arn("handler")), json!({"VpcConfig": "***"})).contains(&"Custom>Nat".to_owned()));
