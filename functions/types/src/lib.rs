@@ -17,6 +17,7 @@ pub mod helpers;
 pub mod holds;
 mod lasting;
 pub mod page;
+pub mod parts;
 pub mod registry;
 pub mod rights;
 mod services;

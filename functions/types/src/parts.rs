@@ -1,0 +1,69 @@
+//! Which resources are parts of others, and which are keys or data stores. The rule for what stays asks for this.
+
+use crate::{can_hold_data, registry};
+
+/// Types, or all types of a service, that AWS deletes together with the resource that this property names.
+const DELETED_WITH: [(&str, &str); 12] = [
+    // https://docs.aws.amazon.com/apigateway/latest/api/API_DeleteRestApi.html
+    ("AWS::ApiGateway::", "RestApiId"),
+    ("AWS::ApiGatewayV2::", "ApiId"),
+    ("AWS::AppSync::", "ApiId"),
+    ("AWS::Cognito::UserPool", "UserPoolId"),
+    // https://docs.aws.amazon.com/elasticloadbalancing/latest/APIReference/API_DeleteLoadBalancer.html
+    ("AWS::ElasticLoadBalancingV2::Listener", "LoadBalancerArn"),
+    ("AWS::ElasticLoadBalancingV2::ListenerRule", "ListenerArn"),
+    // https://docs.aws.amazon.com/lambda/latest/api/API_DeleteFunction.html
+    ("AWS::Lambda::Alias", "FunctionName"),
+    ("AWS::Lambda::Version", "FunctionName"),
+    ("AWS::Logs::MetricFilter", "LogGroupName"),
+    ("AWS::Logs::SubscriptionFilter", "LogGroupName"),
+    // https://docs.aws.amazon.com/sns/latest/api/API_DeleteTopic.html
+    ("AWS::SNS::Subscription", "TopicArn"),
+    ("AWS::Lambda::Url", "TargetFunctionArn"),
+];
+
+/// These name an API, but are a part of a domain or of another API.
+const OUTSIDE_THE_API: [&str; 3] =
+    ["AWS::ApiGateway::BasePathMapping", "AWS::ApiGatewayV2::ApiMapping", "AWS::AppSync::DomainNameApiAssociation"];
+
+/// Types that name several resources, or one of another service, and the property that names the one that they configure.
+const CONFIGURES: [(&str, &str); 10] = [
+    ("AWS::ApplicationAutoScaling::ScalableTarget", "ResourceId"),
+    ("AWS::Backup::BackupSelection", "BackupSelection"),
+    ("AWS::EC2::SecurityGroupEgress", "GroupId"),
+    ("AWS::EC2::SecurityGroupIngress", "GroupId"),
+    ("AWS::EC2::SubnetNetworkAclAssociation", "SubnetId"),
+    ("AWS::EC2::SubnetRouteTableAssociation", "SubnetId"),
+    ("AWS::EC2::VPCGatewayAttachment", "InternetGatewayId"),
+    ("AWS::SecretsManager::SecretTargetAttachment", "SecretId"),
+    ("AWS::Shield::Protection", "ResourceArn"),
+    ("AWS::WAFv2::WebACLAssociation", "ResourceArn"),
+];
+
+/// The property that names the resource with which AWS deletes a resource of this type.
+pub fn deleted_with(name: &str) -> Option<&'static str> {
+    let found = DELETED_WITH.iter().rev().find(|(start, _)| name.starts_with(start));
+    found.filter(|_| !OUTSIDE_THE_API.contains(&name)).map(|&(_, property)| property)
+}
+
+/// The property that names what a resource of this type configures. Without one, it configures what it names in its own service.
+pub fn configures(name: &str) -> Option<&'static str> {
+    CONFIGURES.iter().find(|(of, _)| *of == name).map(|&(_, property)| property)
+}
+
+/// For a policy, a permission or another value inside a resource: the properties that name that resource.
+pub fn set_in(name: &str) -> Option<Vec<&'static str>> {
+    match name {
+        "AWS::IAM::ManagedPolicy" => Some(vec!["Groups", "Roles", "Users"]),
+        "AWS::Lambda::Permission" => Some(vec!["FunctionName"]),
+        _ => registry::setting(name).map(|setting| setting.of),
+    }
+}
+
+/// Whether a resource of the type is a key, the alias of a key, or a data store. What is deleted with it does not come back.
+pub fn is_store(name: &str) -> bool {
+    // These have a deletion protection, but no data.
+    let without_data =
+        ["AWS::AppConfig::", "AWS::AutoScaling::", "AWS::EC2::Instance", "AWS::EMR::", "AWS::ElasticLoadBalancing"];
+    name == "AWS::KMS::Alias" || can_hold_data(name) && !without_data.iter().any(|start| name.starts_with(start))
+}
