@@ -1,4 +1,4 @@
-//! Tells whether two states record the same resource, and which ids of other resources a state contains.
+//! Tells whether two states record the same resource.
 //!
 //! Two records mean the same resource when account, region (except for global services), type, parent and id are equal. All
 //! states of a bucket belong to its account. The parent counts where ids are unique only inside it: CDK gives the default
@@ -11,7 +11,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use crate::base::json;
-use crate::{Arn, Row, StateDoc, is_custom_resource, is_masked};
+use crate::{Arn, Row, is_custom_resource, is_masked};
 
 /// The hash of an identity or an id in the index. Two different ones can have the same hash, so Ebb also compares the texts.
 pub type Hash = u32;
@@ -84,7 +84,7 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
 }
 
 /// The properties that make a recorded id unique: the other fields of the type's identifier.
-fn unique_with(resource_type: &str) -> Vec<&'static str> {
+pub(crate) fn unique_with(resource_type: &str) -> Vec<&'static str> {
     if let PhysicalId::UniqueWith(properties) = ebb_types::find(resource_type).physical_id {
         return properties.to_vec();
     }
@@ -115,106 +115,10 @@ impl Identity {
     }
 }
 
-/// An id in a state: an ARN without its partition, or a name that was generated for one resource in one region.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Id(String);
-
-impl Id {
-    pub fn hash(&self) -> Hash {
-        hash([self.0.as_str()])
-    }
-
-    /// Finds the ids in a value of a state in `region`, at any depth. Names that a person chose, such as `orders`, do not
-    /// count: a resource of another region or type may have the same name.
-    pub fn all(value: &Value, region: &str, found: &mut BTreeSet<Id>) {
-        json::texts(value).into_iter().for_each(|text| Id::in_text(text, region, found));
-    }
-
-    /// The ids in the values that other stacks may import.
-    pub fn exported(state: &StateDoc, region: &str) -> BTreeSet<Id> {
-        let mut found = BTreeSet::new();
-        state.exported_values().for_each(|value| Id::all(&value, region, &mut found));
-        found
-    }
-
-    pub fn of_row(row: &Row, region: &str) -> BTreeSet<Id> {
-        let mut found = BTreeSet::new();
-        let is_own = !matches!(ebb_types::find(&row.resource_type).physical_id, PhysicalId::OfParent | PhysicalId::PolicyHolder);
-        // A composite id contains the ids of other resources.
-        let Some(id) = row.physical_id.as_deref().filter(|id| is_own && !id.contains('|')) else { return found };
-        Id::in_text(id, region, &mut found);
-        if row.resource_type == "AWS::S3::Bucket" {
-            found.insert(Id::of_bucket(id));
-        }
-        for (name, value) in row.attributes.iter().filter_map(|(name, value)| Some((name, value.as_str()?))) {
-            if name == "Arn" || value.contains(id) {
-                Id::in_text(value, region, &mut found);
-            }
-        }
-        found
-    }
-
-    pub(crate) fn in_text(text: &str, region: &str, found: &mut BTreeSet<Id>) {
-        if is_masked(text) {
-            return;
-        }
-        // An ARN ends at the first character that no ARN has. Wildcards and object keys are not part of a resource's ARN.
-        for (at, _) in text.match_indices("arn:") {
-            let end = text[at..].find(|c: char| c.is_whitespace() || "*\"',|{}()".contains(c)).map_or(text.len(), |end| at + end);
-            found.extend(Arn::parse(&text[at..end]).as_ref().and_then(Id::of_arn));
-        }
-        let names = text.split(|c: char| !(c.is_ascii_alphanumeric() || c == '-' || c == '_'));
-        found.extend(names.filter(|name| is_generated(name)).map(|name| Id::generated(region, name)));
-    }
-
-    /// `None` for a resource of AWS itself, such as a managed policy.
-    pub(crate) fn of_arn(arn: &Arn<'_>) -> Option<Id> {
-        arn.is_own().then(|| Id(arn.whole()))
-    }
-
-    pub(crate) fn of_bucket(name: &str) -> Id {
-        Id(format!("s3:::{name}"))
-    }
-
-    pub(crate) fn generated(region: &str, name: &str) -> Id {
-        Id(format!("{region}/{name}"))
-    }
-
-    /// A name that is unique only among the resources of one `kind` in one `scope`, such as the tables of a region.
-    pub(crate) fn of_kind(kind: &str, scope: &str, name: &str) -> Id {
-        Id(format!("/{kind}/{scope}/{name}"))
-    }
-
-    /// Its parts, if it is an ARN.
-    pub(crate) fn arn(&self) -> Option<Arn<'_>> {
-        let [service, region, account, resource] = Vec::from_iter(self.0.splitn(4, ':'))[..] else { return None };
-        (!service.contains('/')).then_some(Arn { partition: "", service, region, account, resource })
-    }
-
-    pub fn text(&self) -> &str {
-        self.0.split_once('/').filter(|(region, _)| !region.contains(':')).map_or(&self.0, |(_, name)| name)
-    }
-}
-
 /// Whether a name was generated: a part of it is long and has a digit, as in `vpc-0a1b2c3d4e5f` and `Dev-Bucket83908E77`.
 pub(crate) fn is_generated(name: &str) -> bool {
     let part = |part: &str| part.len() >= 8 && part.bytes().any(|byte| byte.is_ascii_digit());
     name.len() >= 10 && name.bytes().any(|byte| byte.is_ascii_alphabetic()) && name.split(['-', '_']).any(part)
-}
-
-impl Arn<'_> {
-    fn is_own(&self) -> bool {
-        self.service == "s3" || self.account.len() == 12
-    }
-
-    /// Without its partition, and without what follows the resource's own name.
-    fn whole(&self) -> String {
-        let resource = match self.service {
-            "s3" => self.resource.split('/').next().unwrap_or_default(),
-            _ => self.resource.trim_end_matches(['/', ':']),
-        };
-        format!("{}:{}:{}:{resource}", self.service, self.region, self.account)
-    }
 }
 
 /// The name in an ARN, without its kind: `role/R` and `function:F` are `R` and `F`.
@@ -359,37 +263,6 @@ mod tests {
         for (resource_type, is_same) in [("AWS::DynamoDB::Table", false), ("AWS::IAM::Role", true), ("AWS::S3::Bucket", true)] {
             let row = row(resource_type, "orders", json!({}));
             assert_eq!(identities(&row, "us-east-1") == identities(&row, "eu-west-1"), is_same, "{resource_type}");
-        }
-    }
-
-    fn ids(text: &str) -> Vec<String> {
-        let mut found = BTreeSet::new();
-        Id::all(&json!({"Any": [text]}), "us-east-1", &mut found);
-        found.iter().map(|id| id.text().to_owned()).collect()
-    }
-
-    #[test]
-    fn finds_ids_in_any_text_and_ignores_chosen_names() {
-        assert_eq!(ids("vpc-0a1b2c3d4e5f"), ["vpc-0a1b2c3d4e5f"]);
-        assert_eq!(ids("arn:aws:sns:us-east-1:123456789012:orders"), ["sns:us-east-1:123456789012:orders"]);
-        assert_eq!(ids("arn:aws:s3:::data/reports/*"), ["s3:::data"]);
-        assert_eq!(ids("https://a1b2c3d4e5.execute-api.us-east-1.amazonaws.com/prod"), ["a1b2c3d4e5"]);
-        assert_eq!(ids("one arn:aws:sqs:us-east-1:123456789012:a, arn:aws:sqs:us-east-1:123456789012:b").len(), 2);
-        for none in [
-            "orders",
-            "orders-table",
-            "us-east-1a",
-            "2012-10-17",
-            "123456789012",
-            "10.0.0.0/16",
-            "python3.13",
-            "***",
-            "arn:aws:iam::aws:policy/service-role/AWSLambdaBasicExecutionRole",
-            "s3:GetObject*",
-            "443",
-            "",
-        ] {
-            assert_eq!(ids(none), [""; 0], "{none}");
         }
     }
 

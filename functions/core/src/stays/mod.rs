@@ -3,4 +3,5 @@
 pub mod guardrails;
 pub mod kept;
 pub mod neighbours;
+pub mod rule;
 pub mod self_protection;

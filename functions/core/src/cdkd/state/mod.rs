@@ -153,6 +153,11 @@ impl StateDoc {
         self.resources.iter().filter_map(|(id, text)| row::read(id, text).ok()).chain(self.remnants.rows.values().cloned())
     }
 
+    /// The resources whose text has this word. The others are not parsed.
+    pub(crate) fn rows_with(&self, word: &str) -> impl Iterator<Item = Row> {
+        self.resources.iter().filter(move |(_, text)| text.get().contains(word)).filter_map(|(id, text)| row::read(id, text).ok())
+    }
+
     /// Names of the outputs. If there are any, other stacks may import from this one.
     pub fn output_names(&self) -> Vec<String> {
         self.top.get("outputs").and_then(|o| Members::parse(o.get()).ok()).map_or(Vec::new(), |m| m.entries.into_keys().collect())

@@ -1,0 +1,234 @@
+//! Finds which resources a recorded resource names, for every type and for one stack or two. [`texts`] reads the properties,
+//! [`mentions`] finds the words in them that may name something, and [`offers`] says when such a word means a resource.
+
+mod id;
+mod mentions;
+mod nouns;
+mod offers;
+mod texts;
+
+use std::cell::LazyCell;
+use std::collections::{BTreeSet, HashMap};
+
+pub use id::Id;
+use mentions::{Form, Mention};
+use offers::{Kind, Place, Target};
+use serde_json::Value;
+pub(crate) use texts::Sense;
+use texts::Text;
+
+use crate::Row;
+use crate::cdkd::identity::{Hash, hash};
+
+/// That a property names a resource.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Reference<'a> {
+    /// The position of the resource among those that the [`Offers`] were made of.
+    pub(crate) target: usize,
+    pub(crate) sense: Sense,
+    /// The outermost property.
+    pub(crate) property: &'a str,
+}
+
+/// Resources, by the words that name them.
+#[derive(Debug, Default)]
+pub(crate) struct Offers {
+    targets: Vec<Target>,
+    /// The targets that offer a word, which is in lower case.
+    by_word: HashMap<String, Vec<usize>>,
+    account: Option<String>,
+}
+
+/// A mention in a resource.
+struct Found<'a> {
+    mention: Mention<'a>,
+    at: Text<'a>,
+}
+
+impl Offers {
+    pub(crate) fn of<'a>(rows: impl Iterator<Item = &'a Row>, region: &str) -> Offers {
+        let mut offers = Offers::default();
+        rows.for_each(|row| _ = offers.add(row, region));
+        offers
+    }
+
+    /// Returns its position.
+    pub(crate) fn add(&mut self, row: &Row, region: &str) -> usize {
+        let (n, target) = (self.targets.len(), Target::of(row, region));
+        target.offers.iter().for_each(|offer| self.by_word.entry(offer.word.to_ascii_lowercase()).or_default().push(n));
+        self.targets.push(target);
+        n
+    }
+
+    /// Without the account, an ARN of any account fits a resource whose record has no ARN.
+    pub(crate) fn set_account(&mut self, account: &str) {
+        self.account = Some(account.to_owned());
+    }
+
+    /// Lets states in another region name a resource by its ID alone.
+    pub(crate) fn share_with(&mut self, target: usize, region: &str) {
+        let regions = &mut self.targets[target].regions;
+        regions.extend((!regions.is_empty()).then(|| region.to_owned()));
+    }
+
+    /// What `row` of a state in `region` names. What fits a resource of `own`, which is that state's, means that one.
+    pub(crate) fn named_by<'a>(&self, row: &'a Row, region: &str, own: Option<&Offers>) -> Vec<Reference<'a>> {
+        let texts = texts::of(row);
+        let mut found = in_texts(&texts);
+        found.extend(zones(row));
+        let mut references = Vec::new();
+        for one in &found {
+            let mut targets = self.meant(one, &texts, region).peekable();
+            if targets.peek().is_some() && own.is_none_or(|own| own.meant(one, &texts, region).next().is_none()) {
+                references.extend(targets.map(|target| one.at.reference(target)));
+            }
+        }
+        references.dedup();
+        references
+    }
+
+    /// The resources that a value of a state in `region` names, as if it were the property `key`.
+    pub(crate) fn in_value(&self, key: &str, value: &Value, region: &str) -> BTreeSet<usize> {
+        let texts = texts::of_value(key, value);
+        in_texts(&texts).iter().flat_map(|found| self.meant(found, &texts, region)).collect()
+    }
+
+    /// Where `row` has the name of one of the `targets` as a whole word. That counts if something else shows that `row` knows it.
+    pub(crate) fn by_name<'a>(
+        &self,
+        row: &'a Row,
+        region: &str,
+        targets: impl Iterator<Item = usize>,
+        own: Option<&Offers>,
+    ) -> Vec<Reference<'a>> {
+        let (texts, mut references) = (LazyCell::new(|| texts::of(row)), Vec::new());
+        let is_own = |name: &str| own.is_some_and(|own| own.by_word.contains_key(&name.to_ascii_lowercase()));
+        for target in targets.filter(|&target| self.targets[target].is_in(region)) {
+            let names = self.targets[target].offers.iter().filter(|offer| matches!(offer.kind, Kind::Chosen | Kind::Generated));
+            for name in names {
+                let named = texts.iter().filter(|at| has_name(at.text, &name.word) && !is_own(&name.word));
+                references.extend(named.map(|at| at.reference(target)));
+            }
+        }
+        references
+    }
+
+    /// The hashes of the words that name a resource.
+    pub(crate) fn hashes(&self, target: usize) -> impl Iterator<Item = Hash> {
+        self.targets.get(target).into_iter().flat_map(|target| &target.offers).map(|offer| hash_of(&offer.word))
+    }
+
+    /// Whether a text that cannot be parsed has an ID of the resource that counts without evidence.
+    pub(crate) fn is_in_text(&self, target: usize, text: &str) -> bool {
+        let of = &self.targets[target];
+        let is_named = |offer: &offers::Offer| match offer.kind {
+            Kind::Generated | Kind::Host => text.contains(&offer.word),
+            Kind::Chosen => [':', '/'].iter().any(|before| text.contains(&format!("{before}{}\"", offer.word))),
+            Kind::Within(_) | Kind::Domain => false,
+        };
+        of.offers.iter().any(is_named)
+    }
+
+    /// The hashes of the words by which `row` may name resources of other states, for the index. `self` has those of its own.
+    pub(crate) fn foreign_words(&self, row: &Row, region: &str) -> Vec<Hash> {
+        let texts = texts::of(row);
+        let mut found = in_texts(&texts);
+        found.extend(zones(row));
+        let may_count = |found: &&Found<'_>| match found.mention.form {
+            Form::Name { said: "" } => nouns::means_a_type(found.at.key) || found.mention.word.starts_with("alias/"),
+            _ => true,
+        };
+        let foreign = found.iter().filter(may_count).filter(|found| self.meant(found, &texts, region).next().is_none());
+        foreign.map(|found| hash_of(found.mention.word)).collect()
+    }
+
+    fn meant<'a>(&'a self, found: &'a Found<'a>, texts: &'a [Text<'a>], region: &'a str) -> impl Iterator<Item = usize> {
+        let Found { mention, at } = found;
+        let place = Place { region, account: self.account.as_deref() };
+        let targets = self.by_word.get(&mention.word.to_ascii_lowercase()).into_iter().flatten().copied();
+        targets.filter(move |&n| {
+            let target = &self.targets[n];
+            let mut offers = target.offers.iter().filter(|offer| offer.word.eq_ignore_ascii_case(mention.word));
+            offers.any(|offer| match (&offer.kind, mention.form) {
+                (Kind::Within(parents), Form::Name { said }) => {
+                    let is_beside = |parent: &String| texts.iter().any(|other| has_word(other.text, parent));
+                    let is_said = [at.key, said].iter().any(|key| nouns::means(key, &target.resource_type));
+                    is_said && target.is_in(region) && parents.iter().all(is_beside)
+                }
+                _ => target.fits(offer, mention, at.key, place),
+            })
+        })
+    }
+}
+
+impl<'a> Text<'a> {
+    fn reference(&self, target: usize) -> Reference<'a> {
+        Reference { target, sense: self.sense, property: self.property }
+    }
+}
+
+/// The hashes of all words in a value that may name a resource.
+pub(crate) fn words_in(value: &Value) -> Vec<Hash> {
+    in_texts(&texts::of_value("", value)).iter().map(|found| hash_of(found.mention.word)).collect()
+}
+
+pub(crate) fn hash_of(word: &str) -> Hash {
+    hash([word.to_ascii_lowercase().as_str()])
+}
+
+/// Whether a property of this name says what its resource is in: `EventBusName`, `HostedZoneId`.
+pub(crate) fn names_type(property: &str, resource_type: &str) -> bool {
+    nouns::means(property, resource_type)
+}
+
+fn in_texts<'a>(texts: &[Text<'a>]) -> Vec<Found<'a>> {
+    let (mut all, mut mentions) = (Vec::new(), Vec::new());
+    for &at in texts {
+        mentions::in_text(at.text, &mut mentions);
+        all.extend(mentions.drain(..).map(|mention| Found { mention, at }));
+    }
+    all
+}
+
+/// The zone of a DNS record whose properties do not have its ID. The record's own ID can begin with it. Otherwise every zone of
+/// the domain may be meant. A custom resource can add records, too, as for a delegation.
+fn zones(row: &Row) -> Vec<Found<'_>> {
+    let at = Text { property: "HostedZoneId", key: "HostedZoneId", text: "", sense: Sense::Needs };
+    let is_record = row.resource_type.starts_with("AWS::Route53::RecordSet");
+    if let Some((zone, _)) = row.physical_id.as_deref().filter(|_| is_record).and_then(|id| id.split_once('|')) {
+        return vec![Found { mention: Mention::new(zone, Form::Name { said: "" }), at }];
+    }
+    if !is_record && !ebb_types::is_custom_resource(&row.resource_type) {
+        return Vec::new();
+    }
+    // A group can name its zone in each of its records.
+    let records = row.properties.get("RecordSets").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_object);
+    let mut found = Vec::new();
+    for members in records.chain([&row.properties]) {
+        let text = |name: &str| members.get(name).and_then(Value::as_str);
+        let id = members.keys().find(|name| name.ends_with("ZoneId")).and_then(|name| text(name));
+        let domain = text("HostedZoneName").or_else(|| text("ParentZoneName")).map(|domain| domain.trim_end_matches('.'));
+        let by_id = id.map(|id| Mention::new(id.trim_start_matches("/hostedzone/"), Form::Name { said: "" }));
+        let mention =
+            by_id.filter(|_| is_record).or(domain.filter(|_| id.is_none()).map(|name| Mention::new(name, Form::Domain)));
+        found.extend(mention.map(|mention| Found { mention, at }));
+    }
+    found
+}
+
+fn has_word(text: &str, word: &str) -> bool {
+    has(text, word, "-_", "-_")
+}
+
+/// Unlike a word, a name is no part of a path, an ARN or a file name: `/orders` and `orders.handler` do not name a table.
+fn has_name(text: &str, name: &str) -> bool {
+    text.strip_prefix('/') == Some(name) && name.contains('/') || has(text, name, "-_./:", "-_.")
+}
+
+/// `before` and `after` are the signs that would make the word a part of something longer.
+fn has(text: &str, word: &str, before: &str, after: &str) -> bool {
+    let joins = |signs: &str, c: char| c.is_ascii_alphanumeric() || signs.contains(c);
+    let is_whole =
+        |at: usize| !text[..at].ends_with(|c| joins(before, c)) && !text[at + word.len()..].starts_with(|c| joins(after, c));
+    text.match_indices(word).any(|(at, _)| is_whole(at))
+}

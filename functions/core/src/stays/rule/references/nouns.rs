@@ -1,0 +1,60 @@
+//! Whether the name of a property or a variable says what its value is: `orders` is a table in `TABLE_NAME`, but not in `TEAM`.
+
+use std::collections::HashSet;
+use std::sync::LazyLock;
+
+/// A shorter noun counts only as a word of its own: `api` is no noun of `RAPID`.
+const SHORTEST_IN_A_WORD: usize = 5;
+
+/// `LogGroup` for `AWS::Logs::LogGroup`.
+pub(super) fn kind_of(resource_type: &str) -> &str {
+    resource_type.rsplit("::").next().unwrap_or_default()
+}
+
+pub(super) fn last_word(name: &str) -> &str {
+    words(name).last().unwrap_or_default()
+}
+
+/// Whether `key` says that its value is a resource of this type.
+pub(super) fn means(key: &str, resource_type: &str) -> bool {
+    let kind = kind_of(resource_type);
+    nouns(key).any(|noun| noun.eq_ignore_ascii_case(kind) || noun.eq_ignore_ascii_case(last_word(kind)))
+}
+
+/// Whether `key` can say that of any type.
+pub(super) fn means_a_type(key: &str) -> bool {
+    static NOUNS: LazyLock<HashSet<String>> = LazyLock::new(|| {
+        let kinds = ebb_types::registry::names().chain(ebb_types::all().map(|known| known.name)).map(kind_of);
+        kinds.flat_map(|kind| [kind, last_word(kind)]).map(str::to_ascii_lowercase).collect()
+    });
+    nouns(key).any(|noun| NOUNS.contains(&noun.to_ascii_lowercase()))
+}
+
+pub(super) fn has_noun(key: &str, noun: &str) -> bool {
+    nouns(key).any(|found| found.eq_ignore_ascii_case(noun))
+}
+
+/// The words of a key, also in the singular and without `Name` or `Id`, and their ends: `MYTABLENAME` has `TABLE`.
+fn nouns(key: &str) -> impl Iterator<Item = &str> {
+    let stems = words(key).flat_map(|word| ["", "s", "name", "id"].into_iter().filter_map(move |end| without(word, end)));
+    stems.flat_map(|stem| (0..=stem.len().saturating_sub(SHORTEST_IN_A_WORD)).map(move |at| &stem[at..]))
+}
+
+fn without<'a>(word: &'a str, end: &str) -> Option<&'a str> {
+    let (stem, rest) = word.split_at_checked(word.len().checked_sub(end.len())?)?;
+    (!stem.is_empty() && rest.eq_ignore_ascii_case(end)).then_some(stem)
+}
+
+/// `DBClusterName` is `DB`, `Cluster` and `Name`.
+fn words(name: &str) -> impl Iterator<Item = &str> {
+    name.split(|c: char| !c.is_ascii_alphabetic()).flat_map(|mut rest| {
+        std::iter::from_fn(move || {
+            let bytes = rest.as_bytes();
+            let is_lower = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_lowercase);
+            let end = (1..bytes.len()).find(|&at| !is_lower(at) && (is_lower(at - 1) || is_lower(at + 1))).unwrap_or(bytes.len());
+            let word;
+            (word, rest) = rest.split_at(end);
+            (!word.is_empty()).then_some(word)
+        })
+    })
+}

@@ -1,0 +1,109 @@
+//! The texts in the properties of a resource. The property decides whether the resource needs what a text names.
+
+use serde_json::{Map, Value};
+
+use super::nouns::{has_noun, kind_of, last_word};
+use crate::Row;
+
+/// Properties that name what a resource only looks at.
+const WATCHING: [&str; 8] = [
+    "DashboardBody",
+    "Dimensions",
+    "EventPattern",
+    "EventSelectors",
+    "FilterCriteria",
+    "HealthCheckConfig",
+    "Metrics",
+    "RunConfig",
+];
+/// Parts of the names of properties and variables that say who may come in.
+const ADMITTING: [&str; 7] =
+    ["allowedorigin", "alloworigin", "assumerolepolicy", "callbackurl", "corsorigin", "logouturl", "redirectur"];
+
+/// What a text means to the resource that has it. A later variant counts more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Sense {
+    /// It watches or admits what the text names.
+    Watches,
+    /// It gives a role access to it.
+    Grants,
+    Needs,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Text<'a> {
+    /// The outermost property.
+    pub(super) property: &'a str,
+    /// The innermost property, or the name of a variable.
+    pub(super) key: &'a str,
+    pub(super) text: &'a str,
+    pub(super) sense: Sense,
+}
+
+/// Without tags, descriptions and the resource's own name, which refer to nothing.
+pub(super) fn of(row: &Row) -> Vec<Text<'_>> {
+    let mut found = Vec::new();
+    if row.resource_type.starts_with("AWS::CDK::") {
+        return found;
+    }
+    for (property, value) in row.properties.iter().filter(|(property, _)| !is_own_name(row, property)) {
+        let admits = row.resource_type == "AWS::Lambda::Permission" && property != "FunctionName";
+        let sense = if admits { Sense::Watches } else { Sense::Needs };
+        add_member(Text { property, key: property, text: "", sense }, value, &mut found);
+    }
+    found
+}
+
+/// The texts of a value that belongs to no resource, such as an output.
+pub(super) fn of_value<'a>(key: &'a str, value: &'a Value) -> Vec<Text<'a>> {
+    let mut found = Vec::new();
+    add(Text { property: key, key, text: "", sense: Sense::Needs }, value, &mut found);
+    found
+}
+
+pub(super) fn is_own_name(row: &Row, property: &str) -> bool {
+    let kind = kind_of(&row.resource_type);
+    let stem = property.strip_suffix("Name").or_else(|| property.strip_suffix("Identifier"));
+    // What a custom resource calls its name is up to its handler.
+    !ebb_types::is_custom_resource(&row.resource_type) && stem.is_some_and(|stem| ["", kind, last_word(kind)].contains(&stem))
+}
+
+fn add_member<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
+    if ["Tags", "Description", "Comment"].iter().any(|end| at.key.ends_with(end)) || ["tags", "description"].contains(&at.key) {
+        return;
+    }
+    let letters: String = at.key.chars().filter(char::is_ascii_alphabetic).map(|c| c.to_ascii_lowercase()).collect();
+    let admits = ADMITTING.iter().any(|part| letters.contains(part)) || letters.contains("cors") && has_noun(at.key, "cors");
+    let sense = if admits || WATCHING.contains(&at.key) { Sense::Watches } else { at.sense };
+    add(Text { sense, ..at }, value, found);
+}
+
+fn add<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
+    match value {
+        Value::String(text) if text.contains("\"Statement\"") => {
+            let sense = if text.contains("\"Principal\"") { Sense::Watches } else { Sense::Grants };
+            found.push(Text { text, sense: sense.min(at.sense), ..at });
+        }
+        Value::String(text) => found.push(Text { text, ..at }),
+        Value::Array(items) => items.iter().for_each(|item| add(at, item, found)),
+        Value::Object(members) => {
+            let sense = if at.key == "Statement" { of_statement(members).min(at.sense) } else { at.sense };
+            // The variable of a container, and a parameter, have their names beside their values.
+            let label = members.get("Name").and_then(Value::as_str);
+            for (name, value) in members {
+                match label.filter(|_| name == "Value") {
+                    Some(key) => add_member(Text { key, sense, ..at }, value, found),
+                    None => add_member(Text { key: name, sense, ..at }, value, found),
+                }
+            }
+        }
+        Value::Null | Value::Bool(_) | Value::Number(_) => {}
+    }
+}
+
+/// Only the statements of resource policies and trust policies have a principal.
+/// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_principal.html>
+fn of_statement(statement: &Map<String, Value>) -> Sense {
+    let has_principal = statement.contains_key("Principal") || statement.contains_key("NotPrincipal");
+    if has_principal || statement.get("Effect").is_some_and(|effect| effect == "Deny") { Sense::Watches } else { Sense::Grants }
+}
