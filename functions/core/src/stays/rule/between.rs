@@ -1,0 +1,99 @@
+//! What follows if another stack names a resource of the stack that is torn down. The property decides, not the type.
+
+use ebb_types::parts::is_store;
+
+use super::Links;
+use crate::stays::neighbours::How;
+use crate::{Node, Run};
+
+/// What is known of the other stack.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Other {
+    pub(crate) relation: Relation,
+    /// A guardrail protects it, or a person keeps it.
+    pub(crate) is_protected: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Relation {
+    #[default]
+    None,
+    /// The request names it in `goesWith`.
+    GoesToo,
+    /// It cannot go first: the stack imports from it, or is nested with it and torn down alone.
+    GoesLater,
+    /// It is nested in the stack, and stays.
+    Inside,
+}
+
+/// What is known of the resource that it names.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Named {
+    /// It is a key, a data store or a part of one. A hosted zone and an event bus count, too.
+    pub(crate) is_store: bool,
+    pub(crate) is_exported: bool,
+    pub(crate) is_retained: bool,
+    pub(crate) is_in_retain_resources: bool,
+    pub(crate) is_confirmed: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Answer {
+    Delete,
+    Warn,
+    /// It is retained with what stays with it, and the stack ends.
+    Retain,
+    /// It stays in the state until the other stack is gone.
+    Hold,
+    /// The handler of the bucket's notifications is not called.
+    OwnEntriesOnly,
+    /// `ActiveImports`, which `confirmResources` does not override.
+    RefuseExported,
+    Refuse,
+}
+
+impl Named {
+    pub(crate) fn of(links: &Links<'_>, node: usize, run: &Run, is_exported: bool) -> Named {
+        let Node { stack, row, fate, .. } = &links.nodes()[node];
+        Named {
+            is_store: is_store(&row.resource_type) || links.is_part_of_store(node),
+            is_exported,
+            is_retained: fate.is_retained(),
+            is_in_retain_resources: fate.is_retained_by_request(),
+            is_confirmed: run.confirms_id(stack, &row.logical_id),
+        }
+    }
+}
+
+pub(crate) fn answer(how: How, named: Named, other: Other, run: &Run) -> Answer {
+    let goes_too = other.relation == Relation::GoesToo;
+    match how {
+        How::StateKey => Answer::Retain,
+        How::Notifications => Answer::OwnEntriesOnly,
+        // A dry run counts the other stack as gone. A teardown that finds it leaves in the state what only that stack's end frees.
+        How::DataKey | How::Contents if goes_too && !run.dry_run && !named.is_retained => match how {
+            How::Contents if run.options.delete_data => Answer::Delete,
+            _ => Answer::Hold,
+        },
+        _ if goes_too => Answer::Delete,
+        How::Policy if other.is_protected && named.is_store && !named.is_confirmed => Answer::Retain,
+        How::Watches | How::Policy if named.is_retained => Answer::Delete,
+        How::Watches | How::Policy => Answer::Warn,
+        How::Property | How::DataKey | How::Contents => needed(how, named, other.relation),
+    }
+}
+
+fn needed(how: How, named: Named, relation: Relation) -> Answer {
+    match relation {
+        _ if named.is_in_retain_resources => Answer::Retain,
+        Relation::None if named.is_exported => Answer::RefuseExported,
+        _ if named.is_retained => Answer::Retain,
+        _ if named.is_store && how == How::Contents => Answer::Hold,
+        _ if named.is_store => Answer::Retain,
+        _ if named.is_confirmed => Answer::Warn,
+        // No one could tear that stack down first, because it is to stay.
+        Relation::Inside => Answer::Retain,
+        Relation::GoesLater | Relation::GoesToo => Answer::Warn,
+        Relation::None => Answer::Refuse,
+    }
+}

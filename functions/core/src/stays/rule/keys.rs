@@ -1,0 +1,102 @@
+//! Which KMS keys stay: without its key, no one can read a final snapshot, a backup or retained data.
+
+use std::collections::BTreeMap;
+
+use ebb_types::is_kms_key;
+use serde_json::Value;
+
+use super::Cause;
+use super::links::ALIAS;
+use crate::graph::final_snapshot;
+use crate::{Fate, Graph, Node, ResourceRecord, Run, RunRecord, Status};
+
+/// The keys of the run's stacks, once with the ID and once with each alias.
+pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
+    let nodes = graph.nodes();
+    let keys = (0..nodes.len()).filter(|&key| is_kms_key(&nodes[key].row.resource_type));
+    let named = |key: usize, by: usize| Some((&nodes[key], key_id(nodes[by].row.physical_id.as_deref()?)?));
+    keys.flat_map(|key| with_aliases(graph, key).into_iter().filter_map(move |by| named(key, by))).collect()
+}
+
+/// The IDs and aliases of the keys that data needs after this run, when no state shows that any more. Each has its reason.
+pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String> {
+    let status = |node: &Node| record.resources.get(&node.id).map(|row| row.status);
+    let stays_in_state = |node: &Node| matches!(status(node), Some(Status::Skipped | Status::Blocked | Status::Failed));
+    let why_needed = |node: &Node| match record.resources.get(&node.id).is_some_and(|row| uses_its_keys(node, row)) {
+        true => Some(format!("is used by {}, which is retained", node.id)),
+        false => why_copy_stays(&record.run, node),
+    };
+    let mut needed = BTreeMap::new();
+    // A policy names keys, but has no data.
+    for node in graph.nodes().iter().filter(|node| !node.row.resource_type.starts_with("AWS::IAM::")) {
+        let Some(why) = why_needed(node).filter(|_| !stays_in_state(node)) else { continue };
+        let ids = node.row.properties.iter().flat_map(|(name, value)| key_ids(name, value));
+        needed.extend(ids.map(|id| (id.to_owned(), why.clone())));
+    }
+    // A key that this run retains counts, because another stack may record it, too.
+    for (_, id) in own_keys(graph).into_iter().filter(|(key, _)| stays_in_state(key)) {
+        needed.remove(id);
+    }
+    needed
+}
+
+fn uses_its_keys(node: &Node, row: &ResourceRecord) -> bool {
+    Cause::of_retained(row).is_some_and(|cause| cause != Cause::Shared) && !ebb_types::is_custom_resource(&node.row.resource_type)
+}
+
+/// A key and its aliases. A resource that names an alias uses the key, too.
+fn with_aliases(graph: &Graph, key: usize) -> Vec<usize> {
+    let aliases = graph.needed_by(key).iter().copied().filter(|&by| graph.nodes()[by].row.resource_type == ALIAS);
+    std::iter::once(key).chain(aliases).collect()
+}
+
+/// Why data of a resource stays although the resource is deleted.
+pub(super) fn why_copy_stays(run: &Run, node: &Node) -> Option<String> {
+    let Node { id, row, fate, .. } = node;
+    let is_asked = *fate == Fate::Snapshot && ebb_types::find(&row.resource_type).snapshot.is_some();
+    if !run.skips_snapshot(&node.stack, row) && (is_asked || final_snapshot::is_taken_anyway(node)) {
+        Some(format!("encrypts the final snapshot of {id}"))
+    } else {
+        final_snapshot::keeps_backups(&row.properties).then(|| format!("encrypts the automated backups of {id}"))
+    }
+}
+
+/// The IDs and aliases of the keys in a property, at any depth.
+fn key_ids<'a>(name: &str, value: &'a Value) -> Vec<&'a str> {
+    match value {
+        // Another property can have a secret that looks like an ID.
+        Value::String(text) if text.contains(":kms:") || name.to_lowercase().contains("kms") => Vec::from_iter(key_id(text)),
+        Value::Array(items) => items.iter().flat_map(|item| key_ids(name, item)).collect(),
+        Value::Object(members) => members.iter().flat_map(|(name, value)| key_ids(name, value)).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// The ID or the alias of a customer's key, also from an ARN. An ID is a UUID, or `mrk-` and 32 hexadecimal digits.
+fn key_id(text: &str) -> Option<&str> {
+    let id = text.rsplit(':').next()?.trim_start_matches("key/");
+    let is_valid = match id.strip_prefix("alias/") {
+        Some(name) => {
+            !name.starts_with("aws/") && id.len() <= 256 && name.chars().all(|c| c.is_ascii_alphanumeric() || "/_-".contains(c))
+        }
+        None => id.len() == 36 && id.trim_start_matches("mrk-").chars().all(|c| c.is_ascii_hexdigit() || c == '-'),
+    };
+    is_valid.then_some(id)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_ids_and_arns_of_keys_are_found() {
+        let (single, multi) = ("0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f", "mrk-0a1b2c3d0a1b0a1b0a1b0a1b2c3d4e5f");
+        let properties = json!({
+            "Rules": [{"KMSMasterKeyID": single}], "EncryptionKey": format!("arn:aws:kms:eu-west-1:1:key/{multi}"),
+            "Password": single, "KmsKeyId": "alias/aws/rds", "KmsKeyArn": "***",
+        });
+        assert_eq!(key_ids("", &properties), [single, multi]);
+    }
+}

@@ -1,0 +1,357 @@
+//! What the references between the resources of one run mean for what stays. Each kind of link is found when it is asked for,
+//! because most runs have few survivors.
+
+use std::cell::OnceCell;
+
+use ebb_types::holds::{Named, held, is_holder};
+use ebb_types::{Guard, is_custom_resource, is_kms_key, parts};
+
+use super::network;
+use super::references::{Offers, Reference, Sense};
+use crate::cdkd::resource::holds_mask;
+use crate::cdkd::state::Origin;
+use crate::graph::may_name;
+use crate::{Graph, Node, Row};
+
+pub(super) const ALIAS: &str = "AWS::KMS::Alias";
+const SECRET: &str = "AWS::SecretsManager::Secret";
+/// It ties a secret to its database.
+const ATTACHMENT: &str = "AWS::SecretsManager::SecretTargetAttachment";
+const NOTIFICATIONS: &str = "Custom::S3BucketNotifications";
+
+/// What another resource is to a survivor.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Link {
+    /// A KMS key that it names, also by an alias.
+    Key,
+    /// An alias of a key that it names.
+    Alias,
+    /// A secret that it names, or the attachment of a secret to it.
+    Password,
+    /// The policy or the rotation schedule of a secret.
+    SecretPart,
+    /// What AWS does not delete while the survivor uses it: subnets, security groups, parameter groups.
+    Network,
+    OptionGroup,
+    /// What it is in, and what AWS deletes only with its contents.
+    Container,
+    /// What AWS would delete it with, such as the API of a stage.
+    Parent,
+    /// The function, role or log group with which it runs.
+    RunsWith,
+    /// Anything else that it needs.
+    Uses,
+    /// What its policy gives access to.
+    Grants,
+    /// A policy, a permission or another value in it.
+    Setting,
+    /// What configures it, such as the client of a user pool or the auto scaling of a table.
+    Configures,
+    /// The instance of a cluster.
+    Member,
+    /// A custom resource whose handler could empty it.
+    MayEmpty,
+    /// A custom resource whose handler could change it, if it has nothing to empty.
+    Handler,
+    /// The custom resource that sets the notifications of a bucket.
+    Notifications,
+    /// What it replaced in a deployment that did not end.
+    OldCopy,
+}
+
+impl Link {
+    pub(super) const ALL: [Link; 18] = [
+        Link::Key,
+        Link::Alias,
+        Link::Password,
+        Link::SecretPart,
+        Link::Network,
+        Link::OptionGroup,
+        Link::Container,
+        Link::Parent,
+        Link::RunsWith,
+        Link::Uses,
+        Link::Grants,
+        Link::Setting,
+        Link::Configures,
+        Link::Member,
+        Link::MayEmpty,
+        Link::Handler,
+        Link::Notifications,
+        Link::OldCopy,
+    ];
+
+    /// Whether the other resource belongs to the survivor. Otherwise the survivor needs it.
+    pub(crate) fn is_part(self) -> bool {
+        use Link::{Configures, Handler, MayEmpty, Member, Notifications, SecretPart, Setting};
+        matches!(self, SecretPart | Setting | Configures | Member | MayEmpty | Handler | Notifications)
+    }
+}
+
+pub(crate) struct Links<'a> {
+    nodes: &'a [Node],
+    /// Without it, there are no containers, and only the states say what a masked value may be.
+    graph: Option<&'a Graph>,
+    region: String,
+    offers: OnceCell<Offers>,
+    /// For each node, what it names.
+    named: Vec<OnceCell<Vec<Reference<'a>>>>,
+    /// For each node, the references to it. Their `target` is the node that has them.
+    naming: OnceCell<Vec<Vec<Reference<'a>>>>,
+    /// Keys, aliases, secrets and their attachments.
+    credentials: OnceCell<Vec<usize>>,
+    containers: OnceCell<Vec<usize>>,
+}
+
+impl<'a> Links<'a> {
+    pub(crate) fn of(graph: &'a Graph, region: &str) -> Self {
+        Links { graph: Some(graph), ..Links::among(graph.nodes(), region) }
+    }
+
+    /// Before the graph is built.
+    pub(crate) fn among(nodes: &'a [Node], region: &str) -> Self {
+        Links {
+            nodes,
+            graph: None,
+            region: region.to_owned(),
+            offers: OnceCell::new(),
+            named: nodes.iter().map(|_| OnceCell::new()).collect(),
+            naming: OnceCell::new(),
+            credentials: OnceCell::new(),
+            containers: OnceCell::new(),
+        }
+    }
+
+    pub(super) fn nodes(&self) -> &'a [Node] {
+        self.nodes
+    }
+
+    pub(super) fn row(&self, node: usize) -> &'a Row {
+        &self.nodes[node].row
+    }
+
+    pub(super) fn type_of(&self, node: usize) -> &'a str {
+        &self.row(node).resource_type
+    }
+
+    /// The resources that are `link` to `node`, sorted by id.
+    pub(crate) fn from(&self, node: usize, link: Link) -> Vec<usize> {
+        let of = self.type_of(node);
+        let mut found = match link {
+            Link::Key => {
+                let aliases = self.credentials(node, |name| name == ALIAS);
+                aliases.into_iter().chain([node]).flat_map(|by| self.credentials(by, is_kms_key)).collect()
+            }
+            Link::Alias => self.credentials(node, |name| name == ALIAS),
+            Link::Password => [self.credentials(node, |name| name == SECRET), self.attachments(node)].concat(),
+            Link::SecretPart if of == SECRET => {
+                self.needing(node, |part, at| at == "SecretId" && part.starts_with("AWS::SecretsManager::") && part != ATTACHMENT)
+            }
+            Link::Network if is_holder(of) => network::held_by(self, node).into_keys().collect(),
+            Link::OptionGroup if is_holder(of) => self.needed(node, |used, _| used == "AWS::RDS::OptionGroup"),
+            Link::Container => self.containers(node),
+            Link::Parent => match parts::deleted_with(of) {
+                Some(property) => {
+                    self.needed(node, |parent, at| at == property && service(parent) == service(of) && parent != of)
+                }
+                None => Vec::new(),
+            },
+            Link::RunsWith => self.needed(node, runs_with),
+            // The subnet of a NAT gateway is also its way to the internet.
+            Link::Uses => {
+                self.needed(node, |used, at| !is_holder(of) || of == "AWS::EC2::NatGateway" || !network::is_held(used, at))
+            }
+            Link::Grants => self.named(node).iter().filter(|at| at.sense == Sense::Grants).map(|at| at.target).collect(),
+            Link::Setting => self.needing(node, |part, at| {
+                !is_content(part, of) && parts::set_in(part).is_some_and(|set_in| set_in.contains(&at))
+            }),
+            Link::Configures => self.needing(node, |part, at| configures(part, at, of)),
+            Link::Member => self.needing(node, |part, _| ebb_types::find(of).members.contains(&part)),
+            Link::MayEmpty if ebb_types::has_contents(of) => self.handlers(node),
+            // Most of a stack depends on its key, and no handler can empty a key.
+            Link::Handler if !ebb_types::has_contents(of) && !of.starts_with("AWS::KMS::") && ebb_types::can_hold_data(of) => {
+                self.handlers(node)
+            }
+            Link::Notifications => self.needing(node, |part, at| part == NOTIFICATIONS && at == "BucketName"),
+            Link::OldCopy => self.old_copies(node),
+            Link::SecretPart | Link::Network | Link::OptionGroup | Link::MayEmpty | Link::Handler => Vec::new(),
+        };
+        found.sort_unstable_by_key(|&other| &self.nodes[other].id);
+        found.dedup();
+        found
+    }
+
+    /// The resource whose properties name `held`, which `holder` holds: the holder itself, or its subnet group, for example.
+    pub(crate) fn named_for(&self, holder: usize, held: usize) -> usize {
+        network::held_by(self, holder).get(&held).copied().unwrap_or(holder)
+    }
+
+    /// Whether the resource configures a key or a data store, or is a member of one.
+    pub(super) fn is_part_of_store(&self, node: usize) -> bool {
+        let is_part = |whole: usize| {
+            [Link::Setting, Link::Configures, Link::Member].iter().any(|&link| self.from(whole, link).contains(&node))
+        };
+        self.needed(node, |whole, _| parts::is_store(whole)).into_iter().any(is_part)
+    }
+
+    pub(super) fn named(&self, node: usize) -> &[Reference<'a>] {
+        self.named[node].get_or_init(|| {
+            let offers = self.offers.get_or_init(|| Offers::of(self.nodes.iter().map(|node| &node.row), &self.region));
+            let row = self.row(node);
+            let mut named = offers.named_by(row, &self.region, None);
+            // cdkd records a dependency for every reference, so that is evidence for a name.
+            let unnamed: Vec<usize> =
+                self.dependencies(node).filter(|&other| named.iter().all(|at| at.target != other)).collect();
+            named.extend(offers.by_name(row, &self.region, unnamed.into_iter(), None));
+            named.retain(|at| at.target != node);
+            named
+        })
+    }
+
+    fn naming(&self, node: usize) -> &[Reference<'a>] {
+        let all = self.naming.get_or_init(|| {
+            let mut naming = vec![Vec::new(); self.nodes.len()];
+            for by in 0..self.nodes.len() {
+                self.named(by).iter().for_each(|at| naming[at.target].push(Reference { target: by, ..*at }));
+            }
+            naming
+        });
+        &all[node]
+    }
+
+    /// What `node` needs, if `counts` takes its type and the property.
+    pub(super) fn needed(&self, node: usize, counts: impl Fn(&str, &str) -> bool) -> Vec<usize> {
+        self.ends(self.named(node), counts)
+    }
+
+    /// What needs `node`, if `counts` takes its type and its property.
+    fn needing(&self, node: usize, counts: impl Fn(&str, &str) -> bool) -> Vec<usize> {
+        self.ends(self.naming(node), counts)
+    }
+
+    fn ends(&self, references: &[Reference<'_>], counts: impl Fn(&str, &str) -> bool) -> Vec<usize> {
+        let needs = references.iter().filter(|at| at.sense == Sense::Needs && counts(self.type_of(at.target), at.property));
+        needs.map(|at| at.target).collect()
+    }
+
+    fn dependencies(&self, node: usize) -> impl Iterator<Item = usize> {
+        let recorded = move |&other: &usize| self.depends_on(node, other);
+        let others: Vec<usize> = match self.graph {
+            Some(graph) => graph.needs(node).iter().copied().filter(recorded).collect(),
+            None if self.row(node).dependencies.is_empty() => Vec::new(),
+            None => (0..self.nodes.len()).filter(recorded).collect(),
+        };
+        others.into_iter()
+    }
+
+    fn depends_on(&self, node: usize, other: usize) -> bool {
+        self.row(node).dependencies.contains(&self.row(other).logical_id) && self.nodes[node].stack == self.nodes[other].stack
+    }
+
+    fn all_credentials(&self) -> &[usize] {
+        let is_credential = |&node: &usize| ebb_types::find(self.type_of(node)).needed_while_used;
+        self.credentials.get_or_init(|| (0..self.nodes.len()).filter(is_credential).collect())
+    }
+
+    /// The keys or secrets that `node` may use. AWS deletes them while they are in use, so any mention counts, and so does a
+    /// dependency if a value cannot be read.
+    fn credentials(&self, node: usize, is_meant: impl Fn(&str) -> bool) -> Vec<usize> {
+        let row = self.row(node);
+        let may_use = |other: usize| match self.graph {
+            // Between nested stacks there is often an edge to every resource, so there the properties decide.
+            Some(graph) => {
+                let counts =
+                    || self.nodes[node].stack == self.nodes[other].stack || row.is_nested_stack() || holds_mask(&row.properties);
+                graph.needs(node).contains(&other) && !graph.is_only_depends_on(node, other) && counts()
+            }
+            None => self.depends_on(node, other) && may_name(&row.properties, self.row(other)),
+        };
+        let candidates = self.all_credentials().iter().copied().filter(|&other| is_meant(self.type_of(other)));
+        candidates.filter(|&other| may_use(other) || self.named(node).iter().any(|at| at.target == other)).collect()
+    }
+
+    /// A database does not have to name a secret that is attached to it.
+    fn attachments(&self, node: usize) -> Vec<usize> {
+        let row = self.row(node);
+        let is_attached = |&other: &usize| {
+            let properties = &self.row(other).properties;
+            self.type_of(other) == ATTACHMENT
+                && properties.get("TargetId").zip(row.physical_id.as_deref()).is_some_and(|(target, id)| target == id)
+                && properties.get("TargetType").is_none_or(|of| *of == *row.resource_type)
+        };
+        self.all_credentials().iter().copied().filter(is_attached).collect()
+    }
+
+    fn containers(&self, node: usize) -> Vec<usize> {
+        let Some(graph) = self.graph else { return Vec::new() };
+        let contains = |other: usize| ebb_types::find(self.type_of(other)).contains;
+        let all = self.containers.get_or_init(|| (0..self.nodes.len()).filter(|&other| !contains(other).is_empty()).collect());
+        // Ebb does not look into a retained stack here, so it may contain any type.
+        let fits = |&container: &usize| self.row(node).is_nested_stack() || contains(container).contains(&self.type_of(node));
+        all.iter().copied().filter(fits).filter(|&container| network::may_be_in(graph, node, container)).collect()
+    }
+
+    /// Ebb knows what CDK's own handlers work on. Any other handler may know a resource from its properties, or from the
+    /// environment of its function, so it counts if it depends on the resource in any way.
+    fn handlers(&self, node: usize) -> Vec<usize> {
+        let customs: Vec<usize> = (0..self.nodes.len()).filter(|&other| is_custom_resource(self.type_of(other))).collect();
+        let works_on = |&custom: &usize| {
+            let name = self.type_of(custom);
+            match ebb_types::helpers::target(name) {
+                _ if name == NOTIFICATIONS => false,
+                Some(target) => self.needed(custom, |of, at| of == target.resource_type && at == target.property).contains(&node),
+                None if ebb_types::is_cdk_helper(name) => self.needed(custom, |_, _| true).contains(&node),
+                None => self.reaches(custom, node),
+            }
+        };
+        customs.into_iter().filter(works_on).collect()
+    }
+
+    fn reaches(&self, custom: usize, node: usize) -> bool {
+        // A handler takes any property, so there a name needs no other evidence.
+        let names = |offers: &Offers| !offers.by_name(self.row(custom), &self.region, [node].into_iter(), None).is_empty();
+        let (mut seen, mut next) = (vec![false; self.nodes.len()], vec![custom]);
+        while let Some(by) = next.pop() {
+            if !std::mem::replace(&mut seen[by], true) {
+                let named = self.named(by).iter().filter(|at| at.sense != Sense::Watches).map(|at| at.target);
+                next.extend(named.chain(self.dependencies(by)));
+            }
+        }
+        seen[node] || self.offers.get().is_some_and(names)
+    }
+
+    fn old_copies(&self, node: usize) -> Vec<usize> {
+        let Node { stack, row, .. } = &self.nodes[node];
+        let is_old = |other: &Node| {
+            other.row.origin() == Some(Origin::Superseded) && other.stack == *stack && other.row.template_id() == row.logical_id
+        };
+        (0..self.nodes.len()).filter(|&other| is_old(&self.nodes[other])).collect()
+    }
+}
+
+fn runs_with(used: &str, property: &str) -> bool {
+    let is_log_group = used == "AWS::Logs::LogGroup" && property == "LoggingConfig";
+    is_log_group || property != "Environment" && ["AWS::IAM::", "AWS::Lambda::"].iter().any(|service| used.starts_with(service))
+}
+
+/// What is only in a container, such as a DNS record, does not configure it. A policy does.
+fn is_content(part: &str, whole: &str) -> bool {
+    ebb_types::find(whole).contains.contains(&part) && !whole.starts_with("AWS::IAM::")
+}
+
+/// Whether a resource of the type `part` configures the resource of the type `whole` that its `property` names.
+fn configures(part: &str, property: &str, whole: &str) -> bool {
+    if let Some(only) = parts::configures(part) {
+        return property == only;
+    }
+    // What has data of its own, lives in a network or is in a container only uses the other resource.
+    let is_separate = ebb_types::can_hold_data(part)
+        || held(whole) == Some(Named::Anywhere) && (is_holder(part) || ebb_types::find(part).whole.is_some())
+        || ebb_types::find(whole).guard == Some(Guard::Contents)
+        || is_content(part, whole);
+    service(part) == service(whole) && part != whole && property != "Environment" && !is_separate && parts::set_in(part).is_none()
+}
+
+fn service(resource_type: &str) -> Option<&str> {
+    resource_type.rsplit_once("::").map(|(service, _)| service)
+}

@@ -1,0 +1,26 @@
+//! The one rule for what stays: *what stays, stays whole. A stack that another stack needs, waits. To watch or to admit something
+//! is not to need it.*
+//!
+//! [`references`] finds which resource names which, in one stack or in two. Inside a stack, [`Links`] says what each reference
+//! means, [`table`] says which links a survivor follows for its [`Cause`], and [`walk`] follows them. [`between`] is the table
+//! for references from other stacks. `docs/neighbours.md` has both tables for people.
+
+pub(crate) mod between;
+mod keys;
+mod links;
+mod network;
+pub(crate) mod references;
+mod retain;
+mod table;
+mod walk;
+
+#[cfg(test)]
+mod tests;
+
+pub use keys::{needed_keys, own_keys};
+pub(crate) use links::{Link, Links};
+pub use references::Id;
+pub(crate) use retain::{Ending, Kept, keep_with, retain_with_survivors};
+pub use retain::{keep_key, keep_needed};
+pub(crate) use table::{Cause, Effect};
+pub(crate) use walk::{Stay, Survivor, walk};

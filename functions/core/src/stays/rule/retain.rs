@@ -1,0 +1,110 @@
+//! Writes into a run record what is retained with the survivors.
+
+use std::collections::BTreeMap;
+
+use super::keys::why_copy_stays;
+use super::{Cause, Effect, Link, Links, Stay, Survivor, walk};
+use crate::base::text;
+use crate::{Code, Graph, Millis, ResourceRecord, Run, Status};
+
+type Resources = BTreeMap<String, ResourceRecord>;
+
+/// The status and the code that a resource gets without a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Ending {
+    status: Status,
+    code: Code,
+}
+
+impl Ending {
+    /// The state gets `Retain` for it, because a later run may not see the data that needs it.
+    const FOR_DATA: Ending = Ending { status: Status::Retained, code: Code::HoldsRetained };
+    /// Nothing is written into the state for these two: the next run asks the neighbours again.
+    pub(crate) const NEEDED: Ending = Ending { status: Status::Retained, code: Code::StillNeeded };
+    pub(crate) const OCCUPIED: Ending = Ending { status: Status::Blocked, code: Code::Shared };
+
+    /// Does nothing to a resource whose delete has begun, or that another stack records.
+    pub(crate) fn give(self, resources: &mut Resources, id: &str, why: &str, now: Millis) {
+        let Some(row) = resources.get_mut(id).filter(|row| row.is_open() && (row.shared.is_none() || self == Ending::FOR_DATA))
+        else {
+            return;
+        };
+        row.forget_check();
+        if row.change(self.status, now).is_ok() {
+            (row.reason, row.message) = (Some(self.code.into()), Some(text::display(why)));
+        }
+    }
+}
+
+/// A survivor that stays for another stack.
+pub(crate) struct Kept<'a> {
+    pub(crate) survivor: Survivor,
+    /// Who needs it.
+    pub(crate) why: &'a str,
+}
+
+/// Retains the key or the secret `stack/LogicalId` for data that stays, unless it is settled already.
+pub fn keep_key(resources: &mut BTreeMap<String, ResourceRecord>, id: &str, why: &str, now: Millis) {
+    Ending::FOR_DATA.give(resources, id, why, now);
+}
+
+/// Retains what stays with retained resources, with final snapshots and with automated backups. Repeating it is harmless.
+pub fn keep_needed(run: &Run, graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>, now: Millis) {
+    retain_with_survivors(run, &Links::of(graph, &run.region), resources, now);
+}
+
+pub(crate) fn retain_with_survivors(run: &Run, links: &Links<'_>, resources: &mut Resources, now: Millis) {
+    let nodes = links.nodes();
+    let retained = |node: usize| Some(Survivor { node, cause: Cause::of_retained(resources.get(&nodes[node].id)?)? });
+    let copied = |node: usize| why_copy_stays(run, &nodes[node]).map(|_| Survivor { node, cause: Cause::Copy });
+    let mut survivors: Vec<Survivor> = (0..nodes.len()).filter_map(retained).filter(|of| of.cause != Cause::Neighbour).collect();
+    survivors.sort_by_key(|survivor| &nodes[survivor.node].id);
+    let copies: Vec<Survivor> = (0..nodes.len()).filter_map(copied).collect();
+    for survivors in [survivors, copies] {
+        for Stay { node, survivor, with, link } in staying(links, &survivors, Effect::Retained, resources) {
+            let why = match (survivor.cause, link) {
+                (Cause::Copy, Link::Key) => why_copy_stays(run, &nodes[with]).unwrap_or_default(),
+                (Cause::Copy, _) => format!("the final snapshot or the backups of {} need it", nodes[with].id),
+                (_, Link::Key | Link::Alias | Link::Password) => format!("is used by {}, which is retained", nodes[with].id),
+                _ => format!("stays with {}, which is retained", nodes[with].id),
+            };
+            keep_key(resources, &nodes[node].id, &why, now);
+        }
+    }
+}
+
+/// Gives the `ending` to what stays with a survivor for another stack.
+pub(crate) fn keep_with(
+    links: &Links<'_>,
+    resources: &mut Resources,
+    Kept { survivor, why }: Kept<'_>,
+    ending: Ending,
+    now: Millis,
+) {
+    let (nodes, effect) = (links.nodes(), if ending == Ending::OCCUPIED { Effect::Held } else { Effect::Retained });
+    let whole = &nodes[survivor.node].id;
+    for stay in staying(links, &[survivor], effect, resources) {
+        let why = match stay.link.is_part() && stay.with == survivor.node {
+            true => format!("it belongs to {whole}, which stays: {why}"),
+            false => format!("{whole} needs it and stays: {why}"),
+        };
+        ending.give(resources, &nodes[stay.node].id, &why, now);
+    }
+}
+
+fn staying(links: &Links<'_>, survivors: &[Survivor], effect: Effect, resources: &Resources) -> Vec<Stay> {
+    let can_stay = |node: usize| resources.get(&links.nodes()[node].id).is_some_and(|row| row.is_open() || row.is_retained());
+    walk(links, survivors, effect, can_stay)
+}
+
+impl Cause {
+    /// `None` if the resource is not retained, or does not exist any more.
+    pub(crate) fn of_retained(row: &ResourceRecord) -> Option<Cause> {
+        row.is_retained().then(|| match row.reason.as_ref().and_then(|reason| reason.code()) {
+            Some(Code::RetainedByRequest) => Cause::Request,
+            Some(Code::StillNeeded) => Cause::Neighbour,
+            Some(Code::Shared) => Cause::Shared,
+            _ => Cause::Policy,
+        })
+    }
+}
