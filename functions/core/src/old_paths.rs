@@ -3,7 +3,7 @@
 
 pub(crate) mod of_root {
     pub use crate::base::{crash, fit, json, json_indent, links, nearest, page, reason, run_result, text};
-    pub use crate::cdkd::{identity, keys, service_token, unfinished};
+    pub use crate::cdkd::{keys, service_token, unfinished};
     pub use crate::graph::final_snapshot;
     pub use crate::ports::{current, progress, provider};
     pub use crate::record::{leftovers, status};
@@ -17,14 +17,19 @@ pub(crate) mod of_root {
         pub use crate::tell::client::*;
     }
 
+    pub mod identity {
+        pub use crate::cdkd::identity::*;
+        pub use crate::stays::rule::Id;
+    }
+
     pub mod neighbours {
-        pub use super::state_summary;
-        pub use crate::cdkd::identity;
+        pub use super::{identity, state_summary};
         pub use crate::stays::neighbours::*;
     }
 
     pub mod plan {
         pub use crate::stays::neighbours::{Need, Neighbour};
+        pub use crate::stays::rule::{keep_key, keep_needed, needed_keys, own_keys};
         pub use crate::teardown::plan::*;
 
         pub mod disposition {

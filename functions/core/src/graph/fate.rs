@@ -24,6 +24,8 @@ pub enum Retention {
     Request,
     /// Its delete could empty this resource (`stack/LogicalId`), which a request retains.
     Emptier(String),
+    /// This resource (`stack/LogicalId`), which a request retains, is its newer copy, or would be deleted with it.
+    With(String),
     /// By its `DeletionPolicy`, although the request has `deleteRetained`. The text says why.
     Spared(String),
 }
@@ -60,7 +62,7 @@ impl Fate {
     }
 
     pub fn is_retained_by_request(&self) -> bool {
-        matches!(self, Fate::Retain(Retention::Request | Retention::Emptier(_)))
+        matches!(self, Fate::Retain(Retention::Request | Retention::Emptier(_) | Retention::With(_)))
     }
 }
 
@@ -68,7 +70,7 @@ impl Retention {
     pub fn code(&self) -> Code {
         match self {
             Retention::Policy | Retention::Spared(_) => Code::Retained,
-            Retention::Request | Retention::Emptier(_) => Code::RetainedByRequest,
+            Retention::Request | Retention::Emptier(_) | Retention::With(_) => Code::RetainedByRequest,
         }
     }
 
@@ -78,17 +80,17 @@ impl Retention {
             Retention::Policy => "kept by its DeletionPolicy".to_owned(),
             Retention::Request => "kept by retainResources".to_owned(),
             Retention::Emptier(id) => format!("kept, because its handler could empty {id}, which retainResources keeps"),
+            Retention::With(id) => format!("kept with {id}, which retainResources keeps"),
             Retention::Spared(why) => format!("kept in spite of deleteRetained: {why}"),
         }
     }
 }
 
 impl Node {
-    /// Whether it is retained and goes on using what its properties name, such as a key or a network. A custom resource that a
-    /// request retains does not: no one calls its handler again.
+    /// Whether it is retained and goes on using what its properties name, such as a key or a network. A custom resource does not:
+    /// no one calls its handler again.
     pub fn holds(&self) -> bool {
-        let is_given_up = self.fate.is_retained_by_request() && ebb_types::is_custom_resource(&self.row.resource_type);
-        self.fate.is_retained() && !is_given_up
+        self.fate.is_retained() && !ebb_types::is_custom_resource(&self.row.resource_type)
     }
 }
 

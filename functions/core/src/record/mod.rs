@@ -11,12 +11,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub use remains::Remains;
 use serde::{Deserialize, Serialize};
+use status::{IllegalTransition, transition};
 
 use crate::base::json::is_default;
 use crate::base::text;
-use crate::cdkd::identity::{Hash, Id};
+use crate::cdkd::identity::Hash;
 use crate::record::leftovers::Traces;
-use crate::{CallbackContext, Code, Millis, Preflight, Reason, Run, RunError, RunResult, StateDoc, Status, TaskResult};
+use crate::{CallbackContext, Code, Millis, Preflight, Reason, Run, RunError, RunResult, Status, TaskResult};
 
 /// The record's format. A newer one is refused, and an older one is converted when it is read.
 pub const RECORD_VERSION: u64 = 2;
@@ -95,21 +96,6 @@ pub struct Exports {
     /// The stacks (`region/Stack`) from which these import. The first delete removes the imports from the states.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub producers: BTreeSet<String>,
-}
-
-impl Exports {
-    pub fn of<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, region: &str) -> Exports {
-        let mut exports = Exports::default();
-        for (stack, state) in states {
-            exports.producers.extend(state.imports().iter().map(crate::cdkd::state::producer));
-            // A partial teardown removes the outputs, but other stacks may still use what is left.
-            if state.resource_count() > 0 || !state.output_names().is_empty() {
-                exports.stacks.push(stack.to_owned());
-                exports.ids.extend(Id::exported(state, region).iter().map(Id::hash));
-            }
-        }
-        exports
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
@@ -208,7 +194,8 @@ pub struct ResourceRecord {
     pub own_entries_only: bool,
     /// For a retained resource that keeps others from being deleted: whether it still exists.
     pub existence: Option<Existence>,
-    /// It is a helper of CDK whose handler has failed. It waits for the delete of its bucket or repository, and blocks nothing.
+    /// It gets no call, blocks nothing, and ends with the delete of another resource: a helper of CDK whose handler has failed, or
+    /// a retained part that AWS deletes with its whole.
     pub goes_with_target: bool,
     /// Whether it is not among the `resources` of its state, but cdkd records it elsewhere.
     pub is_remnant: bool,
@@ -283,6 +270,34 @@ impl ResourceRecord {
         self.shared.as_ref().map(|shared| shared.stage)
     }
 
+    /// Whether no delete of it has begun, and nothing has settled it.
+    pub(crate) fn is_open(&self) -> bool {
+        self.status == Status::Waiting || self.preflight
+    }
+
+    /// Every change of a status goes through here, and so through the table of legal changes.
+    pub fn change(&mut self, to: Status, now: Millis) -> Result<(), IllegalTransition> {
+        self.status = transition(self.status, to)?;
+        if to.is_settled() {
+            self.ended_at = now;
+        }
+        if to == Status::Deleted {
+            self.callback_context = CallbackContext::default();
+        }
+        Ok(())
+    }
+
+    /// The result of a preflight check that is in flight does not count any more.
+    pub(crate) fn forget_check(&mut self) {
+        if std::mem::take(&mut self.preflight) {
+            // A check is always in flight, so this change is legal.
+            _ = self.change(Status::Waiting, 0);
+        }
+        self.goes_with_target = false;
+        self.started_at = 0;
+        self.wave = 0;
+    }
+
     pub fn is_in_wave(&self) -> bool {
         self.status == Status::InFlight || self.existence == Some(Existence::Asked)
     }
@@ -316,10 +331,13 @@ impl RunRecord {
     /// Marks a resource as deleted whose delete had not ended when the run was stopped.
     pub fn was_deleted(&mut self, result: &TaskResult) {
         if let Some(resource) = self.resources.get_mut(&result.id).filter(|resource| resource.is_being_deleted()) {
-            (resource.status, resource.ended_at) = (Status::Deleted, result.ended_at.max(resource.started_at));
-            (resource.reason, resource.already) = (result.reason.clone(), result.already);
-            resource.message = result.message.as_deref().map(text::display);
-            resource.callback_context = CallbackContext::default();
+            // The question whether it still exists was a task like any other, so a delete in progress was in flight for it.
+            let ended_at = result.ended_at.max(resource.started_at);
+            _ = resource.change(Status::InFlight, ended_at);
+            if resource.change(Status::Deleted, ended_at).is_ok() {
+                (resource.reason, resource.already) = (result.reason.clone(), result.already);
+                resource.message = result.message.as_deref().map(text::display);
+            }
         }
     }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use super::kept_with::keep_needed;
 use super::{existence, helpers, remnants};
 use crate::base::text;
 use crate::cdkd::resource::holds_mask;
@@ -10,6 +9,7 @@ use crate::cdkd::service_token;
 use crate::cdkd::state::NoAddress;
 use crate::graph::final_snapshot;
 use crate::record::{RECORD_VERSION, StateDigests};
+use crate::stays::rule::{Links, retain_with_survivors};
 use crate::{Code, Fate, Graph, Millis, Node, Preflight, Resource, ResourceRecord, Run, RunRecord, Status, is_custom_resource};
 
 /// The handler of a custom resource would use a mask as data.
@@ -35,12 +35,12 @@ fn known_problem(row: &Resource) -> Option<Preflight> {
 
 /// The record before the first plan. `digests` are those of the state files, read while the run holds the lock.
 pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans: Vec<String>, now: Millis) -> RunRecord {
-    let in_order = graph.by_id().iter().map(|&n| &graph.nodes()[n]);
-    let mut resources = in_order.map(|node| (node.id.clone(), first_record(&run, node, now))).collect();
+    let links = Links::of(graph, &run.region);
+    let first = |&n: &usize| (graph.nodes()[n].id.clone(), first_record(&run, graph, &links, n, now));
+    let mut resources = graph.by_id().iter().map(first).collect();
     let unchanged = |digest: String| StateDigests { before: digest.clone(), after: digest, removed: false };
-    keep_needed(&run, graph, &mut resources, now);
-    helpers::defer_masked(graph, &mut resources);
-    existence::mark(graph, &mut resources);
+    retain_with_survivors(&run, &links, &mut resources, now);
+    existence::mark(graph, &links, &mut resources);
     let warnings = graph.warnings.iter().cloned().chain(graph.nodes().iter().filter_map(lost_option));
     let warnings = warnings.chain(remnants::snapshot_warnings(&run, graph)).collect();
     RunRecord {
@@ -62,7 +62,8 @@ fn lost_option(Node { id, row, fate, .. }: &Node) -> Option<String> {
     Some(text::display(&format!("Ebb cannot pass {property} of {id} on: AWS may refuse the delete, or leave what belongs to it")))
 }
 
-fn first_record(run: &Run, node: &Node, now: Millis) -> ResourceRecord {
+fn first_record(run: &Run, graph: &Graph, links: &Links<'_>, n: usize, now: Millis) -> ResourceRecord {
+    let node = &graph.nodes()[n];
     let physical_id = node.row.physical_id.as_deref().map(text::display).unwrap_or_default();
     let waiting = ResourceRecord {
         resource_type: node.row.shown_type(),
@@ -73,6 +74,9 @@ fn first_record(run: &Run, node: &Node, now: Millis) -> ResourceRecord {
     };
     match check(run, node) {
         Ok(preflight_result) => ResourceRecord { preflight_result, ..waiting },
+        Err((_, code, why)) if helpers::waits_from_the_start(graph, links, n, code) => {
+            ResourceRecord { goes_with_target: true, reason: Some(code.into()), message: Some(why), ..waiting }
+        }
         Err((status, code, why)) => {
             ResourceRecord { status, reason: Some(code.into()), message: Some(why), ended_at: now, ..waiting }
         }

@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, HashMap};
 
 use super::blocking::{BlockingState, blocking_state, blocking_states};
-use super::holds::{Hold, holds};
+use super::helpers;
 use super::plan_state::PlanState;
-use super::{helpers, parts};
 use crate::base::{page, text};
 use crate::record::Existence;
+use crate::stays::rule::{Cause, Effect, Link, Stay, Survivor, walk};
 use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.
@@ -81,12 +81,7 @@ pub(super) fn settle(state: &mut PlanState<'_>, nested_too: bool) -> Vec<Blockin
 
 fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState> {
     let graph = state.graph;
-    // `shared` decides about the resources that another stack records, too.
-    let retained = state.rows().filter(|(_, row)| row.is_retained() && row.shared.is_none()).map(|(node, _)| node);
-    let holds = holds(graph, retained);
-    let guarded: Vec<usize> = state.rows().filter(|(_, row)| row.has_reason(Code::Guarded)).map(|(node, _)| node).collect();
-    let parts = parts::of_guarded(graph, &guarded);
-    let mut settling = Settling { blocking_states: blocking_states(state), holds, parts, roots: HashMap::new(), state };
+    let mut settling = Settling { blocking_states: blocking_states(state), held: held(state), roots: HashMap::new(), state };
     for &node in graph.in_order() {
         if settling.state.status(node) == Some(Status::Blocked) {
             // A resource that needs this one may have been settled just now.
@@ -107,12 +102,27 @@ fn settle_once(state: &mut PlanState<'_>, nested_too: bool) -> Vec<BlockingState
     settling.blocking_states
 }
 
+/// What stays in the state with a resource that is retained, guarded or skipped, each with all its reasons.
+fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
+    let cause = |row: &ResourceRecord| match Cause::of_retained(row) {
+        // `shared` has decided what else stays with a resource that another stack records.
+        Some(Cause::Shared) => Some(Cause::Skipped),
+        None if row.has_reason(Code::Guarded) => Some(Cause::Guard),
+        None if row.status == Status::Skipped && row.resource_type != "AWS::CloudFormation::Stack" => Some(Cause::Skipped),
+        retained => retained,
+    };
+    let survivors: Vec<Survivor> = state.rows().filter_map(|(node, row)| Some(Survivor { node, cause: cause(row)? })).collect();
+    let mut held: BTreeMap<usize, Vec<Stay>> = BTreeMap::new();
+    for stay in walk(&state.links, &survivors, Effect::Held, |node| state.status(node).is_some_and(|is| is != Status::Deleted)) {
+        held.entry(stay.node).or_default().push(stay);
+    }
+    held
+}
+
 struct Settling<'a, 'b> {
     state: &'a mut PlanState<'b>,
     blocking_states: Vec<BlockingState>,
-    holds: BTreeMap<usize, Hold>,
-    /// What stays with the resources that a guard keeps, each with that resource.
-    parts: BTreeMap<usize, usize>,
+    held: BTreeMap<usize, Vec<Stay>>,
     /// For each blocked resource: the resource that caused it, if it was searched for.
     roots: HashMap<usize, usize>,
 }
@@ -121,7 +131,7 @@ impl Settling<'_, '_> {
     fn update_blocking_state(&mut self, node: usize) {
         self.blocking_states[node] = match blocking_state(self.state, node, &self.blocking_states) {
             // A part must go on working. The rotation of a secret, for example, only has a `DependsOn` for its permission.
-            BlockingState::Blocks if self.parts.contains_key(&node) => BlockingState::BlocksAll,
+            BlockingState::Blocks if self.stays(node).any(|stay| stay.link.is_part()) => BlockingState::BlocksAll,
             other => other,
         };
     }
@@ -134,62 +144,11 @@ impl Settling<'_, '_> {
             BlockingState::Open | BlockingState::Free => false,
         };
         let direct = self.state.graph.needed_by(node).iter().copied().find(blocks);
-        let contained = || self.contained_resources(node).first().copied();
-        let holder = || Some(self.holds.get(&node)?.holder);
-        direct.or_else(contained).or_else(holder).or_else(|| self.guarded_whole(node)).or_else(|| self.guarded_parent(node))
+        direct.or_else(|| self.stays(node).next().map(|stay| stay.survivor.node))
     }
 
-    /// The guarded resource that does not work without `node`, for example a protected cluster without its instance. AWS does not
-    /// protect the instance.
-    fn guarded_whole(&self, node: usize) -> Option<usize> {
-        let graph = self.state.graph;
-        let resource_type = graph.nodes()[node].row.resource_type.as_str();
-        let is_guarded = |of| self.state.row(of).is_some_and(|resource| resource.has_reason(Code::Guarded));
-        let has_member = |of: usize| self.state.critical_path.entries[of].members.contains(&resource_type);
-        graph.needs(node).iter().copied().find(|&of| has_member(of) && is_guarded(of))
-    }
-
-    /// The guarded resource that `node` configures, or that its delete could empty.
-    fn guarded_parent(&self, node: usize) -> Option<usize> {
-        self.parts.get(&node).copied()
-    }
-
-    /// The resources that stay although AWS would delete them together with `node`. They can also be in the parent stack or in a
-    /// nested stack.
-    fn contained_resources(&self, node: usize) -> Vec<usize> {
-        let nodes = self.state.graph.nodes();
-        let contains = self.state.critical_path.entries[node].contains;
-        if contains.is_empty() {
-            return Vec::new();
-        }
-        let parent_of = |&of: &usize| {
-            let is_parent = |&n: &usize| {
-                nodes[n].row.is_nested_stack() && nodes[of].stack == format!("{}~{}", nodes[n].stack, nodes[n].row.logical_id)
-            };
-            self.state.graph.needs(of).iter().copied().find(is_parent)
-        };
-        let above = std::iter::successors(parent_of(&node), parent_of);
-        let of_parent =
-            above.flat_map(|n| self.state.graph.needed_by(n).iter().filter(move |&&by| nodes[by].stack == nodes[n].stack));
-        self.state.graph.needed_by(node).iter().chain(of_parent).flat_map(|&by| self.staying(by, contains)).collect()
-    }
-
-    /// `by`, or the resources of the nested stack `by`, if they have one of these types and stay.
-    fn staying(&self, by: usize, types: &[&str]) -> Vec<usize> {
-        let nodes = self.state.graph.nodes();
-        match (nodes[by].row.is_nested_stack(), self.state.status(by)) {
-            // Ebb does not read the state of a retained stack, so it may contain any type.
-            (true, Some(Status::Retained)) => vec![by],
-            (false, _) if self.state.row(by).is_some_and(|row| row.existence == Some(Existence::Gone)) => Vec::new(),
-            (true, _) => {
-                let members = self.state.graph.needed_by(by).iter().filter(|&&member| nodes[member].stack != nodes[by].stack);
-                members.flat_map(|&member| self.staying(member, types)).collect()
-            }
-            (false, Some(Status::Retained | Status::Skipped)) if types.contains(&nodes[by].row.resource_type.as_str()) => {
-                vec![by]
-            }
-            (false, _) => Vec::new(),
-        }
+    fn stays(&self, node: usize) -> impl Iterator<Item = &Stay> {
+        self.held.get(&node).into_iter().flatten()
     }
 
     /// A retained resource of `stack`, and its container or its network in another stack, which a later run could delete.
@@ -198,8 +157,8 @@ impl Settling<'_, '_> {
         let is_left = |row: &ResourceRecord| !matches!(row.status, Status::Deleted | Status::Retained);
         let mut others = self.state.rows().filter(|&(n, row)| is_left(row) && nodes[n].stack != stack);
         others.find_map(|(n, _)| {
-            let holding = self.holds.get(&n).into_iter().flat_map(|hold| [hold.holder, hold.named_by]);
-            let mut kept = self.contained_resources(n).into_iter().chain(holding);
+            let holding = self.stays(n).filter(|stay| matches!(stay.link, Link::Container | Link::Network));
+            let mut kept = holding.flat_map(|stay| [stay.survivor.node, self.state.links.named_for(stay.with, n)]);
             Some((kept.find(|&kept| nodes[kept].stack == stack)?, n))
         })
     }
@@ -209,10 +168,12 @@ impl Settling<'_, '_> {
         self.roots.insert(node, root);
         let name = |n: usize| text::display(self.state.id(n));
         let reason = match self.blocking_states[by].blocks() {
-            _ if self.guarded_parent(node) == Some(by) => format!("it belongs to {}, which stays", name(by)),
+            _ if self.stays(node).any(|stay| stay.link.is_part() && stay.survivor.node == by) => {
+                format!("it belongs to {}, which stays", name(by))
+            }
             true if root == by => format!("needed by {}", name(by)),
             true => format!("needed by {}, which waits for {}", name(by), name(root)),
-            false if self.contained_resources(node).is_empty() => format!("needed by {}, which stays", name(by)),
+            false if self.stays(node).all(|stay| stay.link != Link::Container) => format!("needed by {}, which stays", name(by)),
             false => format!("needed by {}, which stays and would be deleted with it", name(by)),
         };
         let reason = match self.state.row(root).and_then(|row| row.existence) {

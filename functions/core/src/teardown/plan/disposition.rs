@@ -2,12 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::Value;
-
-use super::shared::names;
 use crate::graph::fate::{Fate, Retention, spared_by_type};
-use crate::graph::may_name;
-use crate::{Code, Node, Row, Run, RunRecord, Status};
+use crate::stays::rule::{Cause, Effect, Link, Links, Stay, Survivor, walk};
+use crate::{Code, Node, Run, RunRecord, Status};
 
 /// The resources (`stack/LogicalId`) that earlier teardowns have retained for good, each with the reason.
 pub type Marks = BTreeMap<String, String>;
@@ -24,8 +21,11 @@ pub fn decide(nodes: &mut [Node], run: &Run, marks: &Marks) {
         nodes[n].fate = Fate::Retain(spared);
         false
     });
-    spare_what_is_needed(nodes, released);
-    retain_emptiers(nodes);
+    for (node, why) in staying(nodes, run, &released) {
+        if nodes[node].fate.is_deleted() || why.code() == Code::RetainedByRequest && !nodes[node].fate.is_retained_by_request() {
+            nodes[node].fate = Fate::Retain(why);
+        }
+    }
 }
 
 /// Gives each node the fate that [`decide`] gave it at the beginning of the run.
@@ -54,52 +54,25 @@ pub fn released(nodes: &[Node], run: &Run) -> Vec<usize> {
     (0..nodes.len()).filter(|&n| is_released(&nodes[n])).collect()
 }
 
-/// Retains those of the `released` nodes that a retained resource needs, such as the role of `AWS::ApiGateway::Account`.
-fn spare_what_is_needed(nodes: &mut [Node], mut released: Vec<usize>) {
-    // The resources of a nested stack decide for themselves.
-    released.retain(|&n| !nodes[n].row.is_nested_stack());
-    let mut holders: Vec<usize> = (0..nodes.len()).filter(|&n| nodes[n].holds()).collect();
-    while let Some(holder) = holders.pop() {
-        released.retain(|&n| {
-            let (by, node) = (&nodes[holder], &nodes[n]);
-            // A role does not work without its policies.
-            let is_needed = uses(by, node) || ebb_types::part_of(&node.row.resource_type).is_some() && uses(node, by);
-            if is_needed {
-                nodes[n].fate = Fate::Retain(Retention::Spared(format!("{} stays and needs it", by.id)));
-                holders.push(n);
-            }
-            !is_needed
-        });
+/// What stays with the resources that the request names, and which of the `released` nodes a retained resource needs, such as the
+/// role of `AWS::ApiGateway::Account`.
+fn staying(nodes: &[Node], run: &Run, released: &[usize]) -> Vec<(usize, Retention)> {
+    let (links, all) = (Links::among(nodes, &run.region), || 0..nodes.len());
+    let named: Vec<&Node> = nodes.iter().filter(|node| node.fate.is_retained_by_request()).collect();
+    let is_named = |&n: &usize| named.iter().any(|named| named.id == nodes[n].id || named.encloses(&nodes[n].stack));
+    let survivors: Vec<Survivor> = all().filter(is_named).map(|node| Survivor { node, cause: Cause::Request }).collect();
+    let with = |stay: Stay| match stay.link {
+        Link::MayEmpty => (stay.node, Retention::Emptier(nodes[stay.with].id.clone())),
+        _ => (stay.node, Retention::With(nodes[stay.with].id.clone())),
+    };
+    let mut staying: Vec<(usize, Retention)> = walk(&links, &survivors, Effect::Fate, |_| true).into_iter().map(with).collect();
+    if !released.is_empty() {
+        let holds = |&n: &usize| nodes[n].holds() || staying.iter().any(|(node, _)| *node == n);
+        let survivors: Vec<Survivor> = all().filter(holds).map(|node| Survivor { node, cause: Cause::Spared }).collect();
+        // The resources of a nested stack decide for themselves.
+        let needed = walk(&links, &survivors, Effect::Fate, |n| released.contains(&n) && !nodes[n].row.is_nested_stack());
+        let spared = |stay: Stay| (stay.node, Retention::Spared(format!("{} stays and needs it", nodes[stay.with].id)));
+        staying.extend(needed.into_iter().map(spared));
     }
-}
-
-/// Whether the properties of `by` name the other resource, or may do so.
-fn uses(by: &Node, other: &Node) -> bool {
-    let arn = other.row.attributes.get("Arn").and_then(Value::as_str);
-    let mut ids = other.row.physical_id.as_deref().into_iter().chain(arn);
-    let depends = by.stack == other.stack && by.row.dependencies.contains(&other.row.logical_id);
-    depends && may_name(&by.row.properties, &other.row) || ids.any(|id| by.row.properties.values().any(|value| names(value, id)))
-}
-
-/// A request that retains a bucket, a table or a database wants its contents, too.
-fn retain_emptiers(nodes: &mut [Node]) {
-    let is_container = |row: &Row| ebb_types::has_contents(&row.resource_type);
-    let is_retained = |&n: &usize| nodes[n].fate.is_retained_by_request() && is_container(&nodes[n].row);
-    let retained: Vec<usize> = (0..nodes.len()).filter(is_retained).collect();
-    for n in 0..nodes.len() {
-        let is_emptied = |of: &&Node| nodes[n].fate.is_deleted() && may_empty(&nodes[n].row, &of.row);
-        if let Some(emptied) = retained.iter().map(|&of| &nodes[of]).find(is_emptied) {
-            nodes[n].fate = Fate::Retain(Retention::Emptier(emptied.id.clone()));
-        }
-    }
-}
-
-/// Ebb knows what CDK's handlers do. Any other handler may empty a container that its properties name.
-fn may_empty(row: &Row, container: &Row) -> bool {
-    let Some(id) = container.physical_id.as_deref() else { return false };
-    match ebb_types::helpers::target(&row.resource_type) {
-        _ if row.resource_type == "Custom::S3BucketNotifications" => false,
-        Some(target) => row.properties.get(target.property).is_some_and(|name| name == id),
-        None => ebb_types::is_custom_resource(&row.resource_type) && row.properties.values().any(|value| names(value, id)),
-    }
+    staying
 }

@@ -4,12 +4,13 @@
 use std::collections::BTreeMap;
 
 use super::plan_state::PlanState;
-use super::{PlanContext, frontier, holds};
+use super::{PlanContext, frontier};
 use crate::record::{Answer, Existence, PlanNext};
+use crate::stays::rule::{Link, Links};
 use crate::{Graph, Preflight, ResourceRecord, Status, TaskOutcome, TaskResult};
 
 /// Marks the retained resources that hold a resource which the run would delete, or that can be in one.
-pub(super) fn mark(graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>) {
+pub(super) fn mark(graph: &Graph, links: &Links<'_>, resources: &mut BTreeMap<String, ResourceRecord>) {
     let nodes = graph.nodes();
     let has_status = |node: usize, status| resources.get(&nodes[node].id).is_some_and(|row| row.status == status);
     let retained: Vec<usize> = (0..nodes.len()).filter(|&node| has_status(node, Status::Retained)).collect();
@@ -19,8 +20,9 @@ pub(super) fn mark(graph: &Graph, resources: &mut BTreeMap<String, ResourceRecor
     let waiting = (0..nodes.len()).filter(|&node| has_status(node, Status::Waiting));
     let contents: Vec<&str> =
         waiting.flat_map(|node| ebb_types::find(&nodes[node].row.resource_type).contains).copied().collect();
-    let mut marked = holds::holders(graph, retained.clone(), |node| has_status(node, Status::Waiting));
-    marked.extend(retained.into_iter().filter(|&node| contents.contains(&nodes[node].row.resource_type.as_str())));
+    let holds = |node: usize| links.from(node, Link::Network).into_iter().any(|held| has_status(held, Status::Waiting));
+    let is_content = |node: usize| contents.contains(&nodes[node].row.resource_type.as_str());
+    let marked: Vec<usize> = retained.into_iter().filter(|&node| holds(node) || is_content(node)).collect();
     for node in marked {
         if let Some(row) = resources.get_mut(&nodes[node].id) {
             row.existence = Some(Existence::NotAsked);

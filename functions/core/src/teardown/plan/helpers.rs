@@ -1,40 +1,42 @@
-//! CDK's helpers of a bucket or a repository that the run deletes. If the handler of such a helper fails, the helper blocks nothing:
-//! the preflight check has found that its target is empty, or that Ebb may empty it. The helper waits, and is deleted when its
-//! target is. If the target stays after all, the helper is skipped like any custom resource.
-
-use std::collections::BTreeMap;
+//! Resources that end with another one, their target, without a call of their own. They wait for it and block nothing.
+//!
+//! One kind is CDK's helper of a bucket or a repository, if its handler fails: the preflight check has found that the target is
+//! empty, or that Ebb may empty it. If the target stays after all, the helper is skipped like any custom resource. The other kind
+//! has the policy `Retain`, but AWS deletes it with its target, such as the version of a function. It is retained if the target stays.
 
 use super::plan_state::PlanState;
 use crate::base::text;
+use crate::stays::rule::{Link, Links};
 use crate::{Code, Graph, Millis, ResourceRecord, Status, TaskOutcome, TaskResult};
 
 /// How long the run waits for a handler whose work Ebb can do itself.
 const PATIENCE: Millis = 5 * 60_000;
 
-/// The bucket or repository of a helper, if the same stack records it. A nested stack could not wait for a bucket of its parent.
-fn target(graph: &Graph, helper: usize) -> Option<usize> {
-    let of = &graph.nodes()[helper];
-    let target = ebb_types::helpers::target(&of.row.resource_type)?;
+/// The target, if the same stack records it. A nested stack could not wait for a resource of its parent.
+fn target(graph: &Graph, links: &Links<'_>, node: usize) -> Option<usize> {
+    let (nodes, of) = (graph.nodes(), &graph.nodes()[node]);
+    let Some(target) = ebb_types::helpers::target(&of.row.resource_type) else {
+        return links.from(node, Link::Parent).into_iter().find(|&parent| nodes[parent].stack == of.stack);
+    };
     let name = of.row.properties.get(target.property)?.as_str()?;
-    graph.nodes().iter().position(|node| {
+    nodes.iter().position(|node| {
         node.stack == of.stack && node.row.resource_type == target.resource_type && node.row.physical_id.as_deref() == Some(name)
     })
+}
+
+fn is_helper(graph: &Graph, node: usize) -> bool {
+    ebb_types::helpers::target(&graph.nodes()[node].row.resource_type).is_some()
 }
 
 fn goes(row: &ResourceRecord) -> bool {
     !row.status.is_settled() && row.shared.is_none()
 }
 
-/// In the first record: lets the helpers wait whose handlers Ebb does not call, because a property is masked.
-pub(super) fn defer_masked(graph: &Graph, resources: &mut BTreeMap<String, ResourceRecord>) {
-    for (helper, node) in graph.nodes().iter().enumerate() {
-        let Some(target) = target(graph, helper) else { continue };
-        if resources.get(&graph.nodes()[target].id).is_some_and(goes)
-            && let Some(row) = resources.get_mut(&node.id).filter(|row| row.has_reason(Code::MaskedAddress))
-        {
-            (row.status, row.ended_at, row.goes_with_target) = (Status::Waiting, 0, true);
-        }
-    }
+/// Whether a resource for which Ebb makes no call, for the reason `code`, waits for a target that the run is to delete.
+pub(super) fn waits_from_the_start(graph: &Graph, links: &Links<'_>, node: usize, code: Code) -> bool {
+    let is_deleted = |target: usize| graph.nodes()[target].fate.is_deleted() && graph.nodes()[target].row.address().is_ok();
+    code == if is_helper(graph, node) { Code::MaskedAddress } else { Code::Retained }
+        && target(graph, links, node).is_some_and(is_deleted)
 }
 
 /// Lets a helper wait for its target, if `result` says that its handler has failed or takes too long. Returns whether it does.
@@ -45,7 +47,10 @@ pub(super) fn defer(state: &mut PlanState<'_>, helper: usize, result: &TaskResul
         TaskOutcome::InProgress => is_late,
         TaskOutcome::Deleted | TaskOutcome::Checked(_) => false,
     };
-    if !has_failed || !target(state.graph, helper).and_then(|target| state.row(target)).is_some_and(goes) {
+    if !has_failed
+        || !is_helper(state.graph, helper)
+        || !target(state.graph, &state.links, helper).and_then(|target| state.row(target)).is_some_and(goes)
+    {
         return false;
     }
     state.set(helper, Status::Waiting);
@@ -58,26 +63,26 @@ pub(super) fn defer(state: &mut PlanState<'_>, helper: usize, result: &TaskResul
     true
 }
 
-/// Settles the helpers whose targets are settled. Returns whether there was one.
+/// Settles the resources whose targets are settled. Returns whether there was one.
 pub(super) fn settle(state: &mut PlanState<'_>) -> bool {
     let waiting: Vec<usize> =
         state.with_status(Status::Waiting).filter(|(_, row)| row.goes_with_target).map(|(n, _)| n).collect();
     let mut has_settled = false;
     for helper in waiting {
-        let target = target(state.graph, helper);
+        let (target, is_helper) = (target(state.graph, &state.links, helper), is_helper(state.graph, helper));
         match target.and_then(|target| Some((target, state.status(target)?))) {
             Some((_, status)) if !status.is_settled() => continue,
             Some((target, Status::Deleted)) => {
-                let note = text::display(&format!(
-                    "its handler did not delete it, but nothing is left of it without {}",
-                    state.id(target)
-                ));
+                let note = text::display(&match is_helper {
+                    true => format!("its handler did not delete it, but nothing is left of it without {}", state.id(target)),
+                    false => format!("AWS deleted it with {}, in spite of its DeletionPolicy", state.id(target)),
+                });
                 state.set(helper, Status::Deleted);
                 if let Some(row) = state.row_mut(helper) {
                     (row.reason, row.message) = (None, Some(note));
                 }
             }
-            _ => state.set(helper, Status::Skipped),
+            _ => state.set(helper, if is_helper { Status::Skipped } else { Status::Retained }),
         }
         has_settled = true;
     }

@@ -3,8 +3,6 @@
 use ebb_types::registry;
 use serde_json::Value;
 
-use super::kept_with::ATTACHMENT;
-use super::shared::names;
 use crate::{Graph, ResourceRecord, Status};
 
 /// Whether the node is a setting of something that this run does not delete. Others may have changed the setting there.
@@ -19,41 +17,6 @@ pub(super) fn parent_stays(graph: &Graph, rows: &[Option<&ResourceRecord>], node
         graph.needs(node).iter().find(is_parent).is_some_and(|&other| rows[other].is_some_and(ends))
     };
     parents.is_empty() || !parents.iter().all(is_deleted)
-}
-
-/// Whether `node` is a setting of `parent`, or a custom resource whose handler may change or empty it. What is only in a container,
-/// such as a DNS record, does not configure it.
-pub(super) fn belongs_to(graph: &Graph, node: usize, parent: usize) -> bool {
-    let (row, of) = (&graph.nodes()[node].row, &graph.nodes()[parent].row);
-    let Some(id) = of.physical_id.as_deref().filter(|_| node != parent) else { return false };
-    let is_named_in = |property: &str| row.properties.get(property).is_some_and(|value| names(value, id));
-    if let Some(target) = ebb_types::helpers::target(&row.resource_type) {
-        return target.resource_type == of.resource_type && row.properties.get(target.property).is_some_and(|name| name == id);
-    }
-    let has_edge = graph.needs(node).contains(&parent);
-    let is_elsewhere = graph.nodes()[node].stack != graph.nodes()[parent].stack;
-    if ebb_types::is_custom_resource(&row.resource_type) {
-        // A handler can also know it from its environment, which CDK's own handlers do not.
-        let may_know = || !is_elsewhere && !ebb_types::is_cdk_helper(&row.resource_type) && depends_on(graph, node, parent);
-        return (has_edge || is_elsewhere) && row.properties.keys().any(|property| is_named_in(property)) || may_know();
-    }
-    let properties = match registry::setting(&row.resource_type) {
-        _ if row.resource_type == ATTACHMENT => vec!["TargetId"],
-        Some(setting) if !ebb_types::find(&of.resource_type).contains.contains(&row.resource_type.as_str()) => setting.of,
-        _ => return false,
-    };
-    (has_edge || is_elsewhere) && properties.into_iter().any(is_named_in)
-}
-
-/// Whether `node` needs `other`, also through further resources.
-fn depends_on(graph: &Graph, node: usize, other: usize) -> bool {
-    let (mut seen, mut next) = (vec![false; graph.nodes().len()], vec![node]);
-    while let Some(n) = next.pop() {
-        if !std::mem::replace(&mut seen[n], true) {
-            next.extend(graph.needs(n));
-        }
-    }
-    seen[other]
 }
 
 /// Whether the run deletes the resource, as far as is known.

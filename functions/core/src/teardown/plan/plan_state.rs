@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 
 use super::critical_path::CriticalPath;
 use crate::base::text;
-use crate::record::status::transition;
-use crate::{CallbackContext, Graph, Reason, ResourceRecord, RunRecord, RunResult, Status};
+use crate::stays::rule::Links;
+use crate::{Graph, Reason, ResourceRecord, RunRecord, RunResult, Status};
 
 pub(super) struct PlanState<'a> {
     /// The record. Its resources are in `rows`.
     pub(super) record: &'a mut RunRecord,
     pub(super) graph: &'a Graph,
+    pub(super) links: Links<'a>,
     pub(super) critical_path: &'a CriticalPath,
     /// Whether an earlier plan recorded a deleted resource. The state does not have it any more, so the graph does not, either.
     pub(super) has_deleted: bool,
@@ -26,7 +27,8 @@ impl<'a> PlanState<'a> {
         critical_path: &'a CriticalPath,
     ) -> Self {
         let has_deleted = resources.values().any(|row| row.status == Status::Deleted && row.started_at > 0);
-        PlanState { record, graph, critical_path, has_deleted, rows: graph.by_node(resources) }
+        let links = Links::of(graph, &record.run.region);
+        PlanState { record, graph, links, critical_path, has_deleted, rows: graph.by_node(resources) }
     }
 
     /// `stack/LogicalId` of a node.
@@ -65,16 +67,8 @@ impl<'a> PlanState<'a> {
     pub(super) fn set(&mut self, node: usize, to: Status) {
         let (at, id) = (self.record.at, self.id(node));
         let Some(row) = self.row_mut(node) else { return };
-        if let Err(illegal) = transition(row.status, to) {
+        if let Err(illegal) = row.change(to, at) {
             self.record.run_error.get_or_insert(RunResult::Error.because(format!("{id}: {illegal}")));
-            return;
-        }
-        row.status = to;
-        if to.is_settled() {
-            row.ended_at = at;
-        }
-        if to == Status::Deleted {
-            row.callback_context = CallbackContext::default();
         }
     }
 

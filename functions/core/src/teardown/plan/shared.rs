@@ -7,14 +7,13 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::Value;
-
 use super::blocking::BlockingState;
 use super::critical_path::CriticalPath;
 use super::plan_state::PlanState;
-use crate::base::{json, text};
+use crate::base::text;
 use crate::record::{Shared, SharedStage};
 use crate::stays::neighbours::Neighbour;
+use crate::stays::rule::{Cause, Effect, Ending, Kept, Links, Survivor, keep_with, walk};
 use crate::{Code, Graph, ResourceRecord, RunRecord, Status};
 
 /// Records which resources the neighbours have, too. `found` has all of them by `stack/LogicalId`. A resource whose delete has
@@ -29,11 +28,19 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
         let neighbour = found.get(state.id(node));
         update(&mut state, node, neighbour);
     }
-    let shared: Vec<usize> = graph.by_id().iter().copied().filter(|&node| is_shared(&state, node)).collect();
-    for &node in graph.by_id() {
-        keep_part(&mut state, node, &shared);
-    }
+    let is_recorded = |&node: &usize| is_shared(&state, node) && found.contains_key(state.id(node));
+    let shared: Vec<usize> = graph.by_id().iter().copied().filter(is_recorded).collect();
+    shared.iter().for_each(|&whole| hand_over_parts(&mut state, whole));
     record.resources = resources;
+    let links = Links::of(graph, &record.run.region);
+    for node in shared {
+        let Some(Neighbour { name, is_certain }) = found.get(&graph.nodes()[node].id) else { continue };
+        let (cause, ending, why) = match is_certain {
+            true => (Cause::Shared, Ending::NEEDED, format!("{name} records it, too")),
+            false => (Cause::Occupied, Ending::OCCUPIED, format!("{name} may record it, too")),
+        };
+        keep_with(&links, &mut record.resources, Kept { survivor: Survivor { node, cause }, why: &why }, ending, record.at);
+    }
 }
 
 /// Gives up every shared resource that nothing else has to be deleted before. Returns whether there was one: then the
@@ -76,7 +83,7 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
 /// A neighbour still records the resource after this stack gave it up, so the resource stays. If it uses other resources,
 /// these stay, too, and the state keeps all these records, so that the next run knows why.
 fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
-    let used: Vec<usize> = state.graph.needs(node).iter().copied().filter(|&other| uses(state, node, other)).collect();
+    let used = staying(state, node, Effect::Held);
     let reason = format!("{neighbour} records it, too");
     if used.is_empty() {
         return leave(state, node, reason);
@@ -99,48 +106,22 @@ fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
     }
 }
 
-/// Keeps a policy, or a custom resource that empties a bucket, if it belongs to one of the `shared` resources.
-fn keep_part(state: &mut PlanState<'_>, node: usize, shared: &[usize]) {
-    let nodes = state.graph.nodes();
-    let row = &nodes[node].row;
-    if state.status(node) != Some(Status::Waiting) || is_shared(state, node) {
-        return;
-    }
-    let Some(properties) = ebb_types::part_of(&row.resource_type) else { return };
-    let named: Vec<&str> = properties.iter().filter_map(|name| row.properties.get(*name)).flat_map(json::texts).collect();
-    let is_part_of = |whole: &&usize| nodes[**whole].row.physical_id.iter().any(|id| named.iter().any(|text| is_id(text, id)));
-    let Some(&whole) = shared.iter().find(is_part_of) else { return };
-    let Some(with) = state.row(whole).and_then(|resource| resource.shared.as_ref()).map(|shared| shared.with.clone()) else {
-        return;
-    };
+/// Leaves the policies and notifications of a shared resource to the other stack, too.
+fn hand_over_parts(state: &mut PlanState<'_>, whole: usize) {
+    let known = state.row(whole).filter(|row| row.status != Status::Blocked).and_then(|row| row.shared.as_ref());
+    let Some(with) = known.map(|shared| shared.with.clone()) else { return };
     let reason = format!("a part of {}, which {with} records, too", text::display(state.id(whole)));
-    if state.status(whole) == Some(Status::Blocked) {
-        state.settle(node, Status::Blocked, Code::Shared, reason);
-        return;
-    }
-    if let Some(resource) = state.row_mut(node) {
-        resource.shared = Some(Shared { with, stage: SharedStage::default() });
-    }
-    // During the preflight check of the whole, nothing is decided yet.
-    if state.status(whole) != Some(Status::InFlight) {
-        leave(state, node, reason);
+    for part in staying(state, whole, Effect::HandedOver) {
+        let Some(row) = state.row_mut(part).filter(|row| row.status == Status::Waiting && row.shared.is_none()) else { continue };
+        row.shared = Some(Shared { with: with.clone(), stage: SharedStage::default() });
+        // During the preflight check of the whole, nothing is decided yet.
+        if state.status(whole) != Some(Status::InFlight) {
+            leave(state, part, reason.clone());
+        }
     }
 }
 
-/// Whether the properties of a resource name another resource of the run. A dependency alone does not count: CDK makes the API
-/// Gateway account depend on an API.
-fn uses(state: &PlanState<'_>, node: usize, other: usize) -> bool {
-    let (row, other) = (&state.graph.nodes()[node].row, &state.graph.nodes()[other].row);
-    let attributes = other.attributes.values().filter_map(Value::as_str);
-    let mut ids = other.physical_id.as_deref().into_iter().chain([other.logical_id.as_str()]).chain(attributes);
-    ids.any(|id| row.properties.values().any(|value| names(value, id)))
-}
-
-pub(super) fn names(value: &Value, id: &str) -> bool {
-    json::texts(value).into_iter().any(|text| is_id(text, id))
-}
-
-/// A long id may also be a part of the text.
-fn is_id(text: &str, id: &str) -> bool {
-    !id.is_empty() && (text == id || id.len() >= 10 && text.contains(id))
+fn staying(state: &PlanState<'_>, node: usize, effect: Effect) -> Vec<usize> {
+    let stays = walk(&state.links, &[Survivor { node, cause: Cause::Shared }], effect, |_| true);
+    stays.into_iter().map(|stay| stay.node).collect()
 }

@@ -23,6 +23,7 @@ mod protection;
 mod survivors;
 mod timeouts;
 mod waiting;
+mod whole;
 
 use std::collections::BTreeMap;
 

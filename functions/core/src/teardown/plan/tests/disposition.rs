@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{Bench, QUEUE, TABLE, TOKEN, run};
+use crate::stays::rule::needed_keys;
 use crate::teardown::plan::disposition::{Marks, decide, restore};
-use crate::teardown::plan::needed_keys;
 use crate::{Fate, Graph, Layout, Node, Retention, Run, StateDoc, Status};
 
 const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";

@@ -93,7 +93,8 @@ fn skip_guarded_keeps_guarded_resources_and_those_that_they_need() {
 // The protection of a cluster does not protect its instances.
 #[test]
 fn a_guarded_cluster_keeps_its_instances() {
-    for (service, why) in [("RDS", "needed by S/Db"), ("DocDB", "it belongs to S/Db, which stays"), ("Neptune", "needed by S/Db")]
+    for (service, why) in
+        [("RDS", "it belongs to S/Db, which stays"), ("DocDB", "it belongs to S/Db, which stays"), ("Neptune", "needed by S/Db")]
     {
         let (cluster, instance) = (format!("AWS::{service}::DBCluster"), format!("AWS::{service}::DBInstance"));
         let rows = json!([["Writer", instance, "writer", {"DBClusterIdentifier": "db"}, ["Db"]], ["Db", cluster, "db"]]);
