@@ -1,6 +1,8 @@
 //! Reads the neighbours of a run under all prefixes of the bucket, and compares those that matter with the run's stacks.
 //! [`ebb_core::stays::neighbours`] says what follows.
 
+use std::collections::BTreeMap;
+
 use ebb_core::base::text;
 use ebb_core::cdkd::state::Import;
 use ebb_core::lock::Reading;
@@ -18,6 +20,9 @@ use ebb_store::prefixes::{AllStates, Prefixes};
 use ebb_store::{Content, IndexedState, StateIndex, at_once};
 
 use crate::leftovers::named_logs;
+
+/// The states of the nested stacks that stay when the run ends, by stack.
+pub(crate) type Inside = BTreeMap<String, StateDoc>;
 
 #[derive(Debug, Default)]
 pub(crate) struct Found {
@@ -68,9 +73,9 @@ impl Neighbourhood<'_> {
 
     /// Checks all neighbours. `nodes` are the resources that are left. Refuses the run if the verdict does, or if a state cannot
     /// be read.
-    pub(crate) async fn judge(self, all: AllStates, nodes: &[Node], exports: &Exports) -> Result<Found> {
+    pub(crate) async fn judge(self, all: AllStates, nodes: &[Node], exports: &Exports, inside: &Inside) -> Result<Found> {
         let (run, AllStates { mut states, mut warnings }) = (self.run, all);
-        let claims = &Claims::of(nodes, &run.region, &exports.ids);
+        let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
             let is_of_stack = *prefix == run.prefix && listed.legacy && listed.stack == run.stack;
@@ -84,6 +89,15 @@ impl Neighbourhood<'_> {
             seen.push(neighbour);
             warnings.extend(warning);
         }
+        seen.extend(inside.iter().map(|(stack, doc)| Seen {
+            prefix: run.prefix.clone(),
+            stack: stack.clone(),
+            region: Some(run.region.clone()),
+            overlap: claims.overlap(doc, &run.region),
+            is_parsed: true,
+            is_inside: true,
+            ..Seen::default()
+        }));
         let mut verdict = neighbours::judge(run, nodes, exports, &seen)?;
         verdict.warnings.extend(warnings);
         Ok(Found { verdict, log_groups: named_logs(states.iter().map(|(_, state)| state)) })
@@ -110,21 +124,39 @@ impl Neighbourhood<'_> {
             _ => self.guardrails.protection(&listed.stack, &StateSummary::default()),
         };
         let Answer { overlap, imports, is_parsed, warning } = answer;
+        let is_kept = overlap.needs.values().any(|found| found.how == How::Policy) && self.is_kept(&key).await?;
         let (StackKey { prefix, stack, .. }, region) = (key, listed.region.clone());
         let protection = protection.map(|protection| protection.to_string());
         let is_prefix_of_app = prefix == self.guardrails.default_prefix;
-        Ok((Seen { prefix, is_prefix_of_app, stack, region, imports, overlap, is_parsed, protection, goes_too }, warning))
+        let is_inside = false;
+        Ok((
+            Seen {
+                prefix,
+                is_prefix_of_app,
+                stack,
+                region,
+                imports,
+                overlap,
+                is_parsed,
+                protection,
+                is_kept,
+                is_inside,
+                goes_too,
+            },
+            warning,
+        ))
     }
 
     /// Whether the request names the stack in `goesWith`, and a request could tear it down.
     async fn goes_too(self, key: &StackKey) -> Result<bool> {
         let is_allowed = || self.guardrails.check_stack(&key.stack).and(self.guardrails.check_region(&key.region)).is_ok();
-        if !self.run.goes_with(key) || !is_allowed() {
-            return Ok(false);
-        }
+        Ok(self.run.goes_with(key) && is_allowed() && !self.is_kept(key).await?)
+    }
+
+    async fn is_kept(self, key: &StackKey) -> Result<bool> {
         match check_kept(self.bucket, self.clock, &key.sibling(root_of(&key.stack))).await {
-            Err(kept) if kept.run_result == RunResult::Refused => Ok(false),
-            answer => answer.map(|()| true),
+            Err(kept) if kept.run_result == RunResult::Refused => Ok(true),
+            answer => answer.map(|()| false),
         }
     }
 

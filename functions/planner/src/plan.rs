@@ -25,6 +25,7 @@ use ebb_store::record_file::{self, Recorded};
 use ebb_store::{at_once, lock, retained};
 
 use crate::bucket_key::BucketKey;
+use crate::neighbours::Inside;
 use crate::survey::{Survey, survey};
 use crate::{Deps, leftovers, needed_keys};
 
@@ -234,7 +235,8 @@ impl Planner<'_> {
 
     async fn judge_neighbours(&self, record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath) -> Result<()> {
         let neighbourhood = self.deps.neighbourhood(self.bucket, self.run);
-        match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports).await {
+        // The run has the locks of the nested stacks that stay, so the first plan has seen all that they need.
+        match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports, &Inside::new()).await {
             Ok(found) => {
                 found.apply(record, graph, critical_path);
                 record.traces.keep_logs_of_others(&found.log_groups, &self.run.region);
@@ -312,11 +314,11 @@ impl Planner<'_> {
         (record.neighbours_at, record.deployed_at) = (record.at, deployed_at);
         survey.found.apply(&mut record, &survey.graph, &CriticalPath::of(&survey.graph));
         for (id, run_error) in survey.broken {
-            if let Some(row) = record.resources.get_mut(&id).filter(|row| row.status == Status::Waiting) {
-                row.status = Status::Failed;
+            if let Some(row) = record.resources.get_mut(&id).filter(|row| row.status == Status::Waiting)
+                && row.change(Status::Failed, record.at).is_ok()
+            {
                 row.message = Some(text::display(&run_error.to_string()));
                 row.reason = Some(Code::Unavailable.into());
-                row.ended_at = record.at;
             }
         }
         (record, survey.graph)

@@ -8,14 +8,14 @@ use ebb_core::cdkd::state::{RegionNote, is_read_only, size};
 use ebb_core::record::{Exports, Remains};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::disposition;
-use ebb_core::{Fate, Graph, Guardrails, Node, Result, Row, Run, RunError, RunResult, StateDoc, root_of};
+use ebb_core::{Fate, Graph, Guardrails, Node, Result, Row, Run, RunError, RunResult, StackKey, StateDoc, root_of};
 use ebb_store::kept_file::check_kept;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::unfinished::Unfinished;
-use ebb_store::{lock, retained};
+use ebb_store::{at_once, lock, retained};
 
 use crate::journals::Journals;
-use crate::neighbours::{Found, Neighbourhood};
+use crate::neighbours::{Found, Inside, Neighbourhood};
 use crate::{named_resources, strays};
 
 /// How many levels deep stacks may be nested. More than two are rare.
@@ -35,6 +35,7 @@ pub(crate) struct Survey {
     /// The values that other stacks may use.
     pub(crate) exports: Exports,
     pub(crate) found: Found,
+    pub(crate) inside: Inside,
     pub(crate) remains: Remains,
     /// What the stacks record and the run leaves alone.
     pub(crate) warnings: Vec<String>,
@@ -46,7 +47,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, regio
     // Both at the same time: the list of the neighbours does not depend on the stack.
     let (survey, states) = tokio::join!(tree(at, guardrails, region_given), at.states());
     let Some(mut survey) = survey? else { return Ok(None) };
-    survey.found = at.judge(states?, survey.graph.nodes(), &survey.exports).await?;
+    survey.found = at.judge(states?, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
     Ok(Some(survey))
 }
 
@@ -99,6 +100,7 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
     let is_broken = |node: &&Node| broken.iter().any(|(id, _)| *id == node.id);
     let is_unread = |stack: &str| !is_torn_down(stack) || nodes.iter().filter(is_broken).any(|row| row.encloses(stack));
     let mut unlisted = listed?;
+    let left: Vec<StackKey> = unlisted.iter().filter(|key| !files.contains_key(&key.stack)).cloned().collect();
     unlisted.retain(|key| !files.contains_key(&key.stack) && !is_unread(&key.stack));
     let strays = strays::read(at, guardrails, unlisted).await?;
     let warnings = strays.warnings().chain(journals.warnings(&files)).collect();
@@ -109,13 +111,32 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
         ..Remains::default()
     };
     files.extend(strays.empty);
+    let inside = read_inside(at, left.into_iter().filter(|key| !files.contains_key(&key.stack)).collect()).await?;
     let orphans = files
         .iter()
         .flat_map(|(stack, file)| file.doc.orphans.iter().map(move |id| format!("{stack}/{}", text::display(id))))
         .collect();
     let graph = Graph::build(nodes)?;
     let exports = Exports::of(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)), &run.region);
-    Ok(Some(Survey { files, graph, broken, orphans, exports, found: Found::default(), remains, warnings }))
+    Ok(Some(Survey { files, graph, broken, orphans, exports, found: Found::default(), inside, remains, warnings }))
+}
+
+/// Reads the states of the nested stacks that stay. What protects one of them protects the stack around it. A state that cannot be
+/// used says nothing: `retainResources` is the way out for it.
+async fn read_inside(at: Neighbourhood<'_>, keys: Vec<StackKey>) -> Result<Inside> {
+    let reads: Vec<_> = keys.iter().map(|key| state_file::read_only(at.bucket, key)).collect();
+    let mut inside = Inside::new();
+    for (key, read) in keys.iter().zip(at_once(reads).await) {
+        match read {
+            Ok(Some(doc)) => {
+                doc.rows().try_for_each(|row| at.guardrails.check_tags(&row))?;
+                inside.insert(key.stack.clone(), doc);
+            }
+            Err(run_error) if !is_invalid_state(run_error.run_result) => return Err(run_error),
+            Ok(None) | Err(_) => {}
+        }
+    }
+    Ok(inside)
 }
 
 /// Refuses a state without a region, unless the ARN or URL of one of its resources has the run's account and region,

@@ -56,7 +56,8 @@ pub struct Request {
     pub retain_resources: Vec<String>,
     /// Resources that Ebb deletes although they were created again or changed since the deployment. The IDs are as in
     /// `retainResources`. Every other check still applies. With `deleteData`, a backup vault that is named here loses its
-    /// recovery points. A key or data store that is named here is deleted although an IAM policy of a protected stack names it.
+    /// recovery points. What is named here is also deleted although another stack has access to it, or
+    /// needs it and it is neither exported nor a key or data store.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub confirm_resources: Vec<String>,

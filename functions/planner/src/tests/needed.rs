@@ -7,46 +7,46 @@ use serde_json::{Value, json};
 use crate::testing::*;
 
 const REGION: &str = "us-east-1";
-const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
-const TABLE: &str = "arn:aws:dynamodb:us-east-1:123456789012:table/orders";
+pub(super) const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+pub(super) const TABLE: &str = "arn:aws:dynamodb:us-east-1:123456789012:table/orders";
 const PLATFORM: &str = include_str!("../../../../tests/states/platform/Platform.json");
 const PR_A: &str = include_str!("../../../../tests/states/platform/PrA.json");
 const PR_B: &str = include_str!("../../../../tests/states/platform/PrB.json");
 
-fn row(resource_type: &str, id: &str, properties: Value, needs: &[&str]) -> Value {
+pub(super) fn row(resource_type: &str, id: &str, properties: Value, needs: &[&str]) -> Value {
     json!({"resourceType": resource_type, "physicalId": id, "properties": properties, "dependencies": needs})
 }
 
-fn put(fixture: &Fixture, folder: &str, state: Value) {
+pub(super) fn put(fixture: &Fixture, folder: &str, state: Value) {
     fixture.put(&format!("{folder}/{REGION}/state.json"), &state.to_string());
 }
 
-fn state(resources: Value) -> Value {
+pub(super) fn state(resources: Value) -> Value {
     json!({"version": 11, "resources": resources})
 }
 
-fn topic(name: &str) -> String {
+pub(super) fn topic(name: &str) -> String {
     format!("arn:aws:sns:us-east-1:123456789012:{name}")
 }
 
 /// A table with its key, and a topic that nothing needs.
-fn data() -> Value {
+pub(super) fn data() -> Value {
     let mut table = row("AWS::DynamoDB::Table", "orders", json!({"SSESpecification": {"KMSMasterKeyId": KEY}}), &["Key"]);
     table["attributes"] = json!({"Arn": TABLE});
     let topic = row("AWS::SNS::Topic", &topic("news"), json!({}), &[]);
     state(json!({"Key": row("AWS::KMS::Key", KEY, json!({}), &[]), "Table": table, "Topic": topic}))
 }
 
-fn naming(value: &str) -> Value {
+pub(super) fn naming(value: &str) -> Value {
     state(json!({"Link": row("AWS::SSM::Parameter", "link", json!({"Value": value}), &[])}))
 }
 
-fn granting(arn: &str) -> Value {
+pub(super) fn granting(arn: &str) -> Value {
     let document = json!({"Statement": [{"Effect": "Allow", "Action": "*", "Resource": arn}]});
     state(json!({"Grant": row("AWS::IAM::Policy", "Grant", json!({"Roles": ["App"], "PolicyDocument": document}), &[])}))
 }
 
-fn run_of(stack: &str) -> Run {
+pub(super) fn run_of(stack: &str) -> Run {
     run(stack, REGION, json!({"deleteData": true, "removeProtection": true}))
 }
 
@@ -64,17 +64,17 @@ async fn finish(fixture: &Fixture, mut segment: Segment<'_>) -> RunRecord {
     panic!("no end");
 }
 
-async fn tear_down(fixture: &Fixture, run: Run) -> RunRecord {
+pub(super) async fn tear_down(fixture: &Fixture, run: Run) -> RunRecord {
     fixture.put_lock(&run.key(), &run, None);
     finish(fixture, Segment::of(fixture, run)).await
 }
 
-fn with_status(record: &RunRecord, status: Status) -> Vec<&str> {
+pub(super) fn with_status(record: &RunRecord, status: Status) -> Vec<&str> {
     record.in_stack(&record.run.stack).filter(|(_, row)| row.status == status).map(|(id, _)| id).collect()
 }
 
 /// The Cause of the check, or `None` if it passes.
-async fn refusal(fixture: &Fixture, stack: &str, more: Value) -> Option<String> {
+pub(super) async fn refusal(fixture: &Fixture, stack: &str, more: Value) -> Option<String> {
     let mut request = json!({"stack": stack, "region": REGION, "confirm": stack});
     request.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());
     let answer = fixture.check(request).await;
@@ -190,8 +190,8 @@ async fn a_role_that_may_not_ask_for_the_default_key_gets_a_warning() {
 
 /// A stack that exports its topic and names the topic of `other`.
 fn exporter(name: &str, other: &str, imports: &[&str]) -> Value {
-    let mut state = granting(&topic(other));
-    state["resources"]["Grant"]["physicalId"] = name.into();
+    let mut state = naming(&topic(other));
+    state["resources"]["Link"]["physicalId"] = format!("link-of-{name}").into();
     state["resources"]["Topic"] = row("AWS::SNS::Topic", &topic(name), json!({}), &[]);
     state["outputs"] = json!({"Topic": topic(name)});
     let import = |from: &&str| json!({"sourceStack": from, "sourceRegion": REGION, "exportName": "Topic"});
@@ -270,6 +270,7 @@ async fn equal_names_under_another_prefix_refuse_nothing() {
     let fixture = Fixture::new();
     // Both copies set the same policy of a third stack's role.
     let mut copy = exporter("A", "", &[]);
+    copy["resources"] = json!({"Grant": granting("*")["resources"]["Grant"], "Topic": copy["resources"]["Topic"]});
     put(&fixture, "cdkd/A", copy.clone());
     copy["resources"]["Topic"]["physicalId"] = topic("copy").into();
     put(&fixture, "team-b/A", copy);

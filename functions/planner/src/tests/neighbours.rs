@@ -92,7 +92,7 @@ fn recorded(fixture: &Fixture, run: &Run) -> Vec<String> {
 #[tokio::test(start_paused = true)]
 async fn a_bucket_that_a_second_stack_adopted_is_neither_emptied_nor_deleted() {
     let fixture = Fixture::new();
-    let run = stack(&fixture, "First", bucket_with_emptier(json!({})));
+    let run = stack(&fixture, "First", bucket_with_emptier(json!({"BucketName": "shared-data"})));
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
     let mut segment = Segment::of(&fixture, run.clone());
     assert_eq!(to_the_end(&mut segment).await, ["First/Handler", "First/Key", "First/Queue"]);
@@ -114,7 +114,7 @@ async fn a_bucket_that_a_second_stack_adopted_is_neither_emptied_nor_deleted() {
 #[tokio::test(start_paused = true)]
 async fn an_emptier_is_not_called_for_a_neighbours_bucket() {
     let fixture = Fixture::new();
-    let mut resources = bucket_with_emptier(json!({}));
+    let mut resources = bucket_with_emptier(json!({"BucketName": "shared-data"}));
     resources.as_object_mut().unwrap().retain(|id, _| ["Emptier", "Handler"].contains(&id.as_str()));
     let run = stack(&fixture, "First", resources);
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
@@ -212,7 +212,7 @@ async fn a_resource_stays_if_a_neighbour_without_a_region_records_it() {
 async fn a_bucket_that_a_second_stack_adopts_during_its_preflight_check_stays() {
     let fixture = Fixture::new();
     let run = run("First", REGION, json!({}));
-    fixture.put(&run.key().state(), &state(bucket_with_emptier(json!({}))));
+    fixture.put(&run.key().state(), &state(bucket_with_emptier(json!({"BucketName": "shared-data"}))));
     fixture.put_lock(&run.key(), &run, None);
     let mut segment = Segment::of(&fixture, run.clone());
     assert!(segment.plan().await.tasks[0].is_preflight());
@@ -227,7 +227,7 @@ async fn a_bucket_that_a_second_stack_adopts_during_its_preflight_check_stays() 
 #[tokio::test(start_paused = true)]
 async fn a_dry_run_reports_shared_resources_and_changes_no_state() {
     let fixture = Fixture::new();
-    let mut run = stack(&fixture, "First", bucket_with_emptier(json!({})));
+    let mut run = stack(&fixture, "First", bucket_with_emptier(json!({"BucketName": "shared-data"})));
     run.dry_run = true;
     fixture.put("cdkd/Second/us-east-1/state.json", &state(adopted()));
     let before = fixture.object(&run.key().state());
@@ -264,7 +264,7 @@ async fn a_consumer_blocks_its_producer_only_while_it_uses_a_value() {
     fixture.put("cdkd/Billing/us-east-1/state.json", &billing("InvoiceRule0A"));
     let answer = fixture.check(request()).await;
     assert_eq!(answer.fail.error.as_deref(), Some(RunResult::ActiveImports.name()));
-    let uses = "Billing in us-east-1 uses events:us-east-1:123456789012:event-bus/shared-bus in InvoiceRule0A";
+    let uses = "Billing in us-east-1 uses Bus0A in InvoiceRule0A";
     assert!(answer.fail.cause.as_ref().unwrap().contains(uses), "{answer:?}");
     fixture.put("cdkd/Billing/us-east-1/state.json", &billing("InvoiceTable1B"));
     assert_eq!(fixture.check(request()).await.next, CheckNext::Lock);

@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use super::needs::{Needable, Uses};
-use crate::cdkd::identity::{Hash, Id, Identity, emptied_bucket, identities};
+use super::needs::{How, Needable, Uses};
+use crate::cdkd::identity::{Hash, Identity, emptied_bucket, identities};
 use crate::stays::neighbours::read::Read;
 use crate::{Node, StateDoc, StateSummary};
 
@@ -13,8 +13,8 @@ use crate::{Node, StateDoc, StateSummary};
 pub struct Claims {
     /// Resources, with the ids (`stack/LogicalId`) of the records that name or empty them.
     resources: HashMap<Identity, Vec<String>>,
-    /// Exported ids of resources that still exist.
-    exported: BTreeSet<Id>,
+    /// The physical IDs of the exported resources that the request does not retain, by `stack/LogicalId`.
+    exported: BTreeMap<String, String>,
     hashes: HashSet<Hash>,
     pub needable: Needable,
 }
@@ -23,32 +23,41 @@ pub struct Claims {
 pub struct Overlap {
     /// Resources of the stack (`stack/LogicalId`), each with the neighbour's logical id.
     pub shared: BTreeMap<String, String>,
-    /// An exported id that a resource of the neighbour uses, and that resource.
+    /// The ID of an exported resource that the neighbour needs, and the resource of the neighbour that does.
     pub used: Option<(String, String)>,
-    /// What the neighbour needs without an export.
+    /// Everything that the neighbour names.
     pub needs: Uses,
+    /// Those of these resources that the stack exports.
+    pub exported: BTreeSet<String>,
 }
 
 impl Claims {
     /// From the resources that are left. `exported` are hashes of the ids that the outputs exported.
     pub fn of(nodes: &[Node], region: &str, exported: &BTreeSet<Hash>) -> Claims {
         let mut claims = Claims { needable: Needable::of(nodes, region), ..Claims::default() };
-        for node in nodes {
-            for identity in identities(&node.row, region).into_iter().chain(emptied_bucket(&node.row)) {
-                claims.resources.entry(identity).or_default().push(node.id.clone());
+        let exported = claims.needable.among(exported);
+        for Node { id, row, fate, .. } in nodes {
+            for identity in identities(row, region).into_iter().chain(emptied_bucket(row)) {
+                claims.resources.entry(identity).or_default().push(id.clone());
             }
-            if !exported.is_empty() {
-                claims.exported.extend(Id::of_row(&node.row, region).into_iter().filter(|id| exported.contains(&id.hash())));
+            if exported.contains(id) && !fate.is_retained_by_request() {
+                claims.exported.insert(id.clone(), row.physical_id.clone().unwrap_or_default());
             }
         }
         claims.hashes = claims.resources.keys().map(Identity::hash).collect();
         claims
     }
 
+    /// Without the account of the states, an ARN of any account can name a resource whose record has no ARN.
+    pub fn in_account(mut self, account: &str) -> Claims {
+        self.needable.set_account(account);
+        self
+    }
+
     pub fn may_overlap(&self, neighbour: &StateSummary) -> bool {
         self.may_share(neighbour)
             || self.needable.may_be_among(&neighbour.uses)
-            || self.exported.iter().any(|id| neighbour.uses.binary_search(&id.hash()).is_ok())
+            || self.needable.is_read_by(&neighbour.output_reads)
     }
 
     /// Whether the neighbour may record one of the resources, too.
@@ -57,34 +66,29 @@ impl Claims {
     }
 
     pub fn overlap(&self, neighbour: &StateDoc, region: &str) -> Overlap {
-        let mut overlap = Overlap { needs: self.needable.used_by(neighbour, region), ..Overlap::default() };
-        // An id that the neighbour also records does not come from this stack.
-        let own: BTreeSet<Id> = match self.exported.is_empty() {
-            true => BTreeSet::new(),
-            false => neighbour.rows().flat_map(|row| Id::of_row(&row, region)).collect(),
-        };
+        let mut shared = BTreeMap::new();
         for row in neighbour.rows() {
             for rows in identities(&row, region).iter().filter_map(|identity| self.resources.get(identity)) {
-                overlap.shared.extend(rows.iter().map(|id| (id.clone(), row.logical_id.clone())));
-            }
-            if overlap.used.is_none() && !self.exported.is_empty() {
-                let mut named = BTreeSet::new();
-                row.properties.values().for_each(|value| Id::all(value, region, &mut named));
-                let used = self.exported.iter().find(|id| named.contains(id) && !own.contains(id));
-                overlap.used = used.map(|id| (id.text().to_owned(), row.logical_id.clone()));
+                shared.extend(rows.iter().map(|id| (id.clone(), row.logical_id.clone())));
             }
         }
-        overlap
+        self.with_exports(shared, self.needable.used_by(neighbour, region))
     }
 
     /// Searches the text of a state that cannot be parsed. The neighbour's logical ids are then unknown.
     pub fn search(&self, text: &str) -> Overlap {
         let shared = self.resources.iter().filter(|(identity, _)| identity.is_in(text));
-        Overlap {
-            shared: shared.flat_map(|(_, rows)| rows).map(|id| (id.clone(), String::new())).collect(),
-            used: self.exported.iter().find(|id| text.contains(id.text())).map(|id| (id.text().to_owned(), String::new())),
-            needs: self.needable.search(text),
-        }
+        self.with_exports(
+            shared.flat_map(|(_, rows)| rows).map(|id| (id.clone(), String::new())).collect(),
+            self.needable.search(text),
+        )
+    }
+
+    fn with_exports(&self, shared: BTreeMap<String, String>, needs: Uses) -> Overlap {
+        let exported: BTreeSet<String> = needs.keys().filter(|id| self.exported.contains_key(*id)).cloned().collect();
+        let mut needed = needs.iter().filter(|(_, found)| matches!(found.how, How::Property | How::DataKey | How::Contents));
+        let used = needed.find_map(|(id, found)| Some((self.exported.get(id)?.clone(), found.by.clone())));
+        Overlap { shared, used, needs, exported }
     }
 }
 

@@ -3,15 +3,18 @@
 //! [`judge`] says what follows for the run.
 
 mod claims;
-mod containers;
+mod exports;
 pub mod importers;
 mod needs;
+mod notifications;
 pub mod prefixes;
 pub mod read;
+mod refusal;
 pub mod state_summary;
-mod stores;
+mod ties;
 mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
 pub use needs::{How, Needable, Use, Uses};
+pub use ties::{Tie, TieKind, ties};
 pub use verdict::{Need, Neighbour, Seen, Verdict, judge, shown_prefix};

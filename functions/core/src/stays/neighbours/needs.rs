@@ -1,20 +1,30 @@
-//! What a neighbour needs of a stack although the stack does not export it: its keys and data stores, its containers, and the
-//! notifications of a bucket.
+//! Which resources of a stack a neighbour names, and how.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use super::stores::Mentions;
-use super::{containers, stores};
-use crate::cdkd::identity::{Hash, Id};
+use ebb_types::parts::is_store;
+use serde_json::Value;
+
+use super::exports::written_by;
+use super::notifications::Entries;
+use crate::cdkd::identity::Hash;
+use crate::cdkd::state::Import;
+use crate::stays::rule::references::{Offers, Reference, Sense, names_type};
 use crate::{Node, Row, StateDoc};
 
-/// How a neighbour needs a resource. A later variant counts more.
+const ZONE: &str = "AWS::Route53::HostedZone";
+
+/// How a neighbour names a resource. A later variant counts more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum How {
-    /// Only an IAM policy names it.
+    /// It only watches or admits it.
+    Watches,
+    /// Only the policy of a role, a user or a group names it.
     Policy,
     /// Another property names it.
     Property,
+    /// It is the key or the password of the neighbour's data.
+    DataKey,
     /// The neighbour has entries in the notifications that the resource's handler would remove.
     Notifications,
     /// The neighbour records something in it.
@@ -30,82 +40,119 @@ pub struct Use {
     pub by: String,
 }
 
-/// The resources (`stack/LogicalId`) that one neighbour needs.
+/// The resources (`stack/LogicalId`) that one neighbour names.
 pub type Uses = BTreeMap<String, Use>;
 
-/// The resources that a run would delete and a neighbour could need, by the ids that name them.
+/// The resources of a run, by what a neighbour could call them.
 #[derive(Debug, Default)]
 pub struct Needable {
-    by_id: HashMap<Id, Vec<Resource>>,
+    resources: Vec<Resource>,
+    offers: Offers,
     hashes: HashSet<Hash>,
-    /// The helpers (`stack/LogicalId`) that set the notifications of a bucket, with its name.
-    notifications: Vec<(String, String)>,
+    region: String,
+    /// The helpers (`stack/LogicalId`) that the run would call, with the notifications that they remove.
+    notifications: Vec<(String, Entries)>,
 }
 
 #[derive(Debug)]
 struct Resource {
     /// `stack/LogicalId`.
     id: String,
-    physical_id: String,
+    resource_type: String,
 }
 
 impl Needable {
     pub fn of(nodes: &[Node], region: &str) -> Needable {
-        let mut needable = Needable::default();
-        for Node { id, row, .. } in nodes.iter().filter(|node| node.fate.is_deleted()) {
-            let notifications = containers::removed_notifications(row);
-            let bucket = row.properties.get("BucketName").and_then(|name| name.as_str()).filter(|_| notifications.is_some());
-            needable.notifications.extend(bucket.map(|bucket| (id.clone(), bucket.to_owned())));
-            for name in offered(row, region).chain(notifications) {
-                let resource = Resource { id: id.clone(), physical_id: row.physical_id.clone().unwrap_or_default() };
-                needable.by_id.entry(name).or_default().push(resource);
-            }
+        let mut offers = Offers::of(nodes.iter().map(|node| &node.row), region);
+        for (values, reader) in nodes.iter().filter_map(|node| written_by(&node.row)) {
+            offers.in_value("", values, region).into_iter().for_each(|target| offers.share_with(target, reader));
         }
-        needable.hashes = needable.by_id.keys().map(Id::hash).collect();
-        needable
+        let called = nodes.iter().filter(|node| node.fate.is_deleted());
+        let notifications: Vec<_> = called.filter_map(|node| Some((node.id.clone(), Entries::removed_by(&node.row)?))).collect();
+        let hashes =
+            (0..nodes.len()).flat_map(|n| offers.hashes(n)).chain(notifications.iter().map(|(_, entries)| entries.hash()));
+        let resource = |node: &Node| Resource { id: node.id.clone(), resource_type: node.row.resource_type.clone() };
+        Needable {
+            resources: nodes.iter().map(resource).collect(),
+            hashes: hashes.collect(),
+            offers,
+            region: region.to_owned(),
+            notifications,
+        }
+    }
+
+    pub(super) fn set_account(&mut self, account: &str) {
+        self.offers.set_account(account);
     }
 
     pub(super) fn may_be_among(&self, uses: &[Hash]) -> bool {
-        !self.hashes.is_empty() && uses.iter().any(|hash| self.hashes.contains(hash))
+        uses.iter().any(|hash| self.hashes.contains(hash))
+    }
+
+    /// Whether one of these outputs is of a stack of the run. cdkd records them for references that are no imports.
+    pub(super) fn is_read_by(&self, output_reads: &[Import]) -> bool {
+        let is_of = |read: &Import, id: &str| id.split_once('/').is_some_and(|(stack, _)| read.reads(stack, &self.region));
+        output_reads.iter().any(|read| self.resources.iter().any(|resource| is_of(read, &resource.id)))
+    }
+
+    /// The resources (`stack/LogicalId`) of which one of `hashes` is a name or an ID.
+    pub(super) fn among(&self, hashes: &BTreeSet<Hash>) -> BTreeSet<String> {
+        let is_among = |&n: &usize| self.offers.hashes(n).any(|hash| hashes.contains(&hash));
+        (0..self.resources.len()).filter(is_among).map(|n| self.resources[n].id.clone()).collect()
     }
 
     pub(super) fn used_by(&self, neighbour: &StateDoc, region: &str) -> Uses {
-        let mut uses = Uses::new();
-        if self.by_id.is_empty() {
-            return uses;
-        }
         let rows: Vec<Row> = neighbour.rows().collect();
         // What the neighbour records itself is shared, which has its own rules.
-        let own: BTreeSet<Id> = rows.iter().flat_map(|row| offered(row, region)).collect();
-        let mentions: Vec<Mentions<'_>> = rows.iter().map(|row| Mentions::of(row, region)).collect();
-        let named = |id: &Id| self.by_id.get(id).filter(|_| !own.contains(id)).into_iter().flatten();
-        for (row, of_row) in rows.iter().zip(&mentions) {
-            let mut add = |resource: &Resource, how: How, by: &Row| add(&mut uses, &resource.id, how, &by.logical_id);
-            of_row.elsewhere.iter().flat_map(named).for_each(|resource| add(resource, How::Property, row));
-            containers::around(row, region).iter().flat_map(named).for_each(|resource| add(resource, How::Contents, row));
-            containers::notifications(row).iter().flat_map(named).for_each(|resource| add(resource, How::Notifications, row));
-            for resource in of_row.in_policies.iter().flat_map(named) {
-                // The ARN in the policy shows which resource a plain name in another property means.
-                match mentions.iter().position(|other| other.texts.contains(&resource.physical_id.as_str())) {
-                    Some(by) => add(resource, How::Property, &rows[by]),
-                    None => add(resource, How::Policy, row),
-                }
+        let own = Offers::of(rows.iter(), region);
+        let named: Vec<Vec<Reference<'_>>> = rows.iter().map(|row| self.offers.named_by(row, region, Some(&own))).collect();
+        // An ARN in a policy, or an output that it reads, shows which resource a plain name means.
+        let known: BTreeSet<usize> = match self.is_read_by(&neighbour.output_reads()) {
+            true => (0..self.resources.len()).collect(),
+            false => named.iter().flatten().filter(|at| at.sense == Sense::Grants).map(|at| at.target).collect(),
+        };
+        let mut uses = Uses::new();
+        for (row, named) in rows.iter().zip(named) {
+            for at in named.into_iter().chain(self.offers.by_name(row, region, known.iter().copied(), Some(&own))) {
+                let resource = &self.resources[at.target];
+                add(&mut uses, &resource.id, how(row, at, &resource.resource_type), &row.logical_id);
             }
+            let removed =
+                Entries::of(row).into_iter().flat_map(|own| self.notifications.iter().filter(move |(_, of)| of.include(&own)));
+            removed.for_each(|(id, _)| add(&mut uses, id, How::Notifications, &row.logical_id));
         }
         uses
     }
 
-    /// For a state that cannot be parsed. A store or a container in its text already counts as shared.
+    /// For a state that cannot be parsed. A resource whose name is in its text already counts as shared.
     pub(super) fn search(&self, text: &str) -> Uses {
-        let is_named = |bucket: &str| text.contains("S3BucketNotifications") && text.contains(bucket);
-        let named = self.notifications.iter().filter(|(_, bucket)| is_named(bucket));
-        named.map(|(id, _)| (id.clone(), Use { how: How::Notifications, by: String::new() })).collect()
+        let unknown = |id: &String, how| (id.clone(), Use { how, by: String::new() });
+        let is_named = |entries: &Entries| text.contains("S3BucketNotifications") && text.contains(&entries.bucket);
+        let notifications = self.notifications.iter().filter(|(_, entries)| is_named(entries));
+        let named = (0..self.resources.len()).filter(|&n| self.offers.is_in_text(n, text));
+        let named = named.map(|n| unknown(&self.resources[n].id, How::Property));
+        named.chain(notifications.map(|(id, _)| unknown(id, How::Notifications))).collect()
     }
 
     /// The keys and aliases (`stack/LogicalId`) that `key` means: an ARN, or an ID or an alias in `region`.
     pub fn keys(&self, key: &str, region: &str) -> BTreeSet<String> {
-        let resources = stores::of_key(key, region).into_iter().filter_map(|id| self.by_id.get(&id)).flatten();
-        resources.map(|resource| resource.id.clone()).collect()
+        let resources = self.offers.in_value("", &Value::from(key), region).into_iter().map(|n| &self.resources[n]);
+        resources.filter(|key| key.resource_type.starts_with("AWS::KMS::")).map(|key| key.id.clone()).collect()
+    }
+}
+
+/// `by` has the reference to a resource of the type `named`.
+fn how(by: &Row, at: Reference<'_>, named: &str) -> How {
+    let known = ebb_types::find(named);
+    // A policy is not lost with its role, as a record is with its zone: it has nothing left to do.
+    let is_content = known.contains.contains(&by.resource_type.as_str()) && !named.starts_with("AWS::IAM::")
+        || ebb_types::is_custom_resource(&by.resource_type) && named == ZONE;
+    match at.sense {
+        Sense::Watches => How::Watches,
+        Sense::Grants => How::Policy,
+        Sense::Needs if is_content && (names_type(at.property, named) || named == ZONE) => How::Contents,
+        Sense::Needs if known.needed_while_used && is_store(&by.resource_type) => How::DataKey,
+        Sense::Needs => How::Property,
     }
 }
 
@@ -113,17 +160,6 @@ fn add(uses: &mut Uses, id: &str, how: How, by: &str) {
     if uses.get(id).is_none_or(|known| known.how < how) {
         uses.insert(id.to_owned(), Use { how, by: by.to_owned() });
     }
-}
-
-/// The ids by which a neighbour can need the resource as a store or a container.
-pub(super) fn offered(row: &Row, region: &str) -> impl Iterator<Item = Id> + use<> {
-    stores::ids(row, region).into_iter().chain(containers::ids(row, region))
-}
-
-/// Every id that the resource names, or is in.
-pub(super) fn wanted(row: &Row, region: &str) -> impl Iterator<Item = Id> + use<> {
-    let Mentions { in_policies, elsewhere, .. } = Mentions::of(row, region);
-    in_policies.into_iter().chain(elsewhere).chain(containers::around(row, region)).chain(containers::notifications(row))
 }
 
 #[cfg(test)]

@@ -1,22 +1,25 @@
 //! What the index stores about a state, so that checks of other stacks need not read it again. It has hashes, names, dates,
 //! lifetimes and the owner, but no other values of properties.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
 
-use super::{needs, stores};
+use super::exports::exported_words;
+use super::notifications::Entries;
 use crate::base::json::is_default;
 use crate::base::text;
 use crate::cdkd::deployment::Deployment;
-use crate::cdkd::identity::{Hash, Id, hash, identities};
+use crate::cdkd::identity::{Hash, hash, identities};
 use crate::cdkd::owner::{only_owner, owners_of};
 use crate::cdkd::state::Import;
 use crate::cdkd::tag_values::TagValues;
 use crate::cdkd::unfinished;
 use crate::record::leftovers::log_hashes;
 use crate::stays::guardrails::ProtectTags;
+use crate::stays::rule::references::{Offers, words_in};
 use crate::{Millis, Row, StateDoc};
 
 /// How many of the resources that lack a tag are named.
@@ -45,9 +48,9 @@ pub struct StateSummary {
     pub resources: usize,
     /// The types of its resources.
     pub types: BTreeSet<String>,
-    /// Ids of its resources that its outputs export.
+    /// Hashes of the names of its resources that its outputs export.
     pub exported: BTreeSet<Hash>,
-    /// Ids of its keys, data stores and containers, which others can need without an export.
+    /// Hashes of the names of its keys and data stores.
     pub needable: BTreeSet<Hash>,
     /// Strong reads of other stacks' exports.
     pub imports: Vec<Import>,
@@ -63,7 +66,7 @@ pub struct StateSummary {
     pub owner: Option<String>,
     /// Which resources it records; see [`crate::cdkd::identity::Identity`].
     pub identities: Vec<Hash>,
-    /// Ids of other stacks' resources that it uses; see [`Id`].
+    /// Hashes of the words by which it may name resources of other stacks. Sorted.
     pub uses: Vec<Hash>,
     /// The log groups with AWS's default names that it records or uses.
     pub log_groups: BTreeSet<Hash>,
@@ -87,16 +90,14 @@ pub struct TagSummary {
 
 impl StateSummary {
     pub fn of(doc: &StateDoc, region: &str) -> StateSummary {
-        let (mut recorded, mut own, mut named) = (HashSet::new(), BTreeSet::new(), BTreeSet::new());
-        let (mut offered, mut borrowed) = (BTreeSet::new(), BTreeSet::new());
+        let (mut recorded, mut offers, mut entries) = (HashSet::new(), Offers::default(), Vec::new());
         let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
-        let mut types = BTreeSet::new();
+        let (mut types, mut stores) = (BTreeSet::new(), Vec::new());
         let tags = StateSummary::read_tags(doc, |row| {
             recorded.extend(identities(row, region).iter().map(|identity| identity.hash()));
-            own.extend(Id::of_row(row, region));
-            offered.extend(needs::offered(row, region));
-            named.extend(needs::wanted(row, region));
-            borrowed.extend(stores::borrowed_id(row));
+            let target = offers.add(row, region);
+            stores.extend(ebb_types::parts::is_store(&row.resource_type).then_some(target));
+            entries.extend(Entries::of(row).map(|entries| entries.hash()));
             owners.extend(owners_of(row));
             types.insert(row.shown_type());
             log_groups.extend(log_hashes(row, region));
@@ -118,16 +119,17 @@ impl StateSummary {
         summary.owner = only_owner(owners);
         summary.identities = recorded.into_iter().collect();
         summary.identities.sort_unstable();
-        summary.uses = named.difference(&offered).filter(|id| !own.contains(id) || borrowed.contains(id)).map(Id::hash).collect();
-        summary.needable = offered.iter().map(Id::hash).collect();
-        summary.uses.sort_unstable();
-        summary.exported = Id::exported(doc, region).intersection(&own).map(Id::hash).collect();
+        let uses: BTreeSet<Hash> = doc.rows().flat_map(|row| offers.foreign_words(&row, region)).chain(entries).collect();
+        summary.uses = uses.into_iter().collect();
+        summary.needable = stores.into_iter().flat_map(|store| offers.hashes(store)).collect();
+        let own = LazyCell::new(|| (0..doc.resource_count()).flat_map(|target| offers.hashes(target)).collect::<HashSet<Hash>>());
+        summary.exported = exported_words(doc).filter(|word| own.contains(word)).collect();
         summary
     }
 
     /// Adds the KMS key that encrypts the object of the state to what the stack uses.
     pub fn encrypted_with(mut self, key: Option<&str>) -> StateSummary {
-        self.uses.extend(key.into_iter().flat_map(|key| stores::of_key(key, "")).map(|id| id.hash()));
+        self.uses.extend(key.into_iter().flat_map(|key| words_in(&key.into())));
         self.uses.sort_unstable();
         self
     }

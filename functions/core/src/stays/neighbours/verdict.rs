@@ -1,16 +1,20 @@
 //! What follows for a run from all its neighbours: whether it is refused, and which of its resources stay. Every message names
 //! the other stack, and none has the value of a property.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::Overlap;
 use super::needs::{How, Use};
+use super::refusal::refuse_consumers;
 use crate::base::text;
 use crate::cdkd::state::{Import, producer, tree};
 use crate::record::Exports;
+use crate::stays::rule::Links;
+use crate::stays::rule::between::{Answer, Named, Other, Relation, answer};
 use crate::{Node, Result, Run, RunResult, root_of};
 
-/// How many neighbours an error names, and how many resources get a warning of their own.
+/// How many resources get a warning of their own.
 const NAMED: usize = 12;
 
 /// What one state of the bucket has to do with the run.
@@ -28,6 +32,10 @@ pub struct Seen {
     pub is_parsed: bool,
     /// What protects this state, in words.
     pub protection: Option<String>,
+    /// A person keeps it. Ebb asks that only of a stack that has more than a look at the run's resources.
+    pub is_kept: bool,
+    /// It is nested in the run's stack, and stays.
+    pub is_inside: bool,
     /// The request names it in `goesWith`, and neither a guardrail for names nor a person keeps it.
     pub goes_too: bool,
 }
@@ -41,13 +49,12 @@ pub struct Verdict {
     pub warnings: Vec<String>,
 }
 
-/// Refuses the run if a neighbour imports or uses an exported value, or is a copy of the stack under another prefix. `nodes` are
-/// the resources that are left.
+/// Refuses the run if a neighbour imports a value or needs what would be deleted, or is a copy of the stack under another prefix.
+/// `nodes` are the resources that are left.
 pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Result<Verdict> {
-    let judge = Judge { run, exports, seen };
+    let judge = Judge::new(run, exports, seen);
     judge.refuse_twins(nodes)?;
-    let mut verdict = Verdict { warnings: judge.refuse_consumers()?, ..Verdict::default() };
-    let mut mentioned = BTreeMap::new();
+    let mut verdict = Verdict::default();
     for neighbour in seen {
         for (id, row) in &neighbour.overlap.shared {
             // A neighbour whose state was parsed replaces one whose text was only searched.
@@ -57,39 +64,60 @@ pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Res
                     .insert(id.clone(), Neighbour { name: judge.row_of(neighbour, row), is_certain: neighbour.is_parsed });
             }
         }
-        for (id, how) in &neighbour.overlap.needs {
-            match judge.need(neighbour, id, how) {
-                Some(need) if verdict.needed.get(id).is_none_or(|known| need.outweighs(known)) => {
-                    verdict.needed.insert(id.clone(), need);
-                }
-                None if how.how == How::Policy && !judge.goes_too(neighbour) => {
-                    mentioned.entry(id).or_insert_with(|| judge.row_of(neighbour, &how.by));
-                }
-                _ => {}
-            }
+    }
+    let mut answers = judge.answers(nodes);
+    // A resource that another stack records stays anyway, unless that stack gives it up. Then Ebb asks again.
+    answers.retain(|found| !verdict.shared.contains_key(found.id) || found.answer == Answer::RefuseExported);
+    refuse_consumers(&judge, &answers)?;
+    for found in &answers {
+        if let Some(need) =
+            judge.need(found).filter(|need| verdict.needed.get(found.id).is_none_or(|known| need.outweighs(known)))
+        {
+            verdict.needed.insert(found.id.to_owned(), need);
         }
     }
-    mentioned.retain(|id, _| !verdict.needed.contains_key(*id) && !verdict.shared.contains_key(*id));
-    let warning = |(id, by): (&&String, &String)| {
-        format!(
-            "an IAM policy in {by} names {}. That does not keep it: to keep it, name it in retainResources",
-            text::display(id)
-        )
-    };
-    verdict.warnings.extend(mentioned.iter().take(NAMED).map(warning));
-    if mentioned.len() > NAMED {
-        verdict.warnings.push(format!("IAM policies of other stacks name {} more keys or data stores", mentioned.len() - NAMED));
+    let mut warned: BTreeMap<&str, &Answered<'_>> = BTreeMap::new();
+    for found in answers.iter().filter(|found| found.answer == Answer::Warn && !verdict.needed.contains_key(found.id)) {
+        let known = warned.entry(found.id).or_insert(found);
+        if known.found.how < found.found.how {
+            *known = found;
+        }
+    }
+    verdict.warnings = warned.values().take(NAMED).map(|found| judge.warning(found)).collect();
+    if warned.len() > NAMED {
+        verdict.warnings.push(format!("other stacks name {} more resources that this teardown deletes", warned.len() - NAMED));
     }
     Ok(verdict)
 }
 
-struct Judge<'a> {
-    run: &'a Run,
-    exports: &'a Exports,
-    seen: &'a [Seen],
+/// What the table says about one resource that one neighbour names.
+pub(super) struct Answered<'a> {
+    pub(super) other: &'a Seen,
+    /// `stack/LogicalId`.
+    pub(super) id: &'a str,
+    pub(super) found: &'a Use,
+    pub(super) answer: Answer,
 }
 
-impl Judge<'_> {
+pub(super) struct Judge<'a> {
+    pub(super) run: &'a Run,
+    exports: &'a Exports,
+    pub(super) seen: &'a [Seen],
+    /// The stacks from which the run's stacks import, also through others. None of them can go first.
+    producers: BTreeSet<String>,
+}
+
+impl<'a> Judge<'a> {
+    pub(super) fn new(run: &'a Run, exports: &'a Exports, seen: &'a [Seen]) -> Self {
+        let mut producers = exports.producers.clone();
+        let mut importers: Vec<&Seen> =
+            seen.iter().filter(|other| other.prefix == run.prefix && !other.imports.is_empty()).collect();
+        while let Some(at) = importers.iter().position(|other| producers.contains(&other.tree())) {
+            producers.extend(importers.swap_remove(at).imports.iter().map(producer));
+        }
+        Judge { run, exports, seen, producers }
+    }
+
     /// Two states of one stack: Ebb cannot tell which of them is true.
     fn refuse_twins(&self, nodes: &[Node]) -> Result<()> {
         let is_twin =
@@ -113,74 +141,76 @@ impl Judge<'_> {
         Ok(())
     }
 
-    /// Returns warnings about the uses that do not refuse.
-    fn refuse_consumers(&self) -> Result<Vec<String>> {
-        let (run, mut consumers, mut warnings) = (self.run, Vec::new(), Vec::new());
-        let (stack, producers) = (text::display(&run.stack), self.producers());
-        for other in self.seen {
-            // cdkd looks for an export under the importer's prefix only.
-            let is_ours = |import: &&Import| {
-                self.is_here(other) && self.exports.stacks.iter().any(|stack| import.reads(stack, &run.region))
-            };
-            let imports = other.imports.iter().filter(is_ours);
-            let before = consumers.len();
-            consumers.extend(imports.map(|import| format!("{} imports {}", self.name(other), text::display(&import.name))));
-            // If a nested stack is torn down alone, its parent may still use its values.
-            let is_family = self.is_here(other) && other.tree() == tree(&run.stack, &run.region);
-            let Some((id, row)) = other.overlap.used.as_ref().filter(|_| consumers.len() == before && !is_family) else {
-                continue;
-            };
-            let row = if row.is_empty() { String::new() } else { format!(" in {}", text::display(row)) };
-            let uses = format!("{} uses {}{row}", self.name(other), text::display(id));
-            if self.is_here(other) && producers.contains(&other.tree()) {
-                warnings.push(format!("{uses}. {stack} imports from that stack, so {stack} goes first"));
-            } else if !self.goes_too(other) {
-                consumers.push(uses);
+    pub(super) fn answers(&self, nodes: &[Node]) -> Vec<Answered<'a>> {
+        let links = Links::among(nodes, &self.run.region);
+        let by_id = LazyCell::new(|| nodes.iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect::<HashMap<_, _>>());
+        let mut answers = Vec::new();
+        for seen in self.seen.iter().filter(|seen| !seen.overlap.needs.is_empty()) {
+            let other = Other { relation: self.relation(seen), is_protected: seen.is_kept || self.protection(seen).is_some() };
+            for (id, found) in &seen.overlap.needs {
+                let Some(&node) = by_id.get(id.as_str()) else { continue };
+                let named = Named::of(&links, node, self.run, seen.overlap.exported.contains(id));
+                answers.push(Answered { other: seen, id, found, answer: answer(found.how, named, other, self.run) });
             }
         }
-        if consumers.is_empty() {
-            warnings.truncate(NAMED);
-            return Ok(warnings);
-        }
-        consumers.sort();
-        consumers.dedup();
-        let consumers = text::first(&consumers, NAMED, "; ");
-        Err(RunResult::ActiveImports.because(format!("other stacks use values of {stack}: {consumers}")))
+        answers
     }
 
-    /// The stacks from which the run's stacks import, also through others. None of them can go first.
-    fn producers(&self) -> BTreeSet<String> {
-        let mut producers = self.exports.producers.clone();
-        let mut importers: Vec<&Seen> =
-            self.seen.iter().filter(|other| self.is_here(other) && !other.imports.is_empty()).collect();
-        while let Some(at) = importers.iter().position(|other| producers.contains(&other.tree())) {
-            producers.extend(importers.swap_remove(at).imports.iter().map(producer));
+    pub(super) fn relation(&self, other: &Seen) -> Relation {
+        let is_family = other.tree() == tree(&self.run.stack, &self.run.region);
+        match self.is_here(other) {
+            _ if other.is_inside => Relation::Inside,
+            _ if self.goes_too(other) => Relation::GoesToo,
+            true if is_family || self.producers.contains(&other.tree()) => Relation::GoesLater,
+            _ => Relation::None,
         }
-        producers
     }
 
-    fn need(&self, other: &Seen, id: &str, Use { how, by }: &Use) -> Option<Need> {
-        let (by, (stack, logical_id)) = (self.row_of(other, by), id.split_once('/')?);
-        match how {
-            How::StateKey => Some(Need::Retain(format!("it encrypts the state of {}", self.name(other)))),
-            How::Notifications => Some(Need::OwnEntriesOnly(format!("{by} has notifications on the same bucket"))),
-            // Without `deleteData`, the container's delete would refuse what the other teardown has not deleted yet.
-            How::Contents if self.goes_too(other) && self.run.options.delete_data => None,
-            How::Contents => Some(Need::Hold(format!("{by} is in it"))),
-            How::Property | How::Policy if self.goes_too(other) => None,
-            How::Property => Some(Need::Retain(format!("{by} uses it"))),
-            How::Policy if self.run.confirms_id(stack, logical_id) => None,
-            How::Policy => self.protection(other).map(|protection| {
-                Need::Retain(format!(
-                    "an IAM policy in {by} names it, and that stack is protected ({protection}). With confirmResources, a teardown \
-                     deletes it"
-                ))
-            }),
+    /// The exports of the run's stacks that `other` imports. cdkd looks for an export under the importer's prefix only.
+    pub(super) fn imports(&self, other: &'a Seen) -> impl Iterator<Item = &'a Import> {
+        let is_ours = |import: &&Import| self.exports.stacks.iter().any(|stack| import.reads(stack, &self.run.region));
+        other.imports.iter().filter(|_| self.is_here(other) && !other.is_inside).filter(is_ours)
+    }
+
+    fn need(&self, Answered { other, found, answer, .. }: &Answered<'_>) -> Option<Need> {
+        let by = self.row_of(other, &found.by);
+        let why = match found.how {
+            How::StateKey => format!("it encrypts the state of {}", self.name(other)),
+            How::Notifications => format!("{by} has notifications on the same bucket"),
+            How::Contents => format!("{by} is in it"),
+            How::Policy => {
+                let protection = self.protection(other).map_or_else(|| "kept".to_owned(), |why| format!("protected ({why})"));
+                format!(
+                    "an IAM policy in {by} names it, and that stack is {protection}. With confirmResources, a teardown deletes it"
+                )
+            }
+            How::Watches | How::Property | How::DataKey => format!("{by} uses it"),
+        };
+        match answer {
+            Answer::Retain => Some(Need::Retain(why)),
+            Answer::Hold => Some(Need::Hold(why)),
+            Answer::OwnEntriesOnly => Some(Need::OwnEntriesOnly(why)),
+            Answer::Delete | Answer::Warn | Answer::RefuseExported | Answer::Refuse => None,
+        }
+    }
+
+    fn warning(&self, Answered { other, id, found, .. }: &Answered<'_>) -> String {
+        let (by, id, stack) = (self.row_of(other, &found.by), text::display(id), text::display(&self.run.stack));
+        let keep = "That does not keep it: to keep it, name it in retainResources";
+        let uses = || format!("{} uses {id} in {}", self.name(other), text::display(&found.by));
+        match (found.how, self.relation(other)) {
+            (How::Watches, _) => format!("{by} watches or admits {id}. {keep}"),
+            (How::Policy, _) => format!("an IAM policy in {by} names {id}. {keep}"),
+            (_, Relation::GoesLater) if self.producers.contains(&other.tree()) => {
+                format!("{}. {stack} imports from that stack, so {stack} goes first", uses())
+            }
+            (_, Relation::GoesLater) => format!("{}. {keep}", uses()),
+            _ => format!("{}. It is deleted, because confirmResources names it", uses()),
         }
     }
 
     /// What protects a stack or one of the stacks that are nested with it.
-    fn protection(&self, of: &Seen) -> Option<&str> {
+    pub(super) fn protection(&self, of: &Seen) -> Option<&str> {
         let protected = self.seen.iter().filter(|other| other.protection.is_some());
         protected
             .filter(|other| other.prefix == of.prefix && other.tree() == of.tree())
@@ -191,23 +221,23 @@ impl Judge<'_> {
         other.goes_too && other.is_parsed && self.protection(other).is_none()
     }
 
-    fn is_here(&self, other: &Seen) -> bool {
+    pub(super) fn is_here(&self, other: &Seen) -> bool {
         other.prefix == self.run.prefix
     }
 
-    fn name(&self, other: &Seen) -> String {
+    pub(super) fn name(&self, other: &Seen) -> String {
         let region = other.region.as_deref().unwrap_or("an unknown region");
         let prefix = if self.is_here(other) { String::new() } else { format!(" under {}", shown_prefix(&other.prefix)) };
         text::display(&format!("{} in {region}{prefix}", other.stack))
     }
 
-    fn row_of(&self, other: &Seen, logical_id: &str) -> String {
+    pub(super) fn row_of(&self, other: &Seen, logical_id: &str) -> String {
         if logical_id.is_empty() { self.name(other) } else { format!("{} of {}", text::display(logical_id), self.name(other)) }
     }
 }
 
 impl Seen {
-    fn tree(&self) -> String {
+    pub(super) fn tree(&self) -> String {
         tree(&self.stack, self.region.as_deref().unwrap_or_default())
     }
 }

@@ -8,6 +8,8 @@ const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 const TABLE: &str = "arn:aws:dynamodb:us-east-1:123456789012:table/orders";
 const SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:db/password";
 const STREAM: &str = "arn:aws:kinesis:us-east-1:123456789012:stream/clicks";
+const ROLE: &str = "arn:aws:iam::123456789012:role/Dev-Role1ABCC5F0";
+const QUEUE: &str = "https://sqs.us-east-1.amazonaws.com/123456789012/jobs";
 const HOST: &str = "shop.cluster-abcdefgh.us-east-1.rds.amazonaws.com";
 
 fn row(resource_type: &str, id: &str, properties: Value, attributes: Value) -> Value {
@@ -24,6 +26,10 @@ fn owner() -> StateDoc {
     let replicas = json!({"Replicas": [{"Region": REGION}, {"Region": "eu-west-1"}]});
     doc(json!({
         "Alias": plain("AWS::KMS::Alias", "alias/shop"),
+        "Api": plain("AWS::ApiGateway::RestApi", "abcdefghij"),
+        "Stage": row("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": "abcdefghij", "StageName": "prod"}), json!({})),
+        "Pool": plain("AWS::Cognito::UserPool", "us-east-1_fXRvGnkwZ"),
+        "Queue": plain("AWS::SQS::Queue", QUEUE),
         "Balancer": plain("AWS::ElasticLoadBalancingV2::LoadBalancer", "arn:aws:elasticloadbalancing:us-east-1:123456789012:b"),
         "Bucket": plain("AWS::S3::Bucket", "photos"),
         "Bus": plain("AWS::Events::EventBus", "shop"),
@@ -97,9 +103,76 @@ fn a_mention_in_a_policy_is_told_from_a_use() {
         ("Secret", needs("AWS::IAM::Role", "R", json!({"Policies": [policy(&format!("{SECRET}-??????"))]}))),
         ("Bucket", needs("AWS::SQS::QueuePolicy", "q", json!({"PolicyDocument": policy("arn:aws:s3:::photos/*")}))),
         ("Bucket", named_by(json!({"PolicyText": policy("arn:aws:s3:::photos").to_string()}))),
-        ("Bucket", needs("AWS::Lambda::Permission", "Allow", json!({"SourceArn": "arn:aws:s3:::photos"}))),
     ] {
         assert_eq!(found, [(store.to_owned(), How::Policy)]);
+    }
+}
+
+#[test]
+fn to_watch_or_to_admit_is_no_need() {
+    let admitting = json!({"Statement": [{"Effect": "Allow", "Principal": {"AWS": ROLE}, "Action": "*"}]});
+    for (named, found) in [
+        ("Bucket", needs("AWS::Lambda::Permission", "Allow", json!({"SourceArn": "arn:aws:s3:::photos"}))),
+        ("Role", needs("AWS::S3::BucketPolicy", "films", json!({"Bucket": "films", "PolicyDocument": admitting}))),
+        ("Role", needs("AWS::IAM::Role", "Other", json!({"AssumeRolePolicyDocument": admitting}))),
+        ("Table", needs("AWS::CloudWatch::Alarm", "a", json!({"Dimensions": [{"Name": "TableName", "Value": "orders"}]}))),
+        ("Table", needs("AWS::CloudWatch::Dashboard", "d", json!({"DashboardBody": json!([TABLE]).to_string()}))),
+        ("Table", needs("AWS::Events::Rule", "r", json!({"EventPattern": {"resources": [TABLE]}}))),
+        ("Db", needs("AWS::Synthetics::Canary", "c", json!({"RunConfig": {"EnvironmentVariables": {"HOST": HOST}}}))),
+        ("Db", needs("AWS::Cognito::UserPoolClient", "c", json!({"CallbackURLs": [format!("https://{HOST}/in")]}))),
+        ("Db", named_by(json!({"Environment": {"Variables": {"ALLOWED_ORIGINS": format!("https://{HOST}")}}}))),
+    ] {
+        assert_eq!(found, [(named.to_owned(), How::Watches)]);
+    }
+}
+
+#[test]
+fn a_resource_of_any_type_is_found() {
+    for (named, properties) in [
+        ("Role", json!({"Any": "Dev-Role1ABCC5F0"})),
+        ("Role", json!({"Role": ROLE})),
+        ("Balancer", json!({"Any": "arn:aws:elasticloadbalancing:us-east-1:123456789012:b"})),
+        ("Pool", json!({"Environment": {"Variables": {"AUTH": "us-east-1_fXRvGnkwZ"}}})),
+        ("Queue", json!({"Environment": {"Variables": {"JOBS": QUEUE}}})),
+        ("Queue", json!({"EventSourceArn": "arn:aws:sqs:us-east-1:123456789012:jobs"})),
+        ("Api", json!({"Environment": {"Variables": {"URL": "https://abcdefghij.execute-api.us-east-1.amazonaws.com/"}}})),
+        // A secret beside it hides nothing.
+        ("Table", json!({"Definition": format!("*** {TABLE}")})),
+        ("Table", json!({"Definition": r#"{"From": "orders"}"#, "Policy": policy(TABLE)})),
+    ] {
+        assert_eq!(named_by(properties.clone()), [(named.to_owned(), How::Property)], "{properties}");
+    }
+}
+
+#[test]
+fn an_id_within_a_parent_counts_only_beside_that() {
+    assert_eq!(named_by(json!({"Stage": "prod"})), []);
+    assert_eq!(named_by(json!({"Stage": "prod", "RestApiId": "zyxwvutsrq"})), []);
+    let both = [("Api".to_owned(), How::Property), ("Stage".to_owned(), How::Property)];
+    assert_eq!(named_by(json!({"Stage": "prod", "RestApiId": "abcdefghij"})), both);
+}
+
+#[test]
+fn an_output_that_a_neighbour_reads_is_evidence_for_a_name() {
+    let needable = Needable::of(&Node::all([("S", &owner())]), REGION);
+    for (source, expected) in [("S", &["S/Table"][..]), ("Other", &[])] {
+        let resources = json!({"It": row("AWS::Lambda::Function", "F", json!({"ORDERS": "orders"}), json!({}))});
+        let reads = json!([{"sourceStack": source, "sourceRegion": REGION, "outputName": "Orders"}]);
+        let state = json!({"version": 11, "resources": resources, "outputReads": reads}).to_string();
+        let neighbour = StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap();
+        assert_eq!(Vec::from_iter(needable.used_by(&neighbour, REGION).into_keys()), expected);
+        assert_eq!(needable.is_read_by(&StateSummary::of(&neighbour, REGION).output_reads), source == "S");
+    }
+}
+
+#[test]
+fn an_arn_names_a_resource_without_attributes_only_in_its_account() {
+    let owner = doc(json!({"Table": row("AWS::DynamoDB::Table", "orders", json!({}), json!({}))}));
+    for (account, count) in [("123456789012", 1), ("210987654321", 0)] {
+        let mut needable = Needable::of(&Node::all([("S", &owner)]), REGION);
+        needable.set_account(account);
+        let neighbour = doc(json!({"It": row("AWS::Lambda::Function", "F", json!({"Any": TABLE}), json!({}))}));
+        assert_eq!(needable.used_by(&neighbour, REGION).len(), count);
     }
 }
 
@@ -111,8 +184,7 @@ fn a_like_name_is_no_use() {
         json!({"Image": "123456789012.dkr.ecr.us-east-1.amazonaws.com/team/app/base:1"}),
         // Another copy of the app.
         json!({"LogGroup": "/prod/AccessLogs8B620ECA"}),
-        // These have no data.
-        json!({"Role": "Dev-Role1ABCC5F0", "Arn": "arn:aws:elasticloadbalancing:us-east-1:123456789012:b"}),
+        json!({"Description": TABLE, "Tags": [{"Key": "table", "Value": "orders"}]}),
     ] {
         assert_eq!(named_by(properties.clone()), [], "{properties}");
     }
@@ -145,7 +217,7 @@ fn contents_are_found_in_their_container() {
         "Records": row("AWS::Route53::RecordSetGroup", "imported", json!({"HostedZoneName": "test."}), json!({})),
     });
     assert_eq!(needs_of(&owner(), REGION, copy), [], "another copy of the app means its own zone");
-    assert_eq!(needs("AWS::IAM::Policy", "P", json!({"Roles": ["Dev-Role1ABCC5F0"]})), []);
+    assert_eq!(needs("AWS::IAM::Policy", "P", json!({"Roles": ["Dev-Role1ABCC5F0"]})), [("Role".to_owned(), How::Property)]);
 }
 
 #[test]

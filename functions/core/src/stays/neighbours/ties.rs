@@ -1,0 +1,63 @@
+//! How other stacks are tied to a stack, whatever its teardown could do about it. A sweep lets the stack wait for these.
+
+use std::collections::BTreeMap;
+
+use super::needs::How;
+use super::verdict::{Judge, Seen};
+use crate::base::text;
+use crate::record::Exports;
+use crate::request::short_id;
+use crate::{Run, root_of};
+
+/// A later variant counts more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum TieKind {
+    /// The other stack only watches or admits a resource.
+    Watches,
+    /// It only gives one of its roles access to a resource.
+    Grants,
+    /// It needs a resource, or has something in one.
+    Needs,
+    Imports,
+}
+
+/// The strongest tie of another stack with its nested stacks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Tie {
+    pub prefix: String,
+    /// The outermost stack.
+    pub stack: String,
+    /// Empty if it is not known.
+    pub region: String,
+    pub kind: TieKind,
+    /// For people, such as `Api in us-east-1 uses Orders in Handler`; display-safe.
+    pub words: String,
+}
+
+/// A resource that both stacks record is no tie, and neither are notifications on the same bucket: each teardown settles these.
+pub fn ties(run: &Run, exports: &Exports, seen: &[Seen]) -> Vec<Tie> {
+    let judge = Judge::new(run, exports, seen);
+    let mut strongest: BTreeMap<(&str, String), Tie> = BTreeMap::new();
+    for other in seen.iter().filter(|other| !other.is_inside) {
+        let imports = judge.imports(other).map(|import| (TieKind::Imports, format!("imports {}", import.name)));
+        let names = other.overlap.needs.iter().filter_map(|(id, found)| {
+            let (kind, verb) = match found.how {
+                How::Notifications => return None,
+                How::Watches => (TieKind::Watches, "watches or admits"),
+                How::Policy => (TieKind::Grants, "grants access to"),
+                How::Property | How::DataKey | How::Contents | How::StateKey => (TieKind::Needs, "uses"),
+            };
+            let by = if found.by.is_empty() { String::new() } else { format!(" in {}", found.by) };
+            Some((kind, format!("{verb} {}{by}", short_id(&run.stack, id))))
+        });
+        let Some((kind, what)) = imports.chain(names).reduce(|one, next| if next.0 > one.0 { next } else { one }) else {
+            continue;
+        };
+        if strongest.get(&(other.prefix.as_str(), other.tree())).is_none_or(|known| known.kind < kind) {
+            let (stack, region) = (root_of(&other.stack).to_owned(), other.region.clone().unwrap_or_default());
+            let words = text::display(&format!("{} {what}", judge.name(other)));
+            strongest.insert((&other.prefix, other.tree()), Tie { prefix: other.prefix.clone(), stack, region, kind, words });
+        }
+    }
+    strongest.into_values().collect()
+}
