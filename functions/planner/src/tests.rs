@@ -9,5 +9,6 @@ mod needed;
 mod neighbours;
 mod plan;
 mod protected;
+mod stays_whole;
 mod sweep;
 mod waves;

@@ -1,0 +1,4 @@
+//! Tests of the rule, apart from a run.
+
+mod cut;
+mod tables;

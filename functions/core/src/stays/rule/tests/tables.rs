@@ -1,0 +1,159 @@
+//! Every cell of both tables.
+
+use serde_json::{Value, json};
+
+use crate::graph::testing::rows;
+use crate::stays::neighbours::How;
+use crate::stays::rule::between::{Answer, Named, Other, Relation, answer};
+use crate::stays::rule::{Cause, Effect, Link, Links, Survivor, walk};
+use crate::{Graph, Layout, Node, Run, StateDoc};
+
+const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+const SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:login-a1b2c3";
+const TABLE: &str = "arn:aws:dynamodb:us-east-1:123456789012:table/orders";
+const CAUSES: [Cause; 10] = [
+    Cause::Policy,
+    Cause::Request,
+    Cause::Copy,
+    Cause::Rotation,
+    Cause::Spared,
+    Cause::Guard,
+    Cause::Neighbour,
+    Cause::Occupied,
+    Cause::Shared,
+    Cause::Skipped,
+];
+
+/// A survivor and one other resource, which is `link` to it.
+fn pair(link: Link) -> Vec<Node> {
+    let of = |survivor: (&str, &str, Value), other: (&str, &str, Value)| {
+        rows(json!([["Survivor", survivor.0, survivor.1, survivor.2], ["Other", other.0, other.1, other.2]]))
+    };
+    let (none, bucket) = (|| json!({}), || ("AWS::S3::Bucket", "photos", json!({})));
+    let (secret, table) = (|| ("AWS::SecretsManager::Secret", SECRET, none()), || ("AWS::DynamoDB::Table", "orders", none()));
+    let (db, function) =
+        (|properties| ("AWS::RDS::DBInstance", "db", properties), |properties| ("AWS::Lambda::Function", "f", properties));
+    match link {
+        Link::Key => of(db(json!({"KmsKeyId": KEY})), ("AWS::KMS::Key", KEY, none())),
+        Link::Alias => of(db(json!({"KmsKeyId": "alias/db"})), ("AWS::KMS::Alias", "alias/db", none())),
+        Link::Password => of(db(json!({"MasterUserPassword": format!("{{{{resolve:secretsmanager:{SECRET}}}}}")})), secret()),
+        Link::SecretPart => of(secret(), ("AWS::SecretsManager::RotationSchedule", "r", json!({"SecretId": SECRET}))),
+        Link::Network => of(db(json!({"VPCSecurityGroups": ["sg-1"]})), ("AWS::EC2::SecurityGroup", "sg-1", none())),
+        Link::OptionGroup => of(db(json!({"OptionGroupName": "audit"})), ("AWS::RDS::OptionGroup", "audit", none())),
+        Link::Container => rows(json!([
+            ["Survivor", "AWS::Glue::Table", "sales|items", {"CatalogId": "1"}, ["Other"]],
+            ["Other", "AWS::Glue::Database", "sales"],
+        ])),
+        Link::Parent => {
+            of(("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": "abc"})), ("AWS::ApiGateway::RestApi", "abc", none()))
+        }
+        Link::RunsWith => of(function(json!({"Role": "arn:aws:iam::123456789012:role/app"})), ("AWS::IAM::Role", "app", none())),
+        Link::Uses => of(function(json!({"Environment": {"Variables": {"TABLE": "orders"}}})), table()),
+        Link::Grants => of(("AWS::IAM::Role", "app", json!({"Policies": [{"Statement": [{"Resource": TABLE}]}]})), table()),
+        Link::Setting => of(bucket(), ("AWS::S3::BucketPolicy", "photos", json!({"Bucket": "photos"}))),
+        Link::Configures => {
+            of(table(), ("AWS::ApplicationAutoScaling::ScalableTarget", "t", json!({"ResourceId": "table/orders"})))
+        }
+        Link::Member => of(("AWS::RDS::DBCluster", "shop", none()), db(json!({"DBClusterIdentifier": "shop"}))),
+        Link::MayEmpty => of(bucket(), ("Custom::Cleaner", "c", json!({"Targets": ["photos"]}))),
+        Link::Handler => of(secret(), ("Custom::Seed", "s", json!({"Into": SECRET}))),
+        Link::Notifications => of(bucket(), ("Custom::S3BucketNotifications", "n", json!({"BucketName": "photos"}))),
+        Link::OldCopy => {
+            let old = json!({"resourceType": table().0, "physicalId": "old", "properties": {}});
+            let old = json!([{"logicalId": "Survivor", "supersededAt": 5, "state": old}]);
+            let row = json!({"resourceType": table().0, "physicalId": "new", "properties": {}});
+            let state = json!({"version": 18, "resources": {"Survivor": row}, "supersededResources": old}).to_string();
+            Node::all([("S", &StateDoc::parse(state.as_bytes(), Layout::Regional).unwrap())])
+        }
+    }
+}
+
+/// One letter for each of [`CAUSES`]: the other resource gets the survivor's Fate, is Retained, Held in the state, handed Over, or
+/// goes (`-`).
+fn expected(link: Link) -> &'static str {
+    match link {
+        //           Policy Request Copy Rotation Spared Guard Neighbour Occupied Shared Skipped
+        Link::Key => "R R R R F H R H H -",
+        Link::Alias | Link::Password => "R R - R F H R H H -",
+        Link::SecretPart => "R R - R - H R H R -",
+        Link::Network => "H H - H F H H H H -",
+        Link::OptionGroup => "H H R H F H H H H -",
+        Link::Container => "H H - H - H H H H H",
+        Link::Parent => "- F - - F H R H H -",
+        Link::RunsWith => "- - - R F H R H H -",
+        Link::Uses => "- - - - F H R H H -",
+        Link::Grants => "- - - - F - - - H -",
+        Link::Setting => "- - - R F H R H O -",
+        Link::Configures | Link::Member | Link::Handler => "- - - - - H R H R -",
+        Link::MayEmpty => "- F - - - H R H R -",
+        Link::Notifications => "- - - - - H - - O -",
+        Link::OldCopy => "- F - - - - - - - -",
+    }
+}
+
+#[test]
+fn each_cause_follows_the_links_that_its_column_says() {
+    for link in Link::ALL {
+        let graph = Graph::build(pair(link)).unwrap();
+        let links = Links::of(&graph, "us-east-1");
+        assert_eq!(links.from(0, link), [1], "{link:?}");
+        let cell = |cause: Cause| {
+            let effects = [(Effect::Fate, "F"), (Effect::Retained, "R"), (Effect::Held, "H"), (Effect::HandedOver, "O")];
+            let follows =
+                |effect| walk(&links, &[Survivor { node: 0, cause }], effect, |_| true).iter().any(|stay| stay.link == link);
+            effects.into_iter().find(|(effect, _)| follows(*effect)).map_or("-", |(_, letter)| letter)
+        };
+        assert_eq!(CAUSES.map(cell).join(" "), expected(link), "{link:?}");
+    }
+}
+
+#[test]
+fn a_custom_resource_that_stays_needs_nothing() {
+    let graph =
+        Graph::build(rows(json!([["Seed", "Custom::Seed", "s", {"KmsKeyId": KEY}], ["Key", "AWS::KMS::Key", KEY]]))).unwrap();
+    let stays = walk(&Links::of(&graph, "us-east-1"), &[Survivor { node: 0, cause: Cause::Policy }], Effect::Retained, |_| true);
+    assert!(stays.is_empty(), "{stays:?}");
+}
+
+#[test]
+fn between_stacks_the_property_decides() {
+    let (plain, anyone) = (Named::default(), Other::default());
+    let (store, exported) = (Named { is_store: true, ..plain }, Named { is_exported: true, ..plain });
+    let (confirmed, named) =
+        (|of| Named { is_confirmed: true, ..of }, |of| Named { is_retained: true, is_in_retain_resources: true, ..of });
+    let (protected, with) = (Other { is_protected: true, ..anyone }, |relation| Other { relation, ..anyone });
+    for (how, named, other, expected) in [
+        (How::Property, exported, anyone, Answer::RefuseExported),
+        (How::Property, Named { is_exported: true, ..store }, anyone, Answer::RefuseExported),
+        (How::Property, confirmed(exported), anyone, Answer::RefuseExported),
+        (How::Property, named(exported), anyone, Answer::Retain),
+        (How::Property, exported, with(Relation::GoesToo), Answer::Delete),
+        (How::Property, exported, with(Relation::GoesLater), Answer::Warn),
+        (How::Property, store, anyone, Answer::Retain),
+        (How::Property, confirmed(store), anyone, Answer::Retain),
+        (How::Property, store, with(Relation::GoesLater), Answer::Retain),
+        (How::Property, store, with(Relation::GoesToo), Answer::Delete),
+        (How::DataKey, store, anyone, Answer::Retain),
+        (How::DataKey, store, with(Relation::GoesToo), Answer::Hold),
+        (How::Contents, store, anyone, Answer::Hold),
+        (How::Contents, store, with(Relation::GoesToo), Answer::Hold),
+        (How::StateKey, store, with(Relation::GoesToo), Answer::Retain),
+        (How::Notifications, plain, anyone, Answer::OwnEntriesOnly),
+        (How::Property, plain, anyone, Answer::Refuse),
+        (How::Contents, plain, anyone, Answer::Refuse),
+        (How::Property, confirmed(plain), protected, Answer::Warn),
+        (How::Property, named(plain), anyone, Answer::Retain),
+        (How::Property, Named { is_retained: true, ..plain }, anyone, Answer::Retain),
+        (How::Property, plain, with(Relation::Inside), Answer::Retain),
+        (How::Policy, store, anyone, Answer::Warn),
+        (How::Policy, exported, protected, Answer::Warn),
+        (How::Policy, store, protected, Answer::Retain),
+        (How::Policy, confirmed(store), protected, Answer::Warn),
+        (How::Watches, store, protected, Answer::Warn),
+        (How::Watches, exported, anyone, Answer::Warn),
+    ] {
+        assert_eq!(answer(how, named, other, &Run::default()), expected, "{how:?} {named:?} {other:?}");
+    }
+    let dry_run = Run { dry_run: true, ..Run::default() };
+    assert_eq!(answer(How::Contents, store, with(Relation::GoesToo), &dry_run), Answer::Delete);
+}
