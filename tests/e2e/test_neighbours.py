@@ -90,6 +90,7 @@ def test_a_neighbours_record_and_rule_hold_their_zone_and_bus(app, stacks):
     guest.add("Dns", "AWS::Route53::RecordSet", f"{zone}|{host}|CNAME", record | {"HostedZoneId": zone, "TTL": "60", "ResourceRecords": ["app.test"]})
     seed.bus_with_rule(owner, "Bus", seed.queue(owner, "Jobs"))
     guest.rows["Rule"] = owner.rows.pop("BusRule") | {"dependencies": []}
+    guest.rows["Jobs"] = owner.rows.pop("Jobs")
     owner.write()
     guest.write()
 

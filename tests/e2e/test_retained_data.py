@@ -60,7 +60,7 @@ def test_a_later_run_keeps_the_key_when_no_state_shows_the_data_any_more(app: Ap
     seed.parameter(parent, "Stuck")
     child = seed.StackBuilder(app.emulator, f"{parent.name}~Data")
     seed.parameter(child, "Login", deletionPolicy="Retain")
-    child.rows["Login"]["properties"] |= {"Value": parent.arn("Password"), "Description": parent.arn("Key")}
+    child.rows["Login"]["properties"] |= {"Value": f"{parent.arn('Password')},{parent.arn('Key')}"}
     child.write(parentStack=parent.name, parentLogicalId="Data", parentRegion=parent.region)
     own = dict(parent.rows)
     parent.add("Data", "AWS::CloudFormation::Stack", child.name, {}, needs=["Password", "Key"])
