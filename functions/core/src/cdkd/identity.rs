@@ -154,7 +154,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::Layout;
+    use crate::{Layout, StateDoc};
 
     fn row(resource_type: &str, id: &str, properties: Value) -> Row {
         let row = json!({"resourceType": resource_type, "physicalId": id, "properties": properties});

@@ -168,10 +168,7 @@ impl<'a> Links<'a> {
             Link::Configures => self.needing(node, |part, at| configures(part, at, of)),
             Link::Member => self.needing(node, |part, _| ebb_types::find(of).members.contains(&part)),
             Link::MayEmpty if ebb_types::has_contents(of) => self.handlers(node),
-            // Most of a stack depends on its key, and no handler can empty a key.
-            Link::Handler if !ebb_types::has_contents(of) && !of.starts_with("AWS::KMS::") && ebb_types::can_hold_data(of) => {
-                self.handlers(node)
-            }
+            Link::Handler if !ebb_types::has_contents(of) && may_be_changed(of) => self.handlers(node),
             Link::Notifications => self.needing(node, |part, at| part == NOTIFICATIONS && at == "BucketName"),
             Link::OldCopy => self.old_copies(node),
             Link::SecretPart | Link::Network | Link::OptionGroup | Link::MayEmpty | Link::Handler => Vec::new(),
@@ -327,6 +324,13 @@ impl<'a> Links<'a> {
         };
         (0..self.nodes.len()).filter(|&other| is_old(&self.nodes[other])).collect()
     }
+}
+
+/// Whether a handler may have put something of value into it, such as the password of a secret or the workloads of a cluster. Most
+/// of a stack depends on its key, but no handler changes a key.
+fn may_be_changed(resource_type: &str) -> bool {
+    !resource_type.starts_with("AWS::KMS::")
+        && (ebb_types::can_hold_data(resource_type) || ebb_types::has_preflight(resource_type))
 }
 
 fn runs_with(used: &str, property: &str) -> bool {

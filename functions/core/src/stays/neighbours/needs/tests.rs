@@ -10,6 +10,7 @@ const SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:db/pa
 const STREAM: &str = "arn:aws:kinesis:us-east-1:123456789012:stream/clicks";
 const ROLE: &str = "arn:aws:iam::123456789012:role/Dev-Role1ABCC5F0";
 const QUEUE: &str = "https://sqs.us-east-1.amazonaws.com/123456789012/jobs";
+const MANAGED_SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:rds!cluster-1a2b-AbCdEf";
 const HOST: &str = "shop.cluster-abcdefgh.us-east-1.rds.amazonaws.com";
 
 fn row(resource_type: &str, id: &str, properties: Value, attributes: Value) -> Value {
@@ -33,7 +34,7 @@ fn owner() -> StateDoc {
         "Balancer": plain("AWS::ElasticLoadBalancingV2::LoadBalancer", "arn:aws:elasticloadbalancing:us-east-1:123456789012:b"),
         "Bucket": plain("AWS::S3::Bucket", "photos"),
         "Bus": plain("AWS::Events::EventBus", "shop"),
-        "Db": row("AWS::RDS::DBCluster", "shop", json!({}), json!({"Endpoint.Address": HOST})),
+        "Db": row("AWS::RDS::DBCluster", "shop", json!({}), json!({"Endpoint.Address": HOST, "MasterUserSecret.SecretArn": MANAGED_SECRET})),
         "Glue": plain("AWS::Glue::Database", "sales"),
         "Images": with_arn("AWS::ECR::Repository", "team/app", "arn:aws:ecr:us-east-1:123456789012:repository/team/app"),
         "Key": with_arn("AWS::KMS::Key", KEY, &format!("arn:aws:kms:us-east-1:123456789012:key/{KEY}")),
@@ -136,6 +137,9 @@ fn a_resource_of_any_type_is_found() {
         ("Queue", json!({"Environment": {"Variables": {"JOBS": QUEUE}}})),
         ("Queue", json!({"EventSourceArn": "arn:aws:sqs:us-east-1:123456789012:jobs"})),
         ("Api", json!({"Environment": {"Variables": {"URL": "https://abcdefghij.execute-api.us-east-1.amazonaws.com/"}}})),
+        ("Db", json!({"Login": MANAGED_SECRET})),
+        ("Table", json!({"Definition": r#"{"Parameters": {"TableName": "orders"}}"#})),
+        ("Table", json!({"Name": "/shop/table-name", "Value": "orders"})),
         // A secret beside it hides nothing.
         ("Table", json!({"Definition": format!("*** {TABLE}")})),
         ("Table", json!({"Definition": r#"{"From": "orders"}"#, "Policy": policy(TABLE)})),

@@ -76,6 +76,10 @@ pub(super) fn in_text<'a>(text: &'a str, found: &mut Vec<Mention<'a>>) {
     if text.len() <= LONGEST_NAME && !text.contains(['\n', '{']) && !text.starts_with("arn:") {
         names(text, found);
     }
+    // A definition in JSON has properties of its own.
+    let quoted: Vec<&str> = if text.contains('"') { text.split('"').collect() } else { Vec::new() };
+    let members = quoted.windows(3).filter(|member| member[1].trim() == ":");
+    found.extend(members.map(|member| Mention::new(member[2], Form::Name { said: member[0] })).filter(is_said));
     for reference in text.split("{{resolve:").skip(1).filter_map(|rest| rest.split("}}").next()) {
         let mut parts = reference.split(':');
         let said = if parts.next() == Some("secretsmanager") { "secret" } else { "parameter" };

@@ -12,6 +12,8 @@ use crate::cdkd::identity::unique_with;
 use crate::{Arn, Row, is_masked};
 
 const ZONE: &str = "AWS::Route53::HostedZone";
+/// Attributes that name the resource, or something that AWS made for it and deletes with it.
+const OWN_ATTRIBUTES: [&str; 5] = ["AllocationId", "Arn", "DefaultSecurityGroup", "Id", "MasterUserSecret.SecretArn"];
 /// These services store names in lower case.
 const IGNORING_CASE: [&str; 8] = ["dax", "dms", "docdb", "elasticache", "memorydb", "neptune", "rds", "redshift"];
 /// Services that have another name in ARNs than in types.
@@ -108,7 +110,7 @@ impl Target {
         let id = row.physical_id.as_deref().unwrap_or_default();
         for (name, value) in row.attributes.iter().filter_map(|(name, value)| Some((name.as_str(), value.as_str()?))) {
             // Other attributes name what it belongs to, such as the VPC of a subnet.
-            let is_own = ["Arn", "Id", "AllocationId", "DefaultSecurityGroup"].contains(&name) || means(name, &row.resource_type);
+            let is_own = OWN_ATTRIBUTES.contains(&name) || means(name, &row.resource_type);
             let host = value.rsplit("://").next().and_then(|rest| own_host(rest.split(['/', ':']).next()?));
             match (Arn::parse(value), host) {
                 _ if is_masked(value) || row.properties.values().any(|property| property == value) => {}
@@ -158,7 +160,7 @@ impl Target {
         let has_form = match (mention.form, &offer.kind) {
             (Form::Host, Kind::Host) | (Form::Domain, Kind::Domain) => return true,
             (Form::Host | Form::Domain, _) | (_, Kind::Host | Kind::Domain | Kind::Within(_)) => false,
-            (Form::Arn { service, .. }, _) if self.arns.is_empty() => is_generated || self.is_of(service),
+            (Form::Arn { service, .. }, _) if self.arns.iter().all(|own| own.0 != service) => is_generated || self.is_of(service),
             (Form::Arn { service, resource }, _) => self.arns.iter().any(|own| own.0 == service && own.1 == resource),
             (Form::Address { service }, _) => self.is_of(service),
             (Form::Word, _) => is_generated,

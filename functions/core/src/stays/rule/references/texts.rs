@@ -49,7 +49,7 @@ pub(super) fn of(row: &Row) -> Vec<Text<'_>> {
     for (property, value) in row.properties.iter().filter(|(property, _)| !is_own_name(row, property)) {
         let admits = row.resource_type == "AWS::Lambda::Permission" && property != "FunctionName";
         let sense = if admits { Sense::Watches } else { Sense::Needs };
-        add_member(Text { property, key: property, text: "", sense }, value, &mut found);
+        add_member(Text { property, key: key_of(&row.properties, property), text: "", sense }, value, &mut found);
     }
     found
 }
@@ -88,17 +88,15 @@ fn add<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
         Value::Array(items) => items.iter().for_each(|item| add(at, item, found)),
         Value::Object(members) => {
             let sense = if at.key == "Statement" { of_statement(members).min(at.sense) } else { at.sense };
-            // The variable of a container, and a parameter, have their names beside their values.
-            let label = members.get("Name").and_then(Value::as_str);
-            for (name, value) in members {
-                match label.filter(|_| name == "Value") {
-                    Some(key) => add_member(Text { key, sense, ..at }, value, found),
-                    None => add_member(Text { key: name, sense, ..at }, value, found),
-                }
-            }
+            members.iter().for_each(|(name, value)| add_member(Text { key: key_of(members, name), sense, ..at }, value, found));
         }
         Value::Null | Value::Bool(_) | Value::Number(_) => {}
     }
+}
+
+/// The variable of a container, and a parameter, have their names beside their values.
+fn key_of<'a>(members: &'a Map<String, Value>, name: &'a str) -> &'a str {
+    members.get("Name").filter(|_| name == "Value").and_then(Value::as_str).unwrap_or(name)
 }
 
 /// Only the statements of resource policies and trust policies have a principal.

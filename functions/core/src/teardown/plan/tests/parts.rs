@@ -73,3 +73,13 @@ fn a_guarded_resource_keeps_what_configures_it_but_not_what_uses_it() {
     assert_eq!(guarding(resources.clone(), "Table").with_status(Status::Deleted), ["Alarm", "Client", "Pool"]);
     assert_eq!(guarding(resources, "Pool").with_status(Status::Deleted), ["Alarm", "Scaling", "Table", "Target"]);
 }
+
+#[test]
+fn no_handler_changes_a_guarded_cluster() {
+    let resources = json!([
+        ["Cluster", "AWS::EKS::Cluster", "shop"],
+        ["Manifest", "Custom::AWSCDK-EKS-KubernetesResource", "m", {"ServiceToken": FUNCTION_ARN, "ClusterName": "shop"}, ["Cluster"]],
+        ["Seed", "Custom::Seed", "s", {"ServiceToken": FUNCTION_ARN}],
+    ]);
+    assert_eq!(guarding(resources, "Cluster").with_status(Status::Deleted), ["Seed"]);
+}

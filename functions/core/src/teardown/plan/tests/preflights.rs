@@ -93,9 +93,7 @@ fn skip_guarded_keeps_guarded_resources_and_those_that_they_need() {
 // The protection of a cluster does not protect its instances.
 #[test]
 fn a_guarded_cluster_keeps_its_instances() {
-    for (service, why) in
-        [("RDS", "it belongs to S/Db, which stays"), ("DocDB", "it belongs to S/Db, which stays"), ("Neptune", "needed by S/Db")]
-    {
+    for service in ["RDS", "DocDB", "Neptune"] {
         let (cluster, instance) = (format!("AWS::{service}::DBCluster"), format!("AWS::{service}::DBInstance"));
         let rows = json!([["Writer", instance, "writer", {"DBClusterIdentifier": "db"}, ["Db"]], ["Db", cluster, "db"]]);
         let mut bench = Bench::with(rows, json!({"skipGuarded": true}));
@@ -105,7 +103,7 @@ fn a_guarded_cluster_keeps_its_instances() {
         results.push(bench.refuses("Db", Code::Protected, "deletion protection is on"));
         assert_eq!(bench.plan(&results), PlanNext::Finish, "{service}");
         assert_eq!((bench.status("Db"), bench.status("Writer")), (Status::Skipped, Status::Blocked));
-        assert_eq!(bench.message("Writer"), why, "{service}");
+        assert_eq!(bench.message("Writer"), "it belongs to S/Db, which stays", "{service}");
     }
 }
 
