@@ -19,6 +19,9 @@ fn teardowns_survive_random_faults_without_lost_resources_or_stuck_locks() {
     // Every fault was injected and every invariant was checked.
     assert_eq!(summary.faults.keys().copied().collect::<Vec<_>>(), FAULTS);
     assert_eq!(summary.checks.keys().copied().collect::<Vec<_>>(), CHECKED);
+    for cause in ["policy", "request", "snapshot", "guard", "neighbour", "shared record"] {
+        assert!(summary.done.contains_key(&*format!("calls beside a survivor: {cause}")), "no survivor has the cause {cause}");
+    }
     for run_result in
         ["Deleted", "Partial", "LockLost", "StateConflict", "LockHeld", "DryRun", "Refused", "NothingToDo", "(stopped)"]
     {
@@ -77,6 +80,7 @@ const CHECKED: &[&str] = &[
     "retained",
     "secrets",
     "truth",
+    "whole",
 ];
 
 /// The same events happen at the same times.
@@ -117,6 +121,7 @@ fn the_simulation_notices_a_sabotaged_worker() {
         (Sabotage::NoMark, Invariant::Once),
         (Sabotage::Leak, Invariant::Secrets),
         (Sabotage::HiddenNeeds, Invariant::Order),
+        (Sabotage::HiddenLinks, Invariant::Whole),
         (Sabotage::NoKeeper, Invariant::Release),
     ] {
         let found = (1..=120).any(|one| {

@@ -1,9 +1,10 @@
 //! Runs many seeds of the simulation and prints a summary: `cargo run -p ebb-tests --bin soak -- --seeds 20000 [--from N]
-//! [--threads N]`. Or runs one seed and prints all its events: `cargo run -p ebb-tests --bin soak -- --seed N`.
+//! [--threads N] [--shape NAME]`. Or runs one seed and prints all its events: `cargo run -p ebb-tests --bin soak -- --seed N`.
 
 use std::process::ExitCode;
 
 use ebb_tests::sim::log::Trace;
+use ebb_tests::sim::scenario::Scenario;
 use ebb_tests::sim::{seed, soak};
 
 fn main() -> ExitCode {
@@ -25,7 +26,9 @@ fn main() -> ExitCode {
     }
     let threads = number("--threads").unwrap_or(2) as usize;
     let first = number("--from").unwrap_or(1);
-    let seeds: Vec<u64> = (first..first + number("--seeds").unwrap_or(2_000)).collect();
+    let shape = arguments.iter().skip_while(|argument| *argument != "--shape").nth(1);
+    let has_shape = |seed: &u64| shape.is_none_or(|name| Scenario::draw(*seed).shape.name == *name);
+    let seeds: Vec<u64> = (first..first + number("--seeds").unwrap_or(2_000)).filter(has_shape).collect();
     let summary = soak::run_all(&seeds, threads, |so_far| {
         if so_far.seeds % 1_000 == 0 {
             eprintln!("{} seeds, {} violations", so_far.seeds, so_far.violations());

@@ -1,16 +1,19 @@
 //! A simulated AWS. Its resources take time to delete, depend on each other, stay visible for a while, disappear or cannot be
 //! deleted. It reads the dependencies from the state file, without Ebb's graph.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::iter::successors;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use ebb_core::Millis;
 use tokio::sync::oneshot;
 
+use super::kinds;
+use super::promises::{Cause, Promises, Survivor};
 use super::request::Asked;
 use super::scenario::{Sabotage, Scenario};
-use super::shapes::{Row, keep_keys_and_passwords};
+use super::shapes::{Row, keep_keys_and_passwords, retained_with};
 use super::world::{Sim, actor};
 
 /// How a resource reacts to a delete.
@@ -186,29 +189,38 @@ impl Aws {
         }
     }
 
-    /// From now on, what a request retains may stay, with its helpers, keys and passwords.
-    pub fn may_stay(&self, asked: &Asked) {
+    /// From now on, what a request retains may stay, with its parents, its keys and passwords, and the handlers that could empty it.
+    pub fn may_stay(&self, asked: &Asked, promises: &Promises) {
         if asked.0.get("retainResources").is_none() {
             return;
         }
         let mut resources = self.resources();
         let mut rows: Vec<Row> = resources.values().map(|resource| resource.row.clone()).collect();
-        let is_container = |row: &&Row| ebb_types::has_contents(&row.resource_type);
-        let containers: Vec<String> = rows.iter().filter(is_container).map(|row| row.id.clone()).collect();
-        for row in &mut rows {
-            row.retained |= row.is_custom && row.needs.iter().any(|id| containers.contains(id) && asked.retains(id));
-            row.retained |= asked.retains(&row.id) || row.target.as_ref().is_some_and(|target| asked.retains(target));
+        let named = rows.iter().filter(|row| asked.retains(&row.id));
+        let kept: Vec<&Row> =
+            named.flat_map(|row| successors(Some(row), |row| Some(&resources.get(row.parent.as_ref()?)?.row))).collect();
+        let mut ids = retained_with(promises, kept.iter().map(|row| Survivor { id: &row.id, cause: Cause::Request }));
+        ids.extend(kept.iter().map(|row| row.id.clone()));
+        // A handler may know a resource through anything that it depends on.
+        let mut next: Vec<&str> =
+            kept.iter().filter(|row| kinds::may_have_contents(&row.resource_type)).map(|row| &*row.id).collect();
+        let mut knowing = BTreeSet::new();
+        while let Some(id) = next.pop() {
+            let users = rows.iter().filter(|row| row.needs.iter().any(|need| need == id));
+            next.extend(users.map(|row| &*row.id).filter(|user| knowing.insert((*user).to_owned())));
         }
-        keep_keys_and_passwords(&mut rows);
+        for row in &mut rows {
+            row.retained |= ids.contains(&row.id) || row.is_custom && knowing.contains(&row.id);
+            row.retained |= row.target.as_ref().is_some_and(|target| asked.retains(target));
+        }
+        keep_keys_and_passwords(&mut rows, promises);
         resources.values_mut().zip(rows).for_each(|(resource, row)| resource.row = row);
     }
 
     /// Deletes every retained resource that could keep another one, as a person would.
     pub fn delete_holders(&self, now: Millis) {
         let mut resources = self.resources();
-        let contents = resources.values().flat_map(|resource| ebb_types::find(&resource.row.resource_type).contains);
-        let contents: Vec<&str> = contents.copied().collect();
-        let can_keep = |name: &str| ebb_types::holds::is_holder(name) || contents.contains(&name);
+        let can_keep = |name: &str| kinds::is_in_a_network(name) || kinds::is_in_a_container(name);
         for resource in resources.values_mut().filter(|resource| resource.row.retained && can_keep(&resource.row.resource_type)) {
             resource.mark_deleted(now);
         }
@@ -324,8 +336,9 @@ impl Aws {
             let takes = ((sim.rng.aws.log_normal(times.p50.into(), times.p90.into()) * 1000.0) as u64).min(most);
             let seen = if sim.rng.aws.chance(sim.fault_rate(30)) { sim.rng.aws.between(500, 40_000) } else { 0 };
             resource.state = ResourceState::Deleting { deleted_at: now + takes, hidden_at: now + takes + seen };
-            for helper in resources.values_mut().filter(|other| other.row.target.as_deref() == Some(id) && other.exists(now)) {
-                helper.mark_deleted(now + takes);
+            let ends_with_it = |row: &Row| [&row.target, &row.parent].iter().any(|with| with.as_deref() == Some(id));
+            for other in resources.values_mut().filter(|other| ends_with_it(&other.row) && other.exists(now)) {
+                other.mark_deleted(now + takes);
             }
         }
         Ok(())
@@ -342,10 +355,13 @@ impl Aws {
 /// Draws the behaviour of a resource of the first deployment.
 fn behaviour(sim: &Sim, row: &Row, now: Millis) -> Behaviour {
     let (rng, scenario): (_, &Scenario) = (&sim.rng.aws, &sim.scenario);
+    if row.is_guarded {
+        return if row.resource_type == "AWS::S3::Bucket" { Behaviour::HoldsData } else { Behaviour::Protected };
+    }
     if !rng.chance(scenario.rates.unusual_resources) {
         return Behaviour::Normal;
     }
-    let kinds: &[Behaviour] = match row.resource_type.as_str() {
+    let behaviours: &[Behaviour] = match row.resource_type.as_str() {
         _ if row.is_custom => &[
             Behaviour::AnswersAfter(40, false),
             Behaviour::AnswersAfter(300, false),
@@ -372,7 +388,11 @@ fn behaviour(sim: &Sim, row: &Row, now: Millis) -> Behaviour {
             Behaviour::NeverReady,
         ],
     };
-    let behaviour = match *rng.pick(kinds) {
+    let has_retained_child =
+        || scenario.shape.rows().iter().any(|child| child.by_policy && child.parent.as_ref() == Some(&row.id));
+    let behaviour = match *rng.pick(behaviours) {
+        // It would have to take that one along.
+        Behaviour::Vanishes(_) if has_retained_child() => Behaviour::Refuses,
         Behaviour::Vanishes(_) => Behaviour::Vanishes(now + rng.between(0, 600) * 1000),
         Behaviour::InUseUntil(_) => Behaviour::InUseUntil(now + rng.between(10, 900) * 1000),
         // With such a long timeout, the run would only poll for half a day.

@@ -8,8 +8,10 @@ use serde_json::{Value, json};
 use super::executions::{ExecutionStatus, Kind};
 use super::invariants::Invariant;
 use super::neighbours::HOME;
+use super::promises::Tie;
 use super::rng::Rng;
 use super::seed::wait_until_idle;
+use super::truth::may_be_lifted;
 use super::world::Sim;
 
 /// The results after which the stack has no state.
@@ -24,7 +26,9 @@ pub(super) async fn check_end(sim: &Arc<Sim>) {
     }
     // In this time all locks expire and all late requests arrive.
     sim.sleep(Duration::from_secs(3_600)).await;
-    let is_followed = scenario.shape.refused.is_none() && has_state(sim) && Rng::new(scenario.seed, "end").chance(500);
+    let promises = &scenario.shape.promises;
+    let is_held = scenario.shape.refused.is_some() || promises.holds_the_state() || promises.ties.iter().any(Tie::refuses);
+    let is_followed = !is_held && has_state(sim) && Rng::new(scenario.seed, "end").chance(500);
     let is_over = if is_followed { follow(sim).await } else { repair(sim).await };
     if is_over.is_none() {
         return;
@@ -80,9 +84,17 @@ async fn repair(sim: &Arc<Sim>) -> Option<()> {
     // For each resource that no run can delete: whether a request may have retained it.
     let stuck =
         sim.aws.resources().values().filter(|of| of.row.masked || of.row.broken).map(|of| of.row.retained).collect::<Vec<_>>();
-    let expected: &[&str] = match (shape.refused, has_state(sim)) {
+    let refusing: Vec<&Tie> = shape.promises.ties.iter().filter(|tie| tie.refuses()).collect();
+    let refused = shape.refused.or(refusing.iter().any(|tie| !may_be_lifted(sim, tie)).then_some("ActiveImports"));
+    let expected: &[&str] = match (refused, has_state(sim)) {
         (Some(refused), _) => &[refused],
         (None, false) => &["StackNotFound"],
+        // The last run has no way out of its own, but the state may have kept one.
+        (None, true) if !refusing.is_empty() && shape.promises.holds_the_state() => {
+            &["ActiveImports", "Deleted", "Empty", "Partial"]
+        }
+        (None, true) if !refusing.is_empty() => &["ActiveImports", "Deleted", "Empty"],
+        (None, true) if shape.promises.holds_the_state() => &["Deleted", "Empty", "Partial"],
         (None, true) if stuck.is_empty() => &["Deleted", "Empty"],
         (None, true) if stuck.contains(&false) => &["Partial"],
         (None, true) => &["Deleted", "Partial"],
@@ -96,6 +108,9 @@ async fn repair(sim: &Arc<Sim>) -> Option<()> {
     sim.check(Invariant::Progress, expected.iter().any(|result| output["result"] == *result), || {
         format!("after the repair the run does not end with one of {expected:?}: {output}")
     });
+    if !shape.promises.links.is_empty() && output["result"] != "ActiveImports" {
+        sim.truth.nothing_else_stays(sim);
+    }
     Some(())
 }
 

@@ -128,7 +128,7 @@ impl Executions {
             return Ok(arn);
         }
         if kind == Kind::Teardown {
-            sim.aws.may_stay(&Asked(input.clone()));
+            sim.aws.may_stay(&Asked(input.clone()), &sim.scenario.shape.promises);
         }
         let start_at = kind.machine().start_at.clone();
         self.all().push(Execution {

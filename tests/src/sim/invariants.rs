@@ -26,6 +26,9 @@ pub enum Invariant {
     /// Ebb makes no call for a retained resource, or for its key or password. What a request retains stays retained in later runs,
     /// and `deleteRetained` deletes only what a policy retains.
     Retained,
+    /// Every survivor has all that [`super::promises`] lists: Ebb makes no call for any of it, and none at all in a stack that
+    /// another one needs. What is only watched or granted goes.
+    Whole,
     /// Ebb changes nothing outside the stack, and removes no lock of others and no newer deployment.
     Neighbour,
     /// Five minutes after the end of a run and the last fault, the run has no lock.
@@ -55,6 +58,7 @@ impl Invariant {
             Invariant::Fence => "fence",
             Invariant::Record => "record",
             Invariant::Retained => "retained",
+            Invariant::Whole => "whole",
             Invariant::Neighbour => "neighbour",
             Invariant::Release => "release",
             Invariant::Once => "once",

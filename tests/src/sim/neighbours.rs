@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::bucket::SimBucket;
 use super::executions::{ACCOUNT, ExecutionStatus, Kind};
 use super::functions::{SkewedClock, force_unlock};
-use super::scenario::Intervention;
+use super::scenario::{Intervention, Sabotage};
 use super::world::{ACTOR, Actor, RunName, START, Sim};
 
 /// The app's region.
@@ -88,6 +88,9 @@ pub fn put_deployment(sim: &Arc<Sim>, deployment: u64) {
             state["version"] = 2.into();
             sim.bucket.raw_delete(&key.legacy_state());
         }
+        if sim.scenario.sabotage == Some(Sabotage::HiddenLinks) {
+            hide_links(&mut state);
+        }
         if deployment > 0 {
             state["simDeployment"] = deployment.into();
         }
@@ -98,6 +101,12 @@ pub fn put_deployment(sim: &Arc<Sim>, deployment: u64) {
         sim.truth.states_replaced(sim);
     }
     sim.event(|| format!("deployment {deployment}"));
+}
+
+/// Removes the properties of all but the custom resources, which need them to be deleted at all.
+fn hide_links(state: &mut Value) {
+    let rows = state["resources"].as_object_mut().into_iter().flat_map(|rows| rows.values_mut());
+    rows.filter(|row| row["properties"].get("ServiceToken").is_none()).for_each(|row| row["properties"] = json!({}));
 }
 
 /// A run of cdkd, to use Ebb's lock functions for it.

@@ -90,6 +90,8 @@ pub enum Sabotage {
     Leak,
     /// AWS has dependencies that no state records.
     HiddenNeeds,
+    /// The states do not show what the properties of their resources name.
+    HiddenLinks,
     /// No keeper runs.
     NoKeeper,
 }
@@ -145,8 +147,12 @@ impl Scenario {
         // A separate stream, which does not change the other random numbers.
         let neighbours = Rng::new(seed, "shared");
         let shape = if neighbours.chance(300) { shape.with_neighbour(&neighbours) } else { shape };
+        let groups = Rng::new(seed, "groups");
+        let shape = if groups.chance(150) { shapes::groups(&groups) } else { shape };
         let mut request = request(&rng, &shape);
+        keep_guarded(&groups, &shape, &mut request);
         ways_out(&Rng::new(seed, "ways out"), &shape, &mut request);
+        name_survivors(&groups, &shape, &mut request);
         let rates = rates(&rng, fault_level);
         Scenario {
             seed,
@@ -227,6 +233,38 @@ fn ways_out(rng: &Rng, shape: &Shape, request: &mut Value) {
     }
     if rng.chance(200) {
         request["deleteLogs"] = true.into();
+    }
+}
+
+/// Few random requests would leave a guarded resource and go on with the others.
+fn keep_guarded(rng: &Rng, shape: &Shape, request: &mut Value) {
+    if shape.rows().iter().any(|row| row.is_guarded) && rng.chance(700) {
+        request.as_object_mut().expect("a request").retain(|option, _| option != "removeProtection" && option != "deleteData");
+        request["skipGuarded"] = true.into();
+    }
+}
+
+/// Retains a resource that has links, and often takes a way out of a neighbour's refusal.
+fn name_survivors(rng: &Rng, shape: &Shape, request: &mut Value) {
+    let mut add = |list: &str, id: &str| {
+        let id = Value::from(id.split_once('/').map_or(id, |(_, id)| id));
+        let is_named = |list: &&str| request[*list].as_array().is_some_and(|ids| ids.contains(&id));
+        if !["retainResources", "confirmResources"].iter().any(is_named) {
+            request[list] = request[list].as_array().into_iter().flatten().cloned().chain([id]).collect();
+        }
+    };
+    for tie in shape.promises.ties.iter().filter(|tie| tie.refuses()) {
+        match rng.below(5) {
+            0 | 1 => add("retainResources", &tie.id),
+            2 if !tie.is_store && !tie.is_exported => add("confirmResources", &tie.id),
+            _ => {}
+        }
+    }
+    if !shape.promises.links.is_empty() && rng.chance(250) {
+        let id = &rng.pick(&shape.promises.links).from;
+        if !shape.shared.contains(id) {
+            add("retainResources", id);
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 //! files, and rows with what the simulated AWS knows of the resources.
 
 mod generated;
+mod groups;
 mod samples;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,9 +11,12 @@ use ebb_core::{is_custom_resource, is_masked};
 use ebb_types::Times;
 use generated::generated;
 pub use generated::{fleet, huge};
+pub use groups::groups;
 pub use samples::{constructs, samples};
 use serde_json::{Map, Value, json};
 
+use super::kinds;
+use super::promises::{Cause, How, Link, Promises, Survivor};
 use super::rng::Rng;
 use super::world::SECRET;
 
@@ -33,6 +37,7 @@ pub struct Shape {
     pub other_objects: Vec<(String, String)>,
     /// The resources (`stack/LogicalId`) that another stack's state lists, too, or that it uses without an import.
     pub shared: BTreeSet<String>,
+    pub promises: Promises,
     rows: Vec<Row>,
 }
 
@@ -56,7 +61,7 @@ pub struct Row {
     pub is_custom: bool,
     /// Its deletion policy is a kind of `Retain`.
     pub by_policy: bool,
-    /// It may stay: a policy or a request retains it, or it is the key or the password of data that stays.
+    /// It may stay: a policy or a request retains it, another stack needs it, or it stays with such a resource.
     pub retained: bool,
     /// Its deletion policy is `Snapshot`.
     pub snapshot: bool,
@@ -66,6 +71,10 @@ pub struct Row {
     pub broken: bool,
     /// For a helper of CDK: its bucket. Nothing is left of the helper without it.
     pub target: Option<String>,
+    /// The resource with which AWS deletes it.
+    pub parent: Option<String>,
+    /// In the first deployment it is protected or holds data.
+    pub is_guarded: bool,
     /// `stack/LogicalId` of each resource that must be deleted later.
     pub needs: Vec<String>,
 }
@@ -79,11 +88,7 @@ impl Row {
     /// Whether it is retained and lives in the network `other`, on which it depends.
     pub fn holds(&self, other: &Row) -> bool {
         let is_network = ["AWS::EC2::SecurityGroup", "AWS::EC2::Subnet", "AWS::EC2::VPC"].contains(&other.resource_type.as_str());
-        is_network
-            && self.retained
-            && !self.masked
-            && self.stack == other.stack
-            && ebb_types::holds::is_holder(&self.resource_type)
+        is_network && self.retained && !self.masked && self.stack == other.stack && kinds::is_in_a_network(&self.resource_type)
     }
 }
 
@@ -106,10 +111,23 @@ impl Shape {
     }
 
     fn new(name: &str, region: &str, stack: &str, mut files: Vec<File>) -> Shape {
-        for file in &mut files {
-            add_secrets(&mut file.state);
-        }
-        let rows = rows(&files);
+        files.iter_mut().for_each(|file| add_needs(&mut file.state));
+        Shape::noted(name, region, stack, files, Promises::default())
+    }
+
+    /// From states whose properties already name what each resource needs.
+    fn noted(name: &str, region: &str, stack: &str, mut files: Vec<File>, promises: Promises) -> Shape {
+        files.iter_mut().for_each(|file| add_secrets(&mut file.state));
+        let mut rows = rows(&files);
+        let for_others = promises.kept_for_others();
+        let own = rows.iter().flat_map(|row| {
+            let causes = [(Cause::Policy, row.by_policy), (Cause::Snapshot, row.snapshot)].into_iter();
+            causes.filter(|(_, applies)| *applies).map(|(cause, _)| Survivor { id: &row.id, cause })
+        });
+        let with = retained_with(&promises, own);
+        rows.iter_mut().for_each(|row| row.retained |= with.contains(&row.id) || for_others.contains(&*row.id));
+        keep_keys_and_passwords(&mut rows, &promises);
+        let shared = handed_over(&rows, &promises);
         let other_objects = vec![
             (format!("cdkd/Bystander/{region}/state.json"), bystander(region)),
             (
@@ -129,7 +147,8 @@ impl Shape {
             refused: None,
             files,
             other_objects,
-            shared: BTreeSet::new(),
+            shared,
+            promises,
             rows,
         }
     }
@@ -200,16 +219,21 @@ const ADOPTED: &[&str] = &[
     "AWS::SQS::Queue",
 ];
 
-/// Adds a secret to the properties of every resource and to the outputs of every state. Also adds the ids of its dependencies to
-/// each resource, because the simulated AWS refuses to delete these first.
+/// Adds a secret to the properties of every resource and to the outputs of every state.
 fn add_secrets(state: &mut Value) {
     state["outputs"]["SimOutput"] = format!("{SECRET}-output").into();
+    for row in state["resources"].as_object_mut().into_iter().flat_map(Map::values_mut) {
+        row["properties"]["SimSecret"] = format!("{SECRET}-property").into();
+    }
+}
+
+/// Adds the ids of its dependencies to each resource, because the simulated AWS refuses to delete these first.
+fn add_needs(state: &mut Value) {
     let Some(rows) = state["resources"].as_object_mut() else { return };
     let named =
         |(id, row): (&String, &Value)| Some((id.clone(), row["physicalId"].as_str().filter(|id| !is_masked(id))?.to_owned()));
     let names: BTreeMap<String, String> = rows.iter().filter_map(named).collect();
     for row in rows.values_mut() {
-        row["properties"]["SimSecret"] = format!("{SECRET}-property").into();
         row["properties"]["SimNeeds"] = dependencies(row).filter_map(|need| names.get(need).cloned()).collect();
     }
 }
@@ -278,6 +302,8 @@ fn rows(files: &[File]) -> Vec<Row> {
                 by_policy,
                 retained: by_policy,
                 target: names.bucket_of(row).map(|bucket| format!("{}/{bucket}", file.stack)),
+                parent: names.parent_of(row).map(|parent| format!("{}/{parent}", file.stack)),
+                is_guarded: false,
                 snapshot: policy == Some("Snapshot"),
                 masked: row["physicalId"] == "***" || strings().any(is_masked),
                 broken: !row["physicalId"].is_string()
@@ -286,20 +312,39 @@ fn rows(files: &[File]) -> Vec<Row> {
             });
         }
     }
-    keep_keys_and_passwords(&mut rows);
     rows
 }
 
-/// The deletion policy `Snapshot` also keeps the key that encrypts the snapshot. A retained resource keeps its keys and secrets.
-pub fn keep_keys_and_passwords(rows: &mut [Row]) {
-    let takes_snapshot = |row: &&Row| row.snapshot || ebb_types::find(&row.resource_type).snapshot_by_default;
+/// What is retained with the `survivors`. Their containers are not: these stay in the state.
+pub fn retained_with<'a>(promises: &'a Promises, survivors: impl Iterator<Item = Survivor<'a>>) -> BTreeSet<String> {
+    let links = survivors.flat_map(|survivor| promises.kept_with(survivor, |_| true));
+    links.filter(|noted| noted.link != Link::Container).map(|noted| noted.to.clone()).collect()
+}
+
+/// What other stacks record, too, with what AWS deletes together with it. The state need not keep these records.
+fn handed_over(rows: &[Row], promises: &Promises) -> BTreeSet<String> {
+    let is_recorded = |id: &str| promises.ties.iter().any(|tie| tie.how == How::Records && tie.id == id);
+    let is_setting = |row: &Row| row.resource_type == "AWS::S3::BucketPolicy" && row.needs.iter().any(|need| is_recorded(need));
+    let goes_along =
+        |row: &&Row| !row.by_policy && is_recorded(&row.id) || is_setting(row) || row.target.as_deref().is_some_and(is_recorded);
+    rows.iter().filter(goes_along).map(|row| row.id.clone()).collect()
+}
+
+/// The deletion policy `Snapshot` also keeps the key that encrypts the snapshot. A retained resource keeps its keys and secrets,
+/// unless it is a custom resource. Where the generator has noted the links, they say that, and not the dependencies.
+pub fn keep_keys_and_passwords(rows: &mut [Row], promises: &Promises) {
+    if !promises.links.is_empty() {
+        return;
+    }
+    let takes_snapshot = |row: &&Row| row.snapshot || kinds::has_snapshot_by_default(&row.resource_type);
     let of_snapshots: BTreeSet<String> = rows.iter().filter(takes_snapshot).flat_map(|row| row.needs.clone()).collect();
     for row in rows.iter_mut().filter(|row| of_snapshots.contains(&row.id)) {
-        row.retained |= ebb_types::is_kms_key(&row.resource_type);
+        row.retained |= kinds::is_key(&row.resource_type);
     }
     loop {
-        let used: BTreeSet<String> = rows.iter().filter(|row| row.retained).flat_map(|row| row.needs.clone()).collect();
-        let is_kept = |row: &&mut Row| used.contains(&row.id) && ebb_types::find(&row.resource_type).needed_while_used;
+        let used: BTreeSet<String> =
+            rows.iter().filter(|row| row.retained && !row.is_custom).flat_map(|row| row.needs.clone()).collect();
+        let is_kept = |row: &&mut Row| used.contains(&row.id) && kinds::is_credential(&row.resource_type);
         let Some(row) = rows.iter_mut().filter(|row| !row.retained).find(is_kept) else { return };
         row.retained = true;
     }
@@ -329,6 +374,12 @@ impl<'a> Names<'a> {
     fn bucket_of(&self, row: &Value) -> Option<&'a str> {
         let name = row["properties"]["BucketName"].as_str().filter(|_| row["resourceType"] == "Custom::S3AutoDeleteObjects")?;
         self.named("AWS::S3::Bucket", name)
+    }
+
+    /// The resource with which AWS deletes this one.
+    fn parent_of(&self, row: &Value) -> Option<&'a str> {
+        let named = row["properties"].get(kinds::parent_property(row["resourceType"].as_str()?)?)?;
+        self.0.iter().find(|(_, parent)| parent["physicalId"] == *named).map(|(id, _)| id.as_str())
     }
 
     /// The handler of a custom resource, the handler's role and that role's policies.

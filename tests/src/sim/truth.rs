@@ -15,6 +15,9 @@ use super::world::{RunName, START, Sim};
 mod bucket;
 mod calls;
 mod retained;
+mod whole;
+
+pub(super) use whole::may_be_lifted;
 
 /// A lock's body.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -5,6 +5,7 @@ use ebb_core::RunRecord;
 use super::Truth;
 use crate::sim::aws::Call;
 use crate::sim::invariants::Invariant;
+use crate::sim::kinds;
 use crate::sim::request::Asked;
 use crate::sim::shapes::Row;
 use crate::sim::world::{RunName, Sim};
@@ -38,7 +39,8 @@ impl Truth {
         sim.check(Invariant::Retained, !self.is_retained(row, &asked), || {
             format!("{call:?} {id}, which is retained: {}", asked.0)
         });
-        if ebb_types::find(&row.resource_type).needed_while_used {
+        self.check_whole(sim, &asked, id, call);
+        if kinds::is_credential(&row.resource_type) {
             let uses = |by: &&Row| by.stack == row.stack && !by.is_custom && by.needs.contains(&row.id);
             let user = rows.iter().filter(uses).find(|by| self.is_retained(by, &asked) && sim.aws.exists(&by.id, sim.now()));
             sim.check(Invariant::Retained, user.is_none(), || {
@@ -53,19 +55,19 @@ impl Truth {
         let asked = Asked::by(sim, &run);
         self.takes_effect(sim, &run, &asked);
         let rows = sim.scenario.shape.rows();
-        let may_keep = |row: &Row| {
-            ebb_types::find(&row.resource_type).needed_while_used || ebb_types::is_account_setting(&row.resource_type)
-        };
+        let may_keep = |row: &Row| kinds::is_credential(&row.resource_type) || ebb_types::is_account_setting(&row.resource_type);
         let any_named = sim.executions.all().iter().any(|execution| execution.input.get("retainResources").is_some());
         if !asked.has("deleteRetained") || any_named || rows.iter().any(may_keep) {
             return;
         }
         let is_left = |row: &&Row| row.by_policy && record.resources.contains_key(&row.id) && sim.aws.exists(&row.id, sim.now());
-        let left: Vec<&str> = rows.iter().filter(is_left).map(|row| row.id.as_str()).collect();
+        let for_others = sim.scenario.shape.promises.kept_for_others();
+        let left: Vec<&str> =
+            rows.iter().filter(is_left).map(|row| row.id.as_str()).filter(|id| !for_others.contains(id)).collect();
         sim.check(Invariant::Retained, left.is_empty(), || format!("deleteRetained has left {left:?}"));
     }
 
-    fn is_retained(&self, row: &Row, asked: &Asked) -> bool {
+    pub(super) fn is_retained(&self, row: &Row, asked: &Asked) -> bool {
         let facts = self.facts();
         let is_released = asked.has("deleteRetained") && !facts.ever_retained.contains(&row.id);
         asked.retains(&row.id) || facts.retained_in_state.contains(&row.id) || row.by_policy && !is_released
