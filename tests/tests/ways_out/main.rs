@@ -10,3 +10,4 @@ mod delete_retained;
 mod denied_options;
 mod named_resources;
 mod remnants;
+mod shared;

@@ -30,13 +30,17 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
     }
     let is_recorded = |&node: &usize| is_shared(&state, node) && found.contains_key(state.id(node));
     let shared: Vec<usize> = graph.by_id().iter().copied().filter(is_recorded).collect();
+    // What is retained anyway is never given up, but the other stack goes on using it.
+    let is_retained = |&node: &usize| state.row(node).is_some_and(|row| row.is_retained() && row.shared.is_none());
+    let retained: Vec<usize> = graph.by_id().iter().copied().filter(is_retained).collect();
     shared.iter().for_each(|&whole| hand_over_parts(&mut state, whole));
     record.resources = resources;
     let links = Links::of(graph, &record.run.region);
-    for node in shared {
+    let causes = shared.into_iter().map(|node| (node, Cause::Shared));
+    for (node, cause) in causes.chain(retained.into_iter().map(|node| (node, Cause::Neighbour))) {
         let Some(Neighbour { name, is_certain }) = found.get(&graph.nodes()[node].id) else { continue };
         let (cause, ending, why) = match is_certain {
-            true => (Cause::Shared, Ending::NEEDED, format!("{name} records it, too")),
+            true => (cause, Ending::NEEDED, format!("{name} records it, too")),
             false => (Cause::Occupied, Ending::OCCUPIED, format!("{name} may record it, too")),
         };
         keep_with(&links, &mut record.resources, Kept { survivor: Survivor { node, cause }, why: &why }, ending, record.at);
@@ -81,11 +85,13 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
 }
 
 /// A neighbour still records the resource after this stack gave it up, so the resource stays. If it uses other resources,
-/// these stay, too, and the state keeps all these records, so that the next run knows why.
+/// these stay, too, and the state keeps all these records, so that the next run knows why. For the same reason, a state that
+/// has parts of it keeps its record.
 fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
     let used = staying(state, node, Effect::Held);
     let reason = format!("{neighbour} records it, too");
-    if used.is_empty() {
+    let has_parts = staying(state, node, Effect::Retained).into_iter().any(|part| !is_shared(state, part));
+    if used.is_empty() && !has_parts {
         return leave(state, node, reason);
     }
     state.settle(node, Status::Retained, Code::Shared, reason);
