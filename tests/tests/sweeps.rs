@@ -24,6 +24,7 @@ fn a_sweep_of_two_hundred_stacks_deletes_consumers_first() {
     assert!(begun < 200, "some stacks must stay, because their consumers stay: {ends:?}");
     let done = |what: &str| outcome.notes.done.get(what).copied().unwrap_or_default();
     assert_eq!(done("sweeps"), 1);
+    assert!(outcome.notes.checks.contains_key("whole") && done("stacks only watched or granted") > 0);
     let (again, refused) = (done("stacks deployed again"), done("stacks refused as deployed again"));
     assert!(again > 20 && refused > 5, "{again} were deployed again, {refused} refused for it");
 }

@@ -13,6 +13,7 @@ use super::executions::{ExecutionStatus, Kind};
 use super::invariants::Invariant;
 use super::log::Trace;
 use super::neighbours::{HOME, put_deployment};
+use super::promises::How;
 use super::rng::Rng;
 use super::scenario::{Rates, Scenario};
 use super::seed::{Outcome, check_locks, check_reports, run_with, wait_until_idle};
@@ -75,6 +76,7 @@ async fn simulate(sim: &Arc<Sim>) {
     check_order(sim);
     check_report(sim, &output, &report, &before);
     check_redeployed(sim, &report, &again);
+    check_only_needs_hold(sim, &report);
 }
 
 fn state_key(sim: &Sim, stack: &str) -> String {
@@ -160,6 +162,27 @@ fn check_order(sim: &Sim) {
     }
 }
 
+/// Checks that no stack waits for one that only watches it or grants access to it. A fault can leave any stack.
+fn check_only_needs_hold(sim: &Sim, report: &Value) {
+    if !sim.log.notes().faults.is_empty() {
+        return;
+    }
+    let (shape, snapshot) = (&sim.scenario.shape, sim.bucket.snapshot());
+    let stays = |stack: &str| snapshot.contains_key(&state_key(sim, stack));
+    for tie in shape.promises.ties.iter().filter(|tie| tie.how != How::Needs) {
+        let is_needed = shape.promises.ties.iter().any(|of| of.how == How::Needs && of.stack() == tie.stack() && stays(&of.by));
+        let reads =
+            |state: &Value| state["outputReads"].as_array().into_iter().flatten().any(|read| read["sourceStack"] == tie.stack());
+        if is_needed || shape.files.iter().any(|file| reads(&file.state) && stays(&file.stack)) {
+            continue;
+        }
+        sim.count("stacks only watched or granted");
+        let row = report["stacks"].as_array().into_iter().flatten().find(|row| row["stack"] == tie.stack());
+        let is_free = row.is_some_and(|row| row["result"] != "Blocked" && row["result"] != "ActiveImports");
+        sim.check(Invariant::Whole, is_free, || format!("{} waits, although no stack needs it: {tie:?}, {row:?}", tie.stack()));
+    }
+}
+
 /// Whether the run record of a stack says that it is deleted. The keeper of a failed teardown may complete it after the sweep has
 /// recorded the failure.
 fn is_completed(snapshot: &BTreeMap<String, Bytes>, stack: &str) -> bool {
@@ -200,7 +223,11 @@ fn check_report(sim: &Sim, output: &Value, report: &Value, before: &BTreeMap<Str
     sim.check(Invariant::Truth, output["counts"]["deleted"] == deleted, || {
         format!("{deleted} stacks are deleted, but the counts are {}", output["counts"])
     });
-    let result = if reported.is_empty() {
+    // This sweep can never choose that stack, which neither imports nor is kept.
+    let is_stuck = shape.promises.ties.iter().any(|tie| tie.how == How::Needs && !shape.is_ours(&tie.by));
+    let result = if is_stuck {
+        "Partial"
+    } else if reported.is_empty() {
         "NothingToDo"
     } else if deleted == reported.len() {
         "Deleted"

@@ -27,7 +27,7 @@ pub enum Invariant {
     /// and `deleteRetained` deletes only what a policy retains.
     Retained,
     /// Every survivor has all that [`super::promises`] lists: Ebb makes no call for any of it, and none at all in a stack that
-    /// another one needs. What is only watched or granted goes.
+    /// another one needs. A sweep leaves such a stack as it is. What is only watched or granted goes.
     Whole,
     /// Ebb changes nothing outside the stack, and removes no lock of others and no newer deployment.
     Neighbour,

@@ -66,6 +66,11 @@ pub struct Tie {
 }
 
 impl Tie {
+    /// The stack of the resource.
+    pub fn stack(&self) -> &str {
+        self.id.split('/').next().unwrap_or_default()
+    }
+
     /// Why the resource survives because of the other stack, if it does.
     pub fn cause(&self) -> Option<Cause> {
         match self.how {

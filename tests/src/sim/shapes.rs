@@ -4,6 +4,7 @@
 mod generated;
 mod groups;
 mod samples;
+mod ties;
 
 use std::collections::{BTreeMap, BTreeSet};
 

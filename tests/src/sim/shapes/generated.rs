@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value, json};
 
+use super::super::promises::{How, Tie};
 use super::super::provider::snapshots;
 use super::super::rng::Rng;
-use super::{File, Row, Shape, row_of, state_of};
+use super::{File, Row, Shape, row_of, state_of, ties};
 
 const TYPES: &[&str] = &[
     "AWS::SQS::Queue",
@@ -64,7 +65,7 @@ pub(super) fn generated(rng: &Rng) -> Shape {
 }
 
 /// Stacks that import values and read outputs of earlier ones. Some have nested stacks, which do this, too. Every resource of a
-/// stack depends on every resource of the stacks from which it imports.
+/// stack depends on every resource of the stacks from which it imports. Some stacks are also named without an import.
 pub fn fleet(rng: &Rng, stacks: usize) -> Shape {
     let name = |n: usize| format!("Fleet{n:03}");
     let mut files: Vec<File> = Vec::new();
@@ -111,8 +112,15 @@ pub fn fleet(rng: &Rng, stacks: usize) -> Shape {
         imports.insert(reader.0, strong.into_iter().collect());
         files.push(File { stack, legacy: false, state });
     }
+    let fleet: Vec<String> = (0..stacks).map(name).collect();
+    let tied = ties::add(rng, &fleet, &mut files);
     let mut shape = Shape::new("fleet", "us-east-1", "Fleet", files);
-    shape.fleet = (0..stacks).map(name).collect();
+    (shape.fleet, shape.promises.ties) = (fleet, tied.ties);
+    shape.other_objects.extend(tied.outsiders);
+    for (importer, producer) in imports.iter().flat_map(|(importer, of)| of.iter().map(move |producer| (importer, producer))) {
+        let (by, id) = (importer.split('~').next().unwrap_or_default().to_owned(), format!("{producer}/Row0"));
+        shape.promises.ties.push(Tie { by, how: How::Needs, id, is_store: false, is_exported: true, is_protected: false });
+    }
     let ids = |root: &str| -> Vec<String> {
         let of = |row: &&Row| row.stack.split('~').next() == Some(root);
         shape.rows.iter().filter(of).map(|row| row.id.clone()).collect()

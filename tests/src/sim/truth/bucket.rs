@@ -7,6 +7,7 @@ use ebb_core::{Millis, RunRecord, RunResult, Status};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
+use super::whole::check_waits;
 use super::{Lock, Truth};
 use crate::sim::invariants::Invariant;
 use crate::sim::world::{Actor, SECRET, Sim};
@@ -147,6 +148,7 @@ impl Truth {
         }
         if let Some(stack) = key.strip_prefix("cdkd/").and_then(|rest| rest.split('/').next()) {
             self.nothing_is_lost(sim, stack);
+            check_waits(sim, stack);
         }
     }
 

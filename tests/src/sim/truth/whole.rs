@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::Truth;
 use crate::sim::aws::{Behaviour, Call, Shown};
 use crate::sim::invariants::Invariant;
-use crate::sim::promises::{Cause, Survivor, Tie};
+use crate::sim::promises::{Cause, How, Survivor, Tie};
 use crate::sim::request::Asked;
 use crate::sim::shapes::Row;
 use crate::sim::world::Sim;
@@ -14,6 +14,7 @@ impl Truth {
     /// A mutating call starts, of a run with the input `asked`.
     pub(super) fn check_whole(&self, sim: &Sim, asked: &Asked, id: &str, call: Call) {
         let (shape, now) = (&sim.scenario.shape, sim.now());
+        check_waits(sim, id);
         if shape.promises.links.is_empty() {
             return;
         }
@@ -67,6 +68,15 @@ impl Truth {
         let left: Vec<&String> =
             resources.values().filter(|of| of.exists(now) && !kept.contains(&*of.row.id)).map(|of| &of.row.id).collect();
         sim.check(Invariant::Whole, left.is_empty(), || format!("{left:?} stay, although no survivor needs them"));
+    }
+}
+
+/// A sweep changes the resource or the state `of`, which begins with the name of its stack. No stack that needs that one is left.
+pub(super) fn check_waits(sim: &Sim, of: &str) {
+    let (shape, stack) = (&sim.scenario.shape, of.split(['/', '~']).next().unwrap_or_default());
+    for tie in shape.promises.ties.iter().filter(|tie| !shape.fleet.is_empty() && tie.how == How::Needs && tie.stack() == stack) {
+        let stays = sim.bucket.snapshot().contains_key(&format!("cdkd/{}/{}/state.json", tie.by, shape.region));
+        sim.check(Invariant::Whole, !stays, || format!("{of} is changed, although a stack that needs it stays: {tie:?}"));
     }
 }
 
