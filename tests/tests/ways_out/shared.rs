@@ -41,3 +41,17 @@ async fn a_shared_resource_keeps_its_parts_in_a_second_run() {
     assert_eq!(app.existing(), ["Client", POOL]);
     assert_eq!(app.state("S"), None);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_shared_database_keeps_the_password_that_is_attached_to_it() {
+    let secret = "arn:aws:secretsmanager:us-east-1:123456789012:secret:Password-k3Xb9Q";
+    let database = || row("AWS::RDS::DBCluster", json!({"deletionPolicy": "Delete"}));
+    let attached = json!({"properties": {"SecretId": secret, "TargetId": "Ledger"}, "dependencies": ["Ledger", "Password"]});
+    let app = App::with(json!({
+        "Ledger": database(), "Password": row("AWS::SecretsManager::Secret", json!({"physicalId": secret})),
+        "Attachment": row("AWS::SecretsManager::SecretTargetAttachment", attached), "Jobs": row(QUEUE, json!({})),
+    }));
+    app.deploy("Prod", json!({"Ledger": database()}));
+    assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
+    assert_eq!(app.existing(), ["Attachment", "Ledger", secret]);
+}

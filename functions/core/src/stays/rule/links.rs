@@ -165,7 +165,8 @@ impl<'a> Links<'a> {
             Link::Setting => self.needing(node, |part, at| {
                 !is_content(part, of) && parts::set_in(part).is_some_and(|set_in| set_in.contains(&at))
             }),
-            Link::Configures => self.needing(node, |part, at| configures(part, at, of)),
+            // An attachment depends on its database, so it would be gone before a shared database is given up.
+            Link::Configures => [self.needing(node, |part, at| configures(part, at, of)), self.attachments(node)].concat(),
             Link::Member => self.needing(node, |part, _| ebb_types::find(of).members.contains(&part)),
             Link::MayEmpty if ebb_types::has_contents(of) => self.handlers(node),
             Link::Handler if !ebb_types::has_contents(of) && may_be_changed(of) => self.handlers(node),
