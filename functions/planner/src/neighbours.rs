@@ -103,7 +103,7 @@ impl Neighbourhood<'_> {
         Ok(Found { verdict, log_groups: named_logs(states.iter().map(|(_, state)| state)) })
     }
 
-    fn not_known(self, prefix: &str, why: &RunError) -> RunError {
+    pub(crate) fn not_known(self, prefix: &str, why: &RunError) -> RunError {
         let mut run_error = not_known(&format!("others use {}", text::display(&self.run.stack)), why);
         if prefix != self.run.prefix && prefix != self.guardrails.default_prefix && why.run_result != RunResult::Error {
             let prefix = shown_prefix(prefix);
@@ -114,7 +114,7 @@ impl Neighbourhood<'_> {
     }
 
     /// What one state has to do with the run, and a warning about it.
-    async fn see(self, claims: &Claims, prefix: &str, state: &IndexedState) -> Result<(Seen, Option<String>)> {
+    pub(crate) async fn see(self, claims: &Claims, prefix: &str, state: &IndexedState) -> Result<(Seen, Option<String>)> {
         let listed = &state.listed;
         // Like cdkd, Ebb takes a state without a region for one of the run's region.
         let key = StackKey::new(prefix, &listed.stack, listed.region.as_deref().unwrap_or(&self.run.region));
@@ -153,7 +153,7 @@ impl Neighbourhood<'_> {
         Ok(self.run.goes_with(key) && is_allowed() && !self.is_kept(key).await?)
     }
 
-    async fn is_kept(self, key: &StackKey) -> Result<bool> {
+    pub(crate) async fn is_kept(self, key: &StackKey) -> Result<bool> {
         match check_kept(self.bucket, self.clock, &key.sibling(root_of(&key.stack))).await {
             Err(kept) if kept.run_result == RunResult::Refused => Ok(true),
             answer => answer.map(|()| false),

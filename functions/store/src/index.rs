@@ -159,17 +159,22 @@ pub fn listed_states(states: Vec<IndexedState>, due_tag: Option<&str>) -> Vec<Li
         _ => None,
     });
     let uses = reads_by_use(&summaries.collect::<Vec<_>>());
-    let listed = states.into_iter().zip(uses).map(|(IndexedState { listed, content }, uses)| {
-        let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
-        let mut state = match content {
-            Content::Summary(entry) => ListedState::new(listed.stack, listed.region, &entry.summary, due_tag),
-            Content::Unparsed(body) => ListedState::of(listed.stack, listed.region, &body, layout, due_tag),
-            Content::Withheld(why) => ListedState::unreadable(listed.stack, listed.region, why),
-        };
+    let listed = states.into_iter().zip(uses).map(|(state, uses)| {
+        let mut state = listed_state(state, due_tag);
         state.reads.known.extend(uses);
         state
     });
     listed.collect()
+}
+
+/// One state, without the weak reads that the hashes of the others suggest.
+pub fn listed_state(IndexedState { listed, content }: IndexedState, due_tag: Option<&str>) -> ListedState {
+    let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
+    match content {
+        Content::Summary(entry) => ListedState::new(listed.stack, listed.region, &entry.summary, due_tag),
+        Content::Unparsed(body) => ListedState::of(listed.stack, listed.region, &body, layout, due_tag),
+        Content::Withheld(why) => ListedState::unreadable(listed.stack, listed.region, why),
+    }
 }
 
 #[derive(Serialize, Deserialize)]
