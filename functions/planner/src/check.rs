@@ -11,7 +11,7 @@ use ebb_store::not_found;
 
 use crate::retry::retry_transient;
 use crate::survey::survey;
-use crate::{Deps, extended_rights, if_exists};
+use crate::{Deps, extended_rights, if_exists, needed_by};
 
 /// The run, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, Failure> {
@@ -50,7 +50,9 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
         // So that the sender can tell a long teardown from an event that never arrived.
         answers::send(&deps.services, &sender, &run.run_id, &Answer::accepted(&run)).await;
     }
-    Ok(judged.unwrap_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run)))
+    let mut answer = judged.unwrap_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run));
+    let added = needed_by::add(answer.output.as_mut(), &run, deps).await;
+    Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
 }
 
 fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer {

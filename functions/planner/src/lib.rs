@@ -9,6 +9,7 @@ mod if_exists;
 mod journals;
 mod leftovers;
 mod named_resources;
+mod needed_by;
 mod needed_keys;
 mod neighbours;
 mod plan;
@@ -21,6 +22,7 @@ mod sweep;
 mod testing;
 #[cfg(test)]
 mod tests;
+mod ties;
 
 use std::sync::{Arc, Mutex};
 

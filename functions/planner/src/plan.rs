@@ -27,7 +27,7 @@ use ebb_store::{at_once, lock, retained};
 use crate::bucket_key::BucketKey;
 use crate::neighbours::Inside;
 use crate::survey::{Survey, survey};
-use crate::{Deps, leftovers, needed_keys};
+use crate::{Deps, leftovers, needed_by, needed_keys};
 
 /// What a warm container keeps of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -55,7 +55,9 @@ pub(crate) async fn plan(request: &PlanRequest, deps: &Deps) -> Result<PlanAnswe
     }
     let answer = async {
         let bucket = deps.services.accounts.bucket(run).await?;
-        Planner { deps, bucket: &*bucket, run, began: deps.services.clock.now() }.answer(request, &mut warm.files).await
+        let planner = Planner { deps, bucket: &*bucket, run, began: deps.services.clock.now() };
+        let mut answer = planner.answer(request, &mut warm.files).await?;
+        needed_by::add(answer.output.as_mut(), run, deps).await.map(|()| answer)
     };
     let answer = answer.await;
     *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = warm;

@@ -50,6 +50,8 @@ pub enum Problem {
     PartlyTagged,
     /// It meets every condition, but only cdkd can delete it.
     NeedsCdkd,
+    /// It meets every condition, but waits for a stack that the sweep never chooses.
+    StillNeeded,
 }
 
 impl Problem {
@@ -65,6 +67,10 @@ impl Problem {
             Problem::UnreadableLifetime => "correct its tag to a lifetime such as 3d or 12 hours, and deploy the stack again",
             Problem::PartlyTagged => "tag the whole stack with `Tags.of(stack).add(...)` and deploy it",
             Problem::NeedsCdkd => "run the command of cdkd that the reason names",
+            Problem::StillNeeded => {
+                "tear down or change the stack that the reason names, or tear the waiting stack down by itself: its dry run says \
+                 what stays"
+            }
         }
     }
 }
@@ -100,8 +106,8 @@ impl Excluded {
         Excluded::new(tree, &format!("{why:?}"), reason)
     }
 
-    pub(super) fn over_total_limit(Chosen { stack, region, owner, .. }: Chosen) -> Excluded {
-        let (code, reason) = (format!("{:?}", ExclusionReason::OverLimit), "`totalLimit` is reached".to_owned());
+    pub(super) fn over_limit(Chosen { stack, region, owner, .. }: Chosen, reason: String) -> Excluded {
+        let code = format!("{:?}", ExclusionReason::OverLimit);
         Excluded { stack, region, code, reason, problem: None, account: None, cause: None, owner }
     }
 
@@ -132,6 +138,11 @@ impl Excluded {
             }
             _ => Excluded::refused(tree, run_error),
         }
+    }
+
+    /// Whether it meets every condition, and stays only because another stack does.
+    pub fn waits(&self) -> bool {
+        self.code == RunResult::ActiveImports.name()
     }
 
     pub(super) fn with(self, problem: Problem) -> Excluded {

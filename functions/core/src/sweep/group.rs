@@ -48,6 +48,12 @@ pub struct Row {
     /// Numbers of the stacks with which it is in a cycle of reads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goes_with: Vec<usize>,
+    /// Those of `after` and `goes_with` that need it without an import.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needed_by: Vec<usize>,
+    /// Its first teardown left what others of its cycle still had in use. `result` is that one's until the second has ended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_repeated: bool,
     /// Its dry run. A stack of a cycle has one before the first of them is torn down.
     pub check: Option<Check>,
     /// `lastModified` of its state, and of its nested stacks' states, when the stack was chosen.
@@ -74,13 +80,15 @@ impl Group {
     pub fn begin(selection: &Selection, group: usize) -> Group {
         let members = selection.chosen.iter().enumerate().filter(|(_, chosen)| chosen.group == group);
         let row = |(n, chosen): (usize, &Chosen)| {
-            let Chosen { stack, region, after, goes_with, written, .. } = chosen.clone();
+            let Chosen { stack, region, after, goes_with, needed_by, written, .. } = chosen.clone();
             Row {
                 n,
                 stack,
                 region,
                 after,
                 goes_with,
+                needed_by,
+                is_repeated: false,
                 check: None,
                 written,
                 status: Status::Waiting,
@@ -97,17 +105,26 @@ impl Group {
         let asked = self.step;
         for row in self.stacks.iter_mut().filter(|row| row.is_in_wave()) {
             let reported = results.iter().find(|result| result.n == row.n && result.step == asked).cloned();
+            let is_needed_in_cycle = row.needed_by.iter().any(|n| !row.after.contains(n));
             if row.is_being_checked() {
                 row.check = Some(Check::of(reported.as_ref()));
+                if row.check == Some(Check::Failed) && is_needed_in_cycle {
+                    let gone = reported.clone().filter(StackResult::is_gone);
+                    row.result = Some(gone.unwrap_or_else(|| together::failed_check(row, asked, reported.as_ref())));
+                    row.status = Status::Ended;
+                }
                 continue;
             }
             let mut result = reported
                 .unwrap_or_else(|| StackResult::of(row.n, asked, RunResult::Error, "the result of its teardown is unknown"));
             if dry_run && result.result == RunResult::ActiveImports && !row.after.is_empty() {
                 result.result = RunResult::DryRun;
-                result.message = Some("its resources are checked when the stacks that import from it are deleted".into());
+                let who = if row.after.iter().all(|n| row.needed_by.contains(n)) { "need" } else { "import from" };
+                result.message = Some(format!("its resources are checked when the stacks that {who} it are deleted"));
             }
-            row.status = Status::Ended;
+            let is_repeated = is_needed_in_cycle && !row.is_repeated && result.is_held();
+            row.is_repeated |= is_repeated;
+            row.status = if is_repeated { Status::Waiting } else { Status::Ended };
             row.result = Some(result);
         }
         self.step += 1;
@@ -121,14 +138,20 @@ impl Group {
         let running = self.stacks.iter().filter(|row| row.is_in_wave()).count();
         let free = |row: &&Row| match dry_run {
             true => row.status == Status::Waiting,
-            false => row.is_ready(&self.stacks) && !together::waits_for_checks(row, &self.stacks),
+            false => {
+                row.is_ready(&self.stacks)
+                    && !together::waits_for_checks(row, &self.stacks)
+                    && !together::waits_for_holders(row, &self.stacks)
+            }
         };
         self.stacks.iter().filter(free).take(MOST_ITEMS.saturating_sub(running)).collect()
     }
 
     /// Starts the stacks of [`Group::free`] that passed the check of their state. The others stay and block their producers.
-    pub fn start(mut self, checks: Vec<(usize, Result<()>)>, dry_run: bool) -> Group {
+    pub fn start(mut self, mut checks: Vec<(usize, Result<()>)>, dry_run: bool) -> Group {
         let step = self.step;
+        // A stack that stays blocks the others of its cycle before they start.
+        checks.sort_by_key(|(_, check)| check.is_ok());
         for (n, check) in checks {
             let Some(at) = self.stacks.iter().position(|row| row.n == n && row.status == Status::Waiting) else { continue };
             let needs_check = !dry_run && together::needs_check(&self.stacks[at], &self.stacks);
@@ -139,26 +162,29 @@ impl Group {
                 Err(run_error) => {
                     row.result = Some(StackResult::of(n, step, run_error.run_result, &run_error.message));
                     row.status = Status::Ended;
+                    self.block(dry_run);
                 }
             }
         }
-        self.block(dry_run);
         self
     }
 
-    /// Blocks the producers of stacks that stay, except in a dry run. Consumers come first in the list, so one pass is enough.
+    /// Blocks the producers of stacks that stay, except in a dry run.
     fn block(&mut self, dry_run: bool) {
-        for at in 0..self.stacks.len() {
-            let row = &self.stacks[at];
-            if dry_run || row.status != Status::Waiting {
-                continue;
-            }
-            let by = self.stacks[..at].iter().find(|consumer| row.after.contains(&consumer.n) && consumer.stays());
-            if let Some(by) = by.map(|consumer| text::display(&format!("{} in {}", consumer.stack, consumer.region))) {
-                self.stacks[at].status = Status::Blocked;
-                self.stacks[at].blocked_by = Some(by);
-            }
+        while let Some((at, by)) = self.next_blocked().filter(|_| !dry_run) {
+            let row = &mut self.stacks[at];
+            row.status = if row.is_repeated { Status::Ended } else { Status::Blocked };
+            row.blocked_by = Some(by);
         }
+    }
+
+    /// The place of a waiting stack, and the name of its consumer that stays.
+    fn next_blocked(&self) -> Option<(usize, String)> {
+        let staying: Vec<&Row> = self.stacks.iter().filter(|row| row.stays()).collect();
+        self.stacks.iter().enumerate().filter(|(_, row)| row.status == Status::Waiting).find_map(|(at, row)| {
+            let by = staying.iter().find(|consumer| row.after.contains(&consumer.n) || row.needed_by.contains(&consumer.n))?;
+            Some((at, place(&by.stack, &by.region)))
+        })
     }
 
     /// The teardowns of this step. A repeated call returns the same ones.
@@ -182,6 +208,13 @@ impl Row {
             return Ok(());
         }
         Err(deployed_again(last_modified))
+    }
+
+    /// Whether the sweep's own first teardown explains a change of a state. `deployed_at` is the deployment that a trimmed state
+    /// remembers: every write of cdkd removes it.
+    pub fn is_trimmed_by(&self, sweep: &Sweep, deployed_at: Option<Millis>) -> bool {
+        let chosen = self.written.values().flatten().max().unwrap_or(&sweep.timestamp);
+        self.is_repeated && deployed_at.is_some_and(|at| at <= *chosen)
     }
 
     /// The input for the teardown of the stack. It has the time of the chosen state, because the stack may be deployed again.
@@ -234,11 +267,17 @@ impl Row {
     }
 }
 
+/// A stack as [`Row::blocked_by`] has it.
+pub(super) fn place(stack: &str, region: &str) -> String {
+    text::display(&format!("{stack} in {region}"))
+}
+
 /// `{sweepId}-{location}.{n}-{stack}`: unique, and easy to recognise. The dry run before a teardown is named like a
-/// plan, so it sends no mail.
+/// plan, so it sends no mail. A second teardown has `.2` after its number.
 fn execution_name(sweep: &Sweep, location: usize, row: &Row) -> String {
     let prefix = if row.is_being_checked() { PLAN_PREFIX } else { "" };
-    let name = format!("{prefix}{}-{location}.{}-{}", sweep.sweep_id, row.n, row.stack);
+    let second = if row.is_repeated { ".2" } else { "" };
+    let name = format!("{prefix}{}-{location}.{}{second}-{}", sweep.sweep_id, row.n, row.stack);
     name.chars().filter(|c| c.is_ascii_alphanumeric() || "-_.".contains(*c)).take(MOST_NAME).collect()
 }
 

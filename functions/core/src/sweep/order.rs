@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use petgraph::algo::kosaraju_scc;
+use petgraph::algo::{has_path_connecting, kosaraju_scc};
 use petgraph::graphmap::DiGraphMap;
 use petgraph::unionfind::UnionFind;
 
@@ -16,6 +16,19 @@ pub fn cycles(edges: &[Edge]) -> Vec<Vec<usize>> {
     cycles.iter_mut().for_each(|cycle| cycle.sort_unstable());
     cycles.sort_unstable();
     cycles
+}
+
+/// Which nodes lead to which, directly or through others.
+pub struct Reach(DiGraphMap<usize, ()>);
+
+impl Reach {
+    pub fn of(edges: &[Edge]) -> Reach {
+        Reach(DiGraphMap::from_edges(edges))
+    }
+
+    pub fn leads(&self, from: usize, to: usize) -> bool {
+        self.0.contains_node(from) && has_path_connecting(&self.0, from, to, None)
+    }
 }
 
 /// The nodes in an order that fits every edge. If several nodes can come next, the one with the smallest key does. Nodes of a

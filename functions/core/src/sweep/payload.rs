@@ -257,6 +257,17 @@ impl StackResult {
         StackResult { n, step, result, run_id, counts, report, message, guarded }.fitted()
     }
 
+    /// Whether it is a dry run that found no guard, no lock and no resource that would stay.
+    pub fn is_clean_plan(&self) -> bool {
+        self.result == RunResult::DryRun && self.message.is_none()
+    }
+
+    /// Whether no delete failed, and resources stayed all the same. After a clean plan, they wait for a stack of `goesWith`.
+    pub fn is_held(&self) -> bool {
+        self.result == RunResult::Partial
+            && self.counts.is_some_and(|counts| counts.blocked > 0 && counts.left() == counts.blocked)
+    }
+
     /// Whether the stack is deleted, so that it does not block other stacks.
     pub fn is_gone(&self) -> bool {
         self.result != RunResult::DryRun && (self.result.succeeds() || self.result == RunResult::StackNotFound)

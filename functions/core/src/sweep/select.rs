@@ -1,6 +1,6 @@
 //! Which stacks a sweep chooses, and why it does not choose the others. [`pick`] uses what the listing shows of every stack.
-//! [`settle`] then removes the stacks that the guardrails or their own states refuse, and those from which a stack that stays
-//! imports. It also puts the rest in order.
+//! [`settle`] then removes the stacks that the guardrails or their own states refuse, and those that wait for a stack
+//! that stays. It also puts the rest in order.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,11 +12,11 @@ use super::excluded::ExclusionReason;
 pub use super::excluded::{Excluded, Problem};
 use super::order::{self, Edge};
 use super::tree::{Facts, Reads, Tree};
+use super::waiting::{self, Claim, Hold, Link};
 use super::{RECORD_VERSION, Select, Sweep, together};
 use crate::base::{glob, text};
 use crate::stays::neighbours::importers;
-use crate::stays::neighbours::read::normal;
-use crate::{Millis, Result, RunError, RunResult, is_region, is_stack_name, root_of};
+use crate::{Millis, Result, RunError, RunResult, is_region, is_stack_name};
 
 /// The forecast for the teardown of a chosen stack.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,6 +60,9 @@ pub struct Chosen {
     /// Numbers of the chosen stacks with which it is in a cycle of reads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goes_with: Vec<usize>,
+    /// Those of `after` and `goes_with` that need it without an import. It stays if one of them does.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needed_by: Vec<usize>,
     /// When each of its states was last written, by stack. If a state is written later, the stack is not torn down.
     pub written: BTreeMap<String, Option<Millis>>,
     pub forecast: Forecast,
@@ -123,14 +126,37 @@ fn unmet_condition(tree: &Tree, select: &Select, named: bool, excluded: bool, no
     Candidate { tree, facts, now }.unmet(select)
 }
 
-/// Puts the picked trees in order. Leaves out those that `judged` refuses, that import in a cycle, from which a stack that
-/// stays imports, or that come after `limit`.
+/// Like [`settle_claims`], for a caller that has not compared the states: weak reads set the order, and only imports hold a stack.
 pub fn settle(
     sweep: &Sweep,
     select: &Select,
     trees: &[Tree],
     judged: Vec<(usize, Result<Forecast>)>,
+    excluded: Vec<Excluded>,
+) -> Selection {
+    settle_links(sweep, select, trees, judged, excluded, &[waiting::reads(trees, true), waiting::reads(trees, false)].concat())
+}
+
+/// Puts the picked trees in order. Leaves out those that `judged` refuses, that import in a cycle, that wait for a stack that
+/// stays, or that come after `limit`.
+pub fn settle_claims(
+    sweep: &Sweep,
+    select: &Select,
+    trees: &[Tree],
+    judged: Vec<(usize, Result<Forecast>)>,
+    excluded: Vec<Excluded>,
+    claims: Vec<Claim>,
+) -> Selection {
+    settle_links(sweep, select, trees, judged, excluded, &waiting::links(trees, claims))
+}
+
+fn settle_links(
+    sweep: &Sweep,
+    select: &Select,
+    trees: &[Tree],
+    judged: Vec<(usize, Result<Forecast>)>,
     mut excluded: Vec<Excluded>,
+    links: &[Link],
 ) -> Selection {
     let mut forecasts: BTreeMap<usize, Forecast> = BTreeMap::new();
     for (n, verdict) in judged {
@@ -139,8 +165,10 @@ pub fn settle(
             Err(run_error) => excluded.push(Excluded::judged(&trees[n], &run_error)),
         }
     }
-    let edges = edges(trees);
-    let strong: Vec<Edge> = edges.iter().filter(|(_, strong)| *strong).map(|(edge, _)| *edge).collect();
+    let edges = |is_meant: fn(&Hold) -> bool| -> Vec<Edge> {
+        links.iter().filter(|link| is_meant(&link.hold)).filter_map(Link::edge).collect()
+    };
+    let strong = edges(|hold| *hold == Hold::Import);
     let mut warnings = unreadable(trees, &forecasts);
 
     // Only a person can solve a cycle of imports: each teardown would be refused because of the other stacks.
@@ -160,18 +188,13 @@ pub fn settle(
             excluded.push(Excluded::unreadable(&trees[n], &run_error));
         }
     }
-    // If a stack stays, the stacks that it imports from stay, too, and so on.
-    while let Some((importer, n)) = strong.iter().find(|(a, b)| !forecasts.contains_key(a) && forecasts.contains_key(b)) {
-        forecasts.remove(n);
-        let message = format!("{} in {} imports from it and stays", trees[*importer].stack, trees[*importer].region);
-        excluded.push(Excluded::refused(&trees[*n], &RunResult::ActiveImports.because(message)));
-    }
+    excluded.extend(waiting::take_waiting(trees, links, &mut forecasts));
 
-    // A weak read sets the order, unless it closes a cycle.
-    let reads: Vec<Edge> = edges.iter().map(|(edge, _)| *edge).collect();
+    // Every link sets the order. In a cycle, only imports do.
+    let reads = edges(|_| true);
     let all = among(&reads, &forecasts);
     let cycles = order::cycles(&all);
-    let unordered = "these read from one another, so weak reads do not order them";
+    let unordered = "these need one another, so only imports order them";
     warnings.extend(cycles.iter().map(|cycle| format!("{unordered}: {}", names(trees, cycle))));
     let in_one = |(a, b): &Edge| cycles.iter().any(|cycle| cycle.contains(a) && cycle.contains(b));
     let strong: BTreeSet<Edge> = strong.into_iter().collect();
@@ -180,11 +203,7 @@ pub fn settle(
 
     let age = |n: usize| trees[n].facts.as_ref().ok().and_then(|facts| facts.deployed_at);
     let nodes: Vec<usize> = forecasts.keys().copied().collect();
-    let mut in_order = order::sorted(&nodes, &kept, |n| (age(n), n));
-    // The order has consumers first, so a stack over the limit never imports from a chosen one.
-    for n in in_order.split_off(select.limit.unwrap_or(usize::MAX).min(in_order.len())) {
-        excluded.push(Excluded::why(&trees[n], ExclusionReason::OverLimit, "the limit of the sweep is reached"));
-    }
+    let in_order = order::sorted(&nodes, &kept, |n| (age(n), n));
     let position: BTreeMap<usize, usize> = in_order.iter().enumerate().map(|(at, n)| (*n, at)).collect();
     let after = |n: usize| {
         let consumers = kept.iter().filter(move |(_, b)| *b == n).filter_map(|(a, _)| position.get(a).copied());
@@ -192,46 +211,33 @@ pub fn settle(
     };
     let after: Vec<Vec<usize>> = in_order.iter().map(|n| after(*n)).collect();
     let companions = together::companions(&reads, &cycles, &position);
-    let groups = order::groups(&Vec::from_iter(after.iter().zip(&companions).map(|(after, with)| [&after[..], with].concat())));
-    let levels = order::levels(&after);
-    let chosen = in_order.iter().zip(after).enumerate().map(|(at, (n, after))| Chosen {
-        stack: trees[*n].stack.clone(),
-        region: trees[*n].region.clone(),
-        group: groups[at],
-        level: levels[at],
-        after,
-        goes_with: companions[at].clone(),
-        written: trees[*n].written.clone(),
-        forecast: forecasts.get(n).copied().unwrap_or_default(),
-        owner: trees[*n].owner(),
+    let needs = BTreeSet::from_iter(edges(|hold| matches!(hold, Hold::Need { .. })));
+    let chosen = in_order.iter().zip(after).zip(companions).map(|((&n, after), goes_with)| {
+        let earlier = after.iter().filter(|at| !strong.contains(&(in_order[**at], n)));
+        let needed_by = earlier.chain(goes_with.iter().filter(|at| needs.contains(&(in_order[**at], n)))).copied().collect();
+        Chosen {
+            stack: trees[n].stack.clone(),
+            region: trees[n].region.clone(),
+            group: 0,
+            level: 0,
+            after,
+            goes_with,
+            needed_by,
+            written: trees[n].written.clone(),
+            forecast: forecasts.get(&n).copied().unwrap_or_default(),
+            owner: trees[n].owner(),
+        }
     });
-    let chosen = chosen.collect();
-    excluded.sort_by(|a, b| (&a.stack, &a.region).cmp(&(&b.stack, &b.region)));
-    Selection { record_version: RECORD_VERSION, execution: sweep.execution.clone(), chosen, excluded, warnings }
+    let (chosen, execution) = (chosen.collect(), sweep.execution.clone());
+    let mut selection = Selection { record_version: RECORD_VERSION, execution, chosen, excluded, warnings };
+    selection.limit(select.limit.unwrap_or(usize::MAX), "the limit of the sweep is reached");
+    selection
 }
 
 impl Selection {
     pub fn groups(&self) -> usize {
         self.chosen.iter().map(|chosen| chosen.group + 1).max().unwrap_or(0)
     }
-}
-
-/// The edges from consumers to producers, and whether they are imports.
-fn edges(trees: &[Tree]) -> Vec<(Edge, bool)> {
-    let by_name: BTreeMap<(&str, String), usize> =
-        trees.iter().enumerate().map(|(n, tree)| ((tree.stack.as_str(), normal(&tree.region)), n)).collect();
-    let mut strongest: BTreeMap<Edge, bool> = BTreeMap::new();
-    for (consumer, tree) in trees.iter().enumerate() {
-        for read in &tree.reads.known {
-            let named = |stack: &str| by_name.get(&(stack, read.region.clone())).copied();
-            // A value of a nested stack counts as a value of its tree.
-            let Some(source) = named(&read.stack).or_else(|| named(root_of(&read.stack))) else { continue };
-            if source != consumer {
-                *strongest.entry((consumer, source)).or_default() |= read.strong;
-            }
-        }
-    }
-    strongest.into_iter().collect()
 }
 
 fn among(edges: &[Edge], nodes: &BTreeMap<usize, Forecast>) -> Vec<Edge> {

@@ -55,6 +55,9 @@ pub struct SweepOutput {
     /// How many stacks would stay in part, according to a dry run.
     #[serde(default)]
     pub partly: usize,
+    /// How many of the stacks that were not chosen wait for another stack, and need no attention.
+    #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
+    pub waiting_for_others: usize,
     /// The parameter `MaxStacks`, if a dry run chose more stacks. The sweep itself would be refused.
     pub over_max_stacks: Option<usize>,
     /// The age that the request asks for, in words.
@@ -109,7 +112,7 @@ pub struct Counts {
     pub planned: usize,
     /// Their teardown failed, was refused or stopped.
     pub failed: usize,
-    /// Not started, because a stack that imports from them is not deleted.
+    /// Not started, because a stack that imports from them or needs them is not deleted.
     pub blocked: usize,
     /// Not started, or without a known result, because the sweep ended before.
     pub waiting: usize,
@@ -182,6 +185,7 @@ impl SweepOutput {
             unreadable,
             guarded: plans.refused,
             partly: plans.partly,
+            waiting_for_others: excluded.iter().filter(|stack| stack.waits() && stack.problem.is_none()).count(),
             over_max_stacks: sweep.over_max_stacks,
             next_step: Some(words::next_step(sweep, &counts, result, unreadable, plans, &problems(&excluded))),
             estimate: sweep.dry_run.then(|| Estimate::of(locations)),
@@ -192,6 +196,7 @@ impl SweepOutput {
             excluded,
             ..SweepOutput::new(result, words::message(sweep, &counts, result, plans, &reports[..unreadable]))
         };
+        output.message += &words::waiting(output.waiting_for_others);
         output.message += &words::without_bucket(output.accounts_without_bucket.len());
         fit(&mut output.owners, MAX_OWNERS, |owners, _| shorten_longest(&mut [("owners", owners)], &mut output.more));
         (output.locations, output.stacks) = (reports, stacks);
@@ -320,7 +325,7 @@ impl Estimate {
     }
 }
 
-/// Stacks that need attention come first. Those that the request does not name come last, because they are the least important.
+/// Stacks that need attention come first, then those that wait. Those that the request does not name come last, because they are the least important.
 fn excluded(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<Excluded> {
     let mut list = Vec::new();
     for location in locations {
@@ -328,7 +333,7 @@ fn excluded(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<Excluded> {
             |stack: &Excluded| Excluded { account: stack.problem.map(|_| location.account(sweep)), ..stack.clone() };
         list.extend(location.read.iter().flat_map(|(selection, _)| &selection.excluded).map(with_account));
     }
-    list.sort_by_key(|excluded| (excluded.problem.is_none(), excluded.code == "NotNamed"));
+    list.sort_by_key(|excluded| (excluded.problem.is_none(), !excluded.waits(), excluded.code == "NotNamed"));
     list
 }
 

@@ -1,6 +1,6 @@
 //! Stacks that name each other without imports. Each of their teardowns alone would be refused, or would retain what the others
 //! name. If a sweep has chosen all of them, and a dry run of each shows that nothing keeps it, the sweep tells each teardown that
-//! the others go, too.
+//! the others go, too. A teardown then leaves the keys and containers of the others in its state, and is repeated at the end.
 
 use std::collections::BTreeMap;
 
@@ -27,8 +27,7 @@ pub enum Check {
 impl Check {
     /// A dry run has a message if it has found a guard, a lock or a resource that would stay.
     pub(super) fn of(result: Option<&StackResult>) -> Check {
-        let is_clean = |result: &StackResult| result.result == RunResult::DryRun && result.message.is_none();
-        if result.is_some_and(is_clean) { Check::Passed } else { Check::Failed }
+        if result.is_some_and(StackResult::is_clean_plan) { Check::Passed } else { Check::Failed }
     }
 }
 
@@ -36,9 +35,34 @@ fn others<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
     group.iter().filter(|other| row.goes_with.contains(&other.n))
 }
 
+/// The stacks of its cycle that need it.
+pub(super) fn holders<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
+    group.iter().filter(|other| row.needed_by.contains(&other.n) && !row.after.contains(&other.n))
+}
+
+fn goes(row: &Row) -> bool {
+    row.is_gone() || (row.is_repeated || row.check == Some(Check::Passed)) && !row.stays()
+}
+
+/// Whether the stack's teardown waits until those that need it are known to go. The second one waits until they have gone as far
+/// as they can.
+pub(super) fn waits_for_holders(row: &Row, group: &[Row]) -> bool {
+    let is_through = |other: &Row| other.is_gone() || other.is_repeated && !other.stays();
+    !needs_check(row, group) && !holders(row, group).all(|other| if row.is_repeated { is_through(other) } else { goes(other) })
+}
+
+/// The end of a stack whose dry run was not clean. The stacks that need it stay with it, so it is not torn down in part either.
+pub(super) fn failed_check(row: &Row, step: u64, found: Option<&StackResult>) -> StackResult {
+    let why = found.and_then(|found| found.message.as_deref()).unwrap_or("its result is unknown");
+    let result = found.map_or(RunResult::Error, |found| found.result);
+    let result = if result == RunResult::DryRun { RunResult::Refused } else { result };
+    let message = format!("it can only go together with stacks that need it, and its dry run is not clean: {why}");
+    StackResult { report: found.and_then(|found| found.report.clone()), ..StackResult::of(row.n, step, result, &message) }
+}
+
 /// Whether the stack's dry run comes next. The last one of a cycle needs none.
 pub(super) fn needs_check(row: &Row, group: &[Row]) -> bool {
-    row.check.is_none() && others(row, group).any(|other| other.status == Status::Waiting)
+    row.check.is_none() && !row.is_repeated && others(row, group).any(|other| other.status == Status::Waiting)
 }
 
 /// Whether the stack's teardown waits for the dry run of another one. It does not wait for a stack that waits for it.
@@ -74,20 +98,21 @@ pub(super) fn companions(edges: &[Edge], cycles: &[Vec<usize>], position: &BTree
     companions
 }
 
-/// `goesWith` for the teardown of `row`. It is empty if one of the cycle stays or may stay, because that one needs the others.
+/// `goesWith` for the teardown of `row`. If one of the cycle may stay, it has only those that need the stack and go.
 /// A dry run deletes nothing, so there it also has the consumers, which a real sweep deletes first.
 pub(super) fn goes_with(row: &Row, group: &[Row], dry_run: bool) -> Vec<String> {
     let is_meant = |other: &&Row| row.goes_with.contains(&other.n) || dry_run && row.after.contains(&other.n);
-    let others: Vec<&Row> = group.iter().filter(is_meant).collect();
+    let mut others: Vec<&Row> = group.iter().filter(is_meant).collect();
+    if !(dry_run || row.is_being_checked() || goes(row) && others.iter().all(|other| goes(other))) {
+        others = holders(row, group).filter(|other| goes(other)).collect();
+    }
     let name = |other: &&Row| match other.region == row.region {
         true => other.stack.clone(),
         false => format!("{}/{}", other.region, other.stack),
     };
     let names: Vec<String> = others.iter().map(name).collect();
     let fits = names.len() <= MAX_IDS && names.iter().map(String::len).sum::<usize>() <= MAX_ID_BYTES;
-    let goes = |one: &Row| one.is_gone() || one.check == Some(Check::Passed) && !one.stays();
-    let all_go = goes(row) && others.iter().all(|other| goes(other));
-    if fits && (dry_run || row.is_being_checked() || all_go) { names } else { Vec::new() }
+    if fits { names } else { Vec::new() }
 }
 
 #[cfg(test)]
@@ -120,6 +145,8 @@ mod tests {
             region: region.into(),
             after: vec![3],
             goes_with: vec![1, 2],
+            needed_by: Vec::new(),
+            is_repeated: false,
             check: Some(Check::Passed),
             written: BTreeMap::new(),
             status,

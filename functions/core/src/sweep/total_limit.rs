@@ -1,7 +1,9 @@
 //! `totalLimit`: how the accounts of a sweep share it. Each account chooses by itself, so their selections are cut afterwards.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::select::Excluded;
-use super::{Selection, Sweep};
+use super::{Chosen, Selection, Sweep, order};
 
 const DAY: u64 = 86_400_000;
 
@@ -21,11 +23,53 @@ impl Sweep {
 }
 
 impl Selection {
-    /// Keeps the first stacks. Consumers come first, so no stack that stays imports from a chosen one.
+    /// Keeps the first stacks. No stack that stays needs a chosen one.
     pub fn cut(&mut self, share: usize) {
-        let over = self.chosen.split_off(share.min(self.chosen.len()));
-        self.excluded.extend(over.into_iter().map(Excluded::over_total_limit));
+        self.limit(share, "`totalLimit` is reached");
+    }
+
+    /// Keeps at most so many stacks, and gives them their groups and levels.
+    pub(super) fn limit(&mut self, most: usize, reason: &str) {
+        let numbers: BTreeMap<usize, usize> = self.first(most).into_iter().enumerate().map(|(new, old)| (old, new)).collect();
+        let renumbered =
+            |old: &[usize]| old.iter().map(|n| numbers.get(n).copied()).collect::<Option<Vec<_>>>().unwrap_or_default();
+        for (n, chosen) in std::mem::take(&mut self.chosen).into_iter().enumerate() {
+            if numbers.contains_key(&n) {
+                let [after, goes_with, needed_by] =
+                    [&chosen.after, &chosen.goes_with, &chosen.needed_by].map(|old| renumbered(old));
+                self.chosen.push(Chosen { after, goes_with, needed_by, ..chosen });
+            } else if chosen.goes_with.is_empty() {
+                self.excluded.push(Excluded::over_limit(chosen, reason.to_owned()));
+            } else {
+                let reason = format!("{reason}: it is one of {} stacks that need one another", chosen.goes_with.len() + 1);
+                self.excluded.push(Excluded::over_limit(chosen, reason));
+            }
+        }
+        let groups = order::groups(&Vec::from_iter(
+            self.chosen.iter().map(|one| [&one.after[..], &one.goes_with, &one.needed_by].concat()),
+        ));
+        let levels = order::levels(&Vec::from_iter(self.chosen.iter().map(|one| one.after.clone())));
+        for (n, chosen) in self.chosen.iter_mut().enumerate() {
+            (chosen.group, chosen.level) = (groups[n], levels[n]);
+        }
         self.excluded.sort_by(|a, b| (&a.stack, &a.region).cmp(&(&b.stack, &b.region)));
+    }
+
+    /// The first stacks that fit, each with all that it waits for. A cycle without room leaves its places to later stacks.
+    fn first(&self, most: usize) -> BTreeSet<usize> {
+        let mut taken = BTreeSet::new();
+        for n in 0..self.chosen.len() {
+            let (mut with, mut open) = (BTreeSet::new(), vec![n]);
+            while let Some(next) = open.pop().filter(|_| taken.len() + with.len() <= most) {
+                if let Some(chosen) = self.chosen.get(next).filter(|_| !taken.contains(&next) && with.insert(next)) {
+                    open.extend(chosen.after.iter().chain(&chosen.needed_by));
+                }
+            }
+            if taken.len() + with.len() <= most {
+                taken.extend(with);
+            }
+        }
+        taken
     }
 }
 

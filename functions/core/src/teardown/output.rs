@@ -50,6 +50,10 @@ pub struct RunOutput {
     pub warnings: Vec<String>,
     /// What a dry run found.
     pub plan: Option<Plan>,
+    /// For a dry run with `goesWith`: the stacks of these names, in any region, that import from the stack, need something of it
+    /// or grant access to it. Tear them down first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needed_by: Vec<NeededBy>,
     /// How many entries `left` and `warnings` lack. The report has them all.
     #[serde(default, skip_serializing_if = "More::is_empty")]
     pub more: More,
@@ -61,6 +65,18 @@ impl RunOutput {
     pub fn new(result: RunResult, message: impl Into<String>) -> Self {
         RunOutput { result, exit_code: result.exit_code(), message: message.into(), ..RunOutput::default() }
     }
+}
+
+/// Another stack that goes first.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct NeededBy {
+    /// The stack.
+    pub stack: String,
+    /// Its region; empty if it is not known.
+    pub region: String,
+    /// Whether it imports a value. `goesWith` has no effect on that.
+    pub imports: bool,
 }
 
 /// An input for the next teardown of the stack.

@@ -1,22 +1,23 @@
-//! Chooses the stacks of a location. Reads all states once, and those of the candidates and their nested stacks again. A stack
-//! whose state cannot be read is left for another sweep.
+//! Chooses the stacks of a location. Reads all states once, and once more those of the candidates and of the stacks that
+//! may need them. A stack whose state cannot be read is left for another sweep.
 
 use std::sync::{Mutex, PoisonError};
 
 use ebb_core::sweep::payload::{SelectRequest, Selected};
-use ebb_core::sweep::select::{Forecast, pick, settle};
+use ebb_core::sweep::select::{pick, settle_claims};
 use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, trees};
-use ebb_core::{Bucket, Caller, CriticalPath, Result, Run, RunResult, compat};
+use ebb_core::{Bucket, Caller, Result, RunResult, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
-use ebb_store::index::listed_states;
-use ebb_store::{Content, IndexedState, at_once};
+use ebb_store::index::listed_state;
+use ebb_store::{Content, IndexedState};
 
+use super::claims::{Candidates, Compared};
 use super::problems::Problems;
-use super::{location_of, open, read, run_of};
+use super::read_once::ReadOnce;
+use super::{location_of, open, read};
 use crate::Deps;
 use crate::retry::retry_transient;
-use crate::survey::tree;
 
 /// Chooses the stacks and returns their number. If the location cannot be read, the answer says why. If the bucket does not
 /// respond, the state machine tries again.
@@ -78,15 +79,13 @@ pub(super) async fn select(
     deps: &Deps,
 ) -> Result<Selection> {
     let states = states(bucket, &location.prefix, deps).await?;
-    let trees = trees(listed_states(states, location.select.due_tag.as_deref()));
+    let trees = trees(states.into_iter().map(|state| listed_state(state, location.select.due_tag.as_deref())).collect());
     let (picked, excluded) = pick(&trees, &location.select, sweep.timestamp);
-    let judge = |n: usize| {
-        let candidate = &trees[n];
-        let run = run_of(sweep, location, found, &candidate.stack, &candidate.region);
-        async move { (n, judged(&run, bucket, deps).await) }
-    };
-    let judged = at_once(picked.into_iter().map(judge)).await;
-    let mut selection = settle(sweep, &location.select, &trees, judged, excluded);
+    let candidates = Candidates { sweep, location, found, trees: &trees, bucket, deps };
+    let states = candidates.neighbours(&picked).await?;
+    let bucket = &ReadOnce::of(bucket);
+    let Compared { judged, claims } = Candidates { bucket, ..candidates }.compare(&picked, &states).await;
+    let mut selection = settle_claims(sweep, &location.select, &trees, judged, excluded, claims);
     Problems { sweep, prefix: &location.prefix, bucket, deps }.drop_held(&mut selection.excluded, &trees).await;
     Ok(selection)
 }
@@ -108,16 +107,4 @@ async fn states(bucket: &dyn Bucket, prefix: &str, deps: &Deps) -> Result<Vec<In
     last.into_inner()
         .unwrap_or_else(PoisonError::into_inner)
         .ok_or_else(|| result.err().unwrap_or_else(|| RunResult::Error.because("nothing was listed")))
-}
-
-/// Checks a stack and its nested stacks. Returns a forecast of the teardown.
-async fn judged(run: &Run, bucket: &dyn Bucket, deps: &Deps) -> Result<Forecast> {
-    let clock = &*deps.services.clock;
-    let survey = retry_transient(clock, || tree(deps.neighbourhood(bucket, run), &deps.guardrails, false)).await?;
-    let survey = survey.ok_or_else(|| RunResult::StackNotFound.because("it was deleted while the stacks were chosen"))?;
-    Ok(Forecast {
-        resources: survey.files.values().map(|file| file.doc.resource_count()).sum(),
-        waves: survey.graph.waves(|_| true).len(),
-        seconds: CriticalPath::of(&survey.graph).longest().ceil() as u64,
-    })
 }

@@ -2,8 +2,10 @@
 
 mod authorize;
 mod choose;
+mod claims;
 pub(crate) mod forecast;
 mod problems;
+mod read_once;
 mod summarize;
 mod wave;
 

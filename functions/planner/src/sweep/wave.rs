@@ -1,10 +1,12 @@
 //! Finds the stacks of a group that can be torn down now. If this is called twice for one step, the first call writes the group's
 //! record, and the second returns the same stacks. A stack may have changed since it was chosen, so its states are read again.
 
+use std::collections::BTreeMap;
+
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::payload::{WaveAnswer, WaveNext, WaveRequest};
 use ebb_core::sweep::{Group, Sweep};
-use ebb_core::{Bucket, Clock, Result, RunResult, StackKey, compat};
+use ebb_core::{Bucket, Clock, Millis, Result, RunResult, StackKey, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::kept_file::check_kept;
@@ -60,7 +62,7 @@ async fn start_unchanged(mut group: Group, sweep: &Sweep, prefix: &str, bucket: 
     loop {
         let check = |row: &Row| {
             let row = row.clone();
-            async move { (row.n, check_unchanged(&row, prefix, bucket, clock).await) }
+            async move { (row.n, check_unchanged(&row, sweep, prefix, bucket, clock).await) }
         };
         let checks = at_once(group.free(sweep.dry_run).into_iter().map(check)).await;
         if checks.is_empty() {
@@ -69,23 +71,39 @@ async fn start_unchanged(mut group: Group, sweep: &Sweep, prefix: &str, bucket: 
         for (n, run_error) in checks.iter().filter_map(|(n, check)| Some((n, check.as_ref().err()?))) {
             tracing::warn!(sweep = %sweep.sweep_id, n, error = %run_error.run_result, cause = %run_error.message, "stack not started");
         }
-        group = group.start(checks, sweep.dry_run);
+        let mut passed = Vec::with_capacity(checks.len());
+        for (n, check) in checks {
+            let row = group.stacks.iter_mut().find(|row| row.n == n);
+            passed.push((n, check.map(|trimmed| row.into_iter().for_each(|row| row.written.extend(trimmed.clone())))));
+        }
+        group = group.start(passed, sweep.dry_run);
     }
 }
 
 /// Checks that a stack is not kept, and that its states have not changed since it was chosen. A missing state is no error, and
-/// neither is a nested one that could not be used before: the teardown handles both.
-async fn check_unchanged(row: &Row, prefix: &str, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<()> {
+/// neither is a nested one that could not be used before: the teardown handles both. Returns the times of the states that the sweep
+/// itself has trimmed.
+async fn check_unchanged(
+    row: &Row,
+    sweep: &Sweep,
+    prefix: &str,
+    bucket: &dyn Bucket,
+    clock: &dyn Clock,
+) -> Result<BTreeMap<String, Option<Millis>>> {
+    let mut trimmed = BTreeMap::new();
     let root = StackKey::new(prefix, &row.stack, &row.region);
     retry_transient(clock, || check_kept(bucket, clock, &root)).await?;
     for (state, then) in &row.written {
         let key = StackKey::new(prefix, state, &row.region);
         match retry_transient(clock, || state_file::read(bucket, &key)).await {
             Ok(None) => {}
+            Ok(Some(file)) if row.is_trimmed_by(sweep, file.before_teardown.as_ref().map(|deployment| deployment.at)) => {
+                trimmed.insert(state.clone(), file.doc.last_modified());
+            }
             Ok(Some(file)) => row.unchanged(state, file.doc.last_modified())?,
             Err(run_error) if *state != row.stack && then.is_none() && is_invalid_state(run_error.run_result) => {}
             Err(run_error) => return Err(run_error),
         }
     }
-    Ok(())
+    Ok(trimmed)
 }

@@ -1,6 +1,7 @@
 //! Tests the planner's part of a sweep.
 
 mod problems;
+mod waiting;
 
 use ebb_core::stays::kept::Kept;
 use ebb_core::sweep::Sweep;
@@ -220,7 +221,7 @@ async fn an_invalid_or_forbidden_request_is_refused_before_any_state_is_read() {
 /// The stack of that state may import from any stack with outputs.
 #[tokio::test(start_paused = true)]
 async fn if_a_state_cannot_be_read_only_stacks_without_outputs_are_chosen() {
-    for (times, kind, code) in [(1, BucketErrorKind::Denied, "AccessDenied"), (4, BucketErrorKind::Unavailable, "Error")] {
+    for (kind, code) in [(BucketErrorKind::Denied, "AccessDenied"), (BucketErrorKind::Unavailable, "Error")] {
         for names in ["*", "S*"] {
             let (fixture, exporter, importer) = pair(&[]);
             fixture.put(
@@ -230,7 +231,7 @@ async fn if_a_state_cannot_be_read_only_stacks_without_outputs_are_chosen() {
                     state["outputs"] = json!({});
                 }),
             );
-            fixture.fail(format!("GET {}", key(&importer)), times, kind);
+            fixture.fail(format!("GET {}", key(&importer)), u32::MAX, kind);
             let sweep = read(&fixture, request(json!({"names": [names]}))).await.sweep.unwrap();
             assert_eq!(select(&fixture, &sweep, 0).await.chosen, 1);
             let selection: Value = serde_json::from_str(&fixture.object(&sweep.selection_key(0)).unwrap()).unwrap();

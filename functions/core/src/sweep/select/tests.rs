@@ -278,10 +278,7 @@ fn cycles_are_reported() {
     assert_eq!(selected.excluded[0].reason, "these import from one another: A in us-east-1, B in us-east-1");
     assert_eq!(chosen(&selected), ["Base", "Deep", "Under"]);
     assert_eq!(selected.chosen[1].after, [0]);
-    assert_eq!(
-        selected.warnings,
-        ["these read from one another, so weak reads do not order them: Base in us-east-1, Under in us-east-1"]
-    );
+    assert_eq!(selected.warnings, ["these need one another, so only imports order them: Base in us-east-1, Under in us-east-1"]);
 }
 
 /// The oldest stacks come first. A stack over the limit never imports from a chosen one.

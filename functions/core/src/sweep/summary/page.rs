@@ -11,6 +11,7 @@ pub(super) fn page(report: &SweepReport) -> String {
     let (done, left): (Vec<&StackReport>, Vec<&StackReport>) = report.stacks.iter().partition(|stack| stack.is_done());
     let (problems, excluded): (Vec<&Excluded>, Vec<&Excluded>) =
         report.excluded.iter().partition(|stack| stack.problem.is_some());
+    let (waiting, excluded): (Vec<&Excluded>, Vec<&Excluded>) = excluded.into_iter().partition(|stack| stack.waits());
     let (badge, tone) = match (report.dry_run, problems.len() + left.len()) {
         (true, 0) => ("Dry run".to_owned(), Tone::Note),
         (true, n) => (format!("Dry run: {n} to check"), Tone::Note),
@@ -30,6 +31,10 @@ pub(super) fn page(report: &SweepReport) -> String {
         @if !done.is_empty() {
             h2 { @if report.dry_run { "Would be deleted" } @else { "Deleted" } }
             (deleted(&done, report.dry_run))
+        }
+        @if !waiting.is_empty() {
+            h2 { "Wait for other stacks" }
+            ul { @for stack in &waiting { li { b { (stack.stack) } " in " (stack.region) ": " (stack.reason) } } }
         }
         @if !report.warnings.is_empty() {
             h2 { "Warnings" }

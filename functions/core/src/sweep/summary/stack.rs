@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::location::LocationOutcome;
 use crate::RunResult;
 use crate::base::{links, text};
-use crate::sweep::group::{Row, Status};
+use crate::sweep::group::{Row, Status, place};
 use crate::sweep::payload::StackResult;
 use crate::sweep::select::Forecast;
 use crate::sweep::{Chosen, Selection, Sweep};
@@ -25,10 +25,10 @@ pub struct StackReport {
     pub account: String,
     /// The value of its tag `owner`.
     pub owner: Option<String>,
-    /// 0 for a stack from which no other imports, otherwise one more than the highest level of its importers.
+    /// 0 for a stack that no other needs, otherwise one more than the highest level of those that do.
     #[serde(default)]
     pub level: usize,
-    /// The stacks that import from it. They are torn down first.
+    /// The stacks that import from it or need it. They are torn down first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub after: Vec<String>,
     /// The forecast for its teardown.
@@ -76,7 +76,7 @@ pub enum StackEnd {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub enum NoResult {
-    /// A stack that imports from it is not deleted.
+    /// A stack that imports from it or needs it is not deleted.
     Blocked,
     /// Its teardown was started, and the sweep does not know how it ended.
     ResultUnknown,
@@ -140,13 +140,18 @@ impl StackReport {
                 StackReport { result: StackEnd::Teardown(result), message, run_id, report, plan, ..stack }
             }
             (Status::Blocked, _) => {
-                let importer = row.blocked_by.as_deref().unwrap_or("another stack");
-                without(NoResult::Blocked, format!("{importer} imports from it and is not deleted"))
+                let other = row.blocked_by.as_deref().unwrap_or("another stack");
+                let mut needing = row.needed_by.iter().filter_map(|n| selection.chosen.get(*n));
+                let verb = if needing.any(|one| place(&one.stack, &one.region) == other) { "needs" } else { "imports from" };
+                without(NoResult::Blocked, format!("{other} {verb} it and is not deleted"))
             }
             (Status::Running, _) => without(
                 NoResult::ResultUnknown,
                 "its teardown was started; see its own execution and report for how it ended".to_owned(),
             ),
+            (Status::Waiting, Some(first)) => {
+                StackReport { result: StackEnd::Teardown(first.result), run_id: first.run_id.clone(), ..stack }
+            }
             (Status::Waiting | Status::Ended, _) => stack,
         }
     }

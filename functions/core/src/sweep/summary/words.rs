@@ -17,6 +17,15 @@ pub(super) fn message(sweep: &Sweep, counts: &Counts, result: RunResult, plans: 
     problems.into_iter().chain(too_many).chain([chosen]).chain(age).collect::<Vec<_>>().join("; ")
 }
 
+/// Continues the message if some stacks wait.
+pub(super) fn waiting(stacks: usize) -> String {
+    match stacks {
+        0 => String::new(),
+        1 => "; 1 stack waits for another one".to_owned(),
+        _ => format!("; {stacks} stacks wait for others"),
+    }
+}
+
 /// Continues the message if some accounts have no state bucket.
 pub(super) fn without_bucket(accounts: usize) -> String {
     match accounts {

@@ -12,7 +12,9 @@ use crate::base::json;
 use crate::tell::notification::{Finished, teardown_output};
 use crate::{Millis, Result, Run, RunOutput, run_id};
 
-pub(crate) const VERSION: u64 = 1;
+pub(crate) const VERSION: u64 = 2;
+/// An answer without `neededBy` has this version, so that senders of every release read it.
+const FIRST_VERSION: u64 = 1;
 /// Where the answers are in the sender's state bucket.
 pub const FOLDER: &str = "ebb/answers/";
 
@@ -43,17 +45,18 @@ pub enum Unreadable {
 impl Answer {
     pub fn accepted(run: &Run) -> Answer {
         let run_record = Some(run.key().run_record(&run.run_id));
-        Answer { version: VERSION, execution: run.execution.clone(), run_record, output: None }
+        Answer { version: FIRST_VERSION, execution: run.execution.clone(), run_record, output: None }
     }
 
     pub fn ended(finished: &Finished) -> Answer {
-        let output = Some(teardown_output(finished));
-        Answer { version: VERSION, execution: finished.execution.clone(), run_record: None, output }
+        let output = teardown_output(finished);
+        let version = if output.needed_by.is_empty() { FIRST_VERSION } else { VERSION };
+        Answer { version, execution: finished.execution.clone(), run_record: None, output: Some(output) }
     }
 
     pub fn parse(body: &[u8]) -> Result<Answer, Unreadable> {
         match json::member(body, "version") {
-            Some(VERSION) => serde_json::from_slice(body).map_err(|_| Unreadable::Malformed),
+            Some(FIRST_VERSION..=VERSION) => serde_json::from_slice(body).map_err(|_| Unreadable::Malformed),
             Some(newer) if newer > VERSION => Err(Unreadable::Newer(newer)),
             _ => Err(Unreadable::Malformed),
         }

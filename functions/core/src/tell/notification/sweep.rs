@@ -97,6 +97,10 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
         mail.all("Accounts that could not be read", &output.unreadable_accounts);
     }
     mail.list(left_title, &left, undone, stack_line);
+    let waiting: Vec<&Excluded> = output.excluded.iter().filter(|stack| stack.waits() && stack.problem.is_none()).collect();
+    mail.list("Wait for other stacks", &waiting, output.waiting_for_others, |stack| {
+        format!("{} in {}{}: {}", stack.stack, stack.region, owners::in_brackets(stack.owner.as_ref()), stack.reason)
+    });
     mail.list(done_title, &done, (counts.deleted + counts.planned).saturating_sub(output.guarded + output.partly), stack_line);
     mail.all("Nothing to do, because they have no state bucket of cdkd", &output.accounts_without_bucket);
     let unread_more = output.unreadable.saturating_sub(unread.len());

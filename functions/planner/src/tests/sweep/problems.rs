@@ -194,7 +194,7 @@ async fn a_healthy_night_ends_green() {
     let night = night(&fixture, request(json!({"dueTag": TAG, "limit": 1}))).await;
     assert_green(&night, "Deleted");
     let codes: Vec<&str> = night.output["excluded"].as_array().unwrap().iter().map(|one| one["code"].as_str().unwrap()).collect();
-    assert_eq!(codes, ["NotDue", "NotDue", "ActiveImports", "OverLimit"]);
+    assert_eq!(codes, ["ActiveImports", "NotDue", "NotDue", "OverLimit"]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,0 +1,124 @@
+//! Checks the stacks that a sweep has picked, finds the stacks that need them, and what the sweep can expect of those.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_core::stays::neighbours::Tie;
+use ebb_core::sweep::select::Forecast;
+use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
+use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree};
+use ebb_core::{Bucket, CriticalPath, Result, Run, RunError, RunResult, StackKey, root_of};
+use ebb_store::prefixes::Prefixes;
+use ebb_store::{Content, IndexedState, at_once};
+
+use super::run_of;
+use crate::Deps;
+use crate::retry::retry_transient;
+use crate::survey::{Survey, tree};
+use crate::ties::ties_to;
+
+/// States with their prefixes.
+type States = Vec<(String, IndexedState)>;
+
+#[derive(Clone, Copy)]
+pub(super) struct Candidates<'a> {
+    pub(super) sweep: &'a Sweep,
+    pub(super) location: &'a Location,
+    pub(super) found: &'a BucketLocation,
+    pub(super) trees: &'a [Tree],
+    pub(super) bucket: &'a dyn Bucket,
+    pub(super) deps: &'a Deps,
+}
+
+#[derive(Default)]
+pub(super) struct Compared {
+    /// For each picked tree, the forecast of its teardown or why it would be refused.
+    pub(super) judged: Vec<(usize, Result<Forecast>)>,
+    pub(super) claims: Vec<Claim>,
+}
+
+impl Candidates<'_> {
+    /// The states under all prefixes. A sweep that has picked nothing reads no other prefix.
+    pub(super) async fn neighbours(self, picked: &[usize]) -> Result<States> {
+        let Some(&first) = picked.first() else { return Ok(States::new()) };
+        let (Candidates { bucket, deps, .. }, key) = (self, &self.run(first).key());
+        let read = || async {
+            let prefixes = Prefixes { bucket, index: &deps.index, key, ignored: &deps.guardrails.ignored_prefixes };
+            let states = prefixes.states(|_| false).await.map_err(RunError::from)?.states;
+            // The selection reports such a state under its own prefix.
+            let busy = states.iter().find_map(|(prefix, state)| match &state.content {
+                Content::Withheld(why) if why.run_result == RunResult::Error && *prefix != key.prefix => Some(why.clone()),
+                _ => None,
+            });
+            busy.map_or(Ok(states), Err)
+        };
+        retry_transient(&*deps.services.clock, read).await
+    }
+
+    pub(super) async fn compare(self, picked: &[usize], states: &States) -> Compared {
+        let (mut compared, mut tied) = (Compared::default(), Vec::new());
+        let checks: Vec<_> = picked.iter().map(|&n| self.check(n, states)).collect();
+        for (&n, checked) in picked.iter().zip(at_once(checks).await) {
+            tied.extend(checked.iter().flat_map(|(_, ties)| ties).map(|tie| (n, tie.clone())));
+            compared.judged.push((n, checked.map(|(forecast, _)| forecast)));
+        }
+        let key = |tie: &Tie| (tie.prefix.clone(), tie.stack.clone(), tie.region.clone());
+        let others: BTreeMap<_, (usize, &Tie)> = tied.iter().map(|(n, tie)| (key(tie), (*n, tie))).collect();
+        let passed: BTreeSet<usize> = compared.judged.iter().filter(|(_, verdict)| verdict.is_ok()).map(|(n, _)| *n).collect();
+        let asked: Vec<_> = others.values().map(|(n, tie)| self.prospect(*n, tie, &passed)).collect();
+        let prospects: BTreeMap<_, _> = others.into_keys().zip(at_once(asked).await).collect();
+        let claim = |(on, tie): (usize, Tie)| Claim { on, by: self.tree_of(&tie), prospect: prospects[&key(&tie)], tie };
+        Compared { claims: tied.into_iter().map(claim).collect(), ..compared }
+    }
+
+    async fn check(self, n: usize, states: &States) -> Result<(Forecast, Vec<Tie>)> {
+        let run = self.run(n);
+        let survey = self.survey(&run).await?;
+        let ties = || ties_to(self.deps.neighbourhood(self.bucket, &run), &survey, states);
+        let ties = retry_transient(&*self.deps.services.clock, ties).await?;
+        let forecast = Forecast {
+            resources: survey.files.values().map(|file| file.doc.resource_count()).sum(),
+            waves: survey.graph.waves(|_| true).len(),
+            seconds: CriticalPath::of(&survey.graph).longest().ceil() as u64,
+        };
+        Ok((forecast, ties))
+    }
+
+    /// Of the other stack of a tie to the tree `on`. `passed` are the picked trees that nothing refuses.
+    async fn prospect(self, on: usize, tie: &Tie, passed: &BTreeSet<usize>) -> Prospect {
+        let other = self.tree_of(tie);
+        if other.is_some_and(|n| passed.contains(&n)) {
+            return Prospect::Chosen;
+        }
+        let run = self.run(on);
+        let key = StackKey::new(&tie.prefix, &tie.stack, if tie.region.is_empty() { &run.region } else { &tie.region });
+        let is_kept = || self.deps.neighbourhood(self.bucket, &run).is_kept(&key);
+        if retry_transient(&*self.deps.services.clock, is_kept).await == Ok(true) {
+            return Prospect::Kept;
+        }
+        let may_be_chosen = match other {
+            // It was deployed since the listing.
+            None => tie.prefix == self.location.prefix,
+            Some(n) if is_picked_in_time(&self.trees[n], &self.location.select) => {
+                let refusal = self.survey(&self.run(n)).await.err();
+                refusal.is_none_or(|why| matches!(why.run_result, RunResult::Error | RunResult::StackNotFound))
+            }
+            Some(_) => false,
+        };
+        if may_be_chosen { Prospect::Chosen } else { Prospect::Never }
+    }
+
+    async fn survey(self, run: &Run) -> Result<Survey> {
+        let read = || tree(self.deps.neighbourhood(self.bucket, run), &self.deps.guardrails, false);
+        let survey = retry_transient(&*self.deps.services.clock, read).await?;
+        survey.ok_or_else(|| RunResult::StackNotFound.because("it was deleted while the stacks were chosen"))
+    }
+
+    fn tree_of(self, tie: &Tie) -> Option<usize> {
+        let is_meant = |tree: &Tree| root_of(&tree.stack) == tie.stack && tree.region == tie.region;
+        self.trees.iter().position(is_meant).filter(|_| tie.prefix == self.location.prefix)
+    }
+
+    fn run(self, n: usize) -> Run {
+        run_of(self.sweep, self.location, self.found, &self.trees[n].stack, &self.trees[n].region)
+    }
+}

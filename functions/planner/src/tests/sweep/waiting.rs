@@ -1,0 +1,311 @@
+//! Which stacks of a sweep wait for others, cell by cell, and how a cycle goes.
+
+use std::collections::BTreeMap;
+
+use ebb_core::cdkd::deployment::Deployment;
+use ebb_core::record::Counts;
+use ebb_core::stays::kept::Kept;
+use ebb_core::sweep::payload::{Item, StackResult, WaveAnswer};
+use ebb_core::sweep::select::Problem;
+use ebb_core::sweep::{Selection, Sweep};
+use ebb_core::{Bucket, Put, RunResult, StackKey, When};
+use serde_json::{Value, json};
+
+use super::{authorize, begun, check, key, read, request, select, stacks, summary, wave};
+use crate::testing::{Fixture, Segment, T, run};
+
+const OLD: u64 = T - 100 * 3_600_000;
+const TABLE: &str = "arn:aws:dynamodb:us-east-1:123456789012:table/orders";
+const TOPIC: &str = "arn:aws:sns:us-east-1:123456789012:news";
+
+fn row(resource_type: &str, id: &str, properties: Value) -> Value {
+    json!({"resourceType": resource_type, "physicalId": id, "properties": properties, "dependencies": []})
+}
+
+fn state(resources: Value) -> Value {
+    json!({"version": 11, "region": "us-east-1", "resources": resources, "lastModified": OLD})
+}
+
+fn with(mut state: Value, field: &str, value: Value) -> Value {
+    state[field] = value;
+    state
+}
+
+fn data() -> Value {
+    let table = with(row("AWS::DynamoDB::Table", "orders", json!({})), "attributes", json!({"Arn": TABLE}));
+    let data = state(json!({"Table": table, "Topic": row("AWS::SNS::Topic", TOPIC, json!({}))}));
+    with(with(data, "outputs", json!({"Url": "x"})), "exportNames", json!(["Url"]))
+}
+
+fn topic(stack: &str) -> String {
+    format!("arn:aws:sns:us-east-1:123456789012:{stack}")
+}
+
+/// A stack with a topic of its own.
+fn naming(stack: &str, value: &str) -> Value {
+    let link = row("AWS::SSM::Parameter", &format!("link-of-{stack}"), json!({"Value": value}));
+    state(json!({"Link": link, "Own": row("AWS::SNS::Topic", &topic(stack), json!({}))}))
+}
+
+fn importing(state: Value, from: &str) -> Value {
+    with(state, "imports", json!([{"sourceStack": from, "sourceRegion": "us-east-1", "exportName": "Url"}]))
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Tied {
+    Imports,
+    NeedsStore,
+    NeedsOther,
+    Grants,
+    Watches,
+    ReadsOnly,
+}
+
+fn api(tied: Tied) -> Value {
+    let document = |statement: Value| json!({"Statement": [statement]});
+    match tied {
+        Tied::Imports => importing(naming("Api", "x"), "Data"),
+        Tied::NeedsStore => naming("Api", TABLE),
+        Tied::NeedsOther => naming("Api", TOPIC),
+        Tied::Grants => {
+            let document = document(json!({"Effect": "Allow", "Action": "*", "Resource": TABLE}));
+            state(json!({"Grant": row("AWS::IAM::Policy", "Grant", json!({"Roles": ["App"], "PolicyDocument": document}))}))
+        }
+        Tied::Watches => {
+            let document =
+                document(json!({"Effect": "Allow", "Principal": "*", "Condition": {"ArnEquals": {"aws:SourceArn": TOPIC}}}));
+            state(json!({"Admit": row("AWS::SQS::QueuePolicy", "Admit", json!({"Queues": ["q"], "PolicyDocument": document}))}))
+        }
+        Tied::ReadsOnly => with(
+            naming("Api", "y"),
+            "outputReads",
+            json!([{"sourceStack": "Data", "sourceRegion": "us-east-1", "outputName": "Url"}]),
+        ),
+    }
+}
+
+fn bucket(vars: &[(&'static str, &'static str)], states: &[(&str, Value)]) -> Fixture {
+    let fixture = Fixture::with(vars);
+    for (stack, state) in states {
+        fixture.put(&key(stack), &state.to_string());
+    }
+    fixture
+}
+
+async fn selection(fixture: &Fixture, request: Value) -> (Sweep, Selection) {
+    let sweep = read(fixture, request).await.sweep.unwrap();
+    let selected = [select(fixture, &sweep, 0).await];
+    let sweep = authorize(fixture, &sweep, &selected).await.sweep;
+    let selection = serde_json::from_str(&fixture.object(&sweep.selection_key(0)).unwrap()).unwrap();
+    (sweep, selection)
+}
+
+fn chosen(selection: &Selection) -> Vec<&str> {
+    selection.chosen.iter().map(|chosen| chosen.stack.as_str()).collect()
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Fate {
+    Goes,
+    GoesAfter,
+    Waits,
+    NeedsAttention,
+}
+
+fn fate(selection: &Selection, stack: &str) -> Fate {
+    if let Some(chosen) = selection.chosen.iter().find(|chosen| chosen.stack == stack) {
+        return if chosen.after.is_empty() { Fate::Goes } else { Fate::GoesAfter };
+    }
+    let excluded = selection.excluded.iter().find(|excluded| excluded.stack == stack).unwrap();
+    assert_eq!(excluded.code, "ActiveImports", "{excluded:?}");
+    if excluded.problem == Some(Problem::StillNeeded) { Fate::NeedsAttention } else { Fate::Waits }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Other {
+    Chosen,
+    Kept,
+    Young,
+    Excluded,
+    Denied,
+    YoungAndDenied,
+    Elsewhere,
+}
+
+#[tokio::test(start_paused = true)]
+async fn each_cell_of_the_table() {
+    use Fate::{Goes, GoesAfter, NeedsAttention, Waits};
+    let others =
+        [Other::Chosen, Other::Kept, Other::Young, Other::Excluded, Other::Denied, Other::YoungAndDenied, Other::Elsewhere];
+    let needed = [GoesAfter, Waits, Waits, NeedsAttention, NeedsAttention, NeedsAttention, NeedsAttention];
+    for (tied, expected) in [
+        // cdkd looks for an export under the importer's prefix only.
+        (Tied::Imports, [GoesAfter, Waits, Waits, Waits, Waits, Waits, Goes]),
+        (Tied::NeedsStore, needed),
+        (Tied::NeedsOther, needed),
+        (Tied::Grants, [GoesAfter, Waits, Waits, Goes, Goes, Goes, Goes]),
+        (Tied::Watches, [Goes; 7]),
+        (Tied::ReadsOnly, [Goes; 7]),
+    ] {
+        for (other, expected) in others.into_iter().zip(expected) {
+            let denied = if matches!(other, Other::Denied | Other::YoungAndDenied) { "Api" } else { "Prod" };
+            let fixture = bucket(&[("EBB_DENY_STACKS", denied)], &[("Data", data())]);
+            let at = if matches!(other, Other::Young | Other::YoungAndDenied) { T - 1000 } else { OLD };
+            let prefix = if other == Other::Elsewhere { "team" } else { "cdkd" };
+            let api_key = StackKey::new(prefix, "Api", "us-east-1");
+            fixture.put(&api_key.state(), &with(api(tied), "lastModified", at.into()).to_string());
+            if other == Other::Kept {
+                fixture.put(&api_key.kept(), &json!(Kept::new(T + 1000, "Ana", "load test", T)).to_string());
+            }
+            let exclude = if other == Other::Excluded { "Api" } else { "Prod" };
+            let (_, selection) = selection(&fixture, request(json!({"olderThan": "72h", "exclude": [exclude]}))).await;
+            assert_eq!(fate(&selection, "Data"), expected, "{tied:?} {other:?}");
+            for waiting in selection.excluded.iter().filter(|excluded| excluded.stack == "Data") {
+                assert!(waiting.reason.starts_with("Api in us-east-1"), "{waiting:?}");
+                assert_eq!(waiting.reason.contains("import"), tied == Tied::Imports, "{waiting:?}");
+            }
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stack_that_waits_stays_and_only_the_first_of_a_chain_needs_attention() {
+    let states =
+        [("Data", data()), ("Api", api(Tied::Grants)), ("Mid", naming("Mid", TOPIC)), ("Web", naming("Web", &topic("Mid")))];
+    let fixture = bucket(&[], &states);
+    let (sweep, selection) = selection(&fixture, request(json!({"names": ["*"], "exclude": ["Web"]}))).await;
+    assert_eq!(["Api", "Mid", "Data"].map(|stack| fate(&selection, stack)), [Fate::Goes, Fate::NeedsAttention, Fate::Waits]);
+    let end =
+        check(&fixture, json!({"action": "summarize", "sweep": sweep, "selected": [select(&fixture, &sweep, 0).await]})).await;
+    assert_eq!((&end["error"], &end["output"]["waitingForOthers"]), (&json!("Partial"), &json!(1)));
+    assert!(end["output"]["nextStep"].as_str().unwrap().contains("for StillNeeded, tear down or change the stack"));
+    assert!(fixture.object(&sweep.report_page_key(0)).unwrap().contains("Mid in us-east-1 uses Topic in Link and stays"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_importer_goes_before_a_producer_that_needs_it() {
+    let states = [
+        ("Api", importing(naming("Api", "x"), "Base")),
+        ("Base", with(naming("Base", &topic("Api")), "outputs", json!({"Url": "x"}))),
+    ];
+    for (names, expected) in [("*", vec!["Api", "Base"]), ("Api", vec!["Api"])] {
+        let (_, selection) = selection(&bucket(&[], &states), request(json!({"names": [names]}))).await;
+        assert_eq!((chosen(&selection), selection.chosen[0].goes_with.len()), (expected, 0));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_neighbour_of_many_stacks_is_read_once_after_the_index() {
+    let links: BTreeMap<String, Value> = (0..5)
+        .map(|n| (format!("L{n}"), row("AWS::SSM::Parameter", &format!("l{n}"), json!({"Value": topic(&format!("S{n}"))}))))
+        .collect();
+    let fixture = bucket(&[], &[("Hub", state(json!(links)))]);
+    for stack in (0..5).map(|n| format!("S{n}")) {
+        fixture.put(&key(&stack), &naming(&stack, "x").to_string());
+    }
+    let (_, selection) = selection(&fixture, request(json!({"names": ["S*"]}))).await;
+    assert_eq!(selection.excluded.iter().filter(|excluded| excluded.waits()).count(), 5);
+    assert_eq!(fixture.calls().iter().filter(|call| **call == format!("GET {}", key("Hub"))).count(), 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stack_stays_if_one_that_needs_it_fails() {
+    for tied in [Tied::NeedsStore, Tied::Grants] {
+        let fixture = bucket(&[], &[("Data", data()), ("Api", api(tied))]);
+        let (sweep, selected) = begun(&fixture).await;
+        let first = wave(&fixture, &sweep, 0, &[]).await;
+        assert_eq!(stacks(&first), ["Api"]);
+        assert!(next(&fixture, &sweep, &first, |_| RunResult::Partial).await.items.is_empty());
+        let blocked = ("Data".into(), "Blocked".into(), "Api in us-east-1 needs it and is not deleted".into());
+        assert_eq!(summary(&fixture, &sweep, &selected).await[1], blocked);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_dry_run_counts_what_goes_earlier_as_gone() {
+    let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::Grants)), ("Mid", naming("Mid", TABLE))]);
+    let (sweep, _) = selection(&fixture, json!({"name": "old", "dryRun": true, "select": {"names": ["*"]}})).await;
+    let items = wave(&fixture, &sweep, 0, &[]).await.items;
+    assert_eq!((&items[2].request["stack"], &items[2].request["goesWith"]), (&json!("Data"), &json!(["Api", "Mid"])));
+}
+
+fn cycle() -> Fixture {
+    bucket(&[], &[("A", naming("A", &topic("B"))), ("B", naming("B", &topic("A")))])
+}
+
+/// `Partial` for the stack A is a teardown that only had to leave something for the other stack.
+async fn next(fixture: &Fixture, sweep: &Sweep, last: &WaveAnswer, ends: impl Fn(&str) -> RunResult) -> WaveAnswer {
+    let result = |item: &Item| {
+        let stack = item.request["stack"].as_str().unwrap();
+        let counts = Counts { blocked: 1, failed: usize::from(stack != "A"), ..Counts::default() };
+        StackResult { counts: Some(counts), ..StackResult::of(item.n, item.step, ends(stack), "") }
+    };
+    wave(fixture, sweep, last.step, &Vec::from_iter(last.items.iter().map(result))).await
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stack_of_a_cycle_is_torn_down_once_more_unless_the_other_failed_or_it_was_deployed() {
+    for (of_b, is_deployed, end_of_a) in
+        [(RunResult::Deleted, false, "Deleted"), (RunResult::Partial, false, "Partial"), (RunResult::Deleted, true, "Refused")]
+    {
+        let fixture = cycle();
+        let (sweep, selected) = begun(&fixture).await;
+        let checks = wave(&fixture, &sweep, 0, &[]).await;
+        let first = next(&fixture, &sweep, &checks, |_| RunResult::DryRun).await;
+        assert_eq!((stacks(&first), &first.items[0].request["goesWith"]), (vec!["A", "B"], &json!(["B"])));
+        let metadata = if is_deployed { BTreeMap::new() } else { Deployment { at: OLD, ..Deployment::default() }.metadata() };
+        let trimmed = Put { metadata, ..Put::json(with(naming("A", "x"), "lastModified", T.into()).to_string()) };
+        fixture.bucket.put(&key("A"), trimmed, When::Always).await.unwrap();
+        let second = next(&fixture, &sweep, &first, |stack| if stack == "A" { RunResult::Partial } else { of_b }).await;
+        if end_of_a == "Deleted" {
+            assert_eq!((stacks(&second), &second.items[0].request["expectedLastModified"]), (vec!["A"], &json!(T)));
+            assert_ne!(second.items[0].name, first.items[0].name);
+            assert!(next(&fixture, &sweep, &second, |_| RunResult::Deleted).await.items.is_empty());
+        } else {
+            assert!(second.items.is_empty());
+        }
+        assert_eq!(summary(&fixture, &sweep, &selected).await[0].1, end_of_a);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cycle_stays_whole_if_one_dry_run_is_not_clean() {
+    let fixture = cycle();
+    let (sweep, selected) = begun(&fixture).await;
+    let checks = wave(&fixture, &sweep, 0, &[]).await;
+    let ends = |stack: &str| if stack == "B" { RunResult::Refused } else { RunResult::DryRun };
+    assert!(next(&fixture, &sweep, &checks, ends).await.items.is_empty());
+    let rows = summary(&fixture, &sweep, &selected).await;
+    assert_eq!((rows[0].1.as_str(), rows[1].1.as_str()), ("Blocked", "Refused"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_limit_never_splits_a_cycle() {
+    for (limit, expected) in [(1, vec!["C"]), (2, vec!["A", "B"])] {
+        let total = with(request(json!({"names": ["*"]})), "totalLimit", limit.into());
+        for request in [request(json!({"names": ["*"], "limit": limit})), total] {
+            let fixture = cycle();
+            fixture.put(&key("C"), &naming("C", "x").to_string());
+            assert_eq!(chosen(&selection(&fixture, request).await.1), expected);
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_dry_run_with_goes_with_says_which_of_these_stacks_need_it() {
+    let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::NeedsStore)), ("Free", naming("Free", "x"))]);
+    let mut run = run("Data", "us-east-1", json!({"dryRun": true}));
+    run.goes_with = vec!["Api".into(), "Free".into()];
+    let mut segment = Segment::of(&fixture, run);
+    let mut answer = segment.plan().await;
+    if answer.output.is_none() {
+        segment.all(ebb_core::TaskOutcome::Checked(ebb_core::Preflight::Clear), &[]);
+        answer = segment.plan().await;
+    }
+    assert_eq!(answer.output.unwrap()["neededBy"], json!([{"stack": "Api", "region": "us-east-1", "imports": false}]));
+
+    fixture.put(&key("Api"), &api(Tied::Imports).to_string());
+    let refused = fixture.check(json!({"stack": "Data", "dryRun": true, "goesWith": ["Api"]})).await.output.unwrap();
+    assert_eq!((&refused["result"], &refused["neededBy"][0]["imports"]), (&json!("ActiveImports"), &json!(true)));
+    assert_eq!(refused.get("nextInputs"), None);
+}

@@ -1,0 +1,34 @@
+//! How other stacks are tied to a stack, by the comparison that its teardown makes. Sweeps and `ebb destroy` order stacks by this.
+
+use ebb_core::stays::neighbours::{Claims, Tie, TieKind, ties};
+use ebb_core::{Result, root_of};
+use ebb_store::{Content, IndexedState, at_once};
+
+use crate::neighbours::Neighbourhood;
+use crate::survey::Survey;
+
+/// The ties that can order stacks. `states` have their prefixes, and may include the stack's own. One that the bucket does not give
+/// out is left to the teardown, which it refuses.
+pub(crate) async fn ties_to(at: Neighbourhood<'_>, survey: &Survey, states: &[(String, IndexedState)]) -> Result<Vec<Tie>> {
+    let run = at.run;
+    let claims = &Claims::of(survey.graph.nodes(), &run.region, &survey.exports.ids).in_account(&run.account);
+    let matters = |(prefix, IndexedState { listed, content }): &&(String, IndexedState)| {
+        let is_here = *prefix == run.prefix && listed.region.as_ref().is_none_or(|region| *region == run.region);
+        match content {
+            _ if is_here && root_of(&listed.stack) == root_of(&run.stack) => false,
+            Content::Withheld(_) => false,
+            Content::Summary(entry) if listed.region.is_some() => {
+                let mut imports = entry.summary.imports.iter();
+                imports.any(|import| root_of(&import.source_stack) == root_of(&run.stack)) || claims.may_overlap(&entry.summary)
+            }
+            _ => true,
+        }
+    };
+    let others: Vec<_> = states.iter().filter(matters).collect();
+    let checks: Vec<_> = others.iter().map(|(prefix, state)| at.see(claims, prefix, state)).collect();
+    let mut seen = Vec::with_capacity(others.len());
+    for ((prefix, _), answer) in others.iter().zip(at_once(checks).await) {
+        seen.push(answer.map_err(|why| at.not_known(prefix, &why))?.0);
+    }
+    Ok(ties(run, &survey.exports, &seen).into_iter().filter(|tie| tie.kind != TieKind::Watches).collect())
+}
