@@ -17,7 +17,7 @@ pub(crate) struct NextCommand {
 }
 
 /// The fields that are words of their own in a message, and their flags.
-const OPTIONS: [(&str, &str); 15] = [
+const OPTIONS: [(&str, &str); 16] = [
     ("removeProtection", "--remove-protection"),
     ("deleteData", "--delete-data"),
     ("deleteRetained", "--delete-retained"),
@@ -31,6 +31,7 @@ const OPTIONS: [(&str, &str); 15] = [
     ("resourceTimeout", "--resource-timeout"),
     ("retainResources", "--retain-resource"),
     ("confirmResources", "--confirm-resource"),
+    ("goesWith", "--goes-with"),
     ("ifExists", "--if-exists"),
     ("totalLimit", "--total-limit"),
 ];
@@ -198,6 +199,10 @@ mod tests {
             ("S has state in a, b: set `region` to one of them", "S has state in a, b: set --stack-region to one of them"),
             (r#"needs `deleteData`: add "deleteData": true"#, "needs --delete-data: add --delete-data"),
             ("set removeProtection, or skipGuarded.", "set --remove-protection, or --skip-guarded."),
+            (
+                "Or leave Jobs in AWS with retainResources, or delete Jobs anyway with confirmResources. Name stacks in goesWith",
+                "Or leave Jobs in AWS with --retain-resource, or delete Jobs anyway with --confirm-resource. Name stacks in --goes-with",
+            ),
             ("the bucket of S/deleteData in this region", "the bucket of S/deleteData in this region"),
             (r#"Did you mean Shop in x? Then start again with "stack": "Shop", "region": "x""#, "Did you mean Shop in x?"),
             (
@@ -218,7 +223,8 @@ mod tests {
     fn a_printed_command_makes_the_input_that_the_app_offers() {
         let mut input = json!({
             "stack": "Shop~Db", "confirm": "Shop~Db", "region": "us-west-2", "prefix": "-a b/$(c)'", "lockWait": 60, "ifExists": true,
-            "retainResources": ["Shop~Db~A/Table", "Queue"], "confirmResources": ["Role"], "deleteRetained": true, "deleteLogs": true,
+            "retainResources": ["Shop~Db~A/Table", "Queue"], "confirmResources": ["Role"], "goesWith": ["us-east-1/Api"],
+            "deleteRetained": true, "deleteLogs": true,
             "resourceTimeout": ["45m", "AWS::RDS::DBCluster=3h"],
         });
         for (name, value) in json!(Options::default()).as_object().unwrap() {

@@ -77,9 +77,9 @@ pub(crate) fn stacks(output: &SweepOutput, screen: &Screen) {
     }
 }
 
-/// Whether the stack meets the conditions that the person gave: a guardrail or a keep holds it, or it was deployed after the plan.
+/// Whether the stack meets the conditions that the person gave: a guardrail, a keep or another stack holds it, or it was deployed after the plan.
 fn is_worth_a_line(stack: &Excluded) -> bool {
-    stack.code == RunResult::Refused.name() || stack.reason.contains("`deployedBefore`")
+    stack.code == RunResult::Refused.name() || stack.waits() || stack.reason.contains("`deployedBefore`")
 }
 
 fn row(stack: &StackReport, screen: &Screen) -> Vec<String> {

@@ -17,7 +17,7 @@ pub(crate) struct PlanArgs {
 
 #[derive(clap::Args)]
 pub(crate) struct DestroyArgs {
-    /// The stacks' names, as cdkd shows them. A stack goes before those that it imports from
+    /// The stacks' names, as cdkd shows them. A stack goes before those that it imports from or needs
     #[arg(required = true, value_name = "STACK")]
     pub(crate) stacks: Vec<String>,
     /// Do not ask
@@ -46,6 +46,9 @@ pub(crate) struct TeardownFlags {
     /// Delete this resource although it was created again or changed since the deployment
     #[arg(long, value_name = "ID", help_heading = ALLOWS)]
     confirm_resource: Vec<String>,
+    /// Delete what this other stack names, because you tear it down next: Stack, or region/Stack
+    #[arg(long, value_name = "STACK", help_heading = ALLOWS)]
+    goes_with: Vec<String>,
     /// Tear down a nested stack without its parent
     #[arg(long, help_heading = ALLOWS)]
     allow_nested_child: bool,
@@ -64,6 +67,7 @@ impl TeardownFlags {
         set(&mut request, "allowNestedChild", self.allow_nested_child);
         set(&mut request, "retainResources", &self.retain_resource);
         set(&mut request, "confirmResources", &self.confirm_resource);
+        set(&mut request, "goesWith", &self.goes_with);
         Request::parse(&request.to_string())?;
         Ok(request)
     }

@@ -1,9 +1,11 @@
 //! `ebb plan` and `ebb destroy`.
 
 mod flags;
+mod order;
 pub(crate) mod progress;
 pub(crate) mod route;
 mod sender;
+mod several;
 pub(crate) mod show;
 
 use std::collections::VecDeque;
@@ -12,6 +14,7 @@ use ebb_core::{RunOutput, RunResult};
 pub(crate) use flags::{DestroyArgs, PlanArgs};
 use route::{Route, Wait};
 use serde_json::Value;
+use several::Several;
 
 use crate::args::Global;
 use crate::ended::Ended;
@@ -30,24 +33,30 @@ pub(crate) async fn plan(args: &PlanArgs, global: &Global, screen: &Screen) -> R
     Ok(show::end(ended, &request, global, screen))
 }
 
-/// Tears the stacks down one after the other. One that fails does not keep the others.
+/// Tears the stacks down one after the other. One that fails keeps only those that it needs.
 pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let named = args.stacks.iter().enumerate().filter(|(n, stack)| !args.stacks[..*n].contains(stack));
     let mut requests = named.map(|(_, stack)| args.flags.request(stack)).collect::<Result<VecDeque<Value>>>()?;
     let route = Route::find(global, args.flags.answer_timeout).await?;
     requests.iter_mut().for_each(|request| route.complete(request, &args.flags.at.place));
     let destroy = Destroy { args, route, global, screen };
+    if let Some(several) = Several::of(&destroy, requests.make_contiguous()).await? {
+        return several.tear_down().await;
+    }
+    // An older app does not say which stacks need each other, and only its refusals give an order.
     let (mut code, mut put_off) = (0, 0);
     while let Some(request) = requests.pop_front() {
         // It may go after each of the others that has not been put off since the last teardown.
-        match destroy.one(request.clone(), put_off < requests.len()).await? {
-            Turn::Ended(ended) => (code, put_off) = (worse(code, ended), 0),
-            Turn::Later => {
+        let ended = match destroy.prepare(request.clone(), put_off < requests.len()).await? {
+            Prepared::Ready(request) => destroy.start(&request, destroy.wait()).await?,
+            Prepared::Ended(ended) => Some(ended),
+            Prepared::Later => {
                 put_off += 1;
                 requests.push_back(request);
                 continue;
             }
-        }
+        };
+        (code, put_off) = (worse(code, ended.map_or(0, |ended| show::end(ended, &request, global, screen))), 0);
         if !requests.is_empty() {
             screen.line("");
         }
@@ -62,45 +71,58 @@ struct Destroy<'a> {
     screen: &'a Screen,
 }
 
-enum Turn {
-    Ended(ExitCode),
+enum Prepared {
+    /// The request, bound to its plan.
+    Ready(Value),
+    Ended(Ended),
     /// Another stack imports from it, which may be one of those that are named.
     Later,
 }
 
 impl Destroy<'_> {
-    async fn one(&self, mut request: Value, may_wait: bool) -> Result<Turn> {
-        let Destroy { args, route, global, screen } = self;
-        let stack = request["stack"].as_str().unwrap_or_default().to_owned();
+    /// Shows the plan, and asks.
+    async fn prepare(&self, mut request: Value, may_wait: bool) -> Result<Prepared> {
+        let Destroy { args, route, screen, .. } = self;
         // Whoever waits for a lock expects the state to change. By event, each plan would be a mail to the app's owner.
         let is_blind = args.yes && (args.flags.options.lock_wait.is_some_and(|wait| wait > 0) || route.is_by_event());
         if !is_blind || may_wait {
             let plan = route.plan(&request, screen).await?;
             if plan.ended.is(RunResult::ActiveImports) && may_wait {
-                return Ok(Turn::Later);
+                return Ok(Prepared::Later);
             }
             if !is_blind {
                 show::plan(&plan, &request, screen);
                 if !plan.ended.is(RunResult::DryRun) {
-                    return Ok(Turn::Ended(show::end(plan.ended, &request, global, screen)));
+                    return Ok(Prepared::Ended(plan.ended));
                 }
                 // With --yes the teardown itself refuses, so that the app's owner hears of it.
                 if !args.yes && foreseen(&plan.ended, &request) == 1 {
-                    return Ok(Turn::Ended(show::end(refused(plan.ended), &request, global, screen)));
+                    return Ok(Prepared::Ended(refused(plan.ended)));
                 }
                 plan.bind(&mut request)?;
             }
         }
-        if !args.yes {
-            screen.confirm(&format!("tear down {stack}"), &stack).await?;
-        }
-        screen.line("");
-        let wait = if args.no_wait { Wait::UntilStarted } else { Wait::UntilEnded };
-        Ok(Turn::Ended(match route.tear_down(&request, wait, screen).await? {
-            Some(ended) => show::end(ended, &request, global, screen),
-            None => 0,
-        }))
+        self.confirm(&request).await?;
+        Ok(Prepared::Ready(request))
     }
+
+    async fn confirm(&self, request: &Value) -> Result<()> {
+        let stack = stack_of(request);
+        if self.args.yes { Ok(()) } else { self.screen.confirm(&format!("tear down {stack}"), stack).await }
+    }
+
+    async fn start(&self, request: &Value, wait: Wait) -> Result<Option<Ended>> {
+        self.screen.line("");
+        self.route.tear_down(request, wait, self.screen).await
+    }
+
+    fn wait(&self) -> Wait {
+        if self.args.no_wait { Wait::UntilStarted } else { Wait::UntilEnded }
+    }
+}
+
+fn stack_of(request: &Value) -> &str {
+    request["stack"].as_str().unwrap_or_default()
 }
 
 /// The exit code of the teardown that would follow a dry run.
