@@ -188,10 +188,8 @@ def test_a_sweep_keeps_what_a_stack_of_a_cycle_names_if_that_stack_stays(app, st
     if obstacle == "lock":
         app.put(f"cdkd/{second.name}/{REGION}/lock.json", {"owner": "jo@build:7", "timestamp": 1, "expiresAt": 32503680000000})
     found = app.sweep({"name": "pair", "confirm": "pair", "select": {"stacks": [first.name, second.name]}})
-    if obstacle == "lock":
-        assert found["status"] == "FAILED" and (first.survivors(), second.survivors()) == (["Key"], ["Photos", "UsesKey"])
-    elif obstacle == "data":
-        assert "Photos" in second.survivors() and first.survivors() == ["Key"]
+    if obstacle:
+        assert found["status"] == "FAILED" and (first.survivors(), second.survivors()) == (list(first.rows), list(second.rows))
     else:
         assert found["status"] == "SUCCEEDED" and first.survivors() == second.survivors() == []
 

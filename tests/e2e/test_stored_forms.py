@@ -32,7 +32,7 @@ def form(key, stored):
 
 @pytest.fixture(scope="module")
 def objects():
-    """What the executions of d5b45fc store today, a teardown that retains a resource, and one for another account."""
+    """What the executions of d5b45fc store today, a teardown that retains a resource, and two for another account."""
     with Emulator() as emulator:
         app = replay(emulator, "d5b45fc", EXECUTIONS["d5b45fc"], AllowedTargetRoles=TARGET["roleArn"], EventAccounts=OTHER).app
         stack = seed.StackBuilder(emulator, "Retaining")
@@ -42,8 +42,14 @@ def objects():
         emulator.client("s3", account=OTHER).create_bucket(Bucket=STATE)
         answer = answer_to(app, OTHER, with_parameter(OtherStack(emulator, "Asked")).name)
         assert answer["output"]["result"] == "Deleted"
+        data, api = (with_parameter(OtherStack(emulator, name)) for name in ("Data", "Api"))
+        api.rows["Setting"]["properties"]["Value"] = data.arn(seed.topic(data, "News"))
+        data.write()
+        api.write()
+        ordering = answer_to(app, OTHER, data.name, dryRun=True, goesWith=[api.name])
+        assert [other["stack"] for other in ordering["output"]["neededBy"]] == [api.name]
         own = {key: app.read(key) for key in app.keys("ebb/") if re.match(r"ebb/(runs|sweeps|leftovers|retained|index)/.*\.json$", key)}
-        return own | {f"ebb/answers/{answer['output']['runId']}.json": json.dumps(answer).encode()}
+        return own | {f"ebb/answers/{one['output']['runId']}.json": json.dumps(one).encode() for one in (answer, ordering)}
 
 
 def recorded(folders):
@@ -85,7 +91,7 @@ def test_a_stored_form_that_changes_gets_a_new_version_and_a_fixture(objects):
 
 
 def test_an_answer_has_what_the_ebb_of_a_release_reads(objects):
-    (now,) = (json.loads(body) for key, body in objects.items() if key.startswith("ebb/answers/"))
+    (now,) = (json.loads(body) for key, body in objects.items() if key.startswith("ebb/answers/") and b"neededBy" not in body)
     (path,) = RELEASED.glob("1f67e34/bucket/ebb/answers/*.json")
     # An event gives its execution a random name.
     then = json.loads(re.sub(r"emulator-[0-9a-f]{12}", now["execution"].rpartition(":")[2], path.read_text()))

@@ -43,6 +43,8 @@ def ended(app: App, name: str) -> float:
 def test_a_consumer_is_deleted_before_its_producer(app: App, name: Callable[[str], str], exporter_first: bool) -> None:
     net, web, job = name("Net"), name("Web"), name("Job")
     stacks = [fleet.stack(app.emulator, net), fleet.stack(app.emulator, web, imports=[net]), fleet.stack(app.emulator, job, reads=[net])]
+    stacks[2].rows["First"]["properties"]["Value"] = stacks[0].arn("Jobs")
+    stacks[2].write(outputReads=[{"sourceStack": net, "sourceRegion": REGION, "outputName": "Url"}])
     assert error(app.tear_down(net)) == ("FAILED", "ActiveImports"), "a single teardown is refused"
     listed = [net, web, job] if exporter_first else [job, web, net]
     found = app.sweep(asked("pair", stacks=listed))

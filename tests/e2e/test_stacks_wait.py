@@ -1,0 +1,177 @@
+"""A stack that another one needs waits for it, in a sweep and in `ebb destroy A B`. The services' APIs judge."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Iterator
+
+import pytest
+
+import fleet
+from app import ARTIFACTS, REGION, App, error, outcome
+from emulator import Emulator, seed
+from emulator.command import Command
+
+BOTH_WAYS = pytest.mark.parametrize("way", ["sweep", "destroy"])
+
+
+@pytest.fixture(scope="module")
+def app() -> Iterator[App]:
+    with Emulator(wait_scale=0.02) as emulator:
+        yield App.deployed(emulator)
+
+
+@pytest.fixture
+def ebb(app, tmp_path):
+    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
+
+
+@pytest.fixture
+def stacks(app, name):
+    return lambda *titles: [seed.StackBuilder(app.emulator, name(title)) for title in titles]
+
+
+@pytest.fixture
+def goes(app, ebb):
+    """Tears the stacks down in one of the two ways. Returns whether that was green."""
+
+    def run(way, *chosen):
+        if way == "sweep":
+            return app.sweep(asked(*chosen))["status"] == "SUCCEEDED"
+        return ebb("destroy", *(stack.name for stack in chosen), "--yes").code == 0
+
+    return run
+
+
+def asked(*chosen, **select):
+    return {"name": "night", "confirm": "night", "select": {"stacks": [stack.name for stack in chosen], **select}}
+
+
+def link(stack, logical, value):
+    seed.parameter(stack, logical)
+    stack.rows[logical]["properties"]["Value"] = value
+
+
+def write(*written, hours_old=100):
+    for stack in written:
+        stack.write(lastModified=int(time.time() * 1000 - hours_old * fleet.HOUR))
+
+
+def is_whole(app, stack):
+    return stack.survivors() == list(stack.rows) == list(app.state(stack.name)["resources"])
+
+
+def encrypted_table(stack, key_arn, **fields):
+    seed.table(stack, "Orders", **fields)
+    stack.rows["Orders"]["properties"]["SSESpecification"] = {"SSEEnabled": True, "SSEType": "KMS", "KMSMasterKeyId": key_arn}
+
+
+def keys_and_store(stacks, *, is_cycle, **fields):
+    """The policy of the key names the table that it encrypts. In a cycle, the key's stack also needs a topic of the other."""
+    keys, store = stacks("Keys", "Store")
+    encrypted_table(store, keys.arn(seed.key(keys, "Key")), **fields)
+    statement = {"Effect": "Allow", "Principal": "*", "Action": "kms:*", "Condition": {"ArnEquals": {"aws:SourceArn": store.arn("Orders")}}}
+    keys.rows["Key"]["properties"]["KeyPolicy"] = {"Statement": [statement]}
+    if is_cycle:
+        link(keys, "Alerts", store.arn(seed.topic(store, "Alerts")))
+    write(keys, store)
+    return keys, store
+
+
+@BOTH_WAYS
+@pytest.mark.parametrize("is_cycle", [False, True])
+def test_the_key_of_retained_data_stays(app, stacks, goes, way, is_cycle):
+    keys, store = keys_and_store(stacks, is_cycle=is_cycle, deletionPolicy="Retain")
+    assert goes(way, keys, store)
+    assert (keys.survivors(), store.survivors()) == (["Key"], ["Orders"])
+    assert app.state(keys.name) is None and app.state(store.name) is None
+
+
+@BOTH_WAYS
+@pytest.mark.parametrize("fails", [False, True])
+def test_the_key_of_a_cycle_goes_only_after_its_data(app, stacks, goes, way, fails):
+    keys, store = keys_and_store(stacks, is_cycle=True)
+    fault = {"code": "AccessDeniedException", "status": 400} if fails else {"delay_ms": 3000}
+    app.emulator.add_faults({"service": "dynamodb", "action": "DeleteTable", "match": store.name, "forever": True, **fault})
+    try:
+        assert goes(way, keys, store) != fails
+    finally:
+        app.emulator.remove_faults()
+    assert (keys.survivors(), store.survivors()) == ((["Key"], ["Orders"]) if fails else ([], []))
+    assert list((app.state(keys.name) or {"resources": []})["resources"]) == keys.survivors()
+
+
+@BOTH_WAYS
+@pytest.mark.parametrize("tie", ["property", "policy"])
+def test_a_keep_keeps_what_the_stack_uses(app, ebb, stacks, goes, way, tie):
+    data, api = stacks("Data", "Api")
+    seed.queue(data, "Jobs")
+    seed.table(data, "Orders")
+    if tie == "property":
+        link(api, "Jobs", data.arn("Jobs"))
+    else:
+        seed.policy(api, "Grant", seed.role(api, "Runs"), ["dynamodb:GetItem"], data.arn("Orders"))
+    write(data, api)
+    assert ebb("keep", api.name, "--for", "3d").code == 0
+    assert goes(way, data, api) == (way == "sweep")
+    assert is_whole(app, data) and is_whole(app, api)
+
+    assert ebb("release", api.name).code == 0
+    assert goes(way, data, api) and data.survivors() == api.survivors() == []
+
+
+def data_and_api(stacks):
+    data, api = stacks("Data", "Api")
+    link(api, "Orders", data.arn(seed.table(data, "Orders")))
+    write(data, api)
+    return data, api
+
+
+def test_a_stack_waits_for_a_younger_one_and_the_mail_says_so(app, stacks):
+    data, api = data_and_api(stacks)
+    write(api, hours_old=1)
+    found = app.sweep(asked(data, api, olderThan="72h"))
+    assert outcome(found) == ("SUCCEEDED", "NothingToDo") and is_whole(app, data)
+    assert f"{api.name} in {REGION} uses Orders in Orders" in json.dumps(app.notification(found["executionArn"]))
+
+    found = app.sweep(asked(data))
+    assert error(found) == ("FAILED", "Partial") and found["output"]["excluded"][0]["problem"] == "StillNeeded"
+    assert is_whole(app, data)
+
+    write(api)
+    assert outcome(app.sweep(asked(data, api, olderThan="72h"))) == ("SUCCEEDED", "Deleted")
+    assert data.survivors() == api.survivors() == []
+
+
+def test_destroy_deletes_the_user_of_a_table_first(ebb, stacks):
+    data, api = data_and_api(stacks)
+    ran = ebb("destroy", data.name, api.name, "--yes", "--json")
+    assert (ran.code, [json.loads(line)["stack"] for line in ran.out.splitlines()]) == (0, [api.name, data.name])
+    assert data.survivors() == api.survivors() == []
+
+
+def test_a_refusal_names_flags_and_goes_with_is_a_way_out(app, ebb, stacks):
+    data, api = stacks("Data", "Api")
+    link(api, "Jobs", data.arn(seed.queue(data, "Jobs")))
+    write(data, api)
+    ran = ebb("destroy", data.name, "--yes")
+    assert ran.code == 2 and is_whole(app, data)
+    assert all(flag in ran.out + ran.err for flag in ("--retain-resource", "--confirm-resource", "--goes-with"))
+    assert ebb("destroy", data.name, "--yes", "--goes-with", api.name).code == 0 and data.survivors() == []
+
+
+def test_a_dry_run_counts_the_contents_of_earlier_stacks_as_gone(app, stacks, goes):
+    platform, preview = stacks("Platform", "Preview")
+    seed.bus_with_rule(platform, "Bus", seed.queue(platform, "Jobs"))
+    preview.rows["Bus"] = platform.rows["Bus"]
+    seed.rule(preview, "Listens", seed.queue(preview, "Jobs"), bus="Bus")
+    del preview.rows["Bus"]
+    preview.rows["Listens"]["dependencies"].remove("Bus")
+    write(platform, preview)
+    assert app.tear_down(platform.name, dryRun=True)["output"]["plan"]["left"], "by itself, the bus would stay"
+
+    request = {"name": "night", "dryRun": True, "select": asked(platform, preview)["select"]}
+    output = app.sweep(request)["output"]
+    assert (output["counts"]["planned"], output["partly"], output["guarded"]) == (2, 0, 0)
+    assert goes("sweep", platform, preview) and platform.survivors() == preview.survivors() == []
