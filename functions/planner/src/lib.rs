@@ -4,6 +4,7 @@
 
 mod bucket_key;
 mod check;
+mod emptied;
 mod extended_rights;
 mod if_exists;
 mod journals;

@@ -19,6 +19,7 @@ use ebb_store::kept_file::check_kept;
 use ebb_store::prefixes::{AllStates, Prefixes};
 use ebb_store::{Content, IndexedState, StateIndex, at_once};
 
+use crate::emptied::Emptied;
 use crate::leftovers::named_logs;
 
 /// The states of the nested stacks that stay when the run ends, by stack.
@@ -28,6 +29,7 @@ pub(crate) type Inside = BTreeMap<String, StateDoc>;
 pub(crate) struct Found {
     pub(crate) verdict: Verdict,
     pub(crate) log_groups: NamedLogs,
+    emptied: Emptied,
 }
 
 #[derive(Clone, Copy)]
@@ -56,6 +58,7 @@ impl Found {
         record.warnings.splice(0..0, new);
         plan::share(record, graph, critical_path, &self.verdict.shared);
         plan::keep_for_others(record, graph, &self.verdict.needed);
+        self.emptied.apply(record);
     }
 }
 
@@ -100,7 +103,7 @@ impl Neighbourhood<'_> {
         }));
         let mut verdict = neighbours::judge(run, nodes, exports, &seen)?;
         verdict.warnings.extend(warnings);
-        Ok(Found { verdict, log_groups: named_logs(states.iter().map(|(_, state)| state)) })
+        Ok(Found { verdict, emptied: Emptied::by(&seen), log_groups: named_logs(states.iter().map(|(_, state)| state)) })
     }
 
     pub(crate) fn not_known(self, prefix: &str, why: &RunError) -> RunError {
