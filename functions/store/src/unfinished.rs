@@ -41,7 +41,7 @@ impl Unfinished {
         self.journal.as_ref().is_some_and(Journal::has_creates)
     }
 
-    /// Says that the journal may record more than Ebb knows. cdkd, too, deletes such a journal with the state.
+    /// Says that the journal may record more than Ebb knows.
     pub fn warning(&self, key: &StackKey) -> Option<String> {
         let is_unread = self.has_journal && self.journal.as_ref().is_none_or(Journal::is_newer);
         is_unread

@@ -1,8 +1,8 @@
 //! Deletes the files of a stack without resources: the ledgers, then the state, then the rollback journal.
 
 use ebb_core::base::text;
-use ebb_core::cdkd::state::{Belonging, peek_region};
-use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Result, RunError, RunRecord, RunResult, StackKey};
+use ebb_core::cdkd::state::{Belonging, Journal, peek_region};
+use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Put, Result, RunError, RunRecord, RunResult, StackKey, When};
 use futures::future::join;
 
 use super::legacy::{LegacyState, unreadable};
@@ -93,19 +93,36 @@ pub async fn may_have_journal(bucket: &dyn Bucket, key: &StackKey) -> bool {
     !matches!(join(bucket.get(&journal), bucket.versions(&journal)).await, (Ok(None), Ok(versions)) if versions.iter().all(|version| version.latest))
 }
 
-/// Deletes the rollback journal of a failed deploy and its old versions: a later rollback would apply it to a new stack.
-/// Returns warnings.
+/// Deletes the rollback journal of a failed deploy and its old versions: a later rollback would apply it to a new stack. One that
+/// Ebb cannot read may be the only record of a resource, so it is moved aside and keeps its old versions. Returns warnings.
 pub async fn delete_journal(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Vec<String> {
     let journal = key.rollback_journal();
+    let aside = format!("{journal}.unread-");
     let warn = |why: String| vec![text::display(&format!("{journal} was not deleted: {why}"))];
     let (found, versions) = join(bucket.get(&journal), bucket.versions(&journal)).await;
-    match found {
-        // Its old versions may still exist.
-        Ok(None) => purge_listed(bucket, &journal, versions).await.into_iter().collect(),
-        Ok(Some(object)) => match if_unchanged::delete(bucket, clock, &journal, &object.etag).await {
-            Ok(()) => purge(bucket, &journal).await.into_iter().collect(),
-            Err(error) => warn(error.to_string()),
-        },
-        Err(error) => warn(error.to_string()),
+    let object = match found {
+        Ok(Some(object)) => object,
+        // Its old versions may still exist. They stay if an earlier call has moved it aside.
+        Ok(None) => {
+            return match bucket.list(&aside, None, 1).await {
+                Ok(copies) if copies.keys.is_empty() => purge_listed(bucket, &journal, versions).await.into_iter().collect(),
+                Ok(_) => Vec::new(),
+                Err(error) => vec![text::display(&format!("the old versions of {journal} were not deleted: {error}"))],
+            };
+        }
+        Err(error) => return warn(error.to_string()),
+    };
+    let is_unread = Journal::parse(&object.body).is_none_or(|journal| journal.is_newer());
+    let copy = is_unread.then(|| format!("{aside}{}", &text::digest(&object.body)[..12]));
+    if let Some(copy) = &copy
+        && let Err(error) = bucket.put(copy, Put::json(object.body), When::Absent).await
+        && error.kind != BucketErrorKind::Precondition
+    {
+        return warn(error.to_string());
+    }
+    match (if_unchanged::delete(bucket, clock, &journal, &object.etag).await, copy) {
+        (Ok(()), None) => purge(bucket, &journal).await.into_iter().collect(),
+        (Ok(()), Some(copy)) => vec![text::display(&format!("the rollback journal that Ebb cannot read is now {copy}"))],
+        (Err(error), _) => warn(error.to_string()),
     }
 }
