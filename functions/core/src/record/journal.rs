@@ -7,7 +7,7 @@ use crate::cdkd::state::{Journal, KeptBy};
 
 impl Journal {
     /// The journal of `stack` without the creates whose resources the run has deleted or left to another stack, and with `Retain`
-    /// for those that it keeps.
+    /// for those that it keeps. What may be someone else's is marked as that.
     pub fn after(&self, record: &RunRecord, stack: &str) -> Journal {
         let gone: Vec<&str> = record.deleted_in(stack).collect();
         let gone: Vec<_> = record.in_stack(stack).filter(|(id, _)| gone.contains(id)).collect();
@@ -23,6 +23,10 @@ impl Journal {
             name if record.retained_by_request_in(stack).any(|id| id == name) => Some(KeptBy::Request),
             name => record.kept_keys_in(stack).any(|id| id == name).then_some(KeptBy::Data),
         };
-        self.rewritten(is_gone, kept)
+        let is_doubtful = |row: &Row| {
+            let id = format!("{stack}/{}", row.logical_id);
+            record.orphans.contains(&id) && !record.resources.contains_key(&id)
+        };
+        self.rewritten(is_gone, kept).doubting(is_doubtful)
     }
 }

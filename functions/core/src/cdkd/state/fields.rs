@@ -28,7 +28,7 @@ const OF_RESOURCE: &[&str] = &[
 ];
 #[rustfmt::skip]
 const OF_SUPERSEDED: &[&str] = &[
-    "finalSnapshotIdentifier", "forceDataDelete", "identity", "logicalId", "skipFinalSnapshot", "state", "supersededAt",
+    "ebbDoubtful", "finalSnapshotIdentifier", "forceDataDelete", "identity", "logicalId", "skipFinalSnapshot", "state", "supersededAt",
     "updateReplacePolicy",
 ];
 /// The fields that Ebb itself writes begin with this.

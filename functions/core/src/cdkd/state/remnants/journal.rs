@@ -109,6 +109,20 @@ impl Journal {
         after
     }
 
+    /// The journal with cdkd's own note that something else may own the resources of these creates. What shows that now may be
+    /// deleted before the next run.
+    pub(crate) fn doubting(mut self, is_doubtful: impl Fn(&Row) -> bool) -> Journal {
+        for segment in self.0["segments"].as_array_mut().into_iter().flatten() {
+            let found = segment.clone();
+            for operation in segment.get_mut(FAILED).and_then(Value::as_array_mut).into_iter().flatten() {
+                if row_of(operation, &found).is_some_and(|row| is_doubtful(&row)) {
+                    operation[CREATED] = json!(false);
+                }
+            }
+        }
+        self
+    }
+
     pub fn to_body(&self) -> Vec<u8> {
         format!("{:#}", self.0).into_bytes()
     }

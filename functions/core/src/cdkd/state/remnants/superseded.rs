@@ -12,16 +12,19 @@ use crate::cdkd::state::{RETAINED_BY_REQUEST, Row, StateDoc};
 
 const FIELD: &str = "supersededResources";
 const MARK: &str = "@replaced-";
+/// A teardown has left the old copy alone, because a resource of the stack had the same ID.
+const DOUBTFUL: &str = "ebbDoubtful";
 const POLICY: &str = "updateReplacePolicy";
 
 impl StateDoc {
     pub(super) fn add_superseded(&mut self) {
-        let rows: Vec<Row> = self.superseded_entries().into_iter().map(row_of).collect();
+        let read = |entry: &RawValue| (row_of(entry), value_of(entry)[DOUBTFUL] == true);
+        let rows: Vec<(Row, bool)> = self.superseded_entries().into_iter().map(read).collect();
         if rows.is_empty() {
             return;
         }
         let current: Vec<Row> = self.rows().collect();
-        for row in rows {
+        for (row, was_doubtful) in rows {
             if row.address().is_err() {
                 self.add_remnant(row);
             } else if current.iter().any(|other| other.is_same_resource(&row)) {
@@ -30,6 +33,8 @@ impl StateDoc {
             } else if current.iter().any(|other| other.physical_id == row.physical_id) {
                 // Two types can share their names, and cdkd never deletes an ID that a resource of the stack has.
                 self.add_doubtful(row, "a replacement left it, and a resource of the stack has the same ID");
+            } else if was_doubtful {
+                self.add_doubtful(row, "a replacement left it, and a resource of the stack had the same ID");
             } else {
                 self.add_remnant(row);
             }
@@ -57,9 +62,14 @@ impl StateDoc {
     pub(super) fn trim_superseded(&self, top: &mut IndexMap<&str, String>, deleted: &BTreeSet<&str>) {
         let all = self.superseded_entries();
         let goes = |id: &str| deleted.contains(id) || self.remnants.taken_back.contains(id);
-        let left: Vec<&str> = all.iter().filter(|entry| !goes(&row_of(entry).logical_id)).map(|entry| entry.get()).collect();
+        let after = |entry: &&RawValue| {
+            let id = row_of(entry).logical_id;
+            let marked = self.remnants.doubtful.contains_key(&id).then(|| row_with(entry, &[(DOUBTFUL, json!(true))]).ok());
+            (!goes(&id)).then(|| marked.flatten().as_deref().unwrap_or(*entry).get().to_owned())
+        };
+        let left: Vec<String> = all.iter().filter_map(after).collect();
         match left.len() {
-            length if length == all.len() => {}
+            _ if left.iter().map(String::as_str).eq(all.iter().map(|entry| entry.get())) => {}
             0 => drop(top.shift_remove(FIELD)),
             _ => drop(top.insert(FIELD, format!("[{}]", left.join(",")))),
         }
