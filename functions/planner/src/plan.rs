@@ -241,6 +241,7 @@ impl Planner<'_> {
         match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports, &Inside::new()).await {
             Ok(found) => {
                 found.apply(record, graph, critical_path);
+                record.note_adoptable(graph.nodes(), |id| found.verdict.shared.contains_key(id));
                 record.traces.keep_logs_of_others(&found.log_groups, &self.run.region);
             }
             Err(run_error) if run_error.run_result == RunResult::ActiveImports => _ = record.run_error.get_or_insert(run_error),
@@ -309,12 +310,12 @@ impl Planner<'_> {
         // These warnings are first, because the execution's output shows only the first ones.
         record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.warnings));
         record.remains = survey.remains;
-        record.note_adoptable(survey.graph.nodes(), |id| survey.found.verdict.shared.contains_key(id));
         record.exports = survey.exports;
         record.deployment = deployment;
         record.planned_state = planned_state;
         (record.neighbours_at, record.deployed_at) = (record.at, deployed_at);
         survey.found.apply(&mut record, &survey.graph, &CriticalPath::of(&survey.graph));
+        record.note_adoptable(survey.graph.nodes(), |id| survey.found.verdict.shared.contains_key(id));
         for (id, run_error) in survey.broken {
             if let Some(row) = record.resources.get_mut(&id).filter(|row| row.status == Status::Waiting)
                 && row.change(Status::Failed, record.at).is_ok()

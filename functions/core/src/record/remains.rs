@@ -25,7 +25,7 @@ pub struct Remains {
 }
 
 impl RunRecord {
-    /// Notes in the first record which resources belong into `retained.json`. An entry lets the next deployment adopt the resource,
+    /// Notes, after each look at the neighbours, which resources belong into `retained.json`. An entry lets the next deployment adopt the resource,
     /// so none gets one that may be someone else's: one that another stack records, or that `retainResources` names, which is the
     /// way out for a resource that was created again or changed.
     pub fn note_adoptable(&mut self, nodes: &[Node], is_shared: impl Fn(&str) -> bool) {
