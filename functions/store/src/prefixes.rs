@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use ebb_core::base::text;
-use ebb_core::cdkd::keys::parse_state_key;
+use ebb_core::cdkd::keys::{is_beside_state, parse_state_key};
 use ebb_core::cdkd::state::marked_prefix;
 use ebb_core::stays::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
 use ebb_core::stays::neighbours::shown_prefix;
@@ -16,8 +16,8 @@ use futures::future::{join, try_join};
 use crate::stacks::PAGE;
 use crate::{Content, IndexedState, StateIndex, at_once, objects_under};
 
-/// After so many pages without a state, a folder counts as one that cdkd does not use.
-const PAGES_WITHOUT_STATE: usize = 5;
+/// After so many objects of others and no state, a folder counts as one that cdkd does not use.
+const MOST_FOREIGN: usize = 5 * PAGE;
 
 #[derive(Debug, Default)]
 pub struct AllStates {
@@ -71,7 +71,7 @@ impl Prefixes<'_> {
             Vec::new()
         });
         folders.retain(|folder| can_have_states(folder) && self.is_elsewhere(folder));
-        let listings = at_once(folders.iter().map(|folder| self.list(folder, PAGES_WITHOUT_STATE))).await;
+        let listings = at_once(folders.iter().map(|folder| self.list(folder, MOST_FOREIGN))).await;
         for (folder, listing) in folders.iter().zip(listings) {
             self.add(folder, listing?, &mut objects, &mut warnings);
         }
@@ -97,18 +97,19 @@ impl Prefixes<'_> {
         Ok(folder.filter(|folder| self.is_elsewhere(folder)))
     }
 
-    async fn list(self, folder: &str, pages_without_state: usize) -> Result<Folder, BucketError> {
-        let (mut objects, mut next, mut pages) = (Objects::new(), None, 0);
+    async fn list(self, folder: &str, most_foreign: usize) -> Result<Folder, BucketError> {
+        let (mut objects, mut next, mut foreign) = (Objects::new(), None, 0);
         loop {
             let Some(page) = unless_denied(self.bucket.list(folder, next.as_deref(), PAGE).await)? else {
                 return Ok(Folder::Denied);
             };
+            foreign += page.keys.iter().filter(|key| !is_beside_state(key)).count();
             objects.extend(page.keys.into_iter().zip(page.etags).filter(|(key, _)| prefix_of(key).is_some()));
-            (next, pages) = (page.next, pages + 1);
+            next = page.next;
             if next.is_none() {
                 return Ok(Folder::Listed(objects));
             }
-            if objects.is_empty() && pages == pages_without_state {
+            if objects.is_empty() && foreign >= most_foreign {
                 return Ok(Folder::WithoutStates);
             }
         }

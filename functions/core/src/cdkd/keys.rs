@@ -182,6 +182,15 @@ pub fn parse_state_key(prefix: &str, key: &str) -> Option<StateKey> {
     }
 }
 
+/// Whether cdkd or Ebb keeps this object in the folder of a stack, under any prefix. Some of them outlive the state.
+pub fn is_beside_state(key: &str) -> bool {
+    const NAMES: [&str; 6] =
+        ["retained.json", "deployments/", "rollback-journal.json", "lock.json", "create-tokens.json", "stack-instance.json"];
+    key.match_indices('/').any(|(at, _)| {
+        NAMES.iter().any(|name| key[at + 1..].starts_with(name)) && key[..at].rsplit('/').next().is_some_and(crate::is_region)
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
