@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import sys
 from collections.abc import Iterator
 
@@ -21,22 +22,23 @@ RESOURCES = 200
 
 @pytest.fixture(scope="module")
 def app() -> Iterator[App]:
-    """An app of its own: a state that is too large refuses every other teardown."""
+    """An app of its own: a state that is too large slows every other teardown down."""
     with Emulator() as emulator:
         yield App.deployed(emulator)
 
 
-def test_a_state_that_is_too_large_refuses_itself_and_its_neighbours(app: App) -> None:
+def test_a_state_that_is_too_large_refuses_itself_and_keeps_what_it_records(app: App) -> None:
     small = seed.StackBuilder(app.emulator, "Small")
     seed.queue(small, "Jobs")
+    seed.queue(small, "Own")
     small.write()
     key = f"cdkd/Huge/{REGION}/state.json"
-    app.put(key, b'{"version": 16, "resources": {}}'.ljust(MAX_BYTES + 1))
-    for stack in ("Huge", "Small"):
-        found = app.tear_down(stack)
-        assert error(found) == ("FAILED", "MalformedState") and key in message(found) and f"at most {MAX_BYTES}" in message(found)
+    app.put(key, json.dumps({"version": 16, "resources": {"Same": small.rows["Jobs"]}}).encode().rjust(MAX_BYTES + 1))
+    found = app.tear_down("Huge")
+    assert error(found) == ("FAILED", "MalformedState") and key in message(found) and f"at most {MAX_BYTES}" in message(found)
+    app.tear_down("Small")
     assert small.survivors() == ["Jobs"]
-    assert peaks(app.emulator)["planner"] << 10 < MAX_BYTES, "the body was not read"
+    assert peaks(app.emulator)["planner"] << 10 < MAX_BYTES, "the body was not read at once"
 
     app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=key)
     assert outcome(app.tear_down("Small")) == ("SUCCEEDED", "Deleted") and small.survivors() == []

@@ -56,6 +56,7 @@ pub(crate) fn named_logs<'a>(states: impl IntoIterator<Item = &'a IndexedState>)
         match &state.content {
             Content::Summary(entry) => named.add(&entry.summary.log_groups),
             Content::Unparsed(body) => named.add_text(&String::from_utf8_lossy(body)),
+            Content::Streamed(outline) => named.add_all(&outline.log_groups),
             Content::Withheld(_) => {}
         }
     }

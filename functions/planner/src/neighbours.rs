@@ -22,6 +22,8 @@ use ebb_store::{Content, IndexedState, StateIndex, at_once};
 use crate::emptied::Emptied;
 use crate::leftovers::named_logs;
 
+mod bad_states;
+
 /// The states of the nested stacks that stay when the run ends, by stack.
 pub(crate) type Inside = BTreeMap<String, StateDoc>;
 
@@ -83,7 +85,7 @@ impl Neighbourhood<'_> {
         states.retain(|(prefix, IndexedState { listed, content })| {
             let is_of_stack = *prefix == run.prefix && listed.legacy && listed.stack == run.stack;
             !(is_of_stack && listed.region.as_ref().is_none_or(|region| *region == run.region))
-                || matches!(content, Content::Withheld(_))
+                || matches!(content, Content::Streamed(_) | Content::Withheld(_))
         });
         let checks: Vec<_> = states.iter().map(|(prefix, state)| self.see(claims, prefix, state)).collect();
         let mut seen = Vec::with_capacity(states.len());
@@ -165,7 +167,8 @@ impl Neighbourhood<'_> {
 
     async fn check_state(self, claims: &Claims, key: &StackKey, state: &IndexedState) -> Result<Answer> {
         let summary = match &state.content {
-            Content::Withheld(why) => return Err(why.clone()),
+            Content::Withheld(why) => return self.withheld(key, &state.listed.key, why).await,
+            Content::Streamed(outline) => return self.streamed(claims, &state.listed.key, outline).await,
             Content::Unparsed(body) => return unparsed(claims, &state.listed.key, body),
             Content::Summary(entry) => &entry.summary,
         };

@@ -8,15 +8,17 @@ use std::sync::{Arc, Mutex, PoisonError};
 use bytes::Bytes;
 use ebb_core::base::json;
 use ebb_core::cdkd::deployment::Deployment;
+use ebb_core::cdkd::encoding::Encoding;
 use ebb_core::cdkd::identity::Hash;
 use ebb_core::cdkd::keys::{StateKey, parse_state_key, states_index};
 use ebb_core::cdkd::state::peek_region;
 use ebb_core::stays::neighbours::reads_by_use;
 use ebb_core::stays::neighbours::state_summary::RULES;
 use ebb_core::sweep::tree::ListedState;
-use ebb_core::{Bucket, BucketError, Layout, Put, RunError, StackRef, StateDoc, StateSummary, When};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Layout, Put, RunError, RunResult, StackRef, StateDoc, StateSummary, When};
 use serde::{Deserialize, Serialize};
 
+use crate::pieces::{self, Outline};
 use crate::{ListedStack, at_once, objects_under};
 
 /// The version of the format. Ebb neither reads nor replaces an index with a newer one.
@@ -37,6 +39,8 @@ pub enum Content {
     Summary(#[debug(skip)] Arc<Entry>),
     /// The body of a state that is malformed or has a newer version.
     Unparsed(#[debug(skip)] Bytes),
+    /// The state is too large, or in another encoding. Its text is searched in [`pieces`].
+    Streamed(Arc<Outline>),
     /// The state could not be read.
     Withheld(RunError),
 }
@@ -129,13 +133,25 @@ impl StateIndex {
 async fn read_state(bucket: &dyn Bucket, state: &StateKey, key: &str) -> Option<Content> {
     let object = match bucket.get(key).await {
         Ok(object) => object?,
+        Err(error) if error.kind == BucketErrorKind::TooLarge => return streamed(bucket, key, &error.message).await,
         Err(error) => return Some(Content::Withheld(error.into())),
     };
+    if Encoding::of(&object.body) != Encoding::Utf8 {
+        drop(object);
+        return streamed(bucket, key, "it is saved as UTF-16, and cdkd reads UTF-8").await;
+    }
     let layout = if matches!(state, StateKey::Legacy(_)) { Layout::Legacy } else { Layout::Regional };
     let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return Some(Content::Unparsed(object.body)) };
     let region = if let StateKey::Regional(stack) = state { &stack.region } else { doc.region.text().unwrap_or_default() };
     let summary = StateSummary { before_teardown: Deployment::from_metadata(&object.metadata), ..StateSummary::of(&doc, region) };
     Some(Content::Summary(Arc::new(Entry { summary: summary.encrypted_with(object.kms_key.as_deref()), etag: object.etag })))
+}
+
+async fn streamed(bucket: &dyn Bucket, key: &str, why: &str) -> Option<Content> {
+    match pieces::outline(bucket, key, RunResult::MalformedState.because(why)).await {
+        Ok(outline) => outline.map(|outline| Content::Streamed(Arc::new(outline))),
+        Err(why) => Some(Content::Withheld(why)),
+    }
 }
 
 fn stack_of(state: StateKey, key: String, content: &Content) -> ListedStack {
@@ -145,7 +161,7 @@ fn stack_of(state: StateKey, key: String, content: &Content) -> ListedStack {
             let region = match content {
                 Content::Summary(entry) => entry.summary.region.clone(),
                 Content::Unparsed(body) => peek_region(body).ok().and_then(|region| region.text().map(str::to_owned)),
-                Content::Withheld(_) => None,
+                Content::Streamed(_) | Content::Withheld(_) => None,
             };
             ListedStack { stack, region, key, legacy: true }
         }
@@ -173,6 +189,7 @@ pub fn listed_state(IndexedState { listed, content }: IndexedState, due_tag: Opt
     match content {
         Content::Summary(entry) => ListedState::new(listed.stack, listed.region, &entry.summary, due_tag),
         Content::Unparsed(body) => ListedState::of(listed.stack, listed.region, &body, layout, due_tag),
+        Content::Streamed(state) => ListedState::searched(listed.stack, listed.region, &state.imports, &state.why),
         Content::Withheld(why) => ListedState::unreadable(listed.stack, listed.region, why),
     }
 }

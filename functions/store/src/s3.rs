@@ -75,6 +75,28 @@ impl S3Bucket {
         }
     }
 
+    async fn read(&self, key: &str, range: Option<String>) -> Result<Option<Object>, BucketError> {
+        const OPERATION: &str = "GetObject";
+        let date = Arc::new(Mutex::new(None));
+        let call = self.client.get_object().bucket(&self.name).key(key).expected_bucket_owner(&self.owner);
+        let answer = call.set_range(range).customize().interceptor(DateOfAnswer(date.clone())).send().await;
+        let answer = match answer.map_err(|error| error_of(OPERATION, key, &error)) {
+            Err(error) if error.kind == BucketErrorKind::NotFound => return Ok(None),
+            answer => answer?,
+        };
+        let etag = self.etag(OPERATION, key, answer.e_tag)?;
+        let length = answer.content_length.and_then(|length| u64::try_from(length).ok()).unwrap_or_default();
+        if length > size::MAX_BYTES as u64 {
+            return Err(BucketErrorKind::TooLarge.of(OPERATION, key, "EntityTooLarge", size::too_large(length)));
+        }
+        let _turn = if length > LARGE { Some(LARGE_BODY.lock().await) } else { None };
+        let body = self.body(OPERATION, key, answer.body).await?;
+        let date = *date.lock().unwrap_or_else(PoisonError::into_inner);
+        let metadata = answer.metadata.unwrap_or_default().into_iter().collect();
+        let last_modified = answer.last_modified.and_then(|at| at.to_millis().ok()?.try_into().ok());
+        Ok(Some(Object { body, etag, date, metadata, last_modified, kms_key: answer.ssekms_key_id }))
+    }
+
     async fn delete_batch(&self, batch: &[Version]) -> Result<Vec<Version>, BucketError> {
         const OPERATION: &str = "DeleteObjects";
         let first = batch.first().map_or(self.name.as_str(), |version| version.key.as_str());
@@ -112,25 +134,11 @@ impl Bucket for S3Bucket {
     }
 
     async fn get(&self, key: &str) -> Result<Option<Object>, BucketError> {
-        const OPERATION: &str = "GetObject";
-        let date = Arc::new(Mutex::new(None));
-        let call = self.client.get_object().bucket(&self.name).key(key).expected_bucket_owner(&self.owner);
-        let answer = call.customize().interceptor(DateOfAnswer(date.clone())).send().await;
-        let answer = match answer.map_err(|error| error_of(OPERATION, key, &error)) {
-            Err(error) if error.kind == BucketErrorKind::NotFound => return Ok(None),
-            answer => answer?,
-        };
-        let etag = self.etag(OPERATION, key, answer.e_tag)?;
-        let length = answer.content_length.and_then(|length| u64::try_from(length).ok()).unwrap_or_default();
-        if length > size::MAX_BYTES as u64 {
-            return Err(BucketErrorKind::TooLarge.of(OPERATION, key, "EntityTooLarge", size::too_large(length)));
-        }
-        let _turn = if length > LARGE { Some(LARGE_BODY.lock().await) } else { None };
-        let body = self.body(OPERATION, key, answer.body).await?;
-        let date = *date.lock().unwrap_or_else(PoisonError::into_inner);
-        let metadata = answer.metadata.unwrap_or_default().into_iter().collect();
-        let last_modified = answer.last_modified.and_then(|at| at.to_millis().ok()?.try_into().ok());
-        Ok(Some(Object { body, etag, date, metadata, last_modified, kms_key: answer.ssekms_key_id }))
+        self.read(key, None).await
+    }
+
+    async fn get_piece(&self, key: &str, first: usize, length: usize) -> Result<Option<Object>, BucketError> {
+        self.read(key, Some(format!("bytes={first}-{}", first.saturating_add(length).saturating_sub(1)))).await
     }
 
     async fn get_span(&self, key: &str, span: &Span) -> Result<Option<Bytes>, BucketError> {

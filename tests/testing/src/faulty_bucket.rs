@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use ebb_core::cdkd::state::size;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Span, Version, When};
 
 use crate::MemoryBucket;
@@ -97,6 +98,9 @@ impl<H: FaultRules> Bucket for FaultyBucket<H> {
     async fn get(&self, key: &str) -> Result<Option<Object>, BucketError> {
         let object = self.send("GetObject", key, self.memory.get(key)).await?;
         let object = self.rules.seen(key, object);
+        if let Some(length) = object.as_ref().map(|object| object.body.len()).filter(|length| *length > size::MAX_BYTES) {
+            return Err(BucketErrorKind::TooLarge.of("GetObject", key, "EntityTooLarge", size::too_large(length as u64)));
+        }
         self.rules.gives(key, object.as_ref().map_or(0, |object| object.body.len()));
         Ok(object)
     }
@@ -105,6 +109,13 @@ impl<H: FaultRules> Bucket for FaultyBucket<H> {
         let bytes = self.send("GetObject", key, self.memory.get_span(key, span)).await?;
         self.rules.gives(key, bytes.as_ref().map_or(0, Bytes::len));
         Ok(bytes)
+    }
+
+    async fn get_piece(&self, key: &str, first: usize, length: usize) -> Result<Option<Object>, BucketError> {
+        let call = Call { operation: "GetObject", key, when: None, content_type: None };
+        let object = self.rules.meet(&self.memory, call, self.memory.get_piece(key, first, length)).await?;
+        self.rules.gives(key, object.as_ref().map_or(0, |object| object.body.len()));
+        Ok(object)
     }
 
     async fn put(&self, key: &str, put: Put, when: When) -> Result<String, BucketError> {

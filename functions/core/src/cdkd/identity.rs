@@ -113,6 +113,11 @@ impl Identity {
     pub fn is_in(&self, text: &str) -> bool {
         self.names.iter().all(|name| contains_name(text, name))
     }
+
+    /// Those of its names that the text contains.
+    pub(crate) fn names_in(&self, text: &str) -> impl Iterator<Item = &str> {
+        self.names.iter().map(String::as_str).filter(move |name| contains_name(text, name))
+    }
 }
 
 /// Whether a name was generated: a part of it is long and has a digit, as in `vpc-0a1b2c3d4e5f` and `Dev-Bucket83908E77`.

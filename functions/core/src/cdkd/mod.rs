@@ -1,6 +1,7 @@
 //! cdkd's formats: the keys of its bucket, its states and what lies beside them, and what a recorded resource means in AWS.
 
 pub mod deployment;
+pub mod encoding;
 pub mod identity;
 pub mod keys;
 pub mod owner;

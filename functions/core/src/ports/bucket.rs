@@ -138,6 +138,14 @@ pub trait Bucket: Send + Sync {
         }))
     }
 
+    /// Like [`Bucket::get`] for an object of any size, with at most `length` bytes of its body from `first`. That byte must exist.
+    async fn get_piece(&self, key: &str, first: usize, length: usize) -> Result<Option<Object>, BucketError> {
+        Ok(self.get(key).await?.map(|object| {
+            let end = object.body.len().min(first.saturating_add(length));
+            Object { body: object.body.slice(first.min(end)..end), ..object }
+        }))
+    }
+
     /// Writes an object and returns its new ETag.
     async fn put(&self, key: &str, put: Put, when: When) -> Result<String, BucketError>;
 

@@ -100,6 +100,17 @@ impl ListedState {
     pub fn unreadable(stack: String, region: Option<String>, why: RunError) -> ListedState {
         ListedState { stack, region, facts: Err(why.clone()), reads: Reads { withheld: Some(why), ..Reads::default() } }
     }
+
+    /// A state of which Ebb has only searched the text. `why` says why.
+    pub fn searched(
+        stack: String,
+        region: Option<String>,
+        imports: &[crate::cdkd::state::Import],
+        why: &RunError,
+    ) -> ListedState {
+        let reads = Reads { known: Read::all(imports.iter().cloned(), true).collect(), ..Reads::default() };
+        ListedState { stack, region, facts: Err(why.clone()), reads }
+    }
 }
 
 /// A stack with all its nested stacks.

@@ -59,6 +59,10 @@ impl Bucket for ReadOnce<'_> {
         self.objects.cell(key.to_owned()).get_or_try_init(read).await.cloned()
     }
 
+    async fn get_piece(&self, key: &str, first: usize, length: usize) -> Result<Option<Object>, BucketError> {
+        self.bucket.get_piece(key, first, length).await
+    }
+
     async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError> {
         let cell = self.listings.cell((prefix.to_owned(), next.map(str::to_owned), limit));
         cell.get_or_try_init(|| self.bucket.list(prefix, next, limit)).await.cloned()

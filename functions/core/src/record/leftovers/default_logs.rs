@@ -116,6 +116,10 @@ impl NamedLogs {
         self.0.extend(names_in(state).map(|name| hash(["", name])));
     }
 
+    pub fn add_all(&mut self, other: &NamedLogs) {
+        self.0.extend(&other.0);
+    }
+
     pub(super) fn contains(&self, name: &str, region: &str) -> bool {
         [region, ""].into_iter().any(|region| self.0.contains(&hash([region, name])))
     }

@@ -84,7 +84,12 @@ impl Claims {
         )
     }
 
-    fn with_exports(&self, shared: BTreeMap<String, String>, needs: Uses) -> Overlap {
+    /// The words in `text` that [`Claims::search`] counts only together with others.
+    pub(super) fn words_in(&self, text: &str) -> Vec<&str> {
+        self.resources.keys().flat_map(|identity| identity.names_in(text)).chain(self.needable.words_in(text)).collect()
+    }
+
+    pub(super) fn with_exports(&self, shared: BTreeMap<String, String>, needs: Uses) -> Overlap {
         let exported: BTreeSet<String> = needs.keys().filter(|id| self.exported.contains_key(*id)).cloned().collect();
         let mut needed = needs.iter().filter(|(_, found)| matches!(found.how, How::Property | How::DataKey | How::Contents));
         let used = needed.find_map(|(id, found)| Some((self.exported.get(id)?.clone(), found.by.clone())));

@@ -10,11 +10,13 @@ mod notifications;
 pub mod prefixes;
 pub mod read;
 mod refusal;
+mod search;
 pub mod state_summary;
 mod ties;
 mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
 pub use needs::{How, Needable, Use, Uses};
+pub use search::Search;
 pub use ties::{Tie, TieKind, ties};
 pub use verdict::{Need, Neighbour, Seen, Verdict, judge, shown_prefix};

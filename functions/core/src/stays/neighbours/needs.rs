@@ -12,6 +12,7 @@ use crate::cdkd::state::Import;
 use crate::stays::rule::references::{Offers, Reference, Sense, names_type};
 use crate::{Node, Row, StateDoc};
 
+const NOTIFICATIONS: &str = "S3BucketNotifications";
 const ZONE: &str = "AWS::Route53::HostedZone";
 
 /// How a neighbour names a resource. A later variant counts more.
@@ -127,11 +128,17 @@ impl Needable {
     /// For a state that cannot be parsed. A resource whose name is in its text already counts as shared.
     pub(super) fn search(&self, text: &str) -> Uses {
         let unknown = |id: &String, how| (id.clone(), Use { how, by: String::new() });
-        let is_named = |entries: &Entries| text.contains("S3BucketNotifications") && text.contains(&entries.bucket);
+        let is_named = |entries: &Entries| text.contains(NOTIFICATIONS) && text.contains(&entries.bucket);
         let notifications = self.notifications.iter().filter(|(_, entries)| is_named(entries));
         let named = (0..self.resources.len()).filter(|&n| self.offers.is_in_text(n, text));
         let named = named.map(|n| unknown(&self.resources[n].id, How::Property));
         named.chain(notifications.map(|(id, _)| unknown(id, How::Notifications))).collect()
+    }
+
+    /// The words in `text` that [`Needable::search`] counts only together.
+    pub(super) fn words_in(&self, text: &str) -> impl Iterator<Item = &str> {
+        let words = self.notifications.iter().flat_map(|(_, entries)| [NOTIFICATIONS, entries.bucket.as_str()]);
+        words.filter(move |word| text.contains(word))
     }
 
     /// The keys and aliases (`stack/LogicalId`) that `key` means: an ARN, or an ID or an alias in `region`.
