@@ -1,30 +1,71 @@
 //! Keeps a KMS key for the data of another stack. When that stack's state is deleted, nothing shows any more that its final
-//! snapshots and retained resources need the key. So its teardown writes an object, and the teardown of the key's stack reads it.
+//! snapshots and retained resources need the key. So its teardown writes a mark, and the teardown of the key's stack reads it.
 
-use ebb_core::base::text;
 use ebb_core::cdkd::keys::needed_key;
+use ebb_core::record::mark::{Gone, Holder, Mark};
 use ebb_core::stays::rule;
-use ebb_core::{Bucket, Graph, Put, Result, RunRecord, When};
-use ebb_store::{at_once, try_at_once};
+use ebb_core::{Bucket, Graph, Node, Result, RunRecord};
+use ebb_store::{marks, try_at_once};
 
-/// Writes which keys the run's data needs.
-pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) -> Result<()> {
-    let writes = rule::needed_keys(next, graph).into_iter().map(|(id, why)| async move {
-        bucket.put(&needed_key(&id), Put { content_type: "text/plain", ..Put::json(why) }, When::Always).await
-    });
-    Ok(try_at_once(writes).await.map(drop)?)
+/// One name of a key of the run.
+struct Named<'a> {
+    key: &'a Node,
+    key_id: &'a str,
+    /// The ID, or an alias.
+    name: &'a str,
 }
 
-/// Retains the run's keys that the data of earlier teardowns needs.
-pub(crate) async fn keep(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Graph) -> Result<()> {
-    let keys: Vec<_> = rule::own_keys(graph).into_iter().map(|(node, id)| (node, needed_key(id))).collect();
-    let reads: Vec<_> = keys.iter().map(|(_, path)| bucket.get(path)).collect();
-    let objects = at_once(reads).await;
-    for ((node, path), object) in keys.iter().zip(objects) {
-        if let Some(object) = object? {
-            let why = format!("{} (see {path})", text::cut(&String::from_utf8_lossy(&object.body), 400));
-            rule::keep_key(&mut record.resources, &node.id, &why, record.at);
+fn names(graph: &Graph) -> Vec<Named<'_>> {
+    let keys = rule::own_keys(graph);
+    // The ID of a key comes before its aliases.
+    let id_of = |key: &Node| keys.iter().find(|(other, _)| other.id == key.id).map(|(_, id)| *id);
+    keys.iter().filter_map(|&(key, name)| Some(Named { key, key_id: id_of(key)?, name })).collect()
+}
+
+/// Writes which keys the run's data needs, and which key an alias means: the run may delete the alias, and a new key can get it.
+pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) -> Result<()> {
+    let needed = rule::key_holders(next, graph).into_iter();
+    try_at_once(needed.map(|(id, holders)| async move { marks::add(bucket, &needed_key(&id), &holders).await })).await?;
+    let is_kept = |named: &Named<'_>| next.resources.get(&named.key.id).is_some_and(|row| row.is_retained());
+    let aliases: Vec<Named<'_>> = names(graph).into_iter().filter(|named| named.name != named.key_id && is_kept(named)).collect();
+    let binds: Vec<_> = aliases.iter().map(|alias| bind(bucket, alias, &next.run.region)).collect();
+    try_at_once(binds).await.map(drop)
+}
+
+async fn bind(bucket: &dyn Bucket, alias: &Named<'_>, region: &str) -> Result<()> {
+    let edit = |mark: &mut Mark| {
+        for mut holder in std::mem::take(&mut mark.holders) {
+            if holder.region == region {
+                holder.key.get_or_insert_with(|| alias.key_id.to_owned());
+            }
+            mark.add(&holder);
+        }
+    };
+    marks::change(bucket, &needed_key(alias.name), edit).await
+}
+
+/// Retains the run's keys that the data of earlier teardowns needs. Returns those (`stack/LogicalId`) for which AWS can say that
+/// a holder is gone.
+pub(crate) async fn keep(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Graph, gone: &Gone) -> Result<Vec<String>> {
+    let keys: Vec<_> = names(graph).into_iter().map(|named| (needed_key(named.name), named)).collect();
+    let reads: Vec<_> = keys.iter().map(|(path, _)| marks::holders(bucket, path)).collect();
+    let found = try_at_once(reads).await?;
+    let (run, mut askable) = (&record.run, Vec::new());
+    for ((path, Named { key, key_id, .. }), mut holders) in keys.iter().zip(found) {
+        let goes_first = |holder: &Holder| users(graph, key).any(|user| user.fate.is_deleted() && holder.ends_with(run, user));
+        holders.retain(|holder| holder.needs_key(key_id, &run.region) && !gone.contains(holder) && !goes_first(holder));
+        let Some(holder) = holders.first() else { continue };
+        let more = if holders.len() > 1 { format!(", and {} more need it", holders.len() - 1) } else { String::new() };
+        rule::keep_key(&mut record.resources, &key.id, &format!("{}{more} (see {path})", holder.why), record.at);
+        if key.fate.is_deleted() && holders.iter().any(|holder| holder.to_ask(&run.region).is_some()) {
+            askable.push(key.id.clone());
         }
     }
-    Ok(())
+    Ok(askable)
+}
+
+/// The resources whose deletes that of the key waits for, also through an alias.
+fn users<'a>(graph: &'a Graph, key: &'a Node) -> impl Iterator<Item = &'a Node> {
+    let direct = graph.nodes().iter().position(|node| node.id == key.id).into_iter().flat_map(|key| graph.needed_by(key));
+    direct.flat_map(|user| std::iter::once(user).chain(graph.needed_by(*user))).map(|&user| &graph.nodes()[user])
 }

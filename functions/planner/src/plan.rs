@@ -8,6 +8,7 @@ use ebb_core::base::text;
 use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::lock::FenceView;
 use ebb_core::record::leftovers::NamedLogs;
+use ebb_core::record::mark::Gone;
 use ebb_core::request::run::summary;
 use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::{PlanContext, disposition};
@@ -26,8 +27,8 @@ use ebb_store::{at_once, lock, retained};
 
 use crate::bucket_key::BucketKey;
 use crate::neighbours::Inside;
-use crate::survey::{Survey, survey};
-use crate::{Deps, leftovers, needed_by, needed_keys};
+use crate::survey::{Survey, survey_without};
+use crate::{Deps, holders, leftovers, needed_by, needed_keys};
 
 /// What a warm container keeps of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -103,11 +104,19 @@ struct Planner<'a> {
     began: Millis,
 }
 
+/// A run that begins again, because holders of its marks are gone.
+#[derive(Clone, Copy)]
+struct Again<'a> {
+    earlier: &'a RunRecord,
+    etag: &'a str,
+    gone: &'a Gone,
+}
+
 impl Planner<'_> {
     async fn answer(&self, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
         let clock = &*self.deps.services.clock;
         let first = request.step == 0 && request.segment == 1;
-        let survey = async { if first { Some(self.survey().await) } else { None } };
+        let survey = async { if first { Some(self.survey(&Gone::default()).await) } else { None } };
         // All at the same time: a decision is written only if the record has not changed, and a worker reads the lock again
         // before it deletes.
         let (recorded, lock, surveyed) =
@@ -116,7 +125,7 @@ impl Planner<'_> {
             (Some(recorded), _) => recorded,
             (None, Some(surveyed)) => {
                 lock?;
-                return self.begin(surveyed?, request, files).await;
+                return self.begin(surveyed?, None, request, files).await;
             }
             (None, None) => return Err(lost("does not exist any more")),
         };
@@ -142,6 +151,12 @@ impl Planner<'_> {
             return self.answer_of(&record, files);
         }
         let graph = self.graph(&record, files)?;
+        let gone = Gone::among(&request.results, record.step);
+        if !gone.is_empty() && !record.has_begun() {
+            holders::remove(self.bucket, &record, &graph, &gone).await?;
+            let again = Again { earlier: &record, etag: &etag, gone: &gone };
+            return self.begin(self.survey(&gone).await?, Some(again), request, files).await;
+        }
         let critical_path = CriticalPath::of(&graph);
         let (planned_step, had_begun) = (record.step, record.has_begun());
         let context = PlanContext { now: clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
@@ -156,6 +171,7 @@ impl Planner<'_> {
         if !had_begun {
             self.write_what_stays(&next, &graph).await?;
         }
+        retained::end_requests(self.bucket, &next, &graph).await?;
         set_digests(&mut next, files);
         self.carry_out(next, Some(&etag), planned_step, request, files).await
     }
@@ -256,16 +272,22 @@ impl Planner<'_> {
     }
 
     /// Reads the run's stacks for the first plan. It repeats the refusals of `check`, now with the lock.
-    async fn survey(&self) -> Result<Result<Option<Survey>>> {
+    async fn survey(&self, gone: &Gone) -> Result<Result<Option<Survey>>> {
         let nested = async { self.fence_nested(lock::tree(self.bucket, self.run).await?).await };
         // `check` has already refused a state without a region if the request contained none.
-        let survey = survey(self.deps.neighbourhood(self.bucket, self.run), &self.deps.guardrails, true);
+        let survey = survey_without(self.deps.neighbourhood(self.bucket, self.run), &self.deps.guardrails, true, gone);
         // Both at the same time: the run has had the locks since before this plan.
         let (nested, surveyed) = tokio::join!(nested, survey);
         nested.map(|()| surveyed)
     }
 
-    async fn begin(&self, surveyed: Result<Option<Survey>>, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
+    async fn begin(
+        &self,
+        surveyed: Result<Option<Survey>>,
+        again: Option<Again<'_>>,
+        request: &PlanRequest,
+        files: &mut Files,
+    ) -> Result<PlanAnswer> {
         // The states that an earlier try has read may be out of date.
         *files = Files::default();
         let mut logs_of_others = NamedLogs::default();
@@ -284,15 +306,22 @@ impl Planner<'_> {
         let critical_path = CriticalPath::of(&graph);
         let now = self.deps.services.clock.now();
         let context = PlanContext { now, segment: request.segment, paused: self.deps.guardrails.paused };
-        let (bucket_key, ()) =
-            tokio::try_join!(BucketKey::read(self.bucket, &graph), needed_keys::keep(self.bucket, &mut record, &graph))?;
+        let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
+        let (bucket_key, askable) =
+            tokio::try_join!(BucketKey::read(self.bucket, &graph), needed_keys::keep(self.bucket, &mut record, &graph, &gone))?;
+        match again {
+            None => holders::ask(self.bucket, &mut record, &graph, &askable).await?,
+            Some(Again { earlier: &RunRecord { step, wave, segment, events, started_at, .. }, .. }) => {
+                record = RunRecord { step, wave, segment, events, started_at, ..record };
+            }
+        }
         bucket_key.keep(&mut record, &graph);
         let at = self.deps.neighbourhood(self.bucket, self.run);
         leftovers::note(at, &self.deps.guardrails, &mut record, &graph, files, &logs_of_others).await?;
         record = plan::advance(record, &graph, &critical_path, &[], context);
         self.write_what_stays(&record, &graph).await?;
         set_digests(&mut record, files);
-        self.carry_out(record, None, 0, request, files).await
+        self.carry_out(record, again.map(|again| again.etag), again.map_or(0, |again| again.earlier.step), request, files).await
     }
 
     fn first_record(&self, survey: Survey, files: &mut Files) -> (RunRecord, Graph) {
@@ -386,6 +415,7 @@ impl Planner<'_> {
         if answer.next == PlanNext::Wave {
             let graph = self.graph(record, files)?;
             (answer.wave, answer.tasks) = (Some(record.wave), plan::tasks(record, &graph, &CriticalPath::of(&graph)));
+            holders::add_marks(&mut answer.tasks, self.run, &graph);
         }
         // The positions are right only if `files` match the record.
         for task in &mut answer.tasks {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::state::{RegionNote, is_read_only, size};
+use ebb_core::record::mark::Gone;
 use ebb_core::record::{Exports, Remains};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::disposition;
@@ -44,8 +45,18 @@ pub(crate) struct Survey {
 /// Reads and checks a run's stacks. `None` if there is no state. `region_given` says whether the request contains the region: it
 /// must if the state contains none.
 pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
+    survey_without(at, guardrails, region_given, &Gone::default()).await
+}
+
+/// Like [`survey`]. The holders in `gone` keep nothing.
+pub(crate) async fn survey_without(
+    at: Neighbourhood<'_>,
+    guardrails: &Guardrails,
+    region_given: bool,
+    gone: &Gone,
+) -> Result<Option<Survey>> {
     // Both at the same time: the list of the neighbours does not depend on the stack.
-    let (survey, states) = tokio::join!(tree(at, guardrails, region_given), at.states());
+    let (survey, states) = tokio::join!(tree_without(at, guardrails, region_given, gone), at.states());
     let Some(mut survey) = survey? else { return Ok(None) };
     survey.found = at.judge(states?, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
     Ok(Some(survey))
@@ -53,13 +64,18 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, regio
 
 /// Like [`survey`], but without the neighbours, which a sweep has already read.
 pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
+    tree_without(at, guardrails, region_given, &Gone::default()).await
+}
+
+async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool, gone: &Gone) -> Result<Option<Survey>> {
     let Neighbourhood { bucket, clock, run, .. } = at;
     let key = run.key();
-    let (root, kept, unfinished, listed) = tokio::join!(
+    let (root, kept, unfinished, listed, marks) = tokio::join!(
         state_file::read(bucket, &key),
         check_kept(bucket, clock, &key),
         Unfinished::read(bucket, &key),
-        lock::tree(bucket, run)
+        lock::tree(bucket, run),
+        retained::Listed::read(bucket)
     );
     let Some(root) = root? else { return Ok(None) };
     kept?;
@@ -90,8 +106,9 @@ pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_
 
     let mut nodes = Node::all(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, run, guardrails, files.get(&run.stack).and_then(|file| file.kms_key.as_deref()))?;
-    let (marks, ()) = tokio::try_join!(retained::read(bucket, run, &nodes), named_resources::check(bucket, run, &nodes))?;
-    disposition::decide(&mut nodes, run, &marks);
+    let marks = marks?;
+    let (marks, ()) = tokio::try_join!(marks.spared(bucket, run, &nodes, gone), named_resources::check(bucket, run, &nodes))?;
+    disposition::decide_with_requests(&mut nodes, run, &marks.released, &marks.requested);
     // A retained nested stack keeps its resources and its state.
     let staying: Vec<Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && node.fate.is_retained()).cloned().collect();
     let is_torn_down = |stack: &str| !staying.iter().any(|row| row.encloses(stack));

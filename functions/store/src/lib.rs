@@ -13,6 +13,7 @@ pub mod kept_file;
 pub mod last_deletion;
 pub mod leftovers;
 pub mod lock;
+pub mod marks;
 pub mod pieces;
 pub mod prefixes;
 pub mod reconcile;

@@ -1,78 +1,165 @@
 //! Marks under `ebb/retained/`: one object for each resource that a teardown retained although its template does not say so. A
 //! state does not keep that: the next deployment writes the template's policy again, and a complete teardown deletes the state.
-//! `deleteRetained` never deletes a marked resource. Ebb never deletes a mark.
+//! `deleteRetained` never deletes a marked resource, and no other stack deletes one that a request has named.
 
-use ebb_core::base::{json, text};
-use ebb_core::cdkd::keys::retained_mark;
+use std::collections::BTreeSet;
+
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::{needed_key, retained_mark};
+use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark};
+use ebb_core::stays::rule::{data_holders, own_keys};
 use ebb_core::teardown::plan::disposition::{Marks, released};
-use ebb_core::{Bucket, Code, Graph, Node, Put, Result, Run, RunRecord, Status, When};
-use serde::{Deserialize, Serialize};
+use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, Result, Run, RunRecord, Status};
 
-use crate::{at_once, try_at_once};
+use crate::stacks::PAGE;
+use crate::{marks, try_at_once};
 
-const MARK_VERSION: u64 = 1;
-
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Mark {
-    mark_version: u64,
-    /// `stack/LogicalId`.
-    id: String,
-    #[serde(rename = "type")]
-    resource_type: String,
-    physical_id: String,
-    run_id: String,
-    why: String,
-}
+const FOLDER: &str = "ebb/retained/";
 
 /// Marks what the run retains by request, and what it retains for the data of other resources. Repeating it changes nothing.
 pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
-    let put = |node: &Node| {
-        let row = record.resources.get(&node.id).filter(|row| row.status == Status::Retained)?;
-        let why = match row.reason.as_ref()?.code()? {
-            Code::RetainedByRequest => "retainResources named it",
-            Code::HoldsRetained => "data that stays needs it",
-            _ => return None,
-        };
-        let mark = Mark {
-            mark_version: MARK_VERSION,
-            id: text::display(&node.id),
-            resource_type: row.resource_type.clone(),
-            physical_id: row.physical_id.clone(),
-            run_id: record.run.run_id.clone(),
-            why: why.to_owned(),
-        };
-        Some((key_of(&record.run, node), Put::json(serde_json::json!(mark).to_string())))
-    };
-    let puts: Vec<(String, Put)> = graph.nodes().iter().filter_map(put).collect();
-    let writes = puts.into_iter().map(|(key, put)| async move { bucket.put(&key, put, When::Always).await });
-    Ok(try_at_once(writes).await.map(drop)?)
+    let (run, for_data, keys) = (&record.run, &data_holders(record, graph), &own_keys(graph));
+    let retained = graph.nodes().iter().filter_map(|node| Some((node, record.resources.get(&node.id)?)));
+    let writes = retained.filter(|(_, row)| row.is_retained()).map(|(node, row)| async move {
+        let path = key_of(run, node);
+        if row.has_reason(Code::RetainedByRequest) {
+            let request = Holder::request(run, node);
+            let is_known = |holder: &Holder| holder.kind == HolderKind::Request && holder.is(&node.row, &run.region);
+            // A stack that only spares it for another one is no holder.
+            let is_own = run.retains(&node.stack, &node.row.logical_id);
+            let add = |mark: &mut Mark| {
+                if is_own || !mark.holders.iter().any(is_known) {
+                    mark.add(&request);
+                }
+            };
+            return marks::change(bucket, &path, add).await;
+        }
+        let Some(mut holders) = for_data.get(&node.id).cloned() else { return Ok(()) };
+        // The aliases of a key may be deleted before the next run, and the way to their marks with them.
+        let names: Vec<&str> = keys.iter().filter(|(key, _)| key.id == node.id).map(|(_, name)| *name).collect();
+        for name in &names {
+            let found = marks::holders(bucket, &needed_key(name)).await?;
+            let needing = found.into_iter().filter(|holder| holder.needs_key(names[0], &run.region));
+            holders.extend(needing);
+        }
+        holders.iter_mut().for_each(|holder| holder.key = None);
+        if holders.is_empty() {
+            holders.push(Holder::lasting("data that stays needs it"));
+        }
+        marks::add(bucket, &path, &holders).await
+    });
+    try_at_once(writes).await.map(drop)
 }
 
 /// The marks of the nodes that only `deleteRetained` would delete. Without that option, it reads nothing.
 pub async fn read(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Marks> {
-    let keys: Vec<(&Node, String)> = released(nodes, run).into_iter().map(|n| (&nodes[n], key_of(run, &nodes[n]))).collect();
-    let reads: Vec<_> = keys.iter().map(|(_, key)| bucket.get(key)).collect();
-    let mut marks = Marks::new();
-    for ((node, key), object) in keys.iter().zip(at_once(reads).await) {
-        if let Some(object) = object? {
-            marks.insert(node.id.clone(), format!("{} (see {key})", why(&object.body)));
-        }
-    }
-    Ok(marks)
+    let released = released(nodes, run);
+    Ok(read_among(bucket, run, nodes, released.iter().copied(), &Gone::default()).await?.released)
 }
 
-/// A mark that cannot be read counts, too.
-fn why(body: &[u8]) -> String {
-    match serde_json::from_slice::<Mark>(body) {
-        _ if json::member(body, "markVersion") > Some(MARK_VERSION) => "a newer release of Ebb has marked it".to_owned(),
-        Ok(mark) => text::brief(&format!("{} in the run {}", mark.why, mark.run_id), 200),
-        Err(_) => "it has a mark that cannot be read".to_owned(),
+/// What the marks say about the resources of a run.
+#[derive(Debug, Default)]
+pub struct Spared {
+    /// Those that `deleteRetained` would delete.
+    pub released: Marks,
+    /// Those that the request of another stack has retained.
+    pub requested: Marks,
+}
+
+/// The first marks of the bucket. In most buckets these are all, so that a run reads only the marks that exist.
+#[derive(Debug, Default)]
+pub struct Listed {
+    paths: BTreeSet<String>,
+    next: Option<String>,
+    is_complete: bool,
+}
+
+impl Listed {
+    pub async fn read(bucket: &dyn Bucket) -> Result<Listed> {
+        let mut listed = Listed::default();
+        listed.add_page(bucket).await.map(|()| listed)
     }
+
+    async fn add_page(&mut self, bucket: &dyn Bucket) -> Result<()> {
+        match bucket.list(FOLDER, self.next.take().as_deref(), PAGE).await {
+            Ok(page) => {
+                self.paths.extend(page.keys);
+                (self.is_complete, self.next) = (page.next.is_none(), page.next);
+                Ok(())
+            }
+            // Then each mark is read.
+            Err(error) if error.kind == BucketErrorKind::Denied => Ok(()),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    fn has_passed(&self, path: &str) -> bool {
+        self.is_complete || self.paths.last().is_some_and(|last| path <= last.as_str())
+    }
+
+    /// Holders in `gone` do not count.
+    pub async fn spared(mut self, bucket: &dyn Bucket, run: &Run, nodes: &[Node], gone: &Gone) -> Result<Spared> {
+        let paths: Vec<String> = nodes.iter().map(|node| key_of(run, node)).collect();
+        // Pages come one after the other, so they are read only while that saves many requests.
+        while self.next.is_some() && paths.iter().filter(|path| !self.has_passed(path)).count() > self.paths.len() / 100 {
+            self.add_page(bucket).await?;
+        }
+        let may_exist = (0..nodes.len()).filter(|&n| self.paths.contains(&paths[n]) || !self.has_passed(&paths[n]));
+        read_among(bucket, run, nodes, Vec::from_iter(may_exist), gone).await
+    }
+}
+
+async fn read_among(
+    bucket: &dyn Bucket,
+    run: &Run,
+    nodes: &[Node],
+    among: impl IntoIterator<Item = usize>,
+    gone: &Gone,
+) -> Result<Spared> {
+    let paths: Vec<(usize, String)> = among.into_iter().map(|n| (n, key_of(run, &nodes[n]))).collect();
+    let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
+    let found = try_at_once(reads).await?;
+    let released = released(nodes, run);
+    // If the run keeps such a holder after all, the rule keeps what it needs.
+    let goes = |holder: &Holder| {
+        nodes.iter().any(|node| holder.ends_with(run, node) && Fate::of(run, &node.stack, &node.row).is_deleted())
+    };
+    let mut spared = Spared::default();
+    for ((n, path), mut holders) in paths.into_iter().zip(found) {
+        let Node { id, stack, row, .. } = &nodes[n];
+        // A mark that cannot be read may be that of a request.
+        let is_requested = |holder: &Holder| match holder.kind {
+            HolderKind::Request => !holder.is_of_stack(run) && holder.is(row, &run.region),
+            HolderKind::Lasting => holder.is_unread(),
+            HolderKind::Resource => false,
+        };
+        if run.confirms_id(stack, &row.logical_id) {
+            holders.retain(|holder| !is_requested(holder) || holder.is_unread() && released.contains(&n));
+        } else if let Some(holder) = holders.iter().find(|holder| is_requested(holder)) {
+            let stack = if holder.id.is_empty() { "another stack".to_owned() } else { text::brief(&holder.id, 200) };
+            spared.requested.insert(id.clone(), format!("{stack}: {} (see {path})", holder.describe()));
+        }
+        if let Some(holder) = holders.iter().find(|holder| released.contains(&n) && !gone.contains(holder) && !goes(holder)) {
+            spared.released.insert(id.clone(), format!("{} (see {path})", holder.describe()));
+        }
+    }
+    Ok(spared)
+}
+
+/// Ends the requests for the resources that `confirmResources` has let the run delete.
+pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
+    let run = &record.run;
+    let is_deleted = |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted);
+    let confirmed = graph.nodes().iter().filter(|node| !run.dry_run && run.confirms_id(&node.stack, &node.row.logical_id));
+    let ends = confirmed.filter(is_deleted).map(|node| async move {
+        let is_over = |holder: &Holder| holder.kind == HolderKind::Request && holder.is(&node.row, &run.region);
+        marks::change(bucket, &key_of(run, node), |mark| mark.holders.retain(|holder| !is_over(holder))).await
+    });
+    try_at_once(ends).await.map(drop)
 }
 
 /// The mark belongs to the resource in AWS, whichever stack records it later. Stored marks depend on this rule.
-fn key_of(run: &Run, Node { id, row, .. }: &Node) -> String {
+pub fn key_of(run: &Run, Node { id, row, .. }: &Node) -> String {
     // Two types of a service can record the same resource, such as `Table` and `GlobalTable`.
     let service = row.resource_type.rsplit_once("::").map_or(&*row.resource_type, |(service, _)| service);
     // A handler can choose any id, and cdkd makes up that of a nested stack.

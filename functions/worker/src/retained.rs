@@ -1,9 +1,11 @@
-//! Reads whether a retained resource still exists. It changes nothing.
+//! Reads whether a retained resource still exists, and the holders of its marks. It changes nothing.
 
 use std::sync::Arc;
 
-use ebb_core::{Bucket, Context, Millis, Preflight, Row, Run, StackKey, Task, TaskOutcome, TaskResult};
+use ebb_core::record::mark::Gone;
+use ebb_core::{Bucket, Context, Millis, Preflight, Provider, Row, Run, StackKey, Task, TaskOutcome, TaskResult};
 use ebb_providers::with_fence;
+use ebb_store::marks;
 
 use crate::Deps;
 use crate::fence::ReadOnly;
@@ -24,7 +26,7 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         Ok(resource) => resource,
         Err(none) => return blank.because(none.code, none.reason),
     };
-    let provider = match deps.providers.provider(run, &key.region, bucket).await {
+    let provider = match deps.providers.provider(run, &key.region, bucket.clone()).await {
         Ok(provider) => provider,
         Err(run_error) => return unavailable(blank, &run_error),
     };
@@ -42,8 +44,29 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         clock: &*deps.services.clock,
         soft_deadline,
     };
+    let gone = gone_holders(&task.marks, &*bucket, &*provider, &ctx).await;
+    let blank = TaskResult { callback_context: gone.to_context(), ..blank };
     match with_fence(Arc::new(ReadOnly), provider.exists(&resource, &ctx)).await {
         Ok(exists) => TaskResult { already: !exists, ..of_preflight(blank, &resource, Preflight::Clear) },
         Err(error) => of_preflight(blank, &resource, Preflight::Unknown { reason: error.reason, message: error.message }),
     }
+}
+
+/// A holder that Ebb cannot read or ask about is not gone.
+async fn gone_holders(paths: &[String], bucket: &dyn Bucket, provider: &dyn Provider, ctx: &Context<'_>) -> Gone {
+    let mut gone = Gone::default();
+    for path in paths {
+        for holder in marks::holders(bucket, path).await.unwrap_or_default() {
+            if gone.is_full() || !ctx.has_time() {
+                return gone;
+            }
+            let key = ctx.run.key().sibling(holder.id.split('/').next().unwrap_or_default());
+            let row = holder.to_ask(&key.region).filter(|_| !gone.contains(&holder));
+            let Some(resource) = row.and_then(|row| row.to_resource(&key, true).ok()) else { continue };
+            if matches!(with_fence(Arc::new(ReadOnly), provider.exists(&resource, ctx)).await, Ok(false)) {
+                gone.add(&holder);
+            }
+        }
+    }
+    gone
 }

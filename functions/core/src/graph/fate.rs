@@ -26,6 +26,8 @@ pub enum Retention {
     Emptier(String),
     /// This resource (`stack/LogicalId`), which a request retains, is its newer copy, or would be deleted with it.
     With(String),
+    /// The teardown of another stack that recorded it has named it in `retainResources`. The text says which.
+    Marked(String),
     /// By its `DeletionPolicy`, although the request has `deleteRetained`. The text says why.
     Spared(String),
 }
@@ -62,7 +64,7 @@ impl Fate {
     }
 
     pub fn is_retained_by_request(&self) -> bool {
-        matches!(self, Fate::Retain(Retention::Request | Retention::Emptier(_) | Retention::With(_)))
+        matches!(self, Fate::Retain(Retention::Request | Retention::Emptier(_) | Retention::With(_) | Retention::Marked(_)))
     }
 }
 
@@ -70,7 +72,7 @@ impl Retention {
     pub fn code(&self) -> Code {
         match self {
             Retention::Policy | Retention::Spared(_) => Code::Retained,
-            Retention::Request | Retention::Emptier(_) | Retention::With(_) => Code::RetainedByRequest,
+            Retention::Request | Retention::Emptier(_) | Retention::With(_) | Retention::Marked(_) => Code::RetainedByRequest,
         }
     }
 
@@ -81,6 +83,7 @@ impl Retention {
             Retention::Request => "kept by retainResources".to_owned(),
             Retention::Emptier(id) => format!("kept, because its handler could empty {id}, which retainResources keeps"),
             Retention::With(id) => format!("kept with {id}, which retainResources keeps"),
+            Retention::Marked(why) => format!("kept for {why}. With confirmResources, a teardown deletes it"),
             Retention::Spared(why) => format!("kept in spite of deleteRetained: {why}"),
         }
     }

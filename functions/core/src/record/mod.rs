@@ -3,6 +3,7 @@
 
 mod journal;
 pub mod leftovers;
+pub mod mark;
 mod remains;
 pub mod status;
 pub mod wave;

@@ -55,6 +55,9 @@ pub struct Task {
     pub own_entries_only: bool,
     /// For an ECS cluster: the fingerprints of the run's task definitions and services. `None` if they are unknown.
     pub own_workloads: Option<Vec<String>>,
+    /// For a resource that marks keep: their keys in the bucket. The worker then also reads whether their holders still exist.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub marks: Vec<String>,
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]
     pub callback_context: CallbackContext,
     /// How long the worker may wait for the delete, in milliseconds, before it returns that the delete is in progress.

@@ -449,5 +449,6 @@ async fn a_needed_key_is_written_between_the_preflight_check_and_the_delete() {
     segment.plan().await;
     segment.all(TaskOutcome::Checked(Preflight::Clear), &[]);
     assert_eq!(segment.plan().await.next, PlanNext::Wave);
-    assert_eq!(fixture.object(&needed_key(KEY)).as_deref(), Some("encrypts the final snapshot of Data/Db"));
+    let mark: Value = serde_json::from_str(&fixture.object(&needed_key(KEY)).unwrap()).unwrap();
+    assert_eq!(mark["holders"][0]["why"], "encrypts the final snapshot of Data/Db");
 }

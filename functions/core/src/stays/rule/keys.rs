@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use ebb_types::is_kms_key;
 use serde_json::Value;
 
-use super::Cause;
 use super::links::ALIAS;
+use super::{Cause, Effect, Links, Survivor, walk};
 use crate::graph::final_snapshot;
-use crate::{Fate, Graph, Node, ResourceRecord, Run, RunRecord, Status};
+use crate::record::mark::{Holder, HolderKind};
+use crate::{Code, Fate, Graph, Node, ResourceRecord, Run, RunRecord, Status};
 
 /// The keys of the run's stacks, once with the ID and once with each alias.
 pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
@@ -20,24 +21,59 @@ pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
 
 /// The IDs and aliases of the keys that data needs after this run, when no state shows that any more. Each has its reason.
 pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String> {
+    key_holders(record, graph).into_iter().filter_map(|(id, mut holders)| Some((id, holders.pop()?.why))).collect()
+}
+
+/// The same with all who need each key.
+pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let status = |node: &Node| record.resources.get(&node.id).map(|row| row.status);
     let stays_in_state = |node: &Node| matches!(status(node), Some(Status::Skipped | Status::Blocked | Status::Failed));
-    let why_needed = |node: &Node| match record.resources.get(&node.id).is_some_and(|row| uses_its_keys(node, row)) {
-        true => Some(format!("is used by {}, which is retained", node.id)),
-        false => why_copy_stays(&record.run, node),
-    };
-    let mut needed = BTreeMap::new();
+    let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
     // A policy names keys, but has no data.
     for node in graph.nodes().iter().filter(|node| !node.row.resource_type.starts_with("AWS::IAM::")) {
-        let Some(why) = why_needed(node).filter(|_| !stays_in_state(node)) else { continue };
-        let ids = node.row.properties.iter().flat_map(|(name, value)| key_ids(name, value));
-        needed.extend(ids.map(|id| (id.to_owned(), why.clone())));
+        let cause = match record.resources.get(&node.id).is_some_and(|row| uses_its_keys(node, row)) {
+            true => Cause::Policy,
+            false => Cause::Copy,
+        };
+        let Some(holder) = holder(&record.run, node, cause).filter(|_| !stays_in_state(node)) else { continue };
+        for id in node.row.properties.iter().flat_map(|(name, value)| key_ids(name, value)) {
+            needed.entry(id.to_owned()).or_default().push(holder.clone());
+        }
     }
     // A key that this run retains counts, because another stack may record it, too.
     for (_, id) in own_keys(graph).into_iter().filter(|(key, _)| stays_in_state(key)) {
         needed.remove(id);
     }
     needed
+}
+
+/// What the run retains for data (`stack/LogicalId`), with all survivors of the run that need it. A key that only a mark keeps has
+/// none.
+pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
+    let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
+    let retained = |node: usize| record.resources.get(&nodes[node].id).filter(|row| row.is_retained());
+    let is_for_data = |node: usize| retained(node).is_some_and(|row| row.has_reason(Code::HoldsRetained));
+    let mut held: BTreeMap<String, Vec<Holder>> =
+        (0..nodes.len()).filter(|&node| is_for_data(node)).map(|node| (nodes[node].id.clone(), Vec::new())).collect();
+    for node in (0..nodes.len()).filter(|&node| !is_for_data(node)) {
+        let cause = retained(node).and_then(Cause::of_retained).unwrap_or(Cause::Copy);
+        let Some(holder) = holder(&record.run, &nodes[node], cause) else { continue };
+        for stay in walk(&links, &[Survivor { node, cause }], Effect::Retained, |node| retained(node).is_some()) {
+            // A snapshot leaves the state with this run, so its key needs a mark also if it has `Retain` anyway.
+            if cause == Cause::Copy || is_for_data(stay.node) {
+                held.entry(nodes[stay.node].id.clone()).or_default().push(holder.clone());
+            }
+        }
+    }
+    held
+}
+
+/// `None` for the copy of a resource that leaves none.
+fn holder(run: &Run, node: &Node, cause: Cause) -> Option<Holder> {
+    Some(match cause {
+        Cause::Copy => Holder::of(HolderKind::Lasting, run, node, &why_copy_stays(run, node)?),
+        _ => Holder::of(HolderKind::Resource, run, node, &format!("is used by {}, which is retained", node.id)),
+    })
 }
 
 fn uses_its_keys(node: &Node, row: &ResourceRecord) -> bool {

@@ -17,7 +17,7 @@ mod walk;
 #[cfg(test)]
 mod tests;
 
-pub use keys::{needed_keys, own_keys};
+pub use keys::{data_holders, key_holders, needed_keys, own_keys};
 pub(crate) use links::{Link, Links};
 pub use references::Id;
 pub(crate) use retain::{Ending, Kept, keep_with, retain_with_survivors};

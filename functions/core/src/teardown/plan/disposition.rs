@@ -11,10 +11,19 @@ pub type Marks = BTreeMap<String, String>;
 
 /// Gives each node its fate, before the first plan. `marks` has to cover the nodes that [`released`] returns.
 pub fn decide(nodes: &mut [Node], run: &Run, marks: &Marks) {
+    decide_with_requests(nodes, run, marks, &Marks::new());
+}
+
+/// Like [`decide`]. `requested` has what the requests of other stacks have retained.
+pub fn decide_with_requests(nodes: &mut [Node], run: &Run, marks: &Marks, requested: &Marks) {
     for node in nodes.iter_mut() {
         node.fate = Fate::of(run, &node.stack, &node.row);
+        if let Some(why) = requested.get(&node.id).filter(|_| !node.fate.is_retained_by_request()) {
+            node.fate = Fate::Retain(Retention::Marked(why.clone()));
+        }
     }
     let mut released = released(nodes, run);
+    released.retain(|&n| !requested.contains_key(&nodes[n].id));
     released.retain(|&n| {
         let marked = || marks.get(&nodes[n].id).cloned().map(Retention::Spared);
         let Some(spared) = spared_by_type(&nodes[n].row).or_else(marked) else { return true };

@@ -1,0 +1,247 @@
+//! A mark says for whom a resource stays, when no state shows that any more. It lists all its holders, and ends with the last.
+//! It has names, types and IDs, but no property values.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::base::{json, text};
+use crate::cdkd::identity::{Hash, Identity, identities};
+use crate::cdkd::state::bare_row;
+use crate::graph::final_snapshot;
+use crate::{CallbackContext, Node, ProvisionedBy, Row, Run, TaskResult, root_of};
+
+pub const MARK_VERSION: u64 = 2;
+/// The reason of a request, also in version 1.
+const REQUESTED: &str = "retainResources named it";
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Mark {
+    mark_version: u64,
+    pub holders: Vec<Holder>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum HolderKind {
+    /// `retainResources` has named the marked resource itself.
+    Request,
+    /// A resource that stays, and whose data ends with it.
+    Resource,
+    /// Data whose end Ebb cannot see, such as a snapshot, or whatever a mark of version 1 was for.
+    #[default]
+    Lasting,
+}
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "json::is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Holder {
+    #[serde_with(skip_apply)]
+    pub kind: HolderKind,
+    /// For people.
+    pub why: String,
+    /// `stack/LogicalId`.
+    pub id: String,
+    /// `None` in version 1.
+    prefix: Option<String>,
+    pub region: String,
+    run_id: String,
+    #[serde(rename = "type")]
+    resource_type: String,
+    physical_id: String,
+    provisioned_by: ProvisionedBy,
+    /// Tells it from another resource with the same ID, such as the stage `prod` of another API.
+    identities: BTreeSet<Hash>,
+    /// In the mark of an alias: the ID of the key that had the alias, once a teardown has seen it.
+    pub key: Option<String>,
+    #[serde_with(skip_apply)]
+    #[serde(skip)]
+    is_unread: bool,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Version1 {
+    id: String,
+    #[serde(rename = "type")]
+    resource_type: String,
+    physical_id: String,
+    run_id: String,
+    why: String,
+}
+
+/// Why Ebb cannot use a mark. It keeps its resource, and Ebb never rewrites it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum UnreadMark {
+    #[error("a newer release of Ebb has marked it")]
+    Newer,
+    #[error("it has a mark that cannot be read")]
+    Malformed,
+}
+
+impl Default for Mark {
+    fn default() -> Self {
+        Mark { mark_version: MARK_VERSION, holders: Vec::new() }
+    }
+}
+
+impl Mark {
+    /// `path` is the key of the object.
+    pub fn parse(path: &str, body: &[u8]) -> Result<Mark, UnreadMark> {
+        let holder = match json::member(body, "markVersion") {
+            Some(MARK_VERSION) => return serde_json::from_slice(body).map_err(|_| UnreadMark::Malformed),
+            Some(version) if version > MARK_VERSION => return Err(UnreadMark::Newer),
+            // Version 1 of a needed key is a sentence.
+            None if path.ends_with(".txt") => Holder::lasting(&text::cut(&String::from_utf8_lossy(body), 400)),
+            _ => {
+                let Version1 { id, resource_type, physical_id, run_id, why } =
+                    serde_json::from_slice(body).map_err(|_| UnreadMark::Malformed)?;
+                let kind = if why == REQUESTED { HolderKind::Request } else { HolderKind::Lasting };
+                Holder { kind, why, id, run_id, resource_type, physical_id, ..Holder::default() }
+            }
+        };
+        Ok(Mark { holders: vec![holder], ..Mark::default() })
+    }
+
+    /// A later run replaces the entry of an earlier one. So an answer of AWS about the earlier one does not end it.
+    pub fn add(&mut self, new: &Holder) {
+        let without_run = |holder: &Holder| Holder { run_id: String::new(), ..holder.clone() };
+        match self.holders.iter_mut().find(|known| without_run(known) == without_run(new)) {
+            Some(known) => known.clone_from(new),
+            None => self.holders.push(new.clone()),
+        }
+    }
+}
+
+impl Holder {
+    pub fn lasting(why: &str) -> Holder {
+        Holder { why: why.to_owned(), ..Holder::default() }
+    }
+
+    /// Stands for the holders of a mark that cannot be read.
+    pub fn unread(why: UnreadMark) -> Holder {
+        Holder { is_unread: true, ..Holder::lasting(&why.to_string()) }
+    }
+
+    pub fn is_unread(&self) -> bool {
+        self.is_unread
+    }
+
+    pub fn request(run: &Run, node: &Node) -> Holder {
+        Holder::of(HolderKind::Request, run, node, REQUESTED)
+    }
+
+    pub(crate) fn of(kind: HolderKind, run: &Run, Node { id, row, .. }: &Node, why: &str) -> Holder {
+        // Backups and replicas outlive the resource.
+        let has_replicas = row.properties.get("Replicas").and_then(|all| all.as_array()).is_some_and(|all| all.len() > 1);
+        let is_outlived = kind == HolderKind::Resource && (has_replicas || final_snapshot::keeps_backups(&row.properties));
+        Holder {
+            kind: if is_outlived { HolderKind::Lasting } else { kind },
+            why: text::display(why),
+            id: text::display(id),
+            prefix: Some(run.prefix.clone()),
+            region: run.region.clone(),
+            run_id: run.run_id.clone(),
+            resource_type: row.shown_type(),
+            // The ID of a custom resource can be a secret.
+            physical_id: row.address().ok().filter(|_| !hashes(row, "").is_empty()).map(text::display).unwrap_or_default(),
+            provisioned_by: row.provisioned_by,
+            identities: hashes(row, &run.region),
+            ..Holder::default()
+        }
+    }
+
+    fn row(&self) -> Row {
+        let logical_id = self.id.split_once('/').map_or(&*self.id, |(_, logical_id)| logical_id);
+        Row { provisioned_by: self.provisioned_by, ..bare_row(logical_id, &self.resource_type, &self.physical_id) }
+    }
+
+    /// What a run in `region` can ask AWS about. `None` if the ID alone does not address it, or if the person who deleted it may
+    /// have taken a final snapshot.
+    pub fn to_ask(&self, region: &str) -> Option<Row> {
+        let row = self.row();
+        let is_addressed = !self.identities.is_empty() && self.identities == hashes(&row, region);
+        let leaves_nothing = ebb_types::find(&self.resource_type).snapshot.is_none();
+        (self.kind == HolderKind::Resource && self.region == region && is_addressed && leaves_nothing).then_some(row)
+    }
+
+    /// Whether a record in `region` means the same resource.
+    pub fn is(&self, row: &Row, region: &str) -> bool {
+        let own = if self.prefix.is_some() { self.identities.clone() } else { hashes(&self.row(), region) };
+        !own.is_disjoint(&hashes(row, region))
+    }
+
+    /// Whether it is this resource of the run, and its data ends with it.
+    pub fn ends_with(&self, run: &Run, node: &Node) -> bool {
+        self.kind == HolderKind::Resource && self.id == node.id && self.is(&node.row, &run.region)
+    }
+
+    pub fn is_of_stack(&self, run: &Run) -> bool {
+        let stack = self.id.split('/').next().unwrap_or_default();
+        root_of(stack) == root_of(&run.stack)
+            && self.prefix.as_ref().is_none_or(|prefix| *prefix == run.prefix && self.region == run.region)
+    }
+
+    /// Whether it needs the key `key_id` in `region`, and not an earlier one with the same alias.
+    pub fn needs_key(&self, key_id: &str, region: &str) -> bool {
+        self.region != region || self.key.as_ref().is_none_or(|key| key == key_id)
+    }
+
+    /// The reason with its run, for people.
+    pub fn describe(&self) -> String {
+        let run = if self.run_id.is_empty() { String::new() } else { format!(" in the run {}", self.run_id) };
+        text::brief(&format!("{}{run}", self.why), 400)
+    }
+
+    /// The same in every mark that a run has written for it.
+    fn fingerprint(&self) -> String {
+        text::digest(json!([self.run_id, self.id, self.region, self.physical_id]).to_string().as_bytes())[..16].to_owned()
+    }
+}
+
+fn hashes(row: &Row, region: &str) -> BTreeSet<Hash> {
+    identities(row, region).iter().map(Identity::hash).collect()
+}
+
+/// The holders of which AWS has said that they do not exist any more.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Gone {
+    gone_holders: BTreeSet<String>,
+}
+
+impl Gone {
+    /// As many fit into the result of a task.
+    const MOST: usize = 24;
+
+    /// What the workers of the plan `step` have found.
+    pub fn among(results: &[TaskResult], step: u64) -> Gone {
+        let found = results.iter().filter(|result| result.step == step).filter_map(|result| {
+            Gone::deserialize(result.callback_context.as_ref()?.provider.as_ref()?).ok().map(|gone| gone.gone_holders)
+        });
+        Gone { gone_holders: found.flatten().collect() }
+    }
+
+    pub fn to_context(&self) -> Option<CallbackContext> {
+        (!self.is_empty()).then(|| CallbackContext { provider: Some(json!(self)), ..CallbackContext::default() })
+    }
+
+    pub fn add(&mut self, holder: &Holder) {
+        self.gone_holders.insert(holder.fingerprint());
+    }
+
+    pub fn contains(&self, holder: &Holder) -> bool {
+        holder.kind == HolderKind::Resource && self.gone_holders.contains(&holder.fingerprint())
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.gone_holders.is_empty()
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.gone_holders.len() >= Gone::MOST
+    }
+}

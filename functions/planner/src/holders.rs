@@ -1,0 +1,62 @@
+//! Ends marks whose holders are gone. Only the worker can ask AWS, so the first wave of a run does that. If it finds a holder gone,
+//! the run begins again without it: nothing is deleted yet.
+
+use ebb_core::cdkd::keys::needed_key;
+use ebb_core::record::Existence;
+use ebb_core::record::mark::Gone;
+use ebb_core::stays::rule::own_keys;
+use ebb_core::{Bucket, Fate, Graph, Node, Result, Retention, Run, RunRecord, Task, TaskMode};
+use ebb_store::{marks, retained, try_at_once};
+
+/// For how many resources a run asks, and in how many marks of each. Their keys have to fit into the payload of a wave.
+const MOST_RESOURCES: usize = 10;
+const MOST_MARKS: usize = 6;
+
+/// What else stays for data has the same holders as its key or its secret.
+fn is_asked_for(node: &Node) -> bool {
+    ebb_types::is_kms_key(&node.row.resource_type) || node.row.resource_type == "AWS::SecretsManager::Secret"
+}
+
+fn paths(run: &Run, graph: &Graph, node: &Node) -> Vec<String> {
+    let needed = own_keys(graph).into_iter().filter(|(key, _)| key.id == node.id).map(|(_, name)| needed_key(name));
+    std::iter::once(retained::key_of(run, node)).chain(needed).collect()
+}
+
+/// Lets the first wave ask for `keys`, and for what a mark keeps from `deleteRetained`.
+pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Graph, keys: &[String]) -> Result<()> {
+    let (run, mut asked) = (&record.run, 0);
+    for node in graph.nodes().iter().filter(|node| is_asked_for(node)) {
+        let mut is_due = keys.contains(&node.id);
+        if matches!(node.fate, Fate::Retain(Retention::Spared(_))) {
+            let holders = marks::holders(bucket, &retained::key_of(run, node)).await?;
+            is_due = holders.iter().any(|holder| holder.to_ask(&run.region).is_some());
+        }
+        if let Some(row) = record.resources.get_mut(&node.id).filter(|row| is_due && row.is_retained() && asked < MOST_RESOURCES)
+        {
+            row.existence = Some(Existence::NotAsked);
+            asked += 1;
+        }
+    }
+    Ok(())
+}
+
+/// Tells the tasks of that wave where the holders are.
+pub(crate) fn add_marks(tasks: &mut [Task], run: &Run, graph: &Graph) {
+    for task in tasks.iter_mut().filter(|task| task.mode == TaskMode::CheckRetained) {
+        if let Some(node) = graph.nodes().iter().find(|node| node.id == task.id && is_asked_for(node)) {
+            task.marks = paths(run, graph, node).into_iter().take(MOST_MARKS).collect();
+        }
+    }
+}
+
+/// Removes the holders from the marks of the run's retained resources. A dry run writes nothing.
+pub(crate) async fn remove(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph, gone: &Gone) -> Result<()> {
+    let is_marked = |node: &&Node| !record.run.dry_run && record.resources.get(&node.id).is_some_and(|row| row.is_retained());
+    let all: Vec<String> = graph.nodes().iter().filter(is_marked).flat_map(|node| paths(&record.run, graph, node)).collect();
+    let changes: Vec<_> = all.iter().map(|path| remove_from(bucket, path, gone)).collect();
+    try_at_once(changes).await.map(drop)
+}
+
+async fn remove_from(bucket: &dyn Bucket, path: &str, gone: &Gone) -> Result<()> {
+    marks::change(bucket, path, |mark| mark.holders.retain(|holder| !gone.contains(holder))).await
+}
