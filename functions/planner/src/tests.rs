@@ -1,14 +1,18 @@
 //! Tests the planner with a memory bucket.
 
+mod bad_states;
 mod check;
 mod crashes;
 mod if_exists;
 mod in_progress;
 mod leftovers;
+mod marks;
 mod needed;
 mod neighbours;
 mod plan;
 mod protected;
 mod stays_whole;
+mod records;
+mod scene;
 mod sweep;
 mod waves;

@@ -1,0 +1,168 @@
+//! Tests who holds a mark, and when it ends.
+
+use ebb_core::cdkd::keys::needed_key;
+use ebb_core::record::mark::{Holder, Mark};
+use ebb_core::{BucketErrorKind, Run};
+use serde_json::{Value, json};
+
+use super::scene::{REGION, TABLE, deleted, deploy, row, run_of, tear_down};
+use crate::testing::{Fixture, run};
+
+const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+const NEW_KEY: &str = "1a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+const NOTHING: [&str; 0] = [];
+
+fn key(id: &str) -> Value {
+    row("AWS::KMS::Key", id, json!({}), &[])
+}
+
+fn retained_table(name: &str, key: &str, needs: &[&str]) -> Value {
+    let mut table = row(TABLE, name, json!({"SSESpecification": {"KMSMasterKeyId": key}}), needs);
+    table["deletionPolicy"] = json!("Retain");
+    table
+}
+
+async fn leave_table(fixture: &Fixture, stack: &str, key: &str) {
+    deploy(fixture, stack, json!({"Table": retained_table(stack, key, &[])}));
+    tear_down(fixture, run_of(stack), &[]).await;
+}
+
+fn delete_retained(stack: &str) -> Run {
+    run(stack, REGION, json!({"deleteData": true, "deleteRetained": true}))
+}
+
+fn allowing() -> Fixture {
+    Fixture::with(&[("EBB_ALLOW_DELETE_RETAINED", "*")])
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_stays_until_its_last_holder_is_gone() {
+    let fixture = Fixture::new();
+    leave_table(&fixture, "A", KEY).await;
+    leave_table(&fixture, "B", KEY).await;
+    for (gone, expected) in [(&[][..], &[][..]), (&["B/Table"], &[]), (&["A/Table"], &["Key"])] {
+        deploy(&fixture, "Keys", json!({"Key": key(KEY)}));
+        assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), gone).await), expected, "{gone:?}");
+    }
+    assert_eq!(fixture.object(&needed_key(KEY)), None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_dry_run_counts_a_holder_as_gone_and_leaves_the_mark() {
+    let fixture = Fixture::new();
+    leave_table(&fixture, "A", KEY).await;
+    deploy(&fixture, "Keys", json!({"Key": key(KEY)}));
+    let record = tear_down(&fixture, Run { dry_run: true, ..run_of("Keys") }, &["A/Table"]).await;
+    assert!(record.counts().retained == 0 && fixture.object(&needed_key(KEY)).is_some());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_holder_that_another_teardown_adds_meanwhile_is_not_lost() {
+    let fixture = Fixture::new();
+    leave_table(&fixture, "A", KEY).await;
+    fixture.answer_once(&needed_key(KEY), None);
+    leave_table(&fixture, "B", KEY).await;
+    let mark = fixture.object(&needed_key(KEY)).unwrap();
+    assert!(mark.contains("A/Table") && mark.contains("B/Table"), "{mark}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_snapshot_and_a_mark_of_the_first_release_never_end() {
+    for is_old in [true, false] {
+        let fixture = Fixture::new();
+        if is_old {
+            fixture.put(&needed_key(KEY), "is used by Old/Table, which is retained");
+        } else {
+            deploy(&fixture, "Old", json!({"Table": row("AWS::RDS::DBCluster", "db", json!({"KmsKeyId": KEY}), &[])}));
+            tear_down(&fixture, run_of("Old"), &[]).await;
+        }
+        leave_table(&fixture, "A", KEY).await;
+        deploy(&fixture, "Keys", json!({"Key": key(KEY)}));
+        assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), &["A/Table", "Old/Table"]).await), NOTHING);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_a_partial_run_a_key_goes_with_its_table() {
+    for (kept, expected) in [(vec![], &["Key", "Table"][..]), (vec!["Table".to_owned()], &[])] {
+        let fixture = allowing();
+        let queue = |name: &str| row("AWS::SQS::Queue", name, json!({}), &[]);
+        let table = retained_table("orders", KEY, &["Key"]);
+        deploy(&fixture, "Data", json!({"Key": key(KEY), "Table": table, "Stuck": queue("stuck"), "Jobs": queue("jobs")}));
+        assert_eq!(deleted(&tear_down(&fixture, run_of("Data"), &[]).await), ["Jobs"]);
+        let again = Run { retain_resources: kept, ..delete_retained("Data") };
+        assert_eq!(deleted(&tear_down(&fixture, again, &[]).await), expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_a_partial_run_a_key_waits_for_the_table_that_named_its_deleted_alias() {
+    let fixture = allowing();
+    leave_table(&fixture, "A", "alias/orders").await;
+    let alias = row("AWS::KMS::Alias", "alias/orders", json!({"TargetKeyId": KEY}), &["Key"]);
+    deploy(&fixture, "Keys", json!({"Key": key(KEY), "Alias": alias, "Stuck": row("AWS::SQS::Queue", "q", json!({}), &[])}));
+    assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), &[]).await), ["Alias"]);
+    assert_eq!(deleted(&tear_down(&fixture, delete_retained("Keys"), &[]).await), NOTHING);
+    assert_eq!(deleted(&tear_down(&fixture, delete_retained("Keys"), &["A/Table"]).await), ["Key"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_new_key_does_not_stay_for_the_alias_of_an_old_one() {
+    let fixture = Fixture::new();
+    leave_table(&fixture, "A", "alias/orders").await;
+    for (id, expected) in [(KEY, &["Alias"][..]), (NEW_KEY, &["Alias", "Key"]), (KEY, &["Alias"])] {
+        let alias = row("AWS::KMS::Alias", "alias/orders", json!({"TargetKeyId": id}), &["Key"]);
+        deploy(&fixture, "Keys", json!({"Key": key(id), "Alias": alias}));
+        assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), &[]).await), expected, "{id}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn another_stack_spares_what_a_request_has_retained_until_it_is_confirmed() {
+    for may_list in [true, false] {
+        let fixture = Fixture::new();
+        let stage = |api: &str| row("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": api}), &[]);
+        let table = |name: &str| row(TABLE, name, json!({}), &[]);
+        deploy(&fixture, "A", json!({"Orders": table("orders"), "Stage": stage("a1")}));
+        tear_down(&fixture, Run { retain_resources: vec!["Orders".into(), "Stage".into()], ..run_of("A") }, &[]).await;
+        fixture.fail("LIST ebb/retained/".into(), if may_list { 0 } else { 99 }, BucketErrorKind::Denied);
+        deploy(&fixture, "B", json!({"Same": table("orders"), "Other": table("carts"), "Stage": stage("b2")}));
+        fixture.calls();
+        let record = tear_down(&fixture, run_of("B"), &[]).await;
+        assert_eq!(deleted(&record), ["Other", "Stage"]);
+        assert!(record.resources["B/Same"].message.as_ref().unwrap().contains("confirmResources"));
+        for confirm_resources in [vec!["Same".to_owned()], vec![]] {
+            deploy(&fixture, "B", json!({"Same": table("orders")}));
+            assert_eq!(deleted(&tear_down(&fixture, Run { confirm_resources, ..run_of("B") }, &[]).await), ["Same"]);
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_run_without_marks_lists_them_once() {
+    let fixture = Fixture::new();
+    deploy(&fixture, "A", json!({"One": row(TABLE, "one", json!({}), &[]), "Two": row(TABLE, "two", json!({}), &[])}));
+    tear_down(&fixture, run_of("A"), &[]).await;
+    assert_eq!(Vec::from_iter(fixture.calls().into_iter().filter(|call| call.contains("ebb/retained"))), ["LIST ebb/retained/"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stored_request_of_the_first_release_keeps_its_table_from_another_stack() {
+    let path = "ebb/retained/us-east-1/d90239f83c1b6b3c01bb02f3d00d39f1.json";
+    let fixture = Fixture::new();
+    fixture.put(
+        path,
+        include_str!("../../../../tests/released/1f67e34/bucket/ebb/retained/us-east-1/d90239f83c1b6b3c01bb02f3d00d39f1.json"),
+    );
+    deploy(&fixture, "B", json!({"Same": row(TABLE, "OldData-Orders", json!({}), &[])}));
+    assert_eq!(deleted(&tear_down(&fixture, run_of("B"), &[]).await), NOTHING);
+}
+
+#[test]
+fn a_stored_mark_of_version_2_opens_whole() {
+    let body = include_str!("../../../../tests/released/next/marks/mark-2.json");
+    let mark = Mark::parse("alias.txt", body.as_bytes()).unwrap();
+    assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
+    assert_eq!(mark.holders[0], Holder::lasting("is used by OldData/Orders, which is retained"));
+    assert!(mark.holders[1].to_ask(REGION).is_some(), "its hashes still mean the same");
+}

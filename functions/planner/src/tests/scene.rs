@@ -1,0 +1,65 @@
+//! Small states, and whole teardowns with a worker that the test describes.
+
+use ebb_core::record::mark::Gone;
+use ebb_core::tell::payload::PlanNext;
+use ebb_core::{Preflight, Run, RunRecord, Status, TaskOutcome, TaskResult};
+use ebb_store::marks;
+use serde_json::{Value, json};
+
+use crate::testing::{Fixture, Segment, run};
+
+pub(super) const REGION: &str = "us-east-1";
+pub(super) const TABLE: &str = "AWS::DynamoDB::Table";
+
+pub(super) fn row(resource_type: &str, id: &str, properties: Value, needs: &[&str]) -> Value {
+    json!({"resourceType": resource_type, "physicalId": id, "properties": properties, "dependencies": needs})
+}
+
+pub(super) fn state(resources: Value) -> String {
+    json!({"version": 11, "resources": resources}).to_string()
+}
+
+pub(super) fn deploy(fixture: &Fixture, stack: &str, resources: Value) {
+    fixture.put(&format!("cdkd/{stack}/{REGION}/state.json"), &state(resources));
+}
+
+pub(super) fn run_of(stack: &str) -> Run {
+    run(stack, REGION, json!({"deleteData": true, "removeProtection": true}))
+}
+
+/// Every delete succeeds, except that of a resource `Stuck`. AWS says that the holders with the IDs in `gone` do not exist.
+pub(super) async fn tear_down(fixture: &Fixture, run: Run, gone: &[&str]) -> RunRecord {
+    fixture.wait(1).await;
+    let run = Run { run_id: format!("{}-{}", run.run_id, fixture.deps.services.clock.now()), ..run };
+    fixture.put_lock(&run.key(), &run, None);
+    let mut segment = Segment::of(fixture, run);
+    for _ in 0..30 {
+        let answer = segment.plan().await;
+        if answer.next == PlanNext::Finish {
+            return fixture.record(&segment.request.run);
+        }
+        segment.request.results.clear();
+        for task in answer.tasks {
+            let mut found = Gone::default();
+            for path in &task.marks {
+                let holders = marks::holders(&fixture.bucket.memory, path).await.unwrap();
+                holders
+                    .iter()
+                    .filter(|one| one.to_ask(REGION).is_some() && gone.contains(&&*one.id))
+                    .for_each(|one| found.add(one));
+            }
+            let outcome = match task.is_preflight() {
+                true => TaskOutcome::Checked(Preflight::Clear),
+                false if task.id.ends_with("/Stuck") => TaskOutcome::Failed,
+                false => TaskOutcome::Deleted,
+            };
+            let result = TaskResult { callback_context: found.to_context(), ..TaskResult::new(&task.id, task.step, outcome) };
+            segment.request.results.push(result);
+        }
+    }
+    panic!("no end");
+}
+
+pub(super) fn deleted(record: &RunRecord) -> Vec<&str> {
+    record.in_stack(&record.run.stack).filter(|(_, row)| row.status == Status::Deleted).map(|(id, _)| id).collect()
+}

@@ -1,0 +1,52 @@
+"""A mark keeps a resource for its holders and ends with the last. A state in another encoding keeps what it records."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+
+from app import REGION, STATE_BUCKET, App, outcome
+from emulator import seed
+
+Name = Callable[[str], str]
+DELETED = ("SUCCEEDED", "Deleted")
+
+
+def test_a_key_goes_when_aws_says_that_its_last_table_is_gone(app: App, name: Name) -> None:
+    keys = seed.StackBuilder(app.emulator, name("Keys"))
+    seed.key(keys, "Key", deletionPolicy="Delete")
+    tables = []
+    for stack in ("First", "Second"):
+        data = seed.StackBuilder(app.emulator, name(stack))
+        seed.table(data, "Orders", deletionPolicy="Retain")
+        data.rows["Orders"]["properties"]["SSESpecification"] = {"SSEEnabled": True, "KMSMasterKeyId": keys.arn("Key")}
+        data.write()
+        assert outcome(app.tear_down(data.name)) == DELETED
+        tables.append(data.physical("Orders"))
+    for table, left in zip(reversed(tables), (["Key"], []), strict=True):
+        keys.client("dynamodb").delete_table(TableName=table)
+        keys.write()
+        assert (outcome(app.tear_down(keys.name)), keys.survivors()) == (DELETED, left)
+
+
+def test_another_stack_spares_a_retained_table_until_it_is_confirmed(app: App, name: Name) -> None:
+    first, second = (seed.StackBuilder(app.emulator, name(stack)) for stack in ("First", "Second"))
+    seed.table(first, "Orders")
+    first.write()
+    assert outcome(app.tear_down(first.name, retainResources=["Orders"])) == DELETED
+    second.rows["Same"] = first.rows["Orders"]
+    for more, left in (({}, ["Orders"]), ({"confirmResources": ["Same"]}, [])):
+        second.write()
+        assert (outcome(app.tear_down(second.name, deleteData=True, **more)), first.survivors()) == (DELETED, left)
+
+
+def test_a_queue_that_a_state_in_utf_16_records_stays(app: App, name: Name) -> None:
+    stack = seed.StackBuilder(app.emulator, name("Own"))
+    seed.queue(stack, "Shared")
+    seed.queue(stack, "Jobs")
+    stack.write()
+    key = f"cdkd/{name('Edited')}/{REGION}/state.json"
+    app.put(key, json.dumps({"version": 11, "resources": {"Same": stack.rows["Shared"]}}).encode("utf-16"))
+    app.tear_down(stack.name)
+    app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=key)
+    assert stack.survivors() == ["Shared"]
