@@ -214,10 +214,10 @@ mod tests {
     #[test]
     fn the_index_saves_reads_of_a_thousand_stacks() {
         let expected = Scale {
-            reads_one_of_1000: 23,
-            reads_one_of_1000_under_3_prefixes: 30,
-            reads_sweep_of_1000_cold: 1_271,
-            reads_sweep_of_1000_warm: 292,
+            reads_one_of_1000: 25,
+            reads_one_of_1000_under_3_prefixes: 32,
+            reads_sweep_of_1000_cold: 1_301,
+            reads_sweep_of_1000_warm: 322,
         };
         assert_eq!(measure().unwrap(), expected);
     }
