@@ -1,5 +1,5 @@
-//! Reads whether a retained resource still exists: one that holds a network, or one that is in a container. Only an answer of AWS
-//! counts as a no.
+//! Reads whether a retained resource still exists: one that holds a network or a mark, or one that is in a container. Only an
+//! answer of AWS counts as a no.
 
 use ebb_core::Context;
 use ebb_types::Method;
@@ -29,6 +29,7 @@ async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let id = unmasked_id(r)?;
     same_region(id, cx)?;
     match r.resource_type.as_str() {
+        "AWS::DynamoDB::GlobalTable" | "AWS::DynamoDB::Table" => super::dynamodb::current(r, cx).await.map(|_| true),
         "AWS::EC2::NetworkAcl" => found(cx.aws.ec2().describe_network_acls().network_acl_ids(id).send().await),
         "AWS::EC2::RouteTable" => found(cx.aws.ec2().describe_route_tables().route_table_ids(id).send().await),
         "AWS::EC2::SecurityGroup" if id.starts_with("sg-") => {
@@ -41,6 +42,10 @@ async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
         }
         "AWS::IAM::Policy" => Ok(!super::iam::current::policy(r, cx).await?.values.is_empty()),
         "AWS::Lambda::Function" => found(cx.aws.lambda().get_function().function_name(id).send().await),
+        "AWS::Logs::LogGroup" => Ok(super::logs::find(r, cx).await?.is_some()),
+        "AWS::SQS::Queue" => super::sqs::current(r, cx).await.map(|_| true),
+        #[cfg(feature = "all-services")]
+        "AWS::Kinesis::Stream" => super::kinesis::current(r, cx).await.map(|_| true),
         #[cfg(feature = "all-services")]
         "AWS::ElasticLoadBalancingV2::LoadBalancer" => super::elb::protection(r, cx).await.map(|_| true),
         #[cfg(feature = "all-services")]

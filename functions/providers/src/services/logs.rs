@@ -14,7 +14,7 @@ pub(crate) async fn log_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 /// The call lists all groups whose name starts with this one.
-async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<LogGroup>> {
+pub(super) async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<LogGroup>> {
     let group = group_name(r, cx)?;
     let mut pages = cx.aws.logs().describe_log_groups().log_group_name_prefix(group).into_paginator().items().send();
     while let Some(found) = pages.try_next().await? {
