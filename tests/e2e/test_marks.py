@@ -50,3 +50,19 @@ def test_a_queue_that_a_state_in_utf_16_records_stays(app: App, name: Name) -> N
     app.tear_down(stack.name)
     app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=key)
     assert stack.survivors() == ["Shared"]
+
+
+def test_a_key_goes_when_aws_says_that_its_bucket_is_gone(app: App, name: Name) -> None:
+    keys, data = (seed.StackBuilder(app.emulator, name(stack)) for stack in ("Keys", "Data"))
+    seed.key(keys, "Key", deletionPolicy="Delete")
+    s3, bucket = data.client("s3"), data.named("Photos").lower()
+    s3.create_bucket(Bucket=bucket)
+    rule = {"ServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": keys.arn("Key")}}
+    data.add("Photos", "AWS::S3::Bucket", bucket, {"BucketEncryption": {"ServerSideEncryptionConfiguration": [rule]}}, deletionPolicy="Retain")
+    data.write()
+    assert outcome(app.tear_down(data.name)) == DELETED
+    keys.write()
+    assert (outcome(app.tear_down(keys.name)), keys.survivors()) == (DELETED, ["Key"])
+    s3.delete_bucket(Bucket=bucket)
+    keys.write()
+    assert (outcome(app.tear_down(keys.name)), keys.survivors()) == (DELETED, [])

@@ -43,6 +43,9 @@ async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
         "AWS::IAM::Policy" => Ok(!super::iam::current::policy(r, cx).await?.values.is_empty()),
         "AWS::Lambda::Function" => found(cx.aws.lambda().get_function().function_name(id).send().await),
         "AWS::Logs::LogGroup" => Ok(super::logs::find(r, cx).await?.is_some()),
+        "AWS::S3::Bucket" => {
+            found(cx.aws.s3().list_object_versions().bucket(id).expected_bucket_owner(&cx.run.account).max_keys(1).send().await)
+        }
         "AWS::SQS::Queue" => super::sqs::current(r, cx).await.map(|_| true),
         #[cfg(feature = "all-services")]
         "AWS::Kinesis::Stream" => super::kinesis::current(r, cx).await.map(|_| true),
