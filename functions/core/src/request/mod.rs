@@ -57,12 +57,14 @@ pub struct Request {
     /// Resources that Ebb deletes although they were created again or changed since the deployment. The IDs are as in
     /// `retainResources`. Every other check still applies. With `deleteData`, a backup vault that is named here loses its
     /// recovery points. What is named here is also deleted although another stack has access to it, or
-    /// needs it and it is neither exported nor a key or data store.
+    /// needs it and it is neither exported nor a key or data store. So is a resource that `retainResources` has kept in another
+    /// stack.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub confirm_resources: Vec<String>,
     /// Stacks under the same prefix that are torn down, too: `Stack`, or `region/Stack`. What they name without an import neither
-    /// refuses this teardown nor is retained, unless they are protected. A sweep sets it for stacks that name each other.
+    /// refuses this teardown nor is retained, unless they are protected. A sweep sets it for stacks that name each other. It also
+    /// accepts a stack whose state Ebb may not read, unless that stack is kept or a guardrail covers its name.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub goes_with: Vec<String>,

@@ -29,6 +29,8 @@ pub struct Overlap {
     pub needs: Uses,
     /// Those of these resources that the stack exports.
     pub exported: BTreeSet<String>,
+    /// Whether it reads an output of the stack without importing it.
+    pub reads_outputs: bool,
 }
 
 impl Claims {
@@ -72,7 +74,8 @@ impl Claims {
                 shared.extend(rows.iter().map(|id| (id.clone(), row.logical_id.clone())));
             }
         }
-        self.with_exports(shared, self.needable.used_by(neighbour, region))
+        let reads_outputs = self.needable.is_read_by(&neighbour.output_reads());
+        Overlap { reads_outputs, ..self.with_exports(shared, self.needable.used_by(neighbour, region)) }
     }
 
     /// Searches the text of a state that cannot be parsed. The neighbour's logical ids are then unknown.
@@ -93,7 +96,7 @@ impl Claims {
         let exported: BTreeSet<String> = needs.keys().filter(|id| self.exported.contains_key(*id)).cloned().collect();
         let mut needed = needs.iter().filter(|(_, found)| matches!(found.how, How::Property | How::DataKey | How::Contents));
         let used = needed.find_map(|(id, found)| Some((self.exported.get(id)?.clone(), found.by.clone())));
-        Overlap { shared, used, needs, exported }
+        Overlap { shared, used, needs, exported, reads_outputs: false }
     }
 }
 

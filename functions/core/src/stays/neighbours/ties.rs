@@ -14,7 +14,7 @@ use crate::{Run, root_of};
 pub enum TieKind {
     /// The other stack only watches or admits a resource.
     Watches,
-    /// It only gives one of its roles access to a resource.
+    /// It only gives one of its roles access to a resource, or reads an output that names none.
     Grants,
     /// It needs a resource, or has something in one.
     Needs,
@@ -50,7 +50,12 @@ pub fn ties(run: &Run, exports: &Exports, seen: &[Seen]) -> Vec<Tie> {
             let by = if found.by.is_empty() { String::new() } else { format!(" in {}", found.by) };
             Some((kind, format!("{verb} {}{by}", short_id(&run.stack, id))))
         });
-        let Some((kind, what)) = imports.chain(names).reduce(|one, next| if next.0 > one.0 { next } else { one }) else {
+        // The value that it read names no resource that Ebb knows, so Ebb cannot tell that it only watches.
+        let is_unexplained = other.overlap.reads_outputs && other.overlap.needs.is_empty();
+        let unexplained = is_unexplained.then(|| (TieKind::Grants, "reads an output of it".to_owned()));
+        let Some((kind, what)) =
+            imports.chain(names).chain(unexplained).reduce(|one, next| if next.0 > one.0 { next } else { one })
+        else {
             continue;
         };
         if strongest.get(&(other.prefix.as_str(), other.tree())).is_none_or(|known| known.kind < kind) {
