@@ -145,7 +145,7 @@ async fn each_cell_of_the_table() {
         (Tied::NeedsOther, needed),
         (Tied::Grants, [GoesAfter, Waits, Waits, Goes, Goes, Goes, Goes]),
         (Tied::Watches, [Goes; 7]),
-        (Tied::ReadsOnly, [Goes; 7]),
+        (Tied::ReadsOnly, [GoesAfter, Waits, Waits, Goes, Goes, Goes, Goes]),
     ] {
         for (other, expected) in others.into_iter().zip(expected) {
             let denied = if matches!(other, Other::Denied | Other::YoungAndDenied) { "Api" } else { "Prod" };
