@@ -211,7 +211,8 @@ impl Planner<'_> {
     /// Tells later teardowns what they must not delete, before the plan `next` takes effect.
     async fn write_what_stays(&self, next: &RunRecord, graph: &Graph) -> Result<()> {
         if next.takes_effect() {
-            tokio::try_join!(needed_keys::write(self.bucket, next, graph), retained::write(self.bucket, next, graph))?;
+            let logs = ebb_store::leftovers::write_ahead(self.bucket, &*self.deps.services.clock, next);
+            tokio::try_join!(needed_keys::write(self.bucket, next, graph), retained::write(self.bucket, next, graph), logs)?;
         }
         Ok(())
     }

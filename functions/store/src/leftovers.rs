@@ -57,6 +57,11 @@ pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -
     apply(bucket, clock, &record.run.key(), &Update::of(record)).await
 }
 
+/// Writes what a later run must know before this one deletes anything.
+pub async fn write_ahead(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<()> {
+    apply(bucket, clock, &record.run.key(), &Update::ahead_of(record)).await.map(drop)
+}
+
 /// Dismisses the entries of a stack that `is_meant` chooses.
 pub async fn dismiss(
     bucket: &dyn Bucket,

@@ -186,6 +186,22 @@ async fn a_log_retention_keeps_its_group_after_an_earlier_run_has_deleted_it() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_log_retention_keeps_its_group_if_the_list_cannot_be_written_after_its_delete() {
+    let fixture = Fixture::new();
+    let mut retention = row("Custom::LogRetention", GROUP, "Delete");
+    retention["properties"] = json!({"LogGroupName": GROUP, "ServiceToken": "arn:aws:lambda:us-east-1:123456789012:function:h"});
+    retention["dependencies"] = json!(["Fn"]);
+    put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Retention": retention}));
+    let mut segment = Segment::of(&fixture, locked(&fixture, "1", json!({})));
+    assert_eq!(segment.plan().await.tasks[0].id, "S/Retention");
+    segment.all(TaskOutcome::Deleted, &[]);
+    fixture.fail(format!("PUT {LIST}"), 99, ebb_core::BucketErrorKind::Unavailable);
+    assert_eq!(go_on(segment, &[("Fn", TaskOutcome::Failed)]).await.output["result"], "Partial");
+    fixture.fail(format!("PUT {LIST}"), 0, ebb_core::BucketErrorKind::Unavailable);
+    assert_eq!(tear_down(&fixture, "2", json!({"deleteLogs": true}), &[]).await.waves, [["S/Fn"]]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_list_that_cannot_be_used_keeps_the_log_groups_but_not_the_stack() {
     let newer = r#"{"version": 2}"#;
     let fixture = with_function();

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::link::{resource_link, snapshot_link};
 use super::snapshot_note::Snapshot;
 use super::traces::Address;
-use super::{Entry, Kind, LOG_GROUP, LogFate, LogGroup};
+use super::{Entry, Keep, Kind, LOG_GROUP, LogFate, LogGroup};
 use crate::base::text;
 use crate::{ResourceRecord, RunRecord, Status};
 
@@ -18,7 +18,7 @@ pub struct Update {
     pub(super) retained_logs: BTreeSet<String>,
     /// Whether the stack's state is deleted.
     pub(super) ends_stack: bool,
-    /// Whether the request deletes things of the kinds that teardowns leave.
+    /// Whether the request deletes things of the kinds that teardowns leave, or the run has written the list ahead.
     cleans_up: bool,
 }
 
@@ -46,7 +46,19 @@ impl Update {
             deleted: deleted.map(address).collect(),
             retained_logs: retained_logs.map(|(name, _)| name.clone()).collect(),
             ends_stack,
-            cleans_up: run.options.delete_logs || run.options.delete_retained,
+            cleans_up: run.options.delete_logs
+                || run.options.delete_retained
+                || !Update::ahead_of(record).retained_logs.is_empty(),
+        }
+    }
+
+    /// The log groups that a resource retains which the run is about to delete. Afterwards only the list would say so.
+    pub fn ahead_of(record: &RunRecord) -> Update {
+        let groups = record.traces.log_groups.iter().filter(|(_, group)| matches!(group.kept, Some(Keep::LogRetention(_))));
+        Update {
+            run_id: record.run.run_id.clone(),
+            retained_logs: groups.map(|(name, _)| name.clone()).collect(),
+            ..Update::default()
         }
     }
 
