@@ -2,6 +2,7 @@
 //! because most runs have few survivors.
 
 use std::cell::OnceCell;
+use std::collections::HashMap;
 
 use ebb_types::holds::{Named, held, is_holder};
 use ebb_types::{Guard, is_custom_resource, is_kms_key, parts};
@@ -101,6 +102,8 @@ pub(crate) struct Links<'a> {
     /// Keys, aliases, secrets and their attachments.
     credentials: OnceCell<Vec<usize>>,
     containers: OnceCell<Vec<usize>>,
+    /// By stack and logical ID.
+    by_name: OnceCell<HashMap<(&'a str, &'a str), usize>>,
 }
 
 impl<'a> Links<'a> {
@@ -119,6 +122,7 @@ impl<'a> Links<'a> {
             naming: OnceCell::new(),
             credentials: OnceCell::new(),
             containers: OnceCell::new(),
+            by_name: OnceCell::new(),
         }
     }
 
@@ -232,18 +236,13 @@ impl<'a> Links<'a> {
         needs.map(|at| at.target).collect()
     }
 
+    /// The resources that the state records as dependencies of `node`.
     fn dependencies(&self, node: usize) -> impl Iterator<Item = usize> {
-        let recorded = move |&other: &usize| self.depends_on(node, other);
-        let others: Vec<usize> = match self.graph {
-            Some(graph) => graph.needs(node).iter().copied().filter(recorded).collect(),
-            None if self.row(node).dependencies.is_empty() => Vec::new(),
-            None => (0..self.nodes.len()).filter(recorded).collect(),
-        };
-        others.into_iter()
-    }
-
-    fn depends_on(&self, node: usize, other: usize) -> bool {
-        self.row(node).dependencies.contains(&self.row(other).logical_id) && self.nodes[node].stack == self.nodes[other].stack
+        let by_name = self.by_name.get_or_init(|| {
+            self.nodes.iter().enumerate().map(|(n, of)| ((of.stack.as_str(), of.row.logical_id.as_str()), n)).collect()
+        });
+        let Node { stack, row, .. } = &self.nodes[node];
+        row.dependencies.iter().filter_map(move |id| by_name.get(&(stack.as_str(), id.as_str())).copied())
     }
 
     fn all_credentials(&self) -> &[usize] {
@@ -262,7 +261,7 @@ impl<'a> Links<'a> {
                     || self.nodes[node].stack == self.nodes[other].stack || row.is_nested_stack() || holds_mask(&row.properties);
                 graph.needs(node).contains(&other) && !graph.is_only_depends_on(node, other) && counts()
             }
-            None => self.depends_on(node, other) && may_name(&row.properties, self.row(other)),
+            None => self.dependencies(node).any(|of| of == other) && may_name(&row.properties, self.row(other)),
         };
         let candidates = self.all_credentials().iter().copied().filter(|&other| is_meant(self.type_of(other)));
         candidates.filter(|&other| may_use(other) || self.named(node).iter().any(|at| at.target == other)).collect()
