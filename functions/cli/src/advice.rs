@@ -5,7 +5,7 @@ use ebb_core::request::run::deployed_again;
 use ebb_core::tell::client::Place;
 use ebb_core::{RunOutput, RunResult};
 use serde::Serialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::args::{DEFAULT_APP, EXTERNAL_ID, Global};
 use crate::request::place_of;
@@ -140,8 +140,11 @@ pub(crate) fn next_commands(global: &Global, request: &Value, output: &RunOutput
         effect: with_flags(effect),
         command: about(global, verb, stack, region, &place, flags),
     };
+    // The app never offers these two. After a plan, the command repeats them for the person who typed them.
+    let typed = json!({"confirmResources": request["confirmResources"], "goesWith": request["goesWith"]});
+    let typed = if output.result == RunResult::DryRun { options(&typed) } else { Vec::new() };
     let mut commands: Vec<NextCommand> =
-        output.next_inputs.iter().map(|of| next(&of.effect, "destroy", options(&of.input))).collect();
+        output.next_inputs.iter().map(|of| next(&of.effect, "destroy", [options(&of.input), typed.clone()].concat())).collect();
     match output.result {
         RunResult::Interrupted if commands.is_empty() => {
             commands.push(next("To continue, once the lock is released", "destroy", options(request)));
@@ -185,13 +188,11 @@ fn options(request: &Value) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
+    use super::*;
+    use crate::args::{Args, Command};
     use clap::Parser;
     use ebb_core::Options;
     use ebb_core::teardown::output::NextInput;
-    use serde_json::json;
-
-    use super::*;
-    use crate::args::{Args, Command};
 
     #[test]
     fn messages_name_flags_and_leave_other_words_alone() {
@@ -238,6 +239,18 @@ mod tests {
         let Command::Destroy(destroy) = args.command else { panic!("{command}") };
         assert_eq!(destroy.flags.request(&destroy.stacks[0]).unwrap(), input);
         assert_eq!((args.global.app_name, args.global.profile), (global.app_name, global.profile));
+    }
+
+    #[test]
+    fn the_command_after_a_plan_repeats_what_the_person_confirmed() {
+        let request = json!({"stack": "S", "confirmResources": ["Jobs"], "goesWith": ["Api"]});
+        let command = |result| {
+            let next_inputs = vec![NextInput { effect: "To go on".into(), input: json!({"stack": "S"}) }];
+            let global = Global { app_name: DEFAULT_APP.into(), ..Global::default() };
+            next_commands(&global, &request, &RunOutput { next_inputs, ..RunOutput::new(result, "") }).remove(0).command
+        };
+        assert_eq!(command(RunResult::DryRun), "ebb destroy S --confirm-resource Jobs --goes-with Api");
+        assert_eq!(command(RunResult::Partial), "ebb destroy S");
     }
 
     #[test]
