@@ -34,6 +34,8 @@ pub(crate) enum Link {
     /// What AWS does not delete while the survivor uses it: subnets, security groups, parameter groups.
     Network,
     OptionGroup,
+    /// A data store among these, such as the cluster of a database instance.
+    Store,
     /// What it is in, and what AWS deletes only with its contents.
     Container,
     /// What AWS would delete it with, such as the API of a stage.
@@ -61,13 +63,14 @@ pub(crate) enum Link {
 }
 
 impl Link {
-    pub(super) const ALL: [Link; 18] = [
+    pub(super) const ALL: [Link; 19] = [
         Link::Key,
         Link::Alias,
         Link::Password,
         Link::SecretPart,
         Link::Network,
         Link::OptionGroup,
+        Link::Store,
         Link::Container,
         Link::Parent,
         Link::RunsWith,
@@ -153,6 +156,7 @@ impl<'a> Links<'a> {
             }
             Link::Network if is_holder(of) => network::held_by(self, node).into_keys().collect(),
             Link::OptionGroup if is_holder(of) => self.needed(node, |used, _| used == "AWS::RDS::OptionGroup"),
+            Link::Store if is_holder(of) => self.needed(node, |used, at| parts::is_store(used) && network::is_held(used, at)),
             Link::Container => self.containers(node),
             Link::Parent => match parts::deleted_with(of) {
                 Some(property) => {
@@ -176,7 +180,7 @@ impl<'a> Links<'a> {
             Link::Handler if !ebb_types::has_contents(of) && may_be_changed(of) => self.handlers(node),
             Link::Notifications => self.needing(node, |part, at| part == NOTIFICATIONS && at == "BucketName"),
             Link::OldCopy => self.old_copies(node),
-            Link::SecretPart | Link::Network | Link::OptionGroup | Link::MayEmpty | Link::Handler => Vec::new(),
+            Link::SecretPart | Link::Network | Link::OptionGroup | Link::Store | Link::MayEmpty | Link::Handler => Vec::new(),
         };
         found.sort_unstable_by_key(|&other| &self.nodes[other].id);
         found.dedup();
@@ -186,6 +190,15 @@ impl<'a> Links<'a> {
     /// The resource whose properties name `held`, which `holder` holds: the holder itself, or its subnet group, for example.
     pub(crate) fn named_for(&self, holder: usize, held: usize) -> usize {
         network::held_by(self, holder).get(&held).copied().unwrap_or(holder)
+    }
+
+    /// Whether it needs something that the run does not record.
+    pub(crate) fn needs_outside(&self, node: usize) -> bool {
+        self.offers().names_others(self.row(node), &self.region)
+    }
+
+    fn offers(&self) -> &Offers {
+        self.offers.get_or_init(|| Offers::of(self.nodes.iter().map(|node| &node.row), &self.region))
     }
 
     /// Whether the resource configures a key or a data store, or is a member of one.
@@ -198,7 +211,7 @@ impl<'a> Links<'a> {
 
     pub(super) fn named(&self, node: usize) -> &[Reference<'a>] {
         self.named[node].get_or_init(|| {
-            let offers = self.offers.get_or_init(|| Offers::of(self.nodes.iter().map(|node| &node.row), &self.region));
+            let offers = self.offers();
             let row = self.row(node);
             let mut named = offers.named_by(row, &self.region, None);
             // cdkd records a dependency for every reference, so that is evidence for a name.

@@ -73,23 +73,25 @@ pub(crate) fn retain_with_survivors(run: &Run, links: &Links<'_>, resources: &mu
     }
 }
 
-/// Gives the `ending` to what stays with a survivor for another stack.
+/// Gives the `ending` to what stays with a survivor for another stack, and returns these nodes.
 pub(crate) fn keep_with(
     links: &Links<'_>,
     resources: &mut Resources,
     Kept { survivor, why }: Kept<'_>,
     ending: Ending,
     now: Millis,
-) {
+) -> Vec<usize> {
     let (nodes, effect) = (links.nodes(), if ending == Ending::OCCUPIED { Effect::Held } else { Effect::Retained });
     let whole = &nodes[survivor.node].id;
-    for stay in staying(links, &[survivor], effect, resources) {
+    let stays = staying(links, &[survivor], effect, resources);
+    for stay in &stays {
         let why = match stay.link.is_part() && stay.with == survivor.node {
             true => format!("it belongs to {whole}, which stays: {why}"),
             false => format!("{whole} needs it and stays: {why}"),
         };
         ending.give(resources, &nodes[stay.node].id, &why, now);
     }
+    stays.iter().map(|stay| stay.node).collect()
 }
 
 fn staying(links: &Links<'_>, survivors: &[Survivor], effect: Effect, resources: &Resources) -> Vec<Stay> {

@@ -19,7 +19,7 @@ pub(crate) enum Cause {
     Guard,
     /// Another state or the state bucket needs it.
     Neighbour,
-    /// It stays in the state until another stack is gone.
+    /// It stays in the state until another stack, or a member of it, is gone.
     Occupied,
     /// Another state records it, too.
     Shared,
@@ -53,13 +53,13 @@ pub(super) fn follows(cause: Cause, link: Link) -> Option<Follow> {
     use Effect::{Fate, HandedOver, Held, Retained};
     use Link::{
         Alias, Configures, Container, Grants, Handler, Key, MayEmpty, Member, Network, Notifications, OldCopy, OptionGroup,
-        Parent, Password, RunsWith, SecretPart, Setting, Uses,
+        Parent, Password, RunsWith, SecretPart, Setting, Store, Uses,
     };
     let on = |effect, then| Some(Follow { effect, then: Some(then) });
     let only = |effect| Some(Follow { effect, then: None });
     match (cause, link) {
         // The templates say what is retained, so `deleteRetained` only leaves what that would stop working without.
-        (Spared, Key | Alias | Password | Network | OptionGroup | Parent | RunsWith | Uses | Grants | Setting) => {
+        (Spared, Key | Alias | Password | Network | OptionGroup | Store | Parent | RunsWith | Uses | Grants | Setting) => {
             on(Fate, Spared)
         }
         (Spared, Container | SecretPart | Configures | Member | MayEmpty | Handler | Notifications | OldCopy) => None,
@@ -74,6 +74,8 @@ pub(super) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         (Skipped, _) => None,
         // AWS refuses these deletes. A person can delete the survivor by hand, and the next run then deletes them.
         (_, Network | OptionGroup) => only(Held),
+        // Its data is in there, so that stays whole meanwhile.
+        (_, Store) => on(Held, Occupied),
 
         // No one can read data without its key, or sign in without its password.
         (Policy | Request | Rotation, Key | Alias | Password) => on(Retained, Policy),

@@ -1,7 +1,7 @@
 //! Resources that another stack needs, although it does not record them. [`crate::stays::neighbours`] finds them. Nothing of this is
 //! written into the state: the next run asks the neighbours again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::existence;
 use crate::base::text;
@@ -41,9 +41,20 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
     kept.sort_by_key(|(_, ending)| *ending != Ending::OCCUPIED);
     // Only the first wave of a run asks whether retained resources still exist.
     let asks = !kept.is_empty() && record.step == 0;
+    let mut retained = BTreeSet::new();
     for (kept, ending) in kept {
-        keep_with(&links, &mut record.resources, kept, ending, record.at);
+        let survivor = kept.survivor.node;
+        let with = keep_with(&links, &mut record.resources, kept, ending, record.at);
+        retained.extend(with.into_iter().chain([survivor]).filter(|_| ending == Ending::NEEDED));
     }
+    let unseen = |node: usize| {
+        let id = &graph.nodes()[node].id;
+        text::display(&format!(
+            "{id} stays and needs something outside this stack. Once the state is gone, no teardown sees that"
+        ))
+    };
+    let outside = retained.into_iter().filter(|&node| links.needs_outside(node)).map(unseen);
+    warnings.extend(outside.take(WARNED).filter(|warning| !record.warnings.contains(warning)));
     if asks {
         existence::mark(graph, &links, &mut record.resources);
     }

@@ -27,6 +27,8 @@ fn owner() -> StateDoc {
     let replicas = json!({"Replicas": [{"Region": REGION}, {"Region": "eu-west-1"}]});
     doc(json!({
         "Alias": plain("AWS::KMS::Alias", "alias/shop"),
+        "Alarm": plain("AWS::CloudWatch::Alarm", "errors"),
+        "Carts": plain("AWS::DynamoDB::Table", "Shop-Carts"),
         "Api": plain("AWS::ApiGateway::RestApi", "abcdefghij"),
         "Stage": row("AWS::ApiGateway::Stage", "prod", json!({"RestApiId": "abcdefghij", "StageName": "prod"}), json!({})),
         "Pool": plain("AWS::Cognito::UserPool", "us-east-1_fXRvGnkwZ"),
@@ -140,6 +142,9 @@ fn a_resource_of_any_type_is_found() {
         ("Db", json!({"Login": MANAGED_SECRET})),
         ("Table", json!({"Definition": r#"{"Parameters": {"TableName": "orders"}}"#})),
         ("Table", json!({"Name": "/shop/table-name", "Value": "orders"})),
+        ("Queue", json!({"Environment": {"Variables": {"CALLBACK_URL": QUEUE}}})),
+        ("Carts", json!({"Environment": {"Variables": {"DB": "Shop-Carts"}}})),
+        ("Alarm", json!({"AlarmConfiguration": {"Alarms": [{"Name": "errors"}]}})),
         // A secret beside it hides nothing.
         ("Table", json!({"Definition": format!("*** {TABLE}")})),
         ("Table", json!({"Definition": r#"{"From": "orders"}"#, "Policy": policy(TABLE)})),

@@ -135,11 +135,29 @@ impl Offers {
         let mut found = in_texts(&texts);
         found.extend(zones(row));
         let may_count = |found: &&Found<'_>| match found.mention.form {
+            // cdkd names a resource `{Stack}-{LogicalId}`.
+            Form::Name { said: "" } if found.at.is_variable() && found.mention.word.contains('-') => true,
             Form::Name { said: "" } => nouns::means_a_type(found.at.key) || found.mention.word.starts_with("alias/"),
             _ => true,
         };
         let foreign = found.iter().filter(may_count).filter(|found| self.meant(found, &texts, region).next().is_none());
         foreign.map(|found| hash_of(found.mention.word)).collect()
+    }
+
+    /// Whether `row` needs a resource that is none of these. Only a plain sign of that counts, such as an ARN or a queue's URL.
+    pub(crate) fn names_others(&self, row: &Row, region: &str) -> bool {
+        let is_of_store =
+            |key: &str| ebb_types::all().any(|known| ebb_types::parts::is_store(known.name) && nouns::means(key, known.name));
+        let is_plain = |Found { mention, at }: &Found<'_>| match mention.form {
+            Form::Arn { .. } | Form::Address { .. } | Form::Host => true,
+            Form::Name { .. } => at.is_variable() && is_of_store(at.key),
+            Form::Word | Form::Domain => false,
+        };
+        let texts = texts::of(row);
+        texts.iter().filter(|at| at.sense == Sense::Needs).any(|at| {
+            let found = in_texts(std::slice::from_ref(at));
+            found.iter().any(is_plain) && found.iter().all(|found| self.meant(found, &texts, region).next().is_none())
+        })
     }
 
     fn meant<'a>(&'a self, found: &'a Found<'a>, texts: &'a [Text<'a>], region: &'a str) -> impl Iterator<Item = usize> {

@@ -9,6 +9,7 @@ use super::nouns::means;
 use super::texts::is_own_name;
 use crate::base::json;
 use crate::cdkd::identity::unique_with;
+use crate::cdkd::state::sets_name;
 use crate::{Arn, Row, is_masked};
 
 const ZONE: &str = "AWS::Route53::HostedZone";
@@ -207,8 +208,11 @@ fn own_id(row: &Row) -> Option<&str> {
 /// A name in the template only looks generated: a topic and a bucket can both be `logs-123456789012`. For a store, that is enough.
 fn is_unique(row: &Row, word: &str) -> bool {
     let name = row.resource_type.as_str();
-    let is_chosen = || !ebb_types::parts::is_store(name) && crate::cdkd::state::sets_name(row, word);
+    let is_chosen = || !ebb_types::parts::is_store(name) && sets_name(row, word);
+    let is_named_by_cdkd =
+        word.rsplit_once('-').is_some_and(|(_, end)| end.eq_ignore_ascii_case(&row.logical_id)) && !sets_name(row, word);
     held(name) == Some(Named::Anywhere)
         || name.starts_with("AWS::KMS::")
         || word.split(['.', '/']).any(looks_generated) && !is_chosen()
+        || is_named_by_cdkd
 }

@@ -17,8 +17,11 @@ const WATCHING: [&str; 8] = [
     "RunConfig",
 ];
 /// Parts of the names of properties and variables that say who may come in.
-const ADMITTING: [&str; 7] =
-    ["allowedorigin", "alloworigin", "assumerolepolicy", "callbackurl", "corsorigin", "logouturl", "redirectur"];
+const ORIGINS: [&str; 3] = ["allowedorigin", "alloworigin", "corsorigin"];
+/// The same for properties only: a function calls the URL in its variable `CALLBACK_URL`.
+const ADMITTING: [&str; 4] = ["assumerolepolicy", "callbackurl", "logouturl", "redirectur"];
+/// Properties in which people choose the names.
+const VARIABLES: [&str; 3] = ["ContainerDefinitions", "Environment", "EnvironmentVariables"];
 
 /// What a text means to the resource that has it. A later variant counts more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,6 +41,12 @@ pub(super) struct Text<'a> {
     pub(super) key: &'a str,
     pub(super) text: &'a str,
     pub(super) sense: Sense,
+}
+
+impl Text<'_> {
+    pub(super) fn is_variable(&self) -> bool {
+        VARIABLES.contains(&self.property)
+    }
 }
 
 /// Without tags, descriptions and the resource's own name, which refer to nothing.
@@ -69,12 +78,16 @@ pub(super) fn is_own_name(row: &Row, property: &str) -> bool {
 }
 
 fn add_member<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
-    if ["Tags", "Description", "Comment"].iter().any(|end| at.key.ends_with(end)) || ["tags", "description"].contains(&at.key) {
+    let is_label =
+        ["Tags", "Description", "Comment"].iter().any(|end| at.key.ends_with(end)) || ["tags", "description"].contains(&at.key);
+    if is_label && !at.is_variable() {
         return;
     }
     let letters: String = at.key.chars().filter(char::is_ascii_alphabetic).map(|c| c.to_ascii_lowercase()).collect();
-    let admits = ADMITTING.iter().any(|part| letters.contains(part)) || letters.contains("cors") && has_noun(at.key, "cors");
-    let sense = if admits || WATCHING.contains(&at.key) { Sense::Watches } else { at.sense };
+    let has = |parts: &[&str]| parts.iter().any(|part| letters.contains(part));
+    let is_origin = has(&ORIGINS) || letters.contains("cors") && has_noun(at.key, "cors");
+    let watches = has(&ADMITTING) || WATCHING.contains(&at.key);
+    let sense = if is_origin || watches && !at.is_variable() { Sense::Watches } else { at.sense };
     add(Text { sense, ..at }, value, found);
 }
 
@@ -88,7 +101,11 @@ fn add<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
         Value::Array(items) => items.iter().for_each(|item| add(at, item, found)),
         Value::Object(members) => {
             let sense = if at.key == "Statement" { of_statement(members).min(at.sense) } else { at.sense };
-            members.iter().for_each(|(name, value)| add_member(Text { key: key_of(members, name), sense, ..at }, value, found));
+            for (name, value) in members {
+                // The list says what an entry with a name is: `Alarms: [{Name: …}]`.
+                let key = if name == "Name" && !members.contains_key("Value") { at.key } else { key_of(members, name) };
+                add_member(Text { key, sense, ..at }, value, found);
+            }
         }
         Value::Null | Value::Bool(_) | Value::Number(_) => {}
     }

@@ -40,6 +40,7 @@ fn pair(link: Link) -> Vec<Node> {
         Link::SecretPart => of(secret(), ("AWS::SecretsManager::RotationSchedule", "r", json!({"SecretId": SECRET}))),
         Link::Network => of(db(json!({"VPCSecurityGroups": ["sg-1"]})), ("AWS::EC2::SecurityGroup", "sg-1", none())),
         Link::OptionGroup => of(db(json!({"OptionGroupName": "audit"})), ("AWS::RDS::OptionGroup", "audit", none())),
+        Link::Store => of(db(json!({"DBClusterIdentifier": "shop"})), ("AWS::RDS::DBCluster", "shop", none())),
         Link::Container => rows(json!([
             ["Survivor", "AWS::Glue::Table", "sales|items", {"CatalogId": "1"}, ["Other"]],
             ["Other", "AWS::Glue::Database", "sales"],
@@ -76,7 +77,7 @@ fn expected(link: Link) -> &'static str {
         Link::Key => "R R R R F H R H H -",
         Link::Alias | Link::Password => "R R - R F H R H H -",
         Link::SecretPart => "R R - R - H R H R -",
-        Link::Network => "H H - H F H H H H -",
+        Link::Network | Link::Store => "H H - H F H H H H -",
         Link::OptionGroup => "H H R H F H H H H -",
         Link::Container => "H H - H - H H H H H",
         Link::Parent => "- F - - F H R H H -",
