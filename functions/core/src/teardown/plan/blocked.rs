@@ -112,8 +112,13 @@ fn held(state: &PlanState<'_>) -> BTreeMap<usize, Vec<Stay>> {
         retained => retained,
     };
     let survivors: Vec<Survivor> = state.rows().filter_map(|(node, row)| Some(Survivor { node, cause: cause(row)? })).collect();
+    let (guarded, others): (Vec<Survivor>, Vec<Survivor>) = survivors.into_iter().partition(|of| of.cause == Cause::Guard);
+    let exists = |node: usize| state.status(node).is_some_and(|status| status != Status::Deleted);
+    // A store that is retained itself has its own cause, which has decided what stays with it.
+    let is_held = |node: usize| exists(node) && state.status(node) != Some(Status::Retained);
+    let stays = [walk(&state.links, &others, Effect::Held, is_held), walk(&state.links, &guarded, Effect::Held, exists)];
     let mut held: BTreeMap<usize, Vec<Stay>> = BTreeMap::new();
-    for stay in walk(&state.links, &survivors, Effect::Held, |node| state.status(node).is_some_and(|is| is != Status::Deleted)) {
+    for stay in stays.concat() {
         held.entry(stay.node).or_default().push(stay);
     }
     held
