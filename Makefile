@@ -56,9 +56,9 @@ setup: ## check the toolchains and make the Python environment; the other comman
 .PHONY: demo
 demo: ## watch the command ebb tear a stack down on an emulated AWS; SCENARIO=stuck|held|expired|stop|shared|defaults
 	@# Without default features, the worker has only the services of the demo's stack. That halves the time of a first build.
-	@# The scenario defaults has a database, so it gets the whole worker, which the tests use too.
+	@# The scenario defaults has a database, so it gets the whole worker. With ebb-providers, that is the very one that the tests use.
 	@# With ebb-testing, the tests use the other crates that this compiles.
-	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) cli testing) --bins $(if $(filter defaults,$(SCENARIO)),,--no-default-features) $(NOT_OPTIMISED)
+	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) cli testing) --bins $(if $(filter defaults,$(SCENARIO)),--package=ebb-providers,--no-default-features) $(NOT_OPTIMISED)
 	@$(PYTHON) tests/demo $(SCENARIO)
 
 .PHONY: console

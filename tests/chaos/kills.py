@@ -6,6 +6,7 @@ it never kills a process that does not belong to the emulator. Needs `/proc`.
 
 from __future__ import annotations
 
+import contextlib
 import os
 import signal
 import threading
@@ -14,6 +15,7 @@ from random import Random
 from collections.abc import Callable
 
 from emulator import Emulator
+from emulator.holds import Hold
 
 
 def processes(emulator: Emulator, function: str) -> list[int]:
@@ -29,6 +31,17 @@ def processes(emulator: Emulator, function: str) -> list[int]:
         except OSError:  # it has ended, or belongs to another user
             continue
     return found
+
+
+def kill_during(call: Hold, emulator: Emulator, function: str) -> int:
+    """Wait until `function` makes the held call, and kill its processes; returns their number. A random kill may hit an idle process."""
+    with call:
+        call.wait()
+        running = processes(emulator, function)
+        for process in running:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(process, signal.SIGKILL)
+    return len(running)
 
 
 class Killer:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import time
 import urllib.request
 from collections import Counter
 from dataclasses import dataclass, field
@@ -13,9 +12,11 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 from emulator import Emulator, seed, until
+from emulator.holds import Hold
 
 from app import REGION, App
 from stack import chaos_stack, neighbour_stack
+from stopped import DRAIN
 
 
 @dataclass
@@ -26,6 +27,7 @@ class Attempt:
     execution: str
     mark: int
     rows_before: set[str]
+    drain: Hold
     rows_after: set[str] | None = None
     survivors: list[str] = field(default_factory=list)
     found: dict[str, Any] = field(default_factory=dict)
@@ -76,15 +78,22 @@ class Rig:
         request = {"stack": name, "region": REGION, "confirm": name}
         before = set((self.app.state(name) or {}).get("resources", {}))
         mark = self.emulator.mark()
-        attempt = Attempt(number, self.app.start(request, f"{name.lower()}-{number}"), mark, before)
+        execution = f"{name.lower()}-{number}"
+        # On AWS, the drain lasts longer than any worker. A shortened one would not on a busy machine, so `settle` ends it.
+        drain = self.emulator.hold_wait(DRAIN, f':{execution}"')
+        attempt = Attempt(number, self.app.start(request, execution), mark, before, drain)
         self.attempts.append(attempt)
         return attempt
 
     def settle(self, attempt: Attempt) -> Attempt:
         """Wait for the end of an execution and of its keepers, then collect the results."""
         attempt.found = self.emulator.wait(attempt.execution)
-        ended = time.monotonic()
-        keepers = until(lambda: self._keepers_ended(attempt, ended), every=0.3)
+        self.app.wait_for_segments(attempt.execution)
+        attempt.drain.release()
+        for keeper in self._keepers(attempt):
+            self.emulator.end_wait(keeper["executionArn"])
+        # The keeper of a run that failed in its check waits five minutes.
+        keepers = until(lambda: self._keepers_ended(attempt), seconds=900, every=0.3)
         attempt.keepers = [self.emulator.describe(arn) for arn in keepers]
         state = self.app.state(self.stack.name)
         attempt.rows_after = None if state is None else set(state["resources"])
@@ -121,14 +130,14 @@ class Rig:
     def waves(self) -> int:
         return sum(attempt.record.get("wave", 0) for attempt in self.attempts)
 
-    def _keepers_ended(self, attempt: Attempt, since: float) -> list[str] | None:
+    def _keepers(self, attempt: Attempt) -> list[dict[str, Any]]:
+        every = (self.emulator.describe(keeper["executionArn"]) for keeper in self.emulator.executions(self.app.outputs["KeeperStateMachineArn"]))
+        return [keeper for keeper in every if keeper["input"]["execution"] == attempt.execution]
+
+    def _keepers_ended(self, attempt: Attempt) -> list[str] | None:
         """The keepers of an execution, when all have ended: the first one, and a second one that the event of a failed teardown starts."""
-        mine = []
-        for keeper in self.emulator.executions(self.app.outputs["KeeperStateMachineArn"]):
-            described = self.emulator.describe(keeper["executionArn"])
-            if described["input"]["execution"] == attempt.execution:
-                mine.append(described)
-        awaited = attempt.found["status"] != "SUCCEEDED" and len(mine) < 2 and time.monotonic() - since < 5
+        mine = self._keepers(attempt)
+        awaited = attempt.found["status"] != "SUCCEEDED" and all(keeper["input"]["run"] for keeper in mine)
         if awaited or not mine or any(keeper["status"] == "RUNNING" for keeper in mine):
             return None
         return [keeper["executionArn"] for keeper in mine]

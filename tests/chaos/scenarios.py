@@ -12,9 +12,11 @@ from dataclasses import dataclass, field
 
 import weather
 from emulator import until
+from emulator.holds import Hold
 from checks import Checks, after_run, after_all_runs
-from kills import Killer
+from kills import Killer, kill_during
 from rig import Attempt, Rig, rig
+from stopped import RENEWAL
 
 MOST_RUNS = 14
 
@@ -46,9 +48,13 @@ def errors(rig: Rig, checks: Checks) -> None:
 
 
 def killed(rig: Rig, checks: Checks) -> None:
-    """Processes are killed while they work: workers all the time, and the planner from the fourth wave of the first run on and at
-    the end of a run."""
+    """Processes are killed while they work: the planner and a worker in the middle of their first write and delete, then workers all the
+    time, and the planner from the fourth wave of the first run on and at the end of a run."""
     kills: Counter[str] = Counter()
+    first_calls = {
+        "ebb-planner": rig.emulator.hold(service="s3", action="PutObject", agent="rust", match="ebb/runs/"),
+        "ebb-worker": rig.emulator.hold(service="ssm", action="DeleteParameter", agent="rust"),
+    }
 
     def act(attempt: Attempt) -> None:
         def record() -> dict[str, Any]:
@@ -57,7 +63,10 @@ def killed(rig: Rig, checks: Checks) -> None:
         def killer(function: str, most: int, pause: tuple[float, float], begins: Callable[[], bool]) -> Killer:
             return Killer(rig.emulator, Random(rig.rng.random()), function, most, pause, begins)
 
-        rig.emulator.add_faults(*weather.slow(150), *weather.slow_bookkeeping(300))
+        if attempt.number == 1:
+            for function, call in first_calls.items():
+                kills[function] += kill_during(call, rig.emulator, function)
+        delays = rig.emulator.add_faults(*weather.slow(150), *weather.slow_bookkeeping(300))
         killers = [killer("ebb-worker", 5, (0.2, 0.8), lambda: record()["wave"] >= 1)]
         if attempt.number == 1:
             killers.append(killer("ebb-planner", 10, (0.0, 0.3), lambda: record()["wave"] >= 4))
@@ -70,7 +79,7 @@ def killed(rig: Rig, checks: Checks) -> None:
         # The emulator ends all processes of a function when one of them was killed, so several calls can fail.
         for one in killers:
             kills[one.function] += one.killed
-        rig.emulator.remove_faults()
+        rig.emulator.remove_faults(delays)
 
     _tear_down(rig, checks, act, ends=("Deleted", "Partial", "Error"), most=6)
     rig.kills = kills.total()
@@ -84,48 +93,63 @@ def killed(rig: Rig, checks: Checks) -> None:
 def stopped(rig: Rig, checks: Checks) -> None:
     """The first run is stopped in its first wave, the second in its second, and so on, until one ends before it is stopped."""
 
+    def hold_plans_after(waves: int) -> Hold:
+        """AWS stops a segment with its teardown, and the emulator does not. On a busy machine, it would delete much more before its lock is closed."""
+        return rig.emulator.hold(service="lambda", action="Invoke", agent="strict", match=["ebb-planner", '"plan"'], skip=waves + 1)
+
+    plans = {1: hold_plans_after(1)}
+
     def act(attempt: Attempt) -> None:
         def has_reached_wave() -> bool:
             record = rig.app.record(rig.stack.name, attempt.execution)
-            if rig.emulator.describe(attempt.execution)["status"] != "RUNNING":
+            if rig.emulator.describe(attempt.execution)["status"] != "RUNNING" or plans[attempt.number].calls():
                 return True
             is_deleting = record and "inFlight" in {row["status"] for row in record["resources"].values()}
             return bool(is_deleting and record["wave"] >= attempt.number)
 
-        rig.emulator.add_faults(*weather.slow(250))
+        delays = rig.emulator.add_faults(*weather.slow(250))
         until(has_reached_wave, every=0.02)
         time.sleep(rig.rng.uniform(0, 0.4))
         if rig.emulator.describe(attempt.execution)["status"] == "RUNNING":
             rig.emulator.stop(attempt.execution, "Interrupted", "stopped by the test")
-            rig.stops += 1
-        rig.emulator.remove_faults()
+            stopped_at = time.time()
+            ended = rig.emulator.wait(attempt.execution)
+            was_faster = ended["status"] == "SUCCEEDED" and ended["stopDate"].timestamp() <= stopped_at
+            checks.that("a stop ends its run", ended["status"] == "ABORTED" or was_faster, ended["status"])
+            if ended["status"] == "ABORTED":
+                rig.stops += 1
+                attempt.drain.wait()
+        rig.emulator.remove_faults([*delays, plans[attempt.number].id])
+        rig.app.wait_for_segments(attempt.execution)
+        plans[attempt.number + 1] = hold_plans_after(attempt.number + 1)
 
     _tear_down(rig, checks, act, ends=("Deleted", "Interrupted"), most=MOST_RUNS)
     checks.that("at least three runs were stopped", rig.stops >= 3, rig.stops)
-    checks.that("every stop ended one run", rig.stops == sum(a.found["status"] == "ABORTED" for a in rig.attempts), rig.stops)
 
 
 def renewals(rig: Rig, checks: Checks) -> None:
     """Two renewals of the lock in a row fail while the run continues. The lease lasts long enough, and the next renewal succeeds."""
     refusals = 4 * 2  # the keeper retries a failed renewal three times
     leases: list[int] = []
+    renewal = rig.emulator.hold_wait(RENEWAL)
+    stuck = rig.emulator.add_faults(*weather.stuck("Setting0"))  # keeps the run from ending before that
 
-    def act(attempt: Attempt) -> None:
-        rig.add_faults(weather.failing_renewals(refusals))
-        rig.emulator.add_faults(*weather.stuck("Setting0"))  # keeps the run from ending before that
-        while rig.emulator.describe(attempt.execution)["status"] == "RUNNING":
-            lock = rig.app.lock(rig.stack.name)
-            if lock and len(rig.fired()) < refusals:
-                leases[:] = [lock["expiresAt"]]
-            elif lock and lock["expiresAt"] > leases[-1]:
-                leases.append(lock["expiresAt"])
-                rig.emulator.remove_faults()
-                break
-            time.sleep(0.1)
+    def lease() -> int:
+        return (rig.app.lock(rig.stack.name) or {}).get("expiresAt", 0)
+
+    def act(_: Attempt) -> None:
+        with renewal:
+            renewal.wait()
+            leases.append(until(lease))
+            rig.add_faults(weather.failing_renewals(refusals))
+        until(lambda: len(rig.fired()) == refusals)
+        leases.append(until(lambda: (renewed := lease()) > leases[0] and renewed))
+        rig.emulator.remove_faults(stuck)
 
     _tear_down(rig, checks, act, ends=("Deleted",), most=1)
-    checks.that("every one of these renewals failed", len(rig.fired()) == refusals, len(rig.fired()))
-    checks.that("a later renewal succeeded", len(leases) == 2, leases)
+    history = rig.emulator.history(rig.attempts[0].keepers[0]["executionArn"])
+    failed = sum(event["type"] == "LambdaFunctionFailed" for event in history)
+    checks.that("every one of these renewals failed, and the keeper went on", failed == refusals, failed)
     rig.log(f"the lease was renewed {(leases[-1] - leases[0]) / 1000:.0f} s late, after {refusals} failed calls")
 
 
@@ -145,7 +169,7 @@ def _tear_down(rig: Rig, checks: Checks, act: Callable[[Attempt], None], ends: t
         after_run(checks, rig, rig.settle(attempt), ends)
 
 
-# Each scenario with the factor for its wait times. The drain must still take longer than the workers that run when it starts.
+# Each scenario with the factor for its wait times.
 SCENARIOS: dict[str, tuple[float, Callable[[Rig, Checks], None]]] = {
     "errors": (0.05, errors), "killed": (0.05, killed), "stopped": (0.06, stopped), "renewals": (0.05, renewals), "replies": (0.05, replies),
 }

@@ -31,10 +31,21 @@ def chaos_stack(emulator: Emulator, name: str, rng: Random) -> seed.StackBuilder
     seed.role(stack, "FlowRole", service="states.amazonaws.com")
     seed.managed_policy(stack, "Boundary", "FlowRole", versions=2)
     seed.state_machine(stack, "Flow", "FlowRole")
+    seed.role(stack, "PipeRole", service="pipes.amazonaws.com")
+    for number in range(3):
+        _pipe(stack, f"Pipe{number}")
     for number in range(rng.randint(2, 5)):
         seed.parameter(stack, f"Setting{number}", needs=[f"Setting{number - 1}"] if number and rng.random() < 0.6 else [])
     stack.write()
     return stack
+
+
+def _pipe(stack: seed.StackBuilder, logical: str) -> None:
+    """A resource of a type without a provider, so that Cloud Control deletes it."""
+    properties = {"Name": stack.named(logical), "Source": stack.arn("Jobs"), "Target": stack.physical("News"), "RoleArn": stack.arn("PipeRole"),
+                  "DesiredState": "STOPPED"}
+    arn = stack.client("pipes").create_pipe(**properties)["Arn"]
+    stack.add(logical, "AWS::Pipes::Pipe", properties["Name"], properties, needs=["Jobs", "News", "PipeRole"], attributes={"Arn": arn}, by="cc-api")
 
 
 def neighbour_stack(emulator: Emulator, name: str) -> seed.StackBuilder:

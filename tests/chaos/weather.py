@@ -62,9 +62,9 @@ def lost_replies(rng: Random, stack: str, rate: float = 0.35) -> list[Rule]:
 
 
 def failing_renewals(times: int) -> list[Rule]:
-    """Lambda throttles this number of the keeper's renewals. Other calls of the same function succeed."""
+    """Lambda fails this number of the keeper's calls that renew the lock. Other calls of the same function succeed."""
     return [{"service": "lambda", "action": "Invoke", "agent": "strict", "match": ["ebb-lock-keeper", '"renew"'], "times": times,
-             "code": "TooManyRequestsException", "status": 429}]
+             "code": "ServiceException", "status": 500}]
 
 
 def stuck(parameter: str) -> list[Rule]:

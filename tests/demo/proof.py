@@ -43,8 +43,8 @@ class Proof:
         self.that("AWS refused no delete, so the order was correct", not refused, refused)
 
     def nothing_was_changed(self, before: int) -> None:
-        done = [e["action"] for e in self.stage.emulator.journal(agent="rust", since=before) if 200 <= e["status"] < 300]
-        self.that("Ebb changed nothing", not done, done)
+        done = self.stage.changes(before)
+        self.that("Ebb changed nothing", not done, [e["action"] for e in done])
 
     # ---- the report
 

@@ -24,8 +24,7 @@ def teardown(stage: Stage) -> Proof:
     stage.ebb("list")
     run = destroy(stage)
     began = run.execution["startDate"].timestamp()
-    calls = stage.emulator.journal(agent="rust", since=before)
-    changes = [e for e in calls if e["time"] < began and "/runs/" not in str(e["parameters"].get("Key"))]
+    changes = [e for e in stage.changes(before) if e["time"] < began]
     proof = Proof(stage)
     proof.that("the plan changed nothing", not changes, [e["action"] for e in changes])
     proof.that("the teardown ended Deleted, and the command with exit code 0", run.end == (0, "Deleted"), run.end)
@@ -97,6 +96,8 @@ def expired(stage: Stage) -> Proof:
 def stop(stage: Stage) -> Proof:
     """A person stops the execution during a wave. A second execution deletes the rest."""
     screen, files = stage.screen, stage.files
+    # Otherwise the teardown could end before the stop, if a busy machine starts the command late.
+    last_delete = stage.emulator.hold(service="ec2", action="DeleteVpc", agent="rust")
     stage.ebb("destroy", stage.stack.name, "--yes", "--no-wait")
     execution = stage.latest()
     screen.headline("Waiting until its third wave")
@@ -105,6 +106,7 @@ def stop(stage: Stage) -> Proof:
     stopped = time.time()
     closed = _wait_until(lambda: (files.lock() or {}).get("operation") != "destroy", 200)
     closed_at = time.time()
+    last_delete.release()
     screen.line(f"  the lock was closed {closed_at - stopped:.1f} s later: {json.dumps(files.lock())}")
     screen.line("  from now on the worker starts no deletes; the keeper waits 75 s for running workers, then settles the run")
     released = _wait_until(lambda: files.lock() is None, 240)

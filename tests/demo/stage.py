@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from emulator import Emulator, seed
 from emulator.command import Command
@@ -40,6 +41,11 @@ class Stage:
         command = Command(TARGET / "debug/ebb", self.emulator.endpoint, self.emulator.directory)
         looks = {name: os.environ.get(name) for name in ("TERM", "NO_COLOR")}
         return subprocess.run([command.program, *arguments], env=command.having(**looks).environment(), check=False).returncode
+
+    def changes(self, since: int) -> list[dict[str, Any]]:
+        """The successful calls with which Ebb has changed something. Its own records and reports of runs do not count: a plan writes them, too."""
+        calls = (e for e in self.emulator.journal(agent="rust", since=since) if 200 <= e["status"] < 300)
+        return [e for e in calls if not (e["parameters"].get("Bucket") == STATE_BUCKET and e["parameters"].get("Key", "").startswith("ebb/runs/"))]
 
     def latest(self) -> str:
         """The ARN of the latest teardown or dry run."""

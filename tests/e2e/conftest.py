@@ -85,6 +85,15 @@ def _remove_faults(request: pytest.FixtureRequest) -> Iterator[None]:
         one.emulator.remove_faults()
 
 
+@pytest.fixture(autouse=True)
+def _fail_after_a_runtime_error(request: pytest.FixtureRequest) -> Iterator[None]:
+    """A wrong path in a definition fails the test, also in a machine at which the test does not look, such as the keeper."""
+    apps = [request.getfixturevalue(fixture) for fixture in ("app", "fast_app", "first_app") if fixture in request.fixturenames]
+    yield
+    for one in apps:
+        assert one.emulator.take_runtime_errors() == [], "a state machine does not fit its data, in this test or in an earlier one"
+
+
 @pytest.fixture
 def small(name: Callable[[str], str]) -> Callable[..., seed.StackBuilder]:
     """Makes a small stack and writes its state: a queue and a role with their policies, a table, and two parameters."""

@@ -14,7 +14,8 @@ ON_STRICT = frozenset({"application-autoscaling", "codecommit", "fsx", "redshift
 _create = threading.Lock()  # boto3's default session may not be shared while it creates a client
 
 
-def make_client(service: str, endpoint: str, *, key: str = "test", region: str = "us-east-1", agent: str = "", **config: Any) -> Any:
+def make_client(service: str, endpoint: str, *, key: str = "test", secret: str = "test", region: str = "us-east-1", agent: str = "",
+                **config: Any) -> Any:
     """A client that sends each call once and addresses buckets by path."""
     settings = Config(
         retries={"total_max_attempts": 1},
@@ -26,7 +27,7 @@ def make_client(service: str, endpoint: str, *, key: str = "test", region: str =
     )
     with _create:
         return boto3.client(
-            service, endpoint_url=endpoint, region_name=region, aws_access_key_id=key, aws_secret_access_key="test", config=settings
+            service, endpoint_url=endpoint, region_name=region, aws_access_key_id=key, aws_secret_access_key=secret, config=settings
         )
 
 

@@ -21,7 +21,7 @@ from .clients import Clients
 from .cloudcontrol_creates import CREATES
 from .cloudcontrol_types import KINDS, Kind
 from .protocol import Call
-from .role_rights import denied_by_tags, missing
+from .role_rights import denied_by_tags, missing, registry
 from .rules import Refused
 
 _HANDLER_CODES = {
@@ -68,6 +68,8 @@ class CloudControl:
             return self._request(p.get("RequestToken", ""), cancel=action == "CancelResourceRequest")
         kind = KINDS.get(p.get("TypeName", ""))
         can_create = action == "CreateResource" and p.get("TypeName") in CREATES
+        if kind is None and p.get("TypeName") not in registry():
+            raise Refused("TypeNotFoundException", f"The type '{p.get('TypeName')}' cannot be found.")
         if kind is None or not (can_create or action in ("ListResources", "GetResource", "DeleteResource", "UpdateResource")):
             raise Refused("UnsupportedActionException", f"Resource type {p.get('TypeName')} does not support {action} action")
         if action == "ListResources":

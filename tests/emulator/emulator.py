@@ -185,6 +185,10 @@ class Emulator:
         """If the execution is in a Wait state of the strict engine that no rule holds, end that state now."""
         _http("DELETE", f"{self.endpoint}/_emulator/wait?execution={urllib.parse.quote(execution_arn)}")
 
+    def take_runtime_errors(self) -> list[dict[str, Any]]:
+        """The executions that have ended with `States.Runtime` since the last call, each with its cause."""
+        return _http("DELETE", f"{self.endpoint}/_emulator/runtime-errors")
+
     def fire_schedule(self, name: str, group: str = "default") -> str:
         """Do now what the schedule does at its time; returns the ARN of the execution that it starts."""
         return schedules.fire(self, name, group)
@@ -210,14 +214,14 @@ class Emulator:
         (id,) = self.add_faults({"forever": True, **rule, "hold": True})
         return Hold(id, lambda method, page: _http(method, f"{self.endpoint}/_emulator/{page}"))
 
-    def hold_wait(self, state: str, match: str = "") -> Hold:
+    def hold_wait(self, state: str, match: str | list[str] = "") -> Hold:
         """Make the Wait state of this name last until the test releases it, neither shorter nor longer. `match` is a text in the ARN
         or the input of the execution. Needs the strict engine."""
         return self.hold(service=WAIT_STATE, action=state, match=match)
 
-    def remove_faults(self) -> None:
-        """Remove the rules for faults, and release the calls that they hold."""
-        _http("DELETE", f"{self.endpoint}/_emulator/faults")
+    def remove_faults(self, ids: list[int] | None = None) -> None:
+        """Remove these rules for faults, or all, and release the calls that they hold."""
+        _http("DELETE", f"{self.endpoint}/_emulator/faults", ids)
 
     def fired(self) -> list[dict[str, Any]]:
         """The faults that happened, oldest first."""

@@ -136,12 +136,13 @@ class Faults:
                 "rules": [{f.name: getattr(r, f.name) for f in fields(r)} for r in self._rules],
             }
 
-    def remove_faults(self) -> None:
-        """Remove the rules and release their calls, but keep the record of the faults."""
+    def remove_faults(self, ids: list[int] | None = None) -> None:
+        """Remove these rules, or all, and release their calls, but keep the record of the faults."""
         with self._lock:
-            self._rules.clear()
-            for gate in self._gates.values():
-                gate.open()
+            self._rules = [rule for rule in self._rules if ids is not None and rule.id not in ids]
+            for id, gate in self._gates.items():
+                if ids is None or id in ids:
+                    gate.open()
 
     def clear(self) -> None:
         self.remove_faults()

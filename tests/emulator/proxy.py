@@ -4,11 +4,12 @@ It reads a request (protocol), may return an injected fault (faults) or an error
 forwards other calls to MiniStack or, for Step Functions and the services that MiniStack does not have, to the strict engine. It records the
 calls that change something (journal) and the times of calls of traced functions (timings). To control the proxy:
 
-    GET /_emulator/journal[?since=N]     POST /_emulator/faults [rules]    DELETE /_emulator/faults    GET /_emulator/fired
+    GET /_emulator/journal[?since=N]     POST /_emulator/faults [rules]    DELETE /_emulator/faults [ids]    GET /_emulator/fired
     GET /_emulator/timings               GET /_emulator/mark               GET, DELETE /_emulator/held?id=N
     POST /_emulator/wait (see waits)     DELETE /_emulator/wait?execution=ARN
     POST /_emulator/reset                POST /_emulator/config {"cloudcontrol_seconds": 0.4}    GET /_emulator/health
     POST /_emulator/concurrency {"limit": 10, "taken": 0}                  POST, DELETE /_emulator/kept-interfaces
+    POST, DELETE /_emulator/runtime-errors (see strict_paths)
 """
 
 from __future__ import annotations
@@ -60,6 +61,7 @@ class Proxy:
         self.clients = Clients()
         self.cloudcontrol = CloudControl(self.clients)
         self.memory: dict[str, Any] = {}
+        self.runtime_errors: list[dict[str, Any]] = []
         self._connections = threading.local()
         handler = type("Handler", (_Handler,), {"proxy": self})
         self._server = _Server(("127.0.0.1", 0), handler)
@@ -86,6 +88,7 @@ class Proxy:
         self.concurrency.set()
         self.clients.forget()
         self.memory.clear()
+        self.runtime_errors.clear()
 
     def answer(self, call: Call, has_given_up: Callable[[], bool]) -> Reply:
         """Answer one request."""
@@ -193,7 +196,7 @@ class Proxy:
             except (ValueError, TypeError) as error:
                 return json_reply({"error": str(error)}, 400)
         if page == ("DELETE", "faults"):
-            self.faults.remove_faults()
+            self.faults.remove_faults(json.loads(call.body) if call.body else None)
             return json_reply({})
         if page == ("GET", "held"):
             return json_reply(self.faults.gate(int(call.query["id"])).calls())
@@ -215,6 +218,12 @@ class Proxy:
         if page in (("POST", "kept-interfaces"), ("DELETE", "kept-interfaces")):
             self.memory[KEEPS] = call.method == "POST"
             return json_reply({})
+        if page == ("POST", "runtime-errors"):
+            self.runtime_errors.append(json.loads(call.body))
+            return json_reply({})
+        if page == ("DELETE", "runtime-errors"):
+            taken, self.runtime_errors = self.runtime_errors, []
+            return json_reply(taken)
         if page == ("POST", "config"):
             self.cloudcontrol.seconds = float(json.loads(call.body)["cloudcontrol_seconds"])
             return json_reply({})

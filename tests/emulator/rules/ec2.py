@@ -94,6 +94,13 @@ def _nat_created(aws: Aws, p: dict[str, Any], body: bytes) -> None:
         aws.memory.setdefault("nat_of_address", {})[p["AllocationId"]] = found[1].decode()
 
 
+@refuses("ec2", "DescribeAddresses")
+def _missing_address(aws: Aws, p: dict[str, Any]) -> None:
+    wanted = p.get("AllocationId.1")
+    if wanted and wanted not in [address["AllocationId"] for address in aws("ec2").describe_addresses()["Addresses"]]:
+        raise Refused("InvalidAllocationID.NotFound", f"The allocation ID '{wanted}' does not exist")
+
+
 @refuses("ec2", "ReleaseAddress")
 def _address(aws: Aws, p: dict[str, Any]) -> None:
     ident = p["AllocationId"]

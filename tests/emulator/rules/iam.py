@@ -20,6 +20,12 @@ def _policy(aws: Aws, p: dict[str, Any]) -> None:
         raise _conflict("This policy has more than one version. Before you delete a policy, you must delete the policy's versions.")
 
 
+@refuses("iam", "DeleteRole")
+def _linked_role(aws: Aws, p: dict[str, Any]) -> None:
+    if aws("iam").get_role(RoleName=p["RoleName"])["Role"]["Path"].startswith("/aws-service-role/"):
+        raise Refused("UnmodifiableEntity", f"Cannot perform the operation on the protected role '{p['RoleName']}'")
+
+
 @refuses("iam", "DeleteUser")
 def _user(aws: Aws, p: dict[str, Any]) -> None:
     if aws("iam").list_groups_for_user(UserName=p["UserName"])["Groups"]:

@@ -13,7 +13,7 @@ from xml.sax.saxutils import escape
 from zlib import crc32
 
 from ..protocol import Reply
-from . import Aws, answers, lambda_interfaces
+from . import Aws, Refused, answers, lambda_interfaces, refuses
 
 KIND = "emulator:interface-type"
 
@@ -29,12 +29,14 @@ class Interface:
     ident: str = ""
     tags: dict[str, str] = field(default_factory=dict)
 
+    def __post_init__(self) -> None:
+        self.ident = self.ident or f"eni-{crc32((self.description + self.instance + self.subnet).encode()):017x}"
+
     def xml(self, vpc: str, account: str) -> str:
-        ident = self.ident or f"eni-{crc32((self.description + self.instance + self.subnet).encode()):017x}"
         groups = "".join(f"<item><groupId>{group}</groupId></item>" for group in self.groups)
         tags = "".join(f"<item><key>{escape(key)}</key><value>{escape(value)}</value></item>" for key, value in self.tags.items())
         attachment = f"<attachment><instanceId>{self.instance}</instanceId></attachment>" if self.instance else ""
-        return (f"<item><networkInterfaceId>{ident}</networkInterfaceId><description>{escape(self.description)}</description>"
+        return (f"<item><networkInterfaceId>{self.ident}</networkInterfaceId><description>{escape(self.description)}</description>"
                 f"<subnetId>{self.subnet}</subnetId><vpcId>{vpc}</vpcId><ownerId>{account}</ownerId><status>{self.status}</status>"
                 f"<interfaceType>{self.kind}</interfaceType><groupSet>{groups}</groupSet><tagSet>{tags}</tagSet>{attachment}</item>")
 
@@ -66,11 +68,18 @@ def _of_services(aws: Aws) -> Iterator[Interface]:
     for function in aws("lambda").list_functions()["Functions"]:
         config = function.get("VpcConfig") or {}
         for subnet in config.get("SubnetIds", []):
-            yield Interface(f"AWS Lambda VPC ENI-{function['FunctionName']}", subnet, config.get("SecurityGroupIds", []), kind="lambda")
+            yield Interface(lambda_interfaces.description_of(function["FunctionName"]), subnet, config.get("SecurityGroupIds", []), kind="lambda")
     for balancer in aws("elbv2").describe_load_balancers()["LoadBalancers"]:
         for zone in balancer.get("AvailabilityZones", []):
             name = balancer["LoadBalancerArn"].partition("loadbalancer/")[2]
             yield Interface(f"ELB {name}", zone.get("SubnetId", ""), balancer.get("SecurityGroups", []))
+
+
+@refuses("ec2", "DescribeNetworkInterfaces")
+def _missing(aws: Aws, p: dict[str, Any]) -> None:
+    wanted = p.get("NetworkInterfaceId.1")
+    if wanted and wanted not in [one.ident for one in (*_real(aws), *_of_services(aws), *lambda_interfaces.left(aws))]:
+        raise Refused("InvalidNetworkInterfaceID.NotFound", f"The networkInterface ID '{wanted}' does not exist")
 
 
 @answers("ec2", "DescribeNetworkInterfaces")

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from typing import Any
+from uuid import NAMESPACE_OID, uuid5
 from zlib import crc32
 
 from botocore.exceptions import ClientError
@@ -18,6 +19,10 @@ from ..protocol import Reply
 from . import Aws, answers, watches
 
 KEEPS = "lambda_keeps_interfaces"
+
+
+def description_of(function: str) -> str:
+    return f"AWS Lambda VPC ENI-{function}-{uuid5(NAMESPACE_OID, function)}"
 
 
 @dataclass
@@ -33,7 +38,7 @@ class LeftInterface:
 
     @property
     def description(self) -> str:
-        return f"AWS Lambda VPC ENI-{self.function}"
+        return description_of(self.function)
 
     @property
     def ident(self) -> str:

@@ -64,6 +64,13 @@ def _http_api(aws: Aws, p: dict[str, Any]) -> None:
                       f"Deleting API {p['apiId']} failed. Please remove all API mappings for the API from your custom domain names.")
 
 
+@refuses("apigateway", "DeleteDeployment")
+def _deployment(aws: Aws, p: dict[str, Any]) -> None:
+    stages = aws("apigateway").get_stages(restApiId=p["restapi_id"])["item"]
+    if p["deployment_id"] in [stage.get("deploymentId") for stage in stages]:
+        raise Refused("BadRequestException", "Active stages pointing to this deployment must be moved or deleted")
+
+
 @refuses("apigateway", "DeleteStage")
 @refuses("apigatewayv2", "DeleteStage")
 def _stage(aws: Aws, p: dict[str, Any]) -> None:

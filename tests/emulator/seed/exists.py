@@ -158,6 +158,7 @@ CHECKS: dict[str, tuple[str, Check]] = {
     "AWS::Lambda::Permission": ("lambda", _permission),
     "AWS::Lambda::Url": ("lambda", read("get_function_url_config", "FunctionName")),
     "AWS::Logs::LogGroup": ("logs", listed("describe_log_groups", "logGroups", "logGroupName")),
+    "AWS::Pipes::Pipe": ("pipes", read("describe_pipe", "Name")),
     "AWS::S3::Bucket": ("s3", read("head_bucket", "Bucket")),
     "AWS::S3::BucketPolicy": ("s3", read("get_bucket_policy", "Bucket")),
     "AWS::SNS::Subscription": ("sns", listed("list_subscriptions", "Subscriptions", "SubscriptionArn")),

@@ -219,7 +219,7 @@ def test_cloud_control_deletes_the_emulated_resource(emulator: Emulator) -> None
     assert finished("AWS::DynamoDB::Table", name)["ErrorCode"] == "NotFound"
     assert refused(cc.get_resource, TypeName="AWS::DynamoDB::Table", Identifier=name) == "ResourceNotFoundException"
     assert finished("AWS::S3::Bucket", stack.physical("Full"))["ErrorCode"] == "GeneralServiceException"
-    assert refused(cc.delete_resource, TypeName="AWS::None::None", Identifier="x") == "UnsupportedActionException"
+    assert refused(cc.delete_resource, TypeName="AWS::None::None", Identifier="x") == "TypeNotFoundException"
     assert len(cc.list_resource_requests()["ResourceRequestStatusSummaries"]) == 3
     assert [e["action"] for e in emulator.journal(agent="cloudcontrol")] == ["DeleteTable", "DeleteBucket"]
 
