@@ -187,7 +187,7 @@ async fn a_stored_request_of_the_first_release_keeps_its_table_from_another_stac
 
 #[test]
 fn a_stored_mark_of_version_2_opens_whole() {
-    let body = include_str!("../../../../tests/released/next/marks/mark-2.json");
+    let body = include_str!("../../../../tests/released/2b5cde8/marks/mark-2.json");
     let mark = Mark::parse("alias.txt", body.as_bytes()).unwrap();
     assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
     assert_eq!(mark.holders[0], Holder::lasting("is used by OldData/Orders, which is retained"));
