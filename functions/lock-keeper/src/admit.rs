@@ -80,8 +80,7 @@ async fn check_state(run: &Run, deps: &Deps) -> Result<()> {
     let (state, kept) = tokio::join!(state_file::read(&*bucket, &key), check_kept(&*bucket, &*deps.services.clock, &key));
     let Some(state) = state? else { return Ok(()) };
     kept?;
-    state.doc.refuse_protected(run.options.remove_protection)?;
-    deps.guardrails.check_state(&[&state.doc])
+    deps.guardrails.check_tree(&key.stack_ref(), &[(&run.stack, &state.doc)], run.options.remove_protection)
 }
 
 fn no_teardown(why: &str) -> RunError {

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use ebb_core::base::text;
-use ebb_core::{Guardrails, Result, Row, RunResult, StackKey};
+use ebb_core::{Result, Row, RunResult, StackKey};
 use ebb_store::at_once;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::unfinished::Unfinished;
@@ -26,8 +26,8 @@ enum Stray {
 }
 
 /// Reads the states `keys`, which no resource of the run leads to.
-pub(crate) async fn read(at: Neighbourhood<'_>, guardrails: &Guardrails, keys: Vec<StackKey>) -> Result<Strays> {
-    let reads: Vec<_> = keys.iter().map(|key| judge(at, guardrails, key)).collect();
+pub(crate) async fn read(at: Neighbourhood<'_>, keys: Vec<StackKey>) -> Result<Strays> {
+    let reads: Vec<_> = keys.iter().map(|key| judge(at, key)).collect();
     let judged = at_once(reads).await.into_iter().collect::<Result<Vec<Stray>>>()?;
     // These have a parent, whose own teardown deletes them.
     let listed = judged.iter().flat_map(|stray| if let Stray::Stays(_, nested) = stray { nested.clone() } else { Vec::new() });
@@ -49,14 +49,12 @@ pub(crate) async fn read(at: Neighbourhood<'_>, guardrails: &Guardrails, keys: V
     Ok(strays)
 }
 
-async fn judge(at: Neighbourhood<'_>, guardrails: &Guardrails, key: &StackKey) -> Result<Stray> {
+async fn judge(at: Neighbourhood<'_>, key: &StackKey) -> Result<Stray> {
     let read = async {
         let (file, unfinished) = tokio::join!(state_file::read(at.bucket, key), Unfinished::read(at.bucket, key));
         let (Some(file), unfinished) = (file?, unfinished?) else { return Ok(Stray::Gone) };
         file.doc.check_region(&key.region)?;
         unfinished.refuse(key, &file.doc)?;
-        guardrails.check_stack(&key.stack)?;
-        file.doc.refuse_protected(at.run.options.remove_protection)?;
         let file = unfinished.add_journal(file);
         let why = match unfinished.warning(key) {
             _ if !file.doc.names_parent_of(key) => "its state names another parent".to_owned(),

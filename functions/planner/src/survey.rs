@@ -13,9 +13,10 @@ use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::disposition;
 use ebb_core::{Fate, Graph, Guardrails, Node, Refusal, Result, Row, Run, RunError, RunResult, StackKey, StateDoc, root_of};
 use ebb_store::kept_file::check_kept;
-use ebb_store::state_file::{self, StateFile};
+use ebb_store::retained;
+pub(crate) use ebb_store::state_file::tree::is_invalid_state;
+use ebb_store::state_file::{self, StateFile, tree as whole_tree};
 use ebb_store::unfinished::Unfinished;
-use ebb_store::{at_once, lock, retained};
 
 use crate::journals::Journals;
 use crate::neighbours::{Found, Inside, Neighbourhood};
@@ -105,7 +106,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
         state_file::read(bucket, &key),
         check_kept(bucket, clock, &key),
         Unfinished::read(bucket, &key),
-        lock::tree(bucket, run),
+        whole_tree::keys(bucket, run),
         retained::Listed::read(bucket)
     );
     let Some(root) = root? else { return Ok(None) };
@@ -117,23 +118,25 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     root.doc.refuse_nested(run.options.allow_nested_child)?;
     let mut journals = Journals::default();
     let root = journals.add(&unfinished?, root)?;
-    root.doc.refuse_protected(run.options.remove_protection)?;
-    // The protection of a stack also protects its nested stacks.
+    // An outermost stack that cannot be read may be protected, and has no parent whose request could retain it.
     let outermost = key.sibling(root_of(&key.stack));
-    if outermost != key
-        && let Some(outermost) = state_file::read(bucket, &outermost).await?
-    {
-        outermost.doc.refuse_protected(run.options.remove_protection)?;
-        outermost.doc.rows().try_for_each(|row| guardrails.check_tags(&row))?;
+    if outermost != key {
+        state_file::read(bucket, &outermost).await?;
     }
-    guardrails.check_stack(&run.stack)?;
-    guardrails.check_options(&run.stack, &run.options)?;
-    guardrails.check_region(&run.region)?;
-
     let mut files = BTreeMap::from([(run.stack.clone(), root)]);
-    let broken = nested(at, guardrails, &mut files, &mut journals).await?;
-    let docs: Vec<_> = files.values().map(|file| &file.doc).collect();
-    guardrails.check_state(&docs)?;
+    let broken = nested(at, &mut files, &mut journals).await;
+    // A protected stack says so first: the advice for any other problem could lead a person to delete it.
+    let mut others: Vec<StackKey> = listed?.into_iter().filter(|key| !files.contains_key(&key.stack)).collect();
+    let mut inside = if broken.is_ok() { whole_tree::read(bucket, &others).await? } else { Inside::new() };
+    let states = files.iter().map(|(stack, file)| (stack, &file.doc)).chain(&inside);
+    let states = Vec::from_iter(states.map(|(stack, state)| (stack.as_str(), state)));
+    guardrails.check_tree(&key.stack_ref(), &states, run.options.remove_protection)?;
+    guardrails.check_options(&run.stack, &run.options)?;
+    let broken = broken?;
+    // The stacks around a nested one are neighbours.
+    let nested_prefix = format!("{}~", run.stack);
+    others.retain(|key| key.stack.starts_with(&nested_prefix));
+    inside.retain(|stack, _| stack.starts_with(&nested_prefix));
 
     let mut nodes = Node::all(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, run, guardrails, files.get(&run.stack).and_then(|file| file.kms_key.as_deref()))?;
@@ -144,13 +147,12 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let staying: Vec<Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && node.fate.is_retained()).cloned().collect();
     let is_torn_down = |stack: &str| !staying.iter().any(|row| row.encloses(stack));
     nodes.retain(|node| is_torn_down(&node.stack));
-    files.retain(|stack, _| is_torn_down(stack));
+    let (mut files, retained): (BTreeMap<_, _>, BTreeMap<_, _>) = files.into_iter().partition(|(stack, _)| is_torn_down(stack));
+    inside.extend(retained.into_iter().map(|(stack, file)| (stack, file.doc)));
     let is_broken = |node: &&Node| broken.iter().any(|(id, _)| *id == node.id);
     let is_unread = |stack: &str| !is_torn_down(stack) || nodes.iter().filter(is_broken).any(|row| row.encloses(stack));
-    let mut unlisted = listed?;
-    let left: Vec<StackKey> = unlisted.iter().filter(|key| !files.contains_key(&key.stack)).cloned().collect();
-    unlisted.retain(|key| !files.contains_key(&key.stack) && !is_unread(&key.stack));
-    let strays = strays::read(at, guardrails, unlisted).await?;
+    others.retain(|key| !is_unread(&key.stack));
+    let strays = strays::read(at, others).await?;
     let warnings = strays.warnings().chain(journals.warnings(&files)).collect();
     let remains = Remains {
         journals: journals.with_creates(&files),
@@ -159,7 +161,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
         ..Remains::default()
     };
     files.extend(strays.empty);
-    let inside = read_inside(at, left.into_iter().filter(|key| !files.contains_key(&key.stack)).collect()).await?;
+    inside.retain(|stack, _| !files.contains_key(stack));
     let orphans = files
         .iter()
         .flat_map(|(stack, file)| file.doc.orphans.iter().map(move |id| format!("{stack}/{}", text::display(id))))
@@ -179,24 +181,6 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
         warnings,
         choice: None,
     }))
-}
-
-/// Reads the states of the nested stacks that stay. What protects one of them protects the stack around it. A state that cannot be
-/// used says nothing: `retainResources` is the way out for it.
-async fn read_inside(at: Neighbourhood<'_>, keys: Vec<StackKey>) -> Result<Inside> {
-    let reads: Vec<_> = keys.iter().map(|key| state_file::read_only(at.bucket, key)).collect();
-    let mut inside = Inside::new();
-    for (key, read) in keys.iter().zip(at_once(reads).await) {
-        match read {
-            Ok(Some(doc)) => {
-                doc.rows().try_for_each(|row| at.guardrails.check_tags(&row))?;
-                inside.insert(key.stack.clone(), doc);
-            }
-            Err(run_error) if !is_invalid_state(run_error.run_result) => return Err(run_error),
-            Ok(None) | Err(_) => {}
-        }
-    }
-    Ok(inside)
 }
 
 /// Refuses a state without a region, unless the ARN or URL of one of its resources has the run's account and region,
@@ -222,19 +206,14 @@ fn check_location(state: &StateDoc, run: &Run, region_given: bool) -> Result<()>
 
 /// Reads the states of the nested stacks, level by level. A nested stack without state is already deleted. If its state cannot be
 /// used, its delete fails.
-async fn nested(
-    at: Neighbourhood<'_>,
-    guardrails: &Guardrails,
-    files: &mut BTreeMap<String, StateFile>,
-    journals: &mut Journals,
-) -> Result<Broken> {
+async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, journals: &mut Journals) -> Result<Broken> {
     let (bucket, run, mut broken) = (at.bucket, at.run, Vec::new());
     let mut level = vec![run.stack.clone()];
     for depth in 0.. {
         let mut rows = Vec::new();
         for stack in &level {
             let children = files.get(stack).into_iter().flat_map(|file| file.doc.rows());
-            // The guardrails also apply to a stack that only a request retains, because no request can change them.
+            // A request can name the resources of a stack that only a request retains.
             let is_checked = |row: &Row| {
                 let recorded = Fate::recorded(row);
                 recorded.is_deleted() || recorded.is_retained_by_request() || Fate::of(run, stack, row).is_deleted()
@@ -257,8 +236,6 @@ async fn nested(
             let Some(file) = file.transpose() else { continue };
             match file.and_then(|file| file.doc.check_region(&run.region).map(|_| file)) {
                 Ok(file) => {
-                    guardrails.check_stack(&child)?;
-                    file.doc.refuse_protected(run.options.remove_protection)?;
                     files.insert(child.clone(), journals.add(&unfinished?, file)?);
                     // No further state is read. Counting the values takes time, so that is done once at the end.
                     if files.values().map(|file| file.body.len()).sum::<usize>() > size::MAX_BYTES {
@@ -287,11 +264,6 @@ async fn nested(
 /// Each state has passed this check alone.
 fn check_size(files: &BTreeMap<String, StateFile>) -> Result<()> {
     if files.len() > 1 { size::check_together(&Vec::from_iter(files.values().map(|file| &*file.body))) } else { Ok(()) }
-}
-
-/// Whether the state was read, but its content cannot be used.
-pub(crate) fn is_invalid_state(run_result: RunResult) -> bool {
-    matches!(run_result, RunResult::MalformedState | RunResult::UnsupportedVersion | RunResult::RegionMismatch)
 }
 
 fn refuse_own(nodes: &[Node], run: &Run, guardrails: &Guardrails, state_key: Option<&str>) -> Result<()> {

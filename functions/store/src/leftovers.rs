@@ -11,10 +11,11 @@ use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Guardrails, Layout, Result, Run, RunError, RunRecord, RunResult, StackKey,
     StackRef, StateDoc, is_region, root_of,
 };
-use futures::future::join;
+use futures::future::join3;
 
 use crate::if_unchanged::{self, ChangeError};
 use crate::kept_file::check_kept;
+use crate::state_file::tree;
 use crate::{at_once, keys_under, objects_under};
 
 /// How often a change starts again if someone else has changed the list.
@@ -92,12 +93,16 @@ pub fn no_list(run: &Run) -> RunError {
 /// What keeps or protects a stack, keeps its leftovers. Returns the key that encrypts its state.
 pub async fn check_stack(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, guardrails: &Guardrails) -> Result<Option<String>> {
     let key = run.key().sibling(root_of(&run.stack));
-    let (kept, state) = join(check_kept(bucket, clock, &key), bucket.get(&key.state())).await;
+    let (kept, state, keys) = join3(check_kept(bucket, clock, &key), bucket.get(&key.state()), tree::keys(bucket, run)).await;
     kept?;
-    let Some(state) = state? else { return Ok(None) };
-    let doc = StateDoc::parse_to_read(&state.body, Layout::Regional)?;
-    doc.refuse_protected(run.options.remove_protection)?;
-    doc.rows().try_for_each(|row| guardrails.check_tags(&row)).map(|()| state.kms_key)
+    let state = state?;
+    let mut states = tree::read(bucket, &Vec::from_iter(keys?.into_iter().filter(|nested| *nested != key))).await?;
+    if let Some(root) = &state {
+        states.insert(key.stack, StateDoc::parse_to_read(&root.body, Layout::Regional)?);
+    }
+    let states = Vec::from_iter(states.iter().map(|(stack, state)| (stack.as_str(), state)));
+    guardrails.check_next_life(&run.stack, &states, run.options.remove_protection)?;
+    Ok(state.and_then(|state| state.kms_key))
 }
 
 /// The regions in which a stack has a list.

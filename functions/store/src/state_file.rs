@@ -5,6 +5,8 @@
 mod after_end;
 mod end;
 mod legacy;
+#[doc(hidden)]
+pub mod tree;
 
 pub use after_end::{delete_marker, write_retained};
 use bytes::Bytes;

@@ -59,7 +59,7 @@ impl Stored {
 
     /// The guardrail that refuses a plain teardown.
     pub(super) fn protection(&self, stack: &StackRef) -> Option<&Protection> {
-        self.protections.get(&StackRef { stack: root_of(&stack.stack).to_owned(), region: stack.region.clone() })
+        self.protections.get(stack)
     }
 
     pub(super) fn lock(&self, stack: &StackRef) -> Option<&HeldLock> {
@@ -107,7 +107,13 @@ fn protections(states: &[IndexedState], deps: &Deps) -> BTreeMap<StackRef, Prote
             summaries.push((state.listed.stack.as_str(), &entry.summary));
         }
     }
-    by_root.iter().filter_map(|(stack, states)| Some((stack.clone(), deps.guardrails.refusal(stack, states)?))).collect()
+    // A nested stack that has outlived its root has a row of its own.
+    let judge = |state: &IndexedState| {
+        let stack = StackRef { stack: state.listed.stack.clone(), ..root(state) };
+        let protection = deps.guardrails.refusal(&stack, by_root.get(&root(state))?)?;
+        Some((stack, protection))
+    };
+    states.iter().filter_map(judge).collect()
 }
 
 async fn read_all(site: &Site, keys: Vec<String>) -> Result<BTreeMap<String, Object>> {

@@ -188,9 +188,10 @@ impl Guardrails {
 
     /// Checks whether a stack of that name may be torn down. To allow or deny a stack is to allow or deny its nested stacks, too.
     pub fn check_stack(&self, stack: &str) -> Result<()> {
-        let (is_denied, is_allowed) = (names(&self.deny, stack), names(&self.allow, stack));
-        require(!is_denied, Refusal::DenyStacks, &format!("{} is never torn down", shown(stack)))?;
-        require(is_allowed, Refusal::AllowStacks, &format!("{} is not among the stacks that may be torn down", shown(stack)))
+        if names(&self.deny, stack) {
+            return Err(denied_stack(stack));
+        }
+        if names(&self.allow, stack) { Ok(()) } else { Err(stack_not_allowed(stack)) }
     }
 
     /// Checks the options that the app's owner denies, or allows only for some stacks with their nested stacks.
@@ -208,12 +209,10 @@ impl Guardrails {
 
     /// Checks the recorded resources of a stack and its nested stacks: their number, their types, and the protecting tag.
     pub fn check_state(&self, states: &[&StateDoc]) -> Result<()> {
-        let (resources, max) = (states.iter().map(|state| state.resource_count()).sum::<usize>(), self.max_resources);
-        require(
-            resources <= max,
-            Refusal::MaxResources,
-            &format!("the stack has {resources} resources, at most {max} are allowed"),
-        )?;
+        let resources = states.iter().map(|state| state.resource_count()).sum::<usize>();
+        if resources > self.max_resources {
+            return Err(too_many(resources, self.max_resources));
+        }
         states.iter().flat_map(|state| state.rows()).try_for_each(|row| self.check_row(&row))
     }
 
@@ -222,18 +221,11 @@ impl Guardrails {
         if !self.denies_type(&row.resource_type) {
             return self.check_tags(row);
         }
-        let (id, resource_type) = (shown(&row.logical_id), shown(&row.resource_type));
-        Err(refused(
-            Refusal::DenyTypes,
-            &format!("{id} is of the type {resource_type}, and stacks with that type are never torn down"),
-        ))
+        Err(denied_type(&shown(&row.logical_id), &row.resource_type))
     }
 
     pub fn check_tags(&self, row: &Row) -> Result<()> {
-        let Some(tag) = self.protect_tags.on(row) else { return Ok(()) };
-        let (id, tag) = (shown(&row.logical_id), shown(&tag));
-        let message = "which protects the stack. To tear it down, deploy the stack without the tag";
-        Err(Refusal::ProtectTag.because(format!("ProtectTag: {id} has the tag {tag}, {message}")))
+        self.protect_tags.on(row).map_or(Ok(()), |tag| Err(tagged(&shown(&row.logical_id), &tag)))
     }
 
     pub fn denies_type(&self, resource_type: &str) -> bool {
@@ -266,6 +258,28 @@ fn require(holds: bool, parameter: Refusal, what: &str) -> Result<()> {
 fn refused(parameter: Refusal, what: &str) -> RunError {
     let message = format!("{parameter}: {what}. Ebb's owner changes this with the parameter {parameter}");
     parameter.because(message)
+}
+
+fn denied_stack(stack: &str) -> RunError {
+    refused(Refusal::DenyStacks, &format!("{} is never torn down", shown(stack)))
+}
+
+fn stack_not_allowed(stack: &str) -> RunError {
+    refused(Refusal::AllowStacks, &format!("{} is not among the stacks that may be torn down", shown(stack)))
+}
+
+fn too_many(resources: usize, max: usize) -> RunError {
+    refused(Refusal::MaxResources, &format!("the stack has {resources} resources, at most {max} are allowed"))
+}
+
+fn denied_type(resource: &str, resource_type: &str) -> RunError {
+    let what = format!("{resource} is of the type {}, and stacks with that type are never torn down", shown(resource_type));
+    refused(Refusal::DenyTypes, &what)
+}
+
+fn tagged(resource: &str, tag: &str) -> RunError {
+    let message = "which protects the stack. To tear it down, deploy the stack without the tag";
+    Refusal::ProtectTag.because(format!("ProtectTag: {resource} has the tag {}, {message}", shown(tag)))
 }
 
 fn without_target(stack: &str, sender: &str, home: &str) -> RunError {

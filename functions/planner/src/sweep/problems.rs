@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::{Sweep, Tree};
-use ebb_core::{Bucket, Result, RunResult, StackKey, StateDoc};
+use ebb_core::{Bucket, Result, RunResult, StackKey};
 use ebb_store::kept_file::check_kept;
 use ebb_store::{at_once, state_file};
 
@@ -46,18 +46,9 @@ impl Problems<'_> {
         guardrails.check_region(&tree.region)?;
         let root = StackKey::new(self.prefix, &tree.stack, &tree.region);
         retry_transient(clock, || check_kept(self.bucket, clock, &root)).await?;
-        if tree.facts.is_err() {
-            return Ok(());
-        }
-        let mut docs: Vec<StateDoc> = Vec::new();
-        for stack in tree.written.keys() {
-            let key = root.sibling(stack);
-            let Ok(Some(doc)) = retry_transient(clock, || state_file::read_only(self.bucket, &key)).await else { continue };
-            if *stack == tree.stack {
-                doc.refuse_protected(self.sweep.options.remove_protection)?;
-            }
-            docs.push(doc);
-        }
-        guardrails.check_state(&Vec::from_iter(&docs))
+        let keys = Vec::from_iter(tree.written.keys().map(|stack| root.sibling(stack)));
+        let states = retry_transient(clock, || state_file::tree::read(self.bucket, &keys)).await?;
+        let states = Vec::from_iter(states.iter().map(|(stack, state)| (stack.as_str(), state)));
+        guardrails.check_tree(&root.stack_ref(), &states, self.sweep.options.remove_protection)
     }
 }

@@ -6,6 +6,7 @@ use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Put, Result, RunError, Ru
 use futures::future::join;
 
 use super::legacy::{LegacyState, unreadable};
+use super::tree::is_invalid_state;
 use super::{StateFile, deployed_at};
 use crate::if_unchanged::{self, ChangeError};
 use crate::purge;
@@ -49,10 +50,8 @@ pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFi
 
 /// The state at the end of a run. If the run has deleted it already, a legacy state that cannot be read is no error: it stays.
 pub(crate) async fn read_at_end(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
-    let is_invalid =
-        |result| matches!(result, RunResult::MalformedState | RunResult::UnsupportedVersion | RunResult::RegionMismatch);
     match super::read(bucket, key).await {
-        Err(error) if is_invalid(error.run_result) && matches!(bucket.get(&key.state()).await, Ok(None)) => Ok(None),
+        Err(error) if is_invalid_state(error.run_result) && matches!(bucket.get(&key.state()).await, Ok(None)) => Ok(None),
         read => read,
     }
 }

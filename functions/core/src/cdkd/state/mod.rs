@@ -227,12 +227,7 @@ impl StateDoc {
         if remove_protection || !self.has_termination_protection() {
             return Ok(());
         }
-        let message = "the stack was last deployed with terminationProtection: true. Switch it off in the CDK app and deploy it";
-        Err(Refusal::TerminationProtection.because(message).or_choose(Choice::new(
-            "To tear it down nevertheless",
-            "removeProtection",
-            true,
-        )))
+        Err(termination_protected("the stack"))
     }
 
     /// Refuses to tear a nested stack down by itself, unless the request allows it.
@@ -247,6 +242,17 @@ impl StateDoc {
     pub fn protected_by(&self, tag: &str) -> Option<String> {
         self.rows().find(|row| row.protected_by(tag)).map(|row| row.logical_id)
     }
+}
+
+/// The refusal because `which` stack has `terminationProtection`.
+pub(crate) fn termination_protected(which: &str) -> crate::RunError {
+    let message =
+        format!("{which} was last deployed with terminationProtection: true. Switch it off in the CDK app and deploy it");
+    Refusal::TerminationProtection.because(message).or_choose(Choice::new(
+        "To tear it down nevertheless",
+        "removeProtection",
+        true,
+    ))
 }
 
 /// `region/Stack` of the outermost stack from which an import reads.
