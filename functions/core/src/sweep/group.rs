@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 
 use super::payload::{Item, StackResult};
 use super::plan::Binding;
-use super::select::Selection;
+use super::select::{Excluded, Selection};
 use super::together::Check;
-use super::{RECORD_VERSION, Sweep, together};
+use super::{RECORD_VERSION, Sweep, Tree, together};
 use crate::base::text;
 use crate::request::input::STARTED_BY;
 use crate::request::run::deployed_again;
@@ -174,6 +174,33 @@ impl Group {
             }
         }
         self
+    }
+
+    /// The stacks whose states must be checked before those of [`Group::free`] start: these, and the others of their cycles that
+    /// have not begun. A stack of a cycle deletes what the others need, so it starts only while they can follow.
+    #[doc(hidden)]
+    pub fn to_check(&self, dry_run: bool) -> Vec<&Row> {
+        let free = self.free(dry_run);
+        let follows = |row: &Row| !dry_run && row.status == Status::Waiting && !row.is_repeated && !row.is_being_checked();
+        let is_meant = |row: &&Row| free.iter().any(|one| one.n == row.n || one.goes_with.contains(&row.n) && follows(row));
+        self.stacks.iter().filter(is_meant).collect()
+    }
+
+    /// Whether the sweep counts on the end of `other` for `row`. A stack that it has deleted and that is deployed again is a
+    /// neighbour like any other.
+    #[doc(hidden)]
+    pub fn counts_on(&self, row: &Row, other: &Tree) -> bool {
+        let mut tied = self.stacks.iter().filter(|one| row.after.contains(&one.n) || row.goes_with.contains(&one.n));
+        tied.any(|one| one.stack == other.stack && one.region == other.region && (!one.is_gone() || one.written == other.written))
+    }
+
+    /// Lets a stack stay whole for a neighbour that came after the choice. It fails only if that one would hold it for good.
+    #[doc(hidden)]
+    pub fn let_wait(&mut self, n: usize, why: &Excluded) {
+        let Some(row) = self.stacks.iter_mut().find(|row| row.n == n) else { return };
+        row.status = if why.problem.is_some() { Status::Ended } else { Status::Blocked };
+        row.result = Some(StackResult::of(n, self.step, RunResult::ActiveImports, &why.reason));
+        self.block(false);
     }
 
     /// Blocks the producers of stacks that stay, except in a dry run.

@@ -61,6 +61,11 @@ impl Link {
     pub(super) fn edge(&self) -> Option<Edge> {
         Some((self.by?, self.on))
     }
+
+    /// Whether its stack waits. `goes` says that of the other stack's tree.
+    fn holds(&self, goes: impl Fn(usize) -> bool) -> bool {
+        self.hold != Hold::None && self.by.is_none_or(|by| !goes(by))
+    }
 }
 
 /// The imports that the states record, or their weak reads.
@@ -81,7 +86,11 @@ pub(super) fn reads(trees: &[Tree], strong: bool) -> Vec<Link> {
 
 /// The imports, and the claims for which a stack waits.
 pub(super) fn links(trees: &[Tree], claims: Vec<Claim>) -> Vec<Link> {
-    let mut links = reads(trees, true);
+    with_claims(reads(trees, true), claims)
+}
+
+/// The same if the imports are already `links`.
+pub(super) fn with_claims(mut links: Vec<Link>, claims: Vec<Claim>) -> Vec<Link> {
     let imports: Vec<Edge> = links.iter().filter_map(Link::edge).collect();
     let (producers, importers) = (order::Reach::of(&imports), BTreeSet::from_iter(&imports));
     for Claim { on, by, tie, prospect } in claims {
@@ -102,9 +111,7 @@ pub(super) fn links(trees: &[Tree], claims: Vec<Claim>) -> Vec<Link> {
 
 /// Takes the stacks that wait out of `chosen`. A stack that waits stays, so others wait for it.
 pub(super) fn take_waiting(trees: &[Tree], links: &[Link], chosen: &mut BTreeMap<usize, Forecast>) -> Vec<Excluded> {
-    let holds = |link: &Link, chosen: &BTreeMap<usize, Forecast>| {
-        link.hold != Hold::None && link.by.is_none_or(|by| !chosen.contains_key(&by))
-    };
+    let holds = |link: &Link, chosen: &BTreeMap<usize, Forecast>| link.holds(|by| chosen.contains_key(&by));
     let mut waiting = Vec::new();
     while let Some(link) = links.iter().find(|link| chosen.contains_key(&link.on) && holds(link, chosen)) {
         chosen.remove(&link.on);
@@ -112,6 +119,25 @@ pub(super) fn take_waiting(trees: &[Tree], links: &[Link], chosen: &mut BTreeMap
     }
     let excluded = |n: usize| why(trees, n, links.iter().filter(|link| link.on == n && holds(link, chosen)).collect());
     waiting.into_iter().map(excluded).collect()
+}
+
+/// The ties between the stacks when a sweep is about to start some of them.
+#[doc(hidden)]
+pub struct TiesNow<'a> {
+    trees: &'a [Tree],
+    links: Vec<Link>,
+}
+
+impl<'a> TiesNow<'a> {
+    pub fn of(trees: &'a [Tree], claims: Vec<Claim>) -> Self {
+        TiesNow { trees, links: links(trees, claims) }
+    }
+
+    /// Why the tree `n` waits, by the rule of the choice. `goes` says which stacks the sweep tears down before it or with it.
+    pub fn waits(&self, n: usize, goes: impl Fn(&Tree) -> bool) -> Option<Excluded> {
+        let holding = Vec::from_iter(self.links.iter().filter(|link| link.on == n && link.holds(|by| goes(&self.trees[by]))));
+        (!holding.is_empty()).then(|| why(self.trees, n, holding))
+    }
 }
 
 fn why(trees: &[Tree], n: usize, mut holding: Vec<&Link>) -> Excluded {

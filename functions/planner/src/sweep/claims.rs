@@ -57,20 +57,9 @@ impl Candidates<'_> {
     /// The states under all prefixes. A sweep that has picked nothing reads no other prefix.
     pub(super) async fn neighbours(self, picked: &[usize]) -> Result<States> {
         let Some(&first) = picked.first() else { return Ok(States::new()) };
-        let (Candidates { bucket, deps, .. }, key) = (self, &self.run(first).key());
-        let read = || async {
-            let prefixes = Prefixes { bucket, index: &deps.index, key, ignored: &deps.guardrails.ignored_prefixes };
-            let states = prefixes.states(|_| false).await.map_err(RunError::from)?.states;
-            // The selection reports a state under its own prefix, if the first listing has met one.
-            let is_reported = self.trees.iter().any(|tree| tree.reads.withheld.is_some());
-            let busy = states.iter().find_map(|(prefix, state)| match &state.content {
-                Content::Withheld(why) if *prefix == key.prefix => Some(why.clone()).filter(|_| !is_reported),
-                Content::Withheld(why) if why.run_result == RunResult::Error => Some(why.clone()),
-                _ => None,
-            });
-            busy.map_or(Ok(states), Err)
-        };
-        retry_transient(&*deps.services.clock, read).await
+        // The selection reports a state under its own prefix, if the first listing has met one.
+        let is_reported = self.trees.iter().any(|tree| tree.reads.withheld.is_some());
+        all_states(self.bucket, &self.run(first).key(), is_reported, self.deps).await
     }
 
     pub(super) async fn compare(self, picked: &[usize], states: &States) -> Compared {
@@ -146,4 +135,20 @@ impl Candidates<'_> {
     fn run(self, n: usize) -> Run {
         run_of(self.sweep, self.location, self.found, &self.trees[n].stack, &self.trees[n].region)
     }
+}
+
+/// The states under all prefixes, as neighbours of `key`. One that the bucket does not give out under its prefix is an error,
+/// unless it `is_reported`.
+pub(super) async fn all_states(bucket: &dyn Bucket, key: &StackKey, is_reported: bool, deps: &Deps) -> Result<States> {
+    let read = || async {
+        let prefixes = Prefixes { bucket, index: &deps.index, key, ignored: &deps.guardrails.ignored_prefixes };
+        let states = prefixes.states(|_| false).await.map_err(RunError::from)?.states;
+        let busy = states.iter().find_map(|(prefix, state)| match &state.content {
+            Content::Withheld(why) if *prefix == key.prefix => Some(why.clone()).filter(|_| !is_reported),
+            Content::Withheld(why) if why.run_result == RunResult::Error => Some(why.clone()),
+            _ => None,
+        });
+        busy.map_or(Ok(states), Err)
+    };
+    retry_transient(&*deps.services.clock, read).await
 }

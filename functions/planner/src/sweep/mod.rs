@@ -7,6 +7,7 @@ mod earlier;
 pub(crate) mod forecast;
 mod leftovers;
 mod lost_tags;
+mod new_neighbours;
 mod patience;
 mod problems;
 mod read_once;

@@ -1,11 +1,12 @@
 //! Finds the stacks of a group that can be torn down now. If this is called twice for one step, the first call writes the group's
-//! record, and the second returns the same stacks. A stack may have changed since it was chosen, so its states are read again.
+//! record, and the second returns the same stacks. A stack may have changed since it was chosen, so its states
+//! and its neighbours are read again.
 
 use std::collections::BTreeMap;
 
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::payload::{WaveAnswer, WaveNext, WaveRequest};
-use ebb_core::sweep::{Group, Sweep};
+use ebb_core::sweep::{Group, Location, Sweep};
 use ebb_core::{Bucket, Clock, Millis, Result, RunResult, StackKey, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
@@ -13,7 +14,7 @@ use ebb_store::kept_file::check_kept;
 use ebb_store::{at_once, state_file};
 
 use super::patience::{FIRST_CALLS, within};
-use super::{bucket_of, location_of, read};
+use super::{bucket_of, location_of, new_neighbours, read};
 use crate::Deps;
 use crate::retry::retry_transient;
 use crate::survey::is_invalid_state;
@@ -37,9 +38,8 @@ pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswe
         std::cmp::Ordering::Greater => record,
         std::cmp::Ordering::Less => return Err(lost("is older than the sweep's last step").into()),
         std::cmp::Ordering::Equal => {
-            let prefix = &location_of(sweep, group.location)?.prefix;
-            let next =
-                start_unchanged(record.advance(results, sweep.dry_run), sweep, prefix, &*bucket, &*deps.services.clock).await;
+            let location = location_of(sweep, group.location)?;
+            let next = Box::pin(start_unchanged(record.advance(results, sweep.dry_run), sweep, location, &*bucket, deps)).await;
             match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &next, etag.as_deref()).await {
                 Ok(_) => next,
                 // Another call has written this step: return its stacks.
@@ -59,16 +59,29 @@ pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswe
 
 /// Starts the stacks that do not wait for others, have not changed and are not kept. In place of a stack that stays, another one
 /// starts.
-async fn start_unchanged(mut group: Group, sweep: &Sweep, prefix: &str, bucket: &dyn Bucket, clock: &dyn Clock) -> Group {
+async fn start_unchanged(mut group: Group, sweep: &Sweep, location: &Location, bucket: &dyn Bucket, deps: &Deps) -> Group {
     loop {
-        let check = |row: &Row| {
-            let row = row.clone();
-            async move { (row.n, check_unchanged(&row, sweep, prefix, bucket, clock).await) }
-        };
-        let checks = at_once(group.free(sweep.dry_run).into_iter().map(check)).await;
-        if checks.is_empty() {
+        let rows = group.to_check(sweep.dry_run);
+        if rows.is_empty() {
             return group;
         }
+        let checks: Vec<_> =
+            rows.iter().map(|row| check_unchanged(row, sweep, &location.prefix, bucket, &*deps.services.clock)).collect();
+        let mut checks: BTreeMap<usize, _> = rows.iter().map(|row| row.n).zip(at_once(checks).await).collect();
+        // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
+        let may_wait = |row: &&Row| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
+        let asked: Vec<&Row> = rows.into_iter().filter(may_wait).collect();
+        let answers = new_neighbours::ask(&group, &asked, sweep, location, bucket, deps).await;
+        let answers: Vec<_> = asked.iter().map(|row| row.n).zip(answers).collect();
+        let free: Vec<usize> = group.free(sweep.dry_run).iter().map(|row| row.n).collect();
+        for (n, answer) in answers {
+            match answer {
+                Ok(None) => {}
+                Ok(Some(why)) => group.let_wait(n, &why),
+                Err(run_error) => drop(checks.insert(n, Err(run_error))),
+            }
+        }
+        checks.retain(|n, check| check.is_err() || free.contains(n));
         for (n, run_error) in checks.iter().filter_map(|(n, check)| Some((n, check.as_ref().err()?))) {
             tracing::warn!(sweep = %sweep.sweep_id, n, error = %run_error.run_result, cause = %run_error.message, "stack not started");
         }

@@ -178,6 +178,7 @@ impl StackReport {
                 let plan = StackPlan { guarded, left: guarded.map(|_| counts.map_or(0, |counts| counts.left())), ..stack.plan };
                 StackReport { result: StackEnd::Teardown(result), message, run_id, report, plan, refusal, locked, ..stack }
             }
+            (Status::Blocked, Some(StackResult { message: Some(why), .. })) => without(NoResult::Blocked, why.clone()),
             (Status::Blocked, _) => {
                 let other = row.blocked_by.as_deref().unwrap_or("another stack");
                 let is_among = |numbers: &[usize]| {

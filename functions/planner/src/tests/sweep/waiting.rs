@@ -323,3 +323,51 @@ async fn a_dry_run_with_goes_with_says_which_of_these_stacks_need_it() {
     assert_eq!((&refused["result"], &refused["neededBy"][0]["imports"]), (&json!("ActiveImports"), &json!(true)));
     assert_eq!(refused.get("nextInputs"), None);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_neighbour_that_comes_after_the_choice_counts_as_one_that_was_there() {
+    for tied in [Tied::Imports, Tied::NeedsStore, Tied::NeedsOther, Tied::Grants, Tied::Watches, Tied::ReadsOnly] {
+        for exclude in ["Prod", "Api"] {
+            let asked = request(json!({"olderThan": "72h", "exclude": [exclude]}));
+            let young = with(api(tied), "lastModified", T.into());
+            let (_, there) = selection(&bucket(&[], &[("Data", data()), ("Api", young.clone())]), asked.clone()).await;
+
+            let fixture = bucket(&[], &[("Data", data())]);
+            let (sweep, _) = selection(&fixture, asked).await;
+            fixture.put(&key("Api"), &young.to_string());
+            let started = wave(&fixture, &sweep, 0, &[]).await;
+            let (_, result, message) = summary(&fixture, &sweep, &[select(&fixture, &sweep, 0).await]).await.remove(0);
+            let later = match result.as_str() {
+                _ if stacks(&started) == ["Data"] => Fate::Goes,
+                "Blocked" => Fate::Waits,
+                "ActiveImports" => Fate::NeedsAttention,
+                other => panic!("{other}: {message}"),
+            };
+            assert_eq!(later, fate(&there, "Data"), "{tied:?}, without {exclude}");
+            assert!(later == Fate::Goes || message.starts_with("Api in us-east-1"), "{message}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stack_waits_for_the_next_life_of_one_that_the_sweep_has_deleted() {
+    let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::Grants))]);
+    let (sweep, selected) = begun(&fixture).await;
+    let first = wave(&fixture, &sweep, 0, &[]).await;
+    fixture.put(&key("Api"), &with(api(Tied::Grants), "lastModified", T.into()).to_string());
+    assert!(next(&fixture, &sweep, &first, |_| RunResult::Deleted).await.items.is_empty());
+    assert_eq!(summary(&fixture, &sweep, &selected).await[1].1, "Blocked");
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_stack_of_a_cycle_starts_if_one_that_would_start_later_has_changed() {
+    let names = Vec::from_iter((0..7).map(|n| format!("S{n}")));
+    let ring = |n: usize| naming(&names[n], &topic(&names[(n + 1) % 7]));
+    let fixture = bucket(&[], &Vec::from_iter((0..7).map(|n| (names[n].as_str(), ring(n)))));
+    let (sweep, _) = begun(&fixture).await;
+    let first = wave(&fixture, &sweep, 0, &[]).await;
+    let rest = next(&fixture, &sweep, &first, |_| RunResult::DryRun).await;
+    assert!(first.items.iter().chain(&rest.items).all(|item| item.request["dryRun"] == true));
+    fixture.put(&key("S6"), &with(ring(6), "lastModified", T.into()).to_string());
+    assert!(next(&fixture, &sweep, &rest, |_| RunResult::DryRun).await.items.is_empty());
+}

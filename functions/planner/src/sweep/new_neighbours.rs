@@ -1,0 +1,51 @@
+//! Asks again whether the stacks that a sweep is about to start wait for a neighbour. One may have been deployed since the choice,
+//! above all during a notice. The question is that of the choice.
+
+use ebb_core::sweep::group::Row;
+use ebb_core::sweep::select::Excluded;
+use ebb_core::sweep::waiting::TiesNow;
+use ebb_core::sweep::{Group, Location, Sweep, Tree, trees};
+use ebb_core::{Bucket, Result, RunResult, StackKey};
+use ebb_store::index::listed_state;
+
+use super::claims::{Candidates, Compared, all_states};
+use super::read_once::ReadOnce;
+use crate::Deps;
+
+/// For each of the `rows`, why it waits.
+pub(super) async fn ask(
+    group: &Group,
+    rows: &[&Row],
+    sweep: &Sweep,
+    location: &Location,
+    bucket: &dyn Bucket,
+    deps: &Deps,
+) -> Vec<Result<Option<Excluded>>> {
+    let (Some(first), Some(found)) = (rows.first(), &location.bucket_location) else { return Vec::new() };
+    let key = StackKey::new(&location.prefix, &first.stack, &first.region);
+    let states = match all_states(bucket, &key, false, deps).await {
+        Ok(states) => states,
+        Err(run_error) => return vec![Err(run_error); rows.len()],
+    };
+    let own = states.iter().filter(|(prefix, _)| *prefix == location.prefix);
+    let mut trees = trees(own.map(|(_, state)| listed_state(state.clone(), location.select.due_tag.as_deref())).collect());
+    let picked: Vec<usize> = rows.iter().map(|row| place_of(row, &mut trees)).collect();
+    let candidates = Candidates { sweep, location, found, trees: &trees, bucket: &ReadOnce::of(bucket), deps };
+    let Compared { verdicts, claims, .. } = candidates.compare(&picked, &states).await;
+    let ties = TiesNow::of(&trees, claims);
+    let answers = rows.iter().zip(verdicts).map(|(row, (n, verdict))| match verdict {
+        Err(unknown) if unknown.run_result == RunResult::Error => Err(unknown),
+        // The teardown meets the same refusal, and reports it.
+        Err(_) => Ok(None),
+        Ok(_) => Ok(ties.waits(n, |other| group.counts_on(row, other))),
+    });
+    answers.collect()
+}
+
+/// The number of the stack's tree. A stack without a state gets one.
+fn place_of(row: &Row, trees: &mut Vec<Tree>) -> usize {
+    trees.iter().position(|tree| tree.stack == row.stack && tree.region == row.region).unwrap_or_else(|| {
+        trees.push(Tree::named(&row.stack, &row.region));
+        trees.len() - 1
+    })
+}
