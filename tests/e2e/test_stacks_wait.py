@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -175,3 +176,60 @@ def test_a_dry_run_counts_the_contents_of_earlier_stacks_as_gone(app, stacks, go
     output = app.sweep(request)["output"]
     assert (output["counts"]["planned"], output["partly"], output["guarded"]) == (2, 0, 0)
     assert goes("sweep", platform, preview) and platform.survivors() == preview.survivors() == []
+
+
+def base_and_app(stacks):
+    """The stacks of tests/states/team/cycle, with resources that exist. AWS deletes the VPC only after the other stack's group."""
+    base, user = stacks("Base", "App")
+    ec2 = base.client("ec2")
+    vpc = ec2.create_vpc(CidrBlock="10.0.0.0/16")["Vpc"]["VpcId"]
+    group = ec2.create_security_group(GroupName="Group", Description="app", VpcId=vpc)["GroupId"]
+    seed.function(base, "Fn", seed.role(base, "Role"))
+    seed.log_group(base, "Logs", f"/aws/lambda/{base.physical('Fn')}")
+    seed.queue(user, "Jobs")
+    made = {
+        "http://localhost:60087/000000000000/app-jobs": user.physical("Jobs"), "app-jobs": user.named("Jobs"),
+        "vpc-efb49ce5bd550d724": vpc, "sg-8e59f24ee16662ac2": group, '"Base"': f'"{base.name}"', '"App"': f'"{user.name}"',
+        "Base-FnServiceRoleB9001A96": base.physical("Role"), "Base-Fn9270CBC0": base.physical("Fn"),
+        "AROAF1A55B51CC6B4F209": base.client("iam").get_role(RoleName=base.physical("Role"))["Role"]["RoleId"],
+        "000000000000": base.arn("Fn").split(":")[4],
+    }
+    for stack, file in ((base, "Base.json"), (user, "App.json")):
+        text = (Path(__file__).parents[1] / "states/team/cycle" / file).read_text()
+        for recorded, real in made.items():
+            text = text.replace(recorded, real)
+        state = json.loads(text)
+        stack.rows = state.pop("resources")
+        del state["region"]
+        stack.write(**state)
+    return base, user
+
+
+@pytest.mark.parametrize("first", [0, 1])
+def test_the_command_in_the_refusal_of_a_cycle_ends_it(app, ebb, stacks, first):
+    cycle = base_and_app(stacks)
+    refused = ebb("destroy", cycle[first].name, "--yes")
+    assert refused.code == 2 and "none can go first" in refused.out + refused.err
+    assert "To tear down first" not in refused.out + refused.err
+    command = refused.command("To tear all of them down")
+    assert command.split()[2:4] == [cycle[1 - first].name, cycle[first].name]
+    ran = ebb.shell(f"{command} --yes --json")
+    assert (ran.code, [json.loads(line)["result"] for line in ran.out.splitlines()]) == (0, ["Deleted"] * 2), ran.err
+    assert [stack.survivors() for stack in cycle] == [["FnLogGroup27CC2AC8"], []]
+    assert [app.state(stack.name) for stack in cycle] == [None, None]
+
+
+def test_a_cycle_stays_whole_if_one_stack_is_deployed_while_the_command_asks(app, ebb, stacks):
+    data, api = stacks("Data", "Api")
+    link(api, "Orders", data.arn(seed.table(data, "Orders")))
+    link(data, "Jobs", api.arn(seed.queue(api, "Jobs")))
+    write(data, api)
+    with ebb.on_terminal("destroy", data.name, api.name) as terminal:
+        terminal.shows(f"type {data.name}:")
+        terminal.type(f"{data.name}\n")
+        terminal.shows(f"type {api.name}:")
+        write(api, hours_old=0)
+        terminal.type(f"{api.name}\n")
+        ran = terminal.end()
+    assert ran.code != 0 and "Started the teardown" not in ran.out
+    assert is_whole(app, data) and is_whole(app, api)

@@ -37,6 +37,8 @@ pub(crate) struct Screen {
     live: RefCell<Option<ProgressBar>>,
     /// What goes on in AWS after Ctrl-C, and how to stop it.
     goes_on: RefCell<Option<GoesOn>>,
+    /// The same for the other teardowns of a cycle.
+    also_go_on: RefCell<Vec<GoesOn>>,
     waiting: RefCell<Option<Waiting>>,
     spoke_at: Cell<Millis>,
 }
@@ -63,6 +65,7 @@ impl Screen {
             lines,
             live: RefCell::default(),
             goes_on: RefCell::default(),
+            also_go_on: RefCell::default(),
             waiting: RefCell::default(),
             spoke_at: Cell::new(clock::now()),
         }
@@ -214,10 +217,17 @@ impl Screen {
         self.goes_on.replace(goes_on);
     }
 
+    pub(crate) fn also_go_on(&self, others: Vec<GoesOn>) {
+        self.also_go_on.replace(others);
+    }
+
     /// Prints why the command ends, to standard error.
     pub(crate) fn fail(&self, error: &Error) -> ExitCode {
         let paint = |tone, text: &str| styled(Style::new().for_stderr(), tone, text);
-        let goes_on = self.goes_on.take();
+        let goes_on = self.goes_on.take().into_iter().chain(self.also_go_on.take()).reduce(|one, other| GoesOn {
+            what: format!("{}, and {}", one.what, other.what),
+            commands: [one.commands, other.commands].concat(),
+        });
         let mut lines = match error.result {
             // The terminal has echoed ^C.
             RunResult::Interrupted => {

@@ -11,9 +11,9 @@ use ebb_core::{Bucket, Code, CriticalPath, Graph, Options, ResourceRecord, Resul
 use ebb_store::reconcile::Files;
 
 use crate::bucket_key::BucketKey;
-use crate::needed_keys;
 use crate::neighbours::Neighbourhood;
 use crate::survey::survey_without;
+use crate::{needed_keys, needs_in_cycle};
 
 const DELETE_RETAINED: &str = "deleteRetained";
 const SKIP_SNAPSHOT: &str = "skipFinalSnapshot";
@@ -36,6 +36,7 @@ pub(crate) async fn note(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &
     }
     let states: BTreeMap<_, _> = files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect();
     effects::note(record, graph, &states);
+    Box::pin(needs_in_cycle::note(at, record, graph)).await?;
     match read_plan(at.bucket, at.run).await.transpose() {
         Some(Err(passing)) if passing.run_result == RunResult::Error => return Err(passing),
         Some(plan) => binding::bind(record, plan),

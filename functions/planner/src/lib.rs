@@ -4,6 +4,7 @@
 
 mod bucket_key;
 mod check;
+mod cycle;
 mod extended_rights;
 mod foresee;
 mod holders;
@@ -13,6 +14,7 @@ mod leftovers;
 mod named_resources;
 mod needed_by;
 mod needed_keys;
+mod needs_in_cycle;
 mod neighbours;
 mod only_leftovers;
 mod outside_needs;

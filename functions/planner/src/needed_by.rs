@@ -1,7 +1,6 @@
 //! A dry run with `goesWith` says which of those stacks need its stack, so that a program can put them in order.
 
 use ebb_core::request::split_id;
-use ebb_core::stays::neighbours::{Tie, TieKind};
 use ebb_core::teardown::output::NeededBy;
 use ebb_core::{Result, Run, RunResult};
 use serde_json::{Value, json};
@@ -31,6 +30,5 @@ async fn find(run: &Run, deps: &Deps) -> Result<Vec<NeededBy>> {
     // A caller that has only names does not know the regions yet.
     let is_named = |stack: &str| run.goes_with.iter().any(|name| split_id("", name).1 == ebb_core::root_of(stack));
     states.retain(|(prefix, state)| *prefix == run.prefix && is_named(&state.listed.stack));
-    let needed_by = |Tie { stack, region, kind, .. }| NeededBy { stack, region, imports: kind == TieKind::Imports };
-    Ok(ties_to(at, &survey, &states).await?.into_iter().map(needed_by).collect())
+    Ok(ties_to(at, &survey, &states).await?.into_iter().map(NeededBy::from).collect())
 }

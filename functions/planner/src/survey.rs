@@ -20,7 +20,7 @@ use ebb_store::unfinished::Unfinished;
 
 use crate::journals::Journals;
 use crate::neighbours::{Found, Inside, Neighbourhood};
-use crate::{named_resources, only_leftovers, strays};
+use crate::{cycle, named_resources, only_leftovers, strays};
 
 /// How many levels deep stacks may be nested. More than two are rare.
 const MAX_DEPTH: usize = 5;
@@ -71,7 +71,10 @@ impl Survey {
 /// Reads and checks a run's stacks. `None` if there is no state. `region_given` says whether the request contains the region: it
 /// must if the state contains none.
 pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
-    survey_without(at, guardrails, region_given, &Gone::default()).await
+    match survey_without(at, guardrails, region_given, &Gone::default()).await {
+        Err(refusal) => Err(Box::pin(cycle::advise(at, refusal)).await),
+        surveyed => surveyed,
+    }
 }
 
 /// Like [`survey`]. The holders in `gone` keep nothing.

@@ -178,16 +178,22 @@ impl<'a> Progress<'a> {
         }
     }
 
-    /// `None` if Step Functions does not say yet what a dry run has found.
+    /// `None` if Step Functions does not say yet what a dry run has found, or why a teardown has failed.
     async fn end(&self, teardown: &Teardown) -> Option<String> {
         let line = |tone: Tone, word: &str, rest: &str| format!("  {}  {}{rest}", self.screen.paint(tone, word), teardown.stack);
-        if !self.is_plan() {
-            let has_succeeded = teardown.status == ExecutionStatus::Succeeded;
-            return Some(if has_succeeded { line(Tone::Good, "ended ", "") } else { line(Tone::Bad, "failed", "") });
+        if !self.is_plan() && teardown.status == ExecutionStatus::Succeeded {
+            return Some(line(Tone::Good, "ended ", ""));
         }
-        let end = executions::describe(self.app, &teardown.arn).await.ok()??.end?;
+        let Execution { end, request, .. } = executions::describe(self.app, &teardown.arn).await.ok()??;
+        let end = end?;
         let output = end.output.and_then(|output| serde_json::from_str(&output).ok());
         let found = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: end.error, cause: end.cause });
+        if !self.is_plan() {
+            return Some(match found.is_held() && request["goesWith"].is_array() {
+                true => line(Tone::Note, "held  ", ": other stacks of its cycle still use a part of it"),
+                false => line(Tone::Bad, "failed", ""),
+            });
+        }
         // Only the sweep knows whether the stacks that import from it go first.
         Some(match found.message.filter(|_| found.result != RunResult::ActiveImports) {
             Some(message) => line(Tone::Note, "checked", &format!(": {}", with_flags(&message))),

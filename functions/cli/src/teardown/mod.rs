@@ -2,7 +2,6 @@
 
 mod effects;
 mod flags;
-mod order;
 pub(crate) mod progress;
 pub(crate) mod route;
 mod sender;
@@ -14,7 +13,7 @@ use std::collections::VecDeque;
 
 use ebb_core::{RunOutput, RunResult};
 pub(crate) use flags::{DestroyArgs, PlanArgs};
-use route::{Route, Wait};
+use route::{Plan, Route, Wait};
 use serde_json::Value;
 use several::Several;
 
@@ -53,14 +52,15 @@ pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen
     let (mut code, mut put_off) = (0, 0);
     while let Some(request) = requests.pop_front() {
         // It may go after each of the others that has not been put off since the last teardown.
-        let ended = match destroy.prepare(request.clone(), put_off < requests.len()).await? {
+        let plan = if put_off < requests.len() { Some(destroy.route.plan(&request, screen).await?) } else { None };
+        if plan.as_ref().is_some_and(|plan| plan.ended.is(RunResult::ActiveImports)) {
+            put_off += 1;
+            requests.push_back(request);
+            continue;
+        }
+        let ended = match destroy.prepare_with(request.clone(), plan).await? {
             Prepared::Ready(request) => destroy.start(&request, destroy.wait()).await?,
             Prepared::Ended(ended) => Some(ended),
-            Prepared::Later => {
-                put_off += 1;
-                requests.push_back(request);
-                continue;
-            }
         };
         (code, put_off) = (worse(code, ended.map_or(0, |ended| show::end(ended, &request, global, screen))), 0);
         if !requests.is_empty() {
@@ -81,36 +81,37 @@ enum Prepared {
     /// The request, bound to its plan.
     Ready(Value),
     Ended(Ended),
-    /// Another stack imports from it, which may be one of those that are named.
-    Later,
 }
 
 impl Destroy<'_> {
     /// Shows the plan, and asks.
-    async fn prepare(&self, mut request: Value, may_wait: bool) -> Result<Prepared> {
+    async fn prepare(&self, request: Value) -> Result<Prepared> {
+        self.prepare_with(request, None).await
+    }
+
+    /// The same with a `plan` that is already made.
+    async fn prepare_with(&self, mut request: Value, plan: Option<Plan>) -> Result<Prepared> {
         let Destroy { args, route, global, screen } = self;
         // Whoever waits for a lock expects the state to change. By event, each plan would be a mail to the app's owner.
         let is_blind = args.yes && (args.flags.options.lock_wait.is_some_and(|wait| wait > 0) || route.is_by_event());
-        if !is_blind || may_wait {
-            let plan = route.plan(&request, screen).await?;
-            if plan.ended.is(RunResult::ActiveImports) && may_wait {
-                return Ok(Prepared::Later);
+        if !is_blind {
+            let plan = match plan {
+                Some(plan) => plan,
+                None => route.plan(&request, screen).await?,
+            };
+            show::plan(&plan, &request, global, screen);
+            if !plan.ended.is(RunResult::DryRun) {
+                return Ok(Prepared::Ended(plan.ended));
             }
-            if !is_blind {
-                show::plan(&plan, &request, global, screen);
-                if !plan.ended.is(RunResult::DryRun) {
-                    return Ok(Prepared::Ended(plan.ended));
-                }
-                // With --yes the teardown itself refuses, so that the app's owner hears of it.
-                if !args.yes && foreseen(&plan.ended, &request) == 1 {
-                    return Ok(Prepared::Ended(refused(plan.ended)));
-                }
-                if !args.yes && is_of_leftovers(&request) && deletes_nothing(&plan.ended) {
-                    screen.text("", "With these options, nothing can be deleted.");
-                    return Ok(Prepared::Ended(without_a_start(plan.ended, &request)));
-                }
-                plan.bind(&mut request)?;
+            // With --yes the teardown itself refuses, so that the app's owner hears of it.
+            if !args.yes && foreseen(&plan.ended, &request) == 1 {
+                return Ok(Prepared::Ended(refused(plan.ended)));
             }
+            if !args.yes && is_of_leftovers(&request) && deletes_nothing(&plan.ended) {
+                screen.text("", "With these options, nothing can be deleted.");
+                return Ok(Prepared::Ended(without_a_start(plan.ended, &request)));
+            }
+            plan.bind(&mut request)?;
         }
         self.confirm(&request).await?;
         Ok(Prepared::Ready(request))

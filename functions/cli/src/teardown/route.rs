@@ -7,7 +7,7 @@ use ebb_core::{RunOutput, RunResult, StackRef};
 use serde_json::{Value, json};
 
 use super::progress::Progress;
-use super::sender::Sender;
+use super::sender::{Sender, Sent};
 use crate::app::{App, INSTALLER, Machine};
 use crate::args::{Global, PlaceFlags};
 use crate::aws;
@@ -15,7 +15,7 @@ use crate::ended::Ended;
 use crate::error::{Error, Result};
 use crate::executions::Execution;
 use crate::request::{dry_run, place_of};
-use crate::screen::Screen;
+use crate::screen::{GoesOn, Screen};
 
 pub(crate) enum Route {
     Direct(Box<App>),
@@ -83,13 +83,49 @@ impl Route {
 
     /// `None` if it has started and the caller does not wait.
     pub(crate) async fn tear_down(&self, request: &Value, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
-        match self {
-            Route::Direct(app) => {
-                let execution = Execution::new(app, Machine::Teardown, request);
-                start(&execution, wait, app, screen).await?;
-                if wait == Wait::UntilStarted { Ok(None) } else { follow(&execution, app, screen).await.map(Some) }
+        Ok(self.tear_down_together(std::slice::from_ref(request), wait, screen).await?.pop().flatten())
+    }
+
+    /// Starts all teardowns, and then follows one after the other.
+    pub(super) async fn tear_down_together(&self, requests: &[Value], wait: Wait, screen: &Screen) -> Result<Vec<Option<Ended>>> {
+        let mut started: Vec<Started<'_>> = Vec::new();
+        for request in requests {
+            started.push(match self {
+                Route::Direct(app) => {
+                    let execution = Execution::new(app, Machine::Teardown, request);
+                    start(&execution, wait, app, screen).await?;
+                    Started::Direct(app, execution.into())
+                }
+                Route::ByEvent(sender) => Started::ByEvent(sender, sender.start(request, wait, screen).await?.into()),
+            });
+            screen.also_go_on(started.iter().map(Started::goes_on).collect());
+        }
+        let mut ends = Vec::new();
+        for (n, one) in started.iter().enumerate() {
+            screen.also_go_on(started[n + 1..].iter().map(Started::goes_on).collect());
+            if started.len() > 1 && wait == Wait::UntilEnded {
+                screen.text("", format!("Following the teardown of {}.", super::stack_of(&requests[n])));
             }
-            Route::ByEvent(sender) => sender.tear_down(request, wait, screen).await,
+            ends.push(match one {
+                Started::Direct(..) if wait == Wait::UntilStarted => None,
+                Started::Direct(app, execution) => Some(follow(execution, app, screen).await?),
+                Started::ByEvent(sender, sent) => sender.follow(sent, wait, screen).await?,
+            });
+        }
+        Ok(ends)
+    }
+}
+
+enum Started<'a> {
+    Direct(&'a App, Box<Execution>),
+    ByEvent(&'a Sender, Box<Sent>),
+}
+
+impl Started<'_> {
+    fn goes_on(&self) -> GoesOn {
+        match self {
+            Started::Direct(app, execution) => execution.goes_on(app),
+            Started::ByEvent(sender, sent) => sender.goes_on_with(sent),
         }
     }
 }

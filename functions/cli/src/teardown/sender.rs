@@ -41,6 +41,13 @@ struct Asked {
     answer: Answer,
 }
 
+/// A teardown that Ebb has taken or refused.
+pub(super) struct Sent {
+    request: Value,
+    began: Millis,
+    asked: Asked,
+}
+
 impl Sender {
     pub(super) fn new(config: SdkConfig, caller: Caller, app_name: &str, app_account: &str, answer_seconds: u64) -> Sender {
         let answer_timeout = answer_seconds.saturating_mul(1000);
@@ -69,7 +76,7 @@ impl Sender {
         Ok(record.and_then(|body| RunRecord::parse(&body).ok()).map(|record| RunProgress::of(&record, None, record.at)))
     }
 
-    pub(super) async fn tear_down(&self, request: &Value, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
+    pub(super) async fn start(&self, request: &Value, wait: Wait, screen: &Screen) -> Result<Sent> {
         let (stack, began) = (request["stack"].as_str().unwrap_or_default(), clock::now());
         let busy = screen.busy(format!("Waiting for the answer of account {}", self.app_account));
         let asked = self.ask(request, Some(screen)).await?;
@@ -80,11 +87,21 @@ impl Sender {
             screen.text("", sentence(&format!("started the teardown of {stack} as {execution}")));
             if wait == Wait::UntilStarted {
                 screen.json(&started_json(&execution, request));
+            }
+        }
+        Ok(Sent { request: request.clone(), began, asked })
+    }
+
+    /// `None` if it runs and the caller does not wait.
+    pub(super) async fn follow(&self, sent: &Sent, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
+        let Sent { request, began, asked } = sent;
+        if asked.answer.output.is_none() {
+            if wait == Wait::UntilStarted {
                 return Ok(None);
             }
-            screen.goes_on(Some(self.goes_on(stack, &execution)));
+            screen.goes_on(Some(self.goes_on_with(sent)));
         }
-        let (mut progress, record) = (Progress::new(request, began, screen), asked.answer.run_record.clone());
+        let (mut progress, record) = (Progress::new(request, *began, screen), asked.answer.run_record.clone());
         let mut update = async |bucket: &OwnBucket| {
             let Some(key) = &record else { return };
             let record = bucket.get(key).await.map(|body| RunRecord::parse(&body?).ok());
@@ -94,6 +111,10 @@ impl Sender {
         screen.goes_on(None);
         update(&asked.bucket).await;
         Ok(Some(ended))
+    }
+
+    pub(super) fn goes_on_with(&self, Sent { request, asked, .. }: &Sent) -> GoesOn {
+        self.goes_on(request["stack"].as_str().unwrap_or_default(), &text::display(&asked.answer.execution))
     }
 
     /// `which` is the stack's name or the execution's ARN.

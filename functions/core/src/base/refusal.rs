@@ -166,6 +166,9 @@ pub struct Locked {
 pub struct UsedBy {
     /// The stacks to tear down first.
     pub stacks: Vec<User>,
+    /// If the stack is in a cycle, so that none can go first: all other stacks that have to go with it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub together: Vec<User>,
     /// Who uses what, for people.
     pub uses: Vec<String>,
     /// How many entries the lists lack.

@@ -11,6 +11,8 @@ pub enum WarningKind {
     Locked,
     /// The state could not be written at the end, so it still lists deleted resources.
     StateNotWritten,
+    /// A dry run found that a resource which stays needs something of a stack in `goesWith`.
+    RetainedNeedsOther,
     /// A kind that only a newer release knows.
     #[serde(other)]
     Unknown,

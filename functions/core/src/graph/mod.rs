@@ -308,7 +308,8 @@ impl<'a> Index<'a> {
                 match stack.logical(wanted) {
                     Some(j) if j == i => warnings.push(ignored("itself")),
                     Some(j) => edges.push((i, j)),
-                    None => warnings.push(ignored(&format!("{wanted}, which is not in the stack any more"))),
+                    // An earlier teardown has deleted it, and no one could act on a warning.
+                    None => {}
                 }
             }
             for wanted in references::intrinsics(&node.row.properties) {

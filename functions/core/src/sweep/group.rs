@@ -141,7 +141,31 @@ impl Group {
     /// does not wait for consumers.
     pub fn free(&self, dry_run: bool) -> Vec<&Row> {
         let running = self.stacks.iter().filter(|row| row.is_in_wave()).count();
-        let free = |row: &&Row| match dry_run {
+        self.all_free(dry_run).take(MOST_ITEMS.saturating_sub(running)).collect()
+    }
+
+    /// For a caller that takes one stack after the other: the first that can start now, with the others of its cycle that can.
+    #[doc(hidden)]
+    pub fn next_turn(&self) -> Vec<&Row> {
+        let mut free = self.all_free(false);
+        let Some(first) = free.next() else { return Vec::new() };
+        [first].into_iter().chain(free.filter(|row| first.goes_with.contains(&row.n))).collect()
+    }
+
+    /// The stacks that the next execution of `row` names in `goesWith`.
+    #[doc(hidden)]
+    pub fn going_with<'a>(&'a self, row: &'a Row) -> Vec<&'a Row> {
+        together::going_with(row, &self.stacks, false)
+    }
+
+    /// Whether the next execution of `row` is its dry run.
+    #[doc(hidden)]
+    pub fn needs_check(&self, row: &Row) -> bool {
+        together::needs_check(row, &self.stacks)
+    }
+
+    fn all_free(&self, dry_run: bool) -> impl Iterator<Item = &Row> {
+        let free = move |row: &&Row| match dry_run {
             true => row.status == Status::Waiting,
             false => {
                 row.is_ready(&self.stacks)
@@ -149,7 +173,7 @@ impl Group {
                     && !together::waits_for_holders(row, &self.stacks)
             }
         };
-        self.stacks.iter().filter(free).take(MOST_ITEMS.saturating_sub(running)).collect()
+        self.stacks.iter().filter(free)
     }
 
     /// Starts the stacks of [`Group::free`] that passed the check of their state. The others stay and block their producers.
@@ -310,7 +334,8 @@ impl Row {
         self.result.as_ref().is_some_and(StackResult::is_spared)
     }
 
-    pub(super) fn stays(&self) -> bool {
+    #[doc(hidden)]
+    pub fn stays(&self) -> bool {
         self.status == Status::Blocked || (self.status == Status::Ended && !self.is_gone())
     }
 }

@@ -200,6 +200,9 @@ pub struct StackResult {
     pub report: Option<String>,
     /// What happened, if something went wrong. Display-safe.
     pub message: Option<String>,
+    /// For a dry run: whether it found no guard, no lock, no resource that Ebb could not delete, and nothing that stays and needs
+    /// another stack of its cycle. Exactly then it has no `message`.
+    pub is_clean: Option<bool>,
     /// How many resources a dry run found that would make the teardown refuse.
     pub guarded: Option<usize>,
     /// The cause of a refusal.
@@ -233,6 +236,7 @@ impl StackResult {
             counts: None,
             report: None,
             message,
+            is_clean: None,
             guarded: None,
             refusal: None,
             locked: None,
@@ -305,10 +309,13 @@ impl StackResult {
         let mut message = text::display(&output.message);
         message.extend(output.crash.filter(|_| result == RunResult::Error).map(|crash| format!(": {crash}")));
         // A success needs no message, except for a dry run that found a problem.
-        let is_clean = result.succeeds() && guarded.unwrap_or(0) == 0 && counts.is_none_or(|counts| counts.is_clean());
-        let locked = output.warning_kinds.get(&WarningKind::Locked).cloned();
-        let is_locked = locked.is_some();
-        let message = (!is_clean && !message.is_empty()).then_some(message).or(locked);
+        let is_whole = result.succeeds() && guarded.unwrap_or(0) == 0 && counts.is_none_or(|counts| counts.is_clean());
+        let is_locked = output.warning_kinds.contains_key(&WarningKind::Locked);
+        let kinds = [WarningKind::Locked, WarningKind::RetainedNeedsOther];
+        let hindrance = kinds.iter().find_map(|kind| output.warning_kinds.get(kind)).cloned();
+        let is_clean = (result == RunResult::DryRun).then_some(is_whole && hindrance.is_none());
+        let message = (!is_whole && !message.is_empty()).then_some(message).or(hindrance);
+        let message = message.or_else(|| (is_clean == Some(false)).then(|| "some of its resources would stay".to_owned()));
         let run_id = output.run_id.map(|id| text::brief(&id, 64));
         let report = output.report.and_then(|report| report.html).filter(|key| key.len() <= 400);
         let warnings = output.warnings.into_iter().filter(|warning| Some(warning) != message.as_ref());
@@ -322,6 +329,7 @@ impl StackResult {
             counts,
             report,
             message,
+            is_clean,
             guarded,
             refusal,
             locked: output.locked,
@@ -347,9 +355,9 @@ impl StackResult {
         self.result == RunResult::Refused && self.refusal.is_some_and(is_meant_to_stay)
     }
 
-    /// Whether it is a dry run that found no guard, no lock and no resource that would stay.
+    /// Whether it is a dry run after which its cycle can go. In the result of an older app, only the message tells.
     pub fn is_clean_plan(&self) -> bool {
-        self.result == RunResult::DryRun && self.message.is_none()
+        self.result == RunResult::DryRun && self.is_clean.unwrap_or(self.message.is_none())
     }
 
     /// Whether no delete failed, and resources stayed all the same. After a clean plan, they wait for a stack of `goesWith`.
@@ -411,6 +419,21 @@ mod tests {
         let unstarted = ended(None, Some("StepFunctions.ExecutionLimitExceededException"), Some(json!("too many")));
         assert_eq!(unstarted.result, RunResult::Error);
         assert!(unstarted.message.unwrap().ends_with("could not be started: StepFunctions.ExecutionLimitExceededException"));
+    }
+
+    #[test]
+    fn a_plan_has_a_message_exactly_if_it_is_not_clean() {
+        for (found, is_clean) in [
+            (json!({"result": "DryRun", "message": "nothing was changed"}), true),
+            (json!({"result": "DryRun", "warningKinds": {"Locked": "jo holds it"}}), false),
+            (json!({"result": "DryRun", "warningKinds": {"RetainedNeedsOther": "A/Fn stays and needs B/Table"}}), false),
+            (json!({"result": "DryRun", "plan": {"guarded": [{"id": "A/Table"}]}}), false),
+        ] {
+            let result = ended(Some(found), None, None);
+            assert_eq!((result.is_clean, result.is_clean_plan(), result.message.is_none()), (Some(is_clean), is_clean, is_clean));
+            assert_eq!(StackResult { message: None, ..result.clone() }.is_clean_plan(), is_clean);
+            assert_eq!(StackResult { is_clean: None, ..result }.is_clean_plan(), is_clean, "of an older app");
+        }
     }
 
     #[test]

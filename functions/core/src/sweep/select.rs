@@ -192,7 +192,14 @@ pub fn settle_claims(
     settle_links(sweep, select, trees, judged, &waiting::links(trees, claims), earlier)
 }
 
-fn settle_links(sweep: &Sweep, select: &Select, trees: &[Tree], judged: Judged, links: &[Link], earlier: &Earlier) -> Selection {
+pub(super) fn settle_links(
+    sweep: &Sweep,
+    select: &Select,
+    trees: &[Tree],
+    judged: Judged,
+    links: &[Link],
+    earlier: &Earlier,
+) -> Selection {
     let Judged { verdicts: judged, mut excluded } = judged;
     let mut forecasts: BTreeMap<usize, Forecast> = BTreeMap::new();
     for (n, verdict) in judged {

@@ -25,7 +25,6 @@ pub enum Check {
 }
 
 impl Check {
-    /// A dry run has a message if it has found a guard, a lock or a resource that would stay.
     pub(super) fn of(result: Option<&StackResult>) -> Check {
         if result.is_some_and(StackResult::is_clean_plan) { Check::Passed } else { Check::Failed }
     }
@@ -106,14 +105,20 @@ pub(super) fn companions(edges: &[Edge], cycles: &[Vec<usize>], position: &BTree
     companions
 }
 
-/// `goesWith` for the teardown of `row`. If one of the cycle may stay, it has only those that need the stack and go.
+/// The stacks in `goesWith` for the teardown of `row`. If one of the cycle may stay, it has only those that need the stack and go.
 /// A dry run deletes nothing, so there it also has the consumers, which a real sweep deletes first.
-pub(super) fn goes_with(row: &Row, group: &[Row], dry_run: bool) -> Vec<String> {
+pub(super) fn going_with<'a>(row: &'a Row, group: &'a [Row], dry_run: bool) -> Vec<&'a Row> {
     let is_meant = |other: &&Row| row.goes_with.contains(&other.n) || dry_run && row.after.contains(&other.n);
     let mut others: Vec<&Row> = group.iter().filter(is_meant).collect();
     if !(dry_run || row.is_being_checked() || goes(row) && others.iter().all(|other| goes(other))) {
         others = holders(row, group).filter(|other| goes(other)).collect();
     }
+    others
+}
+
+/// Their names, or none if a request has no room for all.
+pub(super) fn goes_with(row: &Row, group: &[Row], dry_run: bool) -> Vec<String> {
+    let others = going_with(row, group, dry_run);
     let name = |other: &&Row| match other.region == row.region {
         true => other.stack.clone(),
         false => format!("{}/{}", other.region, other.stack),

@@ -119,7 +119,8 @@ impl Ways<'_> {
     /// The commands that tear down the stacks which use this one. They have none of its options, which are not meant for these.
     fn for_users(&self, used_by: &UsedBy) -> Vec<NextCommand> {
         let mut by_place: BTreeMap<(Option<&str>, &str), Vec<&str>> = BTreeMap::new();
-        for user in &used_by.stacks {
+        // In a cycle, each of these commands would be refused.
+        for user in used_by.stacks.iter().filter(|_| used_by.together.is_empty()) {
             by_place.entry((user.prefix.as_deref(), user.region.as_str())).or_default().push(&user.stack);
         }
         let destroy = |effect: &str, stacks: &[&str], region: Option<&str>, prefix: Option<&str>| {
@@ -134,11 +135,11 @@ impl Ways<'_> {
             commands.extend(destroy("To tear down first what uses it", &stacks, Some(region), prefix));
         }
         // One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
-        let all = Vec::from_iter(used_by.stacks.iter().map(|user| user.stack.as_str()).chain([self.stack()]));
+        let users = if used_by.together.is_empty() { &used_by.stacks } else { &used_by.together };
+        let all = Vec::from_iter(users.iter().map(|user| user.stack.as_str()).chain([self.stack()]));
         let is_clear = BTreeSet::from_iter(&all).len() == all.len() && !used_by.more.contains_key("stacks");
-        if is_clear && used_by.stacks.iter().all(|user| user.prefix.is_none()) {
-            let region =
-                self.request["region"].as_str().filter(|region| used_by.stacks.iter().all(|user| user.region == *region));
+        if is_clear && users.iter().all(|user| user.prefix.is_none()) {
+            let region = self.request["region"].as_str().filter(|region| users.iter().all(|user| user.region == *region));
             commands.extend(destroy("To tear all of them down, also if they use each other", &all, region, None));
         }
         commands

@@ -7,6 +7,7 @@ use crate::base::fit::More;
 use crate::base::refusal::{Choice, Locked, UsedBy};
 use crate::base::warning::WarningKinds;
 use crate::record::Counts;
+use crate::stays::neighbours::{Tie, TieKind};
 use crate::teardown::effects::EffectGroup;
 use crate::{Refusal, RunResult};
 
@@ -96,6 +97,12 @@ pub struct NeededBy {
     pub region: String,
     /// Whether it imports a value. `goesWith` has no effect on that.
     pub imports: bool,
+}
+
+impl From<Tie> for NeededBy {
+    fn from(Tie { stack, region, kind, .. }: Tie) -> Self {
+        NeededBy { stack, region, imports: kind == TieKind::Imports }
+    }
 }
 
 /// An input for the next teardown of the stack.

@@ -28,7 +28,7 @@ use serde_json::{Value, json};
 pub use crate::forecast::Forecast;
 use crate::verdict::{end_of, error_of};
 
-const REPORT_VERSION: u32 = 3;
+const REPORT_VERSION: u32 = 4;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]

@@ -312,7 +312,7 @@ async fn a_neighbours_state_that_cannot_be_parsed_is_the_first_warning() {
     let warnings = fixture.record(&run).warnings;
     let expected = "Ebb could not parse cdkd/Billing/us-east-1/state.json, so it only searched the text for shared resources: \
                     it is no JSON object";
-    assert_eq!((warnings.len(), warnings[0].as_str()), (2, expected), "{warnings:?}");
+    assert_eq!((warnings.len(), warnings[0].as_str()), (1, expected), "{warnings:?}");
 }
 
 #[tokio::test(start_paused = true)]

@@ -32,11 +32,10 @@ fn levels_are_counted_from_what_needs_nothing() {
 }
 
 #[test]
-fn a_dangling_dependency_is_ignored_with_a_warning() {
+fn a_dangling_dependency_is_ignored() {
     let graph = graph(json!([["A", ANY, null, {}, ["Gone", "B"]], ["B", ANY]]));
     assert_eq!(graph.arrows(), ["A>B"]);
-    assert_eq!(graph.warnings.len(), 1);
-    assert!(graph.warnings[0].contains("S/A depends on Gone"), "{:?}", graph.warnings);
+    assert_eq!(graph.warnings, [""; 0]);
 }
 
 #[test]
@@ -131,5 +130,4 @@ fn a_dependency_never_means_a_resource_of_another_stack() {
     all.extend(rows_in("P", json!([["F", "AWS::Lambda::Function", null, {"VpcConfig": "***"}]])));
     let graph = Graph::build(all).unwrap();
     assert_eq!(graph.edges(), []);
-    assert_eq!(graph.warnings.len(), 1);
 }

@@ -63,8 +63,7 @@ fn levels_of_the_samples() {
 #[test]
 fn levels_of_the_api() {
     let api = graph("OrdersApi", samples::REST_API, Layout::Regional);
-    assert_eq!(api.warnings.len(), 1, "{:?}", api.warnings);
-    assert!(api.warnings[0].contains("RetiredAuthorizer0000"));
+    assert_eq!(api.warnings, [""; 0]);
     let want = "StageProd8800 · Deployment63A1 · InvokePermission5C44, OrdersGet2E8B · Handler3D05 · \
                 HandlerPolicy41AA, OrdersResource1F7A · HandlerLogs77E2, HandlerRole9B1C, RestApiC0DE";
     let want: Vec<Vec<&str>> = want.split('·').map(|wave| wave.split(',').map(str::trim).collect()).collect();

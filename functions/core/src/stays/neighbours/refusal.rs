@@ -9,7 +9,7 @@ use crate::base::refusal::{UsedBy, User};
 use crate::base::text;
 use crate::request::short_id;
 use crate::stays::rule::between::{Answer, Relation};
-use crate::{Result, RunError, RunResult, root_of};
+use crate::{Result, Run, RunError, RunResult, root_of};
 
 /// A message has 1 KiB, and the ways out are at its end.
 const ROOM_OF_A_LIST: usize = 110;
@@ -73,6 +73,20 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> R
         }
     }
     Err(RunError { used_by: Some(Box::new(used_by(first, uses))), choices, ..RunResult::ActiveImports.because(message) })
+}
+
+/// The `refusal` of a stack in a cycle. It advises one teardown of the stack and the `others`, because none can go first.
+#[doc(hidden)]
+pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, others: Vec<User>) -> RunError {
+    let Some(used_by) = &mut refusal.used_by else { return refusal };
+    let (stack, uses) = (text::display(&run.stack), list(&used_by.uses.iter().cloned().collect(), ROOM_OF_THE_USES, "; "));
+    let names = list(&others.iter().map(|other| text::display(&other.stack)).collect(), ROOM_OF_A_LIST, ", ");
+    refusal.message = format!(
+        "other stacks use values of {stack}: {uses}. It is in a cycle of stacks that need each other, so none can go first. Tear it \
+         down together with {names}, in one sweep or one `ebb destroy`"
+    );
+    used_by.together = others;
+    refusal
 }
 
 fn used_by(stacks: BTreeSet<User>, uses: BTreeSet<String>) -> UsedBy {

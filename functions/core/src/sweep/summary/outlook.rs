@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::stack::{NoResult, StackEnd, StackReport};
 use crate::RunResult;
 use crate::sweep::group::place;
+use crate::sweep::payload::StackResult;
 use crate::sweep::{Chosen, Sweep};
 
 /// What the sweep would do with a stack.
@@ -30,16 +31,18 @@ impl Outlook {
     }
 
     /// By the stack's own dry run.
-    pub(super) fn of(sweep: &Sweep, chosen: &Chosen, stack: &StackReport, is_locked: bool) -> Outlook {
+    pub(super) fn of(sweep: &Sweep, chosen: &Chosen, stack: &StackReport, found: Option<&StackResult>) -> Outlook {
+        let is_locked = found.is_some_and(|found| found.is_locked);
+        let is_unclean = found.is_some_and(|found| found.is_clean == Some(false));
         let has = |n: Option<usize>| n.is_some_and(|n| n > 0);
         let (is_guarded, is_whole) = (has(stack.plan.guarded), !has(stack.plan.guarded) && !has(stack.plan.left));
         let is_needed_in_cycle = chosen.needed_by.iter().any(|n| !chosen.after.contains(n));
         match stack.result {
             StackEnd::Teardown(RunResult::DryRun) if is_guarded && !sweep.options.skip_guarded => Outlook::Refused,
             StackEnd::Teardown(RunResult::DryRun) if is_locked && sweep.options.lock_wait == 0 => Outlook::Waits,
-            StackEnd::Teardown(RunResult::DryRun) if is_whole => Outlook::Goes,
             // A stack of a cycle goes as a whole or not at all.
-            StackEnd::Teardown(RunResult::DryRun) if is_needed_in_cycle => Outlook::Waits,
+            StackEnd::Teardown(RunResult::DryRun) if is_needed_in_cycle && (is_unclean || !is_whole) => Outlook::Waits,
+            StackEnd::Teardown(RunResult::DryRun) if is_whole => Outlook::Goes,
             StackEnd::Teardown(RunResult::DryRun) => Outlook::Partly,
             StackEnd::Teardown(_) if stack.is_done() => Outlook::Goes,
             StackEnd::NoResult(NoResult::NotStarted) if sweep.over_max_stacks.is_some() => Outlook::Unchecked,

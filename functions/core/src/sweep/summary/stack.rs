@@ -125,7 +125,7 @@ impl StackReport {
             let mut stack = StackReport::of(chosen, row, selection);
             if sweep.dry_run {
                 let result = row.and_then(|row| row.result.as_ref());
-                stack.plan.outlook = Some(Outlook::of(sweep, chosen, &stack, result.is_some_and(|result| result.is_locked)));
+                stack.plan.outlook = Some(Outlook::of(sweep, chosen, &stack, result));
                 let has_importers = chosen.after.iter().any(|n| !chosen.needed_by.contains(n));
                 if has_importers && stack.message.is_none() {
                     stack.message = Some("it was checked as if the stacks that import from it were deleted".to_owned());

@@ -33,7 +33,10 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
             }
             Need::Hold(_) | Need::Retain(_) => continue,
         };
-        warnings.extend(is_open.then_some(warning));
+        // A sweep tears a stack of a cycle down again, and a warning of the first time would outlast what it says.
+        let run = &record.run;
+        let is_repeated = cause == Cause::Occupied && run.is_in_sweep() && !run.dry_run && !run.goes_with.is_empty();
+        warnings.extend((is_open && !is_repeated).then_some(warning));
         ending.give(&mut record.resources, id, why, record.at);
         kept.push((Kept { survivor: Survivor { node, cause }, why }, ending));
     }

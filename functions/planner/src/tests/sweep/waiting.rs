@@ -1,14 +1,17 @@
 //! Which stacks of a sweep wait for others, cell by cell, and how a cycle goes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::record::Counts;
+use ebb_core::request::command::Ebb;
 use ebb_core::stays::kept::Kept;
-use ebb_core::sweep::payload::{Item, StackResult, WaveAnswer};
+use ebb_core::sweep::group::Row;
+use ebb_core::sweep::named::{self, NamedStack};
+use ebb_core::sweep::payload::{Item, ReadResultRequest, StackResult, WaveAnswer};
 use ebb_core::sweep::select::Problem;
-use ebb_core::sweep::{Selection, Sweep};
-use ebb_core::{Bucket, Put, RunResult, StackKey, When};
+use ebb_core::sweep::{Group, Selection, Sweep};
+use ebb_core::{Bucket, Put, RunOutput, RunResult, StackKey, When};
 use serde_json::{Value, json};
 
 use super::{authorize, begun, check, key, read, request, select, stacks, summary, wave};
@@ -370,4 +373,112 @@ async fn no_stack_of_a_cycle_starts_if_one_that_would_start_later_has_changed() 
     assert!(first.items.iter().chain(&rest.items).all(|item| item.request["dryRun"] == true));
     fixture.put(&key("S6"), &with(ring(6), "lastModified", T.into()).to_string());
     assert!(next(&fixture, &sweep, &rest, |_| RunResult::DryRun).await.items.is_empty());
+}
+
+/// Each execution with its `goesWith`, when every dry run is clean and every stack but `fails` is deleted.
+fn played(mut group: Group, fails: &str, next: fn(&Group) -> Vec<&Row>) -> BTreeMap<String, Vec<String>> {
+    let mut played: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    loop {
+        let turn = Vec::from_iter(next(&group).into_iter().cloned());
+        if turn.is_empty() {
+            return played;
+        }
+        let mut results = Vec::new();
+        for row in &turn {
+            let ends = if row.stack == fails { RunResult::Partial } else { RunResult::Deleted };
+            let result = if group.needs_check(row) { RunResult::DryRun } else { ends };
+            results.push(StackResult::of(row.n, group.step, result, ""));
+        }
+        group = group.start(turn.iter().map(|row| (row.n, Ok(()))).collect(), false);
+        for (row, result) in group.stacks.iter().filter_map(|row| Some((row, results.iter().find(|result| result.n == row.n)?))) {
+            let names = |rows: Vec<&Row>| BTreeSet::from_iter(rows.iter().map(|row| row.stack.clone()));
+            let after = names(group.stacks.iter().filter(|other| row.after.contains(&other.n)).collect());
+            let with = names(group.going_with(row));
+            played.entry(row.stack.clone()).or_default().push(format!("{} after {after:?} with {with:?}", result.result));
+        }
+        group = group.advance(&results, false);
+    }
+}
+
+/// The stacks as `ebb destroy` learns of them: from a dry run of each with all others in `goesWith`.
+async fn named_stack(fixture: &Fixture, stack: &str, all: [&str; 3]) -> NamedStack {
+    let mut run = run(stack, "us-east-1", json!({"dryRun": true}));
+    run.goes_with = all.iter().filter(|other| **other != stack).map(|other| (*other).to_owned()).collect();
+    let mut output = json!({"result": "DryRun"});
+    crate::needed_by::add(Some(&mut output), &run, &fixture.deps).await.unwrap();
+    let needed_by = serde_json::from_value(output["neededBy"].clone()).unwrap_or_default();
+    NamedStack { stack: stack.into(), region: run.region, needed_by }
+}
+
+/// Of three stacks, each is free of, needs or imports from each other one.
+#[tokio::test(start_paused = true)]
+async fn a_sweep_and_the_command_start_the_same_stacks_with_the_same_others() {
+    const ALL: [&str; 3] = ["A", "B", "C"];
+    let mut cycles = 0;
+    for situation in (1..3_usize.pow(6)).step_by(5) {
+        let mut ties = (0..6).map(|place| situation / 3_usize.pow(place) % 3);
+        let fixture = Fixture::new();
+        for stack in ALL {
+            let (mut needs, mut imports) = (Vec::new(), Vec::new());
+            for other in ALL.into_iter().filter(|other| *other != stack) {
+                match ties.next() {
+                    Some(1) => needs.push(topic(other)),
+                    Some(2) => imports.push(json!({"sourceStack": other, "sourceRegion": "us-east-1", "exportName": "Url"})),
+                    _ => {}
+                }
+            }
+            let state = with(with(naming(stack, &needs.join(" ")), "imports", imports.into()), "outputs", json!({"Url": "x"}));
+            fixture.put(&key(stack), &state.to_string());
+        }
+        let mut stacks = Vec::new();
+        for stack in ALL {
+            stacks.push(named_stack(&fixture, stack, ALL).await);
+        }
+        let (_, selection) = selection(&fixture, request(json!({"names": ["*"]}))).await;
+        cycles += usize::from(selection.chosen.iter().any(|chosen| !chosen.goes_with.is_empty()));
+        for fails in ["", "A", "B", "C"] {
+            let groups = (0..selection.groups()).map(|group| Group::begin(&selection, group));
+            let swept = BTreeMap::from_iter(groups.flat_map(|group| played(group, fails, |group| group.free(false))));
+            for typed in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
+                let group = named::group(&typed.map(|n| stacks[n].clone())).unwrap();
+                assert_eq!(played(group, fails, Group::next_turn), swept, "{stacks:?}, typed {typed:?}, {fails} fails");
+            }
+        }
+    }
+    assert!(cycles > 20, "{cycles}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_refusal_of_a_stack_in_a_cycle_names_all_that_have_to_go_and_none_to_go_first() {
+    let ring = [("A", "B"), ("B", "C"), ("C", "A"), ("Web", "B"), ("Tool", "Web")].map(|(by, on)| (by, naming(by, &topic(on))));
+    let fixture = bucket(&[], &ring);
+    for (stack, commands) in
+        [("A", vec!["ebb destroy C B Web Tool A"]), ("Web", vec!["ebb destroy Tool", "ebb destroy Tool Web"])]
+    {
+        let asked = json!({"stack": stack, "dryRun": true});
+        let output: RunOutput = serde_json::from_value(fixture.check(asked.clone()).await.output.unwrap()).unwrap();
+        assert_eq!(output.message.contains("so none can go first"), stack == "A", "{}", output.message);
+        let printed = ebb_core::teardown::commands::after(
+            &Ebb { name: "ebb".into(), ..Ebb::default() },
+            &asked,
+            &RunOutput { choices: Vec::new(), ..output },
+        );
+        assert_eq!(Vec::from_iter(printed.iter().map(|next| next.command.split(" --").next().unwrap())), commands);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_plan_is_not_clean_if_what_stays_needs_a_stack_of_its_cycle() {
+    const TRIGGER: &str = "arn:aws:lambda:us-east-1:123456789012:function:trigger";
+    for is_used in [true, false] {
+        let trigger = row("AWS::Lambda::Function", "trigger", json!({"Environment": {"Variables": {"TABLE": TABLE}}}));
+        let prod = naming("Prod", if is_used { TRIGGER } else { "x" });
+        let fixture = bucket(&[], &[("Data", data()), ("Auth", state(json!({"Trigger": trigger}))), ("Prod", prod)]);
+        let mut run = run("Auth", "us-east-1", json!({"dryRun": true}));
+        (run.goes_with, run.retain_resources) = (vec!["Data".into()], vec!["Trigger".into()]);
+        let output = Segment::of(&fixture, run).plan_after_checks().await.output;
+        let result = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: None, cause: None });
+        assert_eq!(result.is_clean_plan(), !is_used, "{result:?}");
+        assert!(result.message.is_none_or(|why| why.starts_with("what Auth retains needs Data/Table")));
+    }
 }

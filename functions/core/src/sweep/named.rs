@@ -1,0 +1,48 @@
+//! The order of stacks that a person names, as in `ebb destroy A B`. A sweep of the same stacks has the same one, because both get
+//! it from the same selection and go through the same [`Group`].
+
+use super::select::{Earlier, Forecast, Judged, settle_links};
+use super::waiting::{self, Claim, Hold, Link, Prospect};
+use super::{Group, Select, Sweep, Tree};
+use crate::stays::neighbours::{Tie, TieKind};
+use crate::teardown::output::NeededBy;
+
+/// A stack, with what its dry run says about the others.
+#[derive(Clone, Debug)]
+pub struct NamedStack {
+    pub stack: String,
+    /// Empty if it is not known.
+    pub region: String,
+    pub needed_by: Vec<NeededBy>,
+}
+
+impl NamedStack {
+    pub fn is(&self, other: &NeededBy) -> bool {
+        self.stack == other.stack && (self.region.is_empty() || other.region.is_empty() || self.region == other.region)
+    }
+}
+
+/// The stacks in their order, which is the given one wherever they are not tied. Stacks of which none can go first are left out,
+/// with all that wait for them. `None` if no stack needs another.
+pub fn group(stacks: &[NamedStack]) -> Option<Group> {
+    let (mut imports, mut claims) = (Vec::new(), Vec::new());
+    for (on, other) in stacks.iter().enumerate().flat_map(|(on, stack)| stack.needed_by.iter().map(move |other| (on, other))) {
+        let Some(by) = stacks.iter().position(|stack| stack.is(other)) else { continue };
+        if other.imports {
+            imports.push(Link { by: Some(by), on, hold: Hold::Import });
+        } else {
+            let NeededBy { stack, region, .. } = other.clone();
+            let tie = Tie { prefix: String::new(), stack, region, kind: TieKind::Needs, words: String::new() };
+            claims.push(Claim { on, by: Some(by), tie, prospect: Prospect::Chosen });
+        }
+    }
+    if imports.is_empty() && claims.is_empty() {
+        return None;
+    }
+    let trees = Vec::from_iter(stacks.iter().map(|stack| Tree::named(&stack.stack, &stack.region)));
+    let judged = Judged { verdicts: (0..trees.len()).map(|n| (n, Ok(Forecast::default()))).collect(), excluded: Vec::new() };
+    let links = waiting::with_claims(imports, claims);
+    let mut selection = settle_links(&Sweep::default(), &Select::default(), &trees, judged, &links, &Earlier::default());
+    selection.chosen.iter_mut().for_each(|chosen| chosen.group = 0);
+    Some(Group::begin(&selection, 0))
+}
