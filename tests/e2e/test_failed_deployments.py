@@ -8,8 +8,9 @@ import time
 import pytest
 
 import fleet
-from app import REGION, STATE_BUCKET, App, error, outcome
+from app import ARTIFACTS, REGION, STATE_BUCKET, App, error, outcome
 from emulator import Emulator, seed, until
+from emulator.command import Command
 from type_cases import CASES
 
 DESCRIPTION = "cdkd signal receiver: answers cfn-signal / cfn-init for the cdkd stack of the same name (do not edit)"
@@ -253,3 +254,68 @@ def test_a_namespace_of_the_journal_goes_only_if_it_is_older_than_its_entry(app,
     assert (outcome if expected == DELETED else error)(found) == expected, found
     assert expected == DELETED or "(CreatedAgain: " in found["cause"]["message"], found
     assert failed.lost.survivors() == ([] if expected == DELETED else ["HttpNamespace"])
+
+
+def only_a_journal(app, name, *queues):
+    failed = Failed(app, name)
+    for logical in queues:
+        seed.queue(failed.lost, logical)
+    failed.write()
+    app.emulator.client("s3").delete_object(Bucket=STATE_BUCKET, Key=key(name, "state.json"))
+    return failed
+
+
+def swept(app, **select):
+    return app.sweep({"name": "night", "confirm": "night", "select": select})
+
+
+def test_a_journal_without_a_state_is_a_stack_for_everyone(app, tmp_path):
+    failed = only_a_journal(app, "First", "Jobs")
+    listed = Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)("list", "First", "--json").json["stacks"]
+    assert [(stack["stack"], stack["resources"]) for stack in listed] == [("First", 1)]
+    assert app.tear_down("First", dryRun=True)["output"]["plan"]["resources"] == 1
+    assert error(app.tear_down("First", region="eu-west-1", ifExists=True)) == ("FAILED", "StackNotFound")
+    assert outcome(swept(app, names=["First"], olderThan="1h")) == ("SUCCEEDED", "NothingToDo")
+    by_tag = swept(app, names=["First"], tags={"env": "preview"})
+    assert outcome(by_tag) == ("SUCCEEDED", "NothingToDo") and "a failed first deployment" in json.dumps(by_tag["output"]["warnings"])
+    assert failed.lost.survivors() == ["Jobs"] and app.state("First") is None
+
+    assert outcome(swept(app, names=["First"])) == DELETED
+    assert (failed.lost.survivors(), app.state("First"), app.read(key("First", "rollback-journal.json"))) == ([], None, None)
+    assert outcome(app.tear_down("First", ifExists=True)) == ("SUCCEEDED", "NothingToDo")
+
+
+def test_a_journal_that_names_no_resource_is_no_stack(app):
+    Failed(app, "Nothing").write_journal([])
+    assert outcome(app.tear_down("Nothing", ifExists=True)) == ("SUCCEEDED", "NothingToDo")
+    assert error(app.tear_down("Nothing")) == ("FAILED", "StackNotFound")
+
+
+def test_a_stack_with_only_a_journal_can_be_torn_down_in_two_runs(app):
+    failed = only_a_journal(app, "Twice", "Jobs", "Stuck")
+    app.emulator.add_faults({"service": "sqs", "action": "DeleteQueue", "match": "Stuck", "forever": True, "code": "AccessDenied", "status": 403})
+    try:
+        assert error(app.tear_down("Twice", ifExists=True)) == ("FAILED", "Partial")
+    finally:
+        app.emulator.remove_faults()
+    assert (failed.lost.survivors(), failed.recorded()) == (["Stuck"], [[], [], ["Stuck"]])
+    assert outcome(app.tear_down("Twice")) == DELETED and failed.lost.survivors() == []
+
+
+@pytest.mark.parametrize("named_by", ["leftovers", "retained"])
+def test_a_journal_does_not_delete_what_an_earlier_teardown_has_left(app, named_by):
+    name = f"Left-{named_by}"
+    failed = Failed(app, name)
+    seed.queue(failed.lost, "Kept")
+    row = failed.lost.rows["Kept"]
+    if named_by == "leftovers":
+        failed.stack.rows["Kept"] = row | {"deletionPolicy": "Retain"}
+        failed.stack.write()
+        assert outcome(app.tear_down(name)) == DELETED
+    else:
+        entry = {"logicalId": "Kept", "resourceType": row["resourceType"], "physicalId": row["physicalId"], "keptAt": now()}
+        app.put(key(name, "retained.json"), {"retainedVersion": 1, "resources": [entry]})
+    seed.queue(failed.lost, "Jobs")
+    failed.write()
+    app.emulator.client("s3").delete_object(Bucket=STATE_BUCKET, Key=key(name, "state.json"))
+    assert outcome(app.tear_down(name)) == DELETED and failed.lost.survivors() == ["Kept"]

@@ -43,7 +43,7 @@ struct Named {
 impl Contents {
     pub(crate) async fn read(stack: &StackRef, deps: &Deps) -> Result<Contents> {
         let location = deps.location().await?;
-        let states = deps.index.states(&*location.bucket, &location.prefix, |_| false).await?;
+        let states = deps.index.stacks(&*location.bucket, &location.prefix).await?;
         let own = states.iter().filter(|state| root(state) == *stack);
         let own = own.map(|state| StackRef { stack: state.listed.stack.clone(), region: stack.region.clone() });
         let reads = own.map(|own| async move {

@@ -7,7 +7,10 @@ use ebb_core::record::foreseen::{Effect, Offer};
 use ebb_core::record::mark::Gone;
 use ebb_core::teardown::effects::{self, binding};
 use ebb_core::teardown::plan;
-use ebb_core::{Bucket, Code, CriticalPath, Graph, Options, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, Status};
+use ebb_core::{
+    Bucket, BucketError, Code, CriticalPath, Graph, Options, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, Status,
+};
+use ebb_store::last_deletion::is_deleted_since;
 use ebb_store::reconcile::Files;
 
 use crate::bucket_key::BucketKey;
@@ -23,11 +26,17 @@ const MOST_BYTES: usize = 8 << 20;
 /// The dry run that the request names in `plan`, if any.
 pub(crate) async fn read_plan(bucket: &dyn Bucket, run: &Run) -> Result<Option<RunRecord>> {
     let Some(id) = &run.plan else { return Ok(None) };
-    match bucket.get(&run.key().run_record(id)).await.map_err(RunError::from) {
-        Ok(object) => binding::read(run, object.as_ref().map(|object| &*object.body)).map(Some),
-        Err(passing) if passing.run_result == RunResult::Error => Err(passing),
-        Err(denied) => Err(binding::not_valid(run, &format!("it cannot be read: {}", denied.message))),
+    let unread = |error: BucketError| match RunError::from(error) {
+        passing if passing.run_result == RunResult::Error => passing,
+        denied => binding::not_valid(run, &format!("it cannot be read: {}", denied.message)),
+    };
+    let object = bucket.get(&run.key().run_record(id)).await.map_err(unread)?;
+    let plan = binding::read(run, object.as_ref().map(|object| &*object.body))?;
+    // The next life of a stack can have the same names, and no ID or age that tells its resources from those of the plan.
+    if run.options.only_leftovers.is_none() && is_deleted_since(bucket, &plan.run).await.map_err(unread)? {
+        return Err(binding::not_valid(run, "the stack was deleted after it, and is another one now"));
     }
+    Ok(Some(plan))
 }
 
 pub(crate) async fn note(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph, files: &Files, gone: &Gone) -> Result<()> {

@@ -2,11 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::Result;
 use ebb_core::base::text;
-use ebb_core::cdkd::state::Doubtful;
+use ebb_core::cdkd::id_case::is_same_id;
+use ebb_core::cdkd::state::{Doubtful, is_journal_id};
+use ebb_core::record::leftovers::{Entry, Kind};
+use ebb_core::teardown::plan::disposition::Marks;
+use ebb_core::{Result, RunResult};
 use ebb_store::state_file::StateFile;
 use ebb_store::unfinished::Unfinished;
+use ebb_store::{adoptable, leftovers};
+
+use crate::neighbours::Neighbourhood;
 
 #[derive(Debug, Default)]
 pub(crate) struct Journals {
@@ -42,4 +48,38 @@ impl Journals {
         }
         warnings
     }
+}
+
+/// The resources of a journal that a list of leftovers or `retained.json` names, each with the reason. A journal without a state
+/// can also be the rest of a teardown that has left these on purpose. The same holds after a teardown has written the empty state.
+pub(crate) async fn left_on_purpose(at: Neighbourhood<'_>, root: &StateFile) -> Result<Marks> {
+    let mut spared = Marks::new();
+    if root.doc.ids().len() > 0 || root.doc.resource_count() == 0 {
+        return Ok(spared);
+    }
+    let (lists, file) = tokio::join!(at.index.leftovers.all(at.bucket, &at.run.prefix), adoptable::read(at.bucket, &root.key));
+    let (mut lists, file) = (lists?, file?);
+    lists.retain(|of| of.stack.region == root.key.region);
+    if root.is_of_journal() {
+        let own = lists.iter().filter(|of| of.stack.stack == root.key.stack);
+        own.map(|of| of.list.clone().map_err(leftovers::unusable)).try_for_each(|list| list.map(drop))?;
+        if file.is_none() {
+            let message = "cannot be read, and may name resources of the journal: let Ebb read it, repair it or delete it";
+            return Err(RunResult::MalformedState.because(text::display(&format!("{} {message}", root.key.retained()))));
+        }
+    }
+    for row in root.doc.rows().filter(|row| is_journal_id(&row.logical_id)) {
+        let (resource_type, id) = (&row.resource_type, row.physical_id.as_deref().unwrap_or_default());
+        let is_it = |entry: &Entry| {
+            matches!(entry.kind, Kind::Retained | Kind::Orphan)
+                && entry.resource_type == *resource_type
+                && is_same_id(resource_type, &entry.physical_id, id)
+        };
+        let listed = lists.iter().find(|of| of.list.as_ref().is_ok_and(|list| list.entries.iter().any(is_it)));
+        let by_list = listed.map(|of| text::display(&format!("it is a leftover of {}", of.stack.stack)));
+        let is_retained = file.as_ref().is_some_and(|file| !file.entries_of(resource_type, id).is_empty());
+        let why = by_list.or_else(|| is_retained.then(|| "retained.json names it".to_owned()));
+        spared.extend(why.map(|why| (format!("{}/{}", root.key.stack, row.logical_id), why)));
+    }
+    Ok(spared)
 }

@@ -46,8 +46,7 @@ pub(crate) async fn protected(before: Option<&BTreeMap<String, String>>, deps: &
     let opened = accounts.open_bucket(at, &found.name, &found.region).await?;
     let (bucket, prefix) = (&*opened, &guardrails.default_prefix);
     let folder = kept_folder(prefix);
-    let listed: Result<_, BucketError> =
-        tokio::try_join!(deps.index.states(bucket, prefix, |_| false), keys_under(bucket, &folder));
+    let listed: Result<_, BucketError> = tokio::try_join!(deps.index.stacks(bucket, prefix), keys_under(bucket, &folder));
     let (states, keeps) = listed?;
 
     let trees = by_root(&states);

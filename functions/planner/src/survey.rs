@@ -18,7 +18,7 @@ pub(crate) use ebb_store::state_file::tree::is_invalid_state;
 use ebb_store::state_file::{self, StateFile, tree as whole_tree};
 use ebb_store::unfinished::Unfinished;
 
-use crate::journals::Journals;
+use crate::journals::{Journals, left_on_purpose};
 use crate::neighbours::{Found, Inside, Neighbourhood};
 use crate::{cycle, named_resources, only_leftovers, strays};
 
@@ -126,6 +126,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     if outermost != key {
         state_file::read(bucket, &outermost).await?;
     }
+    let spared = Box::pin(left_on_purpose(at, &root)).await;
     let mut files = BTreeMap::from([(run.stack.clone(), root)]);
     let broken = nested(at, &mut files, &mut journals).await;
     // A protected stack says so first: the advice for any other problem could lead a person to delete it.
@@ -135,7 +136,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let states = Vec::from_iter(states.map(|(stack, state)| (stack.as_str(), state)));
     guardrails.check_tree(&key.stack_ref(), &states, run.options.remove_protection)?;
     guardrails.check_options(&run.stack, &run.options)?;
-    let broken = broken?;
+    let (broken, spared) = (broken?, spared?);
     // The stacks around a nested one are neighbours.
     let nested_prefix = format!("{}~", run.stack);
     others.retain(|key| key.stack.starts_with(&nested_prefix));
@@ -179,7 +180,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
         exports,
         found: Found::default(),
         inside,
-        needed: marks.needed,
+        needed: spared.into_iter().chain(marks.needed).collect(),
         remains,
         warnings,
         choice: None,

@@ -8,6 +8,7 @@ use ebb_core::base::{json, text};
 use ebb_core::cdkd::state::peek_region;
 use ebb_core::ports::Services;
 use ebb_core::{Bucket, Caller, Execution, ExecutionArn, Guardrails, Millis, Request, Result, Run, RunResult, run_id};
+use ebb_store::state_file::of_journal;
 use ebb_store::{keys_under, leftovers, not_found};
 
 use crate::Failure;
@@ -103,6 +104,7 @@ async fn only_region(bucket: &dyn Bucket, run: &Run) -> Result<String> {
     let files = keys.iter().filter_map(|key| key.strip_prefix(&folder)?.split_once('/'));
     let files = files.filter(|(_, name)| ["state.json", "lock.json"].contains(name));
     let mut regions: BTreeSet<String> = files.map(|(region, _)| region.to_owned()).collect();
+    regions.extend(of_journal::regions(bucket, &run.prefix, &keys).await?);
     let legacy = run.key().legacy_state();
     let has_legacy = keys.contains(&legacy);
     // A legacy state may belong to another region, which is in its body.

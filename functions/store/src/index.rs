@@ -15,10 +15,13 @@ use ebb_core::cdkd::state::peek_region;
 use ebb_core::stays::neighbours::reads_by_use;
 use ebb_core::stays::neighbours::state_summary::RULES;
 use ebb_core::sweep::tree::ListedState;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Layout, Put, RunError, RunResult, StackRef, StateDoc, StateSummary, When};
+use ebb_core::{
+    Bucket, BucketError, BucketErrorKind, Layout, Put, RunError, RunResult, StackKey, StackRef, StateDoc, StateSummary, When,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::pieces::{self, Outline};
+use crate::state_file::of_journal;
 use crate::{ListedStack, at_once, objects_under};
 
 /// The version of the format. Ebb neither reads nor replaces an index with a newer one.
@@ -131,6 +134,26 @@ impl StateIndex {
         found
     }
 
+    /// All stacks under `prefix`: the [`Self::states`], and those that have only a journal. The latter are no neighbours.
+    #[doc(hidden)]
+    pub async fn stacks(&self, bucket: &dyn Bucket, prefix: &str) -> Result<Vec<IndexedState>, BucketError> {
+        Ok(self.stacks_among(objects_under(bucket, &format!("{prefix}/")).await?, bucket, prefix).await)
+    }
+
+    /// The same from a listing of all objects under `prefix`.
+    #[doc(hidden)]
+    pub async fn stacks_among(&self, objects: Vec<(String, String)>, bucket: &dyn Bucket, prefix: &str) -> Vec<IndexedState> {
+        let mut journals: Vec<StackKey> = objects.iter().filter_map(|(key, _)| of_journal::stack_of(prefix, key)).collect();
+        let mut states = self.states_among(objects, bucket, prefix, |_| false).await;
+        let is_of = |listed: &ListedStack, key: &StackKey| {
+            listed.stack == key.stack && listed.region.as_ref().is_none_or(|region| *region == key.region)
+        };
+        journals.retain(|key| !states.iter().any(|state| is_of(&state.listed, key)));
+        let reads: Vec<_> = journals.iter().map(|key| read_journal(bucket, key)).collect();
+        states.extend(at_once(reads).await.into_iter().flatten());
+        states
+    }
+
     fn known(&self) -> std::sync::MutexGuard<'_, HashMap<String, Entries>> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -152,6 +175,22 @@ async fn read_state(bucket: &dyn Bucket, state: &StateKey, key: &str) -> Option<
     let region = if let StateKey::Regional(stack) = state { &stack.region } else { doc.region.text().unwrap_or_default() };
     let summary = StateSummary { before_teardown: Deployment::from_metadata(&object.metadata), ..StateSummary::of(&doc, region) };
     Some(Content::Summary(Arc::new(Entry { summary: summary.encrypted_with(object.kms_key.as_deref()), etag: object.etag })))
+}
+
+/// A stack that has only a journal. `None` if that names no resource, or Ebb may not read it.
+async fn read_journal(bucket: &dyn Bucket, key: &StackKey) -> Option<IndexedState> {
+    let content = match of_journal::read(bucket, key).await.map_err(RunError::from) {
+        Ok(made) => {
+            let (file, journal) = made?;
+            let summary = StateSummary::of(&file.doc.with_journal(&journal), &key.region);
+            Content::Summary(Arc::new(Entry { etag: file.etag, summary }))
+        }
+        Err(busy) if busy.run_result == RunResult::Error => Content::Withheld(busy),
+        Err(_) => return None,
+    };
+    let listed =
+        ListedStack { stack: key.stack.clone(), region: Some(key.region.clone()), key: key.rollback_journal(), legacy: false };
+    Some(IndexedState { listed, content })
 }
 
 async fn streamed(bucket: &dyn Bucket, key: &str, why: &str) -> Option<Content> {

@@ -1,12 +1,12 @@
-//! Finds out from the run records when Ebb deleted a stack.
+//! Finds out whether and when a stack was deleted.
 
 use std::fmt;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::own_folder;
-use ebb_core::{Bucket, Millis, Run, RunRecord, RunResult};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Millis, Run, RunRecord, RunResult};
 
-use crate::keys_under;
+use crate::{keys_under, try_at_once};
 
 /// How many records are read at most, the newest first. Dry runs have records, too.
 const MAX_RECORDS: usize = 10;
@@ -55,4 +55,28 @@ fn run_of<'a>(name: &'a str, run: &Run) -> Option<&'a str> {
     let (region, file) = name.split_once('/')?;
     let is_meant = run.region.is_empty() || run.region == region;
     file.strip_suffix(".json").filter(|id| is_meant && !id.contains(['.', '/']))
+}
+
+/// Whether the state of the dry run's stack was deleted after it began. The bucket's versions tell that also of cdkd, and Ebb's run
+/// records also if the bucket keeps or shows no versions.
+#[doc(hidden)]
+pub async fn is_deleted_since(bucket: &dyn Bucket, plan: &Run) -> Result<bool, BucketError> {
+    let (key, folder) = (plan.key().state(), plan.key().run_records());
+    let (versions, records) = tokio::join!(bucket.versions(&key), keys_under(bucket, &folder));
+    let versions = match versions {
+        Err(error) if error.kind == BucketErrorKind::Denied => Vec::new(),
+        versions => versions?,
+    };
+    if versions.iter().any(|version| version.deleted_at.is_some_and(|at| at > plan.timestamp)) {
+        return Ok(true);
+    }
+    // The IDs of runs sort by time.
+    let is_later = |key: &&String| {
+        let id = key.strip_prefix(&folder).and_then(|file| file.strip_suffix(".json"));
+        id.is_some_and(|id| !id.contains(['.', '/']) && id > plan.run_id.as_str())
+    };
+    let records = records?;
+    let records = try_at_once(Vec::from_iter(records.iter().filter(is_later).map(|key| bucket.get(key)))).await?;
+    let mut ends = records.iter().flatten().filter_map(|object| RunRecord::parse(&object.body).ok()?.ended);
+    Ok(ends.any(|ended| matches!(ended.result, RunResult::Deleted | RunResult::Empty)))
 }

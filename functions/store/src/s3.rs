@@ -249,15 +249,17 @@ impl Bucket for S3Bucket {
             let answer =
                 call.encoding_type(EncodingType::Url).send().await.map_err(|error| error_of(OPERATION, prefix, &error))?;
             let encoded = answer.encoding_type() == Some(&EncodingType::Url);
-            let versions = answer.versions().iter().map(|v| (v.key(), v.version_id(), v.is_latest()));
-            let markers = answer.delete_markers().iter().map(|m| (m.key(), m.version_id(), m.is_latest()));
-            for (version_key, id, latest) in versions.chain(markers) {
+            let versions = answer.versions().iter().map(|v| (v.key(), v.version_id(), v.is_latest(), None));
+            let markers = answer.delete_markers().iter().map(|m| (m.key(), m.version_id(), m.is_latest(), m.last_modified()));
+            for (version_key, id, latest, deleted_at) in versions.chain(markers) {
                 let version_key = version_key.and_then(|version_key| decode_key(version_key, encoded));
                 let version_key = version_key
                     .ok_or_else(|| self.invalid(OPERATION, prefix, "the key of a version is missing or cannot be decoded"))?;
                 let id = id.ok_or_else(|| self.invalid(OPERATION, prefix, "a version has no id"))?.to_owned();
                 // Without the field, Ebb takes the version for the current one, which it never purges.
-                found.push(Version { key: version_key, id, latest: latest.unwrap_or(true) });
+                let latest = latest.unwrap_or(true);
+                let deleted_at = deleted_at.and_then(|at| at.to_millis().ok()?.try_into().ok());
+                found.push(Version { key: version_key, id, latest, deleted_at });
             }
             if answer.is_truncated() != Some(true) {
                 return Ok(found);

@@ -23,7 +23,8 @@ pub struct ListedStack {
     pub legacy: bool,
 }
 
-/// The regions in which a stack has state, sorted. A legacy state is left out if the stack has a regional one in the same region.
+/// The regions in which a stack has state or only a journal with resources, sorted. A legacy state is left out if the stack has a
+/// regional one in the same region.
 pub async fn regions_of(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Result<Vec<ListedStack>, BucketError> {
     // The legacy key is in the same folder.
     let keys = keys_under(bucket, &format!("{prefix}/{stack}/")).await?;
@@ -38,6 +39,12 @@ pub async fn regions_of(bucket: &dyn Bucket, prefix: &str, stack: &str) -> Resul
         let region = object.and_then(|object| peek_region(&object.body).ok()?.text().map(str::to_owned));
         if region.is_none() || regions.iter().all(|listed| listed.region != region) {
             regions.push(ListedStack { stack: stack.to_owned(), region, key, legacy: true });
+        }
+    }
+    for region in crate::state_file::of_journal::regions(bucket, prefix, &keys).await? {
+        if regions.iter().all(|listed| listed.region.as_ref().is_some_and(|other| *other != region)) {
+            let key = StackKey::new(prefix, stack, &region).rollback_journal();
+            regions.push(ListedStack { stack: stack.to_owned(), region: Some(region), key, legacy: false });
         }
     }
     regions.sort_by(|a, b| a.region.cmp(&b.region));

@@ -6,6 +6,8 @@ mod after_end;
 mod end;
 mod legacy;
 #[doc(hidden)]
+pub mod of_journal;
+#[doc(hidden)]
 pub mod tree;
 
 pub use after_end::{delete_marker, write_retained};
@@ -31,7 +33,7 @@ const LEGACY_ETAG: &str = "ebb-legacy-etag";
 pub struct StateFile {
     pub key: StackKey,
     pub layout: Layout,
-    /// The ETag of that object, quotes included.
+    /// The ETag of that object, quotes included. Empty for a stack that has only a journal.
     pub etag: String,
     /// The ETag of the legacy object that this state is, or was moved from. That object lists nothing that no run has seen.
     pub legacy_etag: Option<String>,
@@ -72,9 +74,18 @@ pub struct Written {
     pub warnings: Vec<String>,
 }
 
-/// Reads a stack's state from the regional key, or else from the legacy key if that state belongs to the region. `None` if there
-/// is none. The caller of a regional state still has to call `StateDoc::check_region`.
+/// Reads a stack's state from the regional key, or else from the legacy key if that state belongs to the region. A stack with
+/// only a journal has an [empty one](of_journal). `None` if there is no stack. The caller of a regional state still has to call
+/// `StateDoc::check_region`.
 pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
+    if let Some(file) = read_stored(bucket, key).await? {
+        return Ok(Some(file));
+    }
+    let made = of_journal::read(bucket, key).await.map_err(|error| run_error(bucket.name(), &error))?;
+    Ok(made.map(|(file, _)| file))
+}
+
+async fn read_stored(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
     match get(bucket, &key.state()).await? {
         Some(object) => parsed(key, Layout::Regional, object).map(Some),
         None => read_legacy(bucket, key).await,
@@ -85,7 +96,13 @@ pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFil
 pub async fn read_only(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateDoc>> {
     match get(bucket, &key.state()).await? {
         Some(object) => StateDoc::parse_to_read(&object.body, Layout::Regional).map(Some),
-        None => Ok(read_legacy(bucket, key).await?.map(|file| file.doc)),
+        None => match read_legacy(bucket, key).await? {
+            Some(file) => Ok(Some(file.doc)),
+            None => {
+                let made = of_journal::read(bucket, key).await.map_err(|error| run_error(bucket.name(), &error))?;
+                Ok(made.map(|(file, journal)| file.doc.with_journal(&journal)))
+            }
+        },
     }
 }
 
@@ -132,7 +149,7 @@ pub async fn write_trimmed(
     file: &StateFile,
     body: Bytes,
 ) -> Result<Written, ChangeError> {
-    let expected = (file.layout == Layout::Regional).then_some(file.etag.as_str());
+    let expected = (file.layout == Layout::Regional && !file.is_of_journal()).then_some(file.etag.as_str());
     let mut metadata = file.before_teardown.as_ref().map(Deployment::metadata).unwrap_or_default();
     metadata.extend(file.deployed_at.map(|at| (DEPLOYED_AT.to_owned(), at.to_string())));
     metadata.extend(file.legacy_etag.clone().map(|etag| (LEGACY_ETAG.to_owned(), etag)));

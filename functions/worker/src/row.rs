@@ -4,6 +4,7 @@
 use ebb_core::cdkd::state::is_journal_id;
 use ebb_core::record::leftovers::LogGroup;
 use ebb_core::{Bucket, Code, Fate, Resource, Result, Row, Run, RunError, StackKey, Task, TaskOutcome, TaskResult};
+use ebb_store::state_file::StateFile;
 use ebb_store::{journal, state_file};
 
 use crate::Deps;
@@ -25,7 +26,10 @@ pub(crate) async fn read(
     if let Some(row) = read_part(bucket, key, logical_id, task).await.map_err(unread)? {
         return Ok(row);
     }
-    let file = state_file::read(bucket, key).await.map_err(unread)?.ok_or_else(|| {
+    // A journal does not stand in for a state that someone has deleted during the run.
+    let can_have_it =
+        |file: &StateFile| !file.is_of_journal() || is_journal_id(logical_id) || LogGroup::row(run, logical_id).is_some();
+    let file = state_file::read(bucket, key).await.map_err(unread)?.filter(can_have_it).ok_or_else(|| {
         // The resource does not count as deleted. The planner finds out that the state is missing, and stops the run.
         after(blank.clone(), 5_000).because(Code::StateNotFound, "the stack's state does not exist, so Ebb deletes nothing")
     })?;

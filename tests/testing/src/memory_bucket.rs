@@ -34,6 +34,7 @@ struct Content {
 /// A version, or a delete marker when it has no object.
 struct Stored {
     id: String,
+    deleted_at: Option<Millis>,
     object: Option<(Bytes, String, BTreeMap<String, String>)>,
 }
 
@@ -61,7 +62,7 @@ impl Content {
         if !versioned {
             versions.clear();
         }
-        versions.push(Stored { id, object });
+        versions.push(Stored { id, object, deleted_at: None });
     }
 
     fn put(&mut self, key: &str, versioned: bool, put: Put) -> String {
@@ -120,6 +121,8 @@ impl MemoryBucket {
         let mut content = self.content();
         if self.versioned {
             content.push(key, true, None);
+            let marker = content.keys.get_mut(key).and_then(|versions| versions.last_mut());
+            marker.into_iter().for_each(|marker| marker.deleted_at = Some(self.clock.now()));
         } else {
             content.keys.remove(key);
         }
@@ -199,7 +202,12 @@ impl Bucket for MemoryBucket {
         let content = self.content();
         let found = content.keys.iter().filter(|(key, _)| key.starts_with(prefix)).flat_map(|(key, versions)| {
             let newest_first = versions.iter().rev().enumerate();
-            newest_first.map(|(age, stored)| Version { key: key.clone(), id: stored.id.clone(), latest: age == 0 })
+            newest_first.map(|(age, stored)| Version {
+                key: key.clone(),
+                id: stored.id.clone(),
+                latest: age == 0,
+                deleted_at: stored.deleted_at,
+            })
         });
         Ok(found.collect())
     }
@@ -252,7 +260,10 @@ mod tests {
         bucket.raw_put("k", "one");
         bucket.raw_put("k", "two");
         assert_eq!(bucket.snapshot()["k"], "two");
-        assert_eq!(bucket.versions("k").await.unwrap(), [Version { key: "k".into(), id: "null".into(), latest: true }]);
+        assert_eq!(
+            bucket.versions("k").await.unwrap(),
+            [Version { key: "k".into(), id: "null".into(), latest: true, deleted_at: None }]
+        );
         bucket.delete("k", When::Always).await.unwrap();
         assert_eq!(bucket.versions("k").await.unwrap(), []);
     }

@@ -71,7 +71,7 @@ async fn stacks_in(place: &Place, reach: Reach, deps: &Deps) -> Result<Option<Ve
         (None, Reach::AllAccounts) => OpenPlace::of(place, None, "query", &deps.services, &deps.guardrails).await?.bucket,
         (None, Reach::OwnBucket) => return Ok(None),
     };
-    Ok(Some(trees(listed_states(deps.index.states(&*bucket, prefix, |_| false).await?, None))))
+    Ok(Some(trees(listed_states(deps.index.stacks(&*bucket, prefix).await?, None))))
 }
 
 fn today(stack: &StackAt, touched_at: Option<Millis>, trees: &[Tree]) -> Attention {

@@ -35,7 +35,7 @@ impl Stored {
         let (objects, keeps) = tokio::try_join!(objects_under(bucket, &folder), keys_under(bucket, &kept_folder))?;
         let runs = runs(&objects, &folder);
         let locks = objects.iter().map(|(key, _)| key).filter(|key| key.ends_with("/lock.json")).cloned().collect();
-        let states = deps.index.states_among(objects, bucket, &site.prefix, |_| false);
+        let states = deps.index.stacks_among(objects, bucket, &site.prefix);
         let (states, locks, keeps) = tokio::join!(states, read_all(site, locks), read_all(site, keeps));
         let (locks, keeps) = (locks?, keeps?);
         let mut stored = Stored {

@@ -63,6 +63,8 @@ pub struct Version {
     pub key: String,
     pub id: String,
     pub latest: bool,
+    /// For a delete marker: when the object was deleted.
+    pub deleted_at: Option<Millis>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

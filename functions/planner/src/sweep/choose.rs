@@ -89,11 +89,12 @@ pub(super) async fn select(
     let mut trees = trees(states.into_iter().map(|state| listed_state(state, location.select.due_tag.as_deref())).collect());
     let (picked, mut excluded) = pick(&trees, &location.select, sweep.timestamp);
     let candidates = Candidates { sweep, location, found, trees: &trees, bucket, deps };
-    candidates.report_lost_tags(&keys, &earlier.failures, &mut excluded).await;
+    let warnings = candidates.report_lost_tags(&keys, &earlier.failures, &mut excluded).await;
     let states = candidates.neighbours(&picked).await?;
     let bucket = &ReadOnce::of(bucket);
     let Compared { verdicts, claims, mut insides } = Candidates { bucket, ..candidates }.compare(&picked, &states).await;
     let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded }, claims, &earlier);
+    selection.warnings.extend(warnings);
     for chosen in &mut selection.chosen {
         let inside = insides.remove(&(chosen.stack.clone(), chosen.region.clone())).unwrap_or_default();
         chosen.lost_data = inside.lost_data;
@@ -118,7 +119,7 @@ async fn listing(bucket: &dyn Bucket, prefix: &str, deps: &Deps) -> Result<Listi
     let list = || async {
         let objects = objects_under(bucket, &format!("{prefix}/")).await?;
         let keys = objects.iter().map(|(key, _)| key.clone()).collect();
-        let states = deps.index.states_among(objects, bucket, prefix, |_| false).await;
+        let states = deps.index.stacks_among(objects, bucket, prefix).await;
         let busy = states.iter().find_map(|state| match &state.content {
             Content::Withheld(why) if why.run_result == RunResult::Error => Some(why.clone()),
             _ => None,

@@ -13,16 +13,27 @@ use super::claims::Candidates;
 use crate::retry::retry_transient;
 
 impl Candidates<'_> {
-    /// Lets these stacks need attention. `keys` are all objects under the prefix.
-    pub(super) async fn report_lost_tags(self, keys: &BTreeSet<String>, failures: &Failures, excluded: &mut [Excluded]) {
+    /// Lets these stacks need attention. `keys` are all objects under the prefix. Returns warnings about stacks that have only a
+    /// journal: they never had a state with tags, so nothing says whether the sweep is meant for them.
+    pub(super) async fn report_lost_tags(
+        self,
+        keys: &BTreeSet<String>,
+        failures: &Failures,
+        excluded: &mut [Excluded],
+    ) -> Vec<String> {
         let select = &self.location.select;
-        let untagged = Vec::from_iter(self.trees.iter().filter_map(|tree| Untagged::of(tree, select, self.sweep.timestamp)));
+        let untagged = self.trees.iter().filter_map(|tree| Untagged::of(tree, select, self.sweep.timestamp));
+        let (of_journals, untagged): (Vec<_>, Vec<_>) = untagged.partition(|stack| {
+            let key = StackKey::new(&self.location.prefix, &stack.tree.stack, &stack.tree.region);
+            !keys.contains(&key.state()) && !keys.contains(&key.legacy_state())
+        });
         let checks: Vec<_> = untagged.iter().map(|stack| self.lost_tags(stack, keys, failures)).collect();
         for (stack, why) in untagged.iter().zip(at_once(checks).await) {
             if let Some(why) = why {
                 stack.report(why, excluded);
             }
         }
+        of_journals.iter().map(Untagged::warning_of_journal).collect()
     }
 
     async fn lost_tags(self, stack: &Untagged<'_>, keys: &BTreeSet<String>, failures: &Failures) -> Option<LostTags> {

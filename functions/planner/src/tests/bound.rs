@@ -37,7 +37,8 @@ pub(super) struct World<'a> {
 pub(super) async fn finish(fixture: &Fixture, request: Value, world: World<'_>) -> RunRecord {
     fixture.wait(1_000).await;
     let mut run = run("S", REGION, request.clone());
-    run.run_id = run_id(&run.execution, fixture.deps.services.clock.now());
+    run.timestamp = fixture.deps.services.clock.now();
+    run.run_id = run_id(&run.execution, run.timestamp);
     let list = |field: &str| serde_json::from_value(request[field].clone()).unwrap_or_default();
     let run = Run {
         plan: request["plan"].as_str().map(str::to_owned),
@@ -355,4 +356,30 @@ async fn the_check_refuses_a_plan_that_is_missing_foreign_refused_or_unreadable(
 
     let answer = fixture.check(json!({"stack": "S", "confirm": "S", "plan": "../../Other/x"})).await;
     assert!(answer.fail.cause.unwrap().contains("`plan` must be the `plan.id`"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_plan_ends_when_the_state_of_its_stack_is_deleted() {
+    let (options, photos) = (json!({"deleteData": true}), json!({"Photos": plain(BUCKET, "photos")}));
+    for by in ["nobody", "Ebb", "cdkd"] {
+        let fixture = Fixture::new();
+        deploy(&fixture, "S", photos.clone());
+        let plan = dry_run(&fixture, options.clone(), World::default()).await;
+        fixture.wait(1_000).await;
+        let state = plan.run.key().state();
+        if by == "Ebb" {
+            assert_eq!(deleted(&bound(&fixture, &plan, options.clone(), World::default()).await), ["Photos"]);
+            fixture.fail(format!("VERSIONS {state}"), 9, BucketErrorKind::Denied);
+        } else if by == "cdkd" {
+            fixture.bucket.memory.raw_delete(&state);
+        }
+        deploy(&fixture, "S", photos.clone());
+        let mut record = bound(&fixture, &plan, options.clone(), World::default()).await;
+        if by != "nobody" {
+            assert_refused(&record, Refusal::PlanNotValid, "the stack was deleted after it");
+            let plan = dry_run(&fixture, options.clone(), World::default()).await;
+            record = bound(&fixture, &plan, options.clone(), World::default()).await;
+        }
+        assert_eq!(deleted(&record), ["Photos"], "{by}");
+    }
 }

@@ -220,7 +220,7 @@ async fn a_truncated_version_listing_without_a_new_marker_is_an_error() {
 }
 
 fn versions(count: usize) -> Vec<Version> {
-    (0..count).map(|n| Version { key: KEY.into(), id: format!("v{n}"), latest: false }).collect()
+    (0..count).map(|n| Version { key: KEY.into(), id: format!("v{n}"), latest: false, deleted_at: None }).collect()
 }
 
 // DeleteObjects answers 200 even if it refuses some keys.
@@ -230,7 +230,7 @@ async fn versions_are_deleted_in_batches_and_refused_ones_are_returned() {
         <Code>AccessDenied</Code></Error></DeleteResult>";
     let (bucket, replay) = bucket([answer(200, "<DeleteResult/>"), answer(200, SOME)]);
     let left = bucket.delete_versions(&versions(1001)).await.unwrap();
-    assert_eq!(left, [Version { key: KEY.into(), id: "v1000".into(), latest: false }]);
+    assert_eq!(left, [Version { key: KEY.into(), id: "v1000".into(), latest: false, deleted_at: None }]);
     let sent = replay.sent();
     assert_eq!(sent.iter().map(|sent| sent.body.matches("<VersionId>").count()).collect::<Vec<_>>(), [1000, 1]);
     assert!(bucket.delete_versions(&[]).await.unwrap().is_empty());

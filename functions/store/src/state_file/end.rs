@@ -50,7 +50,7 @@ pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFi
 
 /// The state at the end of a run. If the run has deleted it already, a legacy state that cannot be read is no error: it stays.
 pub(crate) async fn read_at_end(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
-    match super::read(bucket, key).await {
+    match super::read_stored(bucket, key).await {
         Err(error) if is_invalid_state(error.run_result) && matches!(bucket.get(&key.state()).await, Ok(None)) => Ok(None),
         read => read,
     }

@@ -77,6 +77,17 @@ impl Journal {
         !self.is_newer() && !self.creates().is_empty()
     }
 
+    /// The state of a stack that has only this journal: no resources, and the time of its last failed deployment. `None` if the
+    /// journal names no resource. Every release of cdkd reads this version. A teardown does not change what it is made of.
+    #[doc(hidden)]
+    pub fn empty_state(&self, key: &crate::StackKey) -> Option<String> {
+        let mut state = json!({"version": 2, "stackName": key.stack, "region": key.region, "resources": {}, "outputs": {}});
+        if let Some(at) = self.segments().iter().filter_map(|segment| segment["timestamp"].as_u64()).filter(|at| *at > 0).max() {
+            state["lastModified"] = at.into();
+        }
+        self.has_creates().then(|| format!("{state:#}"))
+    }
+
     /// Whether a newer cdkd wrote it. Ebb then deletes nothing that it records, and never rewrites it.
     pub fn is_newer(&self) -> bool {
         self.0.get("journalVersion").is_some_and(|version| version.as_u64().is_none_or(|version| version > NEWEST_VERSION))
