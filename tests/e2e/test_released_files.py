@@ -9,7 +9,7 @@ DIGESTS = {
     "cfb42a1": "ca35ed3bda033bf4e399313950330629",
     "d5b45fc": "b3d18976dbef1676424747a073fc66bb",
     "1f67e34": "a26c98a4f493c7ec0f2d8be538754e50",
-    "2b5cde8": "b1932315e4dafde3995cbf5d56b1e2ac",
+    "2b5cde8": "78cc19a70603799365c4923353d45a22",
 }
 
 

@@ -32,7 +32,8 @@ def offers(text):
     found = set(re.findall(r"^  ([a-z][a-z-]*)", commands, re.M))
     for entry in re.findall(r"^(?:  -\w, --|      --|  [<\[]).*\n(?: {8,}.*\n)*", text, re.M):
         short, name, value = re.match(r" *(?:(-\w), )?(\S+)( <)?", entry).groups()
-        name = name if name.startswith("--") else "argument"
+        name, optional, _ = name.partition("[=") if name.startswith("--") else ("argument", "", "")
+        found |= {f"{name}: takes a value after ="} if optional else set()
         notes = re.findall(r"\[(env|default|possible values): ([^\]]*)\]", " ".join(entry.split()))
         found |= {name + " VALUE" * bool(value), *([f"{name}: {short}"] if short else [])}
         found |= {f"{name}: {note} {one}" for note, values in notes for one in values.split(", ") if " " not in values.replace(", ", "")}
@@ -59,6 +60,7 @@ def test_a_command_takes_what_it_took(release, words, tmp_path):
 
 def test_no_command_or_flag_of_the_help_is_overlooked():
     assert len([key for key in HELP if key[0] == "1f67e34"]) == 18
+    assert len([key for key in HELP if key[0] == "2b5cde8"]) == 24 and "--only-leftovers" in offers(HELP["2b5cde8", "sweep "])
     for text in HELP.values():
         assert {one.split()[0].rstrip(":") for one in offers(text)} >= set(re.findall(r"^ {2,6}(?:-\w, )?(--[a-z-]+)", text, re.M))
     some = {"--exclude VALUE", "--replace", "--yes: -y", "--timezone: default UTC", "--app-name: env EBB_APP="}

@@ -66,7 +66,8 @@ def test_every_parameter_takes_the_values_that_it_took(release: str, part: str) 
         assert [value for value in values if not is_allowed(str(value), now[name])] == [], name
         if "AllowedPattern" in then and name not in ("EventAccounts", "AllowedRegions", "AppRegion", "RoleName", "DenyTypes"):
             # DenyOptions takes one more option.
-            assert TEMPLATES[part]["Parameters"][name]["AllowedPattern"].replace("|onlyLeftovers", "") == then["AllowedPattern"], name
+            pattern = TEMPLATES[part]["Parameters"][name]["AllowedPattern"]
+            assert pattern.replace("|onlyLeftovers", "") == then["AllowedPattern"].replace("|onlyLeftovers", ""), name
 
 
 @pytest.mark.parametrize(("name", "allowed", "refused"), [

@@ -9,6 +9,11 @@ mod release_1f67e34 {
     include!("../released/1f67e34/api.rs.in");
 }
 
+#[allow(warnings, clippy::all, reason = "generated")]
+mod release_2b5cde8 {
+    include!("../released/2b5cde8/api.rs.in");
+}
+
 #[test]
 fn the_api_of_every_release_is_included() -> std::io::Result<()> {
     let mut recorded = 0;

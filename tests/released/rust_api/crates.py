@@ -103,7 +103,7 @@ class Api:
     def name(self, crate: Crate, number: int) -> str:
         """A path for a type or trait in a signature. `_` if the tests cannot name it."""
         place = crate.definitions.get(str(number), {"path": [crate.name]})["path"]
-        if place[0].startswith("aws_sdk_") and place[0] not in CLIENTS:
+        if (place[0].startswith("aws_sdk_") and place[0] not in CLIENTS) or place[0] == "globset":
             return "_"
         if place[0] not in self.crates:
             home = CRATES.get(place[0], place[0])

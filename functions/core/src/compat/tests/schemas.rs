@@ -59,8 +59,11 @@ fn the_schemas_name_every_field_that_a_release_wrote() {
             output => (output, "teardown-output.schema.json"),
         };
         let offered = offered(&today(schema));
-        // An input for the next teardown has a schema of its own.
-        for (path, _) in leaves(value).into_iter().filter(|(path, _)| !path.iter().any(|name| name == "input")) {
+        // An input for the next teardown has a schema of its own, and so has what a choice sets. The kinds of warnings are values.
+        for (path, _) in leaves(value)
+            .into_iter()
+            .filter(|(path, _)| !path.iter().any(|name| ["input", "set", "warningKinds"].contains(&name.as_str())))
+        {
             let field: String =
                 path.iter().filter(|name| name.parse::<usize>().is_err()).map(|name| format!(".{name}")).collect();
             assert!(offered.contains(&field), "{schema} lacks {field} of {file}");

@@ -1,0 +1,211 @@
+"""Repeats the executions, commands and calls that are new in 0.2.0, in their order and on the same stacks.
+
+Every field of a recording must be there with the same value. Only IDs, times and sentences for people may differ.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+import released_stacks as stacks
+from app import ARTIFACTS, REGION, App
+from emulator import Emulator, seed, until
+from emulator.command import Command
+from emulator.seed.defaults import database_instance
+from released_stacks import LONG_AGO
+from test_released import RELEASED, UNIQUE, differences, ending, load
+from test_released_command import steady, without_one_field
+
+RELEASE = "2b5cde8"
+OUTPUTS, CALLS = (load(RELEASE, f"command/{name}.json") for name in ("outputs", "calls"))
+EXECUTIONS, NOTIFICATIONS = (
+    {path.stem: json.loads(path.read_text()) for path in (RELEASED / RELEASE / folder).iterdir()} for folder in ("executions", "notifications"))
+RECORDED = (
+    {f"command {name}": {"exitCode": one["exitCode"], "lines": one["lines"]} for name, one in OUTPUTS.items()}
+    | {f"call {name}": one["reply"] for name, one in CALLS.items()}
+    | {f"execution {name}": ending(one) for name, one in EXECUTIONS.items()}
+    | {f"notification {name}": one for name, one in NOTIFICATIONS.items()}
+)
+# Parts of names that come from chance or from the clock.
+RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z")
+TIMES = {"createdBefore", "endedAt", "expectedLastModified"}
+
+
+def comparable(value, name=""):
+    if isinstance(value, dict):
+        return {key: comparable(member, key) for key, member in value.items()}
+    if isinstance(value, list):
+        items = [comparable(item) for item in value]
+        # The teardowns of a sweep end in any order.
+        return sorted(items, key=lambda run: (run.get("stack", ""), run.get("sweep", ""))) if name == "runs" else items
+    if name in TIMES | {"described"}:
+        return type(value).__name__
+    return RANDOM.sub("", value) if isinstance(value, str) else value
+
+
+def missed(then, now):
+    return list(differences(comparable(steady(then)), comparable(steady(now))))
+
+
+class Replay:
+    """`found` has today's answer for each recording, and `ids` today's ID for each recorded one."""
+
+    def __init__(self, app, ebb):
+        self.app, self.ebb, self.ids, self.found = app, ebb, {}, {}
+
+    def todays(self, recorded):
+        return json.loads(UNIQUE.sub(lambda found: self.ids.get(found[0], found[0]), json.dumps(recorded)))
+
+    def executions(self, *names):
+        for name in names:
+            then = EXECUTIONS[name]
+            machine = "SweepStateMachineArn" if ":ebb-sweep:" in then["executionArn"] else "TeardownStateMachineArn"
+            now = self.app.emulator.wait(self.app.emulator.start(self.app.outputs[machine], self.todays(then["input"]), name))
+            self.found[f"execution {name}"] = now
+            self.ids |= {then["output"][key]: now["output"][key] for key in ("runId", "sweepId") if key in then.get("output", {})}
+            if name in NOTIFICATIONS:
+                self.found[f"notification {name}"] = self.app.notification(now["executionArn"])
+
+    def commands(self, *names):
+        for name in names:
+            ran = self.ebb(*OUTPUTS[name]["arguments"])
+            self.found[f"command {name}"] = {"exitCode": ran.code, "lines": [json.loads(line) for line in ran.out.splitlines()]}
+
+    def call(self, name, **payload):
+        self.found[f"call {name}"] = self.app.emulator.invoke(CALLS[name]["function"], self.todays(CALLS[name]["payload"]) | payload)
+        return self.found[f"call {name}"].get("answer")
+
+
+def needed(app, name, user, **fields):
+    """A stack with a queue, and another one whose parameter names that queue."""
+    stack, other = seed.StackBuilder(app.emulator, name), seed.StackBuilder(app.emulator, user)
+    queue = stack.arn(seed.queue(stack, "Jobs"))
+    stack.rows["Jobs"]["properties"]["Tags"] = [{"Key": key, "Value": value} for key, value in stacks.TAGS.items()]
+    stack.write(**fields)
+    other.rows[seed.parameter(other, "Setting")]["properties"]["Value"] = queue
+    seed.parameter(other, "Other")
+    stacks.written(other)
+
+
+def guarded(app, name):
+    stack = seed.StackBuilder(app.emulator, name)
+    seed.table(stack, "Orders", protected=True)
+    stacks.written(stack, lastModified=LONG_AGO)
+
+
+def plans(app, replay):
+    bound, effects = seed.StackBuilder(app.emulator, "OldBound"), seed.StackBuilder(app.emulator, "OldEffects")
+    seed.parameter(bound, "Setting")
+    seed.table(bound, "Carts")
+    seed.table(bound, "Archive", deletionPolicy="Retain")
+    stacks.written(bound)
+    replay.executions("plan", "beyond-plan", "plan-not-valid", "bound", "not-found-with-leftovers")
+    database_instance(effects)
+    seed.function(effects, "Api", seed.role(effects, "Role"))
+    seed.table(effects, "Orders", protected=True)
+    seed.bucket(effects, "Uploads", objects=1)
+    seed.key(effects, "Key")
+    stacks.written(effects)
+    replay.executions("effects")
+
+
+def refusals(app, replay):
+    needed(app, "OldNeeded", "OldNeeds")
+    for name in ("OldKept", "OldLocked"):
+        stacks.plain(app, name)
+    replay.executions("needed")
+    replay.commands("plan-goes-with", "destroy-needed", "destroy-slip", "destroy-several")
+    # The recorded date does not stay in the future.
+    arguments = OUTPUTS["keep-several"]["arguments"]
+    arguments[arguments.index("--until") + 1] = (datetime.now(UTC) + timedelta(days=30)).strftime("%Y-%m-%d")
+    replay.commands("keep-several")
+    replay.executions("kept")
+    replay.commands("release-several")
+    stacks.lock(app, "OldLocked")
+    replay.executions("locked", "locked-dry-run")
+    waiting = app.start({"stack": "OldLocked", "region": REGION, "confirm": "OldLocked", "lockWait": 600})
+    until(lambda: replay.call("wait", execution=waiting))
+    app.emulator.client("stepfunctions").stop_execution(executionArn=waiting)
+    app.emulator.wait(waiting)
+
+
+def leftovers(app, replay):
+    left, database, typed, data, keys = (
+        seed.StackBuilder(app.emulator, name) for name in ("OldLeft", "OldLeftDatabase", "OldLeftTyped", "OldData", "OldKeys"))
+    seed.function(left, "Api", seed.role(left, "Role"))
+    app.emulator.client("logs").create_log_group(logGroupName="/aws/lambda/OldLeft-Api")
+    seed.table(left, "Named")
+    for stack, table in ((left, "Archive"), (left, "Dismissed"), (typed, "Archive"), (data, "Orders")):
+        seed.table(stack, table, deletionPolicy="Retain")
+    database_instance(database)
+    data.rows["Orders"]["properties"]["SSESpecification"] = {"SSEEnabled": True, "KMSMasterKeyId": keys.arn(seed.key(keys, "Key"))}
+    keys.rows["Key"]["properties"]["Tags"] = [{"Key": "owner", "Value": stacks.TAGS["owner"]}]
+    for stack in (left, database, typed, data, keys):
+        stacks.written(stack)
+    for stack in (left, database, typed, data, keys):
+        assert app.tear_down(stack.name, **{"retainResources": ["Named"]} if stack is left else {})["status"] == "SUCCEEDED"
+    replay.commands("leftovers-dismiss", "leftovers", "leftovers-hidden", "leftovers-accounts")
+    replay.call("leftovers")
+    replay.call("dismiss")
+    replay.executions("leftovers-too-young", "leftovers-dry-run", "leftovers")
+    replay.commands("leftovers-delete")
+    replay.executions("leftovers-sweep")
+
+
+def sweeps(app, replay):
+    stacks.plain(app, "OldSwept-goes", lastModified=LONG_AGO)
+    guarded(app, "OldSwept-guarded")
+    needed(app, "OldSwept-needed", "OldStays", lastModified=LONG_AGO)
+    replay.executions("sweep-plan")
+    replay.call("sweep-plan")
+    later = stacks.plain(app, "OldSwept-later", lastModified=LONG_AGO)
+    replay.executions("sweep-bound", "sweep-plan-not-valid", "sweep-retained-not-allowed")
+    held = app.hold_delete(later, "Setting")
+    sweep = app.emulator.start(app.outputs["SweepStateMachineArn"], {"name": "held", "confirm": "held", "select": {"stacks": [later.name]}})
+    held.wait()
+    replay.call("sweep-choice", execution=sweep)
+    held.release()
+    app.emulator.wait(sweep)
+
+
+def morning(app, replay):
+    guarded(app, "OldNight-fails")
+    stacks.plain(app, "OldNight-goes", lastModified=LONG_AGO)
+    assert replay.ebb("schedule", "add", "old-night", "OldNight-*", "--older-than", "3d", "--when", "cron(0 22 29 2 ? *)", "--yes").code == 0
+    app.emulator.wait(app.emulator.fire_schedule("old-night", "ebb"))
+    stacks.plain(app, "OldNight-next", lastModified=LONG_AGO)
+    replay.commands("history", "history-failed", "list", "list-accounts", "report-sweep-by-name")
+    replay.call("history")
+    replay.commands("schedule-show", "schedule-disable", "schedule-replace", "schedule-enable", "schedule-add-leftovers")
+    replay.call("installation")
+
+
+@pytest.fixture(scope="module")
+def replay(tmp_path_factory):
+    with Emulator(wait_scale=0.02) as emulator:
+        app = App.deployed(emulator, **stacks.PARAMETERS | {"AllowDeleteRetained": "OldLeft*"})
+        stacks.other_bucket(app)
+        replay = Replay(app, Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path_factory.mktemp("home")))
+        for scene in (plans, refusals, leftovers, sweeps, morning):
+            scene(app, replay)
+        yield replay
+
+
+def test_every_recording_is_answered_as_it_was(replay):
+    assert replay.found.keys() == RECORDED.keys()
+    assert [f"{name}: {one}" for name, then in RECORDED.items() for one in missed(then, replay.found[name])] == []
+
+
+def test_the_stored_schedule_is_what_the_same_command_writes(replay):
+    then = load(RELEASE, "schedules.json")["tidy"]
+    now = replay.app.emulator.client("scheduler").get_schedule(Name=then["Name"], GroupName="ebb")
+    assert json.loads(now["Target"]["Input"]) == json.loads(then["Target"]["Input"])
+
+
+def test_the_comparison_notices_the_loss_of_any_field_of_a_command():
+    for then in (one["lines"] for one in OUTPUTS.values()):
+        assert missed(then, then) == [] and [less for less in without_one_field(then) if not missed(then, less)] == []
