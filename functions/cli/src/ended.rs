@@ -1,13 +1,13 @@
 //! How an execution ended. The command passes the app's JSON on as it is, so that members of a newer app reach a program.
 
 use ebb_core::base::text;
-use ebb_core::compat::words;
+use ebb_core::compat::{self, words};
 use ebb_core::tell::notification::{Finished, notification};
 use ebb_core::{RunOutput, RunResult};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::error::ExitCode;
+use crate::error::{Error, ExitCode, Result};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Ended {
@@ -42,18 +42,31 @@ impl Ended {
         self.json["result"] == result.name()
     }
 
+    /// The end of a dry run, unless it has succeeded with a plan that this release cannot read. That would look like a plan with
+    /// nothing to do.
+    pub(crate) fn into_plan<T: DeserializeOwned>(self) -> Result<Ended> {
+        if self.exit_code() != 0 || RunResult::from_name(&self.result()).is_some() && self.whole::<T>().is_some() {
+            return Ok(self);
+        }
+        Err(Error::new("nothing was changed: the plan cannot be read, so install Ebb and this command from one release"))
+    }
+
     /// The members that this release knows. A result that it does not know reads as `Error`.
     pub(crate) fn read<T: DeserializeOwned + Default>(&self) -> T {
+        let json = &self.json;
+        let in_short = || json!({"result": json["result"], "exitCode": json["exitCode"], "message": json["message"]});
+        self.whole().or_else(|| serde_json::from_value(in_short()).ok()).unwrap_or_default()
+    }
+
+    fn whole<T: DeserializeOwned>(&self) -> Option<T> {
         let mut json = self.json.clone();
-        json["result"] = json!(RunResult::from_name(&self.result()).unwrap_or_default());
         // An older app has its causes only in words.
         if let Ok(mut output) = serde_json::from_value::<RunOutput>(json.clone()) {
             words::complete_output(&mut output);
             json["refusal"] = json!(output.refusal);
             json["warningKinds"] = json!(output.warning_kinds);
         }
-        let in_short = json!({"result": json["result"], "exitCode": json["exitCode"], "message": json["message"]});
-        serde_json::from_value(json).or_else(|_| serde_json::from_value(in_short)).unwrap_or_default()
+        compat::output(&json.to_string(), self.json["execution"].as_str().unwrap_or_default())
     }
 }
 
@@ -79,6 +92,15 @@ mod tests {
         let newer = ended("FAILED", r#"{"result": "Novel", "exitCode": 2, "message": "why", "left": 7}"#);
         assert_eq!((newer.result().as_str(), newer.exit_code()), ("Novel", 2));
         assert_eq!(newer.read::<RunOutput>().message, "why");
+    }
+
+    #[test]
+    fn a_plan_that_cannot_be_read_is_no_success() {
+        let plan = |json: Value| Ended::new(json, "e").into_plan::<RunOutput>().map(|plan| plan.exit_code()).ok();
+        assert_eq!(plan(json!({"result": "DryRun", "exitCode": 0, "plan": {"resources": 1}, "novel": 7})), Some(0));
+        assert_eq!(plan(json!({"result": "Novel", "exitCode": 2, "left": 7})), Some(2));
+        assert_eq!(plan(json!({"result": "DryRun", "exitCode": 0, "plan": {"guarded": 1}})), None);
+        assert_eq!(plan(json!({"result": "Novel", "exitCode": 0})), None);
     }
 
     #[test]

@@ -94,7 +94,7 @@ async fn plan(request: &Value, app: &App, screen: &Screen) -> Result<Ended> {
     execution.start(app).await?;
     let ended = execution.wait(app, async || progress.look().await).await?;
     screen.line("");
-    Ok(ended)
+    ended.into_plan::<SweepOutput>()
 }
 
 /// The exit code of the sweep that would follow a dry run.

@@ -70,6 +70,7 @@ impl Route {
             }
             Route::ByEvent(sender) => sender.plan(&request).await?,
         };
+        let ended = ended.into_plan::<RunOutput>()?;
         let output: RunOutput = ended.read();
         let planned = match self {
             _ if output.result != RunResult::DryRun => Ok(None),

@@ -8,12 +8,12 @@ use crate::base::refusal::{Choice, Locked, Refusal, UsedBy, with_choices};
 use crate::base::text;
 
 macro_rules! results {
-    ($($(#[$attribute:meta])? $name:ident, $exit_code:literal, $outcome:literal, $meaning:literal, $next_step:literal;)*) => {
+    ($($(#[$attribute:meta])* $name:ident, $exit_code:literal, $outcome:literal, $meaning:literal, $next_step:literal;)*) => {
         /// The result of a run, or the error name it failed with.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, Default, derive_more::Display)]
         #[cfg_attr(test, derive(schemars::JsonSchema))]
         pub enum RunResult {
-            $($(#[$attribute])? $name,)*
+            $($(#[$attribute])* $name,)*
         }
 
         impl RunResult {
@@ -74,7 +74,8 @@ results! {
     Refused, 1, "refused", "deletion protection, data or a guardrail stopped the teardown", "do what the message says, or let Ebb's owner change the parameter that it names";
     LockHeld, 1, "refused", "someone else holds the stack's lock", "wait for its owner, or do what the message says if the owner does not run any more";
     LockError, 1, "failed", "the lock could not be read or written", "fix what the message names, then start again";
-    #[default] Error, 1, "failed", "Internal error. See the message and the function's log.", "read the message, then start again: the keeper settles the run";
+    // The result of a newer release reads as this one.
+    #[default] #[serde(other)] Error, 1, "failed", "Internal error. See the message and the function's log.", "read the message, then start again: the keeper settles the run";
 }
 
 impl RunResult {

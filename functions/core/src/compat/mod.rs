@@ -17,6 +17,7 @@ mod tests;
 pub mod words;
 
 pub use crate::old_paths::of_compat::*;
-pub(crate) use read::output;
+#[doc(hidden)]
+pub use read::output;
 pub use read::{group, selection};
 pub use request_id::earlier_response_key;

@@ -1,6 +1,7 @@
 //! The two promises to the users of a release, on what the releases in `tests/released` wrote.
 
 mod answers;
+mod closed;
 mod forms;
 mod requests;
 mod schemas;

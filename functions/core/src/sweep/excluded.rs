@@ -59,6 +59,10 @@ pub enum Problem {
     NeedsTeardown,
     /// It meets every condition, but the sweep has `deleteRetained`, and the parameter `AllowDeleteRetained` does not name it.
     RetainedNotAllowed,
+    /// A problem that only a newer release knows.
+    #[serde(other)]
+    #[cfg_attr(test, schemars(skip))]
+    Unknown,
 }
 
 impl Problem {
@@ -85,6 +89,7 @@ impl Problem {
             Problem::RetainedNotAllowed => {
                 "let Ebb's owner add the stack to the parameter AllowDeleteRetained, or sweep it without deleteRetained"
             }
+            Problem::Unknown => "do what the reason says",
         }
     }
 }

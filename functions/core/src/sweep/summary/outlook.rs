@@ -21,6 +21,7 @@ pub enum Outlook {
     /// It would stay for a lock, or for a stack that is not deleted.
     Waits,
     /// It was chosen, but its resources were not checked.
+    #[serde(other)]
     Unchecked,
 }
 

@@ -84,10 +84,11 @@ pub struct StackPlan {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(untagged)]
 pub enum StackEnd {
-    /// The result of its teardown.
-    Teardown(RunResult),
+    // It is tried first, because every text is a `RunResult`.
     /// There is no result of a teardown.
     NoResult(NoResult),
+    /// The result of its teardown.
+    Teardown(RunResult),
 }
 
 /// Why a stack has no result of a teardown.

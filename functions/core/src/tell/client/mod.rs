@@ -1,7 +1,8 @@
 //! What the command `ebb` and the app say to each other, besides the inputs and outputs of executions. The function `{app}-query`
 //! answers questions and changes no stack. `{app}-operator` takes the requests that keep, release and unlock one.
 //!
-//! The command and the app are updated separately: add members, with a default, and rename none.
+//! The command and the app are updated separately: add members, with a default, and rename none. A member keeps the
+//! values that it has in 0.2.0, whose command refuses others. Today's command accepts values that it does not know.
 
 mod dismiss;
 mod history;

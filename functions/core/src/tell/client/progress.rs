@@ -30,6 +30,7 @@ pub struct ResourceProgress {
     /// Only in a dry run.
     pub construct_path: Option<String>,
     /// `Waiting` also during its preflight check.
+    #[serde(deserialize_with = "crate::base::json::or_default")]
     pub status: Status,
     /// How long its delete has taken, or takes so far.
     pub ms: Option<Millis>,

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::base::page::count;
 use crate::record::leftovers::Entry;
 use crate::request::{check_location, check_stack, check_target};
 use crate::sweep::select::Excluded;
@@ -102,6 +103,7 @@ pub struct Concurrency {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "SentLeftovers")]
 pub struct Leftovers {
     /// The newest first.
     pub leftovers: Vec<Leftover>,
@@ -109,6 +111,24 @@ pub struct Leftovers {
     pub more: usize,
     /// Why lists are missing.
     pub errors: Vec<String>,
+}
+
+/// An entry of a kind that only a newer release knows must not hide the others.
+#[derive(Deserialize)]
+struct SentLeftovers {
+    leftovers: Vec<serde_json::Value>,
+    more: usize,
+    errors: Vec<String>,
+}
+
+impl From<SentLeftovers> for Leftovers {
+    fn from(SentLeftovers { leftovers: sent, more, mut errors }: SentLeftovers) -> Self {
+        let leftovers = Vec::from_iter(sent.iter().filter_map(|one| Leftover::deserialize(one).ok()));
+        if let unread @ 1.. = sent.len() - leftovers.len() {
+            errors.push(format!("only a newer `ebb` can read {}", count(unread, "leftover")));
+        }
+        Leftovers { leftovers, more, errors }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

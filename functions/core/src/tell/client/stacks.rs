@@ -121,6 +121,9 @@ pub enum Standing {
     },
     /// A teardown has deleted a part of it.
     DeletedInPart,
+    /// What only a newer release knows.
+    #[serde(other)]
+    Unknown,
 }
 
 /// A stack in one region.

@@ -13,6 +13,10 @@ pub enum Starts {
     Teardown,
     #[display("sweep")]
     Sweep,
+    /// A machine that only a newer release has.
+    #[serde(other)]
+    #[display("unknown")]
+    Unknown,
 }
 
 impl Starts {

@@ -9,8 +9,6 @@ use crate::RunResult;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Attention {
-    /// It needs attention.
-    Open,
     /// A sweep has left the stack whole, because someone has decided that since the choice.
     Spared,
     /// This later run has succeeded.
@@ -23,6 +21,9 @@ pub enum Attention {
     DeployedAgain,
     /// None of the stacks that a sweep has left needs attention.
     Settled,
+    /// It needs attention. So does what only a newer release knows.
+    #[serde(other)]
+    Open,
 }
 
 impl Attention {

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::Place;
-use crate::base::json::is_default;
+use crate::base::json::{is_default, or_default};
 use crate::record::Counts;
 use crate::sweep::select::Excluded;
 use crate::sweep::summary::StackReport;
@@ -69,9 +69,10 @@ impl Position {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum RunKind {
-    #[default]
-    Teardown,
     Sweep,
+    #[default]
+    #[serde(other)]
+    Teardown,
 }
 
 /// A teardown or a sweep. Its texts are display-safe.
@@ -98,6 +99,7 @@ pub struct HistoryRun {
     #[serde(default, skip_serializing_if = "is_default")]
     pub only_leftovers: bool,
     /// `None` if the execution does not show it.
+    #[serde(default, deserialize_with = "or_default")]
     pub started_by: Option<StartedBy>,
     pub started_at: Millis,
     /// `None` while it runs, as is `result`.
@@ -178,6 +180,7 @@ pub struct LeftStack {
     /// What a request for the stack says of its place. `None` if the sweep has several places in its account.
     pub place: Option<Place>,
     /// What its commands are made from.
+    #[serde(default, deserialize_with = "or_default")]
     pub entry: Option<SweepEntry>,
 }
 
