@@ -31,6 +31,8 @@ def checked(app: str, installed: Settings, given: Settings) -> Settings:
         return settings
     if values.get("ScheduleNoticeHours", "0") != "0" and values.get("ScheduleStarts") != "sweep":
         refuse("only a sweep can announce what it will delete: add ScheduleNoticeHours=0")
+    if not is_on(installed) and values.get("ScheduleInput", NO_INPUT) == NO_INPUT:
+        refuse("the schedule has no input, so each start would fail: add ScheduleInput, or ScheduleState=DISABLED until you have one")
     try:
         reply = ask(app, "checkSchedule", values | stand_ins(installed, given))
     except NoAnswer:
@@ -45,15 +47,13 @@ def refuse(why: str) -> None:
 
 
 def stand_ins(installed: Settings, given: Settings) -> Settings:
-    """Stand-ins for the parts that must not fail this command, so that a script can repeat its values or set them one by one.
+    """Stand-ins for the parts that must not fail this command, so that a script can repeat its values.
 
-    Nobody has checked a schedule that was off. So it is new as a whole when it is switched on, except for an input that is still to come.
+    Nobody has checked a schedule that was off. So it is new as a whole when it is switched on.
     """
-    changed = changes(installed, given)
-    new = changed if is_on(installed) else set(NAMES)
-    awaits_input = "ScheduleInput" not in changed and installed.get("ScheduleInput", NO_INPUT) == NO_INPUT
+    new = changes(installed, given) if is_on(installed) else set(NAMES)
     time = {} if new & ANY_TIME.keys() else ANY_TIME
-    request = {} if new & ANY_REQUEST.keys() and not awaits_input else ANY_REQUEST
+    request = {} if new & ANY_REQUEST.keys() else ANY_REQUEST
     return time | request
 
 

@@ -10184,6 +10184,9 @@ Resources:
         - Ref: AWS::NoValue
     Condition: BusHasOldId
 Outputs:
+  EbbVersion:
+    Description: The version of Ebb that is installed
+    Value: 0.3.0
   DashboardName:
     Description: The CloudWatch dashboard for operators. The one for viewers has the same name without -operate
     Value:

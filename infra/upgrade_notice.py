@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from aws import AwsError, aws, outputs, parameters
+from compat.installer import FIRST, VERSION_OUTPUT
 
 PAGE = "upgrading.md"
 # An account can have millions of schedules.
@@ -26,8 +27,11 @@ def print_notice(stack: dict[str, Any], installed_release: str, release: Path) -
     if not (release / PAGE).exists():
         return
     installed = parameters(stack)
-    known = entries(installed_page(installed), installed_release)
-    new = [entry for entry in entries((release / PAGE).read_text(encoding="utf-8"), installed_release) if entry not in known]
+    page = installed_page(installed)
+    # A build from between two releases has the version of the later one, so only its page says which entries it has.
+    since = FIRST if page and VERSION_OUTPUT in outputs(stack) else installed_release
+    known = entries(page, since)
+    new = [entry for entry in entries((release / PAGE).read_text(encoding="utf-8"), since) if entry not in known]
     if not new:
         return
     schedules = schedules_of(stack)

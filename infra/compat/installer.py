@@ -13,7 +13,8 @@ Stack = dict[str, Any]
 Settings = dict[str, str]
 
 FIRST, SECOND, THIRD = "cfb42a1", "d5b45fc", "0.1.0"
-# All three call themselves 0.1.0, so a stack output that each one added tells them apart. The newest comes first.
+VERSION_OUTPUT = "EbbVersion"
+# Releases before 0.3.0 lack that output, so one that each of them added tells them apart. 0.2.0 added none. The newest comes first.
 ADDED_OUTPUT = {THIRD: "PipelinePolicyArn", SECOND: "SegmentStateMachineArn", FIRST: "DriveStateMachineArn"}
 SWITCH = "CompatibleWith"
 # What an installation of cfb42a1 needs to behave as before: its names and values, its bus, and no clean-up of records and reports.
@@ -26,9 +27,9 @@ def take_bucket(words: list[str]) -> str | None:
 
 
 def installed_release(stack: Stack | None) -> str | None:
-    """The release of an installed app; THIRD stands for the later ones, too. None if no deployment of the stack has succeeded."""
-    names = outputs(stack or {})
-    return next((release for release, output in ADDED_OUTPUT.items() if output in names), None)
+    """The release of an installed app; THIRD stands for 0.2.0, too. None if no deployment of the stack has succeeded."""
+    names: Settings = outputs(stack or {})
+    return names.get(VERSION_OUTPUT) or next((release for release, output in ADDED_OUTPUT.items() if output in names), None)
 
 
 def app_settings(stack: Stack | None, given: Settings, *, old_form: bool) -> Settings:

@@ -42,14 +42,15 @@ def test_a_time_that_is_past_fails_only_the_command_that_sets_it(emulator: Emula
     assert "Next start: " in succeeded(configure(f"ScheduleExpression={FUTURE}"))
 
 
-def test_the_time_can_be_set_before_the_input(emulator: Emulator, configure: Run) -> None:
+def test_a_schedule_is_switched_on_only_as_a_whole(emulator: Emulator, configure: Run) -> None:
     App.deployed(emulator)
-    assert "never starts" in refused(configure(f"ScheduleExpression={PAST}"))
-    printed = succeeded(configure(f"ScheduleExpression={FUTURE}"))
-    assert "Warning: the schedule's input is not valid" in printed and described(emulator)["ScheduleExpression"] == FUTURE
-    assert "add ScheduleNoticeHours=0" in refused(configure("ScheduleNoticeHours=24"))
-    succeeded(configure("ScheduleStarts=sweep"))
-    assert "Next start: " in succeeded(configure(f"ScheduleInput={SWEEP}"))
+    assert "never starts" in refused(configure(f"ScheduleExpression={PAST}", f"ScheduleInput={DRY_RUN}"))
+    assert "add ScheduleInput, or ScheduleState=DISABLED" in refused(configure(f"ScheduleExpression={FUTURE}"))
+    assert described(emulator)["ScheduleExpression"] == ""
+    succeeded(configure(f"ScheduleExpression={FUTURE}", "ScheduleState=DISABLED"))
+    assert "has no input" in refused(configure("ScheduleState=ENABLED"))
+    assert "add ScheduleNoticeHours=0" in refused(configure("ScheduleState=ENABLED", "ScheduleNoticeHours=24", f"ScheduleInput={DRY_RUN}"))
+    assert "Next start: " in succeeded(configure("ScheduleState=ENABLED", f"ScheduleInput={SWEEP}"))
     assert "the input is empty" in refused(configure("ScheduleInput={}")) and described(emulator)["ScheduleInput"] == SWEEP
 
 

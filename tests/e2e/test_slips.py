@@ -54,5 +54,6 @@ def test_a_second_exclusion_without_a_comma_is_refused_and_with_one_it_stays(ebb
     demo, staging, old = (with_tables(title, "Orders") for title in ("SlipDemo", "SlipStaging", "SlipOld"))
     assert ebb("sweep", "--exclude", demo.name, staging.name, "--yes").code == 1
     assert ebb("sweep", "Slip*", "--exclude", demo.name, staging.name, "--yes").code == 1
+    assert ebb("sweep", "SlipDemo*", "--exclude", demo.name, staging.name, "--yes").code == 1
     assert ebb("sweep", "Slip*", "--exclude", f"{demo.name},{staging.name}", "--yes").code == 0
     assert [stack.survivors() for stack in (demo, staging, old)] == [["Orders"], ["Orders"], []]

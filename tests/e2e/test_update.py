@@ -20,6 +20,7 @@ from emulator import Emulator, seed, until
 from emulator.command import Command
 from emulator.deploy import FUNCTIONS, function_zip
 from shell import Run, described, installed, on, refused, succeeded
+from test_versions import NEWEST
 from upgrade_notice import entries
 
 FIRST = json.loads((ROOT / "tests/released/cfb42a1/installation.json").read_text())["app"]
@@ -187,7 +188,7 @@ def test_a_later_release_prints_only_its_new_entries(emulator: Emulator, deploy:
 
 def test_an_installation_of_0_1_0_with_added_schedules_gets_the_entries_since_then(
         emulator: Emulator, deploy: Run, build: Path, tmp_path: Path) -> None:
-    # Today's template has all outputs of 0.1.0. Without the installed page, only they can tell the release.
+    # Without the installed page, only the stack's outputs can tell the release.
     (build / "upgrading.md").unlink()
     write_sums(build)
     succeeded(deploy("--release", str(build), "--bucket", "my-code"))
@@ -200,7 +201,7 @@ def test_an_installation_of_0_1_0_with_added_schedules_gets_the_entries_since_th
         scheduler.create_schedule(Name=name, ScheduleExpression="rate(7 days)", State="DISABLED", FlexibleTimeWindow={"Mode": "OFF"},
                                   Target={"Arn": target, "RoleArn": f"arn:aws:iam::{ACCOUNT}:role/own"})
 
-    (build / "upgrading.md").write_text("### Since d5b45fc\n\n- Old.\n\n### Since 0.1.0\n\n- Widgets.\n- Now fails: gadgets.\n")
+    (build / "upgrading.md").write_text(f"### Since 0.1.0\n\n- Old.\n\n### Since {NEWEST}\n\n- Widgets.\n- Now fails: gadgets.\n")
     write_sums(build)
     notice = succeeded(deploy("--release", str(build))).partition("CloudFormation creates")[0]
     assert "These schedules start this installation: default/own, previews." in notice

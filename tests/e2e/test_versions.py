@@ -8,8 +8,10 @@ import sys
 import tomllib
 
 from app import ROOT
+from templates import Evaluated
 
 sys.path.append(str(ROOT / "infra"))
+import render
 from compat.installer import installed_release
 
 NEWEST, *RELEASED = re.findall(r"^## (.+)$", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
@@ -31,3 +33,8 @@ def test_the_installer_tells_the_releases_apart_that_call_themselves_0_1_0() -> 
         names = json.loads((ROOT / "tests/released" / folder / "installation.json").read_text())["app"]["outputs"]
         assert installed_release({"Outputs": [{"OutputKey": name, "OutputValue": "any"} for name in names]}) == release
     assert installed_release({}) is None
+
+
+def test_an_installation_says_its_version() -> None:
+    outputs = Evaluated(render.render("template.yaml")).outputs()
+    assert installed_release({"Outputs": [{"OutputKey": name, "OutputValue": value} for name, value in outputs.items()]}) == NEWEST

@@ -10,6 +10,8 @@ pub(crate) struct BareWord {
     flag: String,
     value: String,
     pub(crate) word: String,
+    /// Whether a stack or a pattern comes before the flag.
+    follows_a_pattern: bool,
 }
 
 fn is_list(arg: &Arg) -> bool {
@@ -23,7 +25,7 @@ pub(crate) fn with_commas(command: Command) -> Command {
     names.iter().fold(command, |command, name| command.mut_subcommand(name, with_commas))
 }
 
-/// The bare words of a command line. Refuses one that can only be meant as another exclusion.
+/// The bare words of a command line. Refuses one that may be meant as another exclusion.
 pub(crate) fn bare_words(command: &Command, matches: &ArgMatches) -> Result<Vec<BareWord>> {
     if let Some((sub, matches)) = matches.subcommand().and_then(|(name, of)| Some((command.find_subcommand(name)?, of))) {
         return bare_words(sub, matches);
@@ -40,7 +42,13 @@ pub(crate) fn bare_words(command: &Command, matches: &ArgMatches) -> Result<Vec<
         for (at, value) in values(arg) {
             let following = (at + 1..).map_while(|next| words.iter().find(|(at, _)| *at == next));
             let flag = arg.get_long().unwrap_or_default();
-            bare.extend(following.map(|(_, word)| BareWord { flag: flag.to_owned(), value: value.clone(), word: word.clone() }));
+            let follows_a_pattern = words.iter().any(|(word_at, _)| *word_at < at);
+            bare.extend(following.map(|(_, word)| BareWord {
+                flag: flag.to_owned(),
+                value: value.clone(),
+                word: word.clone(),
+                follows_a_pattern,
+            }));
         }
     }
     let tags = command.get_arguments().filter(|arg| arg.get_id() == "tag").flat_map(values);
@@ -65,17 +73,27 @@ fn check_tag(tag: &str) -> Result<()> {
 
 impl BareWord {
     fn check_exclusion(&self, patterns: &[&str]) -> Result<()> {
-        let BareWord { value, word, .. } = self;
-        if !patterns.iter().any(|pattern| can_match_both(pattern, value)) {
-            return Err(self.refuse(&format!("{value} is none of the stacks that {} can choose", patterns.join(", "))));
+        let BareWord { value, word, follows_a_pattern, .. } = self;
+        let excludes_nothing = !patterns.iter().any(|pattern| can_match_both(pattern, value));
+        let covers = |pattern: &&str| *pattern != word && !word.contains(['*', '?']) && can_match_both(pattern, word);
+        if !follows_a_pattern && !excludes_nothing && !patterns.iter().any(covers) {
+            return Ok(());
         }
-        // As a choice it would add nothing.
-        let covers = |pattern: &&&str| **pattern != word && !word.contains(['*', '?']) && can_match_both(pattern, word);
-        patterns.iter().find(covers).map_or(Ok(()), |pattern| Err(self.refuse(&format!("{pattern} chooses it anyway"))))
+        let both = format!("{value},{word}");
+        let both = if both.contains(['*', '?']) { format!("'{both}'") } else { both };
+        // The reading that deletes less comes first. A sweep without any pattern chooses among all stacks.
+        let readings = match patterns {
+            [_] => format!(
+                "To sweep only {word}, put it before --exclude. To spare it and sweep every other stack that meets the conditions, \
+                 write --exclude {both}"
+            ),
+            _ => format!("To spare it, write --exclude {both}. To sweep it, put it before --exclude"),
+        };
+        Err(Error::invalid(format!("nothing was changed: {word} after --exclude {value} can be meant in two ways. {readings}")))
     }
 
     pub(crate) fn refuse(&self, why: &str) -> Error {
-        let BareWord { flag, value, word } = self;
+        let BareWord { flag, value, word, .. } = self;
         let both = if flag == "tag" { format!("{value} --tag {word}") } else { format!("{value},{word}") };
         Error::invalid(format!(
             "nothing was changed: {word} after --{flag} {value} would name a stack to delete, but {why}. Write --{flag} {both}, \
@@ -130,14 +148,30 @@ mod tests {
         for line in [
             "ebb sweep --older-than 10d --exclude Preview-demo Staging",
             "ebb sweep Preview-* --exclude Preview-demo Preview-keep",
+            "ebb sweep Preview-* --exclude Preview-demo Staging --yes",
+            "ebb sweep Preview-* --yes --exclude Preview-demo Staging-*",
             "ebb schedule add night --when x --older-than 3d --exclude Preview-demo Staging",
         ] {
             let message = bare(line).unwrap_err().message;
-            assert!(message.contains("Write --exclude Preview-demo,"), "{message}");
+            assert!(message.replace('\'', "").contains("write --exclude Preview-demo,"), "{message}");
         }
         assert_eq!(bare("ebb sweep --exclude preview-demo Preview-*").unwrap(), ["Preview-*"]);
         assert_eq!(bare("ebb sweep --exclude *-demo Preview-* Staging").unwrap(), ["Preview-*", "Staging"]);
         assert_eq!(bare("ebb sweep Staging --exclude Preview-demo").unwrap(), [""; 0]);
+    }
+
+    #[test]
+    fn the_reading_that_deletes_less_comes_first() {
+        let readings = |line: &str| bare(line).unwrap_err().message.split_once("two ways. ").unwrap().1.to_owned();
+        assert_eq!(
+            readings("ebb sweep --older-than 3d --exclude Prod* Preview-*"),
+            "To sweep only Preview-*, put it before --exclude. To spare it and sweep every other stack that meets the conditions, \
+             write --exclude 'Prod*,Preview-*'"
+        );
+        assert_eq!(
+            readings("ebb sweep Pr-* --exclude Pr-1 Staging"),
+            "To spare it, write --exclude Pr-1,Staging. To sweep it, put it before --exclude"
+        );
     }
 
     #[test]
