@@ -66,6 +66,8 @@ def print_preview(app: str, installed: Settings, given: Settings) -> None:
     """Prints the next start and what it would delete. Call it after the update, so that new guardrails count."""
     # The preview warns of a notice without a topic.
     is_about_notice = "ResultTopicArn" in given and (installed | given).get("ScheduleNoticeHours", "0") != "0"
+    if is_on(installed) and not is_on(installed | given):
+        print(*running_sweeps(app), sep="\n")
     if (given.keys().isdisjoint(NAMES) and not is_about_notice) or not is_on(installed | given):
         return
     try:
@@ -74,6 +76,17 @@ def print_preview(app: str, installed: Settings, given: Settings) -> None:
         print(f"\nThe schedule was not checked: {why}")
         return
     print("", *reply["answer"]["lines"] if "answer" in reply else [f"Warning: {reply['error']['message']}"], sep="\n")
+
+
+def running_sweeps(app: str) -> list[str]:
+    """For each sweep that runs: what it still deletes, and the command that stops it."""
+    try:
+        sweeps = invoke(app, {"question": "schedules"}).get("answer", {}).get("sweeps")
+    except NoAnswer:
+        sweeps = None
+    if sweeps is None:
+        return ["A sweep that has announced its stacks still deletes them after its notice. `ebb stop NAME` stops it."]
+    return [line for sweep in sweeps for line in sweep["lines"]]
 
 
 def is_on(values: Settings) -> bool:
@@ -109,6 +122,10 @@ def ask(app: str, question: str, values: Settings) -> dict[str, Any]:
         "windowMinutes": int(values.get("ScheduleWindowMinutes", "0")),
         "input": text if hours == "0" else f'{{"noticeHours": {hours}, "request": {text}}}',
     }
+    return invoke(app, payload)
+
+
+def invoke(app: str, payload: dict[str, Any]) -> dict[str, Any]:
     with tempfile.TemporaryDirectory() as folder:
         request, answer = Path(folder, "question.json"), Path(folder, "answer.json")
         request.write_text(json.dumps(payload))

@@ -307,6 +307,15 @@ Resources:
       RoleName: !Sub "${AWS::StackName}-${AWS::Region}-planner"
       Policies:
         - *manage-runs
+        # An announcement gives the earlier time of another sweep.
+        - PolicyName: list-sweeps
+          PolicyDocument:
+            Version: "2012-10-17"
+            Statement:
+              - Sid: ListSweeps
+                Effect: Allow
+                Action: states:ListExecutions
+                Resource: !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-sweep"
 
   WorkerFunction:
     Type: AWS::Lambda::Function

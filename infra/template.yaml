@@ -1387,6 +1387,15 @@ Resources:
               Resource:
                 Ref: AllowedTargetRoles
             - Ref: AWS::NoValue
+      - PolicyName: list-sweeps
+        PolicyDocument:
+          Version: '2012-10-17'
+          Statement:
+          - Sid: ListSweeps
+            Effect: Allow
+            Action: states:ListExecutions
+            Resource:
+              Fn::Sub: arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-sweep
   WorkerFunction:
     Type: AWS::Lambda::Function
     Properties:

@@ -1,76 +1,170 @@
-"""The command that `ebb` prints for a refusal ends that refusal. The services' APIs judge."""
+"""List, history and dashboard give one answer, and each printed command does what its sentence says. AWS's APIs judge that."""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
 
 import pytest
 
-from app import ARTIFACTS
-from emulator import seed
+import released_stacks as stacks
+from app import ARTIFACTS, REGION, ROOT, App
+from aws_cli import aws_cli
+from emulator import Emulator, seed, until
 from emulator.command import Command
+from released_stacks import LONG_AGO
+from shell import on, refused
+
+sys.path.append(str(ROOT / "tests/console"))
+from cloudwatch import Dashboard
+
+NEVER = ("--when", "cron(0 22 29 2 ? *)")
+
+
+@pytest.fixture(scope="module")
+def app():
+    with Emulator(wait_scale=0.02) as emulator:
+        yield App.deployed(emulator, DenyStacks="Prod*")
 
 
 @pytest.fixture
-def ebb(fast_app, tmp_path):
-    return Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
+def ebb(app, tmp_path):
+    stacks.forget_stacks(app)
+    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
 
 
-@pytest.fixture
-def used(fast_app, name):
-    """A stack with a table, and one whose function has that table's ARN."""
-    data, api = (seed.StackBuilder(fast_app.emulator, name(title)) for title in ("Data", "Api"))
-    seed.table(data, "Orders")
-    seed.queue(data, "Jobs")
-    arn = data.client("dynamodb").describe_table(TableName=data.physical("Orders"))["Table"]["TableArn"]
-    data.outputs["OrdersArn"] = arn
-    seed.function(api, "Fn", seed.role(api, "Role"))
-    api.rows["Fn"]["properties"]["Environment"] = {"Variables": {"ORDERS": arn}}
-    data.write(exportNames=["OrdersArn"])
-    api.write()
-    return data, api
+def needs_a_person(app, ebb, name):
+    """The answer, which has to be the same everywhere."""
+    (listed,) = ebb("list", name, "--json").json["stacks"]
+    runs = ebb("history", name, "--failed", "--json").json["runs"]
+    page = Dashboard(app.emulator, app.outputs["DashboardName"]).call({"action": "stacks", "show": "attention"}, {}, {}).text
+    is_on_page = f"{name} {REGION}" in " ".join(page.split())
+    assert runs and any(run["attention"]["is"] == "open" for run in runs) == listed["needsAttention"] == is_on_page
+    return listed["needsAttention"]
 
 
-def test_one_command_tears_a_used_stack_down_with_its_users(ebb, used):
-    data, api = used
-    refused = ebb("destroy", data.name, "--yes")
-    assert refused.code == 2 and data.survivors() == ["Orders", "Jobs"], refused.out
-    assert refused.command("To tear down first").startswith(f"ebb destroy {api.name} --stack-region")
-    assert ebb.shell(refused.command("To tear all of them down") + " --yes").code == 0
-    assert (data.survivors(), api.survivors()) == ([], [])
+def listed_commands(ebb, name):
+    (listed,) = ebb("list", name, "--json").json["stacks"]
+    return [one["command"] for one in listed["nextCommands"]]
 
 
-def test_another_command_leaves_only_what_is_used(ebb, used, fast_app):
-    data, api = used
-    assert ebb.shell(ebb("destroy", data.name, "--yes").command("To leave in AWS") + " --yes").code == 0
-    assert (data.survivors(), fast_app.state(data.name), api.survivors()) == (["Orders"], None, list(api.rows))
+def announcement(app, sweep):
+    def sent():
+        inputs = (app.emulator.describe(one["executionArn"])["input"] for one in app.emulator.executions(app.outputs["NotifyStateMachineArn"]))
+        return next((one["notification"] for one in inputs if one.get("notification", {}).get("detail", {}).get("execution") == sweep), None)
+
+    return until(sent)
 
 
-def test_termination_protection_has_a_command_but_no_input_for_programs(ebb, fast_app, name):
-    stack = seed.StackBuilder(fast_app.emulator, name("Protected"))
-    seed.queue(stack, "Jobs")
-    stack.write(terminationProtection=True)
-    refused = ebb("destroy", stack.name, "--yes", "--json")
-    assert (refused.json["refusal"], stack.survivors()) == ("TerminationProtection", ["Jobs"]) and "nextInputs" not in refused.json
-    (offered,) = refused.json["nextCommands"]
-    assert ebb.shell(offered["command"] + " --yes").code == 0 and stack.survivors() == []
+def unlock(app, name):
+    app.emulator.direct_client("s3").delete_object(Bucket=stacks.STATE_BUCKET, Key=f"cdkd/{name}/{REGION}/lock.json")
 
 
-def test_a_deny_of_the_organization_gets_its_own_advice_and_no_retry(fast_app, name):
-    stack = seed.StackBuilder(fast_app.emulator, name("Governed"))
-    seed.queue(stack, "Jobs")
+def test_a_held_lock_needs_a_person_and_the_commands_wait_for_it(app, ebb):
+    stack = stacks.plain(app, "Locked")
+    stacks.lock(app, stack.name)
+    assert app.tear_down(stack.name)["error"] == "LockHeld"
+    # The deployment that holds the lock ends after the refusal.
     stack.write()
-    said = "User: x is not authorized to perform: sqs:DeleteQueue with an explicit deny in a service control policy"
-    fault = {"service": "sqs", "action": "DeleteQueue", "match": stack.named("Jobs"), "forever": True}
-    fast_app.emulator.add_faults({**fault, "code": "AccessDenied", "status": 403, "message": said})
-    cause = fast_app.tear_down(stack.name)["cause"]
-    fast_app.emulator.remove_faults()
-    (left,) = cause["left"]
-    assert "organization" in left["nextStep"] and "protect tag" not in left["nextStep"], left
-    assert fast_app.run(cause["nextInputs"][0]["input"])["status"] == "SUCCEEDED"
-    assert (stack.survivors(), fast_app.state(stack.name)) == (["Jobs"], None)
+    assert needs_a_person(app, ebb, stack.name)
+    (command,) = listed_commands(ebb, stack.name)
+    assert ebb("plan", stack.name).command("To delete the stack") == command
+    execution = ebb.shell(f"{command} --yes --no-wait --json").json["execution"]
+    until(lambda: app.emulator.invoke("ebb-query", {"question": "wait", "execution": execution})["answer"])
+    unlock(app, stack.name)
+    assert (app.emulator.wait(execution)["status"], stack.survivors()) == ("SUCCEEDED", [])
 
 
-@pytest.mark.parametrize(
-    ("words", "way"),
-    [("delete Shop", "ebb destroy"), ("destroy Shop --dry-run", "ebb plan"), ("destroy --all", "ebb sweep"), ("destroy Pr-*", "ebb sweep")],
-)
-def test_what_other_tools_take_points_to_the_right_command(ebb, words, way):
-    ended = ebb(*words.split())
-    assert ended.code == 1 and way in ended.err, ended.err
+def test_the_history_does_not_advise_to_remove_a_lock_that_is_gone(app, ebb):
+    stack = stacks.plain(app, "Unlocked")
+    stacks.lock(app, stack.name)
+    app.tear_down(stack.name)
+    unlock(app, stack.name)
+    shown = ebb("history", stack.name)
+    assert "ebb unlock" not in shown.out and ebb.shell(shown.command("To start again") + " --yes").code == 0
+    assert stack.survivors() == []
+
+
+def test_a_guardrail_a_keep_and_a_new_deployment_need_no_one(app, ebb):
+    denied, kept, full = stacks.plain(app, "ProdShop"), stacks.plain(app, "Kept"), stacks.guarded(app, "Guarded")
+    assert ebb("keep", kept.name, "--for", "1d").code == 0
+    assert [app.tear_down(stack.name)["error"] for stack in (denied, kept, full)] == ["Refused"] * 3
+    assert [needs_a_person(app, ebb, stack.name) for stack in (denied, kept, full)] == [False, False, True]
+    assert ebb("keep", full.name, "--for", "1d").code == 0 and not needs_a_person(app, ebb, full.name)
+    assert ebb("release", full.name).code == 0 and needs_a_person(app, ebb, full.name)
+    full.write()
+    assert not needs_a_person(app, ebb, full.name)
+
+
+def test_after_a_denied_delete_the_retry_comes_first_and_a_keep_is_released_before_it(app, ebb):
+    stack = stacks.partial(app, "Repaired")
+    failed = ebb("destroy", stack.name, "--yes", "--json").json
+    assert failed["nextInputs"][0]["input"]["retainResources"] == ["Layer"]
+    retry, retain = (one["command"] for one in failed["nextCommands"])
+    assert "--retain-resource" in retain and listed_commands(ebb, stack.name) == [retry, retain]
+    app.wait_for_keepers()
+    assert ebb("keep", stack.name, "--for", "1d").code == 0 and needs_a_person(app, ebb, stack.name)
+    app.emulator.remove_faults()
+    release, retry, _ = listed_commands(ebb, stack.name)
+    assert (ebb.shell(release).code, ebb.shell(f"{retry} --yes").code, stack.survivors()) == (0, 0, [])
+
+
+@pytest.mark.parametrize("user", ["ProdUser", "KeptUser"])
+def test_no_command_offers_to_tear_down_a_neighbour_that_is_kept_or_protected(app, ebb, user):
+    used = stacks.plain(app, f"UsedBy{user}", outputs={"Url": "x"}, exportNames=["Url"])
+    other = stacks.plain(app, user, imports=[{"sourceStack": used.name, "sourceRegion": REGION, "exportName": "Url"}])
+    assert user == "ProdUser" or ebb("keep", user, "--for", "1d").code == 0
+    (see,) = ebb("plan", used.name, "--json").json["nextCommands"]
+    shown = ebb.shell(see["command"] + " --json").json
+    assert (shown["stack"], shown["refusal"], other.survivors()) == (user, "DenyStacks" if user == "ProdUser" else "Kept", ["Setting"])
+    if user == "KeptUser":
+        assert ebb.shell(shown["nextCommands"][0]["command"]).code == 0
+        assert ebb.shell(ebb("plan", used.name).command("To tear all of them down") + " --yes").code == 0
+        assert (used.survivors(), other.survivors()) == ([], [])
+
+
+def test_the_advice_for_a_pattern_of_leftovers_deletes_only_leftovers(app, ebb):
+    gone, live = seed.StackBuilder(app.emulator, "Pr-1"), stacks.plain(app, "Pr-2")
+    seed.function(gone, "Api", seed.role(gone, "Role"))
+    gone.write()
+    logs = app.emulator.client("logs")
+    logs.create_log_group(logGroupName="/aws/lambda/Pr-1-Api")
+    assert app.tear_down(gone.name)["status"] == "SUCCEEDED"
+    advice = re.search(r"`(ebb sweep .*)`", " ".join(ebb("leftovers", "delete", "Pr-*").err.split()))[1]
+    assert ebb.shell(f"{advice} --yes").code == 0
+    assert (live.survivors(), logs.describe_log_groups(logGroupNamePrefix="/aws/lambda/Pr-1")["logGroups"]) == (["Setting"], [])
+
+
+def test_a_preview_shows_the_last_refusal_and_the_dry_run_that_asks_aws(app, ebb):
+    full, plain = stacks.guarded(app, "Night-full"), stacks.plain(app, "Night-plain")
+    app.tear_down(full.name)
+    shown = ebb("schedule", "add", "night", "Night-*", *NEVER, "--notice-hours", "24", "--dry-run")
+    assert "it chooses 2 stacks" in shown.out
+    assert [line.split()[0] for line in shown.out.splitlines() if "its last teardown was refused" in line] == [full.name]
+    checked = ebb.shell(shown.command("To check those") + " --json").json
+    assert {one["stack"]: one["plan"]["outlook"] for one in checked["stacks"]} == {full.name: "Refused", plain.name: "Goes"}
+    assert plain.survivors() == ["Setting"]
+
+
+def test_an_announced_sweep_is_named_with_its_time_until_the_printed_command_stops_it(tmp_path, monkeypatch):
+    with Emulator(iam=True) as emulator, aws_cli() as folder:
+        monkeypatch.setenv("PATH", folder, prepend=os.pathsep)
+        app, ebb = App.with_its_own_rights(emulator), Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path)
+        old = stacks.plain(app, "Pr-old", lastModified=LONG_AGO)
+        assert ebb("schedule", "add", "previews", "Pr-*", *NEVER, "--notice-hours", "24", "--yes").code == 0
+        first = emulator.fire_schedule("previews", "ebb")
+        deadline = announcement(app, first)["detail"]["until"]
+        new = stacks.plain(app, "Pr-new", lastModified=LONG_AGO)
+        second = emulator.fire_schedule("previews", "ebb")
+        told = announcement(app, second)
+        assert {one["stack"]: one.get("until") for one in told["detail"]["stacks"]} == {old.name: deadline, new.name: None}
+        assert told["text"].startswith("Another sweep has announced 1 stack of this list already")
+
+        assert {one["execution"] for one in ebb("schedule", "disable", "previews", "--json").json["sweeps"]} == {first, second}
+        assert "deletes nothing" not in ebb("list").err and "still deletes what it has announced" in ebb("schedule", "list").out
+        stops = re.findall(r"ebb stop .*", refused(on(emulator)("infra/undeploy")))
+        assert len(stops) == 2 and ebb.shell(stops[0]).code == 0
+        assert ebb.shell(ebb("schedule", "remove", "previews").command("To stop it")).code == 0
+        assert [emulator.wait(sweep)["status"] for sweep in (first, second)] == ["ABORTED"] * 2
+        assert (old.survivors(), new.survivors()) == (["Setting"], ["Setting"])

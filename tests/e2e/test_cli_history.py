@@ -56,8 +56,8 @@ def name_of(run: dict[str, Any]) -> str:
 
 
 def command_of(run: dict[str, Any], verb: str) -> str:
-    """The last of the run's commands with this verb. An earlier one may leave a resource in AWS."""
-    return str([one["command"] for one in run["nextCommands"] if one["command"].startswith(f"ebb {verb} ")][-1])
+    """The first of the run's commands with this verb. A later one may leave a resource in AWS."""
+    return str([one["command"] for one in run["nextCommands"] if one["command"].startswith(f"ebb {verb} ")][0])
 
 
 def test_after_two_nights_the_history_tells_what_needs_attention(app: App, ebb: Command) -> None:

@@ -30,6 +30,10 @@ RECORDED = (
     | {f"execution {name}": ending(one) for name, one in EXECUTIONS.items()}
     | {f"notification {name}": one for name, one in NOTIFICATIONS.items()}
 )
+# Wrong results of that release: a refusal by a keep and a stop before the first delete need no one.
+for run in CALLS["history"]["reply"]["answer"]["runs"]:
+    if corrected := {"not deleted (Kept)": "spared", "stopped": "settled"}.get(run["summary"]):
+        run["attention"]["is"] = corrected
 # Parts of names that come from chance or from the clock.
 RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z")
 TIMES = {"createdBefore", "endedAt", "expectedLastModified"}

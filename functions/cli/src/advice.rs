@@ -61,7 +61,7 @@ mod tests {
         let command = next_commands(&global, &input, &RunOutput { next_inputs, ..RunOutput::default() }).remove(0).command;
         let args = Args::try_parse_from(shlex::split(&command).unwrap()).unwrap();
         let Command::Destroy(destroy) = args.command else { panic!("{command}") };
-        assert_eq!(destroy.flags.request(&destroy.stacks[0]).unwrap(), input);
+        assert_eq!(destroy.flags.request(&destroy.stacks[0], &Global::default()).unwrap(), input);
         assert_eq!((args.global.app_name, args.global.profile), (global.app_name, global.profile));
     }
 

@@ -1,8 +1,8 @@
 //! The widget with sweeps that have announced what they will delete, and with running teardowns.
 
 use ebb_core::base::links;
+use ebb_planner::Announcement;
 
-use crate::announced::Announced;
 use crate::prelude::*;
 use crate::progress::{Progress, Teardown, bar, teardowns};
 use crate::stop;
@@ -21,7 +21,7 @@ pub(crate) async fn running(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> 
     })
 }
 
-fn notice(sweep: &Announced, widget: &Widget<'_>) -> Markup {
+fn notice(sweep: &Announcement, widget: &Widget<'_>) -> Markup {
     let stacks: Vec<_> = sweep.stacks.iter().chain(&sweep.unlisted).collect();
     let left: Millis = sweep.until.saturating_sub(widget.now);
     html! {

@@ -31,6 +31,11 @@ impl Site {
         Ok(Site::of(&Place::default(), open, deps))
     }
 
+    /// It can be in another account, so only the function for questions may call this.
+    pub(crate) async fn open(place: &Place, deps: &Deps) -> Result<Site> {
+        Ok(Site::of(place, OpenPlace::of(place, None, "query", &deps.services, &deps.guardrails).await?, deps))
+    }
+
     pub(crate) fn of(place: &Place, OpenPlace { account, bucket, prefix, .. }: OpenPlace, deps: &Deps) -> Site {
         let named = deps.guardrails.bucket(place.bucket.as_deref(), place.target.as_ref());
         Site {

@@ -59,8 +59,8 @@ async fn the_list_says_what_happens_next_to_each_stack() {
     let row = |name: &str| page.split("<tr>").find(|row| row.contains(&format!(">{name}</a>"))).unwrap().to_owned();
     for (name, text) in [
         ("Running", "Is being deleted"),
-        ("Due", "Is deleted today at 22:00 UTC"),
-        ("NoMore", "Is deleted today at 22:00 UTC"),
+        ("Due", "Is chosen to go today at 22:00 UTC"),
+        ("NoMore", "Is chosen to go today at 22:00 UTC"),
         ("Kept", "Is kept until tomorrow at 13:31 UTC</b><div class=\"small soft\">By Ana: load test."),
         ("Locked", "Is being deployed</b><div class=\"small soft\">sam@build-7:1 holds the lock, since today at 13:31 UTC."),
         ("Protected", "By the tag ebb:protect"),
@@ -111,7 +111,7 @@ async fn the_list_shows_what_the_schedule_does_in_the_apps_own_bucket() {
         input[field] = value;
         fixture.schedule([nightly(&input)]);
         let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
-        assert_eq!(page.contains("Is deleted today at 22:00 UTC"), is_deleted, "{page}");
+        assert_eq!(page.contains("Is chosen to go today at 22:00 UTC"), is_deleted, "{page}");
     }
 }
 
@@ -121,7 +121,7 @@ async fn a_stack_with_termination_protection_stays_unless_the_schedule_removes_p
     let state = json!({"version": 16, "stackName": "Shop", "region": "us-east-1", "lastModified": T, "terminationProtection": true,
         "resources": {}});
     fixture.put("cdkd/Shop/us-east-1/state.json", &state);
-    for (remove_protection, text) in [(false, "By terminationProtection"), (true, "Is deleted today at 22:00 UTC")] {
+    for (remove_protection, text) in [(false, "By terminationProtection"), (true, "Is chosen to go today at 22:00 UTC")] {
         let select = json!({"names": ["*"]});
         let input = json!({"name": "old", "confirm": "old", "select": select, "removeProtection": remove_protection});
         fixture.schedule([nightly(&input)]);

@@ -33,7 +33,7 @@ pub(crate) async fn advise(at: Neighbourhood<'_>, refusal: RunError) -> RunError
     refusal_of_cycle(
         refusal,
         at.run,
-        others.map(|NamedStack { stack, region, .. }| User { stack, region, prefix: None }).collect(),
+        others.map(|NamedStack { stack, region, .. }| User { stack, region, ..User::default() }).collect(),
     )
 }
 

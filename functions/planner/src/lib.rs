@@ -1,6 +1,6 @@
 //! The planner. For a teardown, it checks whether the execution may start (`check`) and says what to do next (`plan`). For a
 //! sweep, it chooses the stacks and their order, and reports the results. It reads and writes the bucket; the decisions are in
-//! `ebb_core`. Of AWS, it calls only S3, STS, DescribeExecution and GetRole.
+//! `ebb_core`. Of AWS, it calls only S3, STS, DescribeExecution, ListExecutions and GetRole.
 
 mod bucket_key;
 mod check;
@@ -41,6 +41,8 @@ use ebb_runtime::lambda::write;
 use ebb_store::StateIndex;
 use neighbours::Neighbourhood;
 use serde_json::Value;
+#[doc(hidden)]
+pub use sweep::announced::{Announcement, earlier_sweeps, running_sweeps};
 pub use sweep::forecast::{Choice, Forecaster};
 
 /// The planner's dependencies, and what a warm container keeps in memory.

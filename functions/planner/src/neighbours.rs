@@ -22,6 +22,7 @@ use ebb_store::{Content, IndexedState, StateIndex, at_once};
 use crate::leftovers::named_logs;
 
 mod bad_states;
+mod held_users;
 
 /// The states of the nested stacks that stay when the run ends, by stack.
 pub(crate) type Inside = BTreeMap<String, StateDoc>;
@@ -110,7 +111,10 @@ impl Neighbourhood<'_> {
         let log_groups = named_logs(states.iter().map(|(_, state)| state));
         let mut verdict = match run.options.only_leftovers {
             Some(_) => neighbours::judge_leftovers(run, nodes, &seen),
-            None => neighbours::judge(run, nodes, exports, &seen)?,
+            None => match neighbours::judge(run, nodes, exports, &seen) {
+                Ok(verdict) => verdict,
+                Err(refusal) => return Err(self.with_held_users(refusal, &seen).await),
+            },
         };
         if run.options.only_leftovers.is_some() {
             crate::only_leftovers::keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);

@@ -9,6 +9,9 @@ use aws_types::SdkConfig;
 use ebb_core::{End, Execution, Executions, Millis, RunError, RunResult};
 use ebb_store::s3::code_and_message;
 
+/// Each of them then takes a call of DescribeExecution.
+const MAX_RUNNING: i32 = 50;
+
 #[derive(Clone)]
 pub struct SfnExecutions {
     client: Client,
@@ -46,6 +49,14 @@ impl Executions for SfnExecutions {
             running: answer.status() == &ExecutionStatus::Running,
             redriven: answer.redrive_count().unwrap_or(0) > 0,
         }))
+    }
+
+    async fn running_beside(&self, execution_arn: &str) -> Result<Vec<String>, RunError> {
+        let machine = execution_arn.rsplit_once(':').unwrap_or_default().0.replacen(":execution:", ":stateMachine:", 1);
+        let call = self.client.list_executions().state_machine_arn(machine).status_filter(ExecutionStatus::Running);
+        let answer = call.max_results(MAX_RUNNING).send().await;
+        let answer = answer.map_err(|error| RunResult::Error.because(format!("ListExecutions: {}", code_and_message(&error))))?;
+        Ok(answer.executions().iter().map(|one| one.execution_arn().to_owned()).collect())
     }
 }
 

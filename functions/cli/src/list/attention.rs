@@ -1,9 +1,11 @@
 //! The stacks that stay as they are until a person acts, each with the reason and the command that goes on.
 
-use ebb_core::RunOutput;
 use ebb_core::base::page::sentence;
 use ebb_core::base::text;
+use ebb_core::base::warning::WarningKind;
+use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing};
+use ebb_core::{RunOutput, RunResult};
 use serde_json::json;
 
 use super::Row;
@@ -54,19 +56,36 @@ pub(super) fn commands(stack: &ListedStack, place: &Place, global: &Global) -> V
     if stack.lock().is_some_and(HeldLock::never_expires) {
         commands.push(next("To remove the lock, if its owner does not run any more", "unlock"));
     }
+    let is_unfinished = stack.is_deleted_in_part() || stack.last_teardown.is_some();
     if stack.status.contains(&Standing::Kept { kept: None }) {
         commands.push(next("To release it", "release"));
+    } else if stack.is_kept() && is_unfinished {
+        commands.push(next("To release it, which a teardown needs first", "release"));
     }
-    let mut offered = Vec::new();
-    if let Some(last) = &stack.last_teardown {
-        let mut request = json!({"stack": stack.stack, "region": stack.region});
+    if is_unfinished {
+        let mut request = json!({"stack": stack.stack, "region": region});
         set_place(&mut request, place);
-        // Only the next inputs have the options of that teardown, such as the resources that it was to retain.
-        let inputs = RunOutput { next_inputs: last.output.next_inputs.clone(), ..RunOutput::default() };
-        offered = advice::next_commands(global, &request, &inputs);
+        let mut offered = advice::next_commands(global, &request, &ways_on(stack));
+        if offered.is_empty() {
+            offered.push(next("To see what stops it, and the ways out", "plan"));
+        }
+        commands.extend(offered);
     }
-    if offered.is_empty() && (stack.is_deleted_in_part() || stack.last_teardown.is_some()) {
-        offered.push(next("To see the plan for what is left, and to go on", "destroy"));
+    commands
+}
+
+/// The teardowns that nothing in the list would refuse.
+fn ways_on(stack: &ListedStack) -> RunOutput {
+    let last = stack.last_teardown.as_ref().map(|last| &last.output);
+    // Only the next inputs have the options of that teardown, such as the resources that it was to retain.
+    let mut next_inputs = last.map(|last| last.next_inputs.clone()).unwrap_or_default();
+    let is_refused_again = last.is_some_and(|last| last.result.outcome() == "refused" && last.result != RunResult::LockHeld);
+    if next_inputs.is_empty() && !is_refused_again {
+        let input = json!({"stack": last.and_then(|last| last.stack.as_ref()).unwrap_or(&stack.stack)});
+        next_inputs.push(NextInput { effect: "To see the plan for what is left, and to go on".to_owned(), input });
     }
-    commands.into_iter().chain(offered).collect()
+    next_inputs.retain(|next| !stack.is_protected() || next.input["removeProtection"] == true);
+    let is_locked = stack.lock().is_some_and(|lock| !lock.never_expires());
+    let warning_kinds = is_locked.then(|| (WarningKind::Locked, String::new())).into_iter().collect();
+    RunOutput { next_inputs, warning_kinds, ..RunOutput::default() }
 }

@@ -8,7 +8,7 @@ use super::Row;
 use crate::clock;
 use crate::screen::{Screen, Tone};
 
-/// What the last column needs for `is deleted tomorrow at 22:00 UTC` and a little more.
+/// What the last column needs for `is chosen to go tomorrow at 22:00 UTC` and a little more.
 const MIN_ROOM: usize = 40;
 
 struct Column {

@@ -89,6 +89,7 @@ pub(super) async fn add(args: &Args, app: &App, screen: &Screen) -> Result<()> {
         Some(_) => preview.lines.iter().for_each(|line| screen.line(line)),
         None => print_preview(&preview, screen),
     }
+    super::again::show_dry_run(&preview, &definition.input, app, screen);
     if !args.dry_run {
         if !args.yes {
             screen.confirm(if exists { "replace the schedule" } else { "add the schedule" }, name).await?;

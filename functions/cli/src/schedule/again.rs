@@ -2,12 +2,13 @@
 
 use clap::{Args, FromArgMatches};
 use ebb_core::base::text;
-use ebb_core::tell::schedule::{Listed, Starts};
+use ebb_core::tell::schedule::{Listed, Preview, Starts};
 use serde_json::Value;
 
 use super::Maker;
 use super::settings::{Schedule, Setting, of_input, plain};
 use crate::app::App;
+use crate::screen::Screen;
 use crate::sweep::Choice;
 use crate::{advice, lists};
 
@@ -33,6 +34,18 @@ pub(super) fn command(listed: &Listed, schedule: &Schedule, app: &App) -> Option
     };
     let disable = advice::command(&app.global, ["schedule", "disable", name]);
     Some(if listed.enabled { command } else { format!("{command} && {disable}") })
+}
+
+/// A preview has not asked AWS. This prints the command that does, unless flags cannot say the input or it has an external ID.
+pub(super) fn show_dry_run(preview: &Preview, input: &str, app: &App, screen: &Screen) {
+    if preview.deletes.is_empty() || preview.starts != Starts::Sweep || input.contains("externalId") {
+        return;
+    }
+    let input: Value = serde_json::from_str(input).unwrap_or_default();
+    let request = input.get("request").unwrap_or(&input);
+    let Some(flags) = request["name"].as_str().and_then(|name| flags(name, request)) else { return };
+    let words = ["sweep".to_owned()].into_iter().chain(flags).chain(["--dry-run".to_owned()]);
+    screen.command("To check those that it would choose now", &advice::command(&app.global, words));
 }
 
 /// The command that sets parameters of the app.

@@ -2,6 +2,7 @@
 
 mod add;
 pub(crate) mod again;
+mod running;
 mod settings;
 mod show;
 mod switch;
@@ -138,12 +139,17 @@ async fn list(app: &App, screen: &Screen) -> Result<()> {
             screen.warn(format!("the schedule {} will be refused: {problem}", shown(one, app)));
         }
     }
+    for sweep in listed.sweeps.iter().flatten().filter(|sweep| sweep.until.is_some()) {
+        running::show(sweep, app, screen);
+    }
     listed.warnings.iter().for_each(|warning| screen.warn(warning));
     screen.json(&listed);
     Ok(())
 }
 
 async fn remove(name: &str, app: &App, screen: &Screen) -> Result<()> {
+    // A schedule can be removed also while the app does not answer.
+    let listed = find(&format!("{}/{name}", app.name), app).await.ok();
     let call = aws_sdk_scheduler::Client::new(&app.config).delete_schedule().group_name(&app.name).name(name);
     match call.send().await.map_err(|error| app.failed("scheduler:DeleteSchedule", &error)) {
         Ok(_) => {}
@@ -157,7 +163,9 @@ async fn remove(name: &str, app: &App, screen: &Screen) -> Result<()> {
         }
         Err(error) => return Err(error),
     }
-    screen.line(format!("The schedule {name} is removed. A sweep that it has started goes on: `ebb stop` ends that."));
-    screen.json(&json!({"result": "Removed", "exitCode": 0, "name": name}));
+    screen.line(format!("The schedule {name} is removed."));
+    let mut json = json!({"result": "Removed", "exitCode": 0, "name": name});
+    running::show_after_change(listed.as_ref().map_or(name, running::sweep_name), &mut json, app, screen).await;
+    screen.json(&json);
     Ok(())
 }

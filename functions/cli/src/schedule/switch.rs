@@ -8,7 +8,7 @@ use ebb_core::tell::schedule::{Definition, Listed, Preview, Starts};
 use ebb_core::{Millis, RunResult};
 use serde_json::json;
 
-use super::{Maker, again, print_preview, shown};
+use super::{Maker, again, print_preview, running, shown};
 use crate::app::{App, INSTALLER};
 use crate::error::{Error, Result};
 use crate::screen::Screen;
@@ -20,6 +20,9 @@ pub(super) async fn to(state: ScheduleState, listed: &Listed, app: &App, screen:
     let mut json = json!({"result": result, "exitCode": 0, "name": listed.name});
     if listed.enabled == enables {
         screen.line(format!("The schedule {name} is {verb}d already."));
+        if !enables {
+            running::show_after_change(running::sweep_name(listed), &mut json, app, screen).await;
+        }
         screen.json(&json);
         return Ok(());
     }
@@ -39,16 +42,19 @@ pub(super) async fn to(state: ScheduleState, listed: &Listed, app: &App, screen:
     let stored = get(listed, app).await?;
     if enables {
         let busy = screen.busy("Checking the schedule");
-        let preview: Preview = app.ask(&Question::PreviewSchedule(definition(&stored, listed.starts))).await?;
+        let definition = definition(&stored, listed.starts);
+        let preview: Preview = app.ask(&Question::PreviewSchedule(definition.clone())).await?;
         drop(busy);
         update(stored, state, Some(preview.next_start), app).await?;
         screen.line(format!("The schedule {name} is enabled."));
         print_preview(&preview, screen);
+        again::show_dry_run(&preview, &definition.input, app, screen);
         (json["nextStart"], json["deletes"]) = (preview.next_start.into(), json!(preview.deletes));
         json["warnings"] = json!(preview.warnings);
     } else {
         update(stored, state, listed.next_start, app).await?;
-        screen.text("", format!("The schedule {name} is disabled. A sweep that it has started goes on: `ebb stop` ends that."));
+        screen.text("", format!("The schedule {name} is disabled."));
+        running::show_after_change(running::sweep_name(listed), &mut json, app, screen).await;
         screen.command("To enable it", &advice::command(&app.global, ["schedule", "enable", name.as_str()]));
     }
     screen.json(&json);

@@ -31,6 +31,9 @@ pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Executio
     let head = screen.head(&["STACK", "REGION", "ACCOUNT", "OWNER"]);
     screen.table("  ", &Vec::from_iter([head].into_iter().chain(stacks.iter().map(row))));
     screen.text("", "A stack that is kept or deployed again before then is not deleted.");
+    for (stack, at) in stacks.iter().filter_map(|one| Some((&one.stack, one.earlier?))) {
+        screen.warn(format!("another sweep deletes {stack} already {}", clock::when(at)));
+    }
     let input = execution.request.to_string();
     if let Some(commands) = Commands::of_input(advice::ebb(&app.global), &input, &execution.arn, execution.started_at)
         && let Some(ChosenBySweep { stack, region, account, location, .. }) = stacks.first()

@@ -1,10 +1,12 @@
 //! The arguments of `ebb plan` and `ebb destroy`, and the request that they make.
 
 use ebb_core::Request;
+use ebb_core::request::command::option_flags;
 use serde_json::{Value, json};
 
-use crate::args::StackFlags;
-use crate::error::Result;
+use crate::advice;
+use crate::args::{Global, StackFlags};
+use crate::error::{Error, Result};
 use crate::request::{ALLOWS, OptionFlags, set, set_place};
 use crate::times;
 
@@ -59,12 +61,7 @@ pub(crate) struct TeardownFlags {
 
 impl TeardownFlags {
     /// The request for a teardown. It is checked as the app will check it, so that a typing error starts nothing.
-    pub(crate) fn request(&self, stack: &str) -> Result<Value> {
-        if stack.contains(['*', '?']) {
-            return Err(crate::error::Error::invalid(
-                "STACK is one name, not a pattern: `ebb sweep PATTERN` chooses several stacks",
-            ));
-        }
+    pub(crate) fn request(&self, stack: &str, global: &Global) -> Result<Value> {
         let mut request = json!({"stack": stack, "confirm": stack});
         set(&mut request, "region", &self.at.stack_region);
         set_place(&mut request, &self.at.place.place());
@@ -74,7 +71,19 @@ impl TeardownFlags {
         set(&mut request, "retainResources", &self.retain_resource);
         set(&mut request, "confirmResources", &self.confirm_resource);
         set(&mut request, "goesWith", &self.goes_with);
+        if stack.contains(['*', '?']) {
+            return Err(refuse_pattern(stack, &request, global));
+        }
         Request::parse(&request.to_string())?;
         Ok(request)
     }
+}
+
+/// The advice keeps all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
+fn refuse_pattern(pattern: &str, request: &Value, global: &Global) -> Error {
+    let narrowing = option_flags(&json!({"onlyLeftovers": request["onlyLeftovers"]}));
+    let of = if narrowing.is_empty() { "" } else { "the leftovers of " };
+    let words = ["sweep".to_owned(), pattern.to_owned()].into_iter().chain(narrowing);
+    let sweep = advice::ebb(global).about(words, request);
+    Error::invalid(format!("STACK is one name, not a pattern: `{sweep}` chooses {of}several stacks"))
 }

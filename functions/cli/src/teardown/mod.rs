@@ -24,7 +24,7 @@ use crate::screen::Screen;
 
 /// Exits as the teardown would.
 pub(crate) async fn plan(args: &PlanArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
-    let mut request = args.flags.request(&args.stack)?;
+    let mut request = args.flags.request(&args.stack, global)?;
     let route = Route::find(global, args.flags.answer_timeout).await?;
     route.complete(&mut request, &args.flags.at.place);
     let plan = route.plan(&request, screen).await?;
@@ -37,7 +37,7 @@ pub(crate) async fn plan(args: &PlanArgs, global: &Global, screen: &Screen) -> R
 /// Tears the stacks down one after the other. One that fails keeps only those that it needs.
 pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let named = args.stacks.iter().enumerate().filter(|(n, stack)| !args.stacks[..*n].contains(stack));
-    let mut requests = named.map(|(_, stack)| args.flags.request(stack)).collect::<Result<VecDeque<Value>>>()?;
+    let mut requests = named.map(|(_, stack)| args.flags.request(stack, global)).collect::<Result<VecDeque<Value>>>()?;
     let route = Route::find(global, args.flags.answer_timeout).await?;
     requests.iter_mut().for_each(|request| route.complete(request, &args.flags.at.place));
     let destroy = Destroy { args, route, global, screen };

@@ -12,7 +12,7 @@ use crate::site::Site;
 use crate::{Deps, view};
 
 pub(super) async fn all(place: &Place, deps: &Deps) -> Result<Stacks> {
-    view::stacks(&Site::of(place, open(place, None, deps).await?, deps), deps).await
+    view::stacks(&Site::open(place, deps).await?, deps).await
 }
 
 pub(super) async fn one(place: &Place, stack: &str, region: Option<&str>, deps: &Deps) -> Result<Vec<FoundStack>> {

@@ -4,6 +4,7 @@ use ebb_core::base::text;
 use ebb_core::sweep::{Selection, Sweep, SweepRequest};
 use ebb_core::tell::client::{ChosenBySweep, SweepChoice};
 use ebb_core::{ExecutionArn, Result, RunResult, compat};
+use ebb_planner::{Announcement, earlier_sweeps};
 use ebb_store::at_once;
 
 use super::sweep_plan::open_location;
@@ -17,17 +18,18 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
         return Ok(SweepChoice { unread: 1, ..SweepChoice::default() });
     };
     let sweep = Sweep::begin(SweepRequest::parse(&found.input)?, execution, found.started_at, &deps.guardrails.default_prefix)?;
-    let reads: Vec<_> = (0..sweep.locations.len()).map(|n| selection(&sweep, n, deps)).collect();
-    let selections: Vec<Option<Selection>> = at_once(reads).await;
+    let others = earlier_sweeps(&sweep, &deps.services, &deps.guardrails).await;
+    let reads: Vec<_> = (0..sweep.locations.len()).map(|n| read(&sweep, n, &others, deps)).collect();
+    let found: Vec<Option<Found>> = at_once(reads).await;
     // The sweep may not have cut its selections to `totalLimit` yet.
-    let chosen = Vec::from_iter(selections.iter().map(|one| one.as_ref().map_or(0, |selection| selection.chosen.len())));
+    let chosen = Vec::from_iter(found.iter().map(|one| one.as_ref().map_or(0, |one| one.selection.chosen.len())));
     let shares = sweep.shares(&chosen);
     if !sweep.dry_run && deps.guardrails.check_sweep(shares.iter().sum()).is_err() {
         return Ok(SweepChoice::default());
     }
     let mut choice = SweepChoice::default();
-    for (location, (selection, share)) in selections.into_iter().zip(shares).enumerate() {
-        let Some(mut selection) = selection else {
+    for (location, (found, share)) in found.into_iter().zip(shares).enumerate() {
+        let Some(Found { mut selection, earlier }) = found else {
             choice.unread += 1;
             continue;
         };
@@ -36,6 +38,7 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
             stack: text::display(&chosen.stack),
             region: text::display(&chosen.region),
             account: sweep.account(location),
+            earlier: earlier.iter().find(|other| other.deletes_chosen(&chosen)).map(|other| other.until),
             owner: chosen.owner,
             location,
         }));
@@ -43,13 +46,21 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
     Ok(choice)
 }
 
+#[derive(Default)]
+struct Found {
+    selection: Selection,
+    /// What other sweeps have announced in its location.
+    earlier: Vec<Announcement>,
+}
+
 /// `None` if it is not written yet, or cannot be read. The end of the sweep says why.
-async fn selection(sweep: &Sweep, n: usize, deps: &Deps) -> Option<Selection> {
+async fn read(sweep: &Sweep, n: usize, others: &[Sweep], deps: &Deps) -> Option<Found> {
     let location = sweep.locations.get(n)?;
     let place = match open_location(location, deps).await {
         Ok(place) => place,
-        Err(error) => return sweep.has_nothing_to_do(location, &error).then(Selection::default),
+        Err(error) => return sweep.has_nothing_to_do(location, &error).then(Found::default),
     };
     let object = place.bucket.get(&sweep.selection_key(n)).await.ok()??;
-    compat::selection(&object.body)
+    let earlier = Announcement::all(others, &place.account, &*place.bucket, &place.prefix).await.ok()?;
+    Some(Found { selection: compat::selection(&object.body)?, earlier })
 }

@@ -49,9 +49,13 @@ impl Fates {
                 Forecast::Unknown(why) => {
                     fates = fates.uncertain(format!("Ebb cannot tell what the schedule {name} deletes: {why}"))
                 }
-                Forecast::Nothing(why) => fates.notes.push(format!("the schedule {name} deletes nothing: {why}")),
+                // A sweep that it has started goes on.
+                Forecast::NoStart(why) => fates.notes.push(format!("the schedule {name} starts nothing new: {why}")),
+                Forecast::Nothing(why) => {
+                    fates.notes.push(format!("the next start of the schedule {name} deletes nothing: {why}"))
+                }
                 Forecast::TooMany(why, chosen) => {
-                    let why = format!("the schedule {name} deletes nothing: {why}");
+                    let why = format!("the next start of the schedule {name} deletes nothing: {why}");
                     chosen.into_iter().for_each(|stack| fates.stays(stack, why.clone(), true));
                     fates.notes.push(why);
                 }
@@ -100,6 +104,7 @@ impl Fates {
 
 enum Forecast {
     Unknown(String),
+    NoStart(&'static str),
     Nothing(String),
     /// `MaxStacks` refuses the sweep, so these stacks would stay for ever.
     TooMany(String, Vec<StackRef>),
@@ -109,9 +114,7 @@ enum Forecast {
 async fn forecast(stored: &Stored, site: &Site, deps: &Deps) -> Forecast {
     let at = match stored.next(deps.services.clock.now()) {
         Ok(Some(at)) => at,
-        Ok(None) => {
-            return Forecast::Nothing(if stored.enabled { "it does not start again" } else { "it is disabled" }.to_owned());
-        }
+        Ok(None) => return Forecast::NoStart(if stored.enabled { "its last start is over" } else { "it is disabled" }),
         Err(unreadable) => return Forecast::Unknown(unreadable.message),
     };
     let mut start = match Start::at(at, &stored.definition, deps) {

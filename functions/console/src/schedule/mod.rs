@@ -6,7 +6,7 @@ mod scheduler;
 mod start;
 mod when;
 
-use ebb_core::tell::schedule::{Listed, Schedules, Settings, Starts};
+use ebb_core::tell::schedule::{Listed, RunningSweep, Schedules, Settings, Starts};
 use ebb_core::{Millis, Result};
 pub(crate) use fates::Fates;
 pub(crate) use preview::{check, preview};
@@ -14,7 +14,7 @@ pub use scheduler::{AwsScheduler, Found, Scheduler, Stored};
 use start::Start;
 use when::When;
 
-use crate::Deps;
+use crate::{Deps, announced};
 
 const INCOMPLETE: &str = "this account has too many schedules to look at all, so one that Ebb did not make may be missing";
 
@@ -42,7 +42,9 @@ pub(crate) async fn list(deps: &Deps) -> Result<Schedules> {
             enabled,
         });
     }
-    Ok(Schedules { schedules, warnings: found.is_incomplete.then(|| INCOMPLETE.to_owned()).into_iter().collect() })
+    let (running, now) = (announced::sweeps(deps).await.ok(), deps.services.clock.now());
+    let sweeps = running.map(|sweeps| sweeps.iter().map(|sweep| RunningSweep::of(sweep, now)).collect());
+    Ok(Schedules { schedules, warnings: found.is_incomplete.then(|| INCOMPLETE.to_owned()).into_iter().collect(), sweeps })
 }
 
 async fn refusal(at: Millis, stored: &Stored, deps: &Deps) -> Result<()> {

@@ -1,21 +1,28 @@
-//! Checks a schedule before it is added, and says what its first start would delete, in every account that it names.
+//! Checks a schedule before it is added, and says what its first start would choose, in every account that it names.
+
+use std::collections::BTreeMap;
 
 use ebb_core::base::page::count;
 use ebb_core::base::text;
 use ebb_core::sweep::leftovers::{self, choice_in_words};
 use ebb_core::sweep::terms::unmatched_everywhere;
-use ebb_core::sweep::{Chosen, Sweep};
-use ebb_core::tell::client::Installation;
+use ebb_core::sweep::{Chosen, Location, Sweep};
+use ebb_core::tell::client::{HistoryRun, Installation, LastTeardown, Place};
 use ebb_core::tell::schedule::{ChosenStack, Definition, NOTICE_WITHOUT_TOPIC, Preview, Starts};
-use ebb_core::{Millis, Result, RunResult};
+use ebb_core::{Millis, Result, RunResult, StackRef};
 use ebb_planner::Choice;
+use ebb_store::at_once;
 
 use super::start::Start;
 use super::when::When;
-use crate::Deps;
+use crate::site::Site;
+use crate::view::Today;
+use crate::{Deps, history};
 
 /// How many stacks the lines name: as many as a sweep can delete.
 const MAX_LINES: usize = ebb_core::request::MAX_STACKS;
+
+type Failures = BTreeMap<StackRef, LastTeardown>;
 
 struct Checked {
     when: When,
@@ -48,7 +55,11 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
     match start.choices(|_| !start.is_of_nested_stack(), deps).await {
         Ok(choices) => {
             preview.warnings.extend(unmatched(&start.sweep, &choices).into_iter().filter(|_| start.starts == Starts::Sweep));
-            choices.into_iter().for_each(|choice| add(&mut preview, &mut stacks, choice, now));
+            let failures = open_failures(&start.sweep, &choices, deps).await;
+            choices
+                .into_iter()
+                .zip(failures)
+                .for_each(|(choice, failures)| add(&mut preview, &mut stacks, choice, &failures, now));
         }
         Err(refusal) => preview.warnings.push(format!("the {} would be refused: {}", start.starts, refusal.message)),
     }
@@ -69,11 +80,12 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
     } else if start.is_of_nested_stack() {
         lines.push("It tears down a nested stack. A dry run of its input shows what that deletes.".to_owned());
     } else if preview.deletes.is_empty() {
-        lines.push(format!("If nothing changes until then, it deletes {of}no stack."));
+        lines.push(format!("If nothing changes until then, it chooses {of}no stack."));
     } else {
-        lines.push(format!("If nothing changes until then, it deletes {of}{}:", count(preview.deletes.len(), "stack")));
+        lines.push(format!("If nothing changes until then, it chooses {of}{}:", count(preview.deletes.len(), "stack")));
         lines.extend(stacks.going.into_iter().take(MAX_LINES));
         lines.extend((preview.deletes.len() > MAX_LINES).then(|| format!("  and {} more", preview.deletes.len() - MAX_LINES)));
+        lines.push("AWS was not asked. A dry run shows which of them would be refused, as for a bucket with objects.".to_owned());
     }
     if !stacks.staying.is_empty() {
         lines.push("These meet the conditions, but stay:".to_owned());
@@ -99,6 +111,28 @@ fn unmatched(sweep: &Sweep, choices: &[Choice]) -> Vec<String> {
     unmatched_everywhere(&Vec::from_iter(read))
 }
 
+/// For each choice: what the list of stacks says about their last teardowns. What cannot be read costs only that remark.
+async fn open_failures(sweep: &Sweep, choices: &[Choice], deps: &Deps) -> Vec<Failures> {
+    let chosen =
+        |choice: &Choice| Vec::from_iter(choice.selection.iter().flat_map(|one| &one.chosen).map(|one| one.stack.clone()));
+    let names = Vec::from_iter(choices.iter().filter(|_| !sweep.is_of_leftovers()).flat_map(chosen));
+    if names.is_empty() {
+        return vec![Failures::new(); choices.len()];
+    }
+    let runs = history::failures(&Vec::from_iter(names.iter().map(String::as_str)), deps).await.unwrap_or_default();
+    let reads: Vec<_> = sweep.locations.iter().zip(choices).map(|(at, choice)| failures_in(at, choice, &runs, deps)).collect();
+    at_once(reads).await.into_iter().map(Option::unwrap_or_default).collect()
+}
+
+async fn failures_in(location: &Location, choice: &Choice, runs: &[HistoryRun], deps: &Deps) -> Option<Failures> {
+    choice.selection.as_ref().ok()?.chosen.first()?;
+    let Location { target, bucket, prefix, .. } = location.clone();
+    let site = Site::open(&Place { bucket, prefix: Some(prefix), target }, deps).await.ok()?;
+    let today = Today::read(&site, deps).await.ok()?;
+    let failures = today.stacks().zip(today.open_failures(runs).await);
+    Some(failures.filter_map(|(stack, last)| Some((stack, last?))).collect())
+}
+
 fn age(ms: Millis) -> String {
     match usize::try_from(ms / 60_000).unwrap_or(usize::MAX) {
         minutes @ 0..60 => count(minutes, "minute"),
@@ -107,20 +141,21 @@ fn age(ms: Millis) -> String {
     }
 }
 
-fn line(one: &Chosen, account: &str, now: Millis) -> String {
+fn line(one: &Chosen, account: &str, failures: &Failures, now: Millis) -> String {
+    let failure = failures.get(&StackRef { stack: one.stack.clone(), region: one.region.clone() });
     let owner = one.owner.as_ref().map(|owner| format!("owner {owner}"));
     let old = one.deployed_at.map(|at| format!("{} old", age(now.saturating_sub(at))));
     let lost = (!one.lost_data.is_empty()).then(|| format!("loses the data of {}", one.lost_data.join(", ")));
-    let facts: Vec<String> = [owner, old, lost].into_iter().flatten().collect();
+    let facts: Vec<String> = [owner, old, lost, failure.map(|last| last.in_short().to_owned())].into_iter().flatten().collect();
     format!("  {}", text::display(format!("{}  {}  {account}  {}", one.stack, one.region, facts.join("; ")).trim_end()))
 }
 
-fn add(preview: &mut Preview, lines: &mut Lines, Choice { account, selection }: Choice, now: Millis) {
+fn add(preview: &mut Preview, lines: &mut Lines, Choice { account, selection }: Choice, failures: &Failures, now: Millis) {
     let selection = match selection {
         Ok(selection) => selection,
         Err(error) => return preview.warnings.push(format!("the stacks of account {account} cannot be read: {}", error.message)),
     };
-    lines.going.extend(selection.chosen.iter().map(|chosen| line(chosen, &account, now)));
+    lines.going.extend(selection.chosen.iter().map(|chosen| line(chosen, &account, failures, now)));
     let held =
         selection.excluded.iter().filter(|one| preview.starts == Starts::Sweep && one.is_notable() && one.problem.is_none());
     lines.staying.extend(held.map(|one| format!("  {}  {}  {account}  {}", one.stack, one.region, one.reason)));

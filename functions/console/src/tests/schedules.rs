@@ -11,7 +11,7 @@ use crate::schedule::{check, list, preview};
 use crate::testing::{Fixture, T, nightly};
 
 const HOUR: u64 = 3_600_000;
-const TONIGHT: &str = "Is deleted today at 22:00 UTC";
+const TONIGHT: &str = "Is chosen to go today at 22:00 UTC";
 
 fn sweep(select: Value) -> Value {
     json!({"name": "old", "confirm": "old", "select": select})
@@ -57,7 +57,7 @@ async fn the_earliest_of_all_schedules_counts() {
     fixture.schedule([nightly(&late), early]);
     assert!(row(&fixture, "Both").await.contains("today at 15:00 UTC</b><div class=\"small soft\">By the schedule early."));
     let late = row(&fixture, "Late").await;
-    assert!(late.contains("Is deleted today at 23:00") && late.contains("announces it today at 22:00"), "{late}");
+    assert!(late.contains("Is chosen to go today at 23:00") && late.contains("announces it today at 22:00"), "{late}");
     assert!(row(&fixture, "None").await.contains("No schedule deletes it"));
 }
 
@@ -69,7 +69,7 @@ async fn a_schedule_that_deletes_nothing_says_why() {
     wrong_machine.definition.starts = Some(Starts::Teardown);
     for (schedule, variable, value, why) in [
         (Stored { enabled: false, ..nightly(&all) }, "", "", "it is disabled"),
-        (Stored { last: Some(T), ..nightly(&all) }, "", "", "it does not start again"),
+        (Stored { last: Some(T), ..nightly(&all) }, "", "", "its last start is over"),
         (nightly(&dry), "", "", "it starts a dry run"),
         (nightly(&json!({})), "", "", "its input is not valid"),
         (wrong_machine, "", "", "its input is not valid"),
@@ -136,8 +136,9 @@ async fn a_preview_names_the_next_start_and_the_stacks_and_stores_no_selection()
     let lines = [
         "Next start: Thu 2026-12-17 22:00 Europe/Berlin",
         "It chooses the stacks named S*.",
-        "If nothing changes until then, it deletes 1 stack:",
+        "If nothing changes until then, it chooses 1 stack:",
         "  Shop  us-east-1  123456789012  3 days old",
+        "AWS was not asked. A dry run shows which of them would be refused, as for a bucket with objects.",
     ];
     assert_eq!((preview.starts, preview.lines), (Starts::Sweep, lines.map(str::to_owned).to_vec()));
     assert!(fixture.requests().iter().all(|request| !request.contains("ebb/sweeps")));

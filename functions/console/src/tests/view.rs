@@ -96,16 +96,19 @@ async fn the_list_says_that_a_schedule_deletes_what_a_stopped_teardown_has_left(
     assert!(!tab(&fixture, "next").await.contains(">Shop</a>"));
     sweep_all(&fixture);
     let page = tab(&fixture, "next").await;
-    assert!(page.contains("1 resource is left since a stop today") && page.contains("Is deleted today at 22:00 UTC"), "{page}");
+    assert!(
+        page.contains("1 resource is left since a stop today") && page.contains("Is chosen to go today at 22:00 UTC"),
+        "{page}"
+    );
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_whole_stack_needs_attention_if_its_teardown_failed_or_is_refused_every_night() {
+async fn a_whole_stack_needs_attention_if_its_teardown_failed_or_was_refused() {
     for (result, status, is_swept, needs_attention) in [
         (RunResult::Partial, Status::Failed, false, true),
         (RunResult::Interrupted, Status::InProgress, false, true),
         (RunResult::Interrupted, Status::Waiting, true, false),
-        (RunResult::Refused, Status::Waiting, false, false),
+        (RunResult::Refused, Status::Waiting, false, true),
         (RunResult::Refused, Status::Waiting, true, true),
     ] {
         let fixture = shop();

@@ -1,16 +1,20 @@
-//! The one view of the stacks of a site. What a stack is comes from the bucket. Executions and schedules add only what runs now,
-//! and what will run.
+//! The one view of the stacks of a site. What a stack is comes from the bucket. Executions and schedules add what runs now, what
+//! will run, and the teardowns that have left no record.
 
 mod last_teardown;
 mod stored;
+mod today;
 
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::sweep::Tree;
 use ebb_core::tell::client::{ListedStack, Next, Stacks, Standing};
+use ebb_planner::Announcement;
 pub(crate) use stored::root;
 use stored::{Stored, stack_of};
+pub(crate) use today::Today;
 
-use crate::announced::{Announced, announced, is_as_chosen};
+use crate::announced::announced;
+use crate::history;
 use crate::prelude::*;
 use crate::progress::{Teardown, teardowns};
 use crate::schedule::Fates;
@@ -18,16 +22,21 @@ use crate::site::Site;
 
 /// All stacks, by name and region.
 pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
-    let (stored, running, announced) = tokio::join!(Stored::read(site, deps), teardowns(site, deps), announced(site, deps));
-    let stored = stored?;
+    let (today, running, announced) = tokio::join!(Today::read(site, deps), teardowns(site, deps), announced(site, deps));
+    let today = today?;
+    let failures = history::failures(&Vec::from_iter(today.stored.trees.iter().map(|tree| tree.stack.as_str())), deps).await;
     // After the states, so that each schedule finds them in the index.
-    let (mut fates, lasts) = tokio::join!(Fates::read(site, deps), last_teardown::of_each(&stored, site, deps));
+    let (mut fates, lasts) = tokio::join!(Fates::read(site, deps), today.open_failures(failures.as_deref().unwrap_or_default()));
+    let stored = today.stored;
     if deps.guardrails.check_start().is_err() {
         // Each of them would say that Ebb is paused.
         fates.notes.clear();
     }
     if let Err(error) = &announced {
         fates = fates.uncertain(format!("Ebb cannot tell what the running sweeps have announced: {}", error.message));
+    }
+    if let Err(error) = &failures {
+        fates.notes.push(format!("Ebb cannot tell which teardowns were refused: {}", error.message));
     }
     // The lock of a teardown still shows it.
     fates
@@ -75,7 +84,7 @@ fn status(tree: &Tree, stored: &Stored) -> Vec<Standing> {
 }
 
 /// The earliest deletion, or why there is none.
-fn next(tree: &Tree, stored: &Stored, announced: &[Announced], fates: &Fates) -> Next {
+fn next(tree: &Tree, stored: &Stored, announced: &[Announcement], fates: &Fates) -> Next {
     let stack = stack_of(tree);
     let scheduled = fates.of(&stack);
     let sweeps = announced.iter().filter(|sweep| sweep.deletes(tree) && !is_spared(&stack, stored, sweep.until));
@@ -95,15 +104,16 @@ fn is_spared(stack: &StackRef, stored: &Stored, at: Millis) -> bool {
 }
 
 /// The sweeps that wait, without the stacks that were kept, protected, changed or deleted since their announcement.
-pub(crate) async fn still_announced(site: &Site, deps: &Deps) -> Result<Vec<Announced>> {
+pub(crate) async fn still_announced(site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
     let mut sweeps = announced(site, deps).await?;
     if sweeps.is_empty() {
         return Ok(sweeps);
     }
     let stored = Stored::read(site, deps).await?;
-    for Announced { stacks, until, .. } in &mut sweeps {
-        let goes = |tree: &Tree| !is_spared(&stack_of(tree), &stored, *until);
-        stacks.retain(|row| stored.trees.iter().any(|tree| is_as_chosen(row, tree) && goes(tree)));
+    for sweep in &mut sweeps {
+        let going = stored.trees.iter().filter(|tree| sweep.deletes(tree)).map(stack_of);
+        let going = Vec::from_iter(going.filter(|stack| !is_spared(stack, &stored, sweep.until)));
+        sweep.stacks.retain(|row| going.iter().any(|stack| stack.stack == row.stack && stack.region == row.region));
     }
     Ok(sweeps)
 }

@@ -185,6 +185,9 @@ pub struct User {
     pub stack: String,
     /// Its region; empty if it is not known.
     pub region: String,
+    /// A keep or a guardrail would refuse its teardown.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_held: bool,
     /// Its prefix, if it is not that of the refused stack.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub prefix: Option<String>,

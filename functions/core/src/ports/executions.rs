@@ -33,4 +33,10 @@ pub struct End {
 pub trait Executions: Send + Sync {
     /// The execution. `None` when Step Functions does not know it yet. After an error, it may still be running.
     async fn describe(&self, execution_arn: &str) -> Result<Option<Execution>, RunError>;
+
+    /// The ARNs of the latest running executions of the state machine that `execution_arn` belongs to.
+    #[doc(hidden)]
+    async fn running_beside(&self, _execution_arn: &str) -> Result<Vec<String>, RunError> {
+        Ok(Vec::new())
+    }
 }

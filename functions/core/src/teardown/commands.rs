@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use crate::base::refusal::{Locked, UsedBy};
+use crate::base::json::items;
+use crate::base::refusal::{Locked, UsedBy, User};
+use crate::base::warning::WarningKind;
 use crate::request::command::{Ebb, NextCommand, option_flags};
 use crate::{Refusal, Run, RunOutput, RunResult, root_of};
 
@@ -47,6 +49,13 @@ pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand>
     commands
 }
 
+/// How much of an input cannot be taken back: the resources that it gives up, then its options that delete more. A program follows
+/// the first input that ends the stack. A person can repair something, so a retry comes first for them.
+fn what_lasts(input: &Value) -> impl Ord + use<> {
+    let options = input.as_object().into_iter().flatten().filter(|(name, value)| **value == true && *name != "skipGuarded");
+    (items(&input["retainResources"]).len(), options.count())
+}
+
 struct Ways<'a> {
     ebb: &'a Ebb,
     /// An object, with the stack's region if that is known.
@@ -73,8 +82,14 @@ impl Ways<'_> {
         // The app never offers these two. After a plan, the command repeats them for the person who typed them.
         let typed = json!({"confirmResources": self.request["confirmResources"], "goesWith": self.request["goesWith"]});
         let typed = if output.result == RunResult::DryRun { option_flags(&typed) } else { Vec::new() };
-        let commands = output.next_inputs.iter().filter_map(|next| {
-            let flags = [option_flags(&next.input), typed.clone()].concat();
+        let mut inputs = Vec::from_iter(&output.next_inputs);
+        inputs.sort_by_key(|next| what_lasts(&next.input));
+        let commands = inputs.into_iter().filter_map(|next| {
+            // Without it, the lock would refuse the command.
+            let waits =
+                output.warning_kinds.contains_key(&WarningKind::Locked) && next.input["lockWait"].as_u64().unwrap_or(0) == 0;
+            let wait = if waits { option_flags(&json!({"lockWait": LOCK_WAIT})) } else { Vec::new() };
+            let flags = [option_flags(&next.input), typed.clone(), wait].concat();
             self.ebb.next(&next.effect, "destroy", flags, &self.with("stack", next.input["stack"].clone()))
         });
         commands.collect()
@@ -89,7 +104,8 @@ impl Ways<'_> {
         let locked = output.locked.as_deref();
         let locked_stack = locked.map_or(self.stack(), |locked| locked.stack.as_str());
         let seconds = self.request["lockWait"].as_u64().unwrap_or(0).max(LOCK_WAIT);
-        let wait = self.destroy("To wait for the lock", &self.with("lockWait", seconds));
+        let effect = if output.refusal.is_some() { "To wait for the lock" } else { "To start again, and wait if it is locked" };
+        let wait = self.destroy(effect, &self.with("lockWait", seconds));
         let of_cause = match (output.refusal, output.result) {
             // `unlock` refuses the valid lock of a teardown.
             (Some(Refusal::LockedByTeardown), _) => self.watch(locked),
@@ -118,6 +134,24 @@ impl Ways<'_> {
 
     /// The commands that tear down the stacks which use this one. They have none of its options, which are not meant for these.
     fn for_users(&self, used_by: &UsedBy) -> Vec<NextCommand> {
+        if used_by.stacks.iter().any(|user| user.is_held) {
+            return self.for_held_users(used_by);
+        }
+        self.for_free_users(used_by)
+    }
+
+    /// While one of them stays, the teardown of the others would not free this stack.
+    fn for_held_users(&self, used_by: &UsedBy) -> Vec<NextCommand> {
+        let plan = |user: &User| {
+            let mut request = self.with("stack", user.stack.as_str());
+            request["region"] = user.region.as_str().into();
+            user.prefix.iter().for_each(|prefix| request["prefix"] = prefix.as_str().into());
+            self.ebb.next("To see what keeps or protects a stack that uses it", "plan", Vec::new(), &request)
+        };
+        used_by.stacks.iter().filter(|user| user.is_held).filter_map(plan).collect()
+    }
+
+    fn for_free_users(&self, used_by: &UsedBy) -> Vec<NextCommand> {
         let mut by_place: BTreeMap<(Option<&str>, &str), Vec<&str>> = BTreeMap::new();
         // In a cycle, each of these commands would be refused.
         for user in used_by.stacks.iter().filter(|_| used_by.together.is_empty()) {
@@ -171,6 +205,22 @@ mod tests {
             json!([{"effect": "To delete it", "input": {"stack": "S~Stray", "allowNestedChild": true, "prefix": "cdkd"}}]);
         let output = json!({"result": "Deleted", "nextInputs": inputs});
         assert_eq!(commands(&json!({"stack": "S"}), output), ["ebb destroy 'S~Stray' --allow-nested-child"]);
+    }
+
+    #[test]
+    fn a_retry_comes_before_a_choice_that_lasts() {
+        let input = |more: Value| json!({"effect": "", "input": more});
+        let inputs = [
+            input(json!({"stack": "S", "retainResources": ["Old", "Role", "Table"]})),
+            input(json!({"stack": "S", "retainResources": ["Old"], "removeProtection": true})),
+            input(json!({"stack": "S", "retainResources": ["Old"]})),
+        ];
+        let found = commands(&json!({"stack": "S"}), json!({"result": "Partial", "nextInputs": inputs}));
+        assert_eq!(
+            found[..2],
+            ["ebb destroy S --retain-resource Old", "ebb destroy S --remove-protection --retain-resource Old"]
+        );
+        assert!(found[2].contains("Role"), "{found:?}");
     }
 
     #[test]

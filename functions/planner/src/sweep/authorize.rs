@@ -13,7 +13,8 @@ use ebb_runtime::runs::{parse_arn, started};
 use ebb_store::if_unchanged::{self, ChangeError};
 use serde_json::{Value, json};
 
-use super::{bucket_of, patience, read};
+use super::announced::{Announcement, earlier_sweeps};
+use super::{bucket_of, location_of, patience, read};
 use crate::Deps;
 use crate::retry::retry_transient;
 
@@ -85,12 +86,16 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
         return Ok(AuthorizeAnswer { next: SweepNext::Refuse, sweep, groups: Vec::new(), notice: None, fail });
     }
 
-    let parts = request.selected.iter().zip(shares).map(|(selected, share)| part(&sweep, selected, share, deps));
+    let others = match chosen {
+        0 => Vec::new(),
+        _ => earlier_sweeps(&sweep, &deps.services, &deps.guardrails).await,
+    };
+    let parts = request.selected.iter().zip(shares).map(|(selected, share)| part(&sweep, selected, share, &others, deps));
     let parts = patience::of_each(parts.collect()).await;
     let (mut groups, mut announced) = (Vec::new(), Vec::new());
     for (&Selected { location, .. }, part) in request.selected.iter().zip(parts) {
         // A location that fails tears nothing down, which the summary reports, and the others go on.
-        let Part { groups: number, stacks } = part.unwrap_or_else(|run_error| {
+        let Part { groups: number, stacks, earlier } = part.unwrap_or_else(|run_error| {
             tracing::warn!(sweep = %sweep.sweep_id, location, error = %run_error.run_result, cause = %run_error.message, "location not swept");
             Part::default()
         });
@@ -98,6 +103,7 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
         announced.extend(stacks.into_iter().map(|chosen| Announced {
             account: sweep.account(location),
             location: Some(location),
+            earlier: earlier.iter().find(|other| other.deletes_chosen(&chosen)).map(|other| other.until),
             chosen,
         }));
     }
@@ -122,15 +128,26 @@ struct Part {
     groups: usize,
     /// Its stacks, if its selection had to be read.
     stacks: Vec<Chosen>,
+    /// What other sweeps have announced there for an earlier time, the earliest first.
+    earlier: Vec<Announcement>,
 }
 
 /// Reads the selection of a location if it has to be cut or announced.
-async fn part(sweep: &Sweep, selected: &Selected, share: usize, deps: &Deps) -> Result<Part> {
+async fn part(sweep: &Sweep, selected: &Selected, share: usize, others: &[Sweep], deps: &Deps) -> Result<Part> {
     if selected.chosen == share && (share == 0 || sweep.notice_until.is_none()) {
-        return Ok(Part { groups: selected.groups, stacks: Vec::new() });
+        return Ok(Part { groups: selected.groups, ..Part::default() });
     }
     let selection = retry_transient(&*deps.services.clock, || cut_selection(sweep, selected.location, share, deps)).await?;
-    Ok(Part { groups: selection.groups(), stacks: selection.chosen })
+    let earlier = retry_transient(&*deps.services.clock, || announced_by(others, sweep, selected.location, deps)).await?;
+    Ok(Part { groups: selection.groups(), stacks: selection.chosen, earlier })
+}
+
+async fn announced_by(others: &[Sweep], sweep: &Sweep, location: usize, deps: &Deps) -> Result<Vec<Announcement>> {
+    if others.is_empty() {
+        return Ok(Vec::new());
+    }
+    let (bucket, account) = (bucket_of(deps, sweep, location).await?, sweep.account(location));
+    Announcement::all(others, &account, &*bucket, &location_of(sweep, location)?.prefix).await
 }
 
 /// The selection with at most `share` stacks. It replaces a longer one in the bucket, which the waves and the dashboard read.

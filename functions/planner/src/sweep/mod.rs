@@ -1,5 +1,6 @@
 //! The planner's part of a sweep. It reads and writes the sweep's objects; the decisions are in `ebb_core::sweep`.
 
+pub(crate) mod announced;
 mod authorize;
 mod choose;
 mod claims;

@@ -41,6 +41,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> R
         let unexplained = other.overlap.used.as_ref().filter(|_| own.is_empty() && judge.relation(other) == Relation::None);
         own.extend(unexplained.map(|(id, by)| used(id, by)));
         first.extend((!own.is_empty()).then(|| User {
+            is_held: false,
             stack: text::display(root_of(&other.stack)),
             region: text::display(other.region.as_deref().unwrap_or_default()),
             prefix: (other.prefix != judge.run.prefix).then(|| text::display(&other.prefix)),

@@ -41,7 +41,7 @@ impl ListedStack {
             return vec![Statement::new(Some(Tone::Note), "is being deleted", how_far)];
         }
         let mut all: Vec<Statement> = self.status.iter().filter_map(|standing| self.of_standing(standing, when)).collect();
-        all.extend(self.last_teardown.as_ref().filter(|_| !self.is_deleted_in_part()).map(|last| self.of_failure(last, when)));
+        all.extend(self.last_teardown.as_ref().filter(|_| !self.is_deleted_in_part()).map(|last| last.statement(when)));
         all.extend(self.next.as_ref().and_then(|next| self.of_next(next, when)));
         all
     }
@@ -104,28 +104,21 @@ impl ListedStack {
         })
     }
 
-    /// A refusal has changed nothing. It needs a person only if a schedule is to delete the stack, and would be refused again.
-    fn of_failure(&self, last: &LastTeardown, when: When<'_>) -> Statement {
-        let tone = if last.has_begun || self.goes_at().is_some() { Tone::Bad } else { Tone::Note };
-        let what = match last.output.result.outcome() {
-            "refused" => "its last teardown was refused",
-            "interrupted" => "its last teardown was stopped",
-            _ => "its last teardown failed",
-        };
-        Statement { is_of_last_teardown: true, ..Statement::new(Some(tone), what, last.in_words(when)) }
-    }
-
     fn of_next(&self, next: &Next, when: When<'_>) -> Option<Statement> {
         let says_why = |standing: &Standing| !matches!(standing, Standing::Locked { .. } | Standing::DeletedInPart);
         let note = Some(Tone::Note);
         // What has failed can fail again. A stop says nothing about the next try.
         let has_failed = self.last_teardown.as_ref().is_some_and(|last| last.output.result != RunResult::Interrupted);
-        let goes = |at: Millis| format!("{} {}", if has_failed { "is tried again" } else { "is deleted" }, when(at));
+        let goes =
+            |first_try: &str, at: Millis| format!("{} {}", if has_failed { "is tried again" } else { first_try }, when(at));
         Some(match next {
-            Next::Announced { sweep, at } => Statement::new(note, goes(*at), format!("announced by the sweep {sweep}")),
+            Next::Announced { sweep, at } => {
+                Statement::new(note, goes("is deleted", *at), format!("announced by the sweep {sweep}"))
+            }
             Next::Scheduled { schedule, at, announced_at } => {
                 let notice = announced_at.map_or_else(String::new, |at| format!(", which announces it {}", when(at)));
-                Statement::new(note, goes(*at), format!("by the schedule {schedule}{notice}"))
+                // The forecast has not asked AWS whether the teardown would be refused.
+                Statement::new(note, goes("is chosen to go", *at), format!("by the schedule {schedule}{notice}"))
             }
             Next::Stays { .. } if self.status.iter().any(says_why) => return None,
             Next::Stays { why, is_problem: true } => Statement::new(Some(Tone::Bad), "cannot be swept", why),
@@ -144,6 +137,20 @@ impl HowFar {
 }
 
 impl LastTeardown {
+    /// The app names only a teardown that needs a person.
+    fn statement(&self, when: When<'_>) -> Statement {
+        Statement { is_of_last_teardown: true, ..Statement::new(Some(Tone::Bad), self.in_short(), self.in_words(when)) }
+    }
+
+    #[doc(hidden)]
+    pub fn in_short(&self) -> &'static str {
+        match self.output.result.outcome() {
+            "refused" => "its last teardown was refused",
+            "interrupted" => "its last teardown was stopped",
+            _ => "its last teardown failed",
+        }
+    }
+
     fn in_words(&self, when: When<'_>) -> String {
         let (output, at) = (&self.output, when(self.ended_at));
         let left = output.counts.unwrap_or_default().left();

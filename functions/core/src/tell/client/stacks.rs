@@ -38,7 +38,7 @@ pub struct ListedStack {
     pub next: Option<Next>,
     /// The teardown that runs now.
     pub deleting: Option<Deleting>,
-    /// The last teardown since its deployment.
+    /// The teardown that has failed, as long as that needs a person.
     pub last_teardown: Option<LastTeardown>,
 }
 
@@ -47,7 +47,7 @@ pub struct ListedStack {
 pub enum Next {
     /// A sweep has named it in its notice, and deletes it unless it is kept or changed before.
     Announced { sweep: String, at: Millis },
-    /// The next start of a schedule deletes it.
+    /// The next start of a schedule chooses it.
     Scheduled { schedule: String, at: Millis, announced_at: Option<Millis> },
     /// `is_problem` if a schedule leaves it although nobody has decided that.
     Stays { why: String, is_problem: bool },

@@ -35,4 +35,7 @@ pub struct ChosenBySweep {
     pub owner: Option<String>,
     /// The number of its location in the request.
     pub location: usize,
+    /// The earlier time for which another sweep has announced it.
+    #[doc(hidden)]
+    pub earlier: Option<Millis>,
 }

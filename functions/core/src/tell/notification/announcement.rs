@@ -23,7 +23,7 @@ pub fn announcement(sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, 
 
 /// The same in at most `bytes` of JSON.
 pub fn announcement_within(bytes: usize, sweep: &Sweep, app: &str, until: Millis, stacks: &[(String, Chosen)]) -> Value {
-    let announced = |(account, chosen): (String, Chosen)| Announced { account, location: None, chosen };
+    let announced = |(account, chosen): (String, Chosen)| Announced { account, location: None, earlier: None, chosen };
     let ebb = Ebb { name: app.to_owned(), ..Ebb::of_execution(&sweep.execution, None) };
     announce(bytes, sweep, &ebb, until, &Vec::from_iter(stacks.iter().cloned().map(announced)))
 }
@@ -33,6 +33,8 @@ pub struct Announced {
     pub account: String,
     /// The number of its location.
     pub location: Option<usize>,
+    /// The earlier time for which another sweep has announced it.
+    pub earlier: Option<Millis>,
     pub chosen: Chosen,
 }
 
@@ -46,7 +48,7 @@ struct Room {
 /// The announcement in at most `bytes` of JSON. It leaves out commands first, down to one as an example, and then names.
 pub fn announce(bytes: usize, sweep: &Sweep, ebb: &Ebb, until: Millis, stacks: &[Announced]) -> Value {
     let commands = Commands::new(ebb.clone(), sweep);
-    let keep = |Announced { account, location, chosen }: &Announced| {
+    let keep = |Announced { account, location, chosen, .. }: &Announced| {
         commands.keep(Which { stack: &chosen.stack, region: &chosen.region, account, location: *location }, until)
     };
     let keeps = Vec::from_iter(stacks.iter().map(keep));
@@ -80,15 +82,22 @@ fn naming(first: usize, keeps: &[Option<String>], sweep: &Sweep, ebb: &Ebb, unti
             elsewhere(sweep, stacks)
         ),
     };
+    let earlier = stacks.iter().filter_map(|one| one.earlier);
+    let warning = earlier.clone().min().map_or_else(String::new, |first| {
+        let (some, first) = (count(earlier.count(), "stack"), day_and_time(first));
+        format!("Another sweep has announced {some} of this list already, and deletes from {first} UTC. Keep those before their own time.\n\n")
+    });
     let mut mail = format!(
-        "{to_keep}\n\nDashboard: {}\n\nThe sweep {} will then delete {stacks_in_words}{age}:\n",
+        "{warning}{to_keep}\n\nDashboard: {}\n\nThe sweep {} will then delete {stacks_in_words}{age}:\n",
         link(&dashboard),
         sweep.name
     );
-    for (n, Announced { account, chosen, .. }) in named.clone().enumerate() {
+    for (n, Announced { account, chosen, earlier, .. }) in named.clone().enumerate() {
         let (stack, region) = (text::display(&chosen.stack), text::display(&chosen.region));
         let owner = owners::in_brackets(chosen.owner.as_ref());
-        mail += &format!("  {stack} in {region} of account {account}{owner}: {}\n", count(chosen.forecast.resources, "resource"));
+        let earlier = earlier.map_or_else(String::new, |at| format!("; another sweep deletes it from {} UTC", day_and_time(at)));
+        let resources = count(chosen.forecast.resources, "resource");
+        mail += &format!("  {stack} in {region} of account {account}{owner}: {resources}{earlier}\n");
         mail.extend(keeps.get(n).into_iter().flatten().map(|keep| format!("    {keep}\n")));
     }
     if more > 0 {
@@ -98,7 +107,11 @@ fn naming(first: usize, keeps: &[Option<String>], sweep: &Sweep, ebb: &Ebb, unti
         mail += "\nThis mail has no room for every command. `ebb list` shows the stacks, and `ebb keep` takes each of them as above.\n";
     }
     mail += &format!("\nIt chooses {}.\n", choice_in_words(&sweep.options, &sweep.locations));
-    mail += &format!("\nTo keep all of them, stop the execution: {}\n", link(&execution));
+    mail += &format!(
+        "\n{}, stop the execution: {}\n",
+        if warning.is_empty() { "To keep all of them" } else { "To cancel this sweep, but not the other one" },
+        link(&execution)
+    );
     mail.extend(ExecutionArn::parse(&sweep.execution).map(|arn| format!("  {}\n", ebb.command(["stop", arn.name]))));
     let subject = format!("{app}: {stacks_in_words} will be deleted on {when} UTC (sweep {})", sweep.name);
     let mut announcement = json!({
@@ -108,7 +121,7 @@ fn naming(first: usize, keeps: &[Option<String>], sweep: &Sweep, ebb: &Ebb, unti
         "detail": {
             "version": DETAIL_VERSION, "app": app, "execution": sweep.execution, "sweepId": sweep.sweep_id, "name": sweep.name,
             "until": text::iso(until), "count": stacks.len(), "links": {"execution": execution, "dashboard": dashboard},
-            "stacks": named.map(|one| stack(&one.account, &one.chosen)).collect::<Vec<_>>(),
+            "stacks": named.map(stack).collect::<Vec<_>>(),
         },
     });
     let all_owners: BTreeSet<&String> = stacks.iter().filter_map(|one| one.chosen.owner.as_ref()).collect();
@@ -119,9 +132,12 @@ fn naming(first: usize, keeps: &[Option<String>], sweep: &Sweep, ebb: &Ebb, unti
     announcement
 }
 
-fn stack(account: &str, chosen: &Chosen) -> Value {
+fn stack(Announced { account, chosen, earlier, .. }: &Announced) -> Value {
     let (stack, region) = (text::display(&chosen.stack), text::display(&chosen.region));
     let mut stack = json!({"stack": stack, "region": region, "account": account, "resources": chosen.forecast.resources});
+    if let Some(at) = earlier {
+        stack["until"] = text::iso(*at).into();
+    }
     if let Some(owner) = &chosen.owner {
         stack["owner"] = owner.as_str().into();
     }

@@ -3,7 +3,11 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::Millis;
+use crate::base::page::{day_and_time, sentence};
+use crate::base::text;
+use crate::request::command::Ebb;
+use crate::sweep::Sweep;
+use crate::{ExecutionArn, Millis};
 
 /// The state machine that a schedule starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
@@ -117,6 +121,47 @@ pub struct Schedules {
     pub schedules: Vec<Listed>,
     /// Why the list may be incomplete.
     pub warnings: Vec<String>,
+    /// The sweeps that run, and go on without their schedules. `None` if the app cannot tell, or is older than 0.3.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub sweeps: Option<Vec<RunningSweep>>,
+}
+
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[doc(hidden)]
+pub struct RunningSweep {
+    pub name: String,
+    pub execution: String,
+    /// The end of its notice, while it waits.
+    pub until: Option<Millis>,
+    /// What it still does, and the command that stops it, for a client that has no words of its own.
+    pub lines: Vec<String>,
+}
+
+impl RunningSweep {
+    pub fn of(sweep: &Sweep, now: Millis) -> RunningSweep {
+        let (name, execution) = (sweep.name.clone(), sweep.execution.clone());
+        let mut running = RunningSweep { name, execution, until: sweep.notice_until.filter(|at| *at > now), lines: Vec::new() };
+        let what = sentence(&running.in_words(&|at| format!("on {} UTC", day_and_time(at))));
+        let stop = running.stop(&Ebb::of_execution(&sweep.execution, None));
+        running.lines = vec![format!("{what} To stop it:"), format!("  {stop}")];
+        running
+    }
+
+    pub fn in_words(&self, when: &dyn Fn(Millis) -> String) -> String {
+        let name = text::display(&self.name);
+        match self.until {
+            Some(at) => format!("the sweep {name} still deletes what it has announced, {}", when(at)),
+            None => format!("the sweep {name} still runs, and deletes what it has chosen"),
+        }
+    }
+
+    /// It names the execution, because several sweeps can have one name.
+    pub fn stop(&self, ebb: &Ebb) -> String {
+        ebb.command(["stop", ExecutionArn::parse(&self.execution).map_or(self.execution.as_str(), |arn| arn.name)])
+    }
 }
 
 /// What the first start of a schedule would do, if nothing changes until then.

@@ -3,13 +3,15 @@
 use serde::{Deserialize, Serialize};
 
 use super::{HistoryRun, LeftStack, RunKind, StackAt};
-use crate::RunResult;
+use crate::request::NameInSweep;
+use crate::sweep::excluded::is_meant_to_stay;
+use crate::{ExecutionArn, Refusal, RunOutput, RunResult};
 
 /// What has become of a failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Attention {
-    /// A sweep has left the stack whole, because someone has decided that since the choice.
+    /// The stack is whole, and someone has decided that it stays.
     Spared,
     /// This later run has succeeded.
     Mended { run_id: String },
@@ -19,7 +21,7 @@ pub enum Attention {
     Gone,
     /// The stack was deployed since, so what the run has left says nothing about it.
     DeployedAgain,
-    /// None of the stacks that a sweep has left needs attention.
+    /// None of the stacks that a sweep has left needs attention, or a teardown was stopped before its first delete.
     Settled,
     /// It needs attention. So does what only a newer release knows.
     #[serde(other)]
@@ -27,6 +29,19 @@ pub enum Attention {
 }
 
 impl Attention {
+    /// What the end of a failed teardown says by itself. A guardrail or a keep has done what someone wants. So has a new deployment
+    /// or a plan, if a sweep meets it: that does not count it as a failure either.
+    #[doc(hidden)]
+    pub fn of_failure(execution: &str, output: &RunOutput) -> Attention {
+        let is_of_sweep = ExecutionArn::parse(execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some());
+        match output.refusal.filter(|_| output.result.outcome() == "refused") {
+            Some(refusal) if refusal.is_guardrail() || refusal == Refusal::Kept => Attention::Spared,
+            Some(refusal) if is_of_sweep && is_meant_to_stay(refusal) => Attention::Spared,
+            _ if is_of_sweep && output.result == RunResult::StackNotFound => Attention::Gone,
+            _ => Attention::Open,
+        }
+    }
+
     pub fn in_words(&self) -> &'static str {
         match self {
             Attention::Open => "needs attention",

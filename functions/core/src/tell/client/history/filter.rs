@@ -44,7 +44,7 @@ impl HistoryFilter {
         };
         is_named
             && (self.dry_runs || !run.dry_run)
-            && (!self.failed || run.attention.as_ref().is_some_and(|attention| *attention != Attention::Spared))
+            && (!self.failed || has_failed(run))
             && self.run_id.as_ref().is_none_or(is_of_run)
             && (self.accounts.is_empty() || run.accounts.iter().any(|account| self.accounts.contains(account)))
     }
@@ -75,6 +75,12 @@ impl HistoryFilter {
             && agree(&self.bucket, &stack.bucket)
             && agree(&self.prefix, &stack.prefix)
     }
+}
+
+/// A sweep does not count it as a failure that a stack is meant to stay.
+fn has_failed(run: &HistoryRun) -> bool {
+    let is_spared = run.output.as_ref().is_some_and(|output| Attention::of_failure(&run.execution, output) == Attention::Spared);
+    run.attention.is_some() && !(is_spared && matches!(run.started_by, Some(StartedBy::Sweep { .. })))
 }
 
 fn matches(pattern: &str, stack: &str) -> bool {

@@ -119,14 +119,7 @@ impl HistoryRun {
             }
             _ => {}
         }
-        // The sweep does not count these as failures either.
-        if matches!(self.started_by, Some(StartedBy::Sweep { .. })) {
-            if output.result == RunResult::StackNotFound {
-                self.attention = Some(Attention::Gone);
-            } else if output.refusal.is_some_and(is_meant_to_stay) {
-                self.attention = Some(Attention::Spared);
-            }
-        }
+        self.attention = self.attention.is_some().then(|| Attention::of_failure(&self.execution, &output));
         self.output = self.attention.is_some().then(|| Box::new(output));
     }
 

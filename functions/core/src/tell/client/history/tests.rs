@@ -83,7 +83,7 @@ fn a_stack_that_a_sweep_spares_has_not_failed() {
     let failed = HistoryFilter { failed: true, ..HistoryFilter::default() };
     assert_eq!(shown(vec![kept(&format!("{SWEEP_ID}-0.0-Shop"))], &failed).len(), 0);
     let [by_hand] = &shown(vec![kept("by-hand")], &failed)[..] else { panic!() };
-    assert_eq!((by_hand.is_open(), by_hand.summary.as_str()), (true, "not deleted (Kept)"));
+    assert_eq!((by_hand.is_open(), by_hand.summary.as_str()), (false, "not deleted (Kept)"));
 }
 
 #[test]

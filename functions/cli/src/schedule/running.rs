@@ -1,0 +1,35 @@
+//! The sweeps that go on although their schedule is disabled or removed.
+
+use ebb_core::base::page::sentence;
+use ebb_core::tell::schedule::{Listed, RunningSweep, Schedules};
+use serde_json::{Value, json};
+
+use super::all;
+use crate::advice::{self, NextCommand};
+use crate::app::App;
+use crate::clock;
+use crate::screen::Screen;
+
+/// The name of the sweeps that a schedule starts. An app of 0.1.0 does not say its input.
+pub(super) fn sweep_name(schedule: &Listed) -> &str {
+    let request = schedule.settings.as_ref().map(|settings| settings.input.get("request").unwrap_or(&settings.input));
+    request.and_then(|request| request["name"].as_str()).unwrap_or(&schedule.name)
+}
+
+/// Asks after the change, so that a sweep counts that has started just before it. Adds the sweeps of this `name` to `json`.
+pub(super) async fn show_after_change(name: &str, json: &mut Value, app: &App, screen: &Screen) {
+    let Ok(Schedules { sweeps: Some(mut sweeps), .. }) = all(app).await else {
+        screen.warn("Ebb cannot tell whether a sweep of it still runs: `ebb history` shows that, and `ebb stop` ends one");
+        return;
+    };
+    sweeps.retain(|sweep| sweep.name == name);
+    let commands = Vec::from_iter(sweeps.iter().map(|sweep| show(sweep, app, screen)));
+    (json["sweeps"], json["nextCommands"]) = (json!(sweeps), json!(commands));
+}
+
+pub(super) fn show(sweep: &RunningSweep, app: &App, screen: &Screen) -> NextCommand {
+    let next = NextCommand { effect: "To stop it".to_owned(), command: sweep.stop(&advice::ebb(&app.global)) };
+    screen.text("", sentence(&sweep.in_words(&clock::when)));
+    screen.command(&next.effect, &next.command);
+    next
+}
