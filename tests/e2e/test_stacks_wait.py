@@ -233,3 +233,30 @@ def test_a_cycle_stays_whole_if_one_stack_is_deployed_while_the_command_asks(app
         ran = terminal.end()
     assert ran.code != 0 and "Started the teardown" not in ran.out
     assert is_whole(app, data) and is_whole(app, api)
+
+
+def test_a_cycle_waits_if_what_one_stack_retains_needs_the_other_and_the_advice_ends_it(app, ebb, stacks, goes):
+    auth, data, prod = stacks("Auth", "Data", "Prod")
+    seed.function(auth, "Trigger", seed.role(auth, "Runs"))
+    auth.rows["Trigger"]["deletionPolicy"] = "Retain"
+    auth.rows["Trigger"]["properties"]["Environment"] = {"Variables": {"TABLE": data.arn(seed.table(data, "Orders"))}}
+    link(data, "Jobs", auth.arn(seed.queue(auth, "Jobs")))
+    link(prod, "Trigger", auth.arn("Trigger"))
+    write(auth, data, prod)
+    ran = ebb("destroy", data.name, auth.name, "--yes")
+    assert ran.code != 0 and is_whole(app, auth) and is_whole(app, data)
+    assert f"Tear down {auth.name} alone, with {data.name} in" in ran.out + ran.err
+
+    assert ebb("destroy", auth.name, "--goes-with", data.name, "--yes").code == 0 and goes("destroy", data)
+    assert (sorted(auth.survivors()), data.survivors()) == (["Runs", "Trigger"], ["Orders"])
+
+
+def test_a_sweep_says_nothing_bad_of_what_its_second_teardown_has_deleted(app, ebb, stacks):
+    keys, store = keys_and_store(stacks, is_cycle=True)
+    app.emulator.add_faults({"service": "dynamodb", "action": "DeleteTable", "match": store.name, "forever": True, "delay_ms": 3000})
+    try:
+        ran = ebb("sweep", keys.name, store.name, "--yes")
+    finally:
+        app.emulator.remove_faults()
+    assert ran.code == 0 and keys.survivors() == store.survivors() == []
+    assert f"held    {keys.name}" in ran.out and "failed" not in ran.out and "Key stays" not in ran.out, ran.out
