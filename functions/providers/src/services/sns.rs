@@ -73,7 +73,8 @@ pub(crate) async fn current_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current>
         let Some(arn) = Arn::parse(topic) else { continue };
         let answer = client(&arn, cx).get_topic_attributes().topic_arn(topic).send().await.ignore(cx.known.gone)?;
         let policy = answer.and_then(|answer| answer.attributes?.remove("Policy"));
-        found.extend(policy.filter(|policy| !policy.contains(DEFAULT)).map(|policy| json!({ "PolicyDocument": policy })));
+        let set = policy.filter(|policy| !is_default(policy, topic, arn.account));
+        found.extend(set.map(|policy| json!({ "PolicyDocument": policy })));
     }
     Ok(Current::setting(found))
 }
@@ -101,8 +102,17 @@ fn topics(r: &Resource) -> Result<Vec<&str>> {
     if are_arns { Ok(topics) } else { Err(ProviderError::malformed_id("topic ARNs joined by commas")) }
 }
 
-/// The id of the policy of a new topic.
-const DEFAULT: &str = "__default_policy_ID";
+/// The ID proves nothing: it stays when someone adds a statement. Older topics also list the action `SNS:Receive`.
+fn is_default(policy: &str, topic: &str, account: &str) -> bool {
+    let plain = |text: &str| {
+        let mut policy: Value = serde_json::from_str(text).ok()?;
+        let actions = policy.pointer_mut("/Statement/0/Action")?.as_array_mut()?;
+        actions.retain(|action| action != "SNS:Receive");
+        actions.sort_by_key(ToString::to_string);
+        Some(policy)
+    };
+    plain(policy) == plain(&owner_only(topic, account))
+}
 
 /// The policy of a new topic: only the owner has access.
 fn owner_only(topic: &str, account: &str) -> String {
@@ -118,7 +128,7 @@ fn owner_only(topic: &str, account: &str) -> String {
     ];
     json!({
         "Version": "2008-10-17",
-        "Id": DEFAULT,
+        "Id": "__default_policy_ID",
         "Statement": [{
             "Sid": "__default_statement_ID",
             "Effect": "Allow",

@@ -215,3 +215,39 @@ async fn a_topic_policy_without_topic_arns_changes_nothing() {
         assert_eq!(script.seen(), Vec::<String>::new());
     }
 }
+
+/// The policy of a new topic as AWS returns it, with these statements after its own.
+fn default_policy_with(actions: &[&str], more: &[Value]) -> String {
+    let usual = ["Publish", "RemovePermission", "SetTopicAttributes", "DeleteTopic", "ListSubscriptionsByTopic"];
+    let usual = usual.iter().chain(&["GetTopicAttributes", "AddPermission", "Subscribe"]);
+    let statement = json!({
+        "Sid": "__default_statement_ID", "Effect": "Allow", "Principal": {"AWS": "*"},
+        "Action": Vec::from_iter(usual.chain(actions).map(|action| format!("SNS:{action}"))),
+        "Resource": "arn:aws:sns:us-east-1:123456789012:orders",
+        "Condition": {"StringEquals": {"AWS:SourceOwner": "123456789012"}},
+    });
+    let statements = [&[statement], more].concat();
+    json!({"Version": "2008-10-17", "Id": "__default_policy_ID", "Statement": statements}).to_string()
+}
+
+/// `AddPermission` keeps the ID of the default policy.
+#[tokio::test]
+async fn a_policy_is_the_default_one_only_if_it_equals_it() {
+    let grant = json!({"Sid": "partner", "Effect": "Allow", "Principal": {"AWS": "210987654321"}, "Action": "SNS:Publish"});
+    for (policy, is_changed) in [
+        (default_policy_with(&[], &[]), false),
+        (default_policy_with(&["Receive"], &[]), false),
+        (default_policy_with(&[], &[grant]), true),
+        (default_policy_with(&["TagResource"], &[]), true),
+        (default_policy_with(&[], &[]).replace("SourceOwner", "PrincipalOrgID"), true),
+    ] {
+        let document = json!({"Statement": [{"Effect": "Allow", "Principal": "*", "Action": "SNS:Subscribe"}]});
+        let properties = json!({"Topics": ["arn:aws:sns:us-east-1:123456789012:orders"], "PolicyDocument": document});
+        let mut bench = Bench::new("AWS::SNS::TopicPolicy", "Policy", properties);
+        bench.parent_stays = true;
+        let attributes = format!("<Attributes><entry><key>Policy</key><value>{policy}</value></entry></Attributes>");
+        let script = Script::answers_nothing().answering("GetTopicAttributes", attributes);
+        let is_skipped = matches!(bench.delete(&script).await, Ok(Progress::Skipped { reason: Code::Changed, .. }));
+        assert_eq!((is_skipped, script.changes().is_empty()), (is_changed, is_changed), "{policy}");
+    }
+}
