@@ -24,6 +24,7 @@ pub(crate) struct Found<'a> {
     at_delete: Option<Class>,
     if_not_removed: Option<Class>,
     tags: Vec<(String, String)>,
+    may_be_stale: bool,
     removal: Option<BoxFuture<'a, Result<()>>>,
 }
 
@@ -31,7 +32,7 @@ impl<'a> Found<'a> {
     /// `name` is for people, and fits after "it is held by".
     pub(crate) fn new(class: Class, name: impl Into<String>) -> Self {
         let blocker = Blocker { name: name.into(), class, identity: None, explanation: None };
-        Found { blocker, at_delete: None, if_not_removed: None, tags: Vec::new(), removal: None }
+        Found { blocker, at_delete: None, if_not_removed: None, tags: Vec::new(), may_be_stale: false, removal: None }
     }
 
     /// Data in a container, which the type's delete removes if the request sets `deleteData`.
@@ -54,6 +55,11 @@ impl<'a> Found<'a> {
     /// Its class once the run has deleted everything that needs the resource.
     pub(crate) fn at_delete(self, class: Class) -> Self {
         Found { at_delete: Some(class), ..self }
+    }
+
+    /// AWS may still list it for some seconds after its delete, so a delete that it refuses looks again.
+    pub(crate) fn may_be_stale(self) -> Self {
+        Found { may_be_stale: true, ..self }
     }
 
     /// The whole message of its refusal.
@@ -105,32 +111,45 @@ impl<'a> Found<'a> {
     }
 }
 
+/// Who asks what holds a resource.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Asker {
+pub(crate) enum Asker {
+    /// What the run deletes first still exists, and does not count.
     Check,
     Delete,
 }
 
-async fn ask<'a>(r: &'a Resource, cx: &'a Cx<'a>, asker: Asker) -> Blockers<'a> {
+async fn ask<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(question) = services::blockers(r, cx) else { return Ok(Vec::new()) };
-    let answer = async {
-        let mut all = question.await?;
-        for found in &mut all {
-            if let Some(class) = found.at_delete.filter(|_| asker == Asker::Delete) {
-                found.blocker.class = class;
-            }
-            found.find_owner(cx).await?;
+    let answer = async { classed(question.await?, cx).await }.await;
+    if services::guards_data(r) { answer } else { warn_if_denied(answer, cx) }
+}
+
+/// Gives each blocker the class that it has for this asker and by the states.
+async fn classed<'a>(mut all: Vec<Found<'a>>, cx: &Cx<'_>) -> Blockers<'a> {
+    for found in &mut all {
+        if let Some(class) = found.at_delete.filter(|_| cx.asker == Asker::Delete) {
+            found.blocker.class = class;
         }
-        Ok(all)
-    };
-    match answer.await {
-        // The role of an older release must still delete what it could delete before.
-        Err(ProviderError::Call(call)) if !services::guards_data(r) && classify(&call, cx.known).kind == ErrorKind::Denied => {
+        found.find_owner(cx).await?;
+    }
+    Ok(all)
+}
+
+/// The role of an older release must still delete what it could delete before.
+pub(crate) fn warn_if_denied<'a>(answer: Blockers<'a>, cx: &Cx<'_>) -> Blockers<'a> {
+    match answer {
+        Err(ProviderError::Call(call)) if classify(&call, cx.known).kind == ErrorKind::Denied => {
             tracing::warn!(code = call.code, "the role may not ask what holds the resource: AWS decides about its delete");
             Ok(vec![Found::unlisted(&call.code)])
         }
         answer => answer,
     }
+}
+
+/// Whether the same question may get an answer a moment later, as after a throttle. Such an error never becomes a warning.
+pub(crate) fn can_pass(error: &ProviderError, cx: &Cx<'_>) -> bool {
+    matches!(crate::classified(error.clone(), cx.known).kind, ErrorKind::Retry { .. })
 }
 
 fn plain(found: &[Found<'_>]) -> Vec<Blocker> {
@@ -139,10 +158,15 @@ fn plain(found: &[Found<'_>]) -> Vec<Blocker> {
 
 /// For the check.
 pub(crate) async fn check(r: &Resource, cx: &Cx<'_>) -> Result<Checked> {
-    let found = match ask(r, cx, Asker::Check).await {
+    let answer = async {
+        services::compare_as_delete(r, cx).await?;
+        ask(r, cx).await
+    };
+    let found = match answer.await {
         // Without a guard, nothing is lost if Ebb tries the delete.
-        Err(error) if cx.known.guard.is_none() => match crate::classified(error, cx.known) {
+        Err(error) if cx.known.guard.is_none() && !can_pass(&error, cx) => match crate::classified(error, cx.known) {
             gone if gone.kind == ErrorKind::AlreadyGone => Vec::new(),
+            changed if changed.reason == Code::Changed => return Err(changed.into()),
             error => vec![Found::unlisted(error.reason.name())],
         },
         answer => answer?,
@@ -152,12 +176,25 @@ pub(crate) async fn check(r: &Resource, cx: &Cx<'_>) -> Result<Checked> {
 
 /// For a delete that is about to be sent: refuses, removes or waits. `None` if nothing is in its way that Ebb knows of.
 pub(crate) async fn clear(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
-    act(ask(r, cx, Asker::Delete).await?, r, cx).await
+    act(ask(r, cx).await?, r, cx).await
+}
+
+/// For a delete that reads the resource anyway, and gives what it has read to the function that the check asks, too.
+pub(crate) async fn refuse(found: Vec<Found<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    let found = classed(found, cx).await?;
+    match blockers::step(&plain(&found), cx.run, r, cx.started_at, cx.clock.now()) {
+        Step::Fail(error) => Err(refusal(error, &found)),
+        Step::Proceed | Step::Remove(_) | Step::Wait(_) => Ok(()),
+    }
+}
+
+fn refusal(error: DeleteError, found: &[Found<'_>]) -> ProviderError {
+    if found.iter().all(|found| found.may_be_stale) { contents::for_a_minute(error) } else { error.into() }
 }
 
 /// For a delete that AWS has refused because the resource is in use. The error names what Ebb can do nothing about.
 pub(crate) async fn after_refusal(refusal: CallError, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let found = match ask(r, cx, Asker::Delete).await {
+    let found = match ask(r, cx).await {
         Err(error) => vec![Found::unlisted(crate::classified(error, cx.known).reason.name())],
         Ok(found) => found,
     };
@@ -173,7 +210,7 @@ async fn act(mut found: Vec<Found<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<Opt
     };
     match blockers::step(&plain(&found), cx.run, r, cx.started_at, cx.clock.now()) {
         Step::Proceed => Ok(None),
-        Step::Fail(error) => Err(error.into()),
+        Step::Fail(error) => Err(refusal(error, &found)),
         Step::Wait(message) => {
             cleared.waited = true;
             Ok(Some(progress(WHILE_WAITING, message, cleared).after_error(Code::NotReleased, cx.clock.now())))

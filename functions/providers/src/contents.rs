@@ -1,31 +1,94 @@
-//! The checks of containers, such as hosted zones: do they have more in them than the stack?
+//! Containers, such as hosted zones: do they have more in them than the stack? The check and the delete ask in the same way.
 
 use std::time::Duration;
 
-use aws_smithy_async::future::pagination_stream::PaginationStream;
-use ebb_core::{Code, DeleteError, ErrorKind, Progress};
+use ebb_core::base::text;
+use ebb_core::ports::blockers::Course;
+use ebb_core::{Code, DeleteError, ErrorKind, Progress, Resource, is_masked};
 
 use crate::Cx;
-use crate::blockers::Found;
+use crate::blockers::{Asker, Found};
 use crate::call::{ProviderError, Result};
 use crate::classify::classify;
 
-/// How many things the container may have. `None` if the delete does not need to be refused, or only the delete can tell.
+/// How many things a refusal names.
+const NAMED: usize = 5;
+
+/// How many things the container may have in the check. `None` if the delete does not need to be refused, or only the delete can tell.
 pub(crate) fn limit(cx: &Cx<'_>) -> Option<usize> {
     cx.own_contents.filter(|_| !cx.run.options.delete_data)
 }
 
-/// The blocker of a container with more things than the stack records. `found` says what they are, such as "records".
-pub(crate) fn beyond<'a>(count: usize, limit: usize, found: &str) -> Vec<Found<'a>> {
-    let name = format!("{found} that do not belong to the stack");
-    Vec::from_iter((count > limit).then(|| Found::data(&name).explained(format!("it contains {name}"))))
+/// Finds the things in a container that the run does not delete before it.
+pub(crate) struct Strangers {
+    /// The keys of the run's own things that AWS has not listed yet.
+    own: Vec<String>,
+    /// How many of these can be in the container.
+    named: usize,
+    /// How many more can be the run's own, although their recorded IDs do not say which.
+    unnamed: usize,
+    found: Vec<String>,
 }
 
-/// Refuses the delete of a container that is not empty. AWS may still list what was deleted some seconds ago, so Ebb looks again
-/// for a minute.
+impl Strangers {
+    /// `None` if nothing in the container refuses it, or only the delete can tell. `key_of` gives the key of a recorded thing by
+    /// its physical ID, unless that is of another container or has an unknown form.
+    pub(crate) async fn search(cx: &Cx<'_>, key_of: impl Fn(&str) -> Option<String>) -> Result<Option<Self>> {
+        let limit = match cx.asker {
+            Asker::Check => limit(cx),
+            // The run's own are deleted by now. What has the name of one of them is another thing.
+            Asker::Delete => (!cx.run.options.delete_data).then_some(0),
+        };
+        let Some(limit) = limit else { return Ok(None) };
+        let recorded = if limit == 0 { &[] } else { cx.inventory.recorded().await? };
+        // Only a dry run counts the stacks of `goesWith` as gone.
+        let counted = recorded.iter().filter(|recorded| cx.run.dry_run || recorded.course != Course::GoesWithOther);
+        let within = counted.filter(|recorded| cx.known.contains.contains(&recorded.resource_type.as_str()));
+        let own: Vec<String> =
+            within.map(|recorded| &recorded.physical_id).filter(|id| !is_masked(id)).filter_map(|id| key_of(id)).collect();
+        let named = own.len().min(limit);
+        Ok(Some(Strangers { own, named, unnamed: limit - named, found: Vec::new() }))
+    }
+
+    /// Whether the run records a thing with this key.
+    pub(crate) fn expects(&self, key: &str) -> bool {
+        self.own.iter().any(|own| own == key)
+    }
+
+    /// Takes a thing that AWS has listed. `name` is for people.
+    pub(crate) fn add(&mut self, key: &str, name: &str) {
+        match self.own.iter().position(|own| own == key).filter(|_| self.named > 0) {
+            Some(at) => {
+                self.own.swap_remove(at);
+                self.named -= 1;
+            }
+            None => self.found.push(name.to_owned()),
+        }
+    }
+
+    /// Whether there is one for certain, so that the rest of the list changes nothing.
+    pub(crate) fn has_one(&self) -> bool {
+        self.found.len() > self.unnamed
+    }
+
+    /// `what` says what they are, such as "records".
+    pub(crate) fn blocker<'a>(&self, what: &str) -> Option<Found<'a>> {
+        let name = format!("{what} that do not belong to the stack");
+        // With unnamed things of its own, the stack may have any of those that were found.
+        let examples = if self.unnamed == 0 { format!(": {}", text::first(&self.found, NAMED, ", ")) } else { String::new() };
+        self.has_one().then(|| Found::data(&name).explained(format!("it contains {name}{examples}")))
+    }
+}
+
+/// Refuses the delete of a container that is not empty.
 pub(crate) fn not_empty(reason: Code, message: impl Into<String>) -> ProviderError {
+    for_a_minute(DeleteError::fatal(reason, message))
+}
+
+/// AWS may still list what was deleted some seconds ago, so Ebb looks again for a minute.
+pub(crate) fn for_a_minute(refusal: DeleteError) -> ProviderError {
     let kind = ErrorKind::Retry { after: Duration::from_secs(3), give_up: Some(Duration::from_secs(60)) };
-    DeleteError { kind, ..DeleteError::fatal(reason, message) }.into()
+    DeleteError { kind, ..refusal }.into()
 }
 
 /// `None` if the role may not make the call. Only for a call without which AWS itself refuses the delete: the role of an older
@@ -49,73 +112,9 @@ pub(crate) fn forced<T>(answer: Result<T, impl Into<ProviderError>>, cx: &Cx<'_>
     }
 }
 
-/// Counts the items of a list until there are more than `limit`.
-pub(crate) async fn count<T, E>(mut items: PaginationStream<Result<T, E>>, limit: usize) -> Result<usize, E> {
-    let mut count = 0;
-    while count <= limit && items.try_next().await?.is_some() {
-        count += 1;
-    }
-    Ok(count)
-}
-
-/// Refuses the delete of something that the stack does not record, unless the request allows it. `found` says what it is in.
-pub(crate) fn may_delete(found: &str, name: &str, cx: &Cx<'_>) -> Result<()> {
-    let message = format!("{found} that the stack does not record, for example {name}");
-    if cx.run.options.delete_data { Ok(()) } else { Err(ProviderError::refuse(Code::DataGuard, message)) }
-}
-
-#[cfg(test)]
-mod tests {
-    use ebb_core::Preflight;
-    use serde_json::{Value, json};
-
-    use super::*;
-    use crate::testing::{Bench, Script};
-
-    /// The containers with the call that lists what is in them, and an answer with two things.
-    fn containers() -> [(&'static str, &'static str, &'static [&'static str], Value); 6] {
-        const BUCKET: &str = "arn:aws:s3tables:us-east-1:123456789012:bucket/lake";
-        let at = "2026-01-01T00:00:00Z";
-        let rule = |name: &str| json!({"Name": name, "EventBusName": "shop"});
-        let schedule = |name: &str| json!({"Name": name, "GroupName": "jobs"});
-        let index = |name: &str| json!({"vectorBucketName": "v", "indexName": name, "indexArn": "arn:aws:s3vectors:us-east-1:1:bucket/v/index/i", "creationTime": 1});
-        let table = |name: &str| json!({"namespace": ["n"], "name": name, "type": "customer", "tableARN": BUCKET, "createdAt": at, "modifiedAt": at});
-        [
-            ("AWS::Events::EventBus", "shop", &["ListRules"], json!({"Rules": [rule("a"), rule("b")]})),
-            ("AWS::Glue::Database", "db", &["GetTables"], json!({"TableList": [{"Name": "a"}, {"Name": "b"}]})),
-            (
-                "AWS::Glue::Registry",
-                "arn:aws:glue:us-east-1:123456789012:registry/events",
-                &["ListSchemas", "registry/events"],
-                json!({"Schemas": [{"SchemaName": "a"}, {"SchemaName": "b"}]}),
-            ),
-            ("AWS::S3Tables::TableBucket", BUCKET, &["GET", "/tables/"], json!({"tables": [table("a"), table("b")]})),
-            ("AWS::S3Vectors::VectorBucket", "v", &["ListIndexes"], json!({"indexes": [index("a"), index("b")]})),
-            (
-                "AWS::Scheduler::ScheduleGroup",
-                "jobs",
-                &["GET", "/schedules?", "ScheduleGroup=jobs"],
-                json!({"Schedules": [schedule("a"), schedule("b")]}),
-            ),
-        ]
-    }
-
-    #[tokio::test]
-    async fn a_container_with_more_than_the_stack_records_is_refused_before_the_first_delete() {
-        for (resource_type, id, list, two) in containers() {
-            let mut bench = Bench::new(resource_type, id, json!({}));
-            let script = Script::new();
-            assert_eq!(bench.preflight(&script).await, Preflight::Clear, "{resource_type}");
-            bench.own_contents = Some(2);
-            let script = script.json(list, 200, two.clone());
-            assert_eq!(bench.preflight(&script).await, Preflight::Clear, "{resource_type}");
-            bench.own_contents = Some(1);
-            let script = script.json(list, 200, two);
-            let refused = bench.preflight(&script).await;
-            assert!(matches!(refused, Preflight::Refuses { reason: Code::DataGuard, .. }), "{resource_type} {refused:?}");
-            bench.run.options.delete_data = true;
-            assert_eq!(bench.preflight(&script).await, Preflight::Clear, "{resource_type}");
-            script.assert_done();
-        }
-    }
+/// For a delete that empties its container while it reads the list: refuses a thing in it, unless the request allows its delete.
+pub(crate) async fn may_delete(what: &str, name: &str, r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    let Some(mut strangers) = Strangers::search(cx, |_| None).await? else { return Ok(()) };
+    strangers.add(name, name);
+    crate::blockers::refuse(Vec::from_iter(strangers.blocker(what)), r, cx).await
 }

@@ -25,6 +25,9 @@ mod final_snapshot;
 mod fuzz;
 mod ids;
 mod prelude;
+#[cfg(test)]
+#[cfg(feature = "all-services")]
+mod same_answer;
 mod services;
 #[cfg(test)]
 mod testing;
@@ -44,6 +47,7 @@ use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress,
 use ebb_types::{Method, Type};
 pub use fence_guard::with_fence;
 
+use crate::blockers::Asker;
 use crate::delete_method::{can_fall_back, is_unaddressed};
 use crate::services::cloud_control;
 
@@ -59,6 +63,7 @@ pub struct Cx<'a> {
     pub known: &'static Type,
     /// The beginning of the ARNs of the delete roles.
     pub delete_roles: Option<&'a str>,
+    pub(crate) asker: Asker,
 }
 
 pub struct Providers {
@@ -131,7 +136,7 @@ impl Provider for Providers {
     }
 
     async fn check(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Checked, DeleteError> {
-        let cx = self.cx(resource, ctx);
+        let cx = Cx { asker: Asker::Check, ..self.cx(resource, ctx) };
         if let Err(error) = self.method(resource, &cx) {
             let refusal = error.reason.code().map(|reason| Preflight::Refuses { reason, message: error.message.clone() });
             return refusal.map(Checked::from).ok_or(error);
@@ -187,7 +192,14 @@ impl Providers {
 
     fn cx<'a>(&'a self, resource: &Resource, ctx: &'a Context<'a>) -> Cx<'a> {
         let known = ebb_types::find(&resource.resource_type);
-        Cx { ctx, aws: &self.clients, bucket: &*self.bucket, known, delete_roles: self.delete_roles.as_deref() }
+        Cx {
+            ctx,
+            aws: &self.clients,
+            bucket: &*self.bucket,
+            known,
+            delete_roles: self.delete_roles.as_deref(),
+            asker: Asker::Delete,
+        }
     }
 
     fn method(&self, resource: &Resource, cx: &Cx<'_>) -> Result<Method, DeleteError> {

@@ -209,7 +209,14 @@ impl Bench {
     pub(crate) fn cx<T>(&self, test: impl FnOnce(&Cx<'_>) -> T) -> T {
         let (ctx, aws) = (self.context(), Script::new().clients());
         let known = ebb_types::find(&self.resource.resource_type);
-        test(&Cx { ctx: &ctx, aws: &aws, bucket: &*self.bucket, known, delete_roles: None })
+        test(&Cx {
+            ctx: &ctx,
+            aws: &aws,
+            bucket: &*self.bucket,
+            known,
+            delete_roles: None,
+            asker: crate::blockers::Asker::Delete,
+        })
     }
 
     pub(crate) fn providers(&self, script: &Script) -> Providers {
@@ -286,6 +293,7 @@ pub(crate) async fn assert_protection(
         let script = reads(Script::new(), on);
         // Without the protection, the check goes on to the blockers.
         let script = script.answering("DescribeUserPool", "{}").answering("DescribeDBInstances", NO_INSTANCES);
+        let script = script.answering("DescribeAutoScalingGroups", "");
         let found = match bench().preflight(&script).await {
             Preflight::Refuses { reason: Code::Protected, .. } => "refuses",
             Preflight::Clear => "clear",

@@ -3,6 +3,7 @@
 
 use ebb_core::ports::blockers::{Course, Identity};
 
+use crate::blockers::Asker;
 use crate::prelude::*;
 
 const WITH_DELETE_DATA: Class = Class::MadeForIt(Needs::DeleteData);
@@ -20,6 +21,20 @@ pub(crate) async fn has_handler(cx: &Cx<'_>) -> Result<bool> {
         recorded.course == Course::Goes && ebb_types::is_custom_resource(name) && !ebb_types::is_cdk_helper(name)
     };
     Ok(cx.inventory.recorded().await?.iter().any(may_remove))
+}
+
+/// For what Ebb never removes from a container. A custom resource that needs the container may remove it before the delete.
+pub(crate) async fn fixed<'a>(name: impl Into<String> + Send, cx: &Cx<'_>) -> Result<Found<'a>> {
+    let may_go = cx.asker == Asker::Check && cx.own_contents.is_none() && has_handler(cx).await?;
+    Ok(Found::new(if may_go { Class::Uncertain } else { Class::Fixed }, name))
+}
+
+/// In the check: whether the run first deletes a resource of this type with such an ID.
+pub(crate) async fn goes_first(resource_type: &str, is_it: impl Fn(&str) -> bool + Send, cx: &Cx<'_>) -> Result<bool> {
+    let goes = |recorded: &Recorded| {
+        recorded.resource_type == resource_type && recorded.course != Course::Stays && is_it(&recorded.physical_id)
+    };
+    Ok(cx.asker == Asker::Check && cx.inventory.recorded().await?.iter().any(goes))
 }
 
 /// For what may end by itself, such as an execution. Without `deleteData`, the delete gives it `seconds`, or `resourceTimeout`.

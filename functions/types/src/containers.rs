@@ -63,6 +63,7 @@ mod tests {
     /// Their blockers only lead to them from outside, or Ebb never removes them.
     const NEVER_EMPTIED: &[&str] = &[
         "AWS::ApiGateway",
+        "AWS::AutoScaling::AutoScalingGroup",
         "AWS::Backup::LogicallyAirGappedBackupVault",
         "AWS::CodeArtifact::Domain",
         "AWS::EC2::",

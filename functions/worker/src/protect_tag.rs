@@ -14,6 +14,7 @@ use crate::outcome::{after, of_preflight};
 
 /// The time until the next try after an error that can pass.
 const READ_AGAIN: u64 = 10_000;
+const BUCKET_DEPLOYMENT: &str = "Custom::CDKBucketDeployment";
 
 /// What the delete of a resource may empty.
 struct Emptied<'a> {
@@ -80,7 +81,15 @@ pub(crate) async fn check(
     if !error.is_final() {
         return Some(Preflight::Unknown { reason: error.reason, message: error.message });
     }
-    let way_out = if error.kind == ErrorKind::Denied { ". Deploy the current template of its role" } else { "" };
+    // S3 also denies the tags of another account's bucket, and no right helps then.
+    let may_be_foreign = error.kind == ErrorKind::Denied && resource.resource_type == BUCKET_DEPLOYMENT;
+    if may_be_foreign && ctx.run.confirms(resource) {
+        return None;
+    }
+    let mut way_out = if error.kind == ErrorKind::Denied { ". Deploy the current template of its role" } else { "" }.to_owned();
+    if may_be_foreign {
+        way_out += ctx.run.offer("confirmResources", ", or name it in confirmResources if the bucket is another account's");
+    }
     let message = format!("Ebb empties nothing before it has read the tags in AWS{way_out}. {error}");
     emptied.would_lose_contents(provider, ctx).await.then_some(Preflight::Refuses { reason: Code::NotChecked, message })
 }

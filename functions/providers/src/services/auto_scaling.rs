@@ -5,6 +5,8 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use aws_sdk_autoscaling::types::{AutoScalingGroup, DeletionProtection};
 use aws_sdk_ec2::types::AttributeBooleanValue;
 
+use super::ec2::instance::has_termination_protection;
+use crate::blockers;
 use crate::prelude::*;
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(15);
@@ -21,9 +23,9 @@ pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         return Ok(cx.requested(CALLBACK_DELAY, "the group is being deleted"));
     }
     // A forced delete of the group would leave a protected instance running.
-    if cx.run.options.remove_protection
-        && let Some(progress) = unprotect_instances(&found, cx).await?
-    {
+    if !cx.run.options.remove_protection {
+        blockers::refuse(protected_instances(&found, cx).await?, r, cx).await?;
+    } else if let Some(progress) = unprotect_instances(&found, cx).await? {
         return Ok(progress);
     }
     // AWS refuses an unforced delete of a group with instances or a warm pool. The protection `prevent-force-deletion`
@@ -32,6 +34,36 @@ pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.fence.check().await?;
     cx.aws.autoscaling().delete_auto_scaling_group().auto_scaling_group_name(name).force_delete(forced).send().await?;
     Ok(cx.requested(CALLBACK_DELAY, "the group's instances are being terminated"))
+}
+
+pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    if cx.run.options.remove_protection {
+        return Ok(Vec::new());
+    }
+    match describe(name(r, cx)?, cx).await?.filter(|group| group.status().is_none()) {
+        Some(group) => protected_instances(&group, cx).await,
+        None => Ok(Vec::new()),
+    }
+}
+
+/// The first instance with termination protection. EC2 has no call that asks for several.
+async fn protected_instances<'a>(group: &AutoScalingGroup, cx: &Cx<'_>) -> Blockers<'a> {
+    for id in group.instances().iter().filter_map(|instance| instance.instance_id()) {
+        if !cx.has_time() {
+            return Ok(vec![Found::new(Class::Uncertain, "the protection of an instance that Ebb had no time to read")]);
+        }
+        match has_termination_protection(id, cx).await {
+            Ok(true) => {
+                let offer = cx.run.offer("removeProtection", ", or set removeProtection in the request");
+                let message = format!("its instance {id} has termination protection: switch it off{offer}");
+                return Ok(vec![Found::new(Class::Protected, format!("the protected instance {id}")).explained(message)]);
+            }
+            Ok(false) => {}
+            Err(error) if error.aws_code() == Some("InvalidInstanceID.NotFound") => {}
+            Err(error) => return blockers::warn_if_denied(Err(error.of_another_resource()), cx),
+        }
+    }
+    Ok(Vec::new())
 }
 
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

@@ -5,6 +5,7 @@
 use aws_sdk_eventbridge::types::Rule;
 
 use crate::prelude::*;
+use crate::{blockers, unrecorded};
 
 /// The number of targets that one RemoveTargets call accepts.
 const TARGETS: usize = 100;
@@ -98,18 +99,7 @@ pub(crate) async fn event_bus(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         return Err(ProviderError::refuse(Code::Guarded, "the default event bus cannot be deleted"));
     }
     let rules = rules(bus, cx).await?;
-    // The stack's own rules are deleted by now, and AWS deletes the managed rule of an archive with the archive.
-    if let Some(managed) = rules.iter().find(|rule| rule.managed_by().is_some_and(|by| !by.is_empty())) {
-        let (rule, by) = (managed.name().unwrap_or_default(), managed.managed_by().unwrap_or_default());
-        return Err(contents::not_empty(
-            Code::Guarded,
-            format!("the rule {rule} on the bus is managed by {by}: remove it there"),
-        ));
-    }
-    if let Some(rule) = rules.iter().find_map(Rule::name).filter(|_| !cx.run.options.delete_data) {
-        let message = format!("the bus has rules that this stack does not record, for example {rule}");
-        return Err(contents::not_empty(Code::DataGuard, message));
-    }
+    blockers::refuse(holders(bus, &rules, cx).await?, r, cx).await?;
     for name in rules.iter().filter_map(Rule::name) {
         let address = Address { rule: name, bus: Some(bus) };
         // A rule that is missing now does not mean that the bus is missing.
@@ -124,9 +114,47 @@ pub(crate) async fn event_bus(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 pub(crate) async fn bus_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let Some(limit) = contents::limit(cx) else { return Ok(Vec::new()) };
-    let rules = rules(bus_name(&r.physical_id), cx).await?;
-    Ok(contents::beyond(rules.iter().filter(|rule| rule.managed_by().is_none()).count(), limit, "rules"))
+    let bus = bus_name(&r.physical_id);
+    let answer = async { holders(bus, &rules(bus, cx).await?, cx).await }.await;
+    // No data depends on the answer if Ebb only looks for managed rules.
+    if contents::limit(cx).is_some() { answer } else { blockers::warn_if_denied(answer, cx) }
+}
+
+/// What keeps a bus that has these rules.
+async fn holders<'a>(bus: &str, rules: &[Rule], cx: &Cx<'_>) -> Blockers<'a> {
+    let mut strangers = Strangers::search(cx, |id| rule_on(bus, id).map(str::to_owned)).await?;
+    let mut found = Vec::new();
+    for rule in rules {
+        let name = rule.name().unwrap_or_default();
+        match rule.managed_by().filter(|by| !by.is_empty()) {
+            Some(_) if goes_with_its_maker(name, cx).await? => {}
+            Some(by) => {
+                let message = format!("the rule {name} on the bus is managed by {by}: remove it there");
+                found.push(unrecorded::fixed(format!("the rule {name} of {by}"), cx).await?.explained(message));
+            }
+            None => strangers.iter_mut().for_each(|strangers| strangers.add(name, name)),
+        }
+    }
+    found.extend(strangers.and_then(|strangers| strangers.blocker("rules")));
+    Ok(found.into_iter().map(Found::may_be_stale).collect())
+}
+
+/// The name of a recorded rule, if its ID says that it is on this bus.
+fn rule_on<'r>(bus: &str, id: &'r str) -> Option<&'r str> {
+    let (of, rule) = match Arn::parse(id) {
+        Some(arn) if !id.contains('|') => arn.resource.strip_prefix("rule/")?.rsplit_once('/')?,
+        _ => id.split_once('|')?,
+    };
+    (bus_name(of) == bus).then_some(rule)
+}
+
+/// AWS deletes a managed rule with the resource for which it has made it. Only the rule of an archive has that resource's name.
+async fn goes_with_its_maker(rule: &str, cx: &Cx<'_>) -> Result<bool> {
+    if let Some(archive) = rule.strip_prefix("Events-Archive-") {
+        return unrecorded::goes_first("AWS::Events::Archive", |id| id.rsplit('/').next() == Some(archive), cx).await;
+    }
+    Ok(unrecorded::goes_first("AWS::EventSchemas::Discoverer", |_| true, cx).await?
+        || unrecorded::goes_first("AWS::Events::Endpoint", |_| true, cx).await?)
 }
 
 /// The rules of this bus. The answer may contain rules of another one.

@@ -43,7 +43,7 @@ cfg_if::cfg_if! {
         mod emr;
         mod firehose;
         mod fsx;
-        pub(crate) mod glue;
+        mod glue;
         mod iot;
         mod kinesis;
         mod only_if_empty;
@@ -240,7 +240,8 @@ functions! {
         "AWS::AppSync::Resolver" => delete(app_sync::resolver);
         "AWS::Athena::WorkGroup" => force(athena::force) blockers(athena::blockers);
         "AWS::AutoScaling::AutoScalingGroup" =>
-            delete(auto_scaling::group) current(auto_scaling::current) protection(auto_scaling);
+            delete(auto_scaling::group) current(auto_scaling::current) blockers(auto_scaling::blockers)
+            protection(auto_scaling);
         "AWS::Backup::BackupVault" => force(backup::empty) blockers(backup::blockers);
         "AWS::Backup::LogicallyAirGappedBackupVault" => blockers(backup::air_gapped_blockers);
         "AWS::Budgets::Budget" => delete(budgets::budget);
@@ -337,6 +338,18 @@ functions! {
         "Ebb::RDS::DBClusterSnapshot" => delete(leftovers::copies::delete) current(leftovers::copies::current);
         "Ebb::RDS::DBSnapshot" => delete(leftovers::copies::delete) current(leftovers::copies::current);
         "Ebb::Redshift::Snapshot" => delete(leftovers::copies::delete) current(leftovers::copies::current);
+    }
+}
+
+/// The delete of a record reads it anyway, and compares it then. The check has to make that read itself.
+#[cfg_attr(not(feature = "all-services"), expect(unused_variables, clippy::unused_async, reason = "that build has no records"))]
+pub(crate) async fn compare_as_delete(r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    match r.resource_type.as_str() {
+        #[cfg(feature = "all-services")]
+        "AWS::Route53::RecordSet" if cx.parent_stays => route53::record_set::compare(r, cx).await,
+        #[cfg(feature = "all-services")]
+        "AWS::Route53::RecordSetGroup" if cx.parent_stays => route53::record_set_group::compare(r, cx).await,
+        _ => Ok(()),
     }
 }
 

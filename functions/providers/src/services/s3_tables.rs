@@ -62,10 +62,21 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 }
 
 pub(crate) async fn table_bucket_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let Some(limit) = contents::limit(cx) else { return Ok(Vec::new()) };
     let [bucket] = parts(r, "a table bucket's ARN", cx)?;
-    let tables = cx.aws.s3tables().list_tables().table_bucket_arn(bucket).into_paginator().items().send();
-    Ok(contents::beyond(contents::count(tables, limit).await?, limit, "tables"))
+    // A table is recorded by its ARN, or as `bucket|namespace|name`.
+    let key_of = |id: &str| {
+        let rest = id.strip_prefix(bucket)?;
+        (rest.starts_with("/table/") || rest.starts_with('|') && rest.matches('|').count() == 2).then(|| id.to_owned())
+    };
+    let Some(mut strangers) = Strangers::search(cx, key_of).await? else { return Ok(Vec::new()) };
+    let mut tables = cx.aws.s3tables().list_tables().table_bucket_arn(bucket).into_paginator().items().send();
+    while !strangers.has_one()
+        && let Some(table) = tables.try_next().await?
+    {
+        let by_name = format!("{bucket}|{}|{}", table.namespace().join("."), table.name());
+        strangers.add(if strangers.expects(&by_name) { &by_name } else { table.table_arn() }, table.name());
+    }
+    Ok(Vec::from_iter(strangers.blocker("tables")))
 }
 
 /// Deletes the tables, then the namespaces, then the bucket. Every call starts at the beginning of the list.
@@ -75,7 +86,7 @@ pub(crate) async fn table_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     while let Some(found) = pages.try_next().await? {
         // A namespace is a list in the answer, and its first element is the name.
         let Some(namespace) = found.namespace().first() else { continue };
-        if !empty(bucket, namespace, cx).await? {
+        if !empty(r, bucket, namespace, cx).await? {
             return Ok(Progress::in_progress(Duration::ZERO, "Ebb is deleting the bucket's tables"));
         }
         let delete = cx.aws.s3tables().delete_namespace().table_bucket_arn(bucket).namespace(namespace);
@@ -86,7 +97,7 @@ pub(crate) async fn table_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 /// Deletes the tables of a namespace, and returns whether the time was enough for all of them.
-async fn empty(bucket: &str, namespace: &str, cx: &Cx<'_>) -> Result<bool> {
+async fn empty(r: &Resource, bucket: &str, namespace: &str, cx: &Cx<'_>) -> Result<bool> {
     let mut pages = cx.aws.s3tables().list_tables().table_bucket_arn(bucket).namespace(namespace).into_paginator().items().send();
     while let Some(table) = pages.next().await {
         // If the namespace is missing, the bucket may still exist.
@@ -94,7 +105,7 @@ async fn empty(bucket: &str, namespace: &str, cx: &Cx<'_>) -> Result<bool> {
         if table.namespace().first().map(String::as_str) != Some(namespace) {
             continue;
         }
-        contents::may_delete("the table bucket has tables", table.name(), cx)?;
+        contents::may_delete("tables", table.name(), r, cx).await?;
         if !cx.has_time() {
             return Ok(false);
         }

@@ -11,7 +11,7 @@ pub(crate) async fn vector_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         if index.vector_bucket_name() != bucket {
             continue;
         }
-        contents::may_delete("the bucket has indexes", index.index_name(), cx)?;
+        contents::may_delete("indexes", index.index_name(), r, cx).await?;
         if !cx.has_time() {
             return Ok(Progress::in_progress(Duration::ZERO, "Ebb is deleting the bucket's indexes"));
         }
@@ -22,10 +22,19 @@ pub(crate) async fn vector_bucket(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 pub(crate) async fn bucket_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let Some(limit) = contents::limit(cx) else { return Ok(Vec::new()) };
     let bucket = name_of(r, "bucket/", cx)?;
-    let indexes = cx.aws.s3vectors().list_indexes().vector_bucket_name(bucket).into_paginator().items().send();
-    Ok(contents::beyond(contents::count(indexes, limit).await?, limit, "indexes"))
+    let before_name = format!(":bucket/{bucket}/index/");
+    let key_of = |id: &str| id.split_once(&before_name).map(|(_, name)| name.to_owned());
+    let Some(mut strangers) = Strangers::search(cx, key_of).await? else { return Ok(Vec::new()) };
+    let mut indexes = cx.aws.s3vectors().list_indexes().vector_bucket_name(bucket).into_paginator().items().send();
+    while !strangers.has_one()
+        && let Some(index) = indexes.try_next().await?
+    {
+        if index.vector_bucket_name() == bucket {
+            strangers.add(index.index_name(), index.index_name());
+        }
+    }
+    Ok(Vec::from_iter(strangers.blocker("indexes")))
 }
 
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

@@ -55,30 +55,24 @@ async fn groups_of(name: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
 
 /// AWS deletes all schedules in a group with it. Applications and other stacks can have created some of them.
 pub(crate) async fn group_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let Some(limit) = contents::limit(cx) else { return Ok(Vec::new()) };
-    Ok(contents::beyond(schedules_in(r, limit, cx).await?, limit, "schedules"))
-}
-
-/// Refuses the delete of a group that still has schedules. The stack's own schedules are deleted by now.
-pub(crate) async fn no_other_schedules(r: &Resource, cx: &Cx<'_>) -> Result<()> {
-    if cx.run.options.delete_data || schedules_in(r, 0, cx).await? == 0 {
-        return Ok(());
-    }
-    let message = "the group has schedules that the stack does not record";
-    Err(contents::not_empty(Code::DataGuard, message))
-}
-
-/// Counts the schedules of a group until there are more than `limit`.
-async fn schedules_in(r: &Resource, limit: usize, cx: &Cx<'_>) -> Result<usize> {
     let group = name_of(r, "schedule-group/", cx)?;
+    // The usual ID of a schedule is only its name.
+    let key_of = |id: &str| {
+        let mut path = id.rsplit('/');
+        let name = path.next()?;
+        path.next().is_none_or(|of| of == group).then(|| name.to_owned())
+    };
+    let Some(mut strangers) = Strangers::search(cx, key_of).await? else { return Ok(Vec::new()) };
     let mut schedules = cx.aws.scheduler().list_schedules().group_name(group).into_paginator().items().send();
-    let mut count = 0;
-    while count <= limit
+    while !strangers.has_one()
         && let Some(schedule) = schedules.try_next().await?
     {
-        count += usize::from(schedule.group_name() == Some(group));
+        let name = schedule.name().unwrap_or_default();
+        if schedule.group_name() == Some(group) {
+            strangers.add(name, name);
+        }
     }
-    Ok(count)
+    Ok(Vec::from_iter(strangers.blocker("schedules").map(Found::may_be_stale)))
 }
 
 #[cfg(test)]

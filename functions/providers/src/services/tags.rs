@@ -23,8 +23,16 @@ pub(crate) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
         "AWS::S3::Bucket" => {
             let name = Arn::parse(id).map_or(id, |arn| arn.resource);
             check_id(fits_path(name), "a bucket's name")?;
-            let found = cx.aws.s3().get_bucket_tagging().bucket(name).expected_bucket_owner(&cx.run.account).send().await;
-            let found = found.ignore(&["NoSuchTagSet"])?;
+            let ask =
+                |s3: &aws_sdk_s3::Client| s3.get_bucket_tagging().bucket(name).expected_bucket_owner(&cx.run.account).send();
+            let mut answer = ask(cx.aws.s3()).await;
+            // A handler can empty a bucket of another region. S3 names that region in its error.
+            let region = answer.as_ref().err().and_then(|error| error.raw_response()?.headers().get("x-amz-bucket-region"));
+            if let Some(region) = region.filter(|region| *region != cx.aws.region() && ebb_core::is_region(region)) {
+                let there = cx.aws.in_region(region);
+                answer = ask(there.s3()).await;
+            }
+            let found = answer.ignore(&["NoSuchTagSet"])?;
             Ok(found.iter().flat_map(|found| found.tag_set()).map(|it| tag(Some(it.key()), Some(it.value()))).collect())
         }
         "AWS::Events::EventBus" => {

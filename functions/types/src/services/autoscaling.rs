@@ -3,9 +3,11 @@ pub(super) const TYPES: &[Type] = &[Type::new("AWS::AutoScaling::AutoScalingGrou
         "autoscaling:DeleteAutoScalingGroup",
         "autoscaling:DescribeAutoScalingGroups",
         "autoscaling:UpdateAutoScalingGroup",
+        "ec2:DescribeInstanceAttribute",
         "ec2:ModifyInstanceAttribute",
     ])
     .compared()
+    .has_blockers()
     .duration(2 * MINUTE, 5 * MINUTE)
     .guard(Guard::DeletionProtection)
     .gone(&["ValidationError~not found", "ValidationError~does not exist"])

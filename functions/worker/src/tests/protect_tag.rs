@@ -113,3 +113,20 @@ async fn no_handler_of_cdk_is_called_to_empty_what_has_the_tag() {
         );
     }
 }
+
+/// S3 gives nobody else the tags of another account's bucket.
+#[tokio::test(start_paused = true)]
+async fn a_person_can_confirm_a_deployment_into_a_bucket_whose_tags_are_denied() {
+    let properties = json!({"DestinationBucketName": PHOTOS, "BucketName": PHOTOS, "RetainOnDelete": false});
+    let (unread, guarded) = (stopped(TaskOutcome::Failed, Code::NotChecked), stopped(TaskOutcome::Skipped, Code::Guarded));
+    for (resource_type, tags, is_confirmed, expected) in [
+        ("Custom::CDKBucketDeployment", Err(error(ErrorKind::Denied)), false, unread.clone()),
+        ("Custom::CDKBucketDeployment", Err(error(ErrorKind::Denied)), true, DELETED),
+        ("Custom::CDKBucketDeployment", Ok(protect("true")), true, guarded),
+        ("Custom::S3AutoDeleteObjects", Err(error(ErrorKind::Denied)), true, unread),
+    ] {
+        let mut fixture = deleting(resource_type, "helper", properties.clone(), tags);
+        fixture.request.run.confirm_resources.extend(is_confirmed.then(|| "Orders/Queue".to_owned()));
+        assert_eq!(end(&fixture).await, expected, "{resource_type} {is_confirmed}");
+    }
+}

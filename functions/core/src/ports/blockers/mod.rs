@@ -50,6 +50,8 @@ pub enum Class {
     Foreign,
     /// Ebb never removes it, even if it is the stack's own: a lock, a legal hold, or contents that Ebb cannot delete.
     Fixed,
+    /// It has a protection that only `removeProtection` switches off, and the request does not have that.
+    Protected,
     /// The account has no room for the final snapshots of the run.
     SnapshotQuota,
     Uncertain,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::blocking::BlockingState;
 use super::plan_state::PlanState;
 use super::waiting::Waits;
-use super::{EVENT_BUDGET, PlanContext, bound, foresight, shared, waiting};
+use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, shared, waiting};
 use crate::base::text;
 use crate::record::{Answer, PlanNext};
 use crate::{Code, DeleteError, Millis, Preflight, Refusal, ResourceRecord, Run, RunRecord, Status};
@@ -166,7 +166,8 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
         // Some results come from the state, not from AWS, and do not need a new check.
         Some(_) => row.checked_at > 0 && row.checked_at < record.checks_from,
     };
-    let due = state.with_status(Status::Waiting).filter(|(_, row)| is_due(row) && has_preflight(record, row));
+    let is_needed = |n: usize, row| has_preflight(record, row) || helpers::empties_what_stays(state, n);
+    let due = state.with_status(Status::Waiting).filter(|&(n, row)| is_due(row) && is_needed(n, row));
     // A resource that another stack also records is not deleted, so it needs no check.
     due.map(|(n, _)| n).filter(|&n| !shared::is_shared(state, n)).collect()
 }

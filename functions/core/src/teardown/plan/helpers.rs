@@ -24,6 +24,13 @@ fn target(graph: &Graph, links: &Links<'_>, node: usize) -> Option<usize> {
     })
 }
 
+/// Whether the node is a helper that empties something which gets no check of its own, because the run does not delete it.
+pub(super) fn empties_what_stays(state: &PlanState<'_>, node: usize) -> bool {
+    let row = &state.graph.nodes()[node].row;
+    ebb_types::helpers::emptied_target(&row.resource_type, &row.properties).is_some()
+        && !target(state.graph, &state.links, node).and_then(|target| state.row(target)).is_some_and(goes)
+}
+
 fn is_helper(graph: &Graph, node: usize) -> bool {
     ebb_types::helpers::target(&graph.nodes()[node].row.resource_type).is_some()
 }

@@ -64,9 +64,17 @@ fn release(id: &str) -> String {
 trait Scaling: Sized {
     /// The call that switches off the termination protection of an instance.
     fn unprotects(self, id: &str) -> Self;
+
+    /// The reads before the delete of a group with this protection and one instance without any.
+    fn has_instance(self, protection: &str) -> Self;
 }
 
 impl Scaling for Script {
+    fn has_instance(self, protection: &str) -> Self {
+        let wants = ["Action=DescribeInstanceAttribute&", "InstanceId=i-1", "disableApiTermination"];
+        self.on(DESCRIBE, 200, found(protection, &["i-1"])).on(&wants, 200, "<DescribeInstanceAttributeResponse/>")
+    }
+
     fn unprotects(self, id: &str) -> Self {
         self.on(
             &["Action=ModifyInstanceAttribute&", &release(id), "DisableApiTermination.Value=false"],
@@ -84,7 +92,7 @@ fn is_in_progress(progress: &Result<Progress, ebb_core::DeleteError>) -> bool {
 async fn a_group_is_deleted_with_its_instances_and_polled_until_it_is_not_listed() {
     for id in ["web", "arn:aws:autoscaling:us-east-1:123456789012:autoScalingGroup:6a1f:autoScalingGroupName/web"] {
         let script = Script::new()
-            .on(DESCRIBE, 200, found("none", &["i-1"]))
+            .has_instance("none")
             .on(FORCED, 200, done("DeleteAutoScalingGroup"))
             .on(DESCRIBE, 200, deleting())
             .on(DESCRIBE, 200, none());
@@ -114,7 +122,7 @@ async fn only_the_message_of_a_validation_error_says_that_the_group_is_missing()
         ("The group does not exist", true),
         ("Value at 'name' failed to satisfy constraint", false),
     ] {
-        let script = Script::new().on(DESCRIBE, 200, found("none", &["i-1"])).query_error(FORCED, "ValidationError", text);
+        let script = Script::new().has_instance("none").query_error(FORCED, "ValidationError", text);
         let progress = group().delete(&script).await;
         assert_eq!(progress.clone().ok() == Some(Progress::AlreadyGone), gone, "{text}: {progress:?}");
         assert_eq!(progress.is_err(), !gone);
@@ -124,9 +132,9 @@ async fn only_the_message_of_a_validation_error_says_that_the_group_is_missing()
 #[tokio::test]
 async fn a_delete_without_effect_is_sent_again() {
     let script = Script::new()
-        .on(DESCRIBE, 200, found("none", &["i-1"]))
+        .has_instance("none")
         .on(FORCED, 200, done("DeleteAutoScalingGroup"))
-        .on(DESCRIBE, 200, found("none", &["i-1"]))
+        .has_instance("none")
         .on(FORCED, 200, done("DeleteAutoScalingGroup"))
         .on(DESCRIBE, 200, none());
     let mut bench = group();
@@ -138,14 +146,14 @@ async fn a_delete_without_effect_is_sent_again() {
 
 #[tokio::test]
 async fn other_errors_are_final() {
-    let script = Script::new().on(DESCRIBE, 200, found("none", &["i-1"])).query_error(FORCED, "AccessDenied", "no");
+    let script = Script::new().has_instance("none").query_error(FORCED, "AccessDenied", "no");
     assert_eq!(group().delete(&script).await.map_err(|e| e.kind), Err(ErrorKind::Denied));
 }
 
 #[tokio::test]
 async fn a_protected_group_is_kept_without_remove_protection() {
     for level in ["prevent-all-deletion", "prevent-force-deletion"] {
-        let script = Script::new().on(DESCRIBE, 200, found(level, &["i-1"])).query_error(FORCED, "ValidationError", PROTECTED);
+        let script = Script::new().has_instance(level).query_error(FORCED, "ValidationError", PROTECTED);
         let error = group().delete(&script).await.unwrap_err();
         assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Protected, Code::Protected.to_string()));
         assert!(error.message.contains("removeProtection"), "{}", error.message);
@@ -243,7 +251,7 @@ async fn the_protections_of_a_group_and_its_instances_are_switched() {
     }
     // An empty group needs no forced delete, so this level does not protect it.
     for (level, refuses) in [("prevent-all-deletion", true), ("prevent-force-deletion", false)] {
-        let script = Script::new().on(DESCRIBE, 200, found(level, &[]));
+        let script = Script::new().otherwise(200, &found(level, &[]));
         assert_eq!(group().preflight(&script).await != Preflight::Clear, refuses, "{level}");
     }
 }

@@ -3,8 +3,6 @@
 
 use crate::blockers;
 use crate::prelude::*;
-#[cfg(feature = "all-services")]
-use crate::services;
 
 /// Refuses a resource of another region: Cloud Control would delete a resource with the same name in this region.
 pub(super) fn region(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<()> {
@@ -16,14 +14,6 @@ pub(super) fn region(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<()> {
 /// Refuses what the type's provider would refuse, because Cloud Control's handler does not know the request's options.
 /// Returns the progress while Ebb removes blockers or waits for them.
 pub(super) async fn data(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
-    // AWS deletes these together with what is in them.
-    #[cfg(feature = "all-services")]
-    match r.resource_type.as_str() {
-        "AWS::Glue::Database" => return services::glue::catalog::no_other_tables(r, cx).await.map(|()| None),
-        "AWS::Glue::Registry" => return services::glue::catalog::no_other_schemas(r, cx).await.map(|()| None),
-        "AWS::Scheduler::ScheduleGroup" => return services::scheduler::no_other_schedules(r, cx).await.map(|()| None),
-        _ => {}
-    }
     blockers::clear(r, cx).await.map_err(|error| match error {
         ProviderError::Call(call) => classify(&call, cx.known).into(),
         error => error,

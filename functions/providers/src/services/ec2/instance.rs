@@ -23,7 +23,8 @@ const STOP: &str = "stop";
 const BOTH: &str = "termination and stop";
 
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
-    let value = match (is_on(Against::Termination, r, cx).await?, is_on(Against::Stop, r, cx).await?) {
+    let id = &r.physical_id;
+    let value = match (has_termination_protection(id, cx).await?, is_on(Against::Stop, id, cx).await?) {
         (true, true) => BOTH,
         (true, false) => TERMINATION,
         (false, true) => STOP,
@@ -32,9 +33,13 @@ pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<Strin
     Ok(Some(value.to_owned()))
 }
 
+pub(crate) async fn has_termination_protection(id: &str, cx: &Cx<'_>) -> Result<bool> {
+    is_on(Against::Termination, id, cx).await
+}
+
 /// An instance that is being terminated has no protection to read, and some kinds of instances cannot have one.
-async fn is_on(against: Against, r: &Resource, cx: &Cx<'_>) -> Result<bool> {
-    let describe = cx.aws.ec2().describe_instance_attribute().instance_id(&r.physical_id).attribute(match against {
+async fn is_on(against: Against, id: &str, cx: &Cx<'_>) -> Result<bool> {
+    let describe = cx.aws.ec2().describe_instance_attribute().instance_id(id).attribute(match against {
         Against::Termination => InstanceAttributeName::DisableApiTermination,
         Against::Stop => InstanceAttributeName::DisableApiStop,
     });

@@ -23,7 +23,7 @@ async fn in_place<'a>(place: InterfaceFilter<'_>, cx: &'a Cx<'a>) -> Blockers<'a
     if interfaces.is_empty() {
         return Ok(Vec::new());
     }
-    Ok(Owners::new(place, cx).await?.of(&interfaces).await)
+    Owners::new(place, cx).await?.of(&interfaces).await
 }
 
 /// Interfaces, endpoints, and security groups except the default one. The stack's subnets answer for the interfaces in them.
@@ -41,7 +41,7 @@ pub(crate) async fn of_vpc<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> 
         let subnet = interface.subnet_id().and_then(|subnet| owners.course("AWS::EC2::Subnet", subnet));
         subnet != Some(Course::Goes) && !interface.network_interface_id.as_ref().is_some_and(|id| of_endpoints.contains(&id))
     });
-    let mut found = owners.of(&interfaces).await;
+    let mut found = owners.of(&interfaces).await?;
     for endpoint in &endpoints {
         found.push(match guard_duty::endpoint(endpoint, cx) {
             // While anything else is in the VPC, it may stay, and GuardDuty must still see into it.

@@ -8,6 +8,7 @@ use ebb_types::network::{LAMBDA_RELEASE_LONGEST, may_launch, may_own};
 use super::dependents::endpoints_in;
 use super::interfaces::{self, InterfaceFilter};
 use super::{endpoint, guard_duty};
+use crate::blockers::{Asker, can_pass};
 use crate::prelude::*;
 
 const LAMBDA: Class = Class::Released(Duration::from_secs(LAMBDA_RELEASE_LONGEST as u64));
@@ -84,7 +85,7 @@ impl<'a, 'p> Owners<'a, 'p> {
     }
 
     /// One blocker for each owner. An owner about which AWS gives no answer is not certain.
-    pub(super) async fn of(&self, interfaces: &[NetworkInterface]) -> Vec<Found<'a>> {
+    pub(super) async fn of(&self, interfaces: &[NetworkInterface]) -> Blockers<'a> {
         let (mut found, mut seen) = (Vec::new(), Vec::new());
         for interface in interfaces {
             let owner = Owner::of(interface);
@@ -93,10 +94,18 @@ impl<'a, 'p> Owners<'a, 'p> {
                 continue;
             }
             seen.push(owner);
-            let blocker = self.blocker(owner, interface).await;
-            found.push(blocker.unwrap_or_else(|_| Found::new(Class::Uncertain, interfaces::name(interface))));
+            found.push(match self.blocker(owner, interface).await {
+                Ok(blocker) => blocker,
+                Err(error) if self.asks_again(&error) => return Err(error),
+                Err(_) => Found::new(Class::Uncertain, interfaces::name(interface)),
+            });
         }
-        found
+        Ok(found)
+    }
+
+    /// Whether the check has to be repeated after this error. A delete asks with its next call anyway.
+    fn asks_again(&self, error: &ProviderError) -> bool {
+        self.cx.asker == Asker::Check && can_pass(error, self.cx)
     }
 
     async fn blocker(&self, owner: Owner<'_>, interface: &NetworkInterface) -> Result<Found<'a>> {
@@ -115,7 +124,7 @@ impl<'a, 'p> Owners<'a, 'p> {
             (_, Some(Course::Deleted)) => named(ENDING),
             (_, Some(_)) => named(Class::Own),
             (Owner::AgentCore, _) => Ok(Found::new(AGENT_CORE, format!("AgentCore's network interface {id}"))),
-            (Owner::Function(name), _) => Ok(self.function(name, interface).await),
+            (Owner::Function(name), _) => self.function(name, interface).await,
             (Owner::Unnamed, _) => Ok(self.unnamed(interface)),
             _ if is_elsewhere || !self.cx.has_time() => named(Class::Uncertain),
             (Owner::Balancer(name), _) => self.balancer(name).await,
@@ -166,7 +175,7 @@ impl<'a, 'p> Owners<'a, 'p> {
     }
 
     /// Lambda deletes its interfaces only some time after their last function. Ebb deletes those that Lambda has detached.
-    async fn function(&self, function: &str, interface: &NetworkInterface) -> Found<'a> {
+    async fn function(&self, function: &str, interface: &NetworkInterface) -> Result<Found<'a>> {
         let (cx, id) = (self.cx, interface.network_interface_id().unwrap_or_default().to_owned());
         let name = format!("Lambda's network interface {id}");
         if interface.status() == Some(&NetworkInterfaceStatus::Available) && !matches!(self.place, InterfaceFilter::Vpc(_)) {
@@ -175,28 +184,32 @@ impl<'a, 'p> Owners<'a, 'p> {
                 answer.ignore(&["InvalidNetworkInterfaceID.NotFound"]).map(drop)
             };
             // It may have been attached a moment ago, or only Lambda may delete it.
-            return Found::new(Class::MadeForIt(Needs::Nothing), name).removed_by(removal).if_not_removed(LAMBDA);
+            return Ok(Found::new(Class::MadeForIt(Needs::Nothing), name).removed_by(removal).if_not_removed(LAMBDA));
         }
-        match self.course(FUNCTION, function) {
+        Ok(match self.course(FUNCTION, function) {
             Some(Course::Stays) => Found::new(Class::Own, name),
-            None if self.is_used_by(function, interface).await => {
+            None if self.is_used_by(function, interface).await? => {
                 self.unrecorded(Class::Foreign, format!("function {function}"), Vec::new()).resource(FUNCTION, function)
             }
             _ => Found::new(LAMBDA, name),
-        }
+        })
     }
 
     /// Whether AWS says that the function exists and still needs the interface.
-    async fn is_used_by(&self, function: &str, interface: &NetworkInterface) -> bool {
+    async fn is_used_by(&self, function: &str, interface: &NetworkInterface) -> Result<bool> {
         if !self.cx.has_time() || interface.owner_id().is_some_and(|account| account != self.cx.run.account) {
-            return false;
+            return Ok(false);
         }
-        let Ok(found) = self.cx.aws.lambda().get_function().function_name(function).send().await else { return false };
-        found.configuration().and_then(|function| function.vpc_config()).is_some_and(|vpc| match self.place {
+        let found = match self.cx.aws.lambda().get_function().function_name(function).send().await.of_another_resource() {
+            Ok(found) => found,
+            Err(error) if self.asks_again(&error) => return Err(error),
+            Err(_) => return Ok(false),
+        };
+        Ok(found.configuration().and_then(|function| function.vpc_config()).is_some_and(|vpc| match self.place {
             InterfaceFilter::Subnet(id) => vpc.subnet_ids().iter().any(|subnet| subnet == id),
             InterfaceFilter::Group(id) => vpc.security_group_ids().iter().any(|group| group == id),
             InterfaceFilter::Vpc(id) => vpc.vpc_id() == Some(id),
-        })
+        }))
     }
 
     #[cfg(feature = "all-services")]

@@ -156,7 +156,7 @@ async fn a_managed_rule_prevents_every_change_of_the_bus() {
     assert!(matches!(bench.next(list()).await, Ok(Progress::InProgress { .. })));
     bench.pass(60);
     let message = "the rule Schemas-1 on the bus is managed by schemas.amazonaws.com: remove it there (for 60 s)";
-    assert_eq!(bench.next(list()).await, Err(DeleteError::fatal(Code::Guarded, message)));
+    assert_eq!(bench.next(list()).await, Err(DeleteError::fatal(Code::NotEmpty, message)));
 }
 
 /// They can belong to another stack.

@@ -17,35 +17,27 @@ pub(crate) fn catalog(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     Ok((id != cx.run.account).then_some(id))
 }
 
-/// Counts the tables of a database until there are more than `limit`.
-async fn tables(r: &Resource, limit: usize, cx: &Cx<'_>) -> Result<usize> {
+/// The delete of a database drops its tables.
+pub(crate) async fn database_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    // The ID of a table ends with `database|table`. Glue has names in lower case.
+    let key_of = |id: &str| {
+        let mut fields = id.rsplit('|');
+        let table = fields.next()?;
+        fields.next()?.eq_ignore_ascii_case(&r.physical_id).then(|| table.to_lowercase())
+    };
+    let Some(mut strangers) = Strangers::search(cx, key_of).await? else { return Ok(Vec::new()) };
     let list = cx.aws.glue().get_tables().database_name(&r.physical_id).set_catalog_id(catalog(r, cx)?).max_results(100);
-    let (mut pages, mut count) = (list.into_paginator().send(), 0);
-    while count <= limit
+    let mut pages = list.into_paginator().send();
+    while !strangers.has_one()
         && let Some(page) = pages.next().await.transpose().ignore(cx.known.gone)?.flatten()
     {
-        count += page.table_list().len();
+        page.table_list().iter().for_each(|table| strangers.add(&table.name().to_lowercase(), table.name()));
     }
-    Ok(count)
-}
-
-/// Refuses the delete of a database that still has tables. Ebb has already deleted the stack's own tables, so these belong to
-/// someone else, and the delete would drop them.
-pub(crate) async fn no_other_tables(r: &Resource, cx: &Cx<'_>) -> Result<()> {
-    if cx.run.options.delete_data || tables(r, 0, cx).await? == 0 {
-        return Ok(());
-    }
-    let message = "the database still has tables that the stack does not own";
-    Err(ProviderError::refuse(Code::DataGuard, message))
-}
-
-pub(crate) async fn database_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let Some(limit) = contents::limit(cx) else { return Ok(Vec::new()) };
-    Ok(contents::beyond(tables(r, limit, cx).await?, limit, "tables"))
+    Ok(Vec::from_iter(strangers.blocker("tables")))
 }
 
 pub(crate) async fn database(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    no_other_tables(r, cx).await?;
+    crate::blockers::refuse(database_contents(r, cx).await?, r, cx).await?;
     cx.fence.check().await?;
     cx.aws.glue().delete_database().name(&r.physical_id).set_catalog_id(catalog(r, cx)?).send().await.deleted()
 }
@@ -58,25 +50,20 @@ pub(crate) async fn current_database(r: &Resource, cx: &Cx<'_>) -> Result<Curren
 /// AWS deletes all schemas in a registry with it. Applications can have registered some of them, and no one can read a message
 /// without its schema.
 pub(crate) async fn registry_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let Some(limit) = contents::limit(cx) else { return Ok(Vec::new()) };
-    let registry = RegistryId::builder().registry_arn(&r.physical_id).build();
-    let schemas = cx.aws.glue().list_schemas().registry_id(registry).into_paginator().items().send();
-    Ok(contents::beyond(contents::count(schemas, limit).await?, limit, "schemas"))
-}
-
-/// Refuses the delete of a registry that still has schemas. The stack's own are deleted, or being deleted, by now.
-pub(crate) async fn no_other_schemas(r: &Resource, cx: &Cx<'_>) -> Result<()> {
-    if cx.run.options.delete_data {
-        return Ok(());
-    }
+    let start = r.physical_id.replacen(":registry/", ":schema/", 1) + "/";
+    let key_of = |id: &str| id.strip_prefix(&start).map(str::to_owned);
+    let Some(mut strangers) = Strangers::search(cx, key_of).await? else { return Ok(Vec::new()) };
     let registry = RegistryId::builder().registry_arn(&r.physical_id).build();
     let mut schemas = cx.aws.glue().list_schemas().registry_id(registry).into_paginator().items().send();
-    while let Some(schema) = schemas.try_next().await.ignore(&["EntityNotFoundException"])?.flatten() {
+    while !strangers.has_one()
+        && let Some(schema) = schemas.try_next().await.ignore(cx.known.gone)?.flatten()
+    {
+        let name = schema.schema_name().unwrap_or_default();
         if schema.schema_status() != Some(&SchemaStatus::Deleting) {
-            return Err(contents::not_empty(Code::DataGuard, "the registry has schemas that the stack does not record"));
+            strangers.add(name, name);
         }
     }
-    Ok(())
+    Ok(Vec::from_iter(strangers.blocker("schemas").map(Found::may_be_stale)))
 }
 
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {

@@ -47,7 +47,7 @@ async fn tables_of_others_are_only_deleted_with_delete_data() {
     let script = Script::new().json(TABLES, 200, tables(&["events", "crawled"]));
     let error = database(json!({})).delete(&script).await.unwrap_err();
     assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Fatal, Code::DataGuard.to_string()));
-    assert!(error.message.contains("still has tables") && error.reason == Code::DataGuard, "{}", error.message);
+    assert!(error.message.contains("the stack: events, crawled") && error.reason == Code::DataGuard, "{}", error.message);
     script.assert_done();
 
     let mut by_cloud_control = database(json!({}));

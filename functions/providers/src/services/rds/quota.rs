@@ -9,9 +9,10 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     let Some(name) = cx.known.snapshot_quota.filter(|_| r.snapshot && needed > 0) else { return Ok(Vec::new()) };
     let unknown =
         |why: &str| Ok(vec![Found::new(Class::Uncertain, format!("the quota {name}, which Ebb could not read ({why})"))]);
-    let answer = match cx.aws.rds().describe_account_attributes().send().await.map_err(CallError::from) {
+    let answer = match cx.aws.rds().describe_account_attributes().send().await.map_err(ProviderError::from) {
         Ok(answer) => answer,
-        Err(call) => return unknown(if call.code.is_empty() { "no answer" } else { &call.code }),
+        Err(error) if crate::blockers::can_pass(&error, cx) => return Err(error),
+        Err(error) => return unknown(error.aws_code().unwrap_or_default()),
     };
     let quota = answer.account_quotas().iter().find(|quota| quota.account_quota_name() == Some(name));
     let Some((used, max)) = quota.and_then(|quota| quota.used().zip(quota.max())) else { return unknown("not in the answer") };

@@ -3,24 +3,19 @@
 //! certificate hold nothing: AWS adds them and leaves them behind.
 
 use aws_sdk_route53::types::{AcceleratedRecoveryStatus, HostedZone, ResourceRecordSet, RrType};
-use ebb_core::base::text;
 
 use super::{bare, batches, delete_sets, name, zone_id};
 use crate::prelude::*;
-
-const NAMED: usize = 5;
+use crate::{blockers, unrecorded};
 
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let id = zone_id(r)?;
     let zone = get(id, cx).await?;
-    if let Some(reason) = managed(&zone) {
-        return Err(ProviderError::refuse(Code::NotEmpty, reason));
-    }
+    blockers::refuse(Vec::from_iter(managed(&zone)), r, cx).await?;
     let mut foreign = foreign(id, &zone, cx).await?;
-    refuse_data(&foreign, cx)?;
-    if !foreign.is_empty() && is_signing(id, cx).await {
-        return Err(signed());
-    }
+    let mut holders = settings(id, &zone, cx).await?;
+    holders.extend(among(id, &zone, &foreign, cx).await?);
+    blockers::refuse(holders, r, cx).await?;
     disable_recovery(id, &zone, cx).await?;
     while !foreign.is_empty() {
         for batch in batches(foreign) {
@@ -30,15 +25,11 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
             }
         }
         foreign = self::foreign(id, &zone, cx).await?;
-        refuse_data(&foreign, cx)?;
+        blockers::refuse(among(id, &zone, &foreign, cx).await?, r, cx).await?;
     }
     stop_query_logs(id, cx).await?;
     cx.fence.check().await?;
-    match cx.aws.route53().delete_hosted_zone().id(id).send().await.map_err(CallError::from) {
-        Ok(_) => Ok(Progress::DELETED),
-        Err(call) if call.is(&["HostedZoneNotEmpty"]) && is_signing(id, cx).await => Err(signed()),
-        Err(call) => Err(call.into()),
-    }
+    cx.aws.route53().delete_hosted_zone().id(id).send().await.deleted()
 }
 
 async fn get(id: &str, cx: &Cx<'_>) -> Result<HostedZone> {
@@ -46,10 +37,11 @@ async fn get(id: &str, cx: &Cx<'_>) -> Result<HostedZone> {
     found.ok_or_else(|| ProviderError::invalid_response("Route 53 answered without a hosted zone"))
 }
 
-/// Why Ebb keeps a zone that another service created.
-fn managed(zone: &HostedZone) -> Option<String> {
+/// Ebb keeps a zone that another service created.
+fn managed<'a>(zone: &HostedZone) -> Option<Found<'a>> {
     let by = zone.linked_service()?.service_principal().unwrap_or("another service");
-    Some(format!("the hosted zone is managed by {by}: delete it there (Cloud Map deletes a zone with its namespace)"))
+    let message = format!("the hosted zone is managed by {by}: delete it there (Cloud Map deletes a zone with its namespace)");
+    Some(Found::new(Class::Foreign, "the service that manages it").explained(message))
 }
 
 /// The first page of the zone's records, without its own NS and SOA records.
@@ -62,28 +54,72 @@ fn is_apex(set: &ResourceRecordSet, zone: &HostedZone) -> bool {
     matches!(set.r#type, RrType::Ns | RrType::Soa) && name::same(&set.name, &zone.name)
 }
 
-fn refuse_data(foreign: &[ResourceRecordSet], cx: &Cx<'_>) -> Result<()> {
-    let data: Vec<String> =
-        foreign.iter().filter(|set| !validates(set)).map(|set| format!("{} {}", set.r#type.as_str(), set.name)).collect();
-    if data.is_empty() || cx.run.options.delete_data {
-        return Ok(());
+/// The records among `sets` that keep the zone.
+async fn among<'a>(id: &str, zone: &HostedZone, sets: &[ResourceRecordSet], cx: &Cx<'_>) -> Blockers<'a> {
+    let Some(mut strangers) = search(id, cx).await? else { return Ok(Vec::new()) };
+    add(&mut strangers, zone, sets);
+    Ok(Vec::from_iter(strangers.blocker("records")))
+}
+
+/// cdkd's ID of a record is `zone|name|type`. Cloud Control has other fields, so such an ID names nothing.
+async fn search(id: &str, cx: &Cx<'_>) -> Result<Option<Strangers>> {
+    let key_of = |recorded: &str| match recorded.split('|').collect::<Vec<_>>()[..] {
+        [zone, name, kind] if bare(zone) == id && RrType::values().contains(&kind) => Some(key(name, kind)),
+        _ => None,
+    };
+    Strangers::search(cx, key_of).await
+}
+
+fn key(name: &str, kind: &str) -> String {
+    format!("{kind} {}", name::written(name))
+}
+
+fn add(strangers: &mut Strangers, zone: &HostedZone, sets: &[ResourceRecordSet]) {
+    for set in sets.iter().filter(|set| !is_apex(set, zone) && !validates(set)) {
+        let kind = set.r#type.as_str();
+        strangers.add(&key(&set.name, kind), &format!("{kind} {}", set.name));
     }
-    let data = text::first(&data, NAMED, ", ");
-    let message = format!("the hosted zone has records that the stack does not own ({data})");
-    Err(ProviderError::refuse(Code::DataGuard, message))
+}
+
+/// The settings with which AWS keeps the zone, and which Ebb does not change. It must know them before it deletes a record.
+async fn settings<'a>(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Blockers<'a> {
+    use AcceleratedRecoveryStatus::{DisableFailed, EnableFailed};
+    let mut found = match signing(id, zone, cx).await {
+        Err(error) if !blockers::can_pass(&error, cx) => vec![Found::unlisted(error.aws_code().unwrap_or_default())],
+        answer => answer?,
+    };
+    if let Some(status @ (EnableFailed | DisableFailed)) = recovery(zone) {
+        let message = format!("accelerated recovery of the hosted zone is {}: switch it off in Route 53 first", status.as_str());
+        found.push(Found::new(Class::Fixed, "accelerated recovery").explained(message));
+    }
+    Ok(found)
+}
+
+/// A private zone cannot be signed.
+async fn signing<'a>(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Blockers<'a> {
+    if zone.config().is_some_and(|config| config.private_zone) {
+        return Ok(Vec::new());
+    }
+    let status = cx.aws.route53().get_dnssec().hosted_zone_id(id).send().await?.status;
+    if status.is_none_or(|status| status.serve_signature() != Some("SIGNING"))
+        || unrecorded::goes_first("AWS::Route53::DNSSEC", |recorded| bare(recorded) == id, cx).await?
+    {
+        return Ok(Vec::new());
+    }
+    let message = "DNSSEC signing of the hosted zone is on: switch it off and delete its key-signing keys, then tear down again";
+    Ok(vec![unrecorded::fixed("DNSSEC signing", cx).await?.explained(message)])
+}
+
+fn recovery(zone: &HostedZone) -> Option<&AcceleratedRecoveryStatus> {
+    zone.features()?.accelerated_recovery_status()
 }
 
 /// Accelerated recovery must be off, and switching it takes minutes. Until then this is an error that passes. Its time limit
 /// counts from the first error.
 async fn disable_recovery(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Result<()> {
     use AcceleratedRecoveryStatus as S;
-    match zone.features().and_then(|features| features.accelerated_recovery_status()) {
+    match recovery(zone) {
         None | Some(S::Disabled) => return Ok(()),
-        Some(status @ (S::EnableFailed | S::DisableFailed)) => {
-            let message =
-                format!("accelerated recovery of the hosted zone is {}: switch it off in Route 53 first", status.as_str());
-            return Err(ProviderError::refuse(Code::Guarded, message));
-        }
         Some(S::Enabled) => {
             cx.fence.check().await?;
             let off = cx.aws.route53().update_hosted_zone_features().hosted_zone_id(id).enable_accelerated_recovery(false);
@@ -110,36 +146,29 @@ async fn stop_query_logs(id: &str, cx: &Cx<'_>) -> Result<()> {
     Ok(())
 }
 
-/// For a signed zone, AWS returns the same code as for a zone with records.
-async fn is_signing(id: &str, cx: &Cx<'_>) -> bool {
-    let found = cx.aws.route53().get_dnssec().hosted_zone_id(id).send().await.ok();
-    found.and_then(|dnssec| dnssec.status).is_some_and(|status| status.serve_signature() == Some("SIGNING"))
-}
-
-/// Refuses a signed zone before Ebb deletes its records, because AWS would keep the zone.
-fn signed() -> ProviderError {
-    let message = "DNSSEC signing of the hosted zone is on: switch it off and delete its key-signing keys, then tear down again";
-    ProviderError::refuse(Code::DataGuard, message)
-}
-
-/// The stack's own records are still in the zone, so the check only counts them.
+/// The stack's own records are still in the zone, so the check may have to read every page.
 pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let id = zone_id(r)?;
     let zone = get(id, cx).await?;
-    if let Some(message) = managed(&zone) {
-        return Ok(vec![Found::new(Class::Foreign, "the service that manages it").explained(message)]);
+    if let Some(service) = managed(&zone) {
+        return Ok(vec![service]);
     }
-    let Some(limit) = contents::limit(cx) else { return Ok(Vec::new()) };
-    let (mut count, mut list) = (0, cx.aws.route53().list_resource_record_sets().hosted_zone_id(id));
-    loop {
-        let page = list.clone().send().await?;
-        count += page.resource_record_sets.iter().filter(|set| !is_apex(set, &zone) && !validates(set)).count();
-        if count > limit || !page.is_truncated {
-            return Ok(contents::beyond(count, limit, "records"));
+    let mut found = Vec::new();
+    if let Some(mut strangers) = search(id, cx).await? {
+        let mut list = cx.aws.route53().list_resource_record_sets().hosted_zone_id(id);
+        loop {
+            let page = list.clone().send().await?;
+            add(&mut strangers, &zone, &page.resource_record_sets);
+            if strangers.has_one() || !page.is_truncated {
+                break;
+            }
+            list = list.set_start_record_name(page.next_record_name).set_start_record_type(page.next_record_type);
+            list = list.set_start_record_identifier(page.next_record_identifier);
         }
-        list = list.set_start_record_name(page.next_record_name).set_start_record_type(page.next_record_type);
-        list = list.set_start_record_identifier(page.next_record_identifier);
+        found.extend(strangers.blocker("records"));
     }
+    found.extend(settings(id, &zone, cx).await?);
+    Ok(found)
 }
 
 /// Whether ACM asked for the record to validate a certificate.

@@ -25,6 +25,14 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::DELETED)
 }
 
+pub(crate) async fn compare(r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    if check_address(r).is_err() {
+        // The delete reports that.
+        return Ok(());
+    }
+    find(r, cx).await.map(drop)
+}
+
 /// Like [`live`], but refuses a record that someone has changed.
 pub(super) async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Option<(String, ResourceRecordSet)>> {
     let Some((zone, set)) = live(r, cx).await? else { return Ok(None) };

@@ -201,7 +201,7 @@ fn in_progress(callback_delay: Duration, note: &'static str, state: Emptying) ->
 pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let bucket = Bucket::of(r);
     match may_empty(bucket, r, cx).await {
-        Ok(true) => return Ok(super::object_lock::blockers(bucket.name, r, cx).await),
+        Ok(true) => return super::object_lock::blockers(bucket.name, r, cx).await,
         Ok(false) => {}
         // The role in a target account may lack the right to read tags. Ebb then empties nothing, and leaves that to CDK's custom
         // resource, which reads the tag itself.
@@ -215,7 +215,7 @@ pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     if empty {
         return Ok(Vec::new());
     }
-    let mut found = super::object_lock::blockers(bucket.name, r, cx).await;
+    let mut found = super::object_lock::blockers(bucket.name, r, cx).await?;
     found.push(Found::data("objects").explained(NOT_EMPTY));
     Ok(found)
 }

@@ -12,16 +12,15 @@ const ASKED: usize = 10;
 /// The version has no such lock, or does not exist any more.
 const UNLOCKED: &[&str] = &["NoSuchKey", "NoSuchObjectLockConfiguration", "NoSuchVersion"];
 
-/// The locked versions of a bucket that was deployed with Object Lock. What Ebb cannot read is a warning, because S3 itself refuses.
-pub(super) async fn blockers<'a>(bucket: &str, r: &Resource, cx: &Cx<'_>) -> Vec<Found<'a>> {
+/// The locked versions of a bucket that was deployed with Object Lock. What Ebb may not read is a warning, because S3 itself refuses.
+pub(super) async fn blockers<'a>(bucket: &str, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     if !r.flag("ObjectLockEnabled") && !r.properties.contains_key("ObjectLockConfiguration") {
-        return Vec::new();
+        return Ok(Vec::new());
     }
-    locked(bucket, cx).await.unwrap_or_else(|error| match error.aws_code() {
-        Some("NoSuchBucket") => Vec::new(),
-        code => {
-            vec![Found::new(Class::Uncertain, format!("Object Lock, which Ebb could not read ({})", code.unwrap_or_default()))]
-        }
+    locked(bucket, cx).await.or_else(|error| match error.aws_code().unwrap_or_default() {
+        _ if crate::blockers::can_pass(&error, cx) => Err(error),
+        "NoSuchBucket" => Ok(Vec::new()),
+        code => Ok(vec![Found::new(Class::Uncertain, format!("Object Lock, which Ebb could not read ({code})"))]),
     })
 }
 

@@ -93,3 +93,13 @@ async fn a_denied_read_is_not_a_container_without_tags() {
         assert_eq!(tags.map_err(|error| error.kind), Err(ErrorKind::Denied), "{resource_type}");
     }
 }
+
+#[tokio::test]
+async fn the_tags_of_a_bucket_are_read_in_its_own_region() {
+    let moved = "<Error><Code>PermanentRedirect</Code></Error>";
+    let tags = "<Tagging><TagSet><Tag><Key>keep</Key><Value>yes</Value></Tag></TagSet></Tagging>";
+    let script = Script::new().with_headers(&["us-east-1"], 301, moved, &[("x-amz-bucket-region", "eu-west-1")]);
+    let script = script.on(&["site.s3.eu-west-1.", "tagging"], 200, tags);
+    let found = Bench::new("AWS::S3::Bucket", "site", json!({})).tags(&script).await;
+    assert_eq!(found, Ok(Tags::from([("keep".to_owned(), "yes".to_owned())])));
+}

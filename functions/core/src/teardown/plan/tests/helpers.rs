@@ -151,3 +151,19 @@ fn a_guarded_database_keeps_the_attachment_of_its_secret_but_a_guarded_zone_keep
     ]));
     assert_eq!(Bench::of_nodes(nodes, json!({"skipGuarded": true})).finished(guards("S/Zone")).status("Record"), Status::Deleted);
 }
+
+#[test]
+fn a_helper_gets_a_check_if_it_empties_a_bucket_that_gets_none() {
+    for (bucket, keeps_files, checked) in
+        [("own", false, &["Bucket"][..]), ("shared", false, &["Bucket", "Files"]), ("shared", true, &["Bucket"])]
+    {
+        let properties = json!({"ServiceToken": super::TOKEN, "DestinationBucketName": bucket, "RetainOnDelete": keeps_files});
+        let mut bench =
+            Bench::new(json!([["Bucket", "AWS::S3::Bucket", "own"], ["Files", "Custom::CDKBucketDeployment", null, properties]]));
+        bench.plan(&[]);
+        let mut wave = bench.wave();
+        wave.sort();
+        assert!(bench.tasks().iter().all(crate::Task::is_preflight));
+        assert_eq!(wave, checked, "{bucket} {keeps_files}");
+    }
+}

@@ -88,11 +88,11 @@ async fn only_delete_data_removes_the_mappings_after_aws_has_refused() {
 }
 
 #[tokio::test]
-async fn domains_that_cannot_be_listed_are_a_warning() {
-    for code in ["AccessDeniedException", "TooManyRequestsException"] {
-        let checked = rest_api().check(&Script::fails(code, "no")).await;
-        assert_eq!((checked.preflight, checked.blockers.listed[0].action), (Preflight::Clear, Action::Warn), "{code}");
-    }
+async fn domains_that_may_not_be_listed_are_a_warning_and_a_throttle_is_no_answer() {
+    let checked = rest_api().check(&Script::fails("AccessDeniedException", "no")).await;
+    assert_eq!((checked.preflight, checked.blockers.listed[0].action), (Preflight::Clear, Action::Warn));
+    let throttled = rest_api().preflight(&Script::fails("TooManyRequestsException", "no")).await;
+    assert!(matches!(throttled, Preflight::Unknown { .. }), "{throttled:?}");
 }
 
 #[tokio::test]

@@ -19,6 +19,7 @@ fn begun(resource_type: &str, id: &str) -> Bench {
 async fn fails(bench: &mut Bench, code: &str, message: &str) -> Result<Progress, DeleteError> {
     let script = match bench.resource.resource_type.as_str() {
         "AWS::EC2::Subnet" => Script::new().on(&["DescribeNetworkInterfaces"], 200, "<DescribeNetworkInterfacesResponse/>"),
+        "AWS::AutoScaling::AutoScalingGroup" => Script::new().query(&[], "DescribeAutoScalingGroups", ""),
         "AWS::ApiGateway::Stage" => Script::new().json(&["GET", "/domainnames"], 200, json!({})),
         _ => Script::new(),
     };

@@ -55,7 +55,11 @@ fn configs(configs: &[(&str, &str)]) -> String {
 
 /// A zone without other records, until its delete.
 fn empty() -> Script {
-    Script::new().on(GET, 200, zone("")).on(LIST, 200, page(&apex(), None)).on(LOGS, 200, configs(&[]))
+    holding(&apex(), None).on(LOGS, 200, configs(&[]))
+}
+
+pub(super) fn unsigned(script: Script) -> Script {
+    script.on(DNSSEC, 200, dnssec("NOT_SIGNING"))
 }
 
 fn foreign() -> [String; 4] {
@@ -96,22 +100,22 @@ async fn the_preflight_check_refuses_a_zone_with_more_records_than_the_stack() {
         let script = Script::new().on(GET, 200, zone(""));
         // Without a number to compare with, the check lists nothing.
         let script = if own_contents.is_some() { script.on(LIST, 200, page(&foreign(), None)) } else { script };
-        assert_eq!(bench.preflight(&script).await == Preflight::Clear, is_clear, "{own_contents:?}");
+        assert_eq!(bench.preflight(&unsigned(script)).await == Preflight::Clear, is_clear, "{own_contents:?}");
     }
 }
 
 /// Ebb changes neither the records nor the query logs.
 #[tokio::test]
 async fn without_delete_data_the_message_names_foreign_records() {
-    let script = Script::new().on(GET, 200, zone("")).on(LIST, 200, page(&foreign(), None));
+    let script = holding(&foreign(), None);
     let error = bench().delete(&script).await.unwrap_err();
     assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Fatal, Code::DataGuard.to_string()));
-    let names = "(NS sub.example.com.)";
+    let names = ": NS sub.example.com.";
     assert!(error.message.contains(names) && error.reason == Code::DataGuard, "{}", error.message);
     script.assert_done();
 
     let many: Vec<String> = (0..7).map(|n| record(&format!("r{n}.example.com."), "A", "10.0.0.1")).collect();
-    let script = Script::new().on(GET, 200, zone("")).on(LIST, 200, page(&many, None));
+    let script = holding(&many, None);
     let message = bench().delete(&script).await.unwrap_err().message;
     assert!(message.contains("A r4.example.com. and 2 more") && !message.contains("10.0.0.1"), "{message}");
 }
@@ -160,20 +164,12 @@ async fn a_large_zone_is_emptied_in_several_calls() {
 /// Ebb deleted records a moment ago, or someone created one after Ebb read the list.
 #[tokio::test]
 async fn a_zone_that_is_not_empty_yet_is_retried() {
-    let script = || empty().query_error(DELETE, "HostedZoneNotEmpty", "not empty").on(DNSSEC, 200, dnssec("NOT_SIGNING"));
+    let script = || empty().query_error(DELETE, "HostedZoneNotEmpty", "not empty");
     assert_passes(bench(), script, 5, 120).await;
-    let unknown = || empty().query_error(DELETE, "HostedZoneNotEmpty", "no").query_error(DNSSEC, "AccessDenied", "no");
+    let listed = || Script::new().on(GET, 200, zone("")).on(LIST, 200, page(&apex(), None));
+    let unasked = || listed().query_error(DNSSEC, "AccessDenied", "no").on(LOGS, 200, configs(&[]));
+    let unknown = || unasked().query_error(DELETE, "HostedZoneNotEmpty", "no");
     assert_passes(bench(), unknown, 5, 120).await;
-}
-
-/// AWS returns the same code, but no retry helps.
-#[tokio::test]
-async fn a_signed_zone_is_a_final_error() {
-    let script = empty().query_error(DELETE, "HostedZoneNotEmpty", "not empty").on(DNSSEC, 200, dnssec("SIGNING"));
-    let error = bench().delete(&script).await.unwrap_err();
-    assert_eq!(error.kind, ErrorKind::Fatal);
-    assert!(error.message.starts_with("DNSSEC signing"), "{}", error.message);
-    script.assert_done();
 }
 
 /// Otherwise the zone would stay without its records.
@@ -182,7 +178,7 @@ async fn a_signed_zone_keeps_its_records() {
     let script =
         Script::new().on(GET, 200, recovery("ENABLED")).on(LIST, 200, page(&foreign(), None)).on(DNSSEC, 200, dnssec("SIGNING"));
     let error = emptying().next(script).await.unwrap_err();
-    assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Fatal, Code::DataGuard.to_string()));
+    assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Fatal, Code::NotEmpty.to_string()));
     assert!(error.message.starts_with("DNSSEC signing"), "{}", error.message);
 }
 
@@ -238,7 +234,7 @@ async fn a_zone_of_cloud_map_is_kept() {
 
 #[tokio::test]
 async fn accelerated_recovery_is_switched_off_before_the_delete() {
-    let at = |status: &str| Script::new().on(GET, 200, recovery(status)).on(LIST, 200, page(&apex(), None));
+    let at = |status: &str| unsigned(Script::new().on(GET, 200, recovery(status)).on(LIST, 200, page(&apex(), None)));
     let mut bench = bench();
     in_progress_for(bench.delete(&at("ENABLING")).await, 15);
     let off = at("ENABLED").on(FEATURES, 200, "<UpdateHostedZoneFeaturesResponse/>");
@@ -254,7 +250,7 @@ async fn accelerated_recovery_is_switched_off_before_the_delete() {
 
 #[tokio::test]
 async fn a_failed_switch_of_accelerated_recovery_is_a_final_error() {
-    let at = |status: &str| Script::new().on(GET, 200, recovery(status)).on(LIST, 200, page(&apex(), None));
+    let at = |status: &str| unsigned(Script::new().on(GET, 200, recovery(status)).on(LIST, 200, page(&apex(), None)));
     assert_passes(bench(), || at("DISABLING"), 15, 600).await;
     for status in ["ENABLE_FAILED", "DISABLE_FAILED"] {
         let error = bench().delete(&at(status)).await.unwrap_err();
@@ -265,20 +261,14 @@ async fn a_failed_switch_of_accelerated_recovery_is_a_final_error() {
 /// An error of the query logs does not stop the delete.
 #[tokio::test]
 async fn the_zones_query_logs_are_deleted_first() {
-    let script = Script::new()
-        .on(GET, 200, zone(""))
-        .on(LIST, 200, page(&apex(), None))
+    let script = holding(&apex(), None)
         .on(LOGS, 200, configs(&[("q1", "Z1"), ("q2", "Z2"), ("q3", "/hostedzone/Z1")]))
         .on(&["DELETE ", "/queryloggingconfig/q1 "], 200, "<DeleteQueryLoggingConfigResponse/>")
         .query_error(&["DELETE ", "/queryloggingconfig/q3 "], "ConcurrentModification", "busy")
         .on(DELETE, 200, DELETED);
     assert_eq!(bench().delete(&script).await, Ok(Progress::DELETED));
     script.assert_done();
-    let script = Script::new()
-        .on(GET, 200, zone(""))
-        .on(LIST, 200, page(&apex(), None))
-        .query_error(LOGS, "AccessDenied", "no")
-        .on(DELETE, 200, DELETED);
+    let script = holding(&apex(), None).query_error(LOGS, "AccessDenied", "no").on(DELETE, 200, DELETED);
     assert_eq!(bench().delete(&script).await, Ok(Progress::DELETED));
 }
 
@@ -306,7 +296,7 @@ async fn a_closed_fence_or_an_unusable_id_changes_nothing() {
     assert_fenced(bench(), empty()).await;
     assert_fenced(emptying(), holding(&foreign(), None)).await;
     let enabled = Script::new().on(GET, 200, recovery("ENABLED")).on(LIST, 200, page(&apex(), None));
-    assert_fenced(bench(), enabled).await;
+    assert_fenced(bench(), unsigned(enabled)).await;
     for (id, code) in [("", Code::MalformedPhysicalId), ("/hostedzone/", Code::MalformedPhysicalId), ("***", Code::MaskedAddress)]
     {
         assert_not_addressed(Bench::new("AWS::Route53::HostedZone", id, json!({})), code).await;

@@ -1,6 +1,6 @@
 use ebb_core::{Code, Preflight};
 
-use super::hosted_zones::{GET, bench, emptying, zone};
+use super::hosted_zones::{GET, bench, emptying, unsigned, zone};
 use super::{LIST, apex, page, record};
 use crate::testing::Script;
 
@@ -14,7 +14,7 @@ async fn a_zone_of_another_service_is_refused_and_a_missing_one_is_not() {
     );
     let script = Script::new().query_error(GET, "NoSuchHostedZone", "no");
     assert_eq!(bench().preflight(&script).await, Preflight::Clear);
-    assert_eq!(bench().preflight(&Script::new().on(GET, 200, zone(""))).await, Preflight::Clear);
+    assert_eq!(bench().preflight(&unsigned(Script::new().on(GET, 200, zone("")))).await, Preflight::Clear);
 }
 
 #[tokio::test]
@@ -26,7 +26,7 @@ async fn the_check_counts_the_records_of_every_page() {
         bench.own_contents = Some(own);
         let script =
             Script::new().on(GET, 200, zone("")).on(LIST, 200, &first).on(&["name=b.example.com.", "type=A"], 200, &second);
-        let checked = bench.preflight(&script).await;
+        let checked = bench.preflight(&unsigned(script)).await;
         assert_eq!(checked == Preflight::Clear, is_clear, "{checked:?}");
         assert!(is_clear || matches!(checked, Preflight::Refuses { reason: Code::DataGuard, .. }));
     }
