@@ -120,6 +120,9 @@ pub struct CallbackContext {
     /// Why the delete failed. Ebb reports it after it has undone what it changed for the delete.
     pub failure: Option<DeleteError>,
     pub blockers: Option<Cleared>,
+    /// The delete has failed, and this call tries it once more. A request of an earlier call is over.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub begins_again: bool,
     /// Data that only the type's provider reads.
     pub provider: Option<Value>,
 }
@@ -132,8 +135,17 @@ impl CallbackContext {
     /// The context for the next call: `new`, and the old value of each field that `new` does not set. An old error is removed.
     #[must_use]
     pub fn updated(&self, new: CallbackContext) -> CallbackContext {
-        let CallbackContext { requested_at, protection, started_cluster, final_snapshot, error, failure, blockers, provider } =
-            new;
+        let CallbackContext {
+            requested_at,
+            protection,
+            started_cluster,
+            final_snapshot,
+            error,
+            failure,
+            blockers,
+            begins_again,
+            provider,
+        } = new;
         CallbackContext {
             requested_at: requested_at.or(self.requested_at),
             protection: protection.or_else(|| self.protection.clone()),
@@ -142,6 +154,7 @@ impl CallbackContext {
             error,
             failure: failure.or_else(|| self.failure.clone()),
             blockers: blockers.or_else(|| self.blockers.clone()),
+            begins_again,
             provider: provider.or_else(|| self.provider.clone()),
         }
     }
@@ -290,6 +303,7 @@ mod tests {
     #[test]
     fn the_next_context_keeps_all_old_values_except_an_old_error() {
         let before = CallbackContext {
+            begins_again: false,
             requested_at: Some(1),
             protection: Some(Protection::Removed { at: 2, was: "on".into() }),
             started_cluster: Some(StartedCluster { name: "orders".into(), stopped_again: false }),

@@ -202,6 +202,8 @@ pub struct ResourceRecord {
     pub remedy: Option<Remedy>,
     /// For a delete in progress: the last error of AWS, which later polls do not repeat.
     pub last_error: Option<String>,
+    /// For a delete that has failed because the resource is in use.
+    pub last_call: Option<LastCall>,
     /// If the run leaves it: the resources (`stack/LogicalId`) that it would keep in the state if a request retained it.
     pub held_if_retained: Vec<String>,
     /// The final snapshot of a deleted resource.
@@ -226,6 +228,20 @@ pub struct ResourceRecord {
     pub foreseen: Foreseen,
     /// How long all its calls took, in milliseconds.
     pub ms: u64,
+}
+
+/// The one more call that a delete gets after it has failed because the resource is in use.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum LastCall {
+    /// It waits until the run has nothing else to do.
+    Waits {
+        since: Millis,
+    },
+    Made {
+        at: Millis,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

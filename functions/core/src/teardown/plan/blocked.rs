@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::blocking::{BlockingState, blocking_state, blocking_states};
 use super::plan_state::PlanState;
-use super::{bound, helpers};
+use super::{bound, helpers, last_call};
 use crate::base::{page, text};
 use crate::record::Existence;
 use crate::stays::rule::{Cause, Effect, Link, Stay, Survivor, walk};
@@ -33,7 +33,7 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
         let timeout = state.timeout(node);
         // While AWS throttles every call, the delete has not begun.
         let begun_at = if resource.accepted_at > 0 { resource.accepted_at } else { resource.started_at + LONGEST_THROTTLE };
-        let elapsed = state.record.at.saturating_sub(begun_at);
+        let elapsed = state.record.at.saturating_sub(resource.begun_again_at().unwrap_or(begun_at));
         let context = &resource.callback_context;
         let failure = match &context.failure {
             Some(failure) if elapsed >= timeout + RESTORE => failure.clone(),
@@ -49,8 +49,10 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
         }
         if let Some(resource) = state.row_mut(node) {
             (resource.remedy, resource.last_error) = (failure.remedy, None);
+            (resource.reason, resource.message) = (Some(failure.reason), Some(text::display(&failure.message)));
         }
-        state.settle(node, Status::Failed, failure.reason, failure.message);
+        let at = state.record.at;
+        last_call::fail(state, node, at);
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::blocking::BlockingState;
 use super::plan_state::PlanState;
 use super::waiting::Waits;
-use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, shared, waiting};
+use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, last_call, shared, waiting};
 use crate::base::text;
 use crate::record::{Answer, PlanNext};
 use crate::{Code, DeleteError, Millis, Preflight, Refusal, ResourceRecord, Run, RunRecord, Status};
@@ -63,7 +63,10 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
         next_start = super::rate_limit::hold_back(state, &mut ready);
         waits = waiting::waits(state, &ready, &blocking_states, next_start);
         tasks = Vec::from_iter(BTreeSet::from_iter(due(state).into_iter().chain(ready).chain(waits.keys().copied())));
-        let is_last = tasks.is_empty() && next_start.is_none() && state.with_status(Status::InProgress).next().is_none();
+        let is_last = tasks.is_empty() && next_start.is_none() && !state.rows().any(|(_, row)| row.is_polled());
+        if is_last && last_call::decide(state) {
+            return choose(state, context);
+        }
         if is_last && shared::give_up(state, &blocking_states) {
             return wait_until(state.record, state.record.at + 1);
         }
@@ -77,6 +80,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
 /// Ends a run that has an error. Before that, workers switch the deletion protections on again that this run has switched off,
 /// unless AWS has accepted the delete.
 pub(super) fn end(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
+    last_call::give_up(state);
     let at = state.record.at;
     let is_off = |row: &ResourceRecord| row.callback_context.has_to_undo() && row.callback_context.requested_at.is_none();
     let off: Vec<usize> = state.with_status(Status::InProgress).filter(|(_, row)| is_off(row)).map(|(n, _)| n).collect();
@@ -270,12 +274,12 @@ pub(super) fn ready(state: &PlanState<'_>, blocking_states: &[BlockingState]) ->
 
 fn due(state: &PlanState<'_>) -> Vec<usize> {
     let is_due = |r: &ResourceRecord| r.next_poll_at <= state.record.at + TOGETHER;
-    state.with_status(Status::InProgress).filter(|(_, r)| is_due(r)).map(|(n, _)| n).collect()
+    state.rows().filter(|(_, r)| r.is_polled() && is_due(r)).map(|(n, _)| n).collect()
 }
 
 /// What to do without a task: wait for the next poll or for `next_start`, when a rate limit lets a delete begin, or finish.
 fn idle(state: &PlanState<'_>, next_start: Option<Millis>) -> Answer {
-    let in_progress = state.with_status(Status::InProgress).map(|(_, row)| row);
+    let in_progress = state.rows().map(|(_, row)| row).filter(|row| row.is_polled());
     let next_poll = in_progress.chain(unchecked(state)).map(|row| row.next_poll_at).min();
     match next_poll.into_iter().chain(next_start).min() {
         Some(until) => wait_until(state.record, until),

@@ -17,6 +17,7 @@ mod foresight;
 mod frontier;
 mod held_if_retained;
 mod helpers;
+mod last_call;
 mod leftovers;
 mod log_deletes;
 mod needed;

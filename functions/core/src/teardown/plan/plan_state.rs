@@ -16,6 +16,8 @@ pub(super) struct PlanState<'a> {
     pub(super) critical_path: &'a CriticalPath,
     /// Whether an earlier plan recorded a deleted resource. The state does not have it any more, so the graph does not, either.
     pub(super) has_deleted: bool,
+    /// When the last of these was deleted.
+    pub(super) last_deleted_at: crate::Millis,
     rows: Vec<Option<&'a mut ResourceRecord>>,
 }
 
@@ -28,8 +30,10 @@ impl<'a> PlanState<'a> {
         critical_path: &'a CriticalPath,
     ) -> Self {
         let has_deleted = resources.values().any(|row| row.status == Status::Deleted && row.started_at > 0);
+        let deleted = resources.values().filter(|row| row.status == Status::Deleted);
+        let last_deleted_at = deleted.map(|row| row.ended_at).max().unwrap_or(0);
         let links = Links::of(graph, &record.run.region);
-        PlanState { record, graph, links, critical_path, has_deleted, rows: graph.by_node(resources) }
+        PlanState { record, graph, links, critical_path, has_deleted, last_deleted_at, rows: graph.by_node(resources) }
     }
 
     /// `stack/LogicalId` of a node.

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::plan_state::PlanState;
 use super::polling::{poll_delay, spread};
-use super::{DRAIN, bound, helpers, remnants};
+use super::{DRAIN, bound, helpers, last_call, remnants};
 use crate::base::text;
 use crate::teardown::call::not_checked;
 use crate::{Code, Millis, Preflight, Reason, RunRecord, Status, TaskOutcome, TaskResult};
@@ -90,7 +90,10 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
             state.set(node, Status::Deleted);
         }
         TaskOutcome::Skipped => state.set(node, Status::Skipped),
-        TaskOutcome::Failed => state.set(node, Status::Failed),
+        TaskOutcome::Failed => {
+            let called_at = if result.ended_at > 0 { result.ended_at.saturating_sub(result.ms) } else { state.record.at };
+            last_call::fail(state, node, called_at);
+        }
         TaskOutcome::Checked(_) => {}
         TaskOutcome::InProgress => {
             state.set(node, Status::InProgress);

@@ -14,6 +14,7 @@ mod helpers;
 mod holds;
 mod kept;
 mod kept_with;
+mod last_call;
 mod limits;
 mod nested;
 mod parts;

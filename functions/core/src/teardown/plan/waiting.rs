@@ -9,7 +9,7 @@ use super::critical_path::SHORT_RUN;
 use super::plan_state::PlanState;
 use super::polling::{max_wait, poll_delay};
 use crate::graph::final_snapshot;
-use crate::{Millis, Node, ProvisionedBy, Status};
+use crate::{Millis, Node, ProvisionedBy};
 
 /// How many workers may wait at the same time. Each of them calls AWS several times a second.
 const MOST: usize = 5;
@@ -20,7 +20,8 @@ pub(super) type Waits = BTreeMap<usize, Millis>;
 /// `ready` begin in this wave. At `next_start`, a rate limit lets the next delete begin.
 pub(super) fn waits(state: &PlanState<'_>, ready: &[usize], blocking: &[BlockingState], next_start: Option<Millis>) -> Waits {
     let at = state.record.at;
-    let running: Vec<usize> = state.with_status(Status::InProgress).map(|(n, _)| n).chain(ready.iter().copied()).collect();
+    let running: Vec<usize> =
+        state.rows().filter(|(_, row)| row.is_polled()).map(|(n, _)| n).chain(ready.iter().copied()).collect();
     let elapsed = |n| state.row(n).filter(|row| row.started_at > 0).map_or(0, |row| at.saturating_sub(row.started_at));
     // After an error, only another call helps.
     let has_error = |&n: &usize| state.row(n).is_none_or(|row| row.reason.is_some());

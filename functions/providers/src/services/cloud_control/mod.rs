@@ -45,6 +45,8 @@ fn poll_delay(polls: u32) -> Duration {
 /// Sends the delete request and stores its token, or polls the request of the stored token.
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let state = RequestState::of(cx);
+    // A poll of the failed request would only repeat its failure.
+    let state = if cx.callback_context.begins_again { state.without_request() } else { state };
     let id = &identifier::of(r)?;
     if let Some(token) = state.token.clone() {
         return poll(r, id, &token, state, cx).await;

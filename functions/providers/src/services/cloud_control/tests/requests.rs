@@ -111,3 +111,17 @@ async fn a_denied_list_of_requests_is_a_final_error() {
     );
     assert_eq!(bench().delete(&script).await.unwrap_err().kind, ErrorKind::Fatal);
 }
+
+/// Cloud Control repeats the failure for the token of a request, and for its client token.
+#[tokio::test]
+async fn the_last_call_of_a_failed_delete_sends_a_new_request() {
+    let mut bench = Bench::new("AWS::ECS::ClusterCapacityProviderAssociations", "shop", json!({}));
+    let accepted = json!({"ProgressEvent": {"RequestToken": "t", "OperationStatus": "IN_PROGRESS"}});
+    let script = Script::new().answering("DeleteResource", &accepted).answering("GetResourceRequestStatus", &accepted);
+    for begins_again in [false, true, false] {
+        bench.callback_context.begins_again |= begins_again;
+        bench.delete(&script).await.unwrap();
+    }
+    assert_eq!(script.operations(), ["DeleteResource", "DeleteResource", "GetResourceRequestStatus"]);
+    assert_ne!(script.seen()[0], script.seen()[1], "the client token");
+}
