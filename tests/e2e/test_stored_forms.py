@@ -12,7 +12,7 @@ from test_released import EXECUTIONS, RELEASED, differences, replay
 from test_roles import OTHER, STATE, TARGET, OtherStack, answer_to, with_parameter
 
 # Names of stacks and resources are keys of these objects.
-MAPS = {"resources", "stacks", "written", "logGroups", "arns", "states"}
+MAPS = {"resources", "stacks", "written", "logGroups", "arns", "states", "outputs"}
 
 
 def fields(value, path=""):

@@ -84,7 +84,7 @@ impl Neighbourhood<'_> {
     /// be read.
     pub(crate) async fn judge(self, all: AllStates, nodes: &[Node], exports: &Exports, inside: &Inside) -> Result<Found> {
         let (run, AllStates { mut states, mut warnings }) = (self.run, all);
-        let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account);
+        let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
             let is_of_stack =
@@ -211,7 +211,7 @@ impl Neighbourhood<'_> {
             overlap.shared.retain(|_, row| !given_up.contains(row));
         }
         let state_keys = object.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
-        overlap.needs.extend(state_keys.map(|id| (id, Use { how: How::StateKey, by: String::new() })));
+        overlap.needs.extend(state_keys.map(|id| (id, Use { how: How::StateKey, by: String::new(), word: None })));
         Ok(Answer { overlap, imports, is_parsed: true, recorded_name: doc.stack_name(), warning: None })
     }
 

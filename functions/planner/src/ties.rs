@@ -11,7 +11,9 @@ use crate::survey::Survey;
 /// out is left to the teardown, which it refuses.
 pub(crate) async fn ties_to(at: Neighbourhood<'_>, survey: &Survey, states: &[(String, IndexedState)]) -> Result<Vec<Tie>> {
     let run = at.run;
-    let claims = &Claims::of(survey.graph.nodes(), &run.region, &survey.exports.ids).in_account(&run.account);
+    let claims = &Claims::of(survey.graph.nodes(), &run.region, &survey.exports.ids)
+        .in_account(&run.account)
+        .with_outputs(&survey.exports);
     let matters = |(prefix, IndexedState { listed, content }): &&(String, IndexedState)| {
         let is_here = *prefix == run.prefix && listed.region.as_ref().is_none_or(|region| *region == run.region);
         match content {

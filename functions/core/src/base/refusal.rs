@@ -191,4 +191,7 @@ pub struct User {
     /// Its prefix, if it is not that of the refused stack.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub prefix: Option<String>,
+    /// Only a name that a person chose shows the use, and that may mean something else in this stack.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub by_name: bool,
 }

@@ -108,6 +108,9 @@ pub struct Exports {
     /// The stacks (`region/Stack`) from which these import. The first delete removes the imports from the states.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub producers: BTreeSet<String>,
+    /// For each output (`stack/Name`) with a known value: the resources (`stack/LogicalId`) that this names.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub outputs: BTreeMap<String, BTreeSet<String>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]

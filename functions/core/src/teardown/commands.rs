@@ -40,12 +40,18 @@ pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand>
     let ways = Ways { ebb, request };
     let mut commands = ways.of_next_inputs(output);
     commands.extend(ways.of_cause(output).into_iter().flatten());
-    commands.extend(output.used_by.iter().flat_map(|used_by| ways.for_users(used_by)));
+    let mut for_users = Vec::from_iter(output.used_by.iter().flat_map(|used_by| ways.for_users(used_by)));
+    // A stack that only has an equal name may have nothing to do with this one, so its teardown comes last.
+    let is_unsure = |used_by: &UsedBy| used_by.together.is_empty() && used_by.stacks.iter().any(|user| user.by_name);
+    if !output.used_by.as_deref().is_some_and(is_unsure) {
+        commands.append(&mut for_users);
+    }
     for choice in &output.choices {
         let mut changed = ways.request.clone();
         choice.set.iter().for_each(|(field, value)| changed[field] = value.clone());
         commands.extend(ways.destroy(&choice.effect, &changed));
     }
+    commands.append(&mut for_users);
     commands
 }
 
@@ -152,10 +158,10 @@ impl Ways<'_> {
     }
 
     fn for_free_users(&self, used_by: &UsedBy) -> Vec<NextCommand> {
-        let mut by_place: BTreeMap<(Option<&str>, &str), Vec<&str>> = BTreeMap::new();
+        let mut by_place: BTreeMap<(bool, Option<&str>, &str), Vec<&str>> = BTreeMap::new();
         // In a cycle, each of these commands would be refused.
         for user in used_by.stacks.iter().filter(|_| used_by.together.is_empty()) {
-            by_place.entry((user.prefix.as_deref(), user.region.as_str())).or_default().push(&user.stack);
+            by_place.entry((user.by_name, user.prefix.as_deref(), user.region.as_str())).or_default().push(&user.stack);
         }
         let destroy = |effect: &str, stacks: &[&str], region: Option<&str>, prefix: Option<&str>| {
             let mut place = self.with("region", region);
@@ -165,8 +171,13 @@ impl Ways<'_> {
             self.ebb.next(effect, "destroy", others.iter().map(|stack| (*stack).to_owned()).collect(), &place)
         };
         let mut commands = Vec::new();
-        for ((prefix, region), stacks) in by_place {
-            commands.extend(destroy("To tear down first what uses it", &stacks, Some(region), prefix));
+        for ((by_name, prefix, region), stacks) in by_place {
+            let effect = if by_name {
+                "To tear down first what has the name, if that means it"
+            } else {
+                "To tear down first what uses it"
+            };
+            commands.extend(destroy(effect, &stacks, Some(region), prefix));
         }
         // One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
         let users = if used_by.together.is_empty() { &used_by.stacks } else { &used_by.together };
@@ -197,6 +208,18 @@ mod tests {
         assert_eq!(of("LockedByOther", json!({"stack": "S~Child"})), ["ebb unlock 'S~Child'"]);
         assert_eq!(of("LockedByTeardown", json!({"stack": "S", "teardown": "S-1a2b"})), ["ebb watch S-1a2b"]);
         assert_eq!(of("LockedByTeardown", json!({"stack": "S"})), [""; 0], "another app's teardown");
+    }
+
+    #[test]
+    fn a_stack_that_only_has_an_equal_name_is_not_the_first_to_go() {
+        let of = |by_name: bool| {
+            let stacks = json!([{"stack": "Db", "region": "us-east-1", "byName": by_name}]);
+            let choices = json!([{"effect": "To leave it", "set": {"retainResources": ["Admin"]}}]);
+            commands(&json!({"stack": "S"}), json!({"result": "ActiveImports", "usedBy": {"stacks": stacks}, "choices": choices}))
+        };
+        assert!(of(false)[0].starts_with("ebb destroy Db"), "{:?}", of(false));
+        assert_eq!(of(true)[0], "ebb destroy S --retain-resource Admin");
+        assert_eq!(of(true).len(), of(false).len());
     }
 
     #[test]

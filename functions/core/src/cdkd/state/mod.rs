@@ -166,11 +166,16 @@ impl StateDoc {
 
     /// The values of the outputs that other stacks may import.
     pub fn exported_values(&self) -> impl Iterator<Item = Value> {
-        let outputs = self.top.get("outputs").and_then(|outputs| Members::parse(outputs.get()).ok());
         let names = self.export_names();
         let is_exported = move |name: &String| names.as_ref().is_none_or(|names| names.contains(name));
-        let outputs = outputs.into_iter().flat_map(|outputs| outputs.entries).filter(move |(name, _)| is_exported(name));
-        outputs.filter_map(|(_, value)| serde_json::from_str(value.get()).ok())
+        self.outputs().filter(move |(name, _)| is_exported(name)).map(|(_, value)| value)
+    }
+
+    /// Each output with its name.
+    pub(crate) fn outputs(&self) -> impl Iterator<Item = (String, Value)> {
+        let outputs = self.top.get("outputs").and_then(|outputs| Members::parse(outputs.get()).ok());
+        let outputs = outputs.into_iter().flat_map(|outputs| outputs.entries);
+        outputs.filter_map(|(name, value)| Some((name, serde_json::from_str(value.get()).ok()?)))
     }
 
     /// Resources that this stack gives up, because another one records them, too. See [`crate::teardown::plan::share`].

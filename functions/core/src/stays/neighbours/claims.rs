@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::needs::{How, Needable, Uses};
 use crate::cdkd::identity::{Hash, Identity, emptied_bucket, identities};
+use crate::record::Exports;
 use crate::stays::neighbours::read::Read;
 use crate::{Node, StateDoc, StateSummary};
 
@@ -53,6 +54,13 @@ impl Claims {
     /// Without the account of the states, an ARN of any account can name a resource whose record has no ARN.
     pub fn in_account(mut self, account: &str) -> Claims {
         self.needable.set_account(account);
+        self
+    }
+
+    /// Without the outputs, a neighbour that reads one may mean any resource by its name.
+    #[doc(hidden)]
+    pub fn with_outputs(mut self, exports: &Exports) -> Claims {
+        self.needable.set_outputs(exports.outputs.clone());
         self
     }
 

@@ -1,12 +1,14 @@
 //! What a stack offers to others: its exports, and what CDK's `crossRegionReferences` writes for a stack in another region.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde_json::Value;
 
 use crate::cdkd::identity::Hash;
 use crate::cdkd::state::producer;
 use crate::record::Exports;
-use crate::stays::rule::references::words_in;
-use crate::{Row, StateDoc};
+use crate::stays::rule::references::{Offers, words_in};
+use crate::{Row, StateDoc, is_masked};
 
 /// The values that a resource writes for another region, and that region.
 pub(super) fn written_by(row: &Row) -> Option<(&Value, &str)> {
@@ -20,9 +22,39 @@ pub(super) fn exported_words(state: &StateDoc) -> impl Iterator<Item = Hash> {
     state.exported_values().chain(writers).flat_map(|value| words_in(&value))
 }
 
+/// A stack can pass on the output of a nested one, so all states count together.
+fn named_by_outputs(states: &[(&str, &StateDoc)], region: &str) -> BTreeMap<String, BTreeSet<String>> {
+    let mut named = BTreeMap::new();
+    if states.iter().all(|(_, state)| state.output_names().is_empty()) {
+        return named;
+    }
+    let (mut offers, mut resources) = (Offers::default(), Vec::new());
+    for &(stack, state) in states {
+        for row in state.rows() {
+            offers.add(&row, region);
+            resources.push((stack, row.logical_id));
+        }
+    }
+    for &(stack, state) in states {
+        for (name, value) in state.outputs().filter(|(_, value)| !value.as_str().is_some_and(is_masked)) {
+            let mut meant = Vec::from_iter(offers.in_output(&value, region).into_iter().map(|target| &resources[target]));
+            // A bus and a cluster can have the same name. CDK names the output of a reference after its resource.
+            let is_its_own = |(_, id): &&(&str, String)| {
+                ["OutputRef", "OutputFnGetAtt"].iter().any(|how| name.contains(&format!("{how}{id}")))
+            };
+            if meant.iter().any(is_its_own) {
+                meant.retain(is_its_own);
+            }
+            named.insert(format!("{stack}/{name}"), meant.iter().map(|(stack, id)| format!("{stack}/{id}")).collect());
+        }
+    }
+    named
+}
+
 impl Exports {
-    pub fn of<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, _region: &str) -> Exports {
-        let mut exports = Exports::default();
+    pub fn of<'a>(states: impl IntoIterator<Item = (&'a str, &'a StateDoc)>, region: &str) -> Exports {
+        let states = Vec::from_iter(states);
+        let mut exports = Exports { outputs: named_by_outputs(&states, region), ..Exports::default() };
         for (stack, state) in states {
             exports.producers.extend(state.imports().iter().map(producer));
             // A partial teardown removes the outputs, but other stacks may still use what is left.

@@ -18,7 +18,7 @@ mod ties;
 mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
-pub use needs::{How, Needable, Use, Uses};
+pub use needs::{How, Needable, Use, Uses, Word};
 pub use of_leftovers::judge_leftovers;
 pub use outside::Outside;
 pub use refusal::refusal_of_cycle;

@@ -9,7 +9,7 @@ use super::exports::written_by;
 use super::notifications::Entries;
 use crate::cdkd::identity::Hash;
 use crate::cdkd::state::Import;
-use crate::stays::rule::references::{Offers, Reference, Sense, names_type};
+use crate::stays::rule::references::{Evidence, Offers, Reference, Sense, names_type};
 use crate::{Node, Row, StateDoc};
 
 const NOTIFICATIONS: &str = "S3BucketNotifications";
@@ -39,6 +39,26 @@ pub struct Use {
     pub how: How,
     /// The logical id in the neighbour. Empty if it is not known.
     pub by: String,
+    /// If only a name that a person chose shows it, which may mean something else there.
+    pub word: Option<Word>,
+}
+
+/// The name of a resource, where a neighbour has it.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Word {
+    pub name: String,
+    /// The property or the variable.
+    pub key: String,
+}
+
+/// What shows that a resource of a neighbour names one of the run. A later variant is surer of which resource that is.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Shown {
+    /// The neighbour knows the resource, and has its name in some text.
+    Somewhere,
+    OnlyBy(Word),
+    Surely,
 }
 
 /// The resources (`stack/LogicalId`) that one neighbour names.
@@ -53,6 +73,8 @@ pub struct Needable {
     region: String,
     /// The helpers (`stack/LogicalId`) that the run would call, with the notifications that they remove.
     notifications: Vec<(String, Entries)>,
+    /// See [`crate::record::Exports::outputs`].
+    outputs: BTreeMap<String, BTreeSet<String>>,
 }
 
 /// That a resource of another stack names one of these. Both are given by their positions.
@@ -60,6 +82,7 @@ pub(super) struct Naming {
     pub(super) by: usize,
     pub(super) target: usize,
     pub(super) how: How,
+    shown: Shown,
 }
 
 #[derive(Debug)]
@@ -86,7 +109,12 @@ impl Needable {
             offers,
             region: region.to_owned(),
             notifications,
+            outputs: BTreeMap::new(),
         }
+    }
+
+    pub(super) fn set_outputs(&mut self, outputs: BTreeMap<String, BTreeSet<String>>) {
+        self.outputs = outputs;
     }
 
     pub(super) fn set_account(&mut self, account: &str) {
@@ -99,8 +127,20 @@ impl Needable {
 
     /// Whether one of these outputs is of a stack of the run. cdkd records them for references that are no imports.
     pub(super) fn is_read_by(&self, output_reads: &[Import]) -> bool {
-        let is_of = |read: &Import, id: &str| id.split_once('/').is_some_and(|(stack, _)| read.reads(stack, &self.region));
-        output_reads.iter().any(|read| self.resources.iter().any(|resource| is_of(read, &resource.id)))
+        output_reads.iter().any(|read| self.has_output(read))
+    }
+
+    fn has_output(&self, read: &Import) -> bool {
+        let mut stacks = self.resources.iter().filter_map(|resource| resource.id.split_once('/'));
+        stacks.any(|(stack, _)| read.reads(stack, &self.region))
+    }
+
+    /// The resources that these outputs name. One whose value is not known, as after a partial teardown, may name any.
+    fn read_in(&self, output_reads: &[Import]) -> BTreeSet<usize> {
+        let reads = output_reads.iter().filter(|read| self.has_output(read));
+        let named = Vec::from_iter(reads.map(|read| self.outputs.get(&format!("{}/{}", read.source_stack, read.name))));
+        let is_named = |n: &usize| named.iter().any(|ids| ids.is_none_or(|ids| ids.contains(&self.resources[*n].id)));
+        (0..self.resources.len()).filter(is_named).collect()
     }
 
     /// The resources (`stack/LogicalId`) of which one of `hashes` is a name or an ID.
@@ -112,31 +152,40 @@ impl Needable {
     pub(super) fn used_by(&self, neighbour: &StateDoc, region: &str) -> Uses {
         let rows: Vec<Row> = neighbour.rows().collect();
         let mut uses = Uses::new();
-        for found in self.named_by(&Vec::from_iter(&rows), region, self.is_read_by(&neighbour.output_reads())) {
-            add(&mut uses, &self.resources[found.target].id, found.how, &rows[found.by].logical_id);
+        let mut namings = self.named_by(&Vec::from_iter(&rows), region, &neighbour.output_reads());
+        namings.sort_by(|one, other| other.shown.cmp(&one.shown));
+        for Naming { by, target, how, shown } in namings {
+            let word = if let Shown::OnlyBy(word) = shown { Some(word) } else { None };
+            add(&mut uses, &self.resources[target].id, Use { how, by: rows[by].logical_id.clone(), word });
         }
         for row in &rows {
             let removed =
                 Entries::of(row).into_iter().flat_map(|own| self.notifications.iter().filter(move |(_, of)| of.include(&own)));
-            removed.for_each(|(id, _)| add(&mut uses, id, How::Notifications, &row.logical_id));
+            removed
+                .for_each(|(id, _)| add(&mut uses, id, Use { how: How::Notifications, by: row.logical_id.clone(), word: None }));
         }
         uses
     }
 
     /// Every reference of the `rows`, which are all resources of a stack in `region`.
-    pub(super) fn named_by(&self, rows: &[&Row], region: &str, reads_outputs: bool) -> Vec<Naming> {
+    pub(super) fn named_by(&self, rows: &[&Row], region: &str, output_reads: &[Import]) -> Vec<Naming> {
         // What the neighbour records itself is shared, which has its own rules.
         let own = Offers::of(rows.iter().copied(), region);
         let named: Vec<Vec<Reference<'_>>> = rows.iter().map(|row| self.offers.named_by(row, region, Some(&own))).collect();
         // An ARN in a policy, or an output that it reads, shows which resource a plain name means.
-        let known: BTreeSet<usize> = match reads_outputs {
-            true => (0..self.resources.len()).collect(),
-            false => named.iter().flatten().filter(|at| at.sense == Sense::Grants).map(|at| at.target).collect(),
-        };
+        let mut known = self.read_in(output_reads);
+        known.extend(named.iter().flatten().filter(|at| at.sense == Sense::Grants).map(|at| at.target));
         let mut found = Vec::new();
         for (by, (row, named)) in rows.iter().zip(named).enumerate() {
             for at in named.into_iter().chain(self.offers.by_name(row, region, known.iter().copied(), Some(&own))) {
-                found.push(Naming { by, target: at.target, how: how(row, at, &self.resources[at.target].resource_type) });
+                let shown = match at.evidence {
+                    Evidence::Word => Shown::Somewhere,
+                    Evidence::Name { word, key } if !known.contains(&at.target) => {
+                        Shown::OnlyBy(Word { name: word.into(), key: key.into() })
+                    }
+                    Evidence::Name { .. } | Evidence::Id => Shown::Surely,
+                };
+                found.push(Naming { by, target: at.target, how: how(row, at, &self.resources[at.target].resource_type), shown });
             }
         }
         found
@@ -144,7 +193,7 @@ impl Needable {
 
     /// For a state that cannot be parsed. A resource whose name is in its text already counts as shared.
     pub(super) fn search(&self, text: &str) -> Uses {
-        let unknown = |id: &String, how| (id.clone(), Use { how, by: String::new() });
+        let unknown = |id: &String, how| (id.clone(), Use { how, by: String::new(), word: None });
         let is_named = |entries: &Entries| text.contains(NOTIFICATIONS) && text.contains(&entries.bucket);
         let notifications = self.notifications.iter().filter(|(_, entries)| is_named(entries));
         let named = (0..self.resources.len()).filter(|&n| self.offers.is_in_text(n, text));
@@ -180,9 +229,10 @@ fn how(by: &Row, at: Reference<'_>, named: &str) -> How {
     }
 }
 
-fn add(uses: &mut Uses, id: &str, how: How, by: &str) {
-    if uses.get(id).is_none_or(|known| known.how < how) {
-        uses.insert(id.to_owned(), Use { how, by: by.to_owned() });
+/// Of equal uses, the first one counts.
+fn add(uses: &mut Uses, id: &str, found: Use) {
+    if uses.get(id).is_none_or(|known| known.how < found.how) {
+        uses.insert(id.to_owned(), found);
     }
 }
 

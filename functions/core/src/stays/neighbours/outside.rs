@@ -57,7 +57,7 @@ impl<'a> Outside<'a> {
         needable.set_account(&run.account);
         let rows: Vec<&Row> = self.nodes.iter().map(|node| &node.row).collect();
         let mut needed: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
-        for found in needable.named_by(&rows, &run.region, false) {
+        for found in needable.named_by(&rows, &run.region, &[]) {
             let counts = match self.survivors.get(&found.by) {
                 Some(Reach::Everything) => matches!(found.how, How::Property | How::DataKey | How::Contents),
                 Some(Reach::Password) => found.how == How::DataKey,

@@ -1,8 +1,9 @@
 //! The refusal of a stack that others need: who needs what, which stacks go first, and the ways out for a person who knows better.
 //! No program is offered these, because each of them can break the other stack or leave a resource behind.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use super::needs::Word;
 use super::verdict::{Answered, Judge};
 use crate::base::fit::{List, fit, shorten_longest};
 use crate::base::refusal::{UsedBy, User};
@@ -18,7 +19,7 @@ const ROOM_OF_THE_USES: usize = 340;
 const ROOM_OF_THE_DATA: usize = 12 * 1024;
 
 pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> Result<()> {
-    let (mut uses, mut first, mut has_import) = (BTreeSet::new(), BTreeSet::new(), false);
+    let (mut uses, mut first, mut has_import) = (BTreeSet::new(), BTreeMap::new(), false);
     let (mut needed, mut unexported) = (BTreeSet::new(), BTreeSet::new());
     for other in judge.seen {
         let name = || judge.name(other);
@@ -29,10 +30,17 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> R
             let by = if by.is_empty() { String::new() } else { format!(" in {}", text::display(by)) };
             format!("{} uses {}{by}", name(), text::display(what))
         };
+        let mut by_name = 0;
         if own.is_empty() {
             let is_refused = |found: &&Answered<'_>| matches!(found.answer, Answer::Refuse | Answer::RefuseExported);
             for found in answers.iter().filter(|found| std::ptr::eq(found.other, other)).filter(is_refused) {
-                own.push(used(short_id(&judge.run.stack, found.id), &found.found.by));
+                let word = found
+                    .found
+                    .word
+                    .as_ref()
+                    .map(|Word { name, key }| format!(" (by the name {} in {})", text::display(name), text::display(key)));
+                by_name += usize::from(word.is_some());
+                own.push(used(short_id(&judge.run.stack, found.id), &found.found.by) + &word.unwrap_or_default());
                 needed.insert(found.id);
                 unexported.extend((found.answer == Answer::Refuse).then_some(found.id));
             }
@@ -40,26 +48,41 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> R
         // A caller may have found the use of an export by itself.
         let unexplained = other.overlap.used.as_ref().filter(|_| own.is_empty() && judge.relation(other) == Relation::None);
         own.extend(unexplained.map(|(id, by)| used(id, by)));
-        first.extend((!own.is_empty()).then(|| User {
-            is_held: false,
-            stack: text::display(root_of(&other.stack)),
-            region: text::display(other.region.as_deref().unwrap_or_default()),
-            prefix: (other.prefix != judge.run.prefix).then(|| text::display(&other.prefix)),
-        }));
+        if !own.is_empty() {
+            let user = User {
+                stack: text::display(root_of(&other.stack)),
+                region: text::display(other.region.as_deref().unwrap_or_default()),
+                prefix: (other.prefix != judge.run.prefix).then(|| text::display(&other.prefix)),
+                ..User::default()
+            };
+            // Its nested stacks count, too.
+            *first.entry(user).or_insert(true) &= by_name == own.len();
+        }
         uses.extend(own);
     }
     if uses.is_empty() {
         return Ok(());
     }
-    let (stack, names) = (text::display(&judge.run.stack), first.iter().map(|user| user.stack.clone()).collect());
-    let (shown_uses, shown_first) = (list(&uses, ROOM_OF_THE_USES, "; "), list(&names, ROOM_OF_A_LIST, ", "));
-    let mut message = format!("other stacks use values of {stack}: {shown_uses}. Tear down {shown_first} first");
+    let first: BTreeSet<User> = first.into_iter().map(|(user, by_name)| User { by_name, ..user }).collect();
+    let stacks = |by_name: bool| {
+        let names: BTreeSet<String> =
+            first.iter().filter(|user| user.by_name == by_name).map(|user| user.stack.clone()).collect();
+        (!names.is_empty()).then(|| list(&names, ROOM_OF_A_LIST, ", "))
+    };
+    let (sure, unsure) = (stacks(false), stacks(true));
+    // The sentence about names takes its room from the uses.
+    let room = if unsure.is_some() && sure.is_some() { ROOM_OF_THE_USES / 2 } else { ROOM_OF_THE_USES };
+    let mut message = format!("other stacks use values of {}: {}", text::display(&judge.run.stack), list(&uses, room, "; "));
+    if let Some(stacks) = &sure {
+        message += &format!(". Tear down {stacks} first");
+    }
     let ids = |ids: &BTreeSet<&str>| {
         list(&ids.iter().map(|id| text::display(short_id(&judge.run.stack, id))).collect(), ROOM_OF_A_LIST, ", ")
     };
     let mut choices = Vec::new();
     if !has_import && !needed.is_empty() {
-        message += &format!(". Or leave {} in AWS with retainResources", ids(&needed));
+        let verb = if sure.is_some() { "Or leave" } else { "Leave" };
+        message += &format!(". {verb} {} in AWS with retainResources", ids(&needed));
         choices.extend(judge.run.choice_to_retain("To leave in AWS what they use", needed.iter().copied()));
         // One that is exported would refuse the same request again.
         let confirming = judge.run.choice_to_confirm("To delete what they use, which can break them", unexported.iter().copied());
@@ -72,6 +95,9 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> R
         } else if judge.run.may_offer("goesWith") {
             message += ". Name stacks that you tear down right after this one in goesWith";
         }
+    }
+    if let Some(stacks) = unsure {
+        message += &format!(". A name can mean something else: check that before you tear down {stacks}");
     }
     Err(RunError { used_by: Some(Box::new(used_by(first, uses))), choices, ..RunResult::ActiveImports.because(message) })
 }

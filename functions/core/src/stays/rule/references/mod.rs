@@ -29,6 +29,18 @@ pub(crate) struct Reference<'a> {
     pub(crate) sense: Sense,
     /// The outermost property.
     pub(crate) property: &'a str,
+    pub(crate) evidence: Evidence<'a>,
+}
+
+/// What shows that a text means a resource.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Evidence<'a> {
+    /// Something that only this resource has, such as its ARN or its generated ID.
+    Id,
+    /// A name that a person chose, in a property or a variable whose name fits the type.
+    Name { word: &'a str, key: &'a str },
+    /// A name that a person chose, in any text. The caller knows from elsewhere that it can mean this resource.
+    Word,
 }
 
 /// Resources, by the words that name them.
@@ -81,11 +93,28 @@ impl Offers {
         for one in &found {
             let mut targets = self.meant(one, &texts, region).peekable();
             if targets.peek().is_some() && own.is_none_or(|own| own.meant(one, &texts, region).next().is_none()) {
-                references.extend(targets.map(|target| one.at.reference(target)));
+                references.extend(targets.map(|target| one.at.reference(target, self.evidence(one, target))));
             }
         }
         references.dedup();
         references
+    }
+
+    fn evidence<'a>(&self, &Found { mention, at }: &Found<'a>, target: usize) -> Evidence<'a> {
+        let mut offers = self.targets[target].offers.iter().filter(|offer| offer.word.eq_ignore_ascii_case(mention.word));
+        match mention.form {
+            Form::Name { said } if offers.all(|offer| offer.kind == Kind::Chosen) && !at.text.contains("{{resolve:") => {
+                Evidence::Name { word: mention.word, key: if at.text.contains('"') && !said.is_empty() { said } else { at.key } }
+            }
+            _ => Evidence::Id,
+        }
+    }
+
+    /// The resources that the value of an output of their own stack names. There, a name needs no evidence.
+    pub(crate) fn in_output(&self, value: &Value, region: &str) -> BTreeSet<usize> {
+        let texts = texts::of_value("", value);
+        let by_name = (0..self.targets.len()).filter(|&target| !self.with_name(&texts, target, None).is_empty());
+        self.in_value("", value, region).into_iter().chain(by_name).collect()
     }
 
     /// The resources that a value of a state in `region` names, as if it were the property `key`.
@@ -102,16 +131,20 @@ impl Offers {
         targets: impl Iterator<Item = usize>,
         own: Option<&Offers>,
     ) -> Vec<Reference<'a>> {
-        let (texts, mut references) = (LazyCell::new(|| texts::of(row)), Vec::new());
+        let texts = LazyCell::new(|| texts::of(row));
+        let targets = targets.filter(|&target| self.targets[target].is_in(region));
+        targets.flat_map(|target| self.with_name(&texts, target, own)).collect()
+    }
+
+    fn with_name<'a>(&self, texts: &[Text<'a>], target: usize, own: Option<&Offers>) -> Vec<Reference<'a>> {
         let is_own = |name: &str| own.is_some_and(|own| own.by_word.contains_key(&name.to_ascii_lowercase()));
-        for target in targets.filter(|&target| self.targets[target].is_in(region)) {
-            let names = self.targets[target].offers.iter().filter(|offer| matches!(offer.kind, Kind::Chosen | Kind::Generated));
-            for name in names {
-                let resource_type = &self.targets[target].resource_type;
-                let word = folded(resource_type, &name.word);
-                let named = texts.iter().filter(|at| has_name(&searched(resource_type, at.text), &word) && !is_own(&word));
-                references.extend(named.map(|at| at.reference(target)));
-            }
+        let Target { resource_type, offers, .. } = &self.targets[target];
+        let mut references = Vec::new();
+        for name in offers.iter().filter(|offer| matches!(offer.kind, Kind::Chosen | Kind::Generated)) {
+            let word = folded(resource_type, &name.word);
+            let evidence = if name.kind == Kind::Generated { Evidence::Id } else { Evidence::Word };
+            let named = texts.iter().filter(|at| has_name(&searched(resource_type, at.text), &word) && !is_own(&word));
+            references.extend(named.map(|at| at.reference(target, evidence)));
         }
         references
     }
@@ -178,15 +211,15 @@ impl Offers {
                     let is_said = [at.key, said].iter().any(|key| nouns::means(key, &target.resource_type));
                     is_said && target.is_in(region) && parents.iter().all(is_beside)
                 }
-                _ => target.fits(offer, mention, at.key, place),
+                _ => target.fits(offer, mention, at, place),
             })
         })
     }
 }
 
 impl<'a> Text<'a> {
-    fn reference(&self, target: usize) -> Reference<'a> {
-        Reference { target, sense: self.sense, property: self.property }
+    fn reference(&self, target: usize, evidence: Evidence<'a>) -> Reference<'a> {
+        Reference { target, sense: self.sense, property: self.property, evidence }
     }
 }
 

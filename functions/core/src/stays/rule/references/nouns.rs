@@ -3,8 +3,13 @@
 use std::collections::HashSet;
 use std::sync::LazyLock;
 
+use super::texts::Text;
+
 /// A shorter noun counts only as a word of its own: `api` is no noun of `RAPID`.
 const SHORTEST_IN_A_WORD: usize = 5;
+/// Words in the names of variables that are about a database.
+const DATABASES: [&str; 13] =
+    ["database", "db", "mariadb", "mongo", "mongodb", "mysql", "oracle", "pg", "postgres", "postgresql", "rds", "redis", "sql"];
 
 /// `LogGroup` for `AWS::Logs::LogGroup`.
 pub(super) fn kind_of(resource_type: &str) -> &str {
@@ -19,6 +24,20 @@ pub(super) fn last_word(name: &str) -> &str {
 pub(super) fn means(key: &str, resource_type: &str) -> bool {
     let kind = kind_of(resource_type);
     nouns(key).any(|noun| noun.eq_ignore_ascii_case(kind) || noun.eq_ignore_ascii_case(last_word(kind)))
+}
+
+/// Whether the noun of the type has its everyday meaning in `key`, which a person has chosen: `DB_USER` is the user of a database
+/// and not of IAM, and `DATABASE_NAME` is seldom one of Glue.
+pub(super) fn is_everyday_word(key: &str, at: &Text<'_>, resource_type: &str) -> bool {
+    let has = |words: &[&str]| words.iter().any(|word| has_noun(key, word));
+    let is_free = at.is_variable() || at.is_in_secret();
+    is_free
+        && match resource_type {
+            "AWS::IAM::User" => !has(&["iam"]) && (at.is_in_secret() || has(&DATABASES)),
+            "AWS::Glue::Database" => !has(&["athena", "catalog", "glue"]),
+            "AWS::CodeBuild::Project" => !has(&["build"]),
+            _ => false,
+        }
 }
 
 /// Whether `key` can say that of any type.

@@ -5,8 +5,8 @@ use ebb_types::holds::{Named, held};
 use serde_json::Value;
 
 use super::mentions::{self, Form, Mention, looks_generated, own_host};
-use super::nouns::means;
-use super::texts::is_own_name;
+use super::nouns::{is_everyday_word, means};
+use super::texts::{Text, is_own_name};
 use crate::base::json;
 use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::identity::unique_with;
@@ -154,8 +154,8 @@ impl Target {
         }
     }
 
-    /// Whether a mention with the word of `offer` means this resource. `key` is the property that has it.
-    pub(super) fn fits(&self, offer: &Offer, mention: &Mention<'_>, key: &str, place: Place<'_>) -> bool {
+    /// Whether a mention with the word of `offer` means this resource. `at` is the text that has it.
+    pub(super) fn fits(&self, offer: &Offer, mention: &Mention<'_>, at: &Text<'_>, place: Place<'_>) -> bool {
         let is_generated = offer.kind == Kind::Generated;
         let has_form = match (mention.form, &offer.kind) {
             (Form::Host, Kind::Host) | (Form::Domain, Kind::Domain) => return true,
@@ -166,7 +166,7 @@ impl Target {
             }
             (Form::Address { service }, _) => self.is_of(service),
             (Form::Word, _) => is_generated,
-            (Form::Name { said }, _) => is_generated || means(if said.is_empty() { key } else { said }, &self.resource_type),
+            (Form::Name { said }, _) => is_generated || self.is_meant_by(if said.is_empty() { at.key } else { said }, at),
         };
         let account = self.account.as_deref().or(place.account);
         // The ID of a user pool has its region in it.
@@ -176,6 +176,10 @@ impl Target {
             && is_same_id(&self.resource_type, &offer.word, mention.word)
             && self.is_in(region.unwrap_or(place.region))
             && account.zip(mention.account).is_none_or(|(own, named)| own == named)
+    }
+
+    fn is_meant_by(&self, key: &str, at: &Text<'_>) -> bool {
+        means(key, &self.resource_type) && !is_everyday_word(key, at, &self.resource_type)
     }
 
     pub(super) fn is_in(&self, region: &str) -> bool {

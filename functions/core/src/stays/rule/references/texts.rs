@@ -6,13 +6,15 @@ use super::nouns::{has_noun, kind_of, last_word};
 use crate::Row;
 
 /// Properties that name what a resource only looks at.
-const WATCHING: [&str; 8] = [
+const WATCHING: [&str; 10] = [
     "DashboardBody",
     "Dimensions",
     "EventPattern",
     "EventSelectors",
     "FilterCriteria",
     "HealthCheckConfig",
+    "MetricName",
+    "MetricNamespace",
     "Metrics",
     "RunConfig",
 ];
@@ -47,6 +49,10 @@ impl Text<'_> {
     pub(super) fn is_variable(&self) -> bool {
         VARIABLES.contains(&self.property)
     }
+
+    pub(super) fn is_in_secret(&self) -> bool {
+        ["GenerateSecretString", "SecretString"].contains(&self.property)
+    }
 }
 
 /// Without tags, descriptions and the resource's own name, which refer to nothing.
@@ -57,7 +63,7 @@ pub(super) fn of(row: &Row) -> Vec<Text<'_>> {
     }
     for (property, value) in row.properties.iter().filter(|(property, _)| !is_own_name(row, property)) {
         let admits = row.resource_type == "AWS::Lambda::Permission" && property != "FunctionName";
-        let sense = if admits { Sense::Watches } else { Sense::Needs };
+        let sense = if admits || is_of_metric(&row.properties, property) { Sense::Watches } else { Sense::Needs };
         add_member(Text { property, key: key_of(&row.properties, property), text: "", sense }, value, &mut found);
     }
     found
@@ -104,11 +110,17 @@ fn add<'a>(at: Text<'a>, value: &'a Value, found: &mut Vec<Text<'a>>) {
             for (name, value) in members {
                 // The list says what an entry with a name is: `Alarms: [{Name: …}]`.
                 let key = if name == "Name" && !members.contains_key("Value") { at.key } else { key_of(members, name) };
+                let sense = if is_of_metric(members, name) && !at.is_variable() { Sense::Watches } else { sense };
                 add_member(Text { key, sense, ..at }, value, found);
             }
         }
         Value::Null | Value::Bool(_) | Value::Number(_) => {}
     }
+}
+
+/// Other namespaces are resources, such as those of Cloud Map.
+fn is_of_metric(members: &Map<String, Value>, name: &str) -> bool {
+    name == "Namespace" && members.contains_key("MetricName")
 }
 
 /// The variable of a container, and a parameter, have their names beside their values.

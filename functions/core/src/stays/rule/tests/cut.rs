@@ -93,7 +93,7 @@ fn apps_in_one_bucket_neither_hold_nor_warn_of_each_other() {
                 .map(|(state, doc)| (&*state.stack, doc))
         };
         let (nodes, exports) = (Node::all(own()), Exports::of(own(), REGION));
-        let claims = Claims::of(&nodes, REGION, &exports.ids);
+        let claims = Claims::of(&nodes, REGION, &exports.ids).with_outputs(&exports);
         let others = (0..states.len()).filter(|&n| states[n].app != root.app && claims.may_overlap(&summaries[n]));
         let seen = |n: usize| Seen {
             stack: states[n].stack.clone(),
