@@ -22,6 +22,8 @@ pub mod record_file;
 pub mod results;
 pub mod retained;
 pub mod s3;
+#[doc(hidden)]
+pub mod saved_rows;
 pub mod stacks;
 pub mod state_file;
 pub mod still_left;

@@ -84,6 +84,31 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
     vec![identity(names, id)]
 }
 
+/// The hashes of [`identities`], which lists and marks store.
+pub(crate) fn identity_hashes(row: &Row, region: &str) -> BTreeSet<Hash> {
+    identities(row, region).iter().map(Identity::hash).collect()
+}
+
+/// The attribute with an ID that AWS never uses again, and that providers compare with AWS's.
+pub(crate) fn unique_id_attribute(resource_type: &str) -> Option<&'static str> {
+    Some(match resource_type {
+        "AWS::DocDB::DBCluster" | "AWS::Neptune::DBCluster" | "AWS::RDS::DBCluster" => "DBClusterResourceId",
+        "AWS::DynamoDB::GlobalTable" | "AWS::DynamoDB::Table" => "TableId",
+        "AWS::IAM::Group" => "GroupId",
+        "AWS::IAM::InstanceProfile" => "InstanceProfileId",
+        "AWS::IAM::ManagedPolicy" => "PolicyId",
+        "AWS::IAM::Role" => "RoleId",
+        "AWS::IAM::User" => "UserId",
+        "AWS::RDS::DBInstance" => "DbiResourceId",
+        _ => return None,
+    })
+}
+
+/// That ID, if the record has it.
+pub(crate) fn unique_id(row: &Row) -> Option<&str> {
+    row.attributes.get(unique_id_attribute(&row.resource_type)?)?.as_str().filter(|id| !id.is_empty() && !is_masked(id))
+}
+
 /// The properties that make a recorded id unique: the other fields of the type's identifier.
 pub(crate) fn unique_with(resource_type: &str) -> Vec<&'static str> {
     if let PhysicalId::UniqueWith(properties) = ebb_types::find(resource_type).physical_id {

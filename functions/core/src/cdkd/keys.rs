@@ -109,6 +109,17 @@ impl StackKey {
     pub fn leftovers(&self) -> String {
         format!("{}{}/{}.json", leftovers_folder(&self.prefix), self.stack, self.region)
     }
+    /// The folder with the rows of these leftovers: one object for each run that has left some.
+    #[doc(hidden)]
+    pub fn saved_rows_folder(&self) -> String {
+        format!("ebb/rows/{}", self.at(""))
+    }
+
+    #[doc(hidden)]
+    pub fn saved_rows(&self, run_id: &str) -> String {
+        format!("{}{run_id}.json", self.saved_rows_folder())
+    }
+
     pub fn stack_ref(&self) -> StackRef {
         StackRef { stack: self.stack.clone(), region: self.region.clone() }
     }

@@ -1,8 +1,13 @@
 //! Reads a list of leftovers of any release. An entry of version 1 has no cause. Only for snapshots and log groups does it
-//! tell enough to get one.
+//! tell enough to get one. An entry of version 2 has no row, so it gets the few properties that follow from its `needs`.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
 
 use crate::base::json;
 use crate::record::leftovers::{Entry, Kind, LIST_VERSION, LeftBy, List, ListError};
+use crate::stays::rule::key_id;
 
 /// How 0.1.0 begins the reason of a log group that `deleteLogs` would have deleted.
 const NOT_SPARED: [&str; 4] = [
@@ -21,8 +26,46 @@ impl List {
         for entry in &mut list.entries {
             entry.cause = entry.cause.or_else(|| cause_of_version_1(entry));
         }
+        if json::member(body, "version") < Some(LIST_VERSION) {
+            tie_orphans_to_keys(&mut list.entries);
+        }
+        let inferred: Vec<_> = list.entries.iter().map(|entry| inferred(entry, &list.entries)).collect();
+        for (entry, properties) in list.entries.iter_mut().zip(inferred) {
+            entry.facts.inferred.extend(properties);
+        }
         Ok(list)
     }
+}
+
+/// Before version 3, an orphan had neither a row nor needs.
+fn tie_orphans_to_keys(entries: &mut [Entry]) {
+    let keys = entries.iter().filter(|entry| entry.kind == Kind::Retained && ebb_types::is_kms_key(&entry.resource_type));
+    let keys: Vec<(String, String)> = keys.map(|key| (key.run_id.clone(), key.physical_id.clone())).collect();
+    for orphan in entries.iter_mut().filter(|entry| entry.may_need_any_key()) {
+        orphan.facts.needs.extend(keys.iter().filter(|(run_id, _)| *run_id == orphan.run_id).map(|(_, id)| id.clone()));
+    }
+}
+
+/// With these, the rule keeps a cluster's instances and the key of a final snapshot, and AWS can say whether a log role is in force.
+fn inferred(entry: &Entry, all: &[Entry]) -> BTreeMap<String, Value> {
+    if entry.saved_row.is_some() || entry.kind != Kind::Retained {
+        return BTreeMap::new();
+    }
+    let needed = |resource_type: &str| {
+        let is_needed = |other: &&Entry| entry.facts.needs.contains(&other.physical_id) && other.run_id == entry.run_id;
+        all.iter().filter(|other| other.kind == Kind::Retained && other.resource_type == resource_type).find(is_needed)
+    };
+    let arn = |role: &Entry| role.facts.identifier.as_ref()?.addresses.get("Arn").cloned();
+    let log_role = needed("AWS::IAM::Role").filter(|_| entry.resource_type == "AWS::ApiGateway::Account").and_then(arn);
+    let cluster = entry.resource_type.strip_suffix("::DBInstance").and_then(|service| needed(&format!("{service}::DBCluster")));
+    let has_snapshots = ebb_types::find(&entry.resource_type).snapshot.is_some();
+    let keys: Vec<&str> = entry.facts.needs.iter().filter(|_| has_snapshots).filter_map(|id| key_id(id)).collect();
+    let properties = [
+        ("CloudWatchRoleArn", log_role.map(Value::from)),
+        ("DBClusterIdentifier", cluster.map(|cluster| json!(cluster.physical_id))),
+        ("KmsKeyIds", (!keys.is_empty()).then(|| json!(keys))),
+    ];
+    properties.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).collect()
 }
 
 fn cause_of_version_1(entry: &Entry) -> Option<LeftBy> {

@@ -124,6 +124,7 @@ impl Graph {
         graph.add_implicit(remnants, &mut known, &mut order);
         graph.warnings.truncate(warnings);
         graph.add_awaited(execution_roles.edges(), &known, &mut order);
+        graph.add_awaited(remnants::keys_last(&graph.nodes), &known, &mut order);
         graph.in_order = order.nodes_iter().map(NodeIndex::index).collect();
         Ok(graph)
     }

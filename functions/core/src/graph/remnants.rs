@@ -37,3 +37,10 @@ pub(super) fn receiver_edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
         |n: usize| index.stacks[index.stack_of[n]].members.iter().filter(move |&&other| other != n).map(move |&other| (other, n));
     receivers.flat_map(others).collect()
 }
+
+/// Among leftovers, keys go last: AWS cannot tell what a key encrypts.
+pub(super) fn keys_last(nodes: &[Node]) -> Vec<Edge> {
+    let leftovers = (0..nodes.len()).filter(|&n| nodes[n].row.origin() == Some(Origin::Leftover));
+    let (keys, others): (Vec<usize>, Vec<usize>) = leftovers.partition(|&n| ebb_types::is_kms_key(&nodes[n].row.resource_type));
+    keys.iter().flat_map(|&key| others.iter().map(move |&other| (other, key))).collect()
+}

@@ -219,7 +219,7 @@ pub struct ResourceRecord {
     pub shared: Option<Shared>,
     /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
     pub own_entries_only: bool,
-    /// It stays for another stack, and may need something that the run does not record.
+    /// A state needs it, so it has to go on working, also with what it needs outside the run.
     pub needs_outside: bool,
     /// For a retained resource that keeps others from being deleted: whether it still exists.
     pub existence: Option<Existence>,

@@ -8,6 +8,7 @@ mod fields;
 mod location;
 mod parse;
 pub mod record_set_group;
+mod records;
 mod region;
 mod registry_marker;
 mod remnants;

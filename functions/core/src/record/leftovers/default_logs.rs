@@ -1,13 +1,13 @@
 //! The names of the log groups that AWS makes for functions, projects and APIs, and which of these names a state contains.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use serde_json::Value;
 
 use crate::base::json;
 use crate::cdkd::identity::{Hash, hash};
 use crate::cdkd::state::bare_row;
-use crate::{Row, is_masked};
+use crate::{Node, Row, is_masked};
 
 pub const LOG_GROUP: &str = "AWS::Logs::LogGroup";
 
@@ -105,6 +105,23 @@ pub(super) fn default_log(row: &Row) -> Option<DefaultLog> {
         _ => return None,
     };
     is_default_name(&name).then_some(DefaultLog { name, is_used })
+}
+
+/// The groups that functions write to under a name of one's own, and that none of the `nodes` is. Lambda makes these, too.
+pub(super) fn own_log_groups(nodes: &[Node]) -> BTreeMap<String, String> {
+    let groups = nodes.iter().filter(|node| node.row.resource_type == LOG_GROUP);
+    let recorded: HashSet<&str> = groups.filter_map(|group| group.row.physical_id.as_deref()).collect();
+    let own = |Node { id, row, .. }: &Node| {
+        let name = row.properties.get("LoggingConfig")?["LogGroup"].as_str()?;
+        let is_own = row.resource_type == "AWS::Lambda::Function" && default_log(row).is_none_or(|log| !log.is_used);
+        (is_own && name.chars().all(is_name_char) && !recorded.contains(name)).then(|| (name.to_owned(), id.clone()))
+    };
+    nodes.iter().filter_map(own).collect()
+}
+
+/// Whether AWS can make the group again after its delete: a function delivers its last lines minutes later.
+pub(super) fn may_come_back(name: &str) -> bool {
+    name.starts_with(FUNCTION)
 }
 
 /// Cloud Control's ID of a stage has the API, too.

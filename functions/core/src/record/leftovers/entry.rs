@@ -1,11 +1,14 @@
 //! One thing that a teardown left in AWS. It has names, types and IDs, but no other value of a property.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
-use super::{Facts, LeftBy};
+use super::{Facts, LeftBy, SavedRow};
 use crate::Millis;
 use crate::base::text;
 use crate::cdkd::id_case::is_same_id;
+use crate::cdkd::identity::{Hash, identity_hashes};
 
 const DAY: Millis = 86_400_000;
 /// AWS deletes a key at the latest after this time.
@@ -57,9 +60,14 @@ pub struct Entry {
     pub left_at: Millis,
     /// The run that left it.
     pub run_id: String,
-    /// A dismissed entry stays in the list for a while, so that its run does not add it again.
+    /// A dismissed entry is hidden. It stays in the list until its resource is gone, because it still holds what it needs.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub dismissed: bool,
+    /// Whether a mark tells other stacks and lives of the dismissal. Earlier releases wrote none.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_dismissal_mark: bool,
+    /// Where its row is. `None` if no state had one, or if an earlier release has listed it.
+    pub saved_row: Option<SavedRow>,
 }
 
 impl Entry {
@@ -77,31 +85,78 @@ impl Entry {
 
     /// Whether it is the entry of this resource. A snapshot or a backup is not: it outlives its resource.
     pub(super) fn is_of(&self, id: &str, resource_type: &str, physical_id: &str) -> bool {
-        !self.is_copy() && self.has_address(id, resource_type, physical_id)
+        // The policy of another role can have the same IDs.
+        let is_certain = self.facts.identities.is_empty() || is_whole_address(resource_type);
+        !self.is_copy() && is_certain && self.has_address(id, resource_type, physical_id)
+    }
+
+    /// Which resource it is. Empty if the entry does not tell. `region` is that of its list.
+    pub(crate) fn identities(&self, region: &str) -> BTreeSet<Hash> {
+        match self.facts.identities.is_empty() {
+            true => identity_hashes(&self.row(), region),
+            false => self.facts.identities.clone(),
+        }
+    }
+
+    /// Whether the unique IDs show that AWS has given its name to another resource.
+    pub(crate) fn has_other_unique_id(&self, other: &Entry) -> bool {
+        self.facts.unique_id().zip(other.facts.unique_id()).is_some_and(|(own, others)| own != others)
     }
 
     pub(super) fn is_same(&self, other: &Entry) -> bool {
         let is_same_kind = self.kind == other.kind || !(self.is_copy() || other.is_copy());
         // The backups of two databases with one name have the same physical ID.
         let is_same_copy = self.kind != Kind::Backups || self.facts.unique_id() == other.facts.unique_id();
-        is_same_kind && is_same_copy && self.has_address(&other.id, &other.resource_type, &other.physical_id)
+        let (own, others) = (&self.facts.identities, &other.facts.identities);
+        let is_same_resource = match own.is_empty() || others.is_empty() {
+            true => self.has_address(&other.id, &other.resource_type, &other.physical_id),
+            false => own == others && self.resource_type == other.resource_type,
+        };
+        is_same_kind && is_same_copy && is_same_resource
     }
 
     /// The entry after a later run has left the same resource again. Its data may still need the keys of its earlier life, and
     /// an earlier reason to keep it still holds.
     pub(super) fn renewed(&self, mut new: Entry) -> Entry {
-        let is_another = self.facts.unique_id().zip(new.facts.unique_id()).is_some_and(|(old, new)| old != new);
-        if is_another || self.kind == Kind::PendingDeletion || new.kind == Kind::PendingDeletion {
+        if self.has_other_unique_id(&new) || self.kind == Kind::PendingDeletion || new.kind == Kind::PendingDeletion {
             return new;
+        }
+        // cdkd's events name an orphan in every later life, whose keys it has never used.
+        if self.kind == Kind::Orphan && new.kind == Kind::Orphan && new.saved_row.is_none() {
+            return self.clone();
         }
         new.facts.needs.extend(self.facts.needs.iter().cloned());
         new.facts.aliases.extend(self.facts.aliases.iter().cloned());
+        new.facts.marks.extend(self.facts.marks.iter().cloned());
+        (new.dismissed, new.has_dismissal_mark) = (self.dismissed, self.has_dismissal_mark);
         let is_stricter = match self.cause {
             Some(LeftBy::RetainResources) => true,
             Some(LeftBy::SparedLogs | LeftBy::DeletionPolicy) => new.cause == Some(LeftBy::MadeByAws),
             _ => false,
         };
+        if self.cause == Some(LeftBy::RetainResources) {
+            new.note_request();
+        }
         if is_stricter { Entry { cause: self.cause, why: self.why.clone(), ..new } } else { new }
+    }
+
+    /// Whether it is an orphan with data and without a row. Nothing tells which key encrypts it, so it needs all keys of its life.
+    pub(crate) fn may_need_any_key(&self) -> bool {
+        let has_data = ebb_types::parts::is_store(&self.resource_type) && !self.resource_type.starts_with("AWS::KMS::");
+        self.kind == Kind::Orphan && self.row_name().is_none() && has_data
+    }
+
+    /// Whether only this entry says that a person wants its resource to stay, because an earlier release has listed it.
+    pub(crate) fn has_choice_without_mark(&self) -> bool {
+        self.dismissed && !self.has_dismissal_mark || self.cause == Some(LeftBy::RetainResources) && self.saved_row.is_none()
+    }
+
+    /// Notes that `retainResources` has named it.
+    pub(super) fn note_request(&mut self) {
+        if self.cause != Some(LeftBy::RetainResources) {
+            self.facts.usual_cause = Some(self.cause.unwrap_or(LeftBy::Unknown));
+        }
+        (self.cause, self.why) = (Some(LeftBy::RetainResources), crate::Retention::Request.message());
     }
 
     /// Whether it is a snapshot or backups of a deleted resource.

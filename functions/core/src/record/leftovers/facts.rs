@@ -1,4 +1,4 @@
-//! What an entry says for the day on which a teardown with `onlyLeftovers` deletes its resource.
+//! What an entry says about its resource without the row: how to tell it from another one, and what people want to know.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Millis;
 use crate::base::json::is_default;
+use crate::cdkd::identity::Hash;
 
 /// Why something is left. It decides which options delete it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,9 +41,10 @@ pub enum LeftBy {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct Facts {
-    /// For a resource. `None` if its ID is not enough to delete it, or to see who needs it.
+    /// For a resource. `None` if Ebb cannot address it, or if it may have become someone else's before the teardown.
     pub identifier: Option<Identifier>,
     /// The physical IDs of what stays as long as it does, such as the keys of its data. A key can also have an alias here.
+    /// Ebb decides by this, and by `partOf`, only for an entry without a row.
     pub needs: BTreeSet<String>,
     /// The physical ID of the retained resource that it configures.
     pub part_of: Option<String>,
@@ -50,6 +52,14 @@ pub struct Facts {
     pub aliases: BTreeSet<String>,
     /// For a snapshot or backups: the physical ID of the deleted resource.
     pub copy_of: Option<String>,
+    /// Hashes that tell it from another resource with the same ID, such as the stage `prod` of another API.
+    pub identities: BTreeSet<Hash>,
+    /// For what `retainResources` has named: the cause that says which options delete it once `confirmResources` lifts that.
+    pub usual_cause: Option<LeftBy>,
+    /// The keys of the marks with which it holds resources of other stacks.
+    pub marks: BTreeSet<String>,
+    /// For an entry of an earlier release: the properties that follow from its `needs`. They have only IDs.
+    pub inferred: BTreeMap<String, serde_json::Value>,
 }
 
 /// What addresses a resource besides its physical ID, and shows that it is still the same one.
@@ -75,7 +85,7 @@ pub struct UniqueId {
 }
 
 impl Facts {
-    pub(super) fn unique_id(&self) -> Option<&UniqueId> {
+    pub(crate) fn unique_id(&self) -> Option<&UniqueId> {
         self.identifier.as_ref()?.unique_id.as_ref()
     }
 }

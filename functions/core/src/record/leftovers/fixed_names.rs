@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::entry::is_whole_address;
 use crate::base::text;
 use crate::cdkd::state::{Origin, sets_name};
-use crate::{Node, RunRecord, StateDoc};
+use crate::{Code, Node, RunRecord, StateDoc};
 
 /// cdkd takes an existing resource of these types for the one that it wanted to create.
 const ADOPTED: [&str; 4] = ["AWS::Logs::LogGroup", "AWS::S3::Bucket", "AWS::SNS::Topic", "AWS::SQS::Queue"];
@@ -42,7 +42,14 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
     let is_left = |id: &&String| record.resources.get(*id).is_some_and(|row| row.is_retained() && row.shared.is_none());
     let short = |id: &String| text::brief(id.split_once('/').map_or(id.as_str(), |(_, name)| name), 40);
     let names: Vec<String> = record.traces.fixed_names.iter().filter(is_left).map(short).collect();
-    let fix = "Before you deploy again, delete them, for example with `ebb leftovers delete`, or import them with `cdkd import`";
+    let mut left = record.traces.fixed_names.iter().filter(is_left).filter_map(|id| record.resources.get(id));
+    // No option deletes what `retainResources` has named.
+    let how = if left.any(|row| row.has_reason(Code::RetainedByRequest)) {
+        " by hand"
+    } else {
+        ", for example with `ebb leftovers delete`"
+    };
+    let fix = format!("Before you deploy again, delete them{how}, or import them with `cdkd import`");
     let why = "the next deployment of the stack will fail if it asks for the names that retained resources keep";
     (!names.is_empty()).then(|| format!("{why}: {}. {fix}", text::first(&names, MAX_NAMED, ", ")))
 }

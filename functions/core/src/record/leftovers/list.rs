@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{Entry, Kind, LeftBy, Update};
-use crate::{Millis, Retention};
+use crate::Millis;
 
-pub const LIST_VERSION: u64 = 2;
+pub const LIST_VERSION: u64 = 3;
 /// After this time no call of an entry's run can come any more, which would add it again.
 const RUN_IS_OVER: Millis = 7 * 86_400_000;
 
@@ -58,8 +58,12 @@ impl List {
         let last_owner = self.entries.iter().max_by_key(|entry| &entry.run_id).and_then(|entry| entry.owner.clone());
         // IDs of runs sort by time. A late call of an old run does not undo what a newer one wrote.
         self.entries.retain(|entry| entry.run_id > update.run_id || !update.removes(entry));
-        for entry in self.entries.iter_mut().filter(|entry| update.requested.contains(&entry.key())) {
-            (entry.cause, entry.why) = (Some(LeftBy::RetainResources), Retention::Request.message());
+        for entry in &mut self.entries {
+            let key = entry.key();
+            if update.requested.contains(&key) {
+                entry.note_request();
+            }
+            entry.facts.marks.extend(update.marks.get(&key).into_iter().flatten().cloned());
         }
         for new in &update.left {
             let mut new = Entry { owner: new.owner.clone().or_else(|| last_owner.clone()), ..new.clone() };
@@ -90,8 +94,7 @@ impl List {
     }
 
     fn drop_closed(&mut self, now: Millis) {
-        // Dismissed data still keeps its keys.
-        let is_needed = |entry: &Entry| now < entry.left_at.saturating_add(RUN_IS_OVER) || !entry.facts.needs.is_empty();
+        let is_needed = |entry: &Entry| entry.kind != Kind::PendingDeletion || now < entry.left_at.saturating_add(RUN_IS_OVER);
         self.entries.retain(|entry| entry.is_open(now) || is_needed(entry));
     }
 }

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_types::is_kms_key;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::Entry;
+use super::update::leaves_copy;
+use super::{Entry, Kind, Lives};
 use crate::base::json::is_default;
 use crate::record::Existence;
-use crate::record::mark::Holder;
+use crate::record::mark::{Holder, HolderKind};
 use crate::{Node, RunRecord, Status};
 
 /// All IDs are those of the run's resources: `stack/LogicalId@left-…`.
@@ -19,9 +19,15 @@ use crate::{Node, RunRecord, Status};
 #[serde(rename_all = "camelCase", default)]
 pub struct Listed {
     pub entries: BTreeMap<String, Entry>,
-    /// What stays if an entry stays.
+    /// What stays if an entry stays, apart from the table of what stays: by marks, and by the needs of entries without a row.
     pub holds: BTreeMap<String, BTreeSet<String>>,
-    /// Entries whose resources a state records again. That state is their trace, so they leave the list.
+    /// What each part belongs to.
+    pub wholes: BTreeMap<String, Whole>,
+    /// How many the run may delete. `None` if that is all of them.
+    pub most: Option<usize>,
+    /// Those that wait for the next run, because of that.
+    pub deferred: BTreeSet<String>,
+    /// Entries whose resources a later deployment records, and their parts. That state is their trace, so they leave the list.
     pub adopted: BTreeSet<String>,
     /// The keys of the marks that can have entries among their holders.
     pub marks: BTreeSet<String>,
@@ -29,55 +35,116 @@ pub struct Listed {
     pub adoptable: BTreeMap<String, Vec<Value>>,
 }
 
+/// The entry that another one configures.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Whole {
+    pub id: String,
+    /// Whether nothing is left of the part without it. A managed policy, for example, outlives its role.
+    pub ends_part: bool,
+}
+
 impl Listed {
-    /// The resources of the run. Each is deleted before what it needs, and keys go last.
+    /// The resources of the run, as far as the entries alone tell.
     pub fn nodes(&self, stack: &str) -> Vec<Node> {
-        let is_key = |id: &str| self.entries.get(id).is_some_and(|entry| is_kms_key(&entry.resource_type));
-        let mut before: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-        for (id, held) in self.holds.iter().filter(|(id, _)| !is_key(id)) {
-            for other in held.iter().filter(|other| !is_key(other) && !self.is_part(other, id)) {
-                // Two resources can name each other.
-                if !reaches(&before, other, id) {
-                    before.entry(id).or_default().push(other);
-                }
-            }
-        }
-        let keys: Vec<&str> = self.entries.keys().map(String::as_str).filter(|id| is_key(id)).collect();
-        let node = |(id, entry): (&String, &Entry)| {
-            let later = before.get(id.as_str()).into_iter().flatten().chain(keys.iter().filter(|_| !is_key(id)));
-            let mut row = entry.row();
-            row.dependencies = later.filter_map(|other| Some(other.split_once('/')?.1.to_owned())).collect();
-            Node::new(stack, row)
-        };
-        self.entries.iter().map(node).collect()
+        let mut nodes = self.unordered_nodes(stack, &Lives::default());
+        self.order(&mut nodes, Vec::new());
+        nodes
     }
 
-    /// Whether the entry `part` configures the entry `whole`.
+    /// The resources of the run, in the order of `entries`. Their dependencies are those of their states, under the names of the run.
+    pub(crate) fn unordered_nodes(&self, stack: &str, lives: &Lives) -> Vec<Node> {
+        let resources = self.entries.values().filter(|entry| entry.kind == Kind::Retained);
+        let names: BTreeMap<_, _> = resources.map(|entry| ((&entry.run_id, entry.origin()), entry.name_in_run())).collect();
+        let node = |entry: &Entry| {
+            let mut row = entry.row_in(lives);
+            let name = |id: &String| names.get(&(&entry.run_id, (entry.origin().0, id.as_str()))).cloned();
+            row.dependencies = row.dependencies.iter().filter_map(name).collect();
+            Node::new(stack, row)
+        };
+        self.entries.values().map(node).collect()
+    }
+
+    /// Lets each resource depend on what it names and on what it holds, too: no state records an edge between two lives. `named`
+    /// has the positions of a resource and of one that it names. An edge that would close a cycle is left out.
+    pub(crate) fn order(&self, nodes: &mut [Node], named: Vec<(usize, usize)>) {
+        let position: BTreeMap<&str, usize> = self.entries.keys().enumerate().map(|(n, id)| (id.as_str(), n)).collect();
+        let names: Vec<String> = nodes.iter().map(|node| node.row.logical_id.clone()).collect();
+        let by_name: BTreeMap<&String, usize> = names.iter().zip(0..).collect();
+        let mut edges: Vec<(usize, usize)> = Vec::new();
+        for (n, node) in nodes.iter_mut().enumerate() {
+            edges.extend(node.row.dependencies.drain(..).filter_map(|name| Some((n, *by_name.get(&name)?))));
+        }
+        edges.extend(named);
+        for (id, held) in &self.holds {
+            let later = held.iter().filter(|other| !self.is_part(other, id));
+            edges.extend(later.filter_map(|other| Some((*position.get(id.as_str())?, *position.get(other.as_str())?))));
+        }
+        let mut before: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); nodes.len()];
+        for (earlier, later) in edges {
+            if !reaches(&before, later, earlier) && before[earlier].insert(later) {
+                nodes[earlier].row.dependencies.push(names[later].clone());
+            }
+        }
+    }
+
+    /// The entry, and the parts of it at any depth.
+    pub(crate) fn with_parts<'a>(&'a self, id: &'a str) -> BTreeSet<&'a str> {
+        let (mut found, mut next) = (BTreeSet::new(), vec![id]);
+        while let Some(whole) = next.pop() {
+            if found.insert(whole) {
+                next.extend(self.wholes.iter().filter(|(_, of)| of.id == whole).map(|(part, _)| part.as_str()));
+            }
+        }
+        found
+    }
+
+    /// Whether the entry `part` has no row, and says that it configures the entry `whole`.
     pub fn is_part(&self, part: &str, whole: &str) -> bool {
-        let both = self.entries.get(part).zip(self.entries.get(whole)).filter(|_| part != whole);
+        let both = self.entries.get(part).zip(self.entries.get(whole)).filter(|(of, _)| part != whole && of.row_name().is_none());
         both.is_some_and(|(part, whole)| whole.facts.part_of.is_none() && part.facts.part_of.as_ref() == Some(&whole.physical_id))
     }
 }
 
-fn reaches(edges: &BTreeMap<&str, Vec<&str>>, from: &str, to: &str) -> bool {
+fn reaches(edges: &[BTreeSet<usize>], from: usize, to: usize) -> bool {
     let (mut seen, mut next) = (BTreeSet::new(), vec![from]);
-    while let Some(id) = next.pop() {
-        if seen.insert(id) {
-            next.extend(edges.get(id).into_iter().flatten());
+    while let Some(node) = next.pop() {
+        if seen.insert(node) {
+            next.extend(&edges[node]);
         }
     }
-    seen.contains(to)
+    seen.contains(&to)
 }
 
 impl RunRecord {
     /// Whether AWS has said that the resource of this entry does not exist any more.
     pub fn is_leftover_gone(&self, id: &str) -> bool {
-        self.resources.get(id).is_some_and(|row| row.status == Status::Deleted || row.existence == Some(Existence::Gone))
+        let wholes = &self.traces.listed.wholes;
+        let whole_of = |part: &&str| wholes.get(*part).filter(|whole| whole.ends_part).map(|whole| whole.id.as_str());
+        let is_gone = |id: &str| {
+            self.resources.get(id).is_some_and(|row| row.status == Status::Deleted || row.existence == Some(Existence::Gone))
+        };
+        std::iter::successors(Some(id), whole_of).take(wholes.len() + 1).any(is_gone)
     }
 
     /// Whether all the data is gone for which a mark has this holder.
     pub fn has_ended(&self, holder: &Holder) -> bool {
         let mut meant = self.traces.listed.entries.iter().filter(|(_, entry)| holder.stands_for(entry, &self.run)).peekable();
-        meant.peek().is_some() && meant.all(|(id, _)| self.is_leftover_gone(id))
+        let has_ended = |(id, entry): (&String, &Entry)| match holder.kind {
+            // Only Ebb's own delete shows that no snapshot, backup or replica is left of it.
+            HolderKind::Lasting if !entry.is_copy() => {
+                self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.already) && !leaves_copy(self, id)
+            }
+            _ => self.is_leftover_gone(id),
+        };
+        meant.peek().is_some() && meant.all(has_ended)
+    }
+
+    /// Whether this is a request or a dismissal, and its resource is gone.
+    #[doc(hidden)]
+    pub fn has_outlived(&self, holder: &Holder) -> bool {
+        let is_meant = |entry: &Entry| holder.kind.is_choice() && holder.is_entry(entry, &self.run.region);
+        self.traces.listed.entries.iter().any(|(id, entry)| is_meant(entry) && self.is_leftover_gone(id))
     }
 }

@@ -42,6 +42,8 @@ pub enum Keep {
     Earlier,
     OtherStack,
     DenyTypes,
+    /// Someone has dismissed it, or has named it in `retainResources`.
+    Marked,
     /// Ebb could not read whether something retains it.
     Unknown,
 }
@@ -110,6 +112,7 @@ impl LogGroup {
             (Some(Keep::LogRetention(by)), _) => stays(&format!("{by} retains it")),
             (Some(Keep::Earlier), _) => stays("a resource that an earlier teardown removed from the state retains it"),
             (Some(Keep::DenyTypes), _) => stays("the parameter DenyTypes does not let Ebb delete log groups"),
+            (Some(Keep::Marked), _) => stays("someone has dismissed it, or has named it in retainResources"),
             (Some(Keep::Unknown), _) => stays("Ebb could not read whether another resource retains it"),
             (None, Some(by)) => stays(&format!("{by} stays and uses it")),
             (None, None) if record.run.options.delete_logs => LogFate::Delete,
@@ -125,7 +128,7 @@ impl LogGroup {
     /// Whether `deleteLogs` leaves it for good.
     pub(super) fn is_spared(&self, record: &RunRecord) -> bool {
         let stays = |id: &String| record.resources.get(id).is_none_or(|row| row.status != Status::Deleted);
-        self.kept.as_ref().is_some_and(|kept| *kept != Keep::DenyTypes) || self.used_by.iter().any(stays)
+        self.kept.as_ref().is_some_and(|kept| !matches!(kept, Keep::DenyTypes | Keep::Marked)) || self.used_by.iter().any(stays)
     }
 
     /// Whether the resource that retains it leaves the states, so that the next run would not know it.

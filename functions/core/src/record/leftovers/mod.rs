@@ -1,5 +1,6 @@
 //! What teardowns leave in AWS, and the lasting list of it. A run notes in its record what only the states tell ([`Traces`]),
-//! and adds its entries to the stack's [`List`] before a state is deleted. A run with `onlyLeftovers` deletes what the list has.
+//! saves the rows of what stays, and adds its entries to the stack's [`List`] before a state is deleted. A run with
+//! `onlyLeftovers` is a teardown of these rows.
 
 mod blockers;
 mod default_logs;
@@ -9,6 +10,7 @@ mod fixed_names;
 mod link;
 mod list;
 mod listed;
+mod lives;
 mod log_groups;
 mod row;
 pub mod snapshot_note;
@@ -25,7 +27,13 @@ pub use fixed_names::name_warning;
 pub use link::is_console_link;
 pub use list::{LIST_VERSION, List, ListError};
 pub use listed::Listed;
+#[doc(hidden)]
+pub use listed::Whole;
+pub(crate) use lives::orphan_key;
+#[doc(hidden)]
+pub use lives::{Life, Lives, SavedRow};
 pub use log_groups::{Keep, LogFate, LogGroup};
 pub use row::Bar;
+pub(crate) use row::ONLY_IF_CONFIRMED;
 pub use traces::{Address, Behind, Traces};
 pub use update::Update;

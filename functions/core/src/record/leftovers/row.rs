@@ -4,15 +4,21 @@ use ebb_types::{Method, copies, is_kms_key};
 use serde_json::{Map, Value, json};
 
 use super::entry::is_whole_address;
-use super::{Entry, Kind, LeftBy};
+use super::{Entry, Kind, LeftBy, Lives, SavedRow};
 use crate::base::text;
 use crate::cdkd::state::{Proof, Remnant, bare_row};
 use crate::graph::fate::spared_by_type;
 use crate::request::split_id;
-use crate::{Code, Millis, ProvisionedBy, Row, Run};
+use crate::{Code, Millis, Policy, ProvisionedBy, Row, Run};
 
 /// A function can still write logs for some minutes after its delete, and AWS then makes the group.
 const LATE_LOGS: Millis = 10 * 60_000;
+
+const WAITING_PERIOD: &str = "PendingWindowInDays";
+/// A leftover key waits the longest time that AWS allows, so never less than its template said.
+const LONGEST_WAITING_PERIOD: u32 = 30;
+
+pub(crate) const ONLY_IF_CONFIRMED: &str = "Ebb never deletes it, unless confirmResources names it";
 
 /// Why a leftover stays.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,11 +61,43 @@ impl Entry {
     /// Whether Ebb can ask AWS if it still exists. For that, an old entry needs no proof.
     pub fn can_be_asked(&self) -> bool {
         let is_in_aws = matches!(ebb_types::find(&self.resource_type).method, Method::Provider | Method::CloudControl);
-        let has_id = !self.is_copy() && !self.physical_id.is_empty() && is_whole_address(&self.resource_type);
-        self.address().is_some() || is_in_aws && has_id
+        let has_properties = self.row_name().is_some() || !self.facts.inferred.is_empty() && self.is_account_setting();
+        let is_addressed = !self.physical_id.is_empty() && (has_properties || is_whole_address(&self.resource_type));
+        match self.saved_row {
+            _ if self.is_copy() => self.address().is_some(),
+            Some(_) => is_in_aws && is_addressed,
+            None => self.address().is_some() || is_in_aws && is_addressed,
+        }
     }
 
-    /// What a state would record. Its policy is `Delete`: [`Entry::bar`] says whether it stays.
+    fn is_account_setting(&self) -> bool {
+        ebb_types::is_account_setting(&self.resource_type)
+    }
+
+    /// The resource of a run, from its saved row. Its policy is `Delete` or `Snapshot`: [`Entry::bar`] says whether it stays.
+    #[doc(hidden)]
+    pub fn row_in(&self, lives: &Lives) -> Row {
+        let mut row = self.row();
+        let Some(mut saved) = lives.saved_row(self) else { return row };
+        if self.is_copy() {
+            // A snapshot needs what its source needed, but leaves no backups of its own.
+            saved.properties.shift_remove("DeleteAutomatedBackups");
+            row.properties.extend(saved.properties);
+            return Row { dependencies: saved.dependencies, ..row };
+        }
+        // Ebb's own `Retain` has replaced the policy of the template, which may have asked for a snapshot.
+        let is_policy_lost = saved.retained_by_request && ebb_types::find(&saved.resource_type).snapshot.is_some();
+        if saved.policy() == Policy::Retain {
+            saved.deletion_policy = Some(json!(if is_policy_lost { "Snapshot" } else { "Delete" }));
+        }
+        if is_kms_key(&self.resource_type) {
+            saved.properties.insert(WAITING_PERIOD.to_owned(), json!(LONGEST_WAITING_PERIOD));
+        }
+        saved.attributes.extend(row.attributes);
+        Row { logical_id: row.logical_id, remnant: row.remnant, retained_by_request: false, ..saved }
+    }
+
+    /// What a state would record, as far as the entry alone tells. Where that is not enough, it asks for a final snapshot.
     pub fn row(&self) -> Row {
         // Under the type of its database, a snapshot must never reach a provider.
         let unaddressed = (&*self.resource_type, if self.is_copy() { "" } else { &*self.physical_id });
@@ -76,11 +114,12 @@ impl Entry {
         };
         let attributes = identifier.addresses.into_iter().chain(identifier.unique_id.map(|id| (id.attribute, id.value)));
         let name = self.name_in_run();
+        let may_owe_snapshot = self.cause != Some(LeftBy::DeletionPolicy) && ebb_types::find(resource_type).snapshot.is_some();
         Row {
             physical_id: Some(physical_id.to_owned()).filter(|id| !id.is_empty()),
             properties: self.properties(),
             attributes: attributes.map(|(name, value)| (name, Value::String(value))).collect(),
-            deletion_policy: Some(json!("Delete")),
+            deletion_policy: Some(json!(if may_owe_snapshot { "Snapshot" } else { "Delete" })),
             provisioned_by: if identifier.by_cloud_control { ProvisionedBy::CloudControl } else { ProvisionedBy::Sdk },
             remnant: Some(Remnant::leftover(self.origin().1, recorded_at, proof)),
             ..bare_row(&name, resource_type, physical_id)
@@ -90,9 +129,9 @@ impl Entry {
     /// A resource without any property may name every other one. The entry says exactly what it needs.
     fn properties(&self) -> Map<String, Value> {
         let mut properties = Map::from_iter([("Description".to_owned(), json!(""))]);
+        properties.extend(self.facts.inferred.clone());
         if is_kms_key(&self.resource_type) {
-            // The longest period, so that it is never shorter than the one of the template.
-            properties.insert("PendingWindowInDays".to_owned(), json!(30));
+            properties.insert(WAITING_PERIOD.to_owned(), json!(LONGEST_WAITING_PERIOD));
         }
         properties
     }
@@ -103,16 +142,36 @@ impl Entry {
         run.retains(stack, logical_id) || run.retains(&run.stack, &self.name_in_run())
     }
 
-    /// Why no request deletes it.
+    /// Whether `confirmResources` names it. That lifts a dismissal and an earlier `retainResources`.
+    pub(crate) fn is_confirmed_by(&self, run: &Run) -> bool {
+        run.confirms_id(&run.stack, &self.name_in_run())
+    }
+
+    /// Its cause without `retainResources`. If the entry does not tell, the one that needs the most options counts.
+    fn usual_cause(&self) -> Option<LeftBy> {
+        match self.cause? {
+            LeftBy::RetainResources => Some(self.facts.usual_cause.unwrap_or(LeftBy::DeletionPolicy)),
+            cause => Some(cause),
+        }
+    }
+
+    /// Why no option deletes it.
     pub fn never(&self) -> Option<Bar> {
         let never = |code, why: &str| Some(Bar::new(code, format!("Ebb never deletes it: {why}")));
+        let requested = |why: &str| Some(Bar::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {why}")));
         match self.cause {
-            _ if self.dismissed => never(Code::RetainedByRequest, "someone has dismissed it"),
-            Some(LeftBy::RetainResources) => never(Code::RetainedByRequest, "retainResources has named it"),
+            _ if self.dismissed => requested("someone has dismissed it"),
+            Some(LeftBy::RetainResources) => requested("retainResources has named it"),
             Some(LeftBy::SparedLogs) => never(Code::Retained, "deleteLogs spares it"),
             Some(LeftBy::Orphan | LeftBy::LeftBehind) => never(Code::Retained, "it is an orphan, which may be someone else's"),
             Some(LeftBy::WaitingPeriod) => never(Code::Retained, "AWS deletes it after its waiting period"),
             None | Some(LeftBy::Unknown) => never(Code::Retained, "its entry is from another release, and has no proof"),
+            _ if self.saved_row == Some(SavedRow::Missing) => {
+                never(Code::MissingAddress, "it could not save or read its row. Delete it by hand, or dismiss it")
+            }
+            _ if ebb_types::is_custom_resource(&self.resource_type) => {
+                never(Code::MissingAddress, "it calls no handler, which may belong to a later deployment")
+            }
             _ if self.address().is_none() => never(Code::MissingAddress, "its ID is not enough for that"),
             _ => spared_by_type(&self.row()).map(|spared| Bar::new(Code::Retained, spared.message())),
         }
@@ -122,6 +181,10 @@ impl Entry {
     pub fn bar(&self, run: &Run) -> Option<Bar> {
         if self.is_named_by(run) {
             return Some(Bar::new(Code::RetainedByRequest, "kept by retainResources"));
+        }
+        if self.is_confirmed_by(run) && (self.dismissed || self.cause == Some(LeftBy::RetainResources)) {
+            let cause = self.usual_cause().filter(|cause| *cause != LeftBy::RetainResources);
+            return Entry { dismissed: false, cause, ..self.clone() }.bar(run);
         }
         let stays = |why: &str| Some(Bar::new(Code::Retained, why));
         self.never().or_else(|| match self.missing_option(run) {
@@ -143,7 +206,7 @@ impl Entry {
 
     /// The option without which it stays. `deleteRetained` needs `deleteData`, too.
     pub fn option(&self) -> Option<&'static str> {
-        match self.cause? {
+        match self.usual_cause()? {
             LeftBy::NeededByData | LeftBy::NeededByStack => Some("deleteData"),
             LeftBy::DeletionPolicy | LeftBy::FinalSnapshot | LeftBy::Backups => Some("deleteRetained"),
             _ => None,

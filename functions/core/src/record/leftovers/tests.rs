@@ -105,7 +105,7 @@ fn the_snapshot_of_a_delete_that_has_not_ended_is_listed_as_unverified() {
 }
 
 #[test]
-fn only_a_later_run_brings_a_dismissed_entry_back() {
+fn a_dismissed_entry_stays_hidden_in_every_life_until_its_resource_is_gone() {
     let (mut list, first) = (List::default(), table("1", "Retain", json!({"owner": "ana"})));
     list.apply(&first, DAY);
     list.apply(&first, DAY);
@@ -116,10 +116,11 @@ fn only_a_later_run_brings_a_dismissed_entry_back() {
 
     list.apply(&table("2", "Retain", json!({})), DAY);
     list.apply(&first, DAY);
-    assert_eq!(open(&list, 9_999 * DAY), [("orders", "2")]);
-    assert_eq!((list.entries.len(), list.entries[0].owner.as_deref()), (1, Some("ana")));
-    list.dismiss(|_| true, 9 * DAY);
-    assert!(list.is_empty(), "its run is long over");
+    assert_eq!(open(&list, 9_999 * DAY), []);
+    list.dismiss(|_| true, 99 * DAY);
+    assert_eq!((list.entries.len(), &*list.entries[0].run_id, list.entries[0].owner.as_deref()), (1, "2", Some("ana")));
+    list.apply(&table("3", "Delete", json!({})), 99 * DAY);
+    assert!(list.is_empty());
 }
 
 #[test]
@@ -155,7 +156,7 @@ fn a_list_of_version_one_opens_and_a_newer_one_is_refused() {
     let mut opened = stored.clone();
     opened["entries"][0]["cause"] = json!("finalSnapshot");
     assert_eq!(json!(List::parse(stored.to_string().as_bytes()).unwrap()), opened);
-    assert_eq!(List::parse(br#"{"version": 3, "entries": []}"#), Err(ListError::Newer(3)));
+    assert_eq!(List::parse(br#"{"version": 4, "entries": []}"#), Err(ListError::Newer(4)));
     assert_eq!(List::parse(br#"{"entries": []}"#), Err(ListError::Unreadable));
 }
 

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use super::default_logs::own_log_groups;
 use super::fixed_names::blocks_deployment;
 use super::{Facts, Keep, Listed, LogGroup, NamedLogs};
 use crate::base::json::is_default;
@@ -39,6 +40,14 @@ pub struct Traces {
     pub dropped: Vec<Behind>,
     /// In a run with `onlyLeftovers`: the list.
     pub listed: Listed,
+    /// The names of the rows that the run has tried to save, each with whether that has worked.
+    pub saved_rows: BTreeMap<String, bool>,
+    /// The keys of the marks with which each resource holds resources of other stacks.
+    pub marks: BTreeMap<String, BTreeSet<String>>,
+    /// The resources that had a mark when the run began.
+    pub marked: BTreeSet<String>,
+    /// Log groups with a name of one's own that Lambda makes, because the stack does not, each with its function.
+    pub own_log_groups: BTreeMap<String, String>,
 }
 
 /// Something in AWS that no state records. Ebb lists it, and never deletes it.
@@ -89,11 +98,12 @@ impl Traces {
                 || final_snapshot::is_taken_anyway(node) && !record.run.options.skip_final_snapshot
         };
         Traces {
-            owner: only_owner(nodes.iter().flat_map(|node| owners_of(&node.row)).collect()),
+            owner: only_owner(nodes.iter().flat_map(|node| owners_of(&node.row)).collect()).or(record.traces.owner.clone()),
             arns: retained().filter_map(|node| Some((node.id.clone(), own_arn(&node.row)?))).collect(),
             fixed_names: retained().filter(blocks).map(|node| node.id.clone()).collect(),
             backups: nodes.iter().filter(leaves_backups).map(|node| node.id.clone()).collect(),
             log_groups: LogGroup::all(nodes, &orphans),
+            own_log_groups: own_log_groups(nodes),
             orphans: orphans.iter().map(Address::of).collect(),
             ..record.traces.clone()
         }

@@ -1,10 +1,11 @@
 //! What a run changes in the list of its stack. It depends only on the run record, so every call makes the same update.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use super::default_logs::may_come_back;
 use super::link::{resource_link, snapshot_link};
 use super::traces::Address;
-use super::{Behind, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, LogFate, LogGroup, blockers};
+use super::{Behind, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, LogFate, LogGroup, SavedRow, blockers, orphan_key};
 use crate::base::text;
 use crate::ports::progress::FinalSnapshot;
 use crate::{Code, ResourceRecord, RunRecord, Status};
@@ -18,6 +19,8 @@ pub struct Update {
     /// In a run with `onlyLeftovers`: the keys of the entries that leave the list, and of those that `retainResources` names.
     ended: BTreeSet<String>,
     pub(super) requested: BTreeSet<String>,
+    /// The marks that such a run has written for its entries, by their keys.
+    pub(super) marks: BTreeMap<String, BTreeSet<String>>,
     pub(super) retained_logs: BTreeSet<String>,
     /// Whether the stack's state is deleted.
     pub(super) ends_stack: bool,
@@ -39,8 +42,8 @@ impl Update {
         let orphans = orphans.map(|orphan| not_deleted(record, orphan, "an earlier deployment or its rollback left it in AWS"));
         let dropped = traces.dropped.iter().filter(|_| record.takes_effect()).map(|it| unrecorded(record, it, LeftBy::Orphan));
         let behind = blockers::left_by(record).into_iter().map(|it| unrecorded(record, &it, LeftBy::LeftBehind));
-        let orphans = orphans.chain(dropped.map(|entry| Entry { unverified: true, ..entry })).chain(behind);
-        let logs = traces.log_groups.iter().filter_map(|(name, group)| log_group(record, name, group));
+        let orphans =
+            orphans.chain(dropped.map(|entry| with_keys_of_life(record, Entry { unverified: true, ..entry }))).chain(behind);
         let deleted = record.resources.iter().chain(&traces.log_deletes).filter(|(_, row)| row.status == Status::Deleted);
         let address = |(id, row): (&String, &ResourceRecord)| Address {
             id: text::display(id),
@@ -51,12 +54,13 @@ impl Update {
         let retained_logs = traces.log_groups.iter().filter(|(_, group)| !ends_stack && group.loses_its_keeper(record));
         Update {
             run_id: run.run_id.clone(),
-            left: of_resources.flatten().chain(orphans).chain(logs).collect(),
+            left: of_resources.flatten().chain(orphans).chain(log_groups(record)).collect(),
             deleted: deleted.map(address).collect(),
             retained_logs: retained_logs.map(|(name, _)| name.clone()).collect(),
             ends_stack,
             cleans_up: run.options.delete_logs
                 || run.options.delete_retained
+                || !traces.marked.is_empty()
                 || !Update::ahead_of(record).retained_logs.is_empty(),
             ..Update::default()
         }
@@ -64,23 +68,18 @@ impl Update {
 
     fn of_leftovers(record: &RunRecord) -> Update {
         let listed = &record.traces.listed;
-        let service = |entry: &Entry| entry.resource_type.rsplit_once("::").map(|(service, _)| service.to_owned());
-        let has_ended = |(id, entry): &(&String, &Entry)| {
-            // AWS deletes what configures a resource with it, unless that belongs to another service.
-            let mut wholes =
-                listed.entries.iter().filter(|(whole, of)| listed.is_part(id, whole) && service(of) == service(entry));
-            record.is_leftover_gone(id) || listed.adopted.contains(*id) || wholes.any(|(whole, _)| record.is_leftover_gone(whole))
-        };
-        let waiting = listed.entries.iter().filter_map(|(id, of)| {
-            let row = record.resources.get(id).filter(|row| row.status == Status::Deleted)?;
-            itself(record, &of.id, row)
-        });
+        let has_ended = |(id, _): &(&String, &Entry)| record.is_leftover_gone(id) || listed.adopted.contains(*id);
+        let deleted = record.resources.iter().filter(|(_, row)| row.status == Status::Deleted);
+        let waiting = deleted.filter_map(|(id, row)| itself(record, id, row));
+        let copies = record.resources.iter().filter_map(|(id, row)| copy(record, id, row));
         let behind = blockers::left_by(record).into_iter().map(|it| unrecorded(record, &it, LeftBy::LeftBehind));
+        let marks = record.traces.marks.iter().filter_map(|(id, paths)| Some((listed.entries.get(id)?.key(), paths.clone())));
         Update {
             run_id: record.run.run_id.clone(),
-            left: waiting.chain(behind).collect(),
+            left: waiting.chain(copies).chain(behind).chain(log_groups(record)).collect(),
             ended: listed.entries.iter().filter(has_ended).map(|(_, entry)| entry.key()).collect(),
             requested: listed.entries.values().filter(|entry| entry.is_named_by(&record.run)).map(Entry::key).collect(),
+            marks: marks.collect(),
             ..Update::default()
         }
     }
@@ -98,7 +97,16 @@ impl Update {
     /// Whether the list has to be read. Most runs leave nothing, and do not pay a request to look for what they have deleted.
     pub fn is_needed(&self) -> bool {
         let sets = [&self.retained_logs, &self.ended, &self.requested];
-        !self.left.is_empty() || sets.iter().any(|set| !set.is_empty()) || self.cleans_up && !self.deleted.is_empty()
+        !self.left.is_empty()
+            || !self.marks.is_empty()
+            || sets.iter().any(|set| !set.is_empty())
+            || self.cleans_up && !self.deleted.is_empty()
+    }
+
+    /// Whether the run looks for the entries of what it has deleted or found gone.
+    #[doc(hidden)]
+    pub fn may_end_entries(&self) -> bool {
+        !self.ended.is_empty() || self.cleans_up && !self.deleted.is_empty()
     }
 
     /// Whether the run has deleted what an entry names. A deleted key keeps an entry for its waiting period.
@@ -116,6 +124,7 @@ fn is_in_aws(resource_type: &str) -> bool {
 fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical_id: &str, why: &str) -> Entry {
     let arn = record.traces.arns.get(id).map(String::as_str).filter(|_| kind == Kind::Retained);
     let noted = record.traces.facts.get(id).cloned().unwrap_or_default();
+    let noted = Facts { marks: record.traces.marks.get(id).cloned().unwrap_or_default(), ..noted };
     let of = record.resources.get(id);
     let is = |code| of.is_some_and(|row| row.has_reason(code));
     let copy = Facts { needs: noted.needs.clone(), copy_of: of.map(|row| row.physical_id.clone()), ..Facts::default() };
@@ -134,7 +143,8 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         kind,
         cause: Some(cause),
         facts,
-        id: text::display(id),
+        // What a leftover leaves belongs to the same resource of the template.
+        id: text::display(record.traces.listed.entries.get(id).map_or(id, |leftover| &leftover.id)),
         resource_type: text::display(resource_type),
         physical_id: text::display(physical_id),
         why: text::brief(why, 400),
@@ -148,11 +158,27 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         left_at: record.at,
         run_id: record.run.run_id.clone(),
         dismissed: false,
+        has_dismissal_mark: false,
+        saved_row: matches!(kind, Kind::Retained | Kind::FinalSnapshot | Kind::Backups).then(|| saved_row(record, id)).flatten(),
     }
 }
 
+fn saved_row(record: &RunRecord, name: &str) -> Option<SavedRow> {
+    let is_saved = *record.traces.saved_rows.get(name)?;
+    Some(if is_saved { SavedRow::Under(name.to_owned()) } else { SavedRow::Missing })
+}
+
+fn with_keys_of_life(record: &RunRecord, mut orphan: Entry) -> Entry {
+    if orphan.may_need_any_key() {
+        let keys = record.resources.values().filter(|row| row.is_retained() && ebb_types::is_kms_key(&row.resource_type));
+        orphan.facts.needs.extend(keys.map(|key| key.physical_id.clone()));
+    }
+    orphan
+}
+
 fn not_deleted(record: &RunRecord, orphan: &Address, why: &str) -> Entry {
-    entry(record, Kind::Orphan, &orphan.id, &orphan.resource_type, &orphan.physical_id, why)
+    let listed = entry(record, Kind::Orphan, &orphan.id, &orphan.resource_type, &orphan.physical_id, why);
+    with_keys_of_life(record, Entry { saved_row: saved_row(record, &orphan_key(&orphan.id)), ..listed })
 }
 
 fn unrecorded(record: &RunRecord, Behind { id, resource_type, physical_id, why }: &Behind, cause: LeftBy) -> Entry {
@@ -176,14 +202,20 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     }
 }
 
+pub(super) fn leaves_copy(record: &RunRecord, id: &str) -> bool {
+    record.resources.get(id).is_some_and(|row| copy(record, id, row).is_some())
+}
+
 /// The final snapshot or the backups of a resource.
 fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     let context = &row.callback_context;
+    // Such a snapshot exists also if AWS has refused the delete after it.
+    let is_taken_before = ebb_types::find(&row.resource_type).snapshot == Some(ebb_types::Snapshot::BeforeDelete);
     let snapshot = match row.status {
         _ if ebb_types::find(&row.resource_type).snapshot.is_none() => None,
         Status::Deleted => row.final_snapshot.clone(),
         // AWS goes on with the delete, and the next run does not know the name of the snapshot.
-        _ if row.is_being_deleted() || context.requested_at.is_some() => {
+        _ if row.is_being_deleted() || context.requested_at.is_some() || is_taken_before => {
             context.final_snapshot.as_deref().map(FinalSnapshot::unsure)
         }
         _ => None,
@@ -199,9 +231,31 @@ fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     }
 }
 
+fn log_groups(record: &RunRecord) -> impl Iterator<Item = Entry> {
+    let with_own_names = record.traces.own_log_groups.iter().filter(|(_, of)| is_let_go(record, of)).map(|(name, of)| {
+        let why = "Lambda made it under a name that others may write to as well";
+        log_entry(record, of, name, LeftBy::SparedLogs, why)
+    });
+    record.traces.log_groups.iter().filter_map(|(name, group)| log_group(record, name, group)).chain(with_own_names)
+}
+
+/// Whether the run deletes the resource, or the state that records it.
+fn is_let_go(record: &RunRecord, id: &str) -> bool {
+    record.is_state_removed(id) || record.resources.get(id).is_some_and(|row| row.status == Status::Deleted)
+}
+
 fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> {
     let why = match (record.traces.log_deletes.get(&LogGroup::task_id(&record.run, name)), group.fate(record)) {
+        // Its function is a leftover, and no later run would know what has retained the group.
+        (_, LogFate::None)
+            if matches!(group.kept, Some(Keep::LogRetention(_) | Keep::Earlier)) && is_let_go(record, &group.of) =>
+        {
+            "a Custom::LogRetention has retained it".to_owned()
+        }
         (_, LogFate::None | LogFate::OtherStack) => return None,
+        (Some(delete), _) if delete.status == Status::Deleted && group.expected && may_come_back(name) => {
+            "Ebb has deleted it, but a late log line makes Lambda create it again".to_owned()
+        }
         (Some(delete), _) if delete.status == Status::Deleted => return None,
         (Some(delete), _) if delete.status.is_settled() => {
             format!("Ebb could not delete it: {}", delete.message.as_deref().unwrap_or("AWS gave no reason"))
@@ -210,6 +264,9 @@ fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> 
         (_, LogFate::Stays(why)) => why,
         (_, LogFate::Delete) => "the teardown has not deleted it".to_owned(),
     };
-    let cause = Some(if group.is_spared(record) { LeftBy::SparedLogs } else { LeftBy::MadeByAws });
-    Some(Entry { unverified: true, cause, ..entry(record, Kind::LogGroup, &group.of, LOG_GROUP, name, &why) })
+    Some(log_entry(record, &group.of, name, if group.is_spared(record) { LeftBy::SparedLogs } else { LeftBy::MadeByAws }, &why))
+}
+
+fn log_entry(record: &RunRecord, of: &str, name: &str, cause: LeftBy, why: &str) -> Entry {
+    Entry { unverified: true, cause: Some(cause), ..entry(record, Kind::LogGroup, of, LOG_GROUP, name, why) }
 }

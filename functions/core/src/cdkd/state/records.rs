@@ -1,0 +1,44 @@
+//! Resources in the form in which cdkd records them. Ebb saves these for its leftovers, and reads them with the parser of states.
+
+use serde_json::{Map, Value, json};
+
+use super::remnants::value_of;
+use super::{RETAINED_BY_REQUEST, Row, StateDoc, row};
+use crate::ProvisionedBy;
+use crate::base::json;
+
+impl StateDoc {
+    /// All that the state records of this resource, also the fields that Ebb does not read.
+    pub(crate) fn record_of(&self, row: &Row) -> Value {
+        self.resources.get(&row.logical_id).map_or_else(|| row.to_record(), |raw| value_of(raw))
+    }
+
+    /// The orphans and the doubtful resources of which the state has more than an ID.
+    pub(crate) fn recorded_orphans(&self) -> Vec<Row> {
+        let read = |orphan: &Value| {
+            let raw = serde_json::value::to_raw_value(&orphan["state"]).ok()?;
+            row::read(orphan["logicalId"].as_str()?, &raw).ok()
+        };
+        let orphans = self.member("orphans").unwrap_or_default();
+        let orphans = json::items(&orphans).iter().filter_map(read);
+        orphans.chain(self.doubtful().map(|doubtful| doubtful.row.clone())).filter(|row| !row.properties.is_empty()).collect()
+    }
+}
+
+impl Row {
+    /// For a resource whose text is not among the `resources` of a state.
+    pub(crate) fn to_record(&self) -> Value {
+        let members = [
+            ("resourceType", Some(json!(self.resource_type))),
+            ("physicalId", self.physical_id.as_ref().map(|id| json!(id))),
+            ("constructPath", self.construct_path.as_ref().map(|path| json!(path))),
+            ("properties", Some(json!(self.properties))),
+            ("attributes", Some(json!(self.attributes))),
+            ("dependencies", Some(json!(self.dependencies))),
+            ("deletionPolicy", self.deletion_policy.clone()),
+            ("provisionedBy", (self.provisioned_by == ProvisionedBy::CloudControl).then(|| json!(self.provisioned_by))),
+            (RETAINED_BY_REQUEST, self.retained_by_request.then(|| json!(true))),
+        ];
+        Value::Object(Map::from_iter(members.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)))))
+    }
+}

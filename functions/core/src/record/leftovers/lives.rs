@@ -1,0 +1,113 @@
+//! The rows of leftovers. A state forgets a resource when its stack ends, so the run saves the row first, in cdkd's own form.
+//! The rows that one run has saved are a *life* of the stack. They can hold secrets, so only the planner and the worker read them.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::Entry;
+use crate::{Layout, Row, StateDoc};
+
+/// The format of the object. A newer one is neither read nor changed.
+const ROWS_VERSION: u64 = 1;
+
+/// Where the row of an entry is.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub enum SavedRow {
+    /// Under this name, in the life of the entry's run.
+    Under(String),
+    /// Ebb could not save it, or cannot read it. It never deletes such a leftover.
+    Missing,
+}
+
+/// The object with the rows of one run. It is also a valid state.
+#[derive(Clone, PartialEq, Serialize, Deserialize, derive_more::Debug)]
+#[debug("Life({} rows)", resources.len())]
+#[serde(rename_all = "camelCase")]
+pub struct Life {
+    ebb_rows_version: u64,
+    resources: Map<String, Value>,
+}
+
+impl Default for Life {
+    fn default() -> Self {
+        Life { ebb_rows_version: ROWS_VERSION, resources: Map::new() }
+    }
+}
+
+impl Life {
+    /// `None` for an object that Ebb must leave as it is.
+    pub fn parse(body: &[u8]) -> Option<Life> {
+        serde_json::from_slice::<Life>(body).ok().filter(|life| life.ebb_rows_version == ROWS_VERSION)
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.resources.is_empty()
+    }
+
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.resources.keys().map(String::as_str)
+    }
+
+    /// The first row under a name counts: later, the state may have Ebb's own `Retain` in it.
+    pub(crate) fn add(&mut self, name: String, record: Value) {
+        self.resources.entry(name).or_insert(record);
+    }
+
+    pub fn add_all(&mut self, more: &Life) {
+        more.resources.iter().for_each(|(name, record)| self.add(name.clone(), record.clone()));
+    }
+
+    /// Removes the rows that none of these entries has. `run_id` is the run of this life.
+    pub fn keep_rows_of(&mut self, run_id: &str, entries: &[Entry]) {
+        self.resources.retain(|name, _| entries.iter().any(|entry| entry.run_id == run_id && entry.row_name() == Some(name)));
+    }
+}
+
+/// The lives of one list, by the IDs of their runs. One that cannot be read is `None`.
+#[derive(Clone, Debug, Default)]
+pub struct Lives(BTreeMap<String, Option<StateDoc>>);
+
+impl Lives {
+    /// `body` is `None` if the bucket does not give the object out.
+    pub fn add(&mut self, run_id: &str, body: Option<&[u8]>) {
+        let is_known = |body: &&[u8]| crate::base::json::member(body, "ebbRowsVersion") == Some(ROWS_VERSION);
+        let doc = body.filter(is_known).and_then(|body| StateDoc::parse_to_read(body, Layout::Regional).ok());
+        self.0.insert(run_id.to_owned(), doc);
+    }
+
+    pub fn contains(&self, run_id: &str) -> bool {
+        self.0.contains_key(run_id)
+    }
+
+    /// The row as its state had it. For a snapshot or backups, that is the row of the deleted resource.
+    pub(crate) fn saved_row(&self, entry: &Entry) -> Option<Row> {
+        let row = self.0.get(&entry.run_id)?.as_ref()?.row(entry.row_name()?)?;
+        (row.shown_type() == entry.resource_type).then_some(row)
+    }
+
+    /// The entry, which says so if its row cannot be read.
+    pub fn checked(&self, entry: &Entry) -> Entry {
+        let is_lost = entry.row_name().is_some() && self.saved_row(entry).is_none();
+        Entry { saved_row: if is_lost { Some(SavedRow::Missing) } else { entry.saved_row.clone() }, ..entry.clone() }
+    }
+}
+
+impl Entry {
+    /// The name of its row in the life of its run. `None` if it has no row.
+    #[doc(hidden)]
+    pub fn row_name(&self) -> Option<&str> {
+        match self.saved_row.as_ref()? {
+            SavedRow::Under(name) => Some(name),
+            SavedRow::Missing => None,
+        }
+    }
+}
+
+/// The name of an orphan's row. A resource of the state can have the same logical ID.
+pub(crate) fn orphan_key(id: &str) -> String {
+    format!("{id}@orphan")
+}

@@ -1,0 +1,96 @@
+//! Reads and writes the rows of leftovers under `ebb/rows/`: one object for each run that has left some. Like states, they can hold
+//! secrets. So each row goes with its entry, and no old version of it stays.
+
+use std::collections::BTreeSet;
+
+use ebb_core::base::text;
+use ebb_core::record::leftovers::{Entry, Life, Lives};
+use ebb_core::{Bucket, BucketError, Put, Result, RunError, RunResult, StackKey, When};
+
+use crate::{keys_under, leftovers, purge, try_at_once};
+
+/// How often a write begins again because another call of the same run was faster.
+const TRIES: usize = 3;
+
+/// Adds the lives of these entries of the list `key` that `lives` lacks. It is an error only if another try can help.
+pub async fn read<'a>(
+    bucket: &dyn Bucket,
+    key: &StackKey,
+    entries: impl IntoIterator<Item = &'a Entry>,
+    lives: &mut Lives,
+) -> Result<()> {
+    let with_rows = entries.into_iter().filter(|entry| entry.row_name().is_some() && !lives.contains(&entry.run_id));
+    let run_ids: BTreeSet<String> = with_rows.map(|entry| entry.run_id.clone()).collect();
+    let paths: Vec<String> = run_ids.iter().map(|run_id| key.saved_rows(run_id)).collect();
+    let reads: Vec<_> = paths.iter().map(|path| async move { unless_final(bucket.get(path).await) }).collect();
+    for (run_id, object) in run_ids.iter().zip(try_at_once(reads).await?) {
+        lives.add(run_id, object.flatten().as_ref().map(|object| &*object.body));
+    }
+    Ok(())
+}
+
+/// `None` after an error that another try would get, too.
+fn unless_final<T>(answer: std::result::Result<T, BucketError>) -> Result<Option<T>> {
+    match answer.map_err(RunError::from) {
+        Err(passing) if passing.run_result == RunResult::Error => Err(passing),
+        answer => Ok(answer.ok()),
+    }
+}
+
+/// Adds rows to the life of the run `run_id`. Returns whether it has them now. Repeating it changes nothing.
+pub async fn save(bucket: &dyn Bucket, key: &StackKey, run_id: &str, rows: &Life) -> Result<bool> {
+    let path = key.saved_rows(run_id);
+    let (mut life, mut when) = (Life::default(), When::Absent);
+    for _ in 0..TRIES {
+        let before = life.clone();
+        life.add_all(rows);
+        if life == before {
+            return Ok(true);
+        }
+        match bucket.put(&path, Put::json(serde_json::json!(life).to_string()), when).await {
+            Err(error) if error.kind.is_race() => {}
+            written => return Ok(unless_final(written)?.is_some()),
+        }
+        (life, when) = match unless_final(bucket.get(&path).await)? {
+            None => return Ok(false),
+            Some(None) => (Life::default(), When::Absent),
+            Some(Some(object)) => match Life::parse(&object.body) {
+                Some(life) => (life, When::Unchanged(object.etag)),
+                None => return Ok(false),
+            },
+        };
+    }
+    Err(RunResult::Error.because(text::display(&format!("others keep changing {path}"))))
+}
+
+/// Removes the rows that no entry of the list has any more, from the lives whose run IDs `is_over` takes. A run that is not over may
+/// have saved rows that it has not listed yet. Returns warnings.
+pub async fn prune(bucket: &dyn Bucket, key: &StackKey, is_over: impl Fn(&str) -> bool) -> Result<Vec<String>> {
+    let folder = key.saved_rows_folder();
+    let paths = keys_under(bucket, &folder).await?;
+    let run_ids = paths.iter().filter_map(|path| path.strip_prefix(&folder)?.strip_suffix(".json"));
+    // A deeper key belongs to a longer prefix.
+    let run_ids: Vec<&str> = run_ids.filter(|run_id| !run_id.contains('/') && is_over(run_id)).collect();
+    if run_ids.is_empty() {
+        return Ok(Vec::new());
+    }
+    let entries = leftovers::read(bucket, key).await?.entries;
+    let prunes: Vec<_> = run_ids.iter().map(|run_id| prune_life(bucket, key.saved_rows(run_id), run_id, &entries)).collect();
+    Ok(try_at_once(prunes).await?.into_iter().flatten().collect())
+}
+
+async fn prune_life(bucket: &dyn Bucket, path: String, run_id: &str, entries: &[Entry]) -> Result<Option<String>> {
+    let Some(object) = bucket.get(&path).await? else { return Ok(None) };
+    let before = Life::parse(&object.body);
+    let mut life = before.clone().unwrap_or_default();
+    life.keep_rows_of(run_id, entries);
+    let is_listed = entries.iter().any(|entry| entry.run_id == run_id && entry.row_name().is_some());
+    match before {
+        _ if !is_listed => bucket.delete(&path, When::Unchanged(object.etag)).await?,
+        Some(before) if before != life => {
+            bucket.put(&path, Put::json(serde_json::json!(life).to_string()), When::Unchanged(object.etag)).await?;
+        }
+        _ => return Ok(None),
+    }
+    Ok(purge(bucket, &path).await)
+}
