@@ -121,6 +121,11 @@ x-console: &console
                 Effect: Allow
                 Action: [s3:PutObject, s3:DeleteObject]
                 Resource: !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/ebb/leftovers/*", *bucket]
+              # A dismissal holds in every list, so it is a mark on its resource.
+              - Sid: MarkDismissals
+                Effect: Allow
+                Action: s3:PutObject
+                Resource: !Sub ["arn:${AWS::Partition}:s3:::${Bucket}/ebb/retained/*", *bucket]
               - Sid: StartTeardowns
                 Effect: Allow
                 Action: states:StartExecution

@@ -988,6 +988,17 @@ Resources:
                   - HasStateBucket
                   - Ref: StateBucket
                   - Fn::Sub: cdkd-state-${AWS::AccountId}*
+          - Sid: MarkDismissals
+            Effect: Allow
+            Action: s3:PutObject
+            Resource:
+              Fn::Sub:
+              - arn:${AWS::Partition}:s3:::${Bucket}/ebb/retained/*
+              - Bucket:
+                  Fn::If:
+                  - HasStateBucket
+                  - Ref: StateBucket
+                  - Fn::Sub: cdkd-state-${AWS::AccountId}*
           - Sid: StartTeardowns
             Effect: Allow
             Action: states:StartExecution

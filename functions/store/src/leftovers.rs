@@ -1,12 +1,12 @@
 //! Reads and changes the lists of what teardowns have left: one object for each stack under `ebb/leftovers/`. The rules are in
 //! `ebb_core::record::leftovers`.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::leftovers_folder;
-use ebb_core::record::leftovers::{Entry, List, ListError, Update};
+use ebb_core::record::leftovers::{Entry, Kind, List, ListError, Update};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Guardrails, Layout, Result, Run, RunError, RunRecord, RunResult, StackKey,
     StackRef, StateDoc, is_region, root_of,
@@ -16,10 +16,11 @@ use futures::future::join3;
 use crate::if_unchanged::{self, ChangeError};
 use crate::kept_file::check_kept;
 use crate::state_file::tree;
-use crate::{at_once, keys_under, objects_under};
+use crate::{at_once, keys_under, objects_under, retained, saved_rows, try_at_once};
 
 /// How often a change starts again if someone else has changed the list.
 const ROUNDS: usize = 5;
+const FOLDER: &str = "ebb/leftovers/";
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LeftoversError {
@@ -27,6 +28,8 @@ pub enum LeftoversError {
     List { key: String, error: ListError },
     #[error("others keep changing {key}")]
     Contended { key: String },
+    #[error("the dismissal was not stored, because its mark could not be written: {0}")]
+    NotMarked(String),
     #[error(transparent)]
     Bucket(#[from] BucketError),
 }
@@ -34,7 +37,7 @@ pub enum LeftoversError {
 impl LeftoversError {
     fn can_pass(&self) -> bool {
         match self {
-            LeftoversError::List { .. } => false,
+            LeftoversError::List { .. } | LeftoversError::NotMarked(_) => false,
             LeftoversError::Contended { .. } => true,
             LeftoversError::Bucket(error) => {
                 error.kind.is_race() || matches!(error.kind, BucketErrorKind::Unavailable | BucketErrorKind::Unknown)
@@ -119,7 +122,25 @@ pub async fn dismiss(
     key: &StackKey,
     is_meant: impl Fn(&Entry) -> bool,
 ) -> Result<(), LeftoversError> {
-    change(bucket, clock, &key.leftovers(), |list| list.dismiss(&is_meant, clock.now())).await
+    // The marks come first: they hold in every list and life, and the entry is only hidden.
+    let mut marked = read(bucket, key).await?.entries;
+    marked.retain(|entry| is_meant(entry) && !entry.is_copy() && entry.kind != Kind::PendingDeletion);
+    let writes: Vec<_> = marked.iter().map(|entry| retained::mark_dismissal(bucket, key, entry)).collect();
+    try_at_once(writes).await.map_err(|error| LeftoversError::NotMarked(error.message))?;
+    let marked: BTreeSet<String> = marked.iter().map(Entry::key).collect();
+    let edit = |list: &mut List| {
+        list.entries.iter_mut().filter(|entry| marked.contains(&entry.key())).for_each(|entry| entry.has_dismissal_mark = true);
+        list.dismiss(&is_meant, clock.now());
+    };
+    change(bucket, clock, &key.leftovers(), edit).await
+}
+
+/// Removes the entries with these keys, and their rows. Returns warnings.
+#[doc(hidden)]
+pub async fn end(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, ended: &[&Entry]) -> Result<Vec<String>> {
+    let keys: BTreeSet<String> = ended.iter().map(|entry| entry.key()).collect();
+    change(bucket, clock, &key.leftovers(), |list| list.entries.retain(|entry| !keys.contains(&entry.key()))).await?;
+    saved_rows::prune(bucket, key, |run_id| ended.iter().any(|entry| entry.run_id == run_id)).await
 }
 
 async fn apply(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, update: &Update) -> Result<Vec<String>> {
@@ -190,6 +211,22 @@ impl Lists {
             .map(|(stack, key, etag)| async move { StackList { stack, list: self.one(bucket, key, etag).await } })
             .collect();
         Ok(at_once(reads).await)
+    }
+
+    /// The lists under all prefixes that can be read. A leftover holds, and is held, wherever its stack was deployed.
+    #[doc(hidden)]
+    pub async fn everywhere(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Arc<List>)>> {
+        let objects = objects_under(bucket, FOLDER).await?;
+        let read = |key: &str, list: Result<Arc<List>, LeftoversError>| {
+            let (place, region) = key.strip_prefix(FOLDER)?.strip_suffix(".json")?.rsplit_once('/')?;
+            let (prefix, stack) = place.rsplit_once('/')?;
+            match list {
+                Ok(list) => Some(Ok((StackKey::new(prefix, stack, region), list))),
+                Err(error) => error.can_pass().then(|| Err(error.into())),
+            }
+        };
+        let lists = at_once(Vec::from_iter(objects.iter().map(|(key, etag)| self.one(bucket, key, etag)))).await;
+        objects.iter().zip(lists).filter_map(|((key, _), list)| read(key, list)).collect()
     }
 
     async fn one(&self, bucket: &dyn Bucket, key: &str, etag: &str) -> Result<Arc<List>, LeftoversError> {

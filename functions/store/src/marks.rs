@@ -33,7 +33,9 @@ pub async fn change(bucket: &dyn Bucket, path: &str, edit: impl Fn(&mut Mark)) -
         let written = match new.holders.is_empty() {
             _ if new == old => return Ok(()),
             true => bucket.delete(path, when).await,
-            false => bucket.put(path, Put::json(serde_json::json!(new).to_string()), when).await.map(drop),
+            false => {
+                bucket.put(path, Put::json(serde_json::json!(new.clone().in_todays_version()).to_string()), when).await.map(drop)
+            }
         };
         match written {
             Err(error) if error.kind.is_race() => {}

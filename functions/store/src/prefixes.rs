@@ -19,10 +19,12 @@ use crate::{Content, IndexedState, StateIndex, at_once, objects_under};
 /// After so many objects of others and no state, a folder counts as one that cdkd does not use.
 const MOST_FOREIGN: usize = 5 * PAGE;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct AllStates {
     /// Each state with its prefix. Those under the stack's own prefix are first.
     pub states: Vec<(String, IndexedState)>,
+    /// The keys of the rollback journals.
+    pub journals: Vec<String>,
     /// What Ebb could not read under other prefixes.
     pub warnings: Vec<String>,
 }
@@ -50,6 +52,7 @@ impl Prefixes<'_> {
     pub async fn states(self, is_own: impl Fn(&StackRef) -> bool) -> Result<AllStates, BucketError> {
         let (mut all, others) = try_join(self.under_own_folder(is_own), self.elsewhere()).await?;
         all.states.extend(others.states);
+        all.journals.extend(others.journals);
         all.warnings.extend(others.warnings);
         Ok(all)
     }
@@ -58,7 +61,7 @@ impl Prefixes<'_> {
         let prefix = &self.key.prefix;
         let objects = objects_under(self.bucket, &format!("{prefix}/")).await?;
         let is_deeper = |key: &str| prefix_of(key).is_some() && parse_state_key(prefix, key).is_none();
-        let deeper = objects.iter().filter(|(key, _)| is_deeper(key)).cloned().collect();
+        let deeper = objects.iter().filter(|(key, _)| is_deeper(key) || is_journal(key)).cloned().collect();
         let (own, mut all) = join(self.index.states_among(objects, self.bucket, prefix, is_own), self.read(deeper)).await;
         all.states.splice(0..0, own.into_iter().map(|state| (prefix.clone(), state)));
         Ok(all)
@@ -104,7 +107,7 @@ impl Prefixes<'_> {
                 return Ok(Folder::Denied);
             };
             foreign += page.keys.iter().filter(|key| !is_beside_state(key)).count();
-            objects.extend(page.keys.into_iter().zip(page.etags).filter(|(key, _)| prefix_of(key).is_some()));
+            objects.extend(page.keys.into_iter().zip(page.etags).filter(|(key, _)| prefix_of(key).is_some() || is_journal(key)));
             next = page.next;
             if next.is_none() {
                 return Ok(Folder::Listed(objects));
@@ -130,6 +133,7 @@ impl Prefixes<'_> {
 
     /// Reads states of other prefixes, each prefix with its own index.
     async fn read(self, objects: Objects) -> AllStates {
+        let journals = objects.keys().filter(|key| is_journal(key) && !self.ignored.covers(key)).cloned().collect();
         let mut by_prefix: BTreeMap<String, Vec<(String, String)>> = BTreeMap::new();
         for (key, etag) in objects {
             if let Some(prefix) = prefix_of(&key).filter(|prefix| !self.ignored.contains(prefix)) {
@@ -140,7 +144,7 @@ impl Prefixes<'_> {
             let states = self.index.states_among(objects, self.bucket, &prefix, |_| false).await;
             (prefix, states)
         });
-        let mut all = AllStates::default();
+        let mut all = AllStates { journals, ..AllStates::default() };
         for (prefix, states) in at_once(reads).await {
             let (denied, states): (Vec<_>, Vec<_>) = states.into_iter().partition(is_denied);
             if !denied.is_empty() {
@@ -151,6 +155,10 @@ impl Prefixes<'_> {
         }
         all
     }
+}
+
+fn is_journal(key: &str) -> bool {
+    key.ends_with("/rollback-journal.json")
 }
 
 fn is_denied(state: &IndexedState) -> bool {

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use ebb_core::base::text::digest;
 use ebb_core::record::StateDigests;
+use ebb_core::record::leftovers::Lives;
 use ebb_core::{Bucket, Clock, Fate, Layout, Result, RunError, RunRecord, RunResult, StackKey, StateDoc};
 use futures::future::{join, join3, join4};
 
@@ -19,6 +20,9 @@ use crate::{at_once, journal, leftovers, state_file};
 pub struct Files {
     known: BTreeMap<String, (String, StateFile)>,
     removed: BTreeSet<String>,
+    /// What a run with `onlyLeftovers` has in place of states.
+    #[doc(hidden)]
+    pub lives: Lives,
 }
 
 impl Files {

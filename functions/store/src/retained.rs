@@ -1,16 +1,18 @@
 //! Marks under `ebb/retained/`: one object for each resource that a teardown retained although its template does not say so. A
 //! state does not keep that: the next deployment writes the template's policy again, and a complete teardown deletes the state.
-//! `deleteRetained` never deletes a marked resource, and no other stack deletes one that a request has named.
+//! `deleteRetained` does not delete a marked resource, and no other stack deletes one that a request has named. Only
+//! `confirmResources` overrides a mark.
 
 use std::collections::BTreeSet;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
+use ebb_core::record::leftovers::Entry;
 use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark};
 use ebb_core::stays::rule::{data_holders, own_keys};
 use ebb_core::teardown::plan::disposition::{Marks, released};
-use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, Result, Run, RunRecord, Status};
+use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, Result, Run, RunRecord, StackKey, Status};
 
 use crate::stacks::PAGE;
 use crate::{marks, try_at_once};
@@ -52,6 +54,23 @@ pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Re
     try_at_once(writes).await.map(drop)
 }
 
+/// Marks the leftovers that `retainResources` names in a run with `onlyLeftovers`.
+#[doc(hidden)]
+pub async fn write_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
+    let (run, listed) = (&record.run, &record.traces.listed);
+    let is_named = |node: &&Node| listed.entries.get(&node.id).is_some_and(|entry| entry.is_named_by(run) && !entry.is_copy());
+    let named = graph.nodes().iter().filter(is_named).filter(|node| !record.is_leftover_gone(&node.id));
+    let writes = named
+        .map(|node| async move { marks::add(bucket, &key_of(run, node), &[Holder::request(run, node).as_listed(listed)]).await });
+    try_at_once(Vec::from_iter(writes)).await.map(drop)
+}
+
+pub(crate) async fn mark_dismissal(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<()> {
+    let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
+    let node = Node { id: entry.id.clone(), ..Node::new(&key.stack, entry.row()) };
+    marks::add(bucket, &key_of(&place, &node), &[Holder::dismissal(key, entry)]).await
+}
+
 /// The marks of the nodes that only `deleteRetained` would delete. Without that option, it reads nothing.
 pub async fn read(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Marks> {
     let released = released(nodes, run);
@@ -67,6 +86,10 @@ pub struct Spared {
     pub requested: Marks,
     /// Those that a retained resource of another stack needs.
     pub needed: Marks,
+    /// Those that are the network or the container of such a resource. They stay in the state.
+    pub occupied: Marks,
+    /// All that have a mark.
+    pub marked: BTreeSet<String>,
 }
 
 /// The first marks of the bucket. In most buckets these are all, so that a run reads only the marks that exist.
@@ -100,6 +123,22 @@ impl Listed {
         self.is_complete || self.paths.last().is_some_and(|last| path <= last.as_str())
     }
 
+    /// Whether this object has to be read, because the listing has it or does not tell.
+    #[doc(hidden)]
+    pub fn may_have(&self, path: &str) -> bool {
+        !path.starts_with(FOLDER) || self.paths.contains(path) || !self.has_passed(path)
+    }
+
+    /// Those of the log groups `names` that someone has dismissed, or has named in `retainResources`.
+    #[doc(hidden)]
+    pub async fn chosen_log_groups(&self, bucket: &dyn Bucket, run: &Run, names: Vec<&str>) -> Result<BTreeSet<String>> {
+        let paths = names.into_iter().map(|name| (name, retained_mark(&run.region, &format!("AWS::Logs\n{name}"))));
+        let paths: Vec<(&str, String)> = paths.filter(|(_, path)| self.may_have(path)).collect();
+        let found = try_at_once(Vec::from_iter(paths.iter().map(|(_, path)| marks::holders(bucket, path)))).await?;
+        let is_chosen = |holders: &[Holder]| holders.iter().any(|holder| holder.kind.is_choice() || holder.is_unread());
+        Ok(paths.iter().zip(found).filter(|(_, holders)| is_chosen(holders)).map(|((name, _), _)| (*name).to_owned()).collect())
+    }
+
     /// Holders in `gone` do not count.
     pub async fn spared(mut self, bucket: &dyn Bucket, run: &Run, nodes: &[Node], gone: &Gone) -> Result<Spared> {
         let paths: Vec<Vec<String>> = nodes.iter().map(|node| keys_of(run, node)).collect();
@@ -108,8 +147,7 @@ impl Listed {
         {
             self.add_page(bucket).await?;
         }
-        let may_exist =
-            (0..nodes.len()).filter(|&n| paths[n].iter().any(|path| self.paths.contains(path) || !self.has_passed(path)));
+        let may_exist = (0..nodes.len()).filter(|&n| paths[n].iter().any(|path| self.may_have(path)));
         read_among(bucket, run, nodes, Vec::from_iter(may_exist), gone).await
     }
 }
@@ -133,42 +171,43 @@ async fn read_among(
     let mut spared = Spared::default();
     for ((n, path), mut holders) in paths.into_iter().zip(found) {
         let Node { id, stack, row, .. } = &nodes[n];
+        spared.marked.extend((!holders.is_empty()).then(|| id.clone()));
         // A mark that cannot be read may be that of a request.
-        let is_requested = |holder: &Holder| match holder.kind {
+        let is_requested = |holder: &&Holder| match holder.kind {
             HolderKind::Request => !holder.is_of_stack(run) && holder.is(row, &run.region),
             HolderKind::Lasting => holder.is_unread(),
-            HolderKind::Resource | HolderKind::Dependent => false,
+            HolderKind::Dismissal | HolderKind::Resource | HolderKind::Dependent => false,
         };
-        let is_dependent = |holder: &Holder| holder.kind == HolderKind::Dependent;
+        let is_dependent = |holder: &&Holder| holder.kind == HolderKind::Dependent;
         // A resource that this run records again needs no mark.
-        let is_recorded = |holder: &Holder| nodes.iter().any(|node| holder.is(&node.row, &run.region));
-        let is_confirmed = run.confirms_id(stack, &row.logical_id);
-        holders.retain(|holder| !is_dependent(holder) || !is_confirmed && !gone.contains(holder) && !is_recorded(holder));
-        if let Some(holder) = holders.iter().find(|holder| is_dependent(holder)) {
-            let why = format!("{} (see {path}). With confirmResources, a teardown deletes it", holder.why);
-            spared.needed.insert(id.clone(), why);
-        }
-        if is_confirmed {
-            holders.retain(|holder| !is_requested(holder) || holder.is_unread() && released.contains(&n));
-        } else if let Some(holder) = holders.iter().find(|holder| is_requested(holder)) {
+        let is_recorded = |holder: &Holder| is_dependent(&holder) && nodes.iter().any(|node| holder.is(&node.row, &run.region));
+        holders.retain(|holder| !gone.contains(holder) && !is_recorded(holder) && !holder.is_about_another(row, &run.region));
+        if run.confirms_id(stack, &row.logical_id) {
+            holders.retain(|holder| holder.is_unread() && released.contains(&n));
+        } else if let Some(holder) = holders.iter().find(is_requested) {
             let stack = if holder.id.is_empty() { "another stack".to_owned() } else { text::brief(&holder.id, 200) };
             spared.requested.insert(id.clone(), format!("{stack}: {} (see {path})", holder.describe()));
         }
-        if let Some(holder) = holders.iter().find(|holder| released.contains(&n) && !gone.contains(holder) && !goes(holder)) {
+        for holder in holders.iter().filter(is_dependent) {
+            let why = format!("{} (see {path}). With confirmResources, a teardown deletes it", holder.why);
+            (if holder.is_inside { &mut spared.occupied } else { &mut spared.needed }).entry(id.clone()).or_insert(why);
+        }
+        if let Some(holder) = holders.iter().find(|holder| released.contains(&n) && !goes(holder)) {
             spared.released.insert(id.clone(), format!("{} (see {path})", holder.describe()));
         }
     }
     Ok(spared)
 }
 
-/// Ends the requests and needs for the resources that `confirmResources` has let the run delete.
+/// Ends the choices and needs for the resources that the run has deleted in spite of their marks.
 pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
     let run = &record.run;
     let is_deleted = |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted);
-    let confirmed = graph.nodes().iter().filter(|node| !run.dry_run && run.confirms_id(&node.stack, &node.row.logical_id));
-    let ends = confirmed.filter(is_deleted).map(|node| async move {
+    let may_be_marked =
+        |node: &&Node| record.traces.marked.contains(&node.id) || run.confirms_id(&node.stack, &node.row.logical_id);
+    let ends = graph.nodes().iter().filter(|_| !run.dry_run).filter(may_be_marked).filter(is_deleted).map(|node| async move {
         let is_over = |holder: &Holder| {
-            holder.kind == HolderKind::Dependent || holder.kind == HolderKind::Request && holder.is(&node.row, &run.region)
+            holder.kind == HolderKind::Dependent || holder.kind.is_choice() && holder.is(&node.row, &run.region)
         };
         for path in keys_of(run, node) {
             marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await?;
@@ -216,13 +255,17 @@ pub async fn end_for_leftovers(bucket: &dyn Bucket, record: &RunRecord) -> Resul
         return Ok(());
     }
     let end = |path: String| async move {
-        marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !record.has_ended(holder))).await
+        let is_over = |holder: &Holder| record.has_ended(holder) || record.has_outlived(holder);
+        marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await
     };
-    // The mark of a retained key has copies of the holders that name the key by an alias.
-    let reads: Vec<_> = listed.marks.iter().map(|path| marks::holders(bucket, path)).collect();
+    let gone = listed.entries.iter().filter(|(id, _)| record.is_leftover_gone(id));
+    let of_gone = gone.flat_map(|(id, entry)| entry.facts.marks.iter().chain(record.traces.marks.get(id).into_iter().flatten()));
+    let paths: BTreeSet<&String> = listed.marks.iter().chain(of_gone).collect();
+    // The marks of a key have copies of the holders that name it by an alias.
+    let reads: Vec<_> = paths.iter().map(|path| marks::holders(bucket, path)).collect();
     let holders = try_at_once(reads).await?.concat();
     let keys = holders.iter().filter(|holder| record.has_ended(holder)).filter_map(|holder| holder.key.as_deref());
-    let of_keys: BTreeSet<String> = keys.map(|key| mark_of_key(&record.run.region, key)).collect();
+    let of_keys: BTreeSet<String> = keys.flat_map(|key| [mark_of_key(&record.run.region, key), needed_key(key)]).collect();
     try_at_once(Vec::from_iter(of_keys.into_iter().map(end))).await?;
-    try_at_once(Vec::from_iter(listed.marks.iter().cloned().map(end))).await.map(drop)
+    try_at_once(Vec::from_iter(paths.into_iter().cloned().map(end))).await.map(drop)
 }

@@ -175,7 +175,9 @@ fn parsed(key: &StackKey, layout: Layout, object: Object) -> Result<StateFile> {
     Ok(StateFile { key: key.clone(), layout, etag, legacy_etag, deployed_at, before_teardown, kms_key, body, doc })
 }
 
-fn deployed_at(object: &Object) -> Option<Millis> {
+/// When cdkd wrote a state, by the clock of S3.
+#[doc(hidden)]
+pub fn deployed_at(object: &Object) -> Option<Millis> {
     object.metadata.get(DEPLOYED_AT).and_then(|at| at.parse().ok()).or(object.last_modified)
 }
 

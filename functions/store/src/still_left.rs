@@ -31,14 +31,22 @@ impl StillLeft<'_> {
         let StillLeft { bucket, index, prefix, ignored } = self;
         let key = StackKey::new(prefix, &first.stack, &first.region);
         let states = Prefixes { bucket, index, key: &key, ignored }.states(|_| false).await?.states;
-        let wanted: HashMap<Hash, String> = entries
-            .iter()
-            .flat_map(|(of, entry)| meant(entry, &of.region).into_iter().map(|it| (it.hash(), of.region.clone())))
-            .collect();
+        let hashes = |of: &StackRef, entry: &Entry| {
+            Vec::from_iter(meant(entry, &of.region).iter().map(Identity::hash).chain(entry.facts.identities.iter().copied()))
+        };
+        let wanted: HashMap<Hash, String> =
+            entries.iter().flat_map(|(of, entry)| hashes(of, entry).into_iter().map(|hash| (hash, of.region.clone()))).collect();
         // The index has only hashes, so the state decides.
         let reads: Vec<_> = states.iter().map(|(_, state)| self.recorded(state, &wanted)).collect();
         let recorded: HashSet<Identity> = try_at_once(reads).await?.into_iter().flatten().collect();
-        entries.retain(|(of, entry)| !meant(entry, &of.region).iter().any(|identity| recorded.contains(identity)));
+        let recorded_hashes: HashSet<Hash> = recorded.iter().map(Identity::hash).collect();
+        entries.retain(|(of, entry)| {
+            let meant = meant(entry, &of.region);
+            // An entry has only the hash of what lies in a parent, such as the policy of a role.
+            let mut in_parent =
+                entry.facts.identities.iter().filter(|hash| meant.iter().all(|identity| identity.hash() != **hash));
+            !meant.iter().any(|identity| recorded.contains(identity)) && !in_parent.any(|hash| recorded_hashes.contains(hash))
+        });
         Ok(entries)
     }
 

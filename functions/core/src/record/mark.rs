@@ -8,13 +8,13 @@ use serde_json::json;
 
 use crate::base::{json, text};
 use crate::cdkd::id_case::is_same_id;
-use crate::cdkd::identity::{Hash, Identity, identities};
+use crate::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::graph::final_snapshot;
-use crate::record::leftovers::Entry;
-use crate::{CallbackContext, Node, ProvisionedBy, Row, Run, TaskResult, root_of};
+use crate::record::leftovers::{Entry, Kind, Listed};
+use crate::{CallbackContext, Node, ProvisionedBy, Row, Run, StackKey, TaskResult, root_of};
 
-pub const MARK_VERSION: u64 = 2;
+pub const MARK_VERSION: u64 = 3;
 /// The reason of a request, also in version 1.
 const REQUESTED: &str = "retainResources named it";
 
@@ -30,6 +30,8 @@ pub struct Mark {
 pub enum HolderKind {
     /// `retainResources` has named the marked resource itself.
     Request,
+    /// Someone has dismissed the marked resource in a list of leftovers.
+    Dismissal,
     /// A resource that stays, and whose data ends with it.
     Resource,
     /// A resource of a stack that is gone. It stays, and does not work without the marked one.
@@ -37,6 +39,14 @@ pub enum HolderKind {
     /// Data whose end Ebb cannot see, such as a snapshot, or whatever a mark of version 1 was for.
     #[default]
     Lasting,
+}
+
+impl HolderKind {
+    /// Whether a person has chosen that the marked resource stays. Otherwise another resource needs it.
+    #[doc(hidden)]
+    pub fn is_choice(self) -> bool {
+        matches!(self, HolderKind::Request | HolderKind::Dismissal)
+    }
 }
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "json::is_default")])]
@@ -59,6 +69,12 @@ pub struct Holder {
     provisioned_by: ProvisionedBy,
     /// Tells it from another resource with the same ID, such as the stage `prod` of another API.
     identities: BTreeSet<Hash>,
+    /// An ID that AWS never uses again, if the record had one.
+    unique_id: Option<String>,
+    /// The stack whose list of leftovers has it. `None` before version 3.
+    list: Option<String>,
+    /// The marked resource is its network or its container, which stays in its state instead of becoming a leftover.
+    pub is_inside: bool,
     /// In the mark of an alias: the ID of the key that had the alias, once a teardown has seen it.
     pub key: Option<String>,
     #[serde_with(skip_apply)]
@@ -96,7 +112,8 @@ impl Mark {
     /// `path` is the key of the object.
     pub fn parse(path: &str, body: &[u8]) -> Result<Mark, UnreadMark> {
         let holder = match json::member(body, "markVersion") {
-            Some(MARK_VERSION) => return serde_json::from_slice(body).map_err(|_| UnreadMark::Malformed),
+            // Version 3 has only added to version 2.
+            Some(2 | MARK_VERSION) => return serde_json::from_slice(body).map_err(|_| UnreadMark::Malformed),
             Some(version) if version > MARK_VERSION => return Err(UnreadMark::Newer),
             // Version 1 of a needed key is a sentence.
             None if path.ends_with(".txt") => Holder::lasting(&text::cut(&String::from_utf8_lossy(body), 400)),
@@ -108,6 +125,12 @@ impl Mark {
             }
         };
         Ok(Mark { holders: vec![holder], ..Mark::default() })
+    }
+
+    /// The mark as this release writes it.
+    #[doc(hidden)]
+    pub fn in_todays_version(self) -> Mark {
+        Mark { mark_version: MARK_VERSION, ..self }
     }
 
     /// A later run replaces the entry of an earlier one. So an answer of AWS about the earlier one does not end it.
@@ -138,6 +161,30 @@ impl Holder {
         Holder::of(HolderKind::Request, run, node, REQUESTED)
     }
 
+    /// `key` is that of the entry's list.
+    #[doc(hidden)]
+    pub fn dismissal(key: &StackKey, entry: &Entry) -> Holder {
+        let is_identified = !entry.facts.identities.is_empty() || entry.can_be_asked();
+        Holder {
+            kind: HolderKind::Dismissal,
+            why: format!("someone has dismissed it among the leftovers of {}", text::display(&key.stack)),
+            id: entry.id.clone(),
+            prefix: Some(key.prefix.clone()),
+            region: key.region.clone(),
+            resource_type: entry.resource_type.clone(),
+            identities: if is_identified { entry.identities(&key.region) } else { BTreeSet::new() },
+            unique_id: unique_id(&entry.row()).map(str::to_owned),
+            ..Holder::default()
+        }
+    }
+
+    /// A run with `onlyLeftovers` has other IDs for its resources. The holder gets that of the entry.
+    #[doc(hidden)]
+    pub fn as_listed(self, listed: &Listed) -> Holder {
+        let Some(entry) = listed.entries.get(&self.id) else { return self };
+        Holder { why: self.why.replace(&self.id, &entry.id), id: entry.id.clone(), ..self }
+    }
+
     pub(crate) fn of(kind: HolderKind, run: &Run, Node { id, row, .. }: &Node, why: &str) -> Holder {
         // Backups and replicas outlive the resource.
         let has_replicas = row.properties.get("Replicas").and_then(|all| all.as_array()).is_some_and(|all| all.len() > 1);
@@ -154,6 +201,8 @@ impl Holder {
             physical_id: row.address().ok().filter(|_| !hashes(row, "").is_empty()).map(text::display).unwrap_or_default(),
             provisioned_by: row.provisioned_by,
             identities: hashes(row, &run.region),
+            unique_id: unique_id(row).map(text::display),
+            list: Some(run.stack.clone()),
             ..Holder::default()
         }
     }
@@ -171,15 +220,64 @@ impl Holder {
         let ends_with_it = match self.kind {
             HolderKind::Resource => ebb_types::find(&self.resource_type).snapshot.is_none(),
             HolderKind::Dependent => true,
-            HolderKind::Request | HolderKind::Lasting => false,
+            HolderKind::Request | HolderKind::Dismissal | HolderKind::Lasting => false,
         };
         (ends_with_it && self.region == region && is_addressed).then_some(row)
     }
 
+    /// The list whose entries a run in `region` can ask AWS about in its place. They have the names of its snapshots, and its row.
+    #[doc(hidden)]
+    pub fn list_to_ask(&self, region: &str) -> Option<StackKey> {
+        let is_meant = matches!(self.kind, HolderKind::Dependent | HolderKind::Lasting) && self.region == region;
+        is_meant.then(|| Some(StackKey::new(self.prefix.as_ref()?, self.list.as_ref()?, region))).flatten()
+    }
+
+    /// The entries of that list that it stands for. Empty while its run has not listed them.
+    #[doc(hidden)]
+    pub fn entries_among<'a>(&self, key: &StackKey, entries: &'a [Entry]) -> Vec<&'a Entry> {
+        let meant: Vec<&Entry> = entries.iter().filter(|entry| self.stands_for_entry_of(entry, key)).collect();
+        let are_copies = || meant.iter().all(|entry| entry.is_copy()) && meant.iter().any(|entry| entry.run_id >= self.run_id);
+        let is_listed = self.kind == HolderKind::Dependent || are_copies();
+        if is_listed { meant } else { Vec::new() }
+    }
+
+    /// Whether AWS can tell a run in `region` that it is gone.
+    #[doc(hidden)]
+    pub fn can_be_asked(&self, region: &str) -> bool {
+        self.to_ask(region).is_some() || self.list_to_ask(region).is_some()
+    }
+
     /// Whether a record in `region` means the same resource.
     pub fn is(&self, row: &Row, region: &str) -> bool {
-        let own = if self.prefix.is_some() { self.identities.clone() } else { hashes(&self.row(), region) };
-        !own.is_disjoint(&hashes(row, region))
+        !self.own_identities(region).is_disjoint(&hashes(row, region)) && !self.is_about_another(row, region)
+    }
+
+    pub(crate) fn is_entry(&self, entry: &Entry, region: &str) -> bool {
+        !self.own_identities(region).is_disjoint(&entry.identities(region)) && !self.has_other_unique_id(&entry.row())
+    }
+
+    /// Whether a choice in the mark of this entry is about its resource. If the entry or the holder does not tell, it is.
+    pub(crate) fn may_mean(&self, entry: &Entry, region: &str) -> bool {
+        let is_unknown = self.identities.is_empty() || entry.facts.identities.is_empty() && !entry.can_be_asked();
+        self.is_entry(entry, region) || is_unknown && !self.has_other_unique_id(&entry.row())
+    }
+
+    fn own_identities(&self, region: &str) -> BTreeSet<Hash> {
+        if self.prefix.is_some() { self.identities.clone() } else { hashes(&self.row(), region) }
+    }
+
+    /// Whether it is a choice that has nothing to do with this resource, although both have the same mark: the resource has another
+    /// parent, or AWS has given the name to a new one. An age never shows that.
+    #[doc(hidden)]
+    pub fn is_about_another(&self, row: &Row, region: &str) -> bool {
+        let others = hashes(row, region);
+        let has_other_parent = !self.identities.is_empty() && !others.is_empty() && self.identities.is_disjoint(&others);
+        self.kind.is_choice() && has_other_parent || self.has_other_unique_id(row)
+    }
+
+    /// A resource that has taken the name of a holder may need the same, so this counts only for a choice.
+    fn has_other_unique_id(&self, row: &Row) -> bool {
+        self.kind.is_choice() && self.unique_id.as_deref().zip(unique_id(row)).is_some_and(|(own, other)| own != other)
     }
 
     /// Whether it is this resource of the run, and its data ends with it.
@@ -189,12 +287,25 @@ impl Holder {
 
     /// Whether it is the resource or the snapshot of this entry of the run's list. One holder can stand for several snapshots.
     pub fn stands_for(&self, entry: &Entry, run: &Run) -> bool {
-        if self.kind != HolderKind::Lasting {
-            return self.kind != HolderKind::Request && !entry.is_copy() && self.is(&entry.row(), &run.region);
+        self.stands_for_entry_of(entry, &run.key())
+    }
+
+    fn stands_for_entry_of(&self, entry: &Entry, list: &StackKey) -> bool {
+        let is_of_list = self.prefix.as_ref() == Some(&list.prefix) && self.region == list.region;
+        let is_itself = || !entry.is_copy() && entry.kind != Kind::PendingDeletion && self.is_entry(entry, &list.region);
+        let is_copy_of_it = || {
+            let is_of_resource =
+                entry.facts.copy_of.as_ref().is_none_or(|id| is_same_id(&self.resource_type, id, &self.physical_id));
+            entry.is_copy() && self.id == entry.id && is_of_resource
+        };
+        match self.kind {
+            HolderKind::Request | HolderKind::Dismissal => false,
+            HolderKind::Resource | HolderKind::Dependent => is_itself(),
+            // Only a row tells what the delete of the resource itself leaves.
+            HolderKind::Lasting => {
+                is_of_list && (is_copy_of_it() || entry.row_name().is_some() && self.id == entry.id && is_itself())
+            }
         }
-        let is_of_resource = self.id == entry.id
-            && entry.facts.copy_of.as_ref().is_none_or(|id| is_same_id(&self.resource_type, id, &self.physical_id));
-        entry.is_copy() && is_of_resource && self.prefix.as_ref() == Some(&run.prefix) && self.region == run.region
     }
 
     pub fn is_of_stack(&self, run: &Run) -> bool {
@@ -216,12 +327,10 @@ impl Holder {
 
     /// The same in every mark that a run has written for it.
     fn fingerprint(&self) -> String {
-        text::digest(json!([self.run_id, self.id, self.region, self.physical_id]).to_string().as_bytes())[..16].to_owned()
+        // A database can be gone while its snapshot is not.
+        let id = if self.kind == HolderKind::Lasting { format!("copy of {}", self.id) } else { self.id.clone() };
+        text::digest(json!([self.run_id, id, self.region, self.physical_id]).to_string().as_bytes())[..16].to_owned()
     }
-}
-
-fn hashes(row: &Row, region: &str) -> BTreeSet<Hash> {
-    identities(row, region).iter().map(Identity::hash).collect()
 }
 
 /// The holders of which AWS has said that they do not exist any more.
@@ -252,7 +361,9 @@ impl Gone {
     }
 
     pub fn contains(&self, holder: &Holder) -> bool {
-        matches!(holder.kind, HolderKind::Resource | HolderKind::Dependent) && self.gone_holders.contains(&holder.fingerprint())
+        let can_end =
+            matches!(holder.kind, HolderKind::Resource | HolderKind::Dependent) || holder.list_to_ask(&holder.region).is_some();
+        can_end && self.gone_holders.contains(&holder.fingerprint())
     }
 
     pub fn is_empty(&self) -> bool {

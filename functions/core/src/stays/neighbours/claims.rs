@@ -32,6 +32,8 @@ pub struct Overlap {
     pub exported: BTreeSet<String>,
     /// Whether it reads an output of the stack without importing it.
     pub reads_outputs: bool,
+    /// The resources of the stack that it lists under `orphans`. Its next deployment may adopt them.
+    pub orphans: BTreeSet<String>,
 }
 
 impl Claims {
@@ -83,7 +85,10 @@ impl Claims {
             }
         }
         let reads_outputs = self.needable.is_read_by(&neighbour.output_reads());
-        Overlap { reads_outputs, ..self.with_exports(shared, self.needable.used_by(neighbour, region)) }
+        let orphans = [neighbour.orphan_rows(), neighbour.recorded_orphans()].concat();
+        let orphans = orphans.iter().flat_map(|row| identities(row, region)).filter_map(|identity| self.resources.get(&identity));
+        let orphans = orphans.flatten().cloned().collect();
+        Overlap { reads_outputs, orphans, ..self.with_exports(shared, self.needable.used_by(neighbour, region)) }
     }
 
     /// Searches the text of a state that cannot be parsed. The neighbour's logical ids are then unknown.
@@ -104,7 +109,7 @@ impl Claims {
         let exported: BTreeSet<String> = needs.keys().filter(|id| self.exported.contains_key(*id)).cloned().collect();
         let mut needed = needs.iter().filter(|(_, found)| matches!(found.how, How::Property | How::DataKey | How::Contents));
         let used = needed.find_map(|(id, found)| Some((self.exported.get(id)?.clone(), found.by.clone())));
-        Overlap { shared, used, needs, exported, reads_outputs: false }
+        Overlap { shared, used, needs, exported, ..Overlap::default() }
     }
 }
 

@@ -22,7 +22,17 @@ pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> Verdict {
             verdict.needed.insert(id.clone(), Need::Retain(why));
             if other.is_parsed {
                 verdict.shared.insert(id.clone(), Neighbour { name, is_certain: true });
+                let latest = verdict.recorded_at.entry(id.clone()).or_default();
+                *latest = other.deployed_at.unwrap_or_default().max(*latest);
             }
+        }
+    }
+    for other in seen {
+        for id in &other.overlap.orphans {
+            verdict
+                .needed
+                .entry(id.clone())
+                .or_insert_with(|| Need::Retain(format!("{} has it among its orphans", judge.name(other))));
         }
     }
     let answers = judge.answers(nodes);

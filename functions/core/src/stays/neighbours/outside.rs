@@ -1,81 +1,149 @@
-//! What the resources that a run retains need in other stacks. When the run's state is gone, nothing shows that any more. So the
-//! run marks what they need, and the teardown of that stack retains it.
+//! What the resources that a run retains need in other stacks and lists. When the run's state is gone, nothing shows that any
+//! more. So the run marks what they need, by the same table as inside a stack.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_types::parts::is_store;
 
-use super::needs::{How, Needable};
+use super::needs::{How, Naming, Needable};
+use crate::cdkd::identity::Hash;
+use crate::record::leftovers::{Entry, Kind, List, Listed, Lives};
 use crate::record::mark::{Holder, HolderKind};
-use crate::stays::rule::{Cause, Links};
-use crate::{Graph, Node, Row, RunRecord, StateSummary};
-
-const SECRET: &str = "AWS::SecretsManager::Secret";
-const ROTATION: &str = "AWS::SecretsManager::RotationSchedule";
-
-/// How much stays with a survivor, as inside its stack. Keys have marks of their own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Reach {
-    Password,
-    /// Another stack goes on using it, or it rotates a secret.
-    Everything,
-}
+use crate::stays::leftovers::words;
+use crate::stays::rule::{Cause, Effect, Link, Links, Survivor, follows, steps, with_all_causes};
+use crate::{Graph, Node, ResourceRecord, Row, RunRecord, StateSummary};
 
 /// The survivors of a run that may need something in another stack.
 pub struct Outside<'a> {
     record: &'a RunRecord,
     nodes: &'a [Node],
-    survivors: BTreeMap<usize, Reach>,
+    /// All retained resources with their causes. One can need something through another, as a database does through its subnet group.
+    survivors: BTreeSet<Survivor>,
+    /// The words with which they name something that the run does not record.
+    words: BTreeSet<Hash>,
 }
 
 impl<'a> Outside<'a> {
     /// `None` if there is none, as in most runs.
     pub fn of(record: &'a RunRecord, graph: &'a Graph) -> Option<Self> {
         let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
-        let reach = |node: usize| {
-            let (row, recorded) = (&nodes[node].row, record.resources.get(&nodes[node].id)?);
-            let reach = match Cause::of_retained(recorded)? {
-                Cause::Shared => return None,
-                _ if recorded.needs_outside || row.resource_type == ROTATION => Reach::Everything,
-                _ if is_store(&row.resource_type) && names_a_secret(row) => Reach::Password,
-                _ => return None,
-            };
-            links.needs_outside(node).then_some((node, reach))
+        let cause = |node: usize| {
+            let is_copy = record.traces.listed.entries.get(&nodes[node].id).is_some_and(Entry::is_copy);
+            record.resources.get(&nodes[node].id).filter(|_| !is_copy).and_then(cause_of)
         };
-        let survivors: BTreeMap<usize, Reach> = (0..nodes.len()).filter_map(reach).collect();
-        (!survivors.is_empty()).then_some(Outside { record, nodes, survivors })
+        let retained = (0..nodes.len()).filter_map(|node| Some(Survivor { node, cause: cause(node)? }));
+        let survivors = with_all_causes(&links, retained.collect(), |node| cause(node).is_some());
+        let needing = survivors.iter().filter(|survivor| !ebb_types::is_custom_resource(&nodes[survivor.node].row.resource_type));
+        let words: BTreeSet<Hash> = needing.flat_map(|survivor| links.needed_outside(survivor.node)).collect();
+        (!words.is_empty()).then_some(Outside { record, nodes, survivors, words })
     }
 
+    /// The index has the names of a state's data stores, and of the others only the types.
     pub fn may_need(&self, other: &StateSummary) -> bool {
-        other.types.contains(SECRET) || self.survivors.values().any(|reach| *reach == Reach::Everything)
+        // What has to go on working can also name a store by a word that only a grant explains.
+        let goes_on_working = self.survivors.iter().any(|survivor| survivor.cause == Cause::Neighbour);
+        let may_name_a_store = goes_on_working || !other.needable.is_disjoint(&self.words);
+        other.types.iter().any(|name| (may_name_a_store || !is_store(name)) && self.may_need_type(name))
     }
 
-    /// The resources of another state in `region` that the survivors need, with their holders.
+    /// Keys have marks of their own.
+    fn may_need_type(&self, name: &str) -> bool {
+        let may_need = |Survivor { node, cause }: &Survivor| {
+            let own = self.nodes[*node].row.resource_type.as_str();
+            Link::possible(own, name).any(|link| follows(*cause, link).is_some())
+        };
+        !name.starts_with("AWS::KMS::") && self.survivors.iter().any(may_need)
+    }
+
+    /// The entries of a list in `region` that they may need. Their rows decide.
+    #[doc(hidden)]
+    pub fn candidates(&self, list: &List, region: &str) -> Listed {
+        let may_be_named = |entry: &Entry| {
+            // A record can name its zone by the domain, which no entry has.
+            entry.resource_type == "AWS::Route53::HostedZone" || !words(&entry.row(), region).is_disjoint(&self.words)
+        };
+        let entries =
+            list.entries.iter().filter(|entry| entry.kind == Kind::Retained && self.may_need_type(&entry.resource_type));
+        let entries = entries.filter(|entry| may_be_named(entry)).map(|entry| (entry.key(), entry.clone()));
+        Listed { entries: entries.collect(), ..Listed::default() }
+    }
+
+    /// Like [`Outside::needed_in`], for these entries of the list of `stack`.
+    #[doc(hidden)]
+    pub fn needed_among(&self, listed: &Listed, lives: &Lives, stack: &str, region: &str) -> Vec<(Node, Vec<Holder>)> {
+        let nodes = listed.unordered_nodes(stack, lives);
+        self.needed_in(&nodes, region).into_iter().map(|(node, holders)| (node.clone(), holders)).collect()
+    }
+
+    /// The resources of another state in `region` that the survivors need, with their holders. The `id` of a holder is that of
+    /// its resource in the run.
     pub fn needed_in<'n>(&self, others: &'n [Node], region: &str) -> Vec<(&'n Node, Vec<Holder>)> {
         let run = &self.record.run;
         let mut needable = Needable::of(others, region);
         needable.set_account(&run.account);
         let rows: Vec<&Row> = self.nodes.iter().map(|node| &node.row).collect();
-        let mut needed: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
-        for found in needable.named_by(&rows, &run.region, &[]) {
-            let counts = match self.survivors.get(&found.by) {
-                Some(Reach::Everything) => matches!(found.how, How::Property | How::DataKey | How::Contents),
-                Some(Reach::Password) => found.how == How::DataKey,
-                None => false,
+        let mut named = needable.named_by(&rows, &run.region, &[]);
+        named.retain(|found| {
+            let is_need = matches!(found.how, How::Property | How::DataKey | How::Contents);
+            is_need && self.causes(found.by).next().is_some() && !others[found.target].row.resource_type.starts_with("AWS::KMS::")
+        });
+        let mut needed: BTreeMap<usize, Vec<Holder>> = BTreeMap::new();
+        for ((target, by), is_inside) in self.effects(&named, others) {
+            let node = &self.nodes[by];
+            let mut holder = Holder::of(HolderKind::Dependent, run, node, &format!("{} is retained and needs it", node.id));
+            holder.is_inside = is_inside;
+            needed.entry(target).or_default().push(holder);
+        }
+        needed.into_iter().map(|(target, holders)| (&others[target], holders)).collect()
+    }
+
+    fn causes(&self, node: usize) -> impl Iterator<Item = Cause> {
+        let is_resource = !ebb_types::is_custom_resource(&self.nodes[node].row.resource_type);
+        self.survivors.iter().filter(move |survivor| is_resource && survivor.node == node).map(|survivor| survivor.cause)
+    }
+
+    /// For each of the `others` and each survivor that it stays with: whether it stays in its state.
+    fn effects(&self, named: &[Naming], others: &[Node]) -> BTreeMap<(usize, usize), bool> {
+        let mut effects: BTreeMap<(usize, usize), bool> = BTreeMap::new();
+        let mut note = |target, by, effect| *effects.entry((target, by)).or_default() |= effect == Effect::Held;
+        // What the comparison of two stacks tells by itself, also between regions.
+        for &Naming { by, target, how, .. } in named {
+            let link = match how {
+                How::Contents => Some(Link::Container),
+                How::DataKey => Some(Link::Password),
+                _ => None,
             };
-            if counts && !others[found.target].row.resource_type.starts_with("AWS::KMS::") {
-                needed.entry(found.target).or_default().insert(found.by);
+            for (cause, link) in
+                self.causes(by).flat_map(|cause| link.into_iter().chain([Link::Uses]).map(move |link| (cause, link)))
+            {
+                follows(cause, link).into_iter().for_each(|follow| note(target, by, follow.effect));
             }
         }
-        let holder = |by: usize| {
-            let node = &self.nodes[by];
-            Holder::of(HolderKind::Dependent, run, node, &format!("{} is retained and needs it", node.id))
-        };
-        needed.into_iter().map(|(target, by)| (&others[target], by.into_iter().map(holder).collect())).collect()
+        if named.is_empty() {
+            return effects;
+        }
+        // The other links are those that the resources would have in one stack.
+        let own = Vec::from_iter(BTreeSet::from_iter(self.survivors.iter().map(|survivor| survivor.node)));
+        let targets = Vec::from_iter(BTreeSet::from_iter(named.iter().map(|found| found.target)));
+        let together: Vec<Node> =
+            own.iter().map(|&n| &self.nodes[n]).chain(targets.iter().map(|&n| &others[n])).cloned().collect();
+        let links = Links::among(&together, &self.record.run.region);
+        for (node, &by) in own.iter().enumerate() {
+            let steps = self.causes(by).flat_map(|cause| steps(&links, Survivor { node, cause }, |_| true));
+            for step in steps.filter(|step| step.node >= own.len() && !step.link.is_part()) {
+                note(targets[step.node - own.len()], by, step.effect);
+            }
+        }
+        effects
     }
 }
 
-/// By its ARN, or in a dynamic reference.
-fn names_a_secret(row: &Row) -> bool {
-    row.properties.values().any(|value| value.to_string().contains(":secretsmanager:"))
+/// `None` unless it is retained for this stack alone. What only stays with another resource gets its cause from that one.
+fn cause_of(row: &ResourceRecord) -> Option<Cause> {
+    match Cause::of_retained(row)? {
+        Cause::Shared if row.shared.is_some() => None,
+        _ if row.needs_outside => Some(Cause::Neighbour),
+        Cause::Request => Some(Cause::Request),
+        _ => Some(Cause::Policy),
+    }
 }

@@ -64,7 +64,7 @@ pub struct StateSummary {
     pub tags: BTreeMap<String, TagSummary>,
     /// The value of the tag `owner`, if all resources with that tag have the same.
     pub owner: Option<String>,
-    /// Which resources it records; see [`crate::cdkd::identity::Identity`].
+    /// Which resources it records, also as orphans; see [`crate::cdkd::identity::Identity`].
     pub identities: Vec<Hash>,
     /// Hashes of the words by which it may name resources of other stacks. Sorted.
     pub uses: Vec<Hash>,
@@ -117,6 +117,8 @@ impl StateSummary {
         summary.log_groups.extend(log_groups);
         summary.log_groups.extend(doc.orphan_rows().iter().flat_map(|orphan| log_hashes(orphan, region)));
         summary.owner = only_owner(owners);
+        let orphans = [doc.orphan_rows(), doc.recorded_orphans()].concat();
+        recorded.extend(orphans.iter().flat_map(|orphan| identities(orphan, region)).map(|identity| identity.hash()));
         summary.identities = recorded.into_iter().collect();
         summary.identities.sort_unstable();
         let uses: BTreeSet<Hash> = doc.rows().flat_map(|row| offers.foreign_words(&row, region)).chain(entries).collect();

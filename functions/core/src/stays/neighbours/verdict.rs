@@ -40,6 +40,8 @@ pub struct Seen {
     pub is_inside: bool,
     /// The request names it in `goesWith`, and neither a guardrail for names nor a person keeps it.
     pub goes_too: bool,
+    /// When cdkd last wrote it, if Ebb has read it for a run with `onlyLeftovers`.
+    pub deployed_at: Option<crate::Millis>,
 }
 
 #[derive(Debug, Default)]
@@ -48,6 +50,8 @@ pub struct Verdict {
     pub shared: BTreeMap<String, Neighbour>,
     /// The resources that a neighbour needs.
     pub needed: BTreeMap<String, Need>,
+    /// For leftovers: when cdkd last wrote a state that records each of `shared`.
+    pub recorded_at: BTreeMap<String, crate::Millis>,
     pub warnings: Vec<String>,
 }
 

@@ -1,15 +1,16 @@
 //! Which KMS keys stay: without its key, no one can read a final snapshot, a backup or retained data.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_types::is_kms_key;
+use ebb_types::parts::is_store;
 use serde_json::Value;
 
 use super::links::ALIAS;
 use super::{Cause, Effect, Links, Survivor, walk};
 use crate::graph::final_snapshot;
 use crate::record::mark::{Holder, HolderKind};
-use crate::{Code, Fate, Graph, Node, ResourceRecord, Run, RunRecord, Status};
+use crate::{Code, Fate, Graph, Node, ResourceRecord, Row, Run, RunRecord, StateDoc, Status};
 
 /// The keys of the run's stacks, once with the ID and once with each alias.
 pub fn own_keys(graph: &Graph) -> Vec<(&Node, &str)> {
@@ -29,6 +30,7 @@ pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Ho
     let status = |node: &Node| record.resources.get(&node.id).map(|row| row.status);
     let stays_in_state = |node: &Node| matches!(status(node), Some(Status::Skipped | Status::Blocked | Status::Failed));
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
+    let aliases = aliases(graph);
     // A policy names keys, but has no data.
     for node in graph.nodes().iter().filter(|node| !node.row.resource_type.starts_with("AWS::IAM::")) {
         let cause = match record.resources.get(&node.id).is_some_and(|row| uses_its_keys(node, row)) {
@@ -36,13 +38,42 @@ pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Ho
             false => Cause::Copy,
         };
         let Some(holder) = holder(&record.run, node, cause).filter(|_| !stays_in_state(node)) else { continue };
-        for id in node.row.properties.iter().flat_map(|(name, value)| key_ids(name, value)) {
+        for id in keys_named_by(&node.row, &aliases) {
             needed.entry(id.to_owned()).or_default().push(holder.clone());
         }
     }
     // A key that this run retains counts, because another stack may record it, too.
     for (_, id) in own_keys(graph).into_iter().filter(|(key, _)| stays_in_state(key)) {
         needed.remove(id);
+    }
+    needed
+}
+
+/// The aliases that the run records, each with the ID of its key. That key can be another stack's.
+pub fn aliases(graph: &Graph) -> BTreeMap<&str, &str> {
+    let aliases = graph.nodes().iter().map(|node| &node.row).filter(|row| row.resource_type == ALIAS);
+    aliases
+        .filter_map(|row| Some((key_id(row.physical_id.as_deref()?)?, key_id(row.properties.get("TargetKeyId")?.as_str()?)?)))
+        .collect()
+}
+
+/// The IDs and aliases of the keys that a resource names, and the keys behind these `aliases`.
+pub(crate) fn keys_named_by<'a>(row: &'a Row, aliases: &BTreeMap<&str, &'a str>) -> BTreeSet<&'a str> {
+    let named = row.properties.iter().flat_map(|(name, value)| key_ids(name, value));
+    named.flat_map(|name| std::iter::once(name).chain(aliases.get(name).copied())).collect()
+}
+
+/// The keys that the orphans of these states name, by ID or alias. An orphan stays in AWS whatever the request says.
+pub fn orphan_key_holders<'a>(run: &Run, states: impl Iterator<Item = (&'a str, &'a StateDoc)>) -> BTreeMap<String, Vec<Holder>> {
+    let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
+    let orphans = states.flat_map(|(stack, state)| state.recorded_orphans().into_iter().map(move |row| Node::new(stack, row)));
+    for orphan in
+        orphans.filter(|orphan| is_store(&orphan.row.resource_type) && !orphan.row.resource_type.starts_with("AWS::KMS::"))
+    {
+        let holder = Holder::of(HolderKind::Resource, run, &orphan, &format!("is used by the orphan {}", orphan.id));
+        for id in keys_named_by(&orphan.row, &BTreeMap::new()) {
+            needed.entry(id.to_owned()).or_default().push(holder.clone());
+        }
     }
     needed
 }
@@ -87,7 +118,7 @@ fn with_aliases(graph: &Graph, key: usize) -> Vec<usize> {
 }
 
 /// Why data of a resource stays although the resource is deleted.
-pub(super) fn why_copy_stays(run: &Run, node: &Node) -> Option<String> {
+pub(crate) fn why_copy_stays(run: &Run, node: &Node) -> Option<String> {
     let Node { id, row, fate, .. } = node;
     let is_asked = *fate == Fate::Snapshot && ebb_types::find(&row.resource_type).snapshot.is_some();
     if !run.skips_snapshot(&node.stack, row) && (is_asked || final_snapshot::is_taken_anyway(node)) {

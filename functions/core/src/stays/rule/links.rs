@@ -9,6 +9,7 @@ use ebb_types::{Guard, is_custom_resource, is_kms_key, parts};
 
 use super::network;
 use super::references::{Offers, Reference, Sense};
+use crate::cdkd::identity::Hash;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::state::Origin;
 use crate::graph::may_name;
@@ -63,7 +64,7 @@ pub(crate) enum Link {
 }
 
 impl Link {
-    pub(super) const ALL: [Link; 19] = [
+    pub(crate) const ALL: [Link; 19] = [
         Link::Key,
         Link::Alias,
         Link::Password,
@@ -84,6 +85,19 @@ impl Link {
         Link::Notifications,
         Link::OldCopy,
     ];
+
+    /// The links with which a resource of the type `of` can need one of the type `other`, apart from keys.
+    pub(crate) fn possible(of: &str, other: &str) -> impl Iterator<Item = Link> {
+        let links = [
+            (Link::Password, other == SECRET),
+            (Link::Network, is_holder(of) && held(other).is_some()),
+            (Link::Container, is_content(of, other)),
+            (Link::Parent, parts::deleted_with(of).is_some() && service(of) == service(other)),
+            (Link::RunsWith, runs_with(other, "LoggingConfig")),
+            (Link::Uses, true),
+        ];
+        links.into_iter().filter_map(|(link, is_possible)| is_possible.then_some(link))
+    }
 
     /// Whether the other resource belongs to the survivor. Otherwise the survivor needs it.
     pub(crate) fn is_part(self) -> bool {
@@ -155,7 +169,9 @@ impl<'a> Links<'a> {
                 self.needing(node, |part, at| at == "SecretId" && part.starts_with("AWS::SecretsManager::") && part != ATTACHMENT)
             }
             Link::Network if is_holder(of) => network::held_by(self, node).into_keys().collect(),
-            Link::OptionGroup if is_holder(of) => self.needed(node, |used, _| used == "AWS::RDS::OptionGroup"),
+            Link::OptionGroup if is_holder(of) || ebb_types::copies::is_copy(of) => {
+                self.needed(node, |used, _| used == "AWS::RDS::OptionGroup")
+            }
             Link::Store if is_holder(of) => self.needed(node, |used, at| parts::is_store(used) && network::is_held(used, at)),
             Link::Container => self.containers(node),
             Link::Parent => match parts::deleted_with(of) {
@@ -192,9 +208,14 @@ impl<'a> Links<'a> {
         network::held_by(self, holder).get(&held).copied().unwrap_or(holder)
     }
 
-    /// Whether it needs something that the run does not record.
-    pub(crate) fn needs_outside(&self, node: usize) -> bool {
-        self.offers().names_others(self.row(node), &self.region)
+    /// The hashes of the words with which it may need something that the run does not record.
+    pub(crate) fn needed_outside(&self, node: usize) -> Vec<Hash> {
+        self.offers().foreign_needs(self.row(node), &self.region)
+    }
+
+    /// What it needs in any way, as opposed to what it only watches, admits or has access to.
+    pub(crate) fn all_needed(&self, node: usize) -> Vec<usize> {
+        self.needed(node, |_, _| true)
     }
 
     fn offers(&self) -> &Offers {

@@ -19,11 +19,13 @@ mod walk;
 mod tests;
 
 pub(crate) use emptiers::emptiers;
+#[doc(hidden)]
+pub use keys::{aliases, orphan_key_holders};
 pub use keys::{data_holders, key_holders, needed_keys, own_keys};
-pub(crate) use keys::{key_id, key_ids};
+pub(crate) use keys::{key_id, keys_named_by, why_copy_stays};
 pub(crate) use links::{Link, Links};
 pub use references::Id;
 pub(crate) use retain::{Ending, Kept, keep_with, retain_with_survivors};
 pub use retain::{keep_key, keep_needed};
-pub(crate) use table::{Cause, Effect};
-pub(crate) use walk::{Stay, Survivor, walk};
+pub(crate) use table::{Cause, Effect, follows};
+pub(crate) use walk::{Stay, Survivor, steps, walk, with_all_causes};

@@ -41,14 +41,14 @@ pub(crate) enum Effect {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Follow {
-    pub(super) effect: Effect,
+pub(crate) struct Follow {
+    pub(crate) effect: Effect,
     /// Why more stays with that resource in turn. `None` if nothing does.
-    pub(super) then: Option<Cause>,
+    pub(crate) then: Option<Cause>,
 }
 
 /// `None` if the resource at the end of the link goes.
-pub(super) fn follows(cause: Cause, link: Link) -> Option<Follow> {
+pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
     use Cause::{Copy, Guard, Neighbour, Occupied, Policy, Request, Rotation, Shared, Skipped, Spared};
     use Effect::{Fate, HandedOver, Held, Retained};
     use Link::{
@@ -62,7 +62,9 @@ pub(super) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         (Spared, Key | Alias | Password | Network | OptionGroup | Store | Parent | RunsWith | Uses | Grants | Setting) => {
             on(Fate, Spared)
         }
-        (Spared, Container | SecretPart | Configures | Member | MayEmpty | Handler | Notifications | OldCopy) => None,
+        // A cluster without instances serves no one.
+        (Spared, Member) => on(Fate, Spared),
+        (Spared, Container | SecretPart | Configures | MayEmpty | Handler | Notifications | OldCopy) => None,
 
         // A snapshot does not know the alias, and a restored database can get a new password. AWS refuses to delete its option group.
         // https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/USER_WorkingWithOptionGroups.html

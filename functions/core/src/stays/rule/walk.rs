@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use super::table::follows;
+use super::table::{Follow, follows};
 use super::{Cause, Effect, Link, Links};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,20 +28,58 @@ pub(crate) fn walk(links: &Links<'_>, survivors: &[Survivor], effect: Effect, ca
     let mut next: VecDeque<(Survivor, Survivor)> = survivors.iter().map(|&survivor| (survivor, survivor)).collect();
     let mut stays = Vec::new();
     while let Some((survivor, Survivor { node: with, cause })) = next.pop_front() {
-        // No one calls the handler of a retained custom resource again, so it needs nothing. The graph keeps the handler of any other.
-        if ebb_types::is_custom_resource(&links.row(with).resource_type) {
-            continue;
-        }
-        for link in Link::ALL {
+        for step in steps(links, Survivor { node: with, cause }, |of| of == effect) {
+            let Step { node, link, then, .. } = step;
             // A handler that only depends on a part, or on a key, has nothing to do with the survivor.
-            let counts = link != Link::Handler || with == survivor.node;
-            let Some(follow) = follows(cause, link).filter(|follow| follow.effect == effect && counts) else { continue };
-            for node in links.from(with, link).into_iter().filter(|&node| node != survivor.node && can_stay(node)) {
+            if (link != Link::Handler || with == survivor.node) && node != survivor.node && can_stay(node) {
                 stays.push(Stay { node, survivor, with, link });
-                let then = follow.then.map(|cause| Survivor { node, cause }).filter(|then| seen.insert(*then));
+                let then = then.map(|cause| Survivor { node, cause }).filter(|then| seen.insert(*then));
                 next.extend(then.map(|then| (survivor, then)));
             }
         }
     }
     stays
+}
+
+/// A resource that stays directly with a survivor.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Step {
+    pub(crate) node: usize,
+    pub(crate) link: Link,
+    pub(crate) effect: Effect,
+    /// Why more stays with that resource in turn.
+    pub(crate) then: Option<Cause>,
+}
+
+/// The links that the table lets a survivor follow, with an effect that `counts`.
+pub(crate) fn steps(links: &Links<'_>, survivor: Survivor, counts: impl Fn(Effect) -> bool) -> Vec<Step> {
+    // No one calls the handler of a retained custom resource again, so it needs nothing. The graph keeps the handler of any other.
+    if ebb_types::is_custom_resource(&links.row(survivor.node).resource_type) {
+        return Vec::new();
+    }
+    let mut steps = Vec::new();
+    for link in Link::ALL {
+        let Some(Follow { effect, then }) = follows(survivor.cause, link).filter(|follow| counts(follow.effect)) else {
+            continue;
+        };
+        steps.extend(links.from(survivor.node, link).into_iter().map(|node| Step { node, link, effect, then }));
+    }
+    steps
+}
+
+/// The `survivors`, and each retained resource with every cause that it has through them.
+pub(crate) fn with_all_causes(
+    links: &Links<'_>,
+    survivors: Vec<Survivor>,
+    is_retained: impl Fn(usize) -> bool,
+) -> BTreeSet<Survivor> {
+    let (mut all, mut next) = (BTreeSet::new(), survivors);
+    while let Some(survivor) = next.pop() {
+        if all.insert(survivor) {
+            let retained = steps(links, survivor, |effect| matches!(effect, Effect::Fate | Effect::Retained));
+            let retained = retained.into_iter().filter(|step| is_retained(step.node));
+            next.extend(retained.filter_map(|step| Some(Survivor { node: step.node, cause: step.then? })));
+        }
+    }
+    all
 }

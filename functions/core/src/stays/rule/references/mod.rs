@@ -169,9 +169,19 @@ impl Offers {
 
     /// The hashes of the words by which `row` may name resources of other states, for the index. `self` has those of its own.
     pub(crate) fn foreign_words(&self, row: &Row, region: &str) -> Vec<Hash> {
+        self.foreign(row, region, |_| true)
+    }
+
+    /// Those of these words with which it may need something.
+    pub(crate) fn foreign_needs(&self, row: &Row, region: &str) -> Vec<Hash> {
+        self.foreign(row, region, |found| found.at.sense == Sense::Needs)
+    }
+
+    fn foreign(&self, row: &Row, region: &str, counts: impl Fn(&Found<'_>) -> bool) -> Vec<Hash> {
         let texts = texts::of(row);
         let mut found = in_texts(&texts);
         found.extend(zones(row));
+        found.retain(counts);
         let may_count = |found: &&Found<'_>| match found.mention.form {
             // cdkd names a resource `{Stack}-{LogicalId}`.
             Form::Name { said: "" } if found.at.is_variable() && found.mention.word.contains('-') => true,
@@ -180,22 +190,6 @@ impl Offers {
         };
         let foreign = found.iter().filter(may_count).filter(|found| self.meant(found, &texts, region).next().is_none());
         foreign.map(|found| hash_of(found.mention.word)).collect()
-    }
-
-    /// Whether `row` may need a resource that is none of these. Only a plain sign of that counts, such as an ARN or a generated ID.
-    pub(crate) fn names_others(&self, row: &Row, region: &str) -> bool {
-        let is_of_store =
-            |key: &str| ebb_types::all().any(|known| ebb_types::parts::is_store(known.name) && nouns::means(key, known.name));
-        let is_plain = |Found { mention, at }: &Found<'_>| match mention.form {
-            Form::Arn { .. } | Form::Address { .. } | Form::Host | Form::Word => true,
-            Form::Name { said } => said == "secret" || at.is_variable() && is_of_store(at.key),
-            Form::Domain => false,
-        };
-        let texts = texts::of(row);
-        texts.iter().filter(|at| at.sense == Sense::Needs).any(|at| {
-            let found = in_texts(std::slice::from_ref(at));
-            found.iter().any(is_plain) && found.iter().all(|found| self.meant(found, &texts, region).next().is_none())
-        })
     }
 
     fn meant<'a>(&'a self, found: &'a Found<'a>, texts: &'a [Text<'a>], region: &'a str) -> impl Iterator<Item = usize> {

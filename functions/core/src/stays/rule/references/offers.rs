@@ -215,7 +215,7 @@ fn is_unique(row: &Row, word: &str) -> bool {
     let name = row.resource_type.as_str();
     let is_chosen = || !ebb_types::parts::is_store(name) && sets_name(row, word);
     let is_named_by_cdkd =
-        word.rsplit_once('-').is_some_and(|(_, end)| end.eq_ignore_ascii_case(&row.logical_id)) && !sets_name(row, word);
+        word.rsplit_once('-').is_some_and(|(_, end)| end.eq_ignore_ascii_case(row.template_id())) && !sets_name(row, word);
     held(name) == Some(Named::Anywhere)
         || name.starts_with("AWS::KMS::")
         || word.split(['.', '/']).any(looks_generated) && !is_chosen()
