@@ -41,6 +41,8 @@ pub enum Effect {
     Unprotected,
     FinalSnapshot,
     Backups,
+    /// It is a setting of the account, and AWS has it in force.
+    SettingRemoved,
 }
 
 impl Effect {

@@ -1,18 +1,19 @@
 //! Which entries of a list a teardown with `onlyLeftovers` may delete, as far as the bucket tells. The neighbours and AWS can
-//! keep more. Nothing here refuses the run: an entry that may not go stays in the list, with the reason.
+//! keep more, and the table of what stays says what stays with each. Nothing here refuses the run: an entry that may not go stays
+//! in the list, with the reason.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_types::is_kms_key;
 
+use super::parts;
 use crate::base::text;
 use crate::cdkd::id_case::is_same_id;
-use crate::cdkd::identity::identities;
 use crate::cdkd::keys::needed_key;
 use crate::cdkd::state::RetainedFile;
 use crate::record::Existence;
-use crate::record::leftovers::{Bar, Entry, Kind, List, Listed};
-use crate::record::mark::{Gone, Holder, HolderKind};
+use crate::record::leftovers::{Bar, Entry, Kind, List, Listed, Lives, ONLY_IF_CONFIRMED};
+use crate::record::mark::{Gone, Holder};
 use crate::stays::rule::key_id;
 use crate::stays::self_protection::SelfProtection;
 use crate::{Code, Guardrails, ResourceRecord, Run, RunRecord, StackRef, Status};
@@ -34,20 +35,56 @@ impl Choice {
             entries.map(|entry| (format!("{}/{}", run.stack, entry.name_in_run()), entry.clone())).collect();
         let bar = |entry: &Entry| entry.bar(run).or_else(|| guardrail(entry, list, run, guardrails, own));
         let bars = entries.iter().filter_map(|(id, entry)| Some((id.clone(), bar(entry)?))).collect();
-        let mut listed = Listed { entries, ..Listed::default() };
-        for (id, entry) in &listed.entries {
-            let is_held = |(other, of): &(&String, &Entry)| {
-                let is_needed = !of.is_copy() && names(of).any(|name| entry.facts.needs.contains(name));
-                *other != id && is_needed || listed.is_part(other, id) || listed.is_part(id, other)
-            };
-            let held: BTreeSet<String> = listed.entries.iter().filter(is_held).map(|(other, _)| other.clone()).collect();
-            listed.holds.extend((!held.is_empty()).then(|| (id.clone(), held)));
-        }
-        Choice { listed, bars }
+        let mut choice = Choice { listed: Listed { entries, ..Listed::default() }, bars };
+        choice.hold_stored_needs();
+        choice
     }
 
+    /// The table cannot decide about an entry without a row, so all that it has named stays with it.
+    fn hold_stored_needs(&mut self) {
+        let listed = &self.listed;
+        let mut holds = listed.holds.clone();
+        for (id, entry) in &listed.entries {
+            let is_held = |(other, of): &(&String, &Entry)| {
+                let is_needed =
+                    entry.row_name().is_none() && !of.is_copy() && names(of).any(|name| entry.facts.needs.contains(name));
+                *other != id && is_needed || listed.is_part(other, id) || listed.is_part(id, other)
+            };
+            for (other, _) in listed.entries.iter().filter(is_held) {
+                holds.entry(id.clone()).or_default().insert(other.clone());
+            }
+        }
+        self.listed.holds = holds;
+    }
+
+    /// Applies the saved rows.
+    #[doc(hidden)]
+    pub fn add_rows(&mut self, run: &Run, lives: &Lives, guardrails: &Guardrails, own: &SelfProtection<'_>) {
+        let mut has_lost_any = false;
+        for (id, entry) in &mut self.listed.entries {
+            let checked = lives.checked(entry);
+            has_lost_any |= checked != *entry;
+            *entry = checked;
+            let row = entry.row_in(lives);
+            let protected = || guardrails.check_tags(&row).err().map(|refusal| Bar::new(Code::Guardrail, refusal.message));
+            let is_own = || own.reason(&row).map(|why| Bar::new(Code::OwnResource, why));
+            // A protected leftover keeps more than one that only lacks an option.
+            match protected().or_else(is_own) {
+                Some(guard) => drop(self.bars.insert(id.clone(), guard)),
+                None => self.bars.extend(entry.bar(run).map(|bar| (id.clone(), bar))),
+            }
+        }
+        if has_lost_any {
+            self.hold_stored_needs();
+        }
+        self.listed.wholes = parts::of_entries(&self.listed, lives, run);
+    }
+
+    /// A person's choice replaces a reason that only tells of options or of an age, because more stays with it.
     fn keep(&mut self, id: &str, bar: Bar) {
-        self.bars.entry(id.to_owned()).or_insert(bar);
+        if self.bars.get(id).is_none_or(|known| known.code == Code::Retained && bar.code == Code::RetainedByRequest) {
+            self.bars.insert(id.to_owned(), bar);
+        }
     }
 
     /// Whether any entry may go.
@@ -69,20 +106,20 @@ impl Choice {
     pub fn add_mark(&mut self, run: &Run, id: &str, path: &str, holders: &[Holder], gone: &Gone) {
         let Some(entry) = self.listed.entries.get(id).cloned() else { return };
         let own_id = key_id(&entry.physical_id).unwrap_or_default();
+        let is_confirmed = entry.is_confirmed_by(run);
         for holder in holders.iter().filter(|holder| holder.needs_key(own_id, &run.region) && !gone.contains(holder)) {
             self.listed.marks.insert(path.to_owned());
             let meant = self.listed.entries.iter().filter(|(_, other)| holder.stands_for(other, run));
             let meant: Vec<String> = meant.map(|(other, _)| other.clone()).collect();
-            if holder.kind == HolderKind::Request && holder.is(&entry.row(), &run.region) {
-                self.keep(
-                    id,
-                    Bar::new(Code::RetainedByRequest, format!("Ebb never deletes it: {} (see {path})", holder.describe())),
-                );
-            } else if holder.kind != HolderKind::Request && meant.is_empty() {
-                self.keep(
-                    id,
-                    Bar::new(Code::StillNeeded, format!("it stays for other data: {} (see {path})", holder.describe())),
-                );
+            let why = || format!("{} (see {path})", holder.describe());
+            if is_confirmed && !holder.is_unread() {
+                // The person has overridden the mark.
+            } else if holder.kind.is_choice() {
+                if holder.may_mean(&entry, &run.region) {
+                    self.keep(id, Bar::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {}", why())));
+                }
+            } else if meant.is_empty() {
+                self.keep(id, Bar::new(Code::StillNeeded, format!("it stays for other data: {}", why())));
             }
             for other in meant.into_iter().filter(|other| other != id) {
                 self.listed.holds.entry(other).or_default().insert(id.to_owned());
@@ -116,33 +153,28 @@ impl Choice {
 
     /// Applies the list of another stack, which may have adopted a resource and left it again. The later entry decides.
     pub fn add_list(&mut self, run: &Run, of: &StackRef, list: &List) {
-        let later = list.entries.iter().filter(|other| !other.is_copy() && other.kind != Kind::PendingDeletion);
-        for other in later {
-            let is_candidate = |entry: &Entry| {
-                entry.left_at < other.left_at && is_same_id(&entry.resource_type, &entry.physical_id, &other.physical_id)
-            };
+        let mut bars = Vec::new();
+        for other in list.entries.iter().filter(|other| !other.is_copy() && other.kind != Kind::PendingDeletion) {
             let is_same = |entry: &Entry| {
-                let own = identities(&entry.row(), &run.region);
-                identities(&other.row(), &of.region).iter().any(|identity| own.contains(identity))
+                is_same_id(&entry.resource_type, &entry.physical_id, &other.physical_id)
+                    && !entry.identities(&run.region).is_disjoint(&other.identities(&of.region))
             };
-            let same = self.listed.entries.iter().filter(|(_, entry)| is_candidate(entry) && is_same(entry));
-            for id in Vec::from_iter(same.map(|(id, _)| id.clone())) {
-                self.keep(&id, Bar::new(Code::StillNeeded, format!("{} in {} has left it again later", of.stack, of.region)));
+            for (id, entry) in self.listed.entries.iter().filter(|(_, entry)| !entry.is_copy() && is_same(entry)) {
+                let place = format!("{} in {}", of.stack, of.region);
+                if other.has_choice_without_mark() && !entry.has_other_unique_id(other) && !entry.is_confirmed_by(run) {
+                    let why = format!("{ONLY_IF_CONFIRMED}: someone has chosen to retain it among the leftovers of {place}");
+                    bars.push((id.clone(), Bar::new(Code::RetainedByRequest, why)));
+                } else if entry.left_at < other.left_at {
+                    bars.push((id.clone(), Bar::new(Code::StillNeeded, format!("{place} has left it again later"))));
+                }
             }
         }
+        bars.into_iter().for_each(|(id, bar)| self.keep(&id, bar));
     }
 
-    /// A long list goes in several runs, the oldest entries first.
+    /// A long list goes in several runs.
     pub fn limit(&mut self, most: usize) {
-        let free = self.listed.entries.iter().filter(|(id, _)| !self.bars.contains_key(*id));
-        let mut free: Vec<_> = free.map(|(id, entry)| (is_kms_key(&entry.resource_type), entry.left_at, id.clone())).collect();
-        free.sort();
-        for (.., id) in free.into_iter().skip(most) {
-            self.keep(
-                &id,
-                Bar::new(Code::Retained, format!("the parameter MaxResources lets one run delete {most}: start again")),
-            );
-        }
+        self.listed.most = Some(most).filter(|most| *most < self.listed.entries.len());
     }
 
     /// Writes it into the first record. The first wave asks AWS whether what stays still exists.
@@ -151,7 +183,8 @@ impl Choice {
             let (Some(row), Some(entry)) = (record.resources.get_mut(&id), self.listed.entries.get(&id)) else { continue };
             // What `begin` has found about its delete does not count, such as a missing ID. A new record waits, so the change is legal.
             let (resource_type, physical_id) = (row.resource_type.clone(), row.physical_id.clone());
-            *row = ResourceRecord { resource_type, physical_id, is_remnant: true, ..ResourceRecord::default() };
+            let construct_path = row.construct_path.take();
+            *row = ResourceRecord { resource_type, physical_id, construct_path, is_remnant: true, ..ResourceRecord::default() };
             _ = row.change(Status::Retained, record.at);
             (row.reason, row.message) = (Some(bar.code.into()), Some(bar.why));
             row.existence = entry.can_be_asked().then_some(Existence::NotAsked);
@@ -161,6 +194,13 @@ impl Choice {
         }
         let newest = self.listed.entries.values().max_by_key(|entry| entry.left_at);
         record.traces.owner = newest.and_then(|entry| entry.owner.clone());
+        // The final snapshot of a leftover needs what that needed.
+        let with_copies = self
+            .listed
+            .entries
+            .iter()
+            .filter(|(_, entry)| entry.kind == Kind::Retained && ebb_types::can_hold_data(&entry.resource_type));
+        record.traces.facts.extend(with_copies.map(|(id, entry)| (id.clone(), entry.facts.clone())));
         record.traces.listed = self.listed;
     }
 }

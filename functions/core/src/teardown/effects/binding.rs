@@ -134,6 +134,7 @@ impl Beyond {
             Beyond::Effect(Effect::MayEmpty(container)) => format!("could empty {}", text::brief(container, 100)),
             Beyond::Effect(Effect::Unprotected) => "has got deletion protection".to_owned(),
             Beyond::Effect(Effect::FinalSnapshot) => "would get no final snapshot".to_owned(),
+            Beyond::Effect(Effect::SettingRemoved) => "is in force for the whole account now".to_owned(),
             Beyond::Effect(Effect::Backups) => "would lose its backups".to_owned(),
         }
     }

@@ -65,6 +65,10 @@ fn what(kind: EffectKind, is_plan: bool) -> &'static str {
         EffectKind::LeftBehind => "These leave something behind in AWS",
         EffectKind::SecretLost => "These secrets are deleted at once, and cannot be restored",
         EffectKind::KeyDeleted => "AWS deletes these keys after 7 to 30 days. Then nothing decrypts their data",
+        EffectKind::SettingRemoved => {
+            "These settings are in force for the whole account or region, and other stacks lose them, too"
+        }
+        EffectKind::Orphan => "Earlier deployments have left these in AWS, and they stay",
         EffectKind::Unprotected => "The protection of these is switched off",
         EffectKind::LogGroupDeleted => "These log groups are deleted, if AWS made them",
         EffectKind::EventsPurged => "The deployment events of this stack are deleted",
@@ -94,8 +98,18 @@ fn planned(record: &RunRecord) -> Vec<Entry> {
             entries.push((EffectKind::Retained, retained(record, id, row)));
         }
     }
+    entries.extend(orphans(record));
     entries.extend(record.traces.log_groups.iter().filter_map(|(name, group)| log_group(record, name, group)));
     entries
+}
+
+fn orphans(record: &RunRecord) -> impl Iterator<Item = Entry> {
+    let recorded = record.traces.orphans.iter().map(|orphan| (&orphan.id, &orphan.resource_type, &orphan.physical_id));
+    let dropped = record.traces.dropped.iter().map(|orphan| (&orphan.id, &orphan.resource_type, &orphan.physical_id));
+    recorded.chain(dropped).map(|(id, resource_type, name)| {
+        let (resource_type, name) = (Some(resource_type.clone()), Some(name.clone()));
+        (EffectKind::Orphan, Affected { id: id.clone(), resource_type, name, ..Affected::default() })
+    })
 }
 
 fn of_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
@@ -114,6 +128,7 @@ fn of_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
         Effect::Unprotected => EffectKind::Unprotected,
         Effect::FinalSnapshot => EffectKind::FinalSnapshot,
         Effect::Backups => EffectKind::Backups,
+        Effect::SettingRemoved => EffectKind::SettingRemoved,
     };
     let has_snapshots = record.resources.get(id).is_some_and(|row| ebb_types::find(&row.resource_type).snapshot.is_some());
     match kind {
@@ -152,9 +167,10 @@ fn retained(record: &RunRecord, id: &str, row: &ResourceRecord) -> Affected {
         Some(Offer::Spared) => ("; no option deletes it", None),
         None => ("", None),
     };
-    // https://github.com/aws/aws-cdk/commit/7af20babac091dfa39bbeb625069799c0f002a76
     let in_cdk = match row.resource_type.as_str() {
-        "AWS::ApiGateway::Account" => ". To delete it and its role, deploy the RestApi with cloudWatchRoleRemovalPolicy DESTROY",
+        "AWS::ApiGateway::Account" => {
+            ". Its role stays while API Gateway uses it. With cloudWatchRole: false, a RestApi leaves neither"
+        }
         _ => "",
     };
     Affected { option, ..because(affected(record, id), &[why, more, in_cdk].concat()) }

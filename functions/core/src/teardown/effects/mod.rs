@@ -51,6 +51,8 @@ pub enum EffectKind {
     SecretLost,
     /// A key is deleted after its waiting period.
     KeyDeleted,
+    /// A setting of the whole account or region is removed while AWS has it in force.
+    SettingRemoved,
     /// Its deletion protection is switched off.
     Unprotected,
     /// `deleteLogs` deletes the log group that AWS made for it.
@@ -71,6 +73,8 @@ pub enum EffectKind {
     LeftBehind,
     /// It stays in AWS.
     Retained,
+    /// An earlier deployment has left it in AWS, and no teardown deletes it.
+    Orphan,
     /// The log group that AWS made for it stays.
     LogGroupStays,
     /// A kind of a newer release.

@@ -20,6 +20,11 @@ pub async fn complete(result: TaskResult, provider: &dyn Provider, resource: &Re
             ..result
         };
     }
+    // Another stack may have set its own value since, and then the delete changes nothing.
+    if ebb_types::is_account_setting(&resource.resource_type) && !can_be_protected(&resource.resource_type) {
+        let is_in_force = provider.exists(resource, ctx).await != Ok(false);
+        return TaskResult { reason: is_in_force.then(|| Code::Shared.into()), ..result };
+    }
     add_protection(result, provider, resource, ctx).await
 }
 

@@ -39,7 +39,10 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
     let first = |&n: &usize| (graph.nodes()[n].id.clone(), first_record(&run, graph, &links, n, now));
     let mut resources = graph.by_id().iter().map(first).collect();
     let unchanged = |digest: String| StateDigests { before: digest.clone(), after: digest, removed: false };
-    retain_with_survivors(&run, &links, &mut resources, now);
+    // Among leftovers, the first wave has to tell which survivors still exist.
+    if run.options.only_leftovers.is_none() {
+        retain_with_survivors(&run, &links, &mut resources, now);
+    }
     existence::mark(graph, &links, &mut resources);
     let warnings = graph.warnings.iter().cloned().chain(graph.nodes().iter().filter_map(lost_option));
     let unmatched = run.options.resource_timeout.unmatched(graph.nodes().iter().map(|node| node.row.resource_type.as_str()));

@@ -9,21 +9,29 @@ use crate::record::foreseen::{Beyond, Effect};
 use crate::record::leftovers::{LogFate, LogGroup};
 use crate::request::short_id;
 use crate::teardown::effects::binding::refuse_for;
-use crate::{Code, ResourceRecord, Run, RunRecord, Status, TaskOutcome, TaskResult};
+use crate::{Code, Reason, ResourceRecord, Run, RunRecord, Status, TaskOutcome, TaskResult};
 
 /// Whether a resource of a bound run gets the check of a dry run, because only AWS can tell whether the plan allows its delete.
 pub(super) fn is_checked(record: &RunRecord, row: &ResourceRecord) -> bool {
     let may_unprotect = || record.run.options.remove_protection && ebb_types::has_preflight(&row.resource_type);
-    record.binding().is_some_and(|binding| binding.is_redeployed || row.foreseen.beyond.is_some() || may_unprotect())
+    let may_be_in_force = ebb_types::is_account_setting(&row.resource_type);
+    record
+        .binding()
+        .is_some_and(|binding| may_be_in_force || binding.is_redeployed || row.foreseen.beyond.is_some() || may_unprotect())
 }
 
-/// Notes that a check has found a protection which `removeProtection` would switch off.
+/// Notes that a check has found a protection which `removeProtection` would switch off, or a setting of the account that is in force.
 pub(super) fn note_protection(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     let is_bound = state.record.binding().is_some();
-    let is_protected = matches!(result.outcome, TaskOutcome::Checked(_)) && result.reason == Some(Code::Protected.into());
-    let Some(row) = state.row_mut(node).filter(|_| is_protected) else { return };
-    if row.foreseen.effects.insert(Effect::Unprotected) && is_bound {
-        row.foreseen.beyond.get_or_insert(Beyond::Effect(Effect::Unprotected));
+    let effect = match result.reason.as_ref().and_then(Reason::code).filter(|_| matches!(result.outcome, TaskOutcome::Checked(_)))
+    {
+        Some(Code::Protected) => Effect::Unprotected,
+        Some(Code::Shared) => Effect::SettingRemoved,
+        _ => return,
+    };
+    let Some(row) = state.row_mut(node) else { return };
+    if row.foreseen.effects.insert(effect.clone()) && is_bound {
+        row.foreseen.beyond.get_or_insert(Beyond::Effect(effect));
     }
 }
 

@@ -51,7 +51,7 @@ pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult
             if may_be_held(row) {
                 row.blockers = result.and_then(|result| result.blockers.clone()).unwrap_or_default();
             }
-            if existence == Existence::Gone {
+            if existence == Existence::Gone && row.status == Status::Retained {
                 (row.already, row.message) = (true, Some("it does not exist any more".into()));
             }
         }

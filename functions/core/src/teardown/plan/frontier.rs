@@ -185,7 +185,10 @@ fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
     }
     let is_thorough = run.dry_run || bound::is_checked(record, row);
     if is_thorough
-        && (row.is_remnant || row.foreseen.has_mask || record.deployed_at > 0 && ebb_types::is_compared(&row.resource_type))
+        && (row.is_remnant
+            || ebb_types::is_account_setting(&row.resource_type)
+            || row.foreseen.has_mask
+            || record.deployed_at > 0 && ebb_types::is_compared(&row.resource_type))
     {
         return true;
     }

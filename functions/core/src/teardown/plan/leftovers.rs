@@ -1,34 +1,56 @@
-//! A teardown with `onlyLeftovers` refuses nothing: what its check keeps stays in the list, with all that it needs.
+//! A teardown with `onlyLeftovers` refuses nothing: what would refuse a teardown keeps only that leftover. A leftover that stays is
+//! a survivor, and the table of what stays says what stays with it.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use super::plan_state::PlanState;
 use crate::base::text;
 use crate::record::Existence;
+use crate::record::leftovers::Entry;
 use crate::stays::neighbours::{Need, Verdict};
-use crate::{Code, Preflight, ResourceRecord, RunRecord, Status};
+use crate::stays::rule::{Cause, Link, Survivor, steps, why_copy_stays};
+use crate::{Code, Millis, Preflight, Reason, ResourceRecord, RunRecord, Status};
+
+/// S3 dates an object in whole seconds.
+const S3_ROUNDING: Millis = 1_000;
 
 /// Retains what the states of the bucket record or need. A delete that has begun does not change.
 pub fn keep_leftovers(record: &mut RunRecord, verdict: &Verdict) {
     for (id, need) in &verdict.needed {
-        let (Need::Retain(why), Some(row)) = (need, record.resources.get_mut(id)) else { continue };
-        let is_adopted = verdict.shared.contains_key(id);
-        if row.is_open() {
-            row.forget_check();
-            // It is waiting, so this change is legal.
-            _ = row.change(Status::Retained, record.at);
-        } else if !(is_adopted && row.is_retained()) {
-            continue;
+        let Need::Retain(why) = need else { continue };
+        let recorded_at = verdict.recorded_at.get(id).copied().unwrap_or_default();
+        let listed = &record.traces.listed;
+        let is_adopted = listed.entries.get(id).is_some_and(|entry| recorded_at > 0 && recorded_at + S3_ROUNDING > entry.left_at);
+        let parts = if is_adopted { Vec::from_iter(listed.with_parts(id).into_iter().map(str::to_owned)) } else { Vec::new() };
+        keep_for_state(record, id, why, verdict.shared.contains_key(id));
+        for part in parts.iter().filter(|part| !verdict.needed.contains_key(*part)) {
+            keep_for_state(record, part, &format!("it belongs to a resource that is in use again: {why}"), true);
         }
-        (row.reason, row.message) = (Some(Code::StillNeeded.into()), Some(text::display(why)));
-        record.traces.listed.adopted.extend(is_adopted.then(|| id.clone()));
+        let is_retained = |id: &String| record.resources.get(id).is_some_and(ResourceRecord::is_retained);
+        let adopted: Vec<String> = parts.into_iter().filter(is_retained).collect();
+        record.traces.listed.adopted.extend(adopted);
     }
+}
+
+/// A leftover that stays anyway keeps its reason, unless this one `outweighs` it.
+fn keep_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) {
+    let Some(row) = record.resources.get_mut(id).filter(|row| row.is_open() || row.is_retained()) else { return };
+    if row.is_open() || outweighs {
+        (row.reason, row.message) = (Some(Code::StillNeeded.into()), Some(text::display(why)));
+    }
+    if row.is_open() {
+        row.forget_check();
+        // It is waiting, so this change is legal.
+        _ = row.change(Status::Retained, record.at);
+    }
+    row.needs_outside = true;
 }
 
 pub(super) fn settle(state: &mut PlanState<'_>) {
     if state.record.run.options.only_leftovers.is_some() {
         settle_guarded(state);
-        keep_held(state);
+        keep_with_survivors(state);
+        defer_the_rest(state);
     }
 }
 
@@ -44,28 +66,119 @@ fn settle_guarded(state: &mut PlanState<'_>) {
     }
 }
 
-fn keep_held(state: &mut PlanState<'_>) {
-    let by_id: HashMap<&str, usize> = (0..state.graph.nodes().len()).map(|node| (state.id(node), node)).collect();
-    let stays =
-        |row: &ResourceRecord| row.is_retained() || matches!(row.status, Status::Failed | Status::Skipped | Status::Blocked);
-    let mut next: Vec<usize> = state.rows().filter(|(_, row)| stays(row)).map(|(node, _)| node).collect();
-    while let Some(node) = next.pop() {
-        let (id, listed) = (state.id(node), &state.record.traces.listed);
-        let Some(row) = state.row(node) else { continue };
-        // A part that Ebb cannot delete by itself goes with its whole.
-        let goes_with_whole = row.has_reason(Code::MissingAddress) || row.has_reason(Code::Unproven);
-        let (status, code) =
-            if row.is_retained() { (Status::Retained, Code::StillNeeded) } else { (Status::Blocked, Code::Blocked) };
-        let name = listed.entries.get(id).map_or(id, |entry| &entry.physical_id);
-        let why = text::display(&format!("it is needed by {name}, which stays"));
-        let held = listed.holds.get(id).into_iter().flatten().filter(|held| !(goes_with_whole && listed.is_part(id, held)));
-        let held: Vec<usize> = held.filter_map(|held| by_id.get(held.as_str()).copied()).collect();
-        for other in held {
-            if state.status(other) == Some(Status::Waiting) {
-                state.waited_for(other, Some(node));
-                state.settle(other, status, code, why.clone());
-                next.push(other);
+fn entry<'a>(state: &'a PlanState<'_>, node: usize) -> Option<&'a Entry> {
+    state.record.traces.listed.entries.get(state.id(node))
+}
+
+/// Why a leftover survives the run, apart from what other leftovers need. Empty if nothing is left of it.
+fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
+    let listed = &state.record.traces.listed;
+    let Some(row) = state.row(node).filter(|_| !listed.deferred.contains(state.id(node))) else { return Vec::new() };
+    let stays = row.is_retained() || matches!(row.status, Status::Failed | Status::Skipped | Status::Blocked);
+    if entry(state, node).is_some_and(Entry::is_copy) {
+        return Vec::from_iter(stays.then_some(Cause::Copy));
+    }
+    if !stays {
+        let leaves_copy =
+            row.status != Status::Retained && why_copy_stays(&state.record.run, &state.graph.nodes()[node]).is_some();
+        return Vec::from_iter(leaves_copy.then_some(Cause::Copy));
+    }
+    let own: &[Cause] = match row.reason.as_ref().and_then(Reason::code) {
+        // It stays only with another leftover, which gives it a cause.
+        _ if row.waited_for.is_some() && row.started_at == 0 => &[],
+        Some(Code::StillNeeded | Code::Shared) => &[Cause::Neighbour],
+        Some(Code::Protected | Code::Guarded | Code::Guardrail | Code::OwnResource | Code::NotChecked) => &[Cause::Guard],
+        Some(Code::DataGuard | Code::NotEmpty | Code::HasGrants | Code::HasRecoveryPoints | Code::SnapshotQuota) => {
+            &[Cause::Guard]
+        }
+        // As in a teardown, `deleteRetained` leaves what these would stop working without.
+        Some(Code::RetainedByRequest) => &[Cause::Request, Cause::Spared],
+        Some(Code::Retained) => &[Cause::Spared],
+        _ => &[],
+    };
+    own.iter().copied().chain(row.needs_outside.then_some(Cause::Neighbour)).chain([Cause::Policy]).collect()
+}
+
+/// What stays directly with a survivor, each with the cause that it gets from it.
+fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap<&str, usize>) -> Vec<(usize, Option<Cause>)> {
+    let Survivor { node, cause } = survivor;
+    let needs_delete_retained = |other: usize| entry(state, other).is_some_and(|entry| entry.option() == Some("deleteRetained"));
+    let steps = steps(&state.links, survivor, |_| true).into_iter();
+    let mut kept: Vec<_> = steps
+        .filter(|step| cause != Cause::Spared || needs_delete_retained(step.node))
+        .map(|step| (step.node, step.then))
+        .collect();
+    let Some(row) = state.row(node).filter(|row| row.status.is_settled() && row.status != Status::Deleted) else { return kept };
+    // A cluster without instances serves no one, whatever it stays for.
+    kept.extend(state.links.from(node, Link::Member).into_iter().map(|member| (member, None)));
+    // A part without a row, which Ebb cannot delete by itself, goes with its whole.
+    let (id, listed) = (state.id(node), &state.record.traces.listed);
+    let goes_with_whole = row.has_reason(Code::MissingAddress) || row.has_reason(Code::Unproven);
+    let held = listed.holds.get(id).into_iter().flatten().filter(|held| !(goes_with_whole && listed.is_part(id, held)));
+    kept.extend(held.filter_map(|held| Some((*by_id.get(held.as_str())?, None))));
+    kept
+}
+
+fn keep_with_survivors(state: &mut PlanState<'_>) {
+    let all = 0..state.graph.nodes().len();
+    let by_id: HashMap<&str, usize> = all.clone().map(|node| (state.id(node), node)).collect();
+    let survivors = |state: &PlanState<'_>, node| causes(state, node).into_iter().map(move |cause| Survivor { node, cause });
+    let (mut seen, mut next) = (BTreeSet::new(), Vec::from_iter(all.flat_map(|node| survivors(state, node))));
+    while let Some(survivor) = next.pop() {
+        if !seen.insert(survivor) {
+            continue;
+        }
+        for (node, then) in kept_by(state, survivor, &by_id) {
+            if node != survivor.node && state.status(node) == Some(Status::Waiting) {
+                keep(state, node, survivor.node);
+                next.extend(survivors(state, node));
             }
+            let is_left = state.row(node).is_some_and(|row| row.is_retained() || row.status == Status::Blocked);
+            next.extend(then.filter(|_| is_left).map(|cause| Survivor { node, cause }));
         }
     }
+}
+
+/// What stays for a leftover that Ebb has failed to delete is blocked, so that the run does not look complete.
+fn keep(state: &mut PlanState<'_>, node: usize, with: usize) {
+    let name = entry(state, with).map_or(state.id(with), |entry| &entry.physical_id);
+    let (status, code, why) = match state.status(with) {
+        Some(Status::Retained) => (Status::Retained, Code::StillNeeded, format!("it is needed by {name}, which stays")),
+        Some(Status::Failed | Status::Skipped | Status::Blocked) => {
+            (Status::Blocked, Code::Blocked, format!("it is needed by {name}, which stays"))
+        }
+        _ => (Status::Retained, Code::StillNeeded, format!("the final snapshot or the backups of {name} need it")),
+    };
+    state.waited_for(node, Some(with));
+    state.settle(node, status, code, why);
+}
+
+/// Leaves what `MaxResources` has no room for to the next run. That comes after all checks, because any leftover may turn out to
+/// keep others. The graph's order makes sure that nothing goes before what needs it.
+fn defer_the_rest(state: &mut PlanState<'_>) {
+    let Some(most) = state.record.traces.listed.most else { return };
+    if state.with_status(Status::Waiting).any(|(_, row)| row.preflight_result != Some(Preflight::Clear)) {
+        return;
+    }
+    let waiting = state.graph.in_order().iter().copied().filter(|&node| state.status(node) == Some(Status::Waiting));
+    for node in Vec::from_iter(waiting.skip(most)) {
+        let id = state.id(node).to_owned();
+        state.record.traces.listed.deferred.insert(id);
+        state.settle(
+            node,
+            Status::Retained,
+            Code::Retained,
+            format!("the parameter MaxResources lets one run delete {most}: start again"),
+        );
+    }
+    state.record.traces.listed.most = None;
+}
+
+/// The leftovers that the run with this first record would delete, as far as the bucket tells. AWS can keep more.
+pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec<Entry> {
+    let (mut resources, critical_path) = (std::mem::take(&mut record.resources), super::CriticalPath::of(graph));
+    let mut state = PlanState::of(&mut record, &mut resources, graph, &critical_path);
+    settle_guarded(&mut state);
+    keep_with_survivors(&mut state);
+    state.with_status(Status::Waiting).filter_map(|(node, _)| entry(&state, node).cloned()).collect()
 }

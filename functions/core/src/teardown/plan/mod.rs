@@ -43,6 +43,8 @@ pub use contents::count_within;
 pub use critical_path::CriticalPath;
 pub use frontier::MAX_TASKS;
 pub use leftovers::keep_leftovers;
+#[doc(hidden)]
+pub use leftovers::leftovers_that_may_go;
 pub use log_deletes::begins_log_delete;
 pub use needed::keep_for_others;
 use plan_state::PlanState;

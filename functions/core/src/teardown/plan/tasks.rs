@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{CriticalPath, contents, databases, frontier, log_deletes, parents, surroundings};
-use crate::{CallbackContext, Graph, ResourceRecord, RunRecord, Status, Task, TaskMode};
+use crate::{CallbackContext, Graph, ResourceRecord, RunRecord, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
 const MAX_CHECKS: usize = 40;
@@ -40,7 +40,7 @@ pub(super) fn in_flight(
         Some(Task {
             parent_stays: parents::parent_stays(graph, &rows, n),
             mode: match row.preflight {
-                _ if row.status == Status::Retained => TaskMode::CheckRetained,
+                _ if row.status.is_settled() => TaskMode::CheckRetained,
                 true => TaskMode::Check,
                 false if frontier::needs_check(record, row) => TaskMode::CheckAndDelete,
                 false => TaskMode::Delete,
