@@ -229,11 +229,13 @@ impl<'a> Finisher<'a> {
                 true => left::write_list(self.bucket, self.clock, &record).await,
                 false => Vec::new(),
             };
+            let rows = left::prune_rows(self.bucket, &record).await;
             let warnings = settled
                 .warnings
                 .into_iter()
                 .chain(of_leftovers)
                 .chain(listed)
+                .chain(rows)
                 .chain(responses)
                 .chain(results)
                 .chain(unprotected::warnings(&record))

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use ebb_core::base::text;
-use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, name_warning};
+use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, Update, name_warning};
 use ebb_core::{Bucket, Clock, Code, RunRecord, Status};
-use ebb_store::{adoptable, leftovers, retained};
+use ebb_store::{adoptable, leftovers, retained, saved_rows};
 
 /// The pauses before the tries, in seconds. No state can wait for the list, and a lock must not.
 const PAUSES: [u64; 3] = [0, 1, 3];
@@ -24,6 +24,22 @@ pub(crate) async fn write_list(bucket: &dyn Bucket, clock: &dyn Clock, record: &
         }
     }
     warnings
+}
+
+/// Removes the saved rows that the list does not need, after the run has changed that. Returns warnings.
+pub(crate) async fn prune_rows(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
+    let (run, traces) = (&record.run, &record.traces);
+    if traces.saved_rows.is_empty() && !Update::of(record).may_end_entries() {
+        return Vec::new();
+    }
+    // The IDs of runs sort by time, and a later run may have the lock by now.
+    saved_rows::prune(bucket, &run.key(), |run_id| run_id <= run.run_id.as_str()).await.unwrap_or_else(|error| {
+        vec![text::display(&format!(
+            "{} may still have rows that no leftover needs: {}",
+            run.key().saved_rows_folder(),
+            error.message
+        ))]
+    })
 }
 
 /// For a run with `onlyLeftovers`: settles `retained.json` if the run still `has_lock`, and ends the marks of deleted data.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::record::foreseen::{Effect, Offer};
 use ebb_core::record::mark::Gone;
+use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::effects::{self, binding};
 use ebb_core::teardown::plan;
 use ebb_core::{
@@ -106,8 +107,9 @@ async fn first_record(at: Neighbourhood<'_>, options: Options, gone: &Gone) -> R
     let graph = &survey.graph;
     let mut record = plan::begin(run, graph, BTreeMap::new(), Vec::new(), at.clock.now());
     survey.found.apply(&mut record, graph, &CriticalPath::of(graph));
-    let (bucket_key, _) =
-        tokio::try_join!(BucketKey::read(at.bucket, graph), needed_keys::keep(at.bucket, &mut record, graph, gone))?;
+    let of_orphans = orphan_key_holders(&record.run, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
+    let keys = needed_keys::keep(at.bucket, &mut record, graph, gone, of_orphans);
+    let (bucket_key, _) = tokio::try_join!(BucketKey::read(at.bucket, graph), keys)?;
     bucket_key.keep(&mut record, graph);
     Ok(record)
 }

@@ -5,7 +5,7 @@ use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::Existence;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::rule::own_keys;
-use ebb_core::{Bucket, Fate, Graph, Node, Result, Retention, Run, RunRecord, Task, TaskMode};
+use ebb_core::{Bucket, Fate, Graph, Node, ResourceRecord, Result, Retention, Run, RunRecord, Status, Task, TaskMode};
 use ebb_store::{marks, retained, try_at_once};
 
 /// For how many resources a run asks, and in how many marks of each. Their keys have to fit into the payload of a wave.
@@ -15,6 +15,11 @@ const MOST_MARKS: usize = 6;
 /// What else stays for data has the same holders as its key or its secret.
 fn is_asked_for(node: &Node) -> bool {
     ebb_types::is_kms_key(&node.row.resource_type) || node.row.resource_type == "AWS::SecretsManager::Secret"
+}
+
+/// It is retained, or stays in the state because a leftover is in it.
+fn stays(row: &ResourceRecord) -> bool {
+    row.is_retained() || row.status == Status::Blocked
 }
 
 fn paths(run: &Run, graph: &Graph, node: &Node) -> Vec<String> {
@@ -29,10 +34,9 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
         let mut is_due = marked.contains(&node.id);
         if matches!(node.fate, Fate::Retain(Retention::Spared(_))) {
             let holders = marks::holders(bucket, &retained::key_of(run, node)).await?;
-            is_due = holders.iter().any(|holder| holder.to_ask(&run.region).is_some());
+            is_due = holders.iter().any(|holder| holder.can_be_asked(&run.region));
         }
-        if let Some(row) = record.resources.get_mut(&node.id).filter(|row| is_due && row.is_retained() && asked < MOST_RESOURCES)
-        {
+        if let Some(row) = record.resources.get_mut(&node.id).filter(|row| is_due && stays(row) && asked < MOST_RESOURCES) {
             row.existence = Some(Existence::NotAsked);
             asked += 1;
         }
@@ -52,7 +56,7 @@ pub(crate) fn add_marks(tasks: &mut [Task], run: &Run, graph: &Graph) {
 
 /// Removes the holders from the marks of the run's retained resources. A dry run writes nothing.
 pub(crate) async fn remove(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph, gone: &Gone) -> Result<()> {
-    let is_marked = |node: &&Node| !record.run.dry_run && record.resources.get(&node.id).is_some_and(|row| row.is_retained());
+    let is_marked = |node: &&Node| !record.run.dry_run && record.resources.get(&node.id).is_some_and(stays);
     let all: Vec<String> = graph.nodes().iter().filter(is_marked).flat_map(|node| paths(&record.run, graph, node)).collect();
     let changes: Vec<_> = all.iter().map(|path| remove_from(bucket, path, gone)).collect();
     try_at_once(changes).await.map(drop)

@@ -8,9 +8,10 @@ use ebb_core::stays::leftovers::note_facts;
 use ebb_core::{Graph, Guardrails, Result, RunError, RunRecord, RunResult, StackRef, StateDoc};
 use ebb_store::leftovers::{self, LeftoversError};
 use ebb_store::reconcile::Files;
-use ebb_store::{Content, IndexedState, try_at_once};
+use ebb_store::{Content, IndexedState, retained, try_at_once};
 
 use crate::neighbours::Neighbourhood;
+use crate::source;
 
 /// `others` are the log groups of the neighbours. Only a request with `deleteLogs` reads more from the bucket, and a dry
 /// run, which says whether that option would help.
@@ -22,10 +23,7 @@ pub(crate) async fn note(
     files: &Files,
     others: &NamedLogs,
 ) -> Result<()> {
-    if at.run.options.only_leftovers.is_some() {
-        return Ok(());
-    }
-    let states: BTreeMap<_, _> = files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect();
+    let states = source::states(files);
     let mut traces = Traces::of(record, graph.nodes(), &states);
     traces.keep_logs_of_others(others, &at.run.region);
     if (at.run.options.delete_logs || at.run.dry_run) && !traces.log_groups.is_empty() {
@@ -35,7 +33,9 @@ pub(crate) async fn note(
         // The list retains log groups only for a stack that is torn down in part.
         let needs_list = at.run.options.delete_logs || files.all().any(|file| file.before_teardown.is_some());
         let list = async { if needs_list { leftovers::read(at.bucket, &key).await } else { Ok(Default::default()) } };
-        let (unread, list) = tokio::join!(at.index.states(at.bucket, &at.run.prefix, is_read), list);
+        let names = traces.log_groups.keys().map(String::as_str).collect();
+        let marked = async { retained::Listed::read(at.bucket).await?.chosen_log_groups(at.bucket, at.run, names).await };
+        let (unread, list, marked) = tokio::join!(at.index.states(at.bucket, &at.run.prefix, is_read), list, marked);
         let mut unread = unread?;
         // The legacy state of a stack of the run is one of its own.
         unread.retain(|state| !(state.listed.legacy && states.contains_key(state.listed.stack.as_str())));
@@ -50,12 +50,19 @@ pub(crate) async fn note(
         if unread.iter().any(|state| matches!(state.content, Content::Withheld(_))) {
             traces.keep_logs(&Keep::Unknown, |_| true);
         }
+        let marked = marked?;
+        traces.keep_logs(&Keep::Marked, |name| marked.contains(name));
         if guardrails.denies_type(LOG_GROUP) {
             traces.keep_logs(&Keep::DenyTypes, |_| true);
         }
     }
     record.traces = traces;
-    if !at.run.dry_run && !states.is_empty() {
+    if states.is_empty() {
+        return Ok(());
+    }
+    if at.run.dry_run {
+        record.traces.dropped = read_dropped(at, &states).await?;
+    } else {
         let (dropped, is_written) =
             tokio::try_join!(read_dropped(at, &states), leftovers::try_write_ahead(at.bucket, at.clock, record))?;
         record.traces.dropped = dropped;

@@ -21,6 +21,7 @@ mod outside_needs;
 mod plan;
 mod protected;
 mod retry;
+mod source;
 mod strays;
 mod survey;
 mod sweep;

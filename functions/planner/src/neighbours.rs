@@ -17,9 +17,11 @@ use ebb_core::{
 };
 use ebb_store::kept_file::check_kept;
 use ebb_store::prefixes::{AllStates, Prefixes};
-use ebb_store::{Content, IndexedState, StateIndex, at_once};
+use ebb_store::{Content, IndexedState, StateIndex, at_once, state_file};
 
 use crate::leftovers::named_logs;
+use crate::only_leftovers;
+use crate::source::Source;
 
 mod bad_states;
 mod held_users;
@@ -49,6 +51,7 @@ struct Answer {
     is_parsed: bool,
     recorded_name: Option<String>,
     warning: Option<String>,
+    deployed_at: Option<ebb_core::Millis>,
 }
 
 impl Found {
@@ -83,7 +86,7 @@ impl Neighbourhood<'_> {
     /// Checks all neighbours. `nodes` are the resources that are left. Refuses the run if the verdict does, or if a state cannot
     /// be read.
     pub(crate) async fn judge(self, all: AllStates, nodes: &[Node], exports: &Exports, inside: &Inside) -> Result<Found> {
-        let (run, AllStates { mut states, mut warnings }) = (self.run, all);
+        let (run, AllStates { mut states, journals, mut warnings }) = (self.run, all);
         let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
@@ -109,16 +112,18 @@ impl Neighbourhood<'_> {
             ..Seen::default()
         }));
         let log_groups = named_logs(states.iter().map(|(_, state)| state));
-        let mut verdict = match run.options.only_leftovers {
-            Some(_) => neighbours::judge_leftovers(run, nodes, &seen),
-            None => match neighbours::judge(run, nodes, exports, &seen) {
+        let mut verdict = match Source::of(run) {
+            Source::States => match neighbours::judge(run, nodes, exports, &seen) {
                 Ok(verdict) => verdict,
                 Err(refusal) => return Err(self.with_held_users(refusal, &seen).await),
             },
+            Source::Leftovers => {
+                let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
+                only_leftovers::keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
+                only_leftovers::keep_for_journals(self, &mut verdict, claims, &journals).await?;
+                verdict
+            }
         };
-        if run.options.only_leftovers.is_some() {
-            crate::only_leftovers::keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
-        }
         verdict.warnings.extend(warnings);
         Ok(Found { verdict, log_groups })
     }
@@ -143,7 +148,7 @@ impl Neighbourhood<'_> {
             Content::Summary(entry) => self.guardrails.protection(&listed.stack, &entry.summary),
             _ => self.guardrails.protection(&listed.stack, &StateSummary::default()),
         };
-        let Answer { overlap, imports, is_parsed, recorded_name, warning } = answer;
+        let Answer { overlap, imports, is_parsed, recorded_name, warning, deployed_at } = answer;
         let is_kept = overlap.needs.values().any(|found| found.how == How::Policy) && self.is_kept(&key).await?;
         let (StackKey { prefix, stack, .. }, region) = (key, listed.region.clone());
         let protection = protection.map(|protection| protection.to_string());
@@ -163,6 +168,7 @@ impl Neighbourhood<'_> {
                 is_kept,
                 is_inside,
                 goes_too,
+                deployed_at,
             },
             warning,
         ))
@@ -212,7 +218,8 @@ impl Neighbourhood<'_> {
         }
         let state_keys = object.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
         overlap.needs.extend(state_keys.map(|id| (id, Use { how: How::StateKey, by: String::new(), word: None })));
-        Ok(Answer { overlap, imports, is_parsed: true, recorded_name: doc.stack_name(), warning: None })
+        let deployed_at = state_file::deployed_at(&object).or(doc.last_modified());
+        Ok(Answer { overlap, imports, is_parsed: true, recorded_name: doc.stack_name(), warning: None, deployed_at })
     }
 
     /// Whether a teardown of the stack is running. Only then does the stack give up the resources that its state marks.

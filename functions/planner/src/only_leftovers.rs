@@ -1,18 +1,25 @@
-//! What a teardown with `onlyLeftovers` does in place of reading its stack: it makes its resources from the list of leftovers.
+//! What a teardown with `onlyLeftovers` does in place of reading its stack: it makes its resources from the list of leftovers
+//! and their saved rows.
 //! [`Choice`] decides. All later steps are those of any teardown.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::needed_key;
-use ebb_core::record::leftovers::{Kind, LOG_GROUP, NamedLogs};
+use ebb_core::record::leftovers::{Kind, LOG_GROUP, List, Lives, NamedLogs};
 use ebb_core::record::mark::Gone;
-use ebb_core::stays::leftovers::Choice;
-use ebb_core::stays::neighbours::{Need, Verdict};
+use ebb_core::stays::leftovers::{Choice, graph};
+use ebb_core::stays::neighbours::{Claims, Need, Verdict};
 use ebb_core::stays::self_protection::SelfProtection;
+use ebb_core::teardown::plan;
 use ebb_core::tell::payload::CheckAnswer;
-use ebb_core::{Bucket, Code, Graph, Guardrails, Node, Result, Run, RunOutput, RunRecord, RunResult, Task, TaskMode};
-use ebb_store::{adoptable, leftovers, marks, retained, try_at_once};
+use ebb_core::{
+    Bucket, BucketErrorKind, Code, Graph, Guardrails, Millis, Node, Result, Run, RunOutput, RunRecord, RunResult, StackKey, Task,
+    TaskMode,
+};
+use ebb_store::prefixes::AllStates;
+use ebb_store::{adoptable, at_once, leftovers, marks, retained, saved_rows, try_at_once};
 
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::survey::Survey;
@@ -22,38 +29,84 @@ use crate::survey::Survey;
 const MOST_ASKED: usize = 10;
 const MOST_MARKS: usize = 6;
 
+/// What the bucket has besides the list. A sweep reads it once for all its lists.
+pub(crate) struct Around {
+    states: AllStates,
+    lists: Vec<(StackKey, Arc<List>)>,
+    marks: retained::Listed,
+}
+
+impl Around {
+    pub(crate) async fn read(at: Neighbourhood<'_>) -> Result<Around> {
+        // A teardown writes its marks and its list before it deletes its state, so this order misses nothing.
+        let states = at.states().await?;
+        let (lists, marks) = tokio::try_join!(at.index.leftovers.everywhere(at.bucket), retained::Listed::read(at.bucket))?;
+        Ok(Around { states, lists, marks })
+    }
+}
+
 /// `None` if the list has no entry that a run could end.
 pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone: &Gone) -> Result<Option<Survey>> {
     let Neighbourhood { bucket, clock, run, .. } = at;
     let key = run.key();
     guardrails.check_run(run, &run.stack)?;
     guardrails.check_options(&run.stack, &run.options)?;
-    let (list, state_key, states, lists) = tokio::join!(
-        leftovers::read(bucket, &key),
-        leftovers::check_stack(bucket, clock, run, guardrails),
-        at.states(),
-        at.index.leftovers.all(bucket, &run.prefix)
-    );
+    let (list, state_key, around) =
+        tokio::join!(leftovers::read(bucket, &key), leftovers::check_stack(bucket, clock, run, guardrails), Around::read(at));
     let list = list.map_err(leftovers::unusable)?;
-    if list.open(clock.now()).all(|entry| entry.kind == Kind::PendingDeletion) {
+    // A plan shows the IDs with which `confirmResources` lifts a dismissal, and a sweep asks whether dismissed entries still exist.
+    let takes_dismissed = run.dry_run || !run.confirm_resources.is_empty() || run.is_in_sweep();
+    if !list.entries.iter().any(|entry| entry.kind != Kind::PendingDeletion && (takes_dismissed || !entry.dismissed)) {
         return Ok(None);
     }
-    let (state_key, role) = (state_key?, run.target.as_ref().map(|target| target.role_arn.as_str()));
-    let own = SelfProtection { state_key: state_key.as_deref(), ..guardrails.self_protection(&run.bucket, role) };
-    let mut choice = Choice::of(&list, run, guardrails, &own);
+    let (state_key, around) = (state_key?, around?);
+    let mut survey = survey_of(at, &list, &around, state_key.as_deref(), gone).await?;
+    let is_nested = |of: &StackKey| of.stack.starts_with(&format!("{}~", run.stack)) && of.sibling(&run.stack) == key;
+    let nested = around.lists.iter().filter(|(of, list)| is_nested(of) && list.open(clock.now()).next().is_some());
+    survey.warnings.extend(nested.map(|(of, _)| {
+        text::display(&format!(
+            "the nested stack {} was torn down alone, and has a list of its own: name it, or use a sweep",
+            of.stack
+        ))
+    }));
+    Ok(Some(survey))
+}
+
+/// What the bucket says about each entry. `state_key` encrypts the state of the stack's next life.
+pub(crate) async fn survey_of(
+    at: Neighbourhood<'_>,
+    list: &List,
+    around: &Around,
+    state_key: Option<&str>,
+    gone: &Gone,
+) -> Result<Survey> {
+    let Neighbourhood { bucket, run, guardrails, .. } = at;
+    let (key, role) = (run.key(), run.target.as_ref().map(|target| target.role_arn.as_str()));
+    let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };
+    let (mut choice, mut lives) = (Choice::of(list, run, guardrails, &own), Lives::default());
     refuse_unknown_names(&choice, run)?;
-    for other in lists?.iter().filter(|other| other.stack != key.stack_ref()) {
-        other.list.iter().for_each(|list| choice.add_list(run, &other.stack, list));
+    saved_rows::read(bucket, &key, &list.entries, &mut lives).await?;
+    choice.add_rows(run, &lives, guardrails, &own);
+    add_marks(bucket, run, &mut choice, &around.marks, gone).await?;
+    for (other, list) in around.lists.iter().filter(|(other, _)| *other != key) {
+        choice.add_list(run, &other.stack_ref(), list);
     }
-    add_marks(bucket, run, &mut choice, gone).await?;
     let retained = choice.listed.entries.values().filter(|entry| entry.kind == Kind::Retained);
     for stack in BTreeSet::from_iter(retained.map(|entry| entry.origin().0.to_owned())) {
         choice.add_retained_file(run, &stack, adoptable::read(bucket, &key.sibling(&stack)).await?.as_ref());
     }
     choice.limit(guardrails.max_resources);
-    let graph = Graph::build(choice.listed.nodes(&run.stack))?;
-    let found = at.judge(states?, graph.nodes(), &Default::default(), &Inside::new()).await?;
-    Ok(Some(Survey { found, choice: Some(choice), ..Survey::of(graph) }))
+    let graph = graph(&choice.listed, &lives, run)?;
+    let found = at.judge(around.states.clone(), graph.nodes(), &Default::default(), &Inside::new()).await?;
+    Ok(Survey { found, choice: Some(choice), lives, ..Survey::of(graph) })
+}
+
+/// The first record of a run with this survey, before AWS is asked.
+pub(crate) fn first_record(run: &Run, survey: Survey, now: Millis) -> (RunRecord, Graph) {
+    let mut record = plan::begin(run.clone(), &survey.graph, BTreeMap::new(), Vec::new(), now);
+    survey.choice.into_iter().for_each(|choice| choice.apply(&mut record));
+    plan::keep_leftovers(&mut record, &survey.found.verdict);
+    (record, survey.graph)
 }
 
 /// A misspelt ID would spare nothing.
@@ -76,11 +129,11 @@ fn marks_of(run: &Run, choice: &ebb_core::record::leftovers::Listed, node: &Node
     retained::keys_of(run, node).into_iter().chain(of_key).collect()
 }
 
-async fn add_marks(bucket: &dyn Bucket, run: &Run, choice: &mut Choice, gone: &Gone) -> Result<()> {
+async fn add_marks(bucket: &dyn Bucket, run: &Run, choice: &mut Choice, existing: &retained::Listed, gone: &Gone) -> Result<()> {
     let nodes = choice.listed.nodes(&run.stack);
     let of_node =
         |node: &Node| Vec::from_iter(marks_of(run, &choice.listed, node).into_iter().map(|path| (node.id.clone(), path)));
-    let paths: Vec<(String, String)> = nodes.iter().flat_map(of_node).collect();
+    let paths: Vec<(String, String)> = nodes.iter().flat_map(of_node).filter(|(_, path)| existing.may_have(path)).collect();
     let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
     for ((id, path), holders) in paths.iter().zip(try_at_once(reads).await?) {
         choice.add_mark(run, id, path, &holders, gone);
@@ -112,6 +165,31 @@ pub(crate) fn keep_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &Nam
     for node in nodes.iter().filter(|node| node.row.resource_type == LOG_GROUP).filter(is_named) {
         verdict.needed.entry(node.id.clone()).or_insert_with(|| Need::Retain("a state retains or uses it".to_owned()));
     }
+}
+
+/// Keeps what a rollback journal names. The deployment that wrote it has not ended well, so the entry stays in the list.
+pub(crate) async fn keep_for_journals(
+    at: Neighbourhood<'_>,
+    verdict: &mut Verdict,
+    claims: &Claims,
+    journals: &[String],
+) -> Result<()> {
+    let reads: Vec<_> = journals.iter().map(|path| at.bucket.get(path)).collect();
+    for (path, journal) in journals.iter().zip(at_once(reads).await) {
+        let journal = match journal {
+            // Under another prefix, Ebb may be allowed to read only the states.
+            Err(error) if error.kind == BucketErrorKind::Denied && !path.starts_with(&format!("{}/", at.run.prefix)) => continue,
+            journal => journal?,
+        };
+        let named = journal.map(|journal| claims.search(&String::from_utf8_lossy(&journal.body)).shared).unwrap_or_default();
+        for id in named.into_keys() {
+            verdict
+                .needed
+                .entry(id)
+                .or_insert_with(|| Need::Retain(text::display(&format!("the failed deployment in {path} names it"))));
+        }
+    }
+    Ok(())
 }
 
 /// The answer of the check for a stack without leftovers, with `ifExists`.

@@ -10,12 +10,13 @@ use ebb_core::lock::FenceView;
 use ebb_core::record::leftovers::NamedLogs;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::note_facts;
+use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::plan;
-use ebb_core::teardown::plan::{PlanContext, disposition};
+use ebb_core::teardown::plan::PlanContext;
 use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_core::{
-    Bucket, Code, CriticalPath, FailState, Graph, Millis, Node, ResourceRecord, Result, Run, RunError, RunRecord, RunResult,
-    StackKey, Status,
+    Bucket, Code, CriticalPath, FailState, Graph, Millis, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, StackKey,
+    Status,
 };
 use ebb_finalizer::{finish, finish_planned, mark_removed};
 use ebb_runtime::Failure;
@@ -23,12 +24,13 @@ use ebb_store::if_unchanged::ChangeError;
 use ebb_store::kept_file::check_kept;
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
-use ebb_store::{at_once, lock, retained};
+use ebb_store::{at_once, lock, retained, saved_rows};
 
 use crate::bucket_key::BucketKey;
-use crate::neighbours::Inside;
+use crate::neighbours::{Inside, Neighbourhood};
+use crate::source::{self, Source};
 use crate::survey::{Survey, survey_without};
-use crate::{Deps, extended_rights, foresee, holders, leftovers, needed_by, needed_keys, only_leftovers, outside_needs};
+use crate::{Deps, extended_rights, foresee, holders, leftovers, needed_by, needed_keys, outside_needs};
 
 /// What a warm container keeps of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -161,7 +163,7 @@ impl Planner<'_> {
         if record.step > request.step {
             return self.answer_of(&record, files);
         }
-        let graph = self.graph(&record, files)?;
+        let graph = self.source().graph(&record, files)?;
         let gone = Gone::among(&request.results, record.step);
         if !gone.is_empty() && !record.has_begun() {
             holders::remove(self.bucket, &record, &graph, &gone).await?;
@@ -180,9 +182,8 @@ impl Planner<'_> {
             self.judge_neighbours(&mut record, &graph, &critical_path).await?;
             next = plan::advance(record, &graph, &critical_path, &results, context);
         }
-        if !had_begun || outside_needs::count(&next) > marked {
-            self.write_what_stays(&next, &graph).await?;
-        }
+        let has_changed = !had_begun || outside_needs::count(&next) > marked;
+        Box::pin(self.source().write_what_stays(self.at(), &mut next, &graph, files, has_changed)).await?;
         retained::end_requests(self.bucket, &next, &graph).await?;
         set_digests(&mut next, files);
         self.carry_out(next, Some(&etag), planned_step, request, files).await
@@ -220,20 +221,12 @@ impl Planner<'_> {
         self.answer_of(&next, files)
     }
 
-    /// Tells later teardowns what they must not delete, before the plan `next` takes effect.
-    async fn write_what_stays(&self, next: &RunRecord, graph: &Graph) -> Result<()> {
-        if next.takes_effect() && self.is_of_leftovers() {
-            ebb_store::adoptable::take_out(self.bucket, &*self.deps.services.clock, next).await?;
-        } else if next.takes_effect() {
-            let outside = outside_needs::write(self.deps.neighbourhood(self.bucket, self.run), next, graph);
-            let keys = needed_keys::write(self.bucket, next, graph);
-            tokio::try_join!(keys, retained::write(self.bucket, next, graph), outside)?;
-        }
-        Ok(())
+    fn source(&self) -> Source {
+        Source::of(self.run)
     }
 
-    fn is_of_leftovers(&self) -> bool {
-        self.run.options.only_leftovers.is_some()
+    fn at(&self) -> Neighbourhood<'_> {
+        self.deps.neighbourhood(self.bucket, self.run)
     }
 
     /// Ends a run whose last plan is recorded. Reads the record and the locks again.
@@ -315,7 +308,7 @@ impl Planner<'_> {
         let (mut record, graph) = match surveyed {
             Ok(Some(mut survey)) => {
                 logs_of_others = std::mem::take(&mut survey.found.log_groups);
-                needed.extend(survey.needed.keys().cloned());
+                needed.extend(survey.marks.needed.keys().chain(survey.marks.occupied.keys()).cloned());
                 self.first_record(survey, files)
             }
             Err(run_error) if run_error.run_result == RunResult::Error => return Err(run_error),
@@ -329,8 +322,9 @@ impl Planner<'_> {
         let now = self.deps.services.clock.now();
         let context = PlanContext { now, segment: request.segment, paused: self.deps.guardrails.paused };
         let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
-        let (bucket_key, askable) =
-            tokio::try_join!(BucketKey::read(self.bucket, &graph), needed_keys::keep(self.bucket, &mut record, &graph, &gone))?;
+        let of_orphans = orphan_key_holders(self.run, source::states(files).into_iter());
+        let keys = needed_keys::keep(self.bucket, &mut record, &graph, &gone, of_orphans);
+        let (bucket_key, askable) = tokio::try_join!(BucketKey::read(self.bucket, &graph), keys)?;
         match again {
             None => holders::ask(self.bucket, &mut record, &graph, &[askable, needed].concat()).await?,
             Some(Again { earlier: &RunRecord { step, wave, segment, events, started_at, .. }, .. }) => {
@@ -343,7 +337,7 @@ impl Planner<'_> {
         foresee::note(at, &mut record, &graph, files, &gone).await?;
         extended_rights::foresee(&mut record, &graph, self.deps).await?;
         record = plan::advance(record, &graph, &critical_path, &[], context);
-        self.write_what_stays(&record, &graph).await?;
+        Box::pin(self.source().write_what_stays(at, &mut record, &graph, files, true)).await?;
         set_digests(&mut record, files);
         self.carry_out(record, again.map(|again| again.etag), again.map_or(0, |again| again.earlier.step), request, files).await
     }
@@ -363,6 +357,7 @@ impl Planner<'_> {
         // These warnings are first, because the execution's output shows only the first ones.
         record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.warnings));
         record.remains = survey.remains;
+        (record.traces.marked, files.lives) = (survey.marks.marked, survey.lives);
         record.exports = survey.exports;
         record.deployment = deployment;
         record.planned_state = planned_state;
@@ -426,16 +421,7 @@ impl Planner<'_> {
         for warning in warnings {
             tracing::warn!(run = %record.run.run_id, %warning, "state");
         }
-        Ok(())
-    }
-
-    fn graph(&self, record: &RunRecord, files: &Files) -> Result<Graph> {
-        if self.is_of_leftovers() {
-            return Graph::build(record.traces.listed.nodes(&self.run.stack));
-        }
-        let mut nodes = Node::all(files.all().map(|file| (file.key.stack.as_str(), &file.doc)));
-        disposition::restore(&mut nodes, record);
-        Graph::build(nodes)
+        saved_rows::read(self.bucket, &self.run.key(), record.traces.listed.entries.values(), &mut files.lives).await
     }
 
     /// The answer for the record's step. It depends only on the record and its states, so a repeated call returns the same.
@@ -443,12 +429,9 @@ impl Planner<'_> {
         let mut answer = blank(record.answer.next, record.step);
         answer.seconds = (answer.next == PlanNext::Wait).then_some(record.answer.seconds.max(1));
         if answer.next == PlanNext::Wave {
-            let graph = self.graph(record, files)?;
+            let graph = self.source().graph(record, files)?;
             (answer.wave, answer.tasks) = (Some(record.wave), plan::tasks(record, &graph, &CriticalPath::of(&graph)));
-            match self.is_of_leftovers() {
-                true => only_leftovers::ask_for_holders(&mut answer.tasks, record, &graph),
-                false => holders::add_marks(&mut answer.tasks, self.run, &graph),
-            }
+            self.source().add_marks(&mut answer.tasks, record, &graph);
         }
         // The positions are right only if `files` match the record.
         for task in &mut answer.tasks {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::state::{RegionNote, is_read_only, size};
+use ebb_core::record::leftovers::Lives;
 use ebb_core::record::mark::Gone;
 use ebb_core::record::{Exports, Remains};
 use ebb_core::stays::leftovers::Choice;
@@ -40,13 +41,14 @@ pub(crate) struct Survey {
     pub(crate) exports: Exports,
     pub(crate) found: Found,
     pub(crate) inside: Inside,
-    /// What the retained resources of earlier teardowns need.
-    pub(crate) needed: disposition::Marks,
+    /// What the marks of earlier teardowns say.
+    pub(crate) marks: retained::Spared,
     pub(crate) remains: Remains,
     /// What the stacks record and the run leaves alone.
     pub(crate) warnings: Vec<String>,
     /// For a run with `onlyLeftovers`, which has no files.
     pub(crate) choice: Option<Choice>,
+    pub(crate) lives: Lives,
 }
 
 impl Survey {
@@ -60,10 +62,11 @@ impl Survey {
             exports: Exports::default(),
             found: Found::default(),
             inside: Inside::new(),
-            needed: disposition::Marks::new(),
+            marks: retained::Spared::default(),
             remains: Remains::default(),
             warnings: Vec::new(),
             choice: None,
+            lives: Lives::default(),
         }
     }
 }
@@ -91,8 +94,9 @@ pub(crate) async fn survey_without(
     let (survey, states) = tokio::join!(tree_without(at, guardrails, region_given, gone), at.states());
     let Some(mut survey) = survey? else { return Ok(None) };
     survey.found = at.judge(states?, survey.graph.nodes(), &survey.exports, &survey.inside).await?;
-    for (id, why) in &survey.needed {
-        survey.found.verdict.needed.entry(id.clone()).or_insert_with(|| Need::Retain(why.clone()));
+    let occupied = survey.marks.occupied.iter().map(|(id, why)| (id, Need::Hold(why.clone())));
+    for (id, need) in occupied.chain(survey.marks.needed.iter().map(|(id, why)| (id, Need::Retain(why.clone())))) {
+        survey.found.verdict.needed.entry(id.clone()).or_insert(need);
     }
     Ok(Some(survey))
 }
@@ -145,8 +149,9 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let mut nodes = Node::all(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, run, guardrails, files.get(&run.stack).and_then(|file| file.kms_key.as_deref()))?;
     let marks = marks?;
-    let (marks, ()) = tokio::try_join!(marks.spared(bucket, run, &nodes, gone), named_resources::check(bucket, run, &nodes))?;
+    let (mut marks, ()) = tokio::try_join!(marks.spared(bucket, run, &nodes, gone), named_resources::check(bucket, run, &nodes))?;
     disposition::decide_with_requests(&mut nodes, run, &marks.released, &marks.requested);
+    marks.needed = spared.into_iter().chain(marks.needed).collect();
     // A retained nested stack keeps its resources and its state.
     let staying: Vec<Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && node.fate.is_retained()).cloned().collect();
     let is_torn_down = |stack: &str| !staying.iter().any(|row| row.encloses(stack));
@@ -180,10 +185,11 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
         exports,
         found: Found::default(),
         inside,
-        needed: spared.into_iter().chain(marks.needed).collect(),
+        marks,
         remains,
         warnings,
         choice: None,
+        lives: Lives::default(),
     }))
 }
 

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ebb_core::cdkd::state::Origin;
 use ebb_core::ports::blockers::Checked;
 use ebb_core::teardown::{call, effects};
 use ebb_core::tell::payload::DeleteRequest;
@@ -76,7 +77,7 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
         Err(result) => return *result,
     };
     let inventory = StoredInventory::new(bucket.clone(), run, &deps.guardrails);
-    let provider = match deps.providers.provider(run, &key.region, bucket).await {
+    let provider = match deps.providers.provider(run, &key.region, bucket.clone()).await {
         Ok(provider) => provider,
         Err(run_error) => return unavailable(blank, &run_error),
     };
@@ -107,8 +108,9 @@ async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps:
         }
     };
     // Also right before the delete: nothing keeps others from adopting a leftover after its check.
-    if run.options.only_leftovers.is_some() && task.mode != TaskMode::CheckExists && callback_context.is_empty() {
-        let check = leftover::check(&*provider, &resource, &ctx, &deps.guardrails);
+    if row.origin() == Some(Origin::Leftover) && task.mode != TaskMode::CheckExists && callback_context.is_empty() {
+        let check = leftover::Check { provider: &*provider, bucket: &*bucket, ctx: &ctx, guardrails: &deps.guardrails };
+        let check = Box::pin(check.of(&resource));
         if let Some(stays) = with_fence(Arc::new(ReadOnly), check).await {
             return of_preflight(blank, &resource, stays);
         }

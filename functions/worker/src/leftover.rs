@@ -1,13 +1,33 @@
-//! The worker's part of a teardown with `onlyLeftovers`: it takes its resource from the list, and asks AWS who else has it.
+//! The worker's part of a teardown with `onlyLeftovers`: it takes its resource from the list and the saved rows, and asks AWS who
+//! else has it.
 
-use ebb_core::record::leftovers::Bar;
+use ebb_core::cdkd::state::Proof;
+use ebb_core::record::leftovers::{Bar, Entry, List, Lives};
+use ebb_core::stays::leftovers::whole_of;
 use ebb_core::{
-    Bucket, Code, Context, DeleteError, ErrorKind, Guardrails, Preflight, Provider, Resource, Row, Run, Task, TaskMode,
+    Bucket, Code, Context, DeleteError, ErrorKind, Guardrails, Preflight, Provider, Resource, Row, Run, RunError, Task, TaskMode,
     TaskOutcome, TaskResult,
 };
-use ebb_store::leftovers;
+use ebb_store::{leftovers, saved_rows};
 
 use crate::outcome::unavailable;
+
+struct Leftover {
+    entry: Entry,
+    row: Row,
+    /// The leftover that it is a part of.
+    whole: Option<Row>,
+}
+
+/// `None` if the list has no entry with this name in a run.
+async fn find(bucket: &dyn Bucket, run: &Run, name: &str) -> Result<Option<Leftover>, RunError> {
+    let (key, mut lives) = (run.key(), Lives::default());
+    let list: List = leftovers::read(bucket, &key).await?;
+    let Some(entry) = list.entries.iter().find(|entry| entry.name_in_run() == name) else { return Ok(None) };
+    saved_rows::read(bucket, &key, [entry], &mut lives).await?;
+    let whole = whole_of(entry, &list, &lives, run).map(|whole| whole.row_in(&lives));
+    Ok(Some(Leftover { entry: lives.checked(entry), row: entry.row_in(&lives), whole }))
+}
 
 /// The list is read again, because someone may have dismissed the entry, and because the worker can be invoked without the planner.
 pub(crate) async fn read(
@@ -17,15 +37,22 @@ pub(crate) async fn read(
     task: &Task,
     run: &Run,
 ) -> Result<Row, Box<TaskResult>> {
-    let list = leftovers::read(bucket, &run.key()).await.map_err(|error| Box::new(unavailable(blank.clone(), &error.into())))?;
+    let found = find(bucket, run, name).await.map_err(|run_error| Box::new(unavailable(blank.clone(), &run_error)))?;
     let is_of_stack = task.id.split_once('/').is_some_and(|(stack, _)| stack == run.stack);
-    let entry = list.entries.iter().find(|entry| is_of_stack && entry.name_in_run() == name);
     let may_change = !matches!(task.mode, TaskMode::CheckExists | TaskMode::CheckRetained) && task.callback_context.is_empty();
-    let bar = match entry {
+    let bar = match found.filter(|_| is_of_stack) {
         None => Bar::new(Code::RetainedByRequest, "someone has removed it from the list"),
-        Some(entry) => match entry.bar(run).filter(|_| may_change) {
-            None => return Ok(entry.row()),
+        // Without the properties in its row, a provider could take a resource for gone.
+        Some(Leftover { entry, .. }) if !may_change && !entry.can_be_asked() => {
+            Bar::new(Code::MissingAddress, "its row cannot be read")
+        }
+        Some(Leftover { entry, mut row, whole }) => match entry.bar(run).filter(|_| may_change) {
             Some(bar) => bar,
+            None => {
+                // `check` asks for the proof of a part, which may be that of its whole.
+                row.remnant.iter_mut().filter(|_| whole.is_some()).for_each(|remnant| remnant.proof = Proof::NotNeeded);
+                return Ok(row);
+            }
         },
     };
     Err(Box::new(match may_change {
@@ -34,33 +61,84 @@ pub(crate) async fn read(
     }))
 }
 
-/// Why the leftover must not be deleted, or need not. `None` if it is still left over.
-pub(crate) async fn check(
-    provider: &dyn Provider,
-    resource: &Resource,
-    ctx: &Context<'_>,
-    guardrails: &Guardrails,
-) -> Option<Preflight> {
-    let gone = || stays(Bar::new(Code::RecordGone, "it does not exist any more"));
-    if let Err(refusal) = guardrails.check_options(&ctx.run.stack, &ctx.run.options) {
-        return Some(stays(Bar::new(Code::Guardrail, refusal.message)));
+/// What the check of one leftover asks with.
+#[derive(Clone, Copy)]
+pub(crate) struct Check<'a> {
+    pub(crate) provider: &'a dyn Provider,
+    pub(crate) bucket: &'a dyn Bucket,
+    pub(crate) ctx: &'a Context<'a>,
+    pub(crate) guardrails: &'a Guardrails,
+}
+
+impl Check<'_> {
+    /// Why the leftover must not be deleted, or need not. `None` if it is still left over.
+    pub(crate) async fn of(self, resource: &Resource) -> Option<Preflight> {
+        let run = self.ctx.run;
+        if let Err(refusal) = self.guardrails.check_options(&run.stack, &run.options) {
+            return Some(stays(Bar::new(Code::Guardrail, refusal.message)));
+        }
+        let found = match find(self.bucket, run, &resource.logical_id).await {
+            Ok(found) => found,
+            Err(run_error) => return Some(Preflight::Unknown { reason: Code::Unavailable.into(), message: run_error.message }),
+        };
+        let resource_of = |row: &Row| row.to_resource(&run.key(), true).ok();
+        let part = found.and_then(|found| Some((resource_of(&found.row)?, resource_of(found.whole.as_ref()?)?)));
+        match (self.standing(resource).await, part) {
+            // A part often has no ARN, and so no tags of its own.
+            (None | Some(Preflight::Refuses { reason: Code::MissingAddress, .. }), Some((part, whole))) => {
+                self.of_part(&part, &whole).await
+            }
+            (standing, _) => standing,
+        }
     }
-    // If AWS does not say, the next questions do.
-    if provider.exists(resource, ctx).await == Ok(false) {
-        return Some(gone());
+
+    /// A part stays with a whole that someone else has. It needs a proof of its own only if its whole has none.
+    async fn of_part(self, part: &Resource, whole: &Resource) -> Option<Preflight> {
+        let has_proof = match self.standing(whole).await {
+            None => self.prove(whole).await.is_ok(),
+            Some(Preflight::Refuses { reason: Code::RecordGone, .. }) => false,
+            Some(Preflight::Refuses { reason, message }) => {
+                return Some(stays(Bar::new(reason, format!("it belongs to {}: {message}", whole.physical_id))));
+            }
+            unknown => return unknown,
+        };
+        let error = if has_proof { return None } else { self.prove(part).await.err()? };
+        Some(match error.reason.code() {
+            _ if error.kind == ErrorKind::AlreadyGone => gone(),
+            Some(code @ (Code::Changed | Code::CreatedAgain | Code::Unproven)) => stays(Bar::new(code, error.message)),
+            _ => unasked(error),
+        })
     }
-    let standing = match provider.standing(resource, ctx).await {
-        Ok(standing) => standing,
-        Err(error) if error.kind == ErrorKind::AlreadyGone => return Some(gone()),
-        Err(error) => return Some(unasked(error)),
-    };
-    if let Some(claim) = standing.claim {
-        return Some(stays(Bar::new(Code::Shared, claim)));
+
+    async fn prove(self, resource: &Resource) -> Result<(), DeleteError> {
+        if self.ctx.run.confirms(resource) {
+            return Ok(());
+        }
+        let current = self.provider.current(resource, self.ctx).await?;
+        current.check(resource, self.ctx).and_then(|()| current.prove(resource))
     }
-    guardrails
-        .protect_tags
-        .in_aws(&standing.tags)
-        .map(|tag| stays(Bar::new(Code::Guardrail, format!("it has the tag {tag} in AWS, which protects it"))))
+
+    /// Whether it is gone, or someone else has it.
+    async fn standing(self, resource: &Resource) -> Option<Preflight> {
+        // If AWS does not say, the next questions do.
+        if self.provider.exists(resource, self.ctx).await == Ok(false) {
+            return Some(gone());
+        }
+        let standing = match self.provider.standing(resource, self.ctx).await {
+            Ok(standing) => standing,
+            Err(error) if error.kind == ErrorKind::AlreadyGone => return Some(gone()),
+            Err(error) => return Some(unasked(error)),
+        };
+        if let Some(claim) = standing.claim {
+            return Some(stays(Bar::new(Code::Shared, claim)));
+        }
+        let tag = self.guardrails.protect_tags.in_aws(&standing.tags)?;
+        Some(stays(Bar::new(Code::Guardrail, format!("it has the tag {tag} in AWS, which protects it"))))
+    }
+}
+
+fn gone() -> Preflight {
+    stays(Bar::new(Code::RecordGone, "it does not exist any more"))
 }
 
 fn stays(Bar { code, why }: Bar) -> Preflight {

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use ebb_core::record::mark::Gone;
+use ebb_core::record::leftovers::Lives;
+use ebb_core::record::mark::{Gone, Holder};
 use ebb_core::{Bucket, Context, Millis, Preflight, Provider, Row, Run, StackKey, Task, TaskOutcome, TaskResult};
 use ebb_providers::with_fence;
-use ebb_store::marks;
+use ebb_store::{leftovers, marks, saved_rows};
 
 use crate::Deps;
 use crate::blockers::staying;
@@ -68,13 +69,34 @@ async fn gone_holders(paths: &[String], bucket: &dyn Bucket, provider: &dyn Prov
             if gone.is_full() || !ctx.has_time() {
                 return gone;
             }
-            let key = ctx.run.key().sibling(holder.id.split('/').next().unwrap_or_default());
-            let row = holder.to_ask(&key.region).filter(|_| !gone.contains(&holder));
-            let Some(resource) = row.and_then(|row| row.to_resource(&key, true).ok()) else { continue };
-            if matches!(with_fence(Arc::new(ReadOnly), provider.exists(&resource, ctx)).await, Ok(false)) {
+            if !gone.contains(&holder) && is_gone(&holder, bucket, provider, ctx).await {
                 gone.add(&holder);
             }
         }
     }
     gone
+}
+
+async fn is_gone(holder: &Holder, bucket: &dyn Bucket, provider: &dyn Provider, ctx: &Context<'_>) -> bool {
+    let key = ctx.run.key().sibling(holder.id.split('/').next().unwrap_or_default());
+    let Some(mut rows) = listed_rows(holder, bucket, &key.region).await else { return false };
+    if rows.is_empty() {
+        rows.extend(holder.to_ask(&key.region));
+    }
+    for row in &rows {
+        let Ok(resource) = row.to_resource(&key, true) else { return false };
+        if with_fence(Arc::new(ReadOnly), provider.exists(&resource, ctx)).await != Ok(false) {
+            return false;
+        }
+    }
+    !rows.is_empty()
+}
+
+/// The leftovers that a holder stands for. `None` if Ebb cannot read them, or cannot ask AWS about one.
+async fn listed_rows(holder: &Holder, bucket: &dyn Bucket, region: &str) -> Option<Vec<Row>> {
+    let Some(key) = holder.list_to_ask(region) else { return Some(Vec::new()) };
+    let (list, mut lives) = (leftovers::read(bucket, &key).await.ok()?, Lives::default());
+    let entries = holder.entries_among(&key, &list.entries);
+    saved_rows::read(bucket, &key, entries.clone(), &mut lives).await.ok()?;
+    entries.into_iter().map(|entry| lives.checked(entry).can_be_asked().then(|| entry.row_in(&lives))).collect()
 }

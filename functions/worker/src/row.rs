@@ -20,7 +20,10 @@ pub(crate) async fn read(
     run: &Run,
 ) -> Result<Row, Box<TaskResult>> {
     if run.options.only_leftovers.is_some() {
-        return crate::leftover::read(blank, bucket, logical_id, task, run).await;
+        return match LogGroup::row(run, logical_id) {
+            Some(of_deleted_leftover) => Ok(of_deleted_leftover),
+            None => crate::leftover::read(blank, bucket, logical_id, task, run).await,
+        };
     }
     let unread = |run_error: RunError| Box::new(unavailable(blank.clone(), &run_error));
     if let Some(row) = read_part(bucket, key, logical_id, task).await.map_err(unread)? {

@@ -2,7 +2,7 @@
 
 use ebb_core::base::text;
 use ebb_core::graph::fate::Retention;
-use ebb_core::record::leftovers::{Kind, LOG_GROUP, LeftBy, LogFate, Update};
+use ebb_core::record::leftovers::{Kind, LOG_GROUP, LeftBy, LogFate, LogGroup, Update};
 use ebb_core::{Code, RunRecord, RunResult, Status};
 use serde::Serialize;
 
@@ -80,8 +80,17 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
 
 /// Log groups, backups, and what no state recorded. Ebb does not look whether they exist.
 fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
+    let is_deleted = |group: &str| {
+        record
+            .traces
+            .log_deletes
+            .get(&LogGroup::task_id(&record.run, group))
+            .is_some_and(|delete| delete.status == Status::Deleted)
+    };
     let listed = Update::of(record).left.into_iter().filter_map(|entry| {
         let (kind, what) = match entry.kind {
+            // The list has it because it may come back, but the run has not left it.
+            Kind::LogGroup if is_deleted(&entry.physical_id) => return None,
             Kind::LogGroup => ("logGroup", format!("if AWS made this log group, it stays: {}", entry.why)),
             Kind::Backups => ("backups", entry.why),
             Kind::Orphan if entry.unverified || entry.cause == Some(LeftBy::LeftBehind) => ("orphan", entry.why),

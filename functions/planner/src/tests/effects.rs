@@ -86,7 +86,7 @@ async fn delete_retained_is_offered_only_where_it_is_allowed_and_helps() {
         assert_eq!(why(&record, "S/Orders").contains("AllowDeleteRetained"), allowed != "S");
         assert!(
             !why(&record, "S/Role").contains("AllowDeleteRetained")
-                && why(&record, "S/Account").contains("cloudWatchRoleRemovalPolicy")
+                && why(&record, "S/Account").contains("cloudWatchRole: false")
         );
     }
 }

@@ -109,7 +109,7 @@ async fn a_log_group_is_listed_without_a_further_wave_and_a_later_run_deletes_it
         (&output["message"], &output["counts"]["deleted"]),
         (&json!("2 resources deleted; 1 log group deleted"), &json!(2))
     );
-    assert_eq!(fixture.object(LIST), None);
+    assert!(fixture.object(LIST).unwrap().contains("a late log line makes Lambda create it again"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -203,12 +203,12 @@ async fn a_log_retention_keeps_its_group_if_the_list_cannot_be_written_after_its
 
 #[tokio::test(start_paused = true)]
 async fn a_list_that_cannot_be_used_keeps_the_log_groups_but_not_the_stack() {
-    let newer = r#"{"version": 3}"#;
+    let newer = r#"{"version": 4}"#;
     let fixture = with_function();
     fixture.put(LIST, newer);
     let Ended { waves, output } = tear_down(&fixture, "1", json!({"deleteLogs": true}), &[]).await;
     assert_eq!((waves.len(), &output["result"]), (1, &json!("Deleted")));
-    assert!(output["warnings"][0].as_str().unwrap().contains("it has version 3"), "{output}");
+    assert!(output["warnings"][0].as_str().unwrap().contains("it has version 4"), "{output}");
     assert_eq!(fixture.object(LIST).as_deref(), Some(newer));
 }
 

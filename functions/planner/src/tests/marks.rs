@@ -193,3 +193,11 @@ fn a_stored_mark_of_version_2_opens_whole() {
     assert_eq!(mark.holders[0], Holder::lasting("is used by OldData/Orders, which is retained"));
     assert!(mark.holders[1].to_ask(REGION).is_some(), "its hashes still mean the same");
 }
+
+#[test]
+fn a_stored_mark_of_version_3_opens_whole() {
+    let body = include_str!("../../../../tests/released/next/marks/mark-3.json");
+    let mark = Mark::parse("mark.json", body.as_bytes()).unwrap();
+    assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
+    assert!(mark.holders[0].kind.is_choice() && mark.holders[1].is_inside && mark.holders[1].can_be_asked(REGION));
+}

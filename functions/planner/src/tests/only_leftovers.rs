@@ -175,8 +175,12 @@ async fn an_adopted_bucket_stays_with_the_keys_of_all_its_lives_also_after_it_ha
     live_once(&fixture, life(KEYS[1])).await;
     deploy(&fixture, "S", json!({"Files": retained(row("AWS::S3::Bucket", BUCKET, json!({}), &[]))}));
     let state = fixture.object("cdkd/S/us-east-1/state.json");
+    fixture.bucket.memory.written_at(1);
+    assert_eq!(tidy(&fixture, json!({"onlyLeftovers": true})).await.deleted(), ["/aws/lambda/api"]);
+    assert!(listed(&fixture).contains(&format!("{BUCKET} deletionPolicy")), "an older state keeps it, but has not adopted it");
+    fixture.bucket.memory.written_at(fixture.deps.services.clock.now());
     let first = tidy(&fixture, all()).await;
-    assert_eq!(first.deleted(), ["/aws/lambda/api", "S-OrdersA9B65338"]);
+    assert_eq!(first.deleted(), ["S-OrdersA9B65338"]);
     assert_eq!(first.why(BUCKET), "Files of S in us-east-1 records it again");
     assert_eq!(listed(&fixture), KEYS.map(|key| format!("{key} neededByData")));
     assert!(tidy(&fixture, all()).await.waves.is_empty());
@@ -419,4 +423,43 @@ async fn a_leftover_names_the_parameter_that_forbids_its_option() {
         assert!(ended.why(BUCKET).contains("DenyOptions"), "{}", ended.why(BUCKET));
         assert_eq!(ended.why(BUCKET).contains("AllowDeleteRetained"), names_allow_list);
     }
+}
+
+fn rows(fixture: &Fixture) -> Vec<String> {
+    fixture.everything().into_iter().map(|(key, _)| key).filter(|key| key.starts_with("ebb/rows/")).collect()
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_row_is_saved_whole_and_goes_with_its_entry() {
+    let fixture = fixture();
+    live_once(&fixture, life(KEYS[0])).await;
+    let [path] = &rows(&fixture)[..] else { panic!("{:?}", rows(&fixture)) };
+    let saved = |name: &str| serde_json::from_str::<Value>(&fixture.object(path).unwrap()).unwrap()["resources"][name].clone();
+    assert_eq!((saved("S/Orders"), saved("S/Fn")), (life(KEYS[0])["Orders"].clone(), Value::Null));
+    tidy_with(&fixture, "S", all(), Aws { claimed: &[BUCKET], ..Aws::default() }, |_| {}).await;
+    assert_eq!((saved("S/Files"), saved("S/Orders")), (life(KEYS[0])["Files"].clone(), Value::Null));
+    tidy(&fixture, all()).await;
+    assert_eq!(rows(&fixture), [""; 0]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stored_life_of_version_1_opens_and_a_newer_one_keeps_its_leftovers() {
+    let stored = include_str!("../../../../tests/released/next/rows/life-1.json");
+    for (body, expected) in [(stored.to_owned(), 4), (stored.replace(r#""ebbRowsVersion": 1"#, r#""ebbRowsVersion": 2"#), 1)] {
+        let fixture = fixture();
+        live_once(&fixture, life(KEYS[0])).await;
+        fixture.put(&rows(&fixture)[0], &body);
+        assert_eq!(tidy(&fixture, all()).await.deleted().len(), expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_long_list_goes_in_parts_and_its_key_goes_last() {
+    let mut fixture = fixture();
+    live_once(&fixture, life(KEYS[0])).await;
+    fixture.restart(&[("EBB_ALLOW_DELETE_RETAINED", "*"), ("EBB_MAX_RESOURCES", "3")]);
+    let first = tidy(&fixture, all()).await;
+    assert_eq!(first.deleted(), ["/aws/lambda/api", "S-OrdersA9B65338", BUCKET]);
+    assert!(first.why(KEYS[0]).contains("MaxResources"), "{}", first.why(KEYS[0]));
+    assert_eq!(tidy(&fixture, all()).await.deleted(), [KEYS[0]]);
 }

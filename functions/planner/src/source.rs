@@ -1,0 +1,101 @@
+//! What a run deletes: the resources in the states of its stack, or those in its list of leftovers. The planner chooses once, and
+//! all other steps are the same for both.
+
+use std::collections::BTreeMap;
+
+use ebb_core::stays::leftovers::{self, copy_holders, rows_to_save};
+use ebb_core::stays::rule::orphan_key_holders;
+use ebb_core::teardown::plan::disposition;
+use ebb_core::{Graph, Node, Result, Run, RunRecord, StateDoc, Task};
+use ebb_store::reconcile::Files;
+use ebb_store::{adoptable, retained, saved_rows};
+
+use crate::neighbours::Neighbourhood;
+use crate::{holders, needed_keys, only_leftovers, outside_needs};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Source {
+    States,
+    Leftovers,
+}
+
+/// The states of a run, by stack.
+pub(crate) fn states(files: &Files) -> BTreeMap<&str, &StateDoc> {
+    files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect()
+}
+
+impl Source {
+    pub(crate) fn of(run: &Run) -> Source {
+        if run.options.only_leftovers.is_some() { Source::Leftovers } else { Source::States }
+    }
+
+    /// The graph of the resources that the run has not deleted yet. `files` must match the record.
+    pub(crate) fn graph(self, record: &RunRecord, files: &Files) -> Result<Graph> {
+        match self {
+            Source::Leftovers => leftovers::graph(&record.traces.listed, &files.lives, &record.run),
+            Source::States => {
+                let mut nodes = Node::all(states(files));
+                disposition::restore(&mut nodes, record);
+                Graph::build(nodes)
+            }
+        }
+    }
+
+    /// Tells the tasks that ask for retained resources where the holders of their marks are.
+    pub(crate) fn add_marks(self, tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
+        match self {
+            Source::Leftovers => only_leftovers::ask_for_holders(tasks, record, graph),
+            Source::States => holders::add_marks(tasks, &record.run, graph),
+        }
+    }
+
+    /// Tells later runs what they must not delete, and saves the rows of what stays, before the plan `next` takes effect.
+    /// `has_changed` says whether this is the first such plan, or whether a neighbour has come since.
+    pub(crate) async fn write_what_stays(
+        self,
+        at: Neighbourhood<'_>,
+        next: &mut RunRecord,
+        graph: &Graph,
+        files: &Files,
+        has_changed: bool,
+    ) -> Result<()> {
+        if !next.takes_effect() {
+            return Ok(());
+        }
+        let (bucket, states) = (at.bucket, states(files));
+        let rows = rows_to_save(next, graph, &states);
+        if !has_changed && rows.is_empty() {
+            return Ok(());
+        }
+        let record = &*next;
+        let marks = async {
+            match self {
+                Source::Leftovers => {
+                    needed_keys::add(bucket, copy_holders(record, graph)).await?;
+                    needed_keys::follow_aliases(bucket, record, graph).await?;
+                    retained::write_requests(bucket, record, graph).await?;
+                    adoptable::take_out(bucket, at.clock, record).await
+                }
+                Source::States => {
+                    // The mark of a key that stays for an orphan copies these holders.
+                    needed_keys::add(bucket, orphan_key_holders(at.run, states.iter().map(|(stack, doc)| (*stack, *doc))))
+                        .await?;
+                    tokio::try_join!(needed_keys::write(bucket, record, graph), retained::write(bucket, record, graph)).map(drop)
+                }
+            }
+        };
+        let key = at.run.key();
+        let save = saved_rows::save(bucket, &key, &at.run.run_id, &rows);
+        let (is_saved, outside, ()) = tokio::try_join!(save, outside_needs::write(at, record, graph), marks)?;
+        next.traces.saved_rows.extend(rows.names().map(|name| (name.to_owned(), is_saved)));
+        for (id, path) in outside {
+            next.traces.marks.entry(id).or_default().insert(path);
+        }
+        let warning =
+            format!("Ebb may not write {}, so it will never delete what this run leaves", key.saved_rows(&at.run.run_id));
+        if !is_saved && !next.warnings.contains(&warning) {
+            next.warnings.push(warning);
+        }
+        Ok(())
+    }
+}
