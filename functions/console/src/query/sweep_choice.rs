@@ -22,8 +22,8 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
     let reads: Vec<_> = (0..sweep.locations.len()).map(|n| read(&sweep, n, &others, deps)).collect();
     let found: Vec<Option<Found>> = at_once(reads).await;
     // The sweep may not have cut its selections to `totalLimit` yet.
-    let chosen = Vec::from_iter(found.iter().map(|one| one.as_ref().map_or(0, |one| one.selection.chosen.len())));
-    let shares = sweep.shares(&chosen);
+    let demands = found.iter().map(|one| one.as_ref().map(|one| sweep.demand(&one.selection)).unwrap_or_default());
+    let shares = sweep.shares_within(&Vec::from_iter(demands), deps.guardrails.max_stacks);
     if !sweep.dry_run && deps.guardrails.check_sweep(shares.iter().sum()).is_err() {
         return Ok(SweepChoice::default());
     }

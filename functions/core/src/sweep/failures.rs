@@ -95,7 +95,7 @@ fn has_failed(row: &Row) -> bool {
 }
 
 /// Marks, neighbours or AWS have kept all its leftovers, and may do so every night.
-fn was_in_vain(row: &Row) -> bool {
+pub(super) fn was_in_vain(row: &Row) -> bool {
     let of_leftovers = row.result.as_ref().filter(|result| result.result == RunResult::LeftoversDeleted);
     of_leftovers.is_some_and(|result| result.counts.is_none_or(|counts| counts.deleted == 0))
 }

@@ -2,20 +2,23 @@
 //! those of the entries.
 
 use super::excluded::{Excluded, ExclusionReason};
+use super::failures::Failures;
 use super::select::pick;
 use super::terms::selection_in_words;
 use super::tree::Facts;
-use super::{Location, Select, Sweep, Tree};
+use super::{Location, Select, Selection, Sweep, Tree};
 use crate::base::page::count;
 use crate::base::text;
 use crate::record::leftovers::{Entry, Kind};
 use crate::request::OnlyLeftovers;
 use crate::request::input::require;
 use crate::stays::leftovers::Choice;
-use crate::{Millis, Options, Result, StackRef};
+use crate::{Millis, Options, Result, Run, StackRef};
 
 /// How many resources with data a line of the plan names.
 const NAMED: usize = 5;
+/// A little less than a week, so that a weekly schedule does not miss it by seconds.
+const ASK_AGAIN: Millis = 156 * 3_600_000;
 
 impl Sweep {
     pub fn is_of_leftovers(&self) -> bool {
@@ -49,17 +52,64 @@ pub fn tree(StackRef { stack, region }: &StackRef, entries: Result<&[Entry]>) ->
         deployed_at: entries.iter().map(|entry| entry.left_at).min(),
         owners: entries.iter().max_by_key(|entry| entry.left_at).and_then(|entry| entry.owner.clone()).into_iter().collect(),
         resources: entries.len(),
+        is_list: true,
         ..Facts::default()
     };
     Tree { facts: entries.map(facts), written: Default::default(), ..Tree::named(stack, region) }
 }
 
-/// By name, region and exclusion.
+/// By name, region and exclusion. The list of a nested stack also goes by the name of its root.
 pub fn pick_lists(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Excluded>) {
-    let (picked, mut excluded) = pick(trees, &Select { older_than: None, deployed_before: None, ..select.clone() }, now);
-    // No sweep takes the list of a nested stack that was torn down by itself, and that is no fault.
-    excluded.iter_mut().filter(|one| one.stack.contains('~')).for_each(|one| one.problem = None);
-    (picked, excluded)
+    pick(trees, &Select { older_than: None, deployed_before: None, ..select.clone() }, now)
+}
+
+/// Whether a sweep asks AWS about a list of which nothing can go. Someone may have deleted an entry, or what holds it, by hand.
+/// A list that only the options keep waits a week for the first time, and one that is too young is not asked about.
+#[doc(hidden)]
+pub fn is_time_to_ask(run: &Run, tree: &Tree, choice: &Choice, failures: &Failures) -> bool {
+    let Some(left_at) = choice.listed.entries.values().map(|entry| entry.left_at).min() else { return false };
+    let last = failures.last(tree).max((!choice.has_any()).then_some(left_at));
+    run.options.only_leftovers.is_some_and(|only| only.takes(left_at))
+        && last.is_none_or(|at| run.timestamp.saturating_sub(at) >= ASK_AGAIN)
+}
+
+/// Why a list is not chosen whose entries are due, but needed.
+#[doc(hidden)]
+pub fn all_needed(tree: &Tree) -> Excluded {
+    Excluded::why(
+        tree,
+        ExclusionReason::NotDue,
+        "none of its leftovers may go: a state or another leftover needs those that are due",
+    )
+}
+
+/// What a sweep has chosen in one location.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Demand {
+    pub chosen: usize,
+    /// Those of the chosen lists of which nothing can go.
+    pub idle: usize,
+}
+
+impl Sweep {
+    #[doc(hidden)]
+    pub fn demand(&self, selection: &Selection) -> Demand {
+        let idle = selection.chosen.iter().filter(|chosen| self.is_of_leftovers() && chosen.forecast.resources == 0);
+        Demand { chosen: selection.chosen.len(), idle: idle.count() }
+    }
+
+    /// Like [`Sweep::shares`]. Idle lists only get the room that `max_stacks` and `totalLimit` leave, so they never refuse a sweep.
+    #[doc(hidden)]
+    pub fn shares_within(&self, demands: &[Demand], max_stacks: usize) -> Vec<usize> {
+        let mut shares = self.shares(&Vec::from_iter(demands.iter().map(|demand| demand.chosen.saturating_sub(demand.idle))));
+        let mut room = self.total_limit.map_or(max_stacks, |limit| limit.min(max_stacks)).saturating_sub(shares.iter().sum());
+        for (share, demand) in shares.iter_mut().zip(demands) {
+            let more = demand.idle.min(room);
+            (*share, room) = (*share + more, room - more);
+        }
+        shares
+    }
 }
 
 /// Why a list is not chosen, if nothing of it may go.
@@ -71,8 +121,14 @@ pub fn nothing_due(tree: &Tree, choice: &Choice) -> Option<Excluded> {
 
 /// The first entries with data that may go, and how many more there are.
 pub fn lost_data(choice: &Choice) -> Vec<String> {
-    let free = choice.listed.entries.iter().filter(|(id, _)| !choice.bars.contains_key(*id)).map(|(_, entry)| entry);
-    let with_data = free.filter(|entry| entry.kind != Kind::LogGroup && ebb_types::can_hold_data(&entry.resource_type));
+    let free = choice.listed.entries.iter().filter(|(id, _)| !choice.bars.contains_key(*id));
+    with_data(free.map(|(_, entry)| entry))
+}
+
+/// The same for entries that go.
+#[doc(hidden)]
+pub fn with_data<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
+    let with_data = entries.filter(|entry| entry.kind != Kind::LogGroup && ebb_types::can_hold_data(&entry.resource_type));
     let mut names = Vec::from_iter(with_data.map(|entry| text::brief(&entry.physical_id, 80)));
     let more = names.len().saturating_sub(NAMED);
     names.truncate(NAMED);

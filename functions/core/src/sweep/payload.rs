@@ -52,6 +52,9 @@ pub struct Selected {
     pub location: usize,
     pub bucket_location: Option<BucketLocation>,
     pub chosen: usize,
+    /// Those of the chosen lists of leftovers of which nothing can go.
+    #[serde(skip_serializing_if = "crate::base::json::is_default")]
+    pub idle: usize,
     pub excluded: usize,
     pub groups: usize,
     /// Whether it is an account of the sweep's list that does not have cdkd's default bucket. It has nothing to do.

@@ -153,7 +153,7 @@ fn unmet_condition(tree: &Tree, select: &Select, named: bool, excluded: bool, no
     if let Some(why) = &tree.reads.withheld {
         return Some(Excluded::unreadable(tree, why));
     }
-    if facts.nested || tree.stack.contains('~') {
+    if facts.nested || tree.stack.contains('~') && !facts.is_list {
         let why = "it is nested in another stack, whose state does not exist. Tear it down by its own name";
         return Some(Candidate { tree, facts, now }.left_for(select, &RunResult::NestedChild.because(why)));
     }
@@ -249,7 +249,9 @@ pub(super) fn settle_links(
     let kept: Vec<Edge> = all.into_iter().filter(|edge| strong.contains(edge) || !in_one(edge)).chain(common).collect();
 
     let nodes: Vec<usize> = forecasts.keys().copied().collect();
-    let in_order = order::sorted(&nodes, &kept, |n| (earlier.failures.last(&trees[n]), trees[n].deployed_at(), n));
+    // Lists that are only asked about take the room that is left.
+    let is_idle = |n: usize| sweep.is_of_leftovers() && forecasts.get(&n).is_some_and(|forecast| forecast.resources == 0);
+    let in_order = order::sorted(&nodes, &kept, |n| (is_idle(n), earlier.failures.last(&trees[n]), trees[n].deployed_at(), n));
     let position: BTreeMap<usize, usize> = in_order.iter().enumerate().map(|(at, n)| (*n, at)).collect();
     let after = |n: usize| {
         let consumers = kept.iter().filter(move |(_, b)| *b == n).filter_map(|(a, _)| position.get(a).copied());

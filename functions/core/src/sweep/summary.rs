@@ -122,6 +122,9 @@ pub struct Counts {
     pub chosen: usize,
     /// Deleted.
     pub deleted: usize,
+    /// Lists of leftovers that were checked, and of which nothing could go.
+    #[serde(skip_serializing_if = "crate::base::json::is_default")]
+    pub unchanged: usize,
     /// Planned by a dry run.
     pub planned: usize,
     /// Their teardown failed, was refused or stopped.
@@ -285,6 +288,7 @@ impl Counts {
             match (&row.status, &row.result) {
                 (Status::Blocked, _) => counts.blocked += 1,
                 (Status::Ended, Some(result)) if result.result == RunResult::DryRun => counts.planned += 1,
+                (Status::Ended, _) if super::failures::was_in_vain(row) => counts.unchanged += 1,
                 (Status::Ended, Some(result)) if result.is_gone() => counts.deleted += 1,
                 (Status::Ended, Some(result)) if result.is_spared() => counts.spared += 1,
                 (Status::Ended, _) => counts.failed += 1,
@@ -292,7 +296,8 @@ impl Counts {
             }
         }
         // These include the stacks of a group without a record. It was not started, or its record is lost.
-        counts.waiting = chosen.saturating_sub(counts.blocked + counts.planned + counts.deleted + counts.failed + counts.spared);
+        counts.waiting = chosen
+            .saturating_sub(counts.blocked + counts.planned + counts.deleted + counts.unchanged + counts.failed + counts.spared);
         counts
     }
 

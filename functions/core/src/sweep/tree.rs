@@ -43,6 +43,8 @@ pub struct Facts {
     /// Whether it has outputs, which other stacks may import.
     pub exports: bool,
     pub resources: usize,
+    /// Whether it is no state, but a list of leftovers.
+    pub is_list: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -79,6 +81,7 @@ impl ListedState {
         let prefix = if stack.contains('~') { format!("{}/", text::brief(&stack, 255)) } else { String::new() };
         let tags = StackTags::of(summary, &prefix);
         let facts = Facts {
+            is_list: false,
             nested: summary.nested,
             termination_protection: summary.termination_protection,
             last_modified: summary.last_modified,

@@ -194,7 +194,9 @@ impl Detail {
                 (counts.left(), counts.deleted + counts.retained + counts.left(), "resources")
             }
             Subject::Teardown(_) => (0, 0, ""),
-            Subject::Sweep(sweep) => (sweep.counts.chosen.saturating_sub(sweep.counts.deleted), sweep.counts.chosen, "stacks"),
+            Subject::Sweep(sweep) => {
+                (sweep.counts.chosen.saturating_sub(sweep.counts.deleted + sweep.counts.unchanged), sweep.counts.chosen, "stacks")
+            }
         };
         let problems = if let Subject::Sweep(sweep) = &self.subject { sweep.counts.problems } else { 0 };
         match (self.result, self.result.outcome()) {

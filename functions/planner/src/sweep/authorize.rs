@@ -3,6 +3,7 @@
 use ebb_core::base::text;
 use ebb_core::request::MAX_STACKS;
 use ebb_core::request::command::Ebb;
+use ebb_core::sweep::leftovers::Demand;
 use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
 use ebb_core::sweep::request::refuse_overlap;
 use ebb_core::sweep::{Chosen, Selection, Sweep, SweepRequest};
@@ -69,7 +70,8 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
             location.bucket_location.clone_from(&selected.bucket_location);
         }
     }
-    let shares = sweep.shares(&request.selected.iter().map(|selected| selected.chosen).collect::<Vec<_>>());
+    let demands = Vec::from_iter(request.selected.iter().map(|&Selected { chosen, idle, .. }| Demand { chosen, idle }));
+    let shares = sweep.shares_within(&demands, deps.guardrails.max_stacks);
     let chosen = shares.iter().sum();
     let allowed = match deps.guardrails.check_sweep(chosen) {
         // A person needs the report of a dry run most when it chooses too much.

@@ -30,7 +30,15 @@ pub(crate) async fn choose(request: &SelectRequest, deps: &Deps) -> Result<Selec
             let (chosen, excluded) = (selection.chosen.len(), selection.excluded.len());
             tracing::info!(sweep = %sweep.sweep_id, location, account = %bucket_location.account, chosen, excluded, "stacks chosen");
             let (location, bucket_location, groups) = (*location, Some(bucket_location), selection.groups());
-            Ok(Selected { location, bucket_location, chosen, excluded, groups, ..Selected::default() })
+            Ok(Selected {
+                location,
+                bucket_location,
+                chosen,
+                idle: sweep.demand(&selection).idle,
+                excluded,
+                groups,
+                ..Selected::default()
+            })
         }
         Err(run_error) if run_error.run_result == RunResult::Error => Err(run_error.into()),
         Err(run_error) if sweep.has_nothing_to_do(location_of(sweep, *location)?, &run_error) => {
@@ -51,6 +59,9 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation,
     let key = sweep.selection_key(n);
     if let Some((selection, _)) = within(FIRST_CALLS, read(&*bucket, sweep, &key, compat::selection)).await? {
         return Ok((bucket_location, selection));
+    }
+    if sweep.is_of_leftovers() && !sweep.dry_run {
+        Box::pin(super::leftovers::end_adopted(sweep, n, &bucket_location, &*bucket, deps)).await?;
     }
     let selection = select(sweep, n, &bucket_location, &*bucket, deps).await?;
     match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &selection, None).await {

@@ -38,8 +38,9 @@ impl Forecaster<'_> {
         let locations = sweep.locations.iter().enumerate().filter(|(_, location)| wanted(location));
         let choices: Vec<_> = locations.map(|(n, location)| choice(sweep, n, location, deps)).collect();
         let mut choices = at_once(choices).await;
-        let chosen = choices.iter().map(|choice| choice.selection.as_ref().map_or(0, |selection| selection.chosen.len()));
-        let shares = sweep.shares(&chosen.collect::<Vec<_>>());
+        let demands =
+            choices.iter().map(|choice| choice.selection.as_ref().map(|selection| sweep.demand(selection)).unwrap_or_default());
+        let shares = sweep.shares_within(&Vec::from_iter(demands), self.guardrails.max_stacks);
         for (choice, share) in choices.iter_mut().zip(&shares) {
             choice.selection.iter_mut().for_each(|selection| selection.cut(*share));
         }

@@ -1,22 +1,50 @@
-//! Chooses the lists of a sweep with `onlyLeftovers`: those of which an entry may go, as far as the lists tell. Marks, neighbours and
-//! AWS are asked by each teardown.
+//! Chooses the lists of a sweep with `onlyLeftovers`: those of which an entry may go, as far as the bucket tells. It asks that with
+//! the code of a teardown. Only AWS is left to each teardown.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::record::leftovers::{Entry, Kind, List};
+use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::Choice;
-use ebb_core::sweep::leftovers::{lost_data, nothing_due, pick_lists, tree};
+use ebb_core::sweep::leftovers::{all_needed, is_time_to_ask, nothing_due, pick_lists, tree, with_data};
 use ebb_core::sweep::select::{Earlier, Forecast, Judged, settle_claims};
-use ebb_core::sweep::{BucketLocation, Selection, Sweep};
-use ebb_core::{Bucket, CriticalPath, Graph, Result, Run, RunError, StackRef};
+use ebb_core::sweep::{BucketLocation, Selection, Sweep, Tree};
+use ebb_core::teardown::plan::leftovers_that_may_go;
+use ebb_core::{Bucket, CriticalPath, Graph, Result, Run, RunError, RunRecord, StackRef};
 use ebb_store::at_once;
-use ebb_store::leftovers::{check_stack, unusable};
+use ebb_store::leftovers::{self, check_stack, unusable};
 use ebb_store::still_left::StillLeft;
+use tokio::sync::OnceCell;
 
 use super::problems::Problems;
+use super::read_once::ReadOnce;
 use super::{location_of, run_of};
 use crate::Deps;
+use crate::only_leftovers::{Around, first_record, survey_of};
 use crate::retry::retry_transient;
+
+/// The lists of one location.
+struct Lists<'a> {
+    sweep: &'a Sweep,
+    n: usize,
+    found: &'a BucketLocation,
+    bucket: &'a dyn Bucket,
+    deps: &'a Deps,
+    around: OnceCell<Around>,
+}
+
+struct Listed {
+    stack: StackRef,
+    list: Result<List>,
+    /// The open entries that no state records again, and that AWS is not deleting already.
+    still_left: Vec<Entry>,
+}
+
+/// What the teardown of a list would delete, as far as the bucket tells.
+struct Outlook {
+    going: Vec<Entry>,
+    forecast: Forecast,
+}
 
 pub(super) async fn select(
     sweep: &Sweep,
@@ -27,28 +55,35 @@ pub(super) async fn select(
     deps: &Deps,
 ) -> Result<Selection> {
     let (location, guardrails) = (location_of(sweep, n)?, &deps.guardrails);
-    let lists = retry_transient(&*deps.services.clock, || open_lists(bucket, &location.prefix, deps)).await?;
-    let trees =
-        lists.iter().map(|(stack, list)| tree(stack, list.as_ref().map(|list| &list.entries[..]).map_err(RunError::clone)));
-    let trees = Vec::from_iter(trees);
+    let lists = Lists { sweep, n, found, bucket: &ReadOnce::of(bucket), deps, around: OnceCell::new() };
+    let mut all = lists.read().await?;
+    all.retain(|listed| listed.list.is_err() || !listed.worth_asking().is_empty());
+    let trees: Vec<Tree> = all.iter().map(Listed::tree).collect();
     let (picked, mut excluded) = pick_lists(&trees, &location.select, sweep.timestamp);
-    let (mut due, mut lost) = (Vec::new(), BTreeMap::new());
+    let mut due = Vec::new();
     for at in picked {
-        let (stack, Ok(list)) = &lists[at] else { continue };
-        let (options, denied_options) = (sweep.options_in(n), guardrails.denied_options.clone());
-        let run = Run { options, denied_options, ..run_of(sweep, location, found, &stack.stack, &stack.region) };
-        let choice = Choice::of(list, &run, guardrails, &guardrails.self_protection(&run.bucket, None));
+        let Ok(mut list) = all[at].list.clone() else { continue };
+        list.entries = all[at].worth_asking();
+        let run = lists.run(&all[at].stack)?;
+        let choice = Choice::of(&list, &run, guardrails, &guardrails.self_protection(&run.bucket, None));
+        let asks = is_time_to_ask(&run, &trees[at], &choice, &earlier.failures);
         match nothing_due(&trees[at], &choice) {
-            Some(why) => excluded.push(why),
-            None => {
-                lost.insert(stack.clone(), lost_data(&choice));
-                due.push((at, run, choice));
-            }
+            Some(why) if !asks => excluded.push(why),
+            _ => due.push((at, run, asks)),
         }
     }
-    let checks: Vec<_> = due.iter().map(|(_, run, choice)| check(run, choice, bucket, deps)).collect();
-    let checks = at_once(checks).await;
-    let verdicts = due.iter().map(|(at, ..)| *at).zip(checks).collect();
+    let outlooks = at_once(Vec::from_iter(due.iter().map(|(at, run, _)| lists.outlook(run, &all[*at])))).await;
+    let (mut verdicts, mut lost) = (Vec::new(), BTreeMap::new());
+    for ((at, _, asks), outlook) in due.into_iter().zip(outlooks) {
+        match outlook {
+            Ok(outlook) if outlook.going.is_empty() && !asks => excluded.push(all_needed(&trees[at])),
+            Ok(Outlook { going, forecast }) => {
+                lost.insert(all[at].stack.clone(), with_data(going.iter()));
+                verdicts.push((at, Ok(forecast)));
+            }
+            Err(run_error) => verdicts.push((at, Err(run_error))),
+        }
+    }
     let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded }, Vec::new(), earlier);
     // A name without leftovers is the aim, not a slip.
     selection.unmatched.clear();
@@ -60,41 +95,109 @@ pub(super) async fn select(
     Ok(selection)
 }
 
-/// The lists with the entries that no state records again, and that AWS is not deleting already. Those without any are left out.
-async fn open_lists(bucket: &dyn Bucket, prefix: &str, deps: &Deps) -> Result<Vec<(StackRef, Result<List>)>> {
-    let all = deps.index.leftovers.all(bucket, prefix).await?;
-    let still_left = StillLeft { bucket, index: &deps.index, prefix, ignored: &deps.guardrails.ignored_prefixes };
-    let mut open: BTreeMap<StackRef, Vec<Entry>> = BTreeMap::new();
-    for (stack, entry) in still_left.among(&all, deps.services.clock.now()).await? {
-        if entry.kind != Kind::PendingDeletion {
-            open.entry(stack).or_default().push(entry);
-        }
-    }
-    let mut lists = Vec::new();
-    for of in all {
-        match (of.list, open.remove(&of.stack)) {
-            (Err(error), _) => lists.push((of.stack, Err(unusable(error)))),
-            (Ok(list), Some(entries)) => {
-                let mut list = List::clone(&list);
-                list.entries = entries;
-                lists.push((of.stack, Ok(list)));
+/// Ends the entries whose resources a later deployment records, however young they are. Otherwise a later sweep would take such a
+/// resource for a leftover as soon as that stack has let go of it. This deletes nothing, so it needs no teardown.
+pub(super) async fn end_adopted(sweep: &Sweep, n: usize, found: &BucketLocation, bucket: &dyn Bucket, deps: &Deps) -> Result<()> {
+    let lists = Lists { sweep, n, found, bucket, deps, around: OnceCell::new() };
+    let all = lists.read().await?;
+    let trees: Vec<Tree> = all.iter().map(Listed::tree).collect();
+    let (picked, _) = pick_lists(&trees, &location_of(sweep, n)?.select, sweep.timestamp);
+    let recorded = picked.into_iter().map(|at| &all[at]).filter(|listed| listed.may_have_adopted());
+    for ended in at_once(Vec::from_iter(recorded.map(|listed| lists.end_adopted(listed)))).await {
+        match ended {
+            Err(passing) if passing.run_result == ebb_core::RunResult::Error => return Err(passing),
+            // The teardown of the list gets the same error, and reports it.
+            Err(run_error) => {
+                tracing::warn!(sweep = %sweep.sweep_id, cause = %run_error.message, "adopted leftovers stay listed")
             }
-            (Ok(_), None) => {}
+            Ok(()) => {}
         }
     }
-    Ok(lists)
+    Ok(())
 }
 
-/// The forecast of the teardown, or why it would be refused.
-async fn check(run: &Run, choice: &Choice, bucket: &dyn Bucket, deps: &Deps) -> Result<Forecast> {
-    let (clock, guardrails) = (&*deps.services.clock, &deps.guardrails);
-    guardrails.check_run(run, &run.stack)?;
-    retry_transient(clock, || check_stack(bucket, clock, run, guardrails)).await?;
-    guardrails.check_options(&run.stack, &run.options)?;
-    let graph = Graph::build(choice.listed.nodes(&run.stack))?;
-    Ok(Forecast {
-        resources: choice.listed.entries.len() - choice.bars.len(),
-        waves: graph.waves(|_| true).len(),
-        seconds: CriticalPath::of(&graph).longest().ceil() as u64,
-    })
+impl Listed {
+    fn entries(&self) -> impl Iterator<Item = &Entry> {
+        self.list.iter().flat_map(|list| &list.entries).filter(|entry| entry.kind != Kind::PendingDeletion)
+    }
+
+    /// A dismissed entry holds what it needs until AWS says that it is gone.
+    fn worth_asking(&self) -> Vec<Entry> {
+        self.still_left.iter().chain(self.entries().filter(|entry| entry.dismissed)).cloned().collect()
+    }
+
+    /// A log group is in use again with its function, but no state records it.
+    fn may_have_adopted(&self) -> bool {
+        self.entries().any(|entry| !entry.dismissed && entry.kind != Kind::LogGroup && !self.still_left.contains(entry))
+    }
+
+    fn tree(&self) -> Tree {
+        let entries = self.worth_asking();
+        tree(&self.stack, self.list.as_ref().map(|_| &entries[..]).map_err(RunError::clone))
+    }
+}
+
+impl Lists<'_> {
+    async fn read(&self) -> Result<Vec<Listed>> {
+        let (bucket, deps, prefix) = (self.bucket, self.deps, &location_of(self.sweep, self.n)?.prefix);
+        let read = || async {
+            let all = deps.index.leftovers.all(bucket, prefix).await?;
+            let still_left = StillLeft { bucket, index: &deps.index, prefix, ignored: &deps.guardrails.ignored_prefixes };
+            let mut open: BTreeMap<StackRef, Vec<Entry>> = BTreeMap::new();
+            for (stack, entry) in still_left.among(&all, deps.services.clock.now()).await? {
+                open.entry(stack).or_default().extend((entry.kind != Kind::PendingDeletion).then_some(entry));
+            }
+            let listed = all.into_iter().map(|of| Listed {
+                still_left: open.remove(&of.stack).unwrap_or_default(),
+                list: of.list.map(|list| List::clone(&list)).map_err(unusable),
+                stack: of.stack,
+            });
+            Ok(listed.collect())
+        };
+        retry_transient(&*deps.services.clock, read).await
+    }
+
+    fn run(&self, stack: &StackRef) -> Result<Run> {
+        let (options, denied_options) = (self.sweep.options_in(self.n), self.deps.guardrails.denied_options.clone());
+        let run = run_of(self.sweep, location_of(self.sweep, self.n)?, self.found, &stack.stack, &stack.region);
+        Ok(Run { options, denied_options, ..run })
+    }
+
+    async fn first_record(&self, run: &Run, listed: &Listed, state_key: Option<&str>) -> Result<(RunRecord, Graph)> {
+        let (at, list) = (self.deps.neighbourhood(self.bucket, run), listed.list.as_ref().map_err(RunError::clone)?);
+        let around = self.around.get_or_try_init(|| retry_transient(at.clock, || Around::read(at))).await?;
+        let gone = Gone::default();
+        let survey = retry_transient(at.clock, || Box::pin(survey_of(at, list, around, state_key, &gone))).await?;
+        Ok(first_record(run, survey, at.clock.now()))
+    }
+
+    /// The error says why the teardown would be refused.
+    async fn outlook(&self, run: &Run, listed: &Listed) -> Result<Outlook> {
+        let (clock, guardrails) = (&*self.deps.services.clock, &self.deps.guardrails);
+        guardrails.check_run(run, &run.stack)?;
+        let state_key = retry_transient(clock, || check_stack(self.bucket, clock, run, guardrails)).await?;
+        guardrails.check_options(&run.stack, &run.options)?;
+        let (record, graph) = self.first_record(run, listed, state_key.as_deref()).await?;
+        let still_left: BTreeSet<String> = listed.still_left.iter().map(Entry::key).collect();
+        let mut going = leftovers_that_may_go(record, &graph);
+        going.retain(|entry| still_left.contains(&entry.key()));
+        let forecast = Forecast {
+            resources: going.len().min(guardrails.max_resources),
+            waves: graph.waves(|_| true).len(),
+            seconds: CriticalPath::of(&graph).longest().ceil() as u64,
+        };
+        Ok(Outlook { going, forecast })
+    }
+
+    async fn end_adopted(&self, listed: &Listed) -> Result<()> {
+        let run = self.run(&listed.stack)?;
+        let (record, _) = self.first_record(&run, listed, None).await?;
+        let adopted: Vec<&Entry> =
+            record.traces.listed.adopted.iter().filter_map(|id| record.traces.listed.entries.get(id)).collect();
+        if !adopted.is_empty() {
+            let warnings = leftovers::end(self.bucket, &*self.deps.services.clock, &run.key(), &adopted).await?;
+            tracing::info!(sweep = %self.sweep.sweep_id, stack = %run.stack, entries = adopted.len(), ?warnings, "adopted leftovers ended");
+        }
+        Ok(())
+    }
 }

@@ -55,12 +55,13 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
     let all = count(counts.chosen + counts.excluded, "stack");
     let locations =
         (unreadable.len(), if unreadable.len() == 1 { "location could not be read" } else { "locations could not be read" });
+    let is_whole = counts.spared + counts.unchanged == 0;
     let parts = match result {
-        RunResult::Deleted if counts.excluded > 0 && counts.spared == 0 => {
+        RunResult::Deleted if counts.excluded > 0 && is_whole => {
             return format!("{} deleted, {} not chosen", count(counts.chosen, "stack"), counts.excluded);
         }
-        RunResult::Deleted if counts.spared == 0 => return format!("{} deleted", count(counts.chosen, "stack")),
-        RunResult::NothingToDo if counts.spared == 0 => return format!("nothing to delete: none of {all} was chosen"),
+        RunResult::Deleted if is_whole => return format!("{} deleted", count(counts.chosen, "stack")),
+        RunResult::NothingToDo if is_whole => return format!("nothing to delete: none of {all} was chosen"),
         RunResult::DryRun => vec![
             (counts.planned.saturating_sub(plans.refused + plans.partly + plans.waiting), "would be deleted"),
             (plans.partly, "would be deleted in part"),
@@ -74,6 +75,7 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
         ],
         RunResult::Partial | RunResult::Deleted | RunResult::NothingToDo => vec![
             (counts.deleted, "deleted"),
+            (counts.unchanged, "checked, with nothing that could go"),
             (counts.failed, "failed"),
             (counts.spared, SPARED),
             (counts.blocked, "blocked by a stack that is not deleted"),

@@ -74,3 +74,28 @@ async fn tags_and_a_denied_option_refuse_it() {
         assert!(answer["sweep"].is_null() && answer.to_string().contains("onlyLeftovers"), "{answer}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn lists_of_which_nothing_can_go_take_only_spare_room_and_are_asked_about_once_a_week() {
+    let fixture = Fixture::with(&[("EBB_MAX_STACKS", "2")]);
+    for name in ["Pr-1", "Pr-2", "Pr-3"] {
+        let orphan = json!({
+            "kind": "orphan", "cause": "orphan", "id": format!("{name}/Old"), "type": "AWS::S3::Bucket",
+            "physicalId": name.to_lowercase(), "why": "", "leftAt": T - 30 * DAY, "runId": "r",
+        });
+        put(&fixture, &format!("ebb/leftovers/cdkd/{name}/us-east-1.json"), &json!({"version": 3, "entries": [orphan]}));
+    }
+    left(&fixture, "Pr-4", 20);
+    let input = tidy(json!({"names": ["Pr-*"]}));
+    let outcome = |input: &Value| deleting(usize::from(input["stack"] == "Pr-4"));
+    let first = night(&fixture, 0, input.clone(), outcome).await;
+    assert_eq!((first.result(), first.started()), ("LeftoversDeleted", vec!["Pr-4", "Pr-1"]));
+    assert_eq!((&first.output["counts"]["deleted"], &first.output["counts"]["unchanged"]), (&json!(1), &json!(1)));
+
+    let input = tidy(json!({"names": ["Pr-*"], "exclude": ["Pr-4"]}));
+    let second = night(&fixture, 1, input.clone(), outcome).await;
+    assert_eq!((second.result(), second.started()), ("NothingToDo", vec!["Pr-2", "Pr-3"]));
+    assert!(!second.output["message"].as_str().unwrap().contains("deleted"), "{}", second.output);
+    assert_eq!(night(&fixture, 2, input.clone(), outcome).await.started(), [""; 0]);
+    assert_eq!(night(&fixture, 7, input, outcome).await.started(), ["Pr-1"]);
+}
