@@ -48,7 +48,7 @@ class Life:
             entry["leftAt"] -= days * DAY
         for entry in retained["resources"]:
             entry["keptAt"] -= days * DAY
-        self.app.put(self._list(), {"version": 2, "entries": entries})
+        self.app.put(self._list(), {"version": 3, "entries": entries})
         self.app.put(self._retained(), retained)
 
     def _list(self) -> str:

@@ -142,7 +142,8 @@ def test_delete_logs_deletes_only_the_groups_that_aws_made_for_deleted_resources
     assert not gone & groups(stack)
     assert {recorded, retained, theirs, nested, of_retained, custom, similar} <= groups(stack)
     assert {row["physicalId"]: row["outcome"] for row in report(app, found)["logGroups"]} == dict.fromkeys(planned, "deleted")
-    assert set(listed(app, stack)) == {recorded, retained, nested, stack.physical("Stays")}
+    may_come_back = {f"/aws/lambda/{stack.named(function)}" for function in ("Plain", "NeverRan")}
+    assert set(listed(app, stack)) == {recorded, retained, nested, custom, stack.physical("Stays"), *may_come_back}
 
     deletes = [call for call in app.changes(mark) if call["action"].startswith("Delete")]
     assert {call["parameters"].get("logGroupName") for call in deletes[-len(planned):]} == planned, "they are deleted last"
@@ -169,4 +170,4 @@ def test_a_group_that_cannot_be_deleted_stays_in_the_list_until_a_later_teardown
     deployed()
     swept = app.sweep({"name": "logs", "confirm": "logs", "select": {"names": [title]}, "deleteLogs": True})
     assert outcome(swept) == DELETED
-    assert group not in groups(stack) and listed(app, stack) == {}
+    assert group not in groups(stack) and "late log line" in listed(app, stack)[group]["why"]
