@@ -117,8 +117,9 @@ screenshots: binaries ## make the pictures for the README, docs/images/*.png; ne
 
 SEEDS ?= 20000
 .PHONY: soak
-soak: ## simulate many teardowns with random faults of AWS, S3 and Lambda: SEEDS=20000
+soak: ## simulate many teardowns, and many lives of stacks, with random faults of AWS, S3 and Lambda: SEEDS=20000
 	@cargo run --package ebb-tests --bin soak -- --seeds $(SEEDS)
+	@cargo run --package ebb-tests --bin soak -- --lives --seeds $$(($(SEEDS) / 20 + 2))
 
 .PHONY: model
 model: ## model-check the lock: every order of what two runs, a keeper, cdkd and an operator do

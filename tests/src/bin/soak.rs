@@ -1,8 +1,11 @@
 //! Runs many seeds of the simulation and prints a summary: `cargo run -p ebb-tests --bin soak -- --seeds 20000 [--from N]
 //! [--threads N] [--shape NAME]`. Or runs one seed and prints all its events: `cargo run -p ebb-tests --bin soak -- --seed N`.
+//! With `--lives`, the seeds are stories of many lives.
 
+use std::ops::Range;
 use std::process::ExitCode;
 
+use ebb_tests::sim::lives::generator;
 use ebb_tests::sim::log::Trace;
 use ebb_tests::sim::scenario::Scenario;
 use ebb_tests::sim::{seed, soak};
@@ -13,6 +16,10 @@ fn main() -> ExitCode {
         let at = arguments.iter().position(|argument| argument == name)?;
         arguments.get(at + 1)?.parse::<u64>().ok()
     };
+    if arguments.iter().any(|argument| argument == "--lives") {
+        let first = number("--seed").or(number("--from")).unwrap_or(1);
+        return tell_lives(first..first + number("--seeds").unwrap_or(1));
+    }
     if let Some(one) = number("--seed") {
         let outcome = seed::run(one, Trace::Lines);
         for line in &outcome.notes.lines {
@@ -36,4 +43,21 @@ fn main() -> ExitCode {
     });
     print!("{summary}");
     if summary.failed.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+/// Prints the alarms of each seed, and the story of a single one.
+fn tell_lives(seeds: Range<u64>) -> ExitCode {
+    let (count, mut failed) = (seeds.end - seeds.start, 0);
+    for seed in seeds {
+        let told = generator::run(seed);
+        if count == 1 {
+            print!("{}", told.story);
+        }
+        if !told.alarms.is_empty() {
+            failed += 1;
+            println!("seed {seed} broke, replay with --lives --seed {seed}\n  {}", told.alarms.join("\n  "));
+        }
+    }
+    println!("{count} stories of many lives, {failed} with alarms");
+    if failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

@@ -69,6 +69,9 @@ impl SimBucket {
             }
             return Delivery::Denied;
         }
+        if sim.account.get().is_some_and(|account| account.denies(operation, key)) {
+            return Delivery::Denied;
+        }
         if rng.chance(sim.fault_rate(rates.bucket_slow)) {
             sim.fault("bucket slow");
             sim.sleep(rng.millis(200, 18_000)).await;
@@ -199,7 +202,10 @@ impl Bucket for SimBucket {
     async fn get(&self, key: &str) -> Result<Option<Object>, BucketError> {
         match self.sent("GetObject", key, false, false).await {
             Delivery::Answered => {
-                let object = self.sim.bucket.get(key).await;
+                let mut object = self.sim.bucket.get(key).await;
+                if let (Some(account), Ok(Some(object))) = (self.sim.account.get(), &mut object) {
+                    object.last_modified = account.written_at(key);
+                }
                 let served = self.sim.now();
                 self.answered().await;
                 if let Ok(object) = &object {

@@ -128,6 +128,9 @@ impl ProviderFactory for SimServices {
         if sim.estate.get().is_some() {
             return Ok(Arc::new(super::estate::EstateProvider(sim)));
         }
+        if sim.account.get().is_some() {
+            return Ok(Arc::new(super::lives::AccountProvider(sim)));
+        }
         Ok(Arc::new(SimProvider { sim, bucket }))
     }
 }
@@ -190,7 +193,8 @@ impl Functions {
             "EBB_IGNORE_PREFIXES" => Some(super::shapes::IGNORED_PREFIX.to_owned()),
             _ => None,
         };
-        let guardrails = Guardrails::from_vars(var).expect("the guardrails of the simulation");
+        let own = |name: &str| sim.scenario.variables.iter().find(|(of, _)| *of == name).map(|(_, value)| (*value).to_owned());
+        let guardrails = Guardrails::from_vars(|name| own(name).or_else(|| var(name))).expect("the guardrails of the simulation");
         Functions {
             sim_services: Arc::new(SimServices(Arc::downgrade(sim))),
             time: sim.time,
@@ -418,8 +422,8 @@ impl<F: Future> Future for Killable<F> {
     }
 }
 
-/// The lock-keeper's `force-unlock`, invoked by an operator.
-pub async fn force_unlock(sim: &Arc<Sim>, payload: Value) -> Result<Value, Fault> {
+/// An operator invokes the lock-keeper, for example with `force-unlock`.
+pub async fn ask_lock_keeper(sim: &Arc<Sim>, payload: Value) -> Result<Value, Fault> {
     assert!(actor().name != "lock-keeper");
     let container = sim.functions().container(sim, 2);
     let work = container.handle(payload);

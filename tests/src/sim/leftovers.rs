@@ -176,26 +176,13 @@ impl Lives {
         self.sim.estate().things().iter().filter(|(_, thing)| is_meant(thing)).map(|(name, _)| name.clone()).collect()
     }
 
-    /// Whether every run has ended with its lock, and has written all that it had to.
-    fn has_settled(&self) -> bool {
-        let objects = self.sim.bucket.snapshot();
-        let records = objects.iter().filter(|(key, _)| key.starts_with("ebb/runs/") && !key.contains(".report."));
-        records.filter_map(|(_, body)| RunRecord::parse(body).ok()).all(|record| {
-            let has_warned = record
-                .warnings
-                .iter()
-                .any(|warning| ["was not written", "may lack", "may still keep"].iter().any(|text| warning.contains(text)));
-            record.ended.is_some_and(|ended| ended.result != RunResult::LockLost) && !has_warned
-        })
-    }
-
     /// All that exists is in a state or in the list, and a bucket that stays can still be adopted.
     fn check_traces(&self) {
         let traces = [self.key.state(), self.key.leftovers(), self.key.sibling("Importer").state()]
             .map(|key| self.object(&key).unwrap_or_default());
         let has_trace = |name: &String| traces.iter().any(|trace| trace.contains(name.trim_start_matches("/aws/lambda/")));
         let lost: Vec<String> = self.names(|_| true).into_iter().filter(|name| !has_trace(name)).collect();
-        let is_excused = !self.has_settled();
+        let is_excused = !has_settled(&self.sim);
         self.sim.check(Invariant::Record, lost.is_empty() || is_excused, || format!("these exist without a trace: {lost:?}"));
         let stays = self.adoptable && self.names(|_| true).contains(BUCKET) && traces[0].is_empty();
         self.sim.check(Invariant::Record, !stays || self.is_adoptable() || is_excused, || {
@@ -217,10 +204,23 @@ impl Lives {
         let is_needed = |name: &String| is_key(name) && things.values().any(|data| is_taken(data) && data.keys.contains(name));
         let left: Vec<&String> =
             things.iter().filter(|(name, thing)| !is_taken(thing) && !is_needed(name)).map(|(name, _)| name).collect();
-        let is_excused = !self.has_settled();
+        let is_excused = !has_settled(&self.sim);
         self.sim.check(Invariant::Progress, left.is_empty() || is_excused, || format!("these are never deleted: {left:?}"));
         if !is_excused {
             self.sim.count("accounts emptied");
         }
     }
+}
+
+/// Whether every run has ended with its lock, and has written all that it had to.
+pub(super) fn has_settled(sim: &Sim) -> bool {
+    let objects = sim.bucket.snapshot();
+    let records = objects.iter().filter(|(key, _)| key.starts_with("ebb/runs/") && !key.contains(".report."));
+    records.filter_map(|(_, body)| RunRecord::parse(body).ok()).all(|record| {
+        let has_warned = record
+            .warnings
+            .iter()
+            .any(|warning| ["was not written", "may lack", "may still keep"].iter().any(|text| warning.contains(text)));
+        record.ended.is_some_and(|ended| ended.result != RunResult::LockLost) && !has_warned
+    })
 }

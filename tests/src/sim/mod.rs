@@ -19,6 +19,7 @@ mod host;
 pub mod invariants;
 mod kinds;
 pub mod leftovers;
+pub mod lives;
 pub mod log;
 pub mod machine;
 pub mod neighbours;

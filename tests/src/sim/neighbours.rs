@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::bucket::SimBucket;
 use super::executions::{ACCOUNT, ExecutionStatus, Kind};
-use super::functions::{SkewedClock, force_unlock};
+use super::functions::{SkewedClock, ask_lock_keeper};
 use super::scenario::{Intervention, Sabotage};
 use super::world::{ACTOR, Actor, RunName, START, Sim};
 
@@ -238,7 +238,7 @@ async fn operator(sim: &Arc<Sim>, n: usize) {
     let shape = &sim.scenario.shape;
     sim.fault("operator removes the lock");
     for file in &shape.files {
-        let _ = force_unlock(sim, json!({"action": "force-unlock", "stack": file.stack, "region": shape.region})).await;
+        let _ = ask_lock_keeper(sim, json!({"action": "force-unlock", "stack": file.stack, "region": shape.region})).await;
     }
     sim.sleep(Duration::from_secs(31) + sim.rng.neighbours.millis(0, 60_000)).await;
     deploy(sim, 100 + n, 1).await;

@@ -104,6 +104,8 @@ pub struct Scenario {
     pub shape: Shape,
     pub bucket: String,
     pub versioned: bool,
+    /// Environment variables of the functions, where the installation differs from the usual one.
+    pub variables: Vec<(&'static str, &'static str)>,
     pub request: Value,
     pub planning: Planning,
     pub rates: Rates,
@@ -160,6 +162,7 @@ impl Scenario {
             seed,
             bucket: "cdkd-state-123456789012".into(),
             versioned: rng.chance(500),
+            variables: Vec::new(),
             request,
             planning: Planning::draw(&Rng::new(seed, "planning")),
             rates,

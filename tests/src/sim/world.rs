@@ -11,6 +11,7 @@ use super::estate::Estate;
 use super::executions::Executions;
 use super::functions::Functions;
 use super::invariants::Invariant;
+use super::lives::Account;
 use super::log::{Log, Trace};
 use super::plan::Promise;
 use super::rng::Rng;
@@ -78,6 +79,8 @@ pub struct Sim {
     pub aws: Aws,
     /// In the simulation of leftovers, it takes the place of `aws`.
     pub estate: OnceLock<Estate>,
+    /// The same in the simulation of many lives.
+    pub account: OnceLock<Account>,
     pub truth: Truth,
     pub executions: Executions,
     pub functions: OnceLock<Functions>,
@@ -111,6 +114,7 @@ impl Sim {
             bucket,
             aws: Aws::default(),
             estate: OnceLock::new(),
+            account: OnceLock::new(),
             truth: Truth::default(),
             executions: Executions::default(),
             functions: OnceLock::new(),

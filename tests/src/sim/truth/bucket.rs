@@ -10,6 +10,7 @@ use serde::de::IgnoredAny;
 use super::whole::check_waits;
 use super::{Lock, Truth};
 use crate::sim::invariants::Invariant;
+use crate::sim::lives::has_rows;
 use crate::sim::promises::How;
 use crate::sim::world::{Actor, SECRET, Sim};
 
@@ -58,9 +59,14 @@ impl Truth {
             };
             format!("#{} {} {key}: {} -> {}", actor.invocation, actor.name, size(before), size(after))
         });
+        match sim.account.get() {
+            // Stacks of any name come and go there.
+            Some(account) => account.note_write(key, sim.now()),
+            None if actor.is_ebb() => self.belongs(sim, actor, key),
+            None => {}
+        }
         if actor.is_ebb() {
-            self.belongs(sim, actor, key);
-            let leaks = !key.ends_with("state.json") && after.is_some_and(|body| contains(body, SECRET));
+            let leaks = !key.ends_with("state.json") && !has_rows(key) && after.is_some_and(|body| contains(body, SECRET));
             sim.check(Invariant::Secrets, !leaks, || format!("in {key}"));
         }
         if key.ends_with("/lock.json") {

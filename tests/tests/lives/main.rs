@@ -1,0 +1,38 @@
+//! What becomes of leftovers over several lives of stacks. Each story is judged by what exists in the simulated account, and has a
+//! control that still goes.
+
+mod adoption;
+mod dismissals;
+mod many;
+mod needs;
+mod older;
+mod order;
+mod progress;
+mod rows;
+mod survivors;
+
+use ebb_tests::sim::lives::{Part, Story};
+use serde_json::{Value, json};
+
+/// The options that delete what was retained only for others.
+fn data() -> Value {
+    json!({"deleteData": true})
+}
+
+/// The options that delete all leftovers.
+fn all() -> Value {
+    json!({"deleteData": true, "deleteRetained": true})
+}
+
+/// `options`, and one more.
+fn and(mut options: Value, name: &str, value: impl Into<Value>) -> Value {
+    options[name] = value.into();
+    options
+}
+
+/// Deploys a stack and tears it down without options.
+fn leave(story: &mut Story, stack: &str, parts: &[&Part]) {
+    story.deploy(stack, parts);
+    story.tear_down(stack, json!({}));
+    story.check(!story.has_state(stack), "the stack ends");
+}

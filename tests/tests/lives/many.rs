@@ -1,0 +1,20 @@
+//! Random stories of many lives. `make soak` tells more of them.
+
+use std::collections::BTreeMap;
+
+use ebb_tests::sim::lives::generator::{Told, run};
+
+const SEEDS: u64 = 60;
+
+#[test]
+fn nothing_is_deleted_that_must_stay_and_all_else_goes() {
+    let mut done: BTreeMap<&str, u64> = BTreeMap::new();
+    for seed in 1..=SEEDS {
+        let Told { alarms, story, done: more } = run(seed);
+        assert!(alarms.is_empty(), "{story}\nseed {seed}: {alarms:#?}");
+        more.iter().for_each(|(what, count)| *done.entry(what).or_default() += count);
+    }
+    for what in ["accounts emptied", "deployments that adopt", "dismissals", "imports", "leftovers deleted", "moves", "renames"] {
+        assert!(done.get(what).is_some_and(|count| *count >= 10), "{what}: {done:?}");
+    }
+}
