@@ -17,6 +17,5 @@ pub use story::Story;
 
 /// Whether an object has the rows that Ebb saves of a stack's life. Besides states, only these can have secrets.
 pub fn has_rows(key: &str) -> bool {
-    let others = ["answers", "index", "kept", "leftovers", "needed-keys", "results", "retained", "runs", "sweeps"];
-    key.strip_prefix("ebb/").and_then(|rest| rest.split('/').next()).is_some_and(|folder| !others.contains(&folder))
+    key.starts_with("ebb/rows/")
 }

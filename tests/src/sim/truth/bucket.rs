@@ -98,6 +98,7 @@ impl Truth {
             || (key.starts_with("ebb/sweeps/cdkd/") && actor.name == "planner" && !shape.fleet.is_empty())
             || key.starts_with("custom-resource-responses/cdkd-1")
             || key.strip_prefix("ebb/leftovers/cdkd/").is_some_and(list)
+            || key.strip_prefix("ebb/rows/cdkd/").is_some_and(run)
             || key.strip_prefix("ebb/results/cdkd/").is_some_and(run)
             || (key == "ebb/index/cdkd/failures.json" && actor.name == "planner" && !shape.fleet.is_empty())
             || (key == "ebb/index/cdkd/states.json" && actor.name == "planner")
