@@ -48,6 +48,8 @@ pub struct Facts {
     pub needs: BTreeSet<String>,
     /// The physical ID of the retained resource that it configures.
     pub part_of: Option<String>,
+    /// For a database: the secrets that are attached to it. An attachment is nothing in AWS, so it has no entry.
+    pub attached_secrets: BTreeSet<String>,
     /// For a key: the aliases that it had. The data of other stacks may name it by them.
     pub aliases: BTreeSet<String>,
     /// For a snapshot or backups: the physical ID of the deleted resource.

@@ -44,6 +44,12 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
             identifier: identifier(row, region, record.deployed_at),
             needs: needed.chain(keys).filter(|other| Some(*other) != row.physical_id.as_deref()).map(str::to_owned).collect(),
             part_of: whole_of(n).and_then(|whole| plain_id(&nodes[whole].row)).map(str::to_owned),
+            attached_secrets: links
+                .attached_secrets(n)
+                .into_iter()
+                .filter_map(|secret| plain_id(&nodes[secret].row))
+                .map(str::to_owned)
+                .collect(),
             aliases: aliases.map(|(_, name)| name.to_owned()).collect(),
             identities: identity_hashes(row, region),
             usual_cause: (own == Cause::Request && Fate::recorded(row).is_deleted()).then_some(LeftBy::NeededByStack),
@@ -56,6 +62,7 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
         if let Some(earlier) = record.traces.facts.remove(&id) {
             facts.needs.extend(earlier.needs);
             facts.aliases.extend(earlier.aliases);
+            facts.attached_secrets.extend(earlier.attached_secrets);
             facts.usual_cause = facts.usual_cause.or(earlier.usual_cause);
         }
         record.traces.facts.insert(id, facts);

@@ -203,6 +203,11 @@ impl<'a> Links<'a> {
         found
     }
 
+    /// The secrets that an attachment ties to this database.
+    pub(crate) fn attached_secrets(&self, node: usize) -> Vec<usize> {
+        self.attachments(node).into_iter().flat_map(|attachment| self.credentials(attachment, |name| name == SECRET)).collect()
+    }
+
     /// The resource whose properties name `held`, which `holder` holds: the holder itself, or its subnet group, for example.
     pub(crate) fn named_for(&self, holder: usize, held: usize) -> usize {
         network::held_by(self, holder).get(&held).copied().unwrap_or(holder)

@@ -8,7 +8,7 @@ use crate::base::text;
 use crate::record::Existence;
 use crate::record::leftovers::Entry;
 use crate::stays::neighbours::{Need, Verdict};
-use crate::stays::rule::{Cause, Link, Survivor, steps, why_copy_stays};
+use crate::stays::rule::{Cause, Link, Survivor, follows, steps, why_copy_stays};
 use crate::{Code, Millis, Preflight, Reason, ResourceRecord, RunRecord, Status};
 
 /// S3 dates an object in whole seconds.
@@ -108,6 +108,12 @@ fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap<&str, usiz
         .filter(|step| cause != Cause::Spared || needs_delete_retained(step.node))
         .map(|step| (step.node, step.then))
         .collect();
+    // The attachment of a secret configures it and uses its database, but no list has one.
+    if let Some((follow, secret)) = follows(cause, Link::Configures).zip(entry(state, node)) {
+        let is_attached =
+            |&other: &usize| entry(state, other).is_some_and(|of| of.facts.attached_secrets.contains(&secret.physical_id));
+        kept.extend((0..state.graph.nodes().len()).filter(is_attached).map(|database| (database, follow.then)));
+    }
     let Some(row) = state.row(node).filter(|row| row.status.is_settled() && row.status != Status::Deleted) else { return kept };
     // A cluster without instances serves no one, whatever it stays for.
     kept.extend(state.links.from(node, Link::Member).into_iter().map(|member| (member, None)));
