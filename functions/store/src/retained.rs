@@ -10,7 +10,7 @@ use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
 use ebb_core::record::leftovers::Entry;
 use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark};
-use ebb_core::stays::rule::{data_holders, own_keys};
+use ebb_core::stays::rule::{data_holders, keys_of_deleted_databases, own_keys};
 use ebb_core::teardown::plan::disposition::{Marks, released};
 use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, Result, Run, RunRecord, StackKey, Status};
 
@@ -199,7 +199,8 @@ async fn read_among(
     Ok(spared)
 }
 
-/// Ends the choices and needs for the resources that the run has deleted in spite of their marks.
+/// Ends the choices and needs for the resources that the run has deleted in spite of their marks, and what its deleted databases
+/// needed.
 pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
     let run = &record.run;
     let is_deleted = |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted);
@@ -214,7 +215,14 @@ pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph
         }
         Ok::<(), ebb_core::RunError>(())
     });
-    try_at_once(ends).await.map(drop)
+    try_at_once(ends).await?;
+    // An earlier run may have retained the database. Its final snapshot is a holder of its own.
+    for (node, key) in keys_of_deleted_databases(record, graph).into_iter().filter(|_| !run.dry_run) {
+        for path in [needed_key(key), mark_of_key(&run.region, key)] {
+            marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !holder.is_known_to_end_with(run, node))).await?;
+        }
+    }
+    Ok(())
 }
 
 /// The mark belongs to the resource in AWS, whichever stack records it later. Stored marks depend on this rule.

@@ -285,6 +285,12 @@ impl Holder {
         self.kind == HolderKind::Resource && self.id == node.id && self.is(&node.row, &run.region)
     }
 
+    /// The same, and it is no earlier namesake, of which someone may have taken a snapshot.
+    #[doc(hidden)]
+    pub fn is_known_to_end_with(&self, run: &Run, node: &Node) -> bool {
+        self.ends_with(run, node) && self.unique_id.is_some() && self.unique_id.as_deref() == unique_id(&node.row)
+    }
+
     /// Whether it is the resource or the snapshot of this entry of the run's list. One holder can stand for several snapshots.
     pub fn stands_for(&self, entry: &Entry, run: &Run) -> bool {
         self.stands_for_entry_of(entry, &run.key())

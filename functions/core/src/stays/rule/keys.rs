@@ -63,6 +63,17 @@ pub(crate) fn keys_named_by<'a>(row: &'a Row, aliases: &BTreeMap<&str, &'a str>)
     named.flat_map(|name| std::iter::once(name).chain(aliases.get(name).copied())).collect()
 }
 
+/// The databases that the run itself has deleted, each with the ID or an alias of a key that it named. No later run can ask AWS about
+/// such a holder, because whoever deleted it may have taken a snapshot.
+#[doc(hidden)]
+pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a str)> {
+    let is_deleted =
+        |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted && !row.already);
+    let databases =
+        graph.nodes().iter().filter(is_deleted).filter(|node| ebb_types::find(&node.row.resource_type).snapshot.is_some());
+    databases.flat_map(|node| keys_named_by(&node.row, &aliases(graph)).into_iter().map(move |key| (node, key))).collect()
+}
+
 /// The keys that the orphans of these states name, by ID or alias. An orphan stays in AWS whatever the request says.
 pub fn orphan_key_holders<'a>(run: &Run, states: impl Iterator<Item = (&'a str, &'a StateDoc)>) -> BTreeMap<String, Vec<Holder>> {
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();

@@ -20,7 +20,7 @@ mod tests;
 
 pub(crate) use emptiers::emptiers;
 #[doc(hidden)]
-pub use keys::{aliases, orphan_key_holders};
+pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders};
 pub use keys::{data_holders, key_holders, needed_keys, own_keys};
 pub(crate) use keys::{key_id, keys_named_by, why_copy_stays};
 pub(crate) use links::{Link, Links};
