@@ -101,6 +101,8 @@ fn an_adopted_bucket_needs_the_keys_of_all_its_lives() {
 
     story.pass_days(15);
     story.tidy();
+    // A sweep asks once a week about a list of which nothing can go.
+    story.pass_days(7);
     story.tidy();
     story.is_gone(&[&files, &first, &second]);
 }
@@ -168,4 +170,21 @@ fn a_leftover_makes_no_stack_wait() {
     story.check(output["result"] == "Deleted" && !story.has_state("Preview1"), "the sweep deletes the stack");
     story.stays(&[&key]);
     story.is_gone(&[&control]);
+}
+
+#[test]
+fn a_database_that_stayed_in_its_state_holds_its_key_only_through_its_snapshot() {
+    let (mut story, key, group) = (Story::default(), key("Key"), security_group("Group"));
+    let database = database("Db").encrypted(&key).naming(&group, "VPCSecurityGroups", json!([group.physical_id()]));
+    story.deploy("Preview1", &[&key, &group, &database]);
+    story.deploy("Prod", &[&function("Api").using(&database)]);
+    story.tear_down("Preview1", json!({}));
+    story.tear_down("Prod", json!({}));
+    story.tear_down("Preview1", json!({}));
+    story.is_gone(&[&database]);
+    story.delete_leftovers("Preview1", data());
+    story.stays(&[&key]);
+
+    story.delete_leftovers("Preview1", all());
+    story.is_gone(&[&key]);
 }

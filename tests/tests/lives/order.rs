@@ -42,7 +42,13 @@ fn states_of(app: &Path) -> Vec<Value> {
 
 fn stores_of(states: &[Value]) -> Vec<Part> {
     let rows = states.iter().flat_map(|state| state["resources"].as_object().unwrap());
-    rows.map(|(id, row)| Part::recorded(id, row)).filter(|part| STORES.iter().any(|store| part.id().is(store))).collect()
+    let mut stores: Vec<Part> = rows.map(|(id, row)| Part::recorded(id, row)).collect();
+    stores.retain(|part| STORES.iter().any(|store| part.id().is(store)));
+    // A chosen name alone is no reference, and the state has no ARN.
+    for store in stores.iter_mut().filter(|store| store.id().is("AWS::Glue::Database")) {
+        store.row["attributes"]["Arn"] = format!("arn:aws:glue:us-east-1:{ACCOUNT}:database/{}", store.physical_id()).into();
+    }
+    stores
 }
 
 /// AWS tells neither an age nor a unique ID of these, so a person has to confirm them.

@@ -127,12 +127,14 @@ fn only_the_log_role_that_is_in_force_stays() {
 }
 
 #[test]
-fn delete_retained_deletes_a_log_role_that_is_not_in_force() {
+fn a_log_role_that_delete_retained_has_spared_goes_once_it_is_not_in_force() {
     let (mut story, old, new) = (Story::default(), role("Old").retained(), role("New").retained());
     story.deploy("Preview1", &[&old, &api_account(&old).retained()]);
     story.deploy("Preview2", &[&new, &api_account(&new).retained()]);
     story.tear_down("Preview2", all());
     story.tear_down("Preview1", all());
+    story.delete_leftovers("Preview2", all());
+    story.delete_leftovers("Preview1", all());
     story.is_gone(&[&old]);
     story.stays(&[&new, &api_account(&new)]);
 }

@@ -226,7 +226,7 @@ impl Generator {
         let is_used = |id: &Id| self.oracle.lives.values().flat_map(|life| &life.parts).any(|part| part.names.contains(id));
         let Some(table) = self.any(|id| id.is(TABLE) && self.is_free(id) && !is_used(id)) else { return };
         self.story.delete_by_hand(&table);
-        self.oracle.known.remove(&table.id());
+        self.oracle.deleted_by_hand(&table.id());
     }
 }
 
@@ -247,11 +247,11 @@ impl Generator {
     }
 
     fn tear_down(&mut self, stack: &str, options: Value) {
-        let began = self.story.now();
+        let (began, delete_retained) = (self.story.now(), options["deleteRetained"] == true);
         self.oracle.lives.entry(stack.to_owned()).and_modify(|life| life.is_ending = true);
         self.judge(|story| story.tear_down(stack, options));
         if !self.story.has_state(stack) {
-            self.oracle.ended(stack, began);
+            self.oracle.ended(stack, began, delete_retained);
         }
     }
 

@@ -51,6 +51,8 @@ pub(super) struct Asked {
 pub(super) struct Oracle {
     pub(super) lives: BTreeMap<String, Life>,
     pub(super) known: BTreeMap<Id, Known>,
+    /// What deleted resources have named. Ebb may take a namesake for such a holder, and keep that for it.
+    named_before: BTreeMap<Id, BTreeSet<Id>>,
 }
 
 fn is_member(part: &Part) -> bool {
@@ -65,7 +67,8 @@ fn needs_of(part: &Part) -> Vec<Id> {
 impl Oracle {
     pub(super) fn deployed(&mut self, stack: &str, life: Life) {
         for part in life.parts.iter().chain(&life.orphans) {
-            self.known.entry(part.id()).or_default().named.extend(needs_of(part));
+            let before = self.named_before.get(&part.id()).cloned().unwrap_or_default();
+            self.known.entry(part.id()).or_default().named.extend(needs_of(part).into_iter().chain(before));
             if part.id().is(FUNCTION) {
                 self.known.entry(part.log_group().id()).or_default();
             }
@@ -79,6 +82,10 @@ impl Oracle {
         self.lives.insert(stack.to_owned(), life);
     }
 
+    pub(super) fn deleted_by_hand(&mut self, id: &Id) {
+        self.named_before.insert(id.clone(), self.known.remove(id).unwrap_or_default().named);
+    }
+
     /// The stack whose state records it, and its row.
     pub(super) fn record_of(&self, id: &Id) -> Option<(&str, &Part)> {
         self.lives.iter().find_map(|(stack, life)| Some((stack.as_str(), life.parts.iter().find(|part| part.id() == *id)?)))
@@ -90,12 +97,14 @@ impl Oracle {
     }
 
     /// A teardown has deleted the state. What still exists is left.
-    pub(super) fn ended(&mut self, stack: &str, began: Millis) {
+    pub(super) fn ended(&mut self, stack: &str, began: Millis, delete_retained: bool) {
         let life = self.lives.remove(stack).unwrap_or_default();
         for part in life.parts.iter().chain(&life.orphans) {
             if let Some(known) = self.known.get_mut(&part.id()) {
                 known.entries.insert(stack.to_owned(), began);
-                known.policy = part.deletion_policy().to_owned();
+                // Then it stays only for others, and goes with `deleteData`.
+                let is_released = delete_retained && part.deletion_policy() == "Retain";
+                known.policy = if is_released { "Delete" } else { part.deletion_policy() }.to_owned();
                 known.needs.extend(needs_of(part));
             }
         }
@@ -117,6 +126,7 @@ impl Oracle {
         let Deletion { id, snapshot, .. } = deletion;
         let needs = self.needs(id);
         let known = self.known.remove(id).expect("only what exists is deleted");
+        self.named_before.insert(id.clone(), known.named.clone());
         let record = self.record_of(id);
         let policy = record.map_or(known.policy.as_str(), |(_, part)| part.deletion_policy());
         let is_own = asked.left_before.is_none() && record.is_some_and(|(stack, _)| stack == asked.stack);

@@ -325,10 +325,11 @@ impl Story {
         found.and_then(|(_, body)| serde_json::from_slice(&body).ok()).unwrap_or_default()
     }
 
-    /// The keys of the objects with saved rows, also if only an old version or a delete marker is left.
+    /// The keys of the objects with saved rows, also if only an old version is left.
     pub fn saved_rows(&self) -> BTreeSet<String> {
         let versions = self.runtime.block_on(ebb_core::Bucket::versions_under(&self.sim.bucket, "ebb/")).expect("a listing");
-        versions.into_iter().map(|version| version.key).filter(|key| has_rows(key)).collect()
+        let old = versions.into_iter().filter(|version| !version.latest).map(|version| version.key);
+        old.chain(self.sim.bucket.snapshot().into_keys()).filter(|key| has_rows(key)).collect()
     }
 
     /// All rows that Ebb has saved.
