@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::leftovers_folder;
-use ebb_core::record::leftovers::{Entry, Kind, List, ListError, Update};
+use ebb_core::record::leftovers::{Entry, List, ListError, Update};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Guardrails, Layout, Result, Run, RunError, RunRecord, RunResult, StackKey,
     StackRef, StateDoc, is_region, root_of,
@@ -124,7 +124,7 @@ pub async fn dismiss(
 ) -> Result<(), LeftoversError> {
     // The marks come first: they hold in every list and life, and the entry is only hidden.
     let mut marked = read(bucket, key).await?.entries;
-    marked.retain(|entry| is_meant(entry) && !entry.is_copy() && entry.kind != Kind::PendingDeletion);
+    marked.retain(|entry| is_meant(entry) && retained::needs_mark(entry));
     let writes: Vec<_> = marked.iter().map(|entry| retained::mark_dismissal(bucket, key, entry)).collect();
     try_at_once(writes).await.map_err(|error| LeftoversError::NotMarked(error.message))?;
     let marked: BTreeSet<String> = marked.iter().map(Entry::key).collect();

@@ -8,11 +8,11 @@ use std::collections::BTreeSet;
 use ebb_core::base::text;
 use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
-use ebb_core::record::leftovers::Entry;
+use ebb_core::record::leftovers::{Entry, Kind};
 use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark};
 use ebb_core::stays::rule::{data_holders, keys_of_deleted_databases, own_keys};
 use ebb_core::teardown::plan::disposition::{Marks, released};
-use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, Result, Run, RunRecord, StackKey, Status};
+use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status};
 
 use crate::stacks::PAGE;
 use crate::{marks, try_at_once};
@@ -54,7 +54,8 @@ pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Re
     try_at_once(writes).await.map(drop)
 }
 
-/// Marks the leftovers that `retainResources` names in a run with `onlyLeftovers`.
+/// In a run with `onlyLeftovers`, marks the leftovers that `retainResources` names, and those that someone has dismissed with an
+/// earlier release.
 #[doc(hidden)]
 pub async fn write_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
     let (run, listed) = (&record.run, &record.traces.listed);
@@ -62,7 +63,17 @@ pub async fn write_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Gra
     let named = graph.nodes().iter().filter(is_named).filter(|node| !record.is_leftover_gone(&node.id));
     let writes = named
         .map(|node| async move { marks::add(bucket, &key_of(run, node), &[Holder::request(run, node).as_listed(listed)]).await });
-    try_at_once(Vec::from_iter(writes)).await.map(drop)
+    try_at_once(Vec::from_iter(writes)).await?;
+    let stays = |id: &str| record.resources.get(id).is_some_and(ResourceRecord::is_retained) && !record.is_leftover_gone(id);
+    let lacks_mark = |entry: &Entry| entry.dismissed && !entry.has_dismissal_mark && needs_mark(entry);
+    let dismissed = listed.entries.iter().filter(|(id, entry)| lacks_mark(entry) && stays(id));
+    let key = run.key();
+    try_at_once(Vec::from_iter(dismissed.map(|(_, entry)| mark_dismissal(bucket, &key, entry)))).await.map(drop)
+}
+
+/// No state can record a copy or a key in its waiting period, so their entries say enough.
+pub(crate) fn needs_mark(entry: &Entry) -> bool {
+    !entry.is_copy() && entry.kind != Kind::PendingDeletion
 }
 
 pub(crate) async fn mark_dismissal(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<()> {

@@ -1,6 +1,8 @@
 //! What becomes of leftovers over several lives of stacks. Each story is judged by what exists in the simulated account, and has a
 //! control that still goes.
 
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+
 mod adoption;
 mod dismissals;
 mod many;

@@ -77,6 +77,14 @@ fn a_database_that_stayed_for_a_neighbour_gets_a_final_snapshot() {
 }
 
 #[test]
+fn a_database_stays_while_a_neighbour_uses_its_secret() {
+    let (mut story, password) = (left_by_0_2_0(), secret("Password"));
+    story.deploy("Prod", &[&function("Api").using(&password)]);
+    story.delete_leftovers("Database", data());
+    story.stays(&[&database("Db"), &password]);
+}
+
+#[test]
 fn a_cluster_stays_with_its_writer_and_goes_after_it() {
     let (mut story, cluster) = (left_by_0_2_0(), cluster("Aurora"));
     story.protect(&cluster);
@@ -95,6 +103,15 @@ fn a_dismissal_holds_with_its_key_also_after_the_next_life() {
     leave(&mut story, "Dismissed", &[&files]);
     story.delete_leftovers("Dismissed", all());
     story.stays(&[&files, &key("FilesKey")]);
+}
+
+#[test]
+fn a_run_of_leftovers_makes_a_dismissal_hold_against_delete_retained() {
+    let (mut story, files) = (left_by_0_2_0(), bucket("Files").retained());
+    story.delete_leftovers("Dismissed", data());
+    story.deploy("Prod", &[&files]);
+    story.tear_down("Prod", all());
+    story.stays(&[&files]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Reads a list of leftovers of any release. An entry of version 1 has no cause. Only for snapshots and log groups does it
 //! tell enough to get one. An entry of version 2 has no row, so it gets the few properties that follow from its `needs`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
@@ -28,6 +28,7 @@ impl List {
         }
         if json::member(body, "version") < Some(LIST_VERSION) {
             tie_orphans_to_keys(&mut list.entries);
+            tie_databases_to_secrets(&mut list.entries);
         }
         let inferred: Vec<_> = list.entries.iter().map(|entry| inferred(entry, &list.entries)).collect();
         for (entry, properties) in list.entries.iter_mut().zip(inferred) {
@@ -43,6 +44,17 @@ fn tie_orphans_to_keys(entries: &mut [Entry]) {
     let keys: Vec<(String, String)> = keys.map(|key| (key.run_id.clone(), key.physical_id.clone())).collect();
     for orphan in entries.iter_mut().filter(|entry| entry.may_need_any_key()) {
         orphan.facts.needs.extend(keys.iter().filter(|(run_id, _)| *run_id == orphan.run_id).map(|(_, id)| id.clone()));
+    }
+}
+
+/// Before version 3, an entry did not say which secret is attached to a database. CDK attaches the one with its password.
+fn tie_databases_to_secrets(entries: &mut [Entry]) {
+    let secrets = entries.iter().filter(|entry| entry.resource_type == "AWS::SecretsManager::Secret");
+    let secrets: BTreeSet<String> = secrets.map(|secret| secret.physical_id.clone()).collect();
+    let is_database =
+        |entry: &&mut Entry| entry.kind == Kind::Retained && ebb_types::find(&entry.resource_type).snapshot.is_some();
+    for facts in entries.iter_mut().filter(is_database).map(|database| &mut database.facts) {
+        facts.attached_secrets.extend(facts.needs.intersection(&secrets).cloned());
     }
 }
 
