@@ -12,9 +12,9 @@ pub(crate) async fn sweeps(deps: &Deps) -> Result<Vec<Sweep>> {
     running_sweeps(listed.into_iter().map(|listed| listed.execution).collect(), &deps.services, &deps.guardrails).await
 }
 
-/// Of the sweeps that still wait, the earliest first.
+/// The earliest first. A sweep whose notice is over can delete each of its stacks at any moment, so its time is now.
 pub(crate) async fn announced(site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
     let (mut sweeps, now) = (sweeps(deps).await?, deps.services.clock.now());
-    sweeps.retain(|sweep| sweep.notice_until.is_some_and(|until| until > now));
+    sweeps.iter_mut().for_each(|sweep| sweep.notice_until = sweep.notice_until.map(|until| until.max(now)));
     Announcement::all(&sweeps, &site.account, &*site.bucket, &site.prefix).await
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::record::{Ended, RECORD_VERSION};
 use ebb_core::stays::kept::Kept;
+use ebb_core::sweep::{Sweep, SweepRequest};
 use ebb_core::tell::client::{Installation, ListedStack, Next, Stacks};
 use ebb_core::{Bucket, Put, ResourceRecord, RunRecord, RunResult, Status, When};
 use serde_json::{Value, json};
@@ -148,6 +149,26 @@ async fn the_command_gets_the_forecast_of_the_place_that_it_names() {
     let question = json!({"question": "stacks", "place": {"prefix": "team"}});
     let reply = query::handle(question, &Installation::default(), &fixture.deps).await;
     assert_eq!(reply["answer"]["stacks"][0]["next"]["is"], "stays", "{reply}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_announced_stack_is_due_now_while_it_waits_for_its_turn_after_the_notice() {
+    const HOUR: u64 = 3_600_000;
+    for (started_at, due) in [(T, T + HOUR), (T - 2 * HOUR, T)] {
+        let fixture = shop();
+        let input = json!({"noticeHours": 1, "request": {"name": "all", "confirm": "all", "select": {"names": ["*"]}}});
+        let arn = fixture.machines.add("sweep", "tonight", &input, None);
+        fixture.machines.executions.lock().unwrap().get_mut(&arn).unwrap().started_at = started_at;
+        let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), &arn, started_at, "cdkd").unwrap();
+        let chosen = json!({
+            "stack": "Shop", "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {"Shop": T},
+            "forecast": {"resources": 1, "waves": 1, "seconds": 1},
+        });
+        let selection =
+            json!({"recordVersion": RECORD_VERSION, "execution": arn, "chosen": [chosen], "excluded": [], "warnings": []});
+        fixture.put(&sweep.selection_key(0), &selection);
+        assert_eq!(listed(&fixture).await.next, Some(Next::Announced { sweep: "all".into(), at: due }));
+    }
 }
 
 #[tokio::test(start_paused = true)]

@@ -106,6 +106,7 @@ fn is_spared(stack: &StackRef, stored: &Stored, at: Millis) -> bool {
 /// The sweeps that wait, without the stacks that were kept, protected, changed or deleted since their announcement.
 pub(crate) async fn still_announced(site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
     let mut sweeps = announced(site, deps).await?;
+    sweeps.retain(|sweep| sweep.until > deps.services.clock.now());
     if sweeps.is_empty() {
         return Ok(sweeps);
     }
