@@ -153,12 +153,17 @@ fn no_handler_is_called_for_a_leftover() {
 
 #[test]
 fn a_long_list_goes_in_parts() {
-    let (mut story, key) = (Story::default(), key("Key"));
-    let tables: Vec<Part> = (0..260).map(|n| table(&format!("Orders{n}x")).encrypted(&key).retained()).collect();
-    leave(&mut story, "Preview1", &tables.iter().chain([&key]).collect::<Vec<_>>());
-    for _ in 0..3 {
-        story.delete_leftovers("Preview1", and(all(), "ifExists", true));
+    let mut story = Story::configured(&[("EBB_MAX_RESOURCES", "5")]);
+    for life in 0..3 {
+        let key = key(&format!("Key{life}x"));
+        let tables: Vec<Part> = (0..3).map(|n| table(&format!("Orders{life}x{n}x")).encrypted(&key).retained()).collect();
+        leave(&mut story, "Preview1", &tables.iter().chain([&key]).collect::<Vec<_>>());
     }
-    story.check(story.things().is_empty(), "all are gone");
-    story.check(story.deletions().last().is_some_and(|last| last.id == key.id()), "the key goes last");
+    for left in [7, 2, 0] {
+        story.delete_leftovers("Preview1", all());
+        story.check(story.things().len() == left, "five go in each run");
+        let has_key = |life: usize| story.exists(&key(&format!("Key{life}x")));
+        let has_table = |life: usize| (0..3).any(|n| story.exists(&table(&format!("Orders{life}x{n}x"))));
+        story.check((0..3).all(|life| has_key(life) || !has_table(life)), "no key goes before its tables");
+    }
 }
