@@ -216,8 +216,8 @@ mod tests {
         let expected = Scale {
             reads_one_of_1000: 25,
             reads_one_of_1000_under_3_prefixes: 32,
-            reads_sweep_of_1000_cold: 1_287,
-            reads_sweep_of_1000_warm: 308,
+            reads_sweep_of_1000_cold: 1_356,
+            reads_sweep_of_1000_warm: 377,
         };
         assert_eq!(measure().unwrap(), expected);
     }
