@@ -167,4 +167,7 @@ def test_an_announced_sweep_is_named_with_its_time_until_the_printed_command_sto
         assert len(stops) == 2 and ebb.shell(stops[0]).code == 0
         assert ebb.shell(ebb("schedule", "remove", "previews").command("To stop it")).code == 0
         assert [emulator.wait(sweep)["status"] for sweep in (first, second)] == ["ABORTED"] * 2
+        runs = ebb("history", "--failed", "--json").json["runs"]
+        again = [one["command"] for run in runs for one in run["nextCommands"] if one["effect"] == "To start the same sweep again"]
+        assert again and all("--notice-hours 24" in command for command in again)
         assert (old.survivors(), new.survivors()) == (["Setting"], ["Setting"])

@@ -11,6 +11,7 @@ use ebb_core::{Millis, RunResult};
 use serde_json::{Value, json};
 
 use crate::screen::{Screen, Tone};
+use crate::sweep::SweepInput;
 use crate::teardown::show::name_in;
 use crate::{clock, schedule};
 
@@ -197,13 +198,14 @@ fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
     let has_external_id = request["externalId"].is_string() || request["target"]["externalId"].is_string();
     let name = run.sweep.as_deref().filter(|_| run.is_open() && run.request.is_object() && !has_external_id)?;
     request.as_object_mut()?.retain(|field, _| field != "plan");
-    let words = ["sweep".to_owned()].into_iter().chain(schedule::again::flags(name, &request)?).chain(flag("--name", Some(name)));
+    let input = SweepInput { request, notice_hours: run.notice_hours }.json();
+    let words = ["sweep".to_owned()].into_iter().chain(schedule::again::flags(name, &input)?).chain(flag("--name", Some(name)));
     Some(NextCommand { effect: "To start the same sweep again".to_owned(), command: ebb.command(words) })
 }
 
 /// The commands stand in place of what they are made from.
 fn as_json(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Value {
-    let mut plain = HistoryRun { request: Value::Null, output: None, ..run.clone() };
+    let mut plain = HistoryRun { request: Value::Null, notice_hours: 0, output: None, ..run.clone() };
     plain.stacks.iter_mut().for_each(|left| (left.place, left.entry) = (None, None));
     let mut json = json!(plain);
     json["executionName"] = run.execution_name().into();

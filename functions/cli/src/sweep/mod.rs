@@ -6,7 +6,7 @@ mod notice;
 mod progress;
 pub(crate) mod show;
 
-pub(crate) use choice::Choice;
+pub(crate) use choice::{Choice, SweepInput};
 use ebb_core::RunResult;
 use ebb_core::base::page::count;
 use ebb_core::sweep::summary::SweepOutput;

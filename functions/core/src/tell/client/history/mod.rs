@@ -133,6 +133,9 @@ pub struct HistoryRun {
     /// Its request. `null` if that is not valid.
     #[serde(default, skip_serializing_if = "Value::is_null")]
     pub request: Value,
+    /// How many hours a sweep waits between its announcement and its first teardown.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub notice_hours: u64,
     /// The output of a teardown that has failed, which has the ways on.
     pub output: Option<Box<RunOutput>>,
 }

@@ -36,6 +36,7 @@ impl HistoryRun {
         let is_valid = if parts.machine == format!("{}-sweep", guardrails.app) {
             let locations = locations(&execution.input, arn, &guardrails.default_prefix);
             run.kind = RunKind::Sweep;
+            run.notice_hours = SweepRequest::parse(&execution.input).map_or(0, |request| request.notice_hours);
             run.sweep = request["name"].as_str().map(|name| text::cut(&text::ascii(name), 64));
             run.accounts = locations.iter().map(|location| account_of(location, parts.account).to_owned()).collect();
             run.accounts.sort();
