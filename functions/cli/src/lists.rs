@@ -8,8 +8,11 @@ use crate::error::{Error, Result};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct BareWord {
     flag: String,
+    /// As it was typed, with its commas.
     value: String,
     pub(crate) word: String,
+    /// Whether no other word is between the value and this one.
+    is_next: bool,
     /// Whether a stack or a pattern comes before the flag.
     follows_a_pattern: bool,
 }
@@ -39,14 +42,17 @@ pub(crate) fn bare_words(command: &Command, matches: &ArgMatches) -> Result<Vec<
     let words: Vec<(usize, String)> = command.get_positionals().filter(takes_several).flat_map(values).collect();
     let mut bare = Vec::new();
     for arg in command.get_arguments().filter(|arg| is_list(arg)) {
-        for (at, value) in values(arg) {
+        for list in values(arg).chunk_by(|(one, _), (next, _)| one + 1 == *next) {
+            let Some(&(at, _)) = list.last() else { continue };
+            let value = Vec::from_iter(list.iter().map(|(_, one)| one.as_str()).filter(|one| !one.is_empty())).join(",");
             let following = (at + 1..).map_while(|next| words.iter().find(|(at, _)| *at == next));
             let flag = arg.get_long().unwrap_or_default();
             let follows_a_pattern = words.iter().any(|(word_at, _)| *word_at < at);
-            bare.extend(following.map(|(_, word)| BareWord {
+            bare.extend(following.map(|(word_at, word)| BareWord {
                 flag: flag.to_owned(),
                 value: value.clone(),
                 word: word.clone(),
+                is_next: *word_at == at + 1,
                 follows_a_pattern,
             }));
         }
@@ -73,10 +79,12 @@ fn check_tag(tag: &str) -> Result<()> {
 
 impl BareWord {
     fn check_exclusion(&self, patterns: &[&str]) -> Result<()> {
-        let BareWord { value, word, follows_a_pattern, .. } = self;
-        let excludes_nothing = !patterns.iter().any(|pattern| can_match_both(pattern, value));
-        let covers = |pattern: &&str| *pattern != word && !word.contains(['*', '?']) && can_match_both(pattern, word);
-        if !follows_a_pattern && !excludes_nothing && !patterns.iter().any(covers) {
+        let BareWord { value, word, is_next, follows_a_pattern, .. } = self;
+        let last = value.rsplit(',').next().unwrap_or_default();
+        let excludes_nothing = !patterns.iter().any(|pattern| can_match_both(pattern, last));
+        let covers = |pattern: &&str| *pattern != word && can_match_both(pattern, word);
+        let is_like_an_exclusion = !word.contains(['*', '?']) && (*is_next || patterns.iter().any(covers));
+        if !follows_a_pattern && !excludes_nothing && !is_like_an_exclusion {
             return Ok(());
         }
         let both = format!("{value},{word}");
@@ -150,6 +158,7 @@ mod tests {
             "ebb sweep Preview-* --exclude Preview-demo Preview-keep",
             "ebb sweep Preview-* --exclude Preview-demo Staging --yes",
             "ebb sweep Preview-* --yes --exclude Preview-demo Staging-*",
+            "ebb sweep --exclude Preview-demo Staging Preview-*",
             "ebb schedule add night --when x --older-than 3d --exclude Preview-demo Staging",
         ] {
             let message = bare(line).unwrap_err().message;
@@ -158,6 +167,13 @@ mod tests {
         assert_eq!(bare("ebb sweep --exclude preview-demo Preview-*").unwrap(), ["Preview-*"]);
         assert_eq!(bare("ebb sweep --exclude *-demo Preview-* Staging").unwrap(), ["Preview-*", "Staging"]);
         assert_eq!(bare("ebb sweep Staging --exclude Preview-demo").unwrap(), [""; 0]);
+    }
+
+    #[test]
+    fn the_advice_keeps_every_exclusion() {
+        for line in ["ebb sweep Pr-* --exclude Pr-1,Pr-2 Staging", "ebb sweep Pr-* --exclude Pr-1,Pr-2, Staging"] {
+            assert!(bare(line).unwrap_err().message.contains("write --exclude Pr-1,Pr-2,Staging."), "{line}");
+        }
     }
 
     #[test]
