@@ -76,7 +76,7 @@ pub(crate) fn missing_options(record: &RunRecord) -> Option<String> {
     let options: Vec<&str> =
         stay.filter_map(|(_, entry)| entry.missing_option(run)).filter(|option| run.may_offer(option)).collect();
     let with = if options.contains(&"deleteRetained") { "deleteRetained and deleteData" } else { "deleteData" };
-    (!options.is_empty() && run.may_offer("deleteData")).then(|| format!("{} would go with {with}", options.len()))
+    (!options.is_empty() && run.may_offer("deleteData")).then(|| format!("{} cannot go without {with}", options.len()))
 }
 
 /// Whether the run deletes the state of its stack.

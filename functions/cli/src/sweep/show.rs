@@ -154,6 +154,9 @@ fn row(stack: &StackReport, is_plan: bool, screen: &Screen) -> Vec<String> {
     let message = stack.message.as_deref().map_or_else(String::new, |message| format!(": {}", with_flags(message)));
     let after = if stack.after.is_empty() { String::new() } else { format!(", after {}", text::first(&stack.after, 3, ", ")) };
     let result = match stack.result {
+        StackEnd::Teardown(RunResult::DryRun) if stack.is_done() && stack.plan.forecast.resources == 0 => {
+            text::display(&format!("no resource to delete{after}")) + &message
+        }
         StackEnd::Teardown(RunResult::DryRun) if stack.is_done() => {
             text::display(&format!("delete in {}{after}", roughly(stack.plan.forecast.seconds * 1000))) + &message
         }

@@ -190,7 +190,7 @@ impl SweepOutput {
         let reports: Vec<LocationReport> = locations_first_unread.map(|location| LocationReport::of(sweep, location)).collect();
         let mut stacks: Vec<StackReport> = locations.iter().flat_map(|location| StackReport::all(sweep, location)).collect();
         stacks.sort_by_key(StackReport::is_done);
-        let plans = Plans::of(&stacks);
+        let plans = Plans::of(sweep, &stacks);
         let result = match sweep.dry_run {
             // If stacks were chosen and only the report is missing, something may have been deleted.
             _ if unreadable == locations.len() && unreadable > 0 && counts.chosen == 0 => first_error(locations),
@@ -246,7 +246,7 @@ impl SweepReport {
         location.read.as_ref()?;
         let counts = Counts::of(location);
         let stacks = StackReport::all(sweep, location);
-        let plans = Plans::of(&stacks);
+        let plans = Plans::of(sweep, &stacks);
         let result = result(sweep.dry_run, &counts, 0);
         let excluded = excluded(sweep, std::slice::from_ref(location));
         Some(SweepReport {
@@ -342,13 +342,17 @@ struct Plans {
     partly: usize,
     /// They would stay for a lock or for another stack.
     waiting: usize,
+    /// Lists of leftovers of which nothing can go.
+    idle: usize,
 }
 
 impl Plans {
-    fn of(stacks: &[StackReport]) -> Self {
+    fn of(sweep: &Sweep, stacks: &[StackReport]) -> Self {
         let planned = || stacks.iter().filter(|stack| stack.result == StackEnd::Teardown(RunResult::DryRun));
         let count = |outlook| planned().filter(|stack| stack.plan.outlook == Some(outlook)).count();
-        Plans { refused: count(Outlook::Refused), partly: count(Outlook::Partly), waiting: count(Outlook::Waits) }
+        let is_idle = |stack: &&StackReport| stack.plan.outlook == Some(Outlook::Goes) && stack.plan.forecast.resources == 0;
+        let idle = if sweep.is_of_leftovers() { planned().filter(is_idle).count() } else { 0 };
+        Plans { refused: count(Outlook::Refused), partly: count(Outlook::Partly), waiting: count(Outlook::Waits), idle }
     }
 }
 

@@ -63,7 +63,8 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
         RunResult::Deleted if is_whole => return format!("{} deleted", count(counts.chosen, "stack")),
         RunResult::NothingToDo if is_whole => return format!("nothing to delete: none of {all} was chosen"),
         RunResult::DryRun => vec![
-            (counts.planned.saturating_sub(plans.refused + plans.partly + plans.waiting), "would be deleted"),
+            (counts.planned.saturating_sub(plans.refused + plans.partly + plans.waiting + plans.idle), "would be deleted"),
+            (plans.idle, "would be checked, with nothing that can go"),
             (plans.partly, "would be deleted in part"),
             (plans.refused, "would be refused because of protected resources or data"),
             (counts.failed, "would be refused"),

@@ -98,4 +98,10 @@ async fn lists_of_which_nothing_can_go_take_only_spare_room_and_are_asked_about_
     assert!(!second.output["message"].as_str().unwrap().contains("deleted"), "{}", second.output);
     assert_eq!(night(&fixture, 2, input.clone(), outcome).await.started(), [""; 0]);
     assert_eq!(night(&fixture, 7, input, outcome).await.started(), ["Pr-1"]);
+
+    let mut dry = tidy(json!({"names": ["Pr-*"]}));
+    dry["dryRun"] = true.into();
+    let plan = night(&fixture, 15, dry, |_: &Value| json!({"result": "DryRun", "counts": {"deleted": 0}})).await;
+    let message = plan.output["message"].as_str().unwrap();
+    assert!(message.contains("1 would be deleted") && message.contains("1 would be checked"), "{message}");
 }
