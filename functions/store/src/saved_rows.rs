@@ -42,12 +42,10 @@ pub async fn save(bucket: &dyn Bucket, key: &StackKey, run_id: &str, rows: &Life
     let path = key.saved_rows(run_id);
     let (mut life, mut when) = (Life::default(), When::Absent);
     for _ in 0..TRIES {
-        let before = life.clone();
-        life.add_all(rows);
-        if life == before {
+        if !life.add_all(rows) {
             return Ok(true);
         }
-        match bucket.put(&path, Put::json(serde_json::json!(life).to_string()), when).await {
+        match bucket.put(&path, Put::json(life.to_json()), when).await {
             Err(error) if error.kind.is_race() => {}
             written => return Ok(unless_final(written)?.is_some()),
         }
@@ -81,16 +79,14 @@ pub async fn prune(bucket: &dyn Bucket, key: &StackKey, is_over: impl Fn(&str) -
 
 async fn prune_life(bucket: &dyn Bucket, path: String, run_id: &str, entries: &[Entry]) -> Result<Option<String>> {
     let Some(object) = bucket.get(&path).await? else { return Ok(None) };
-    let before = Life::parse(&object.body);
-    let mut life = before.clone().unwrap_or_default();
-    life.keep_rows_of(run_id, entries);
+    let mut life = Life::parse(&object.body).unwrap_or_default();
     let is_listed = entries.iter().any(|entry| entry.run_id == run_id && entry.row_name().is_some());
-    match before {
-        _ if !is_listed => bucket.delete(&path, When::Unchanged(object.etag)).await?,
-        Some(before) if before != life => {
-            bucket.put(&path, Put::json(serde_json::json!(life).to_string()), When::Unchanged(object.etag)).await?;
-        }
-        _ => return Ok(None),
+    if !is_listed {
+        bucket.delete(&path, When::Unchanged(object.etag)).await?;
+    } else if life.keep_rows_of(run_id, entries) {
+        bucket.put(&path, Put::json(life.to_json()), When::Unchanged(object.etag)).await?;
+    } else {
+        return Ok(None);
     }
     Ok(purge(bucket, &path).await)
 }

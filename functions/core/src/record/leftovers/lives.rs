@@ -3,8 +3,10 @@
 
 use std::collections::BTreeMap;
 
+use indexmap::IndexMap;
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
+use serde_json::Value;
+use serde_json::value::{RawValue, to_raw_value};
 
 use super::Entry;
 use crate::{Layout, Row, StateDoc};
@@ -24,17 +26,18 @@ pub enum SavedRow {
 }
 
 /// The object with the rows of one run. It is also a valid state.
-#[derive(Clone, PartialEq, Serialize, Deserialize, derive_more::Debug)]
+#[derive(Serialize, Deserialize, derive_more::Debug)]
 #[debug("Life({} rows)", resources.len())]
 #[serde(rename_all = "camelCase")]
 pub struct Life {
     ebb_rows_version: u64,
-    resources: Map<String, Value>,
+    /// As texts, because the parsed rows of a large state would take many times their size.
+    resources: IndexMap<String, Box<RawValue>>,
 }
 
 impl Default for Life {
     fn default() -> Self {
-        Life { ebb_rows_version: ROWS_VERSION, resources: Map::new() }
+        Life { ebb_rows_version: ROWS_VERSION, resources: IndexMap::new() }
     }
 }
 
@@ -42,6 +45,11 @@ impl Life {
     /// `None` for an object that Ebb must leave as it is.
     pub fn parse(body: &[u8]) -> Option<Life> {
         serde_json::from_slice::<Life>(body).ok().filter(|life| life.ebb_rows_version == ROWS_VERSION)
+    }
+
+    pub fn to_json(&self) -> String {
+        // Names and texts that are JSON already cannot fail.
+        serde_json::to_string(self).unwrap_or_default()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -53,17 +61,26 @@ impl Life {
     }
 
     /// The first row under a name counts: later, the state may have Ebb's own `Retain` in it.
-    pub(crate) fn add(&mut self, name: String, record: Value) {
-        self.resources.entry(name).or_insert(record);
+    pub(crate) fn add(&mut self, name: String, record: &Value) {
+        if let Ok(text) = to_raw_value(record) {
+            self.resources.entry(name).or_insert(text);
+        }
     }
 
-    pub fn add_all(&mut self, more: &Life) {
-        more.resources.iter().for_each(|(name, record)| self.add(name.clone(), record.clone()));
+    /// Returns whether one of them is new.
+    pub fn add_all(&mut self, more: &Life) -> bool {
+        let before = self.resources.len();
+        for (name, text) in &more.resources {
+            self.resources.entry(name.clone()).or_insert_with(|| text.clone());
+        }
+        self.resources.len() > before
     }
 
-    /// Removes the rows that none of these entries has. `run_id` is the run of this life.
-    pub fn keep_rows_of(&mut self, run_id: &str, entries: &[Entry]) {
+    /// Removes the rows that none of these entries has, and returns whether there were any. `run_id` is the run of this life.
+    pub fn keep_rows_of(&mut self, run_id: &str, entries: &[Entry]) -> bool {
+        let before = self.resources.len();
         self.resources.retain(|name, _| entries.iter().any(|entry| entry.run_id == run_id && entry.row_name() == Some(name)));
+        self.resources.len() < before
     }
 }
 

@@ -25,14 +25,14 @@ pub fn rows_to_save(record: &RunRecord, graph: &Graph, states: &BTreeMap<&str, &
             if !is_retained {
                 resolve_aliases(&mut saved["properties"], &aliases);
             }
-            life.add(node.id.clone(), saved);
+            life.add(node.id.clone(), &saved);
         }
     }
     for (stack, state) in states {
         for orphan in state.recorded_orphans() {
             let name = orphan_key(&text::display(&format!("{stack}/{}", orphan.logical_id)));
             if is_new(&name) {
-                life.add(name, orphan.to_record());
+                life.add(name, &orphan.to_record());
             }
         }
     }
