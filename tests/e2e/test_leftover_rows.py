@@ -57,7 +57,8 @@ def test_a_plan_shows_that_a_setting_in_force_is_removed(app):
 
 def test_a_plan_names_the_orphans(app):
     stack = StackBuilder(app.emulator, "Rolled")
-    stack.write(version=9, orphans=[{"logicalId": "Old", "state": {"resourceType": "AWS::DynamoDB::Table", "physicalId": "old-orders", "properties": {}}}])
+    old = {"resourceType": "AWS::DynamoDB::Table", "physicalId": "old-orders", "properties": {}}
+    stack.write(version=9, orphans=[{"logicalId": "Old", "state": old}])
     assert [one["name"] for one in effects(app, stack)["orphan"]] == ["old-orders"]
 
 

@@ -161,7 +161,7 @@ async fn an_announced_stack_is_due_now_while_it_waits_for_its_turn_after_the_not
         fixture.machines.executions.lock().unwrap().get_mut(&arn).unwrap().started_at = started_at;
         let sweep = Sweep::begin(SweepRequest::parse(&input.to_string()).unwrap(), &arn, started_at, "cdkd").unwrap();
         let chosen = json!({
-            "stack": "Shop", "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {"Shop": T},
+            "stack": "Shop", "region": "us-east-1", "group": 0, "level": 0, "after": [], "written": {"Shop": T - 3 * DAY},
             "forecast": {"resources": 1, "waves": 1, "seconds": 1},
         });
         let selection =
