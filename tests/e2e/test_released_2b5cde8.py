@@ -25,7 +25,7 @@ OUTPUTS, CALLS = (load(RELEASE, f"command/{name}.json") for name in ("outputs", 
 EXECUTIONS, NOTIFICATIONS = (
     {path.stem: json.loads(path.read_text()) for path in (RELEASED / RELEASE / folder).iterdir()} for folder in ("executions", "notifications"))
 RECORDED = (
-    {f"command {name}": {"exitCode": one["exitCode"], "lines": one["lines"]} for name, one in OUTPUTS.items()}
+    {f"command {name}": {"exitCode": one["exitCode"], "json": one["lines"]} for name, one in OUTPUTS.items()}
     | {f"call {name}": one["reply"] for name, one in CALLS.items()}
     | {f"execution {name}": ending(one) for name, one in EXECUTIONS.items()}
     | {f"notification {name}": one for name, one in NOTIFICATIONS.items()}
@@ -77,7 +77,7 @@ class Replay:
     def commands(self, *names):
         for name in names:
             ran = self.ebb(*OUTPUTS[name]["arguments"])
-            self.found[f"command {name}"] = {"exitCode": ran.code, "lines": [json.loads(line) for line in ran.out.splitlines()]}
+            self.found[f"command {name}"] = {"exitCode": ran.code, "json": [json.loads(line) for line in ran.out.splitlines()]}
 
     def call(self, name, **payload):
         self.found[f"call {name}"] = self.app.emulator.invoke(CALLS[name]["function"], self.todays(CALLS[name]["payload"]) | payload)
@@ -211,5 +211,5 @@ def test_the_stored_schedule_is_what_the_same_command_writes(replay):
 
 
 def test_the_comparison_notices_the_loss_of_any_field_of_a_command():
-    for then in (one["lines"] for one in OUTPUTS.values()):
+    for then in (RECORDED[f"command {name}"] for name in OUTPUTS):
         assert missed(then, then) == [] and [less for less in without_one_field(then) if not missed(then, less)] == []
