@@ -1,33 +1,31 @@
-//! Runs one task: reads the lock and the resource, calls the provider, and polls a delete that is likely to end soon. Never calls
-//! a provider's delete while the fence is closed.
+//! Runs one task. [`Job::steps`] lists the steps: read the lock and the resource, make the checks that can stop a delete, and then
+//! delete. Until the last step, the provider works behind a read-only fence, so no check can change anything in AWS.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use ebb_core::cdkd::state::Origin;
 use ebb_core::ports::blockers::Checked;
 use ebb_core::teardown::{call, effects};
 use ebb_core::tell::payload::DeleteRequest;
-use ebb_core::{Context, Fence, Millis, Preflight, Progress, StackKey, Task, TaskMode, TaskOutcome, TaskResult};
+use ebb_core::{
+    Bucket, Context, Fence, Millis, Preflight, Provider, Resource, Row, Run, RunError, StackKey, Task, TaskMode, TaskOutcome,
+    TaskResult,
+};
 use ebb_providers::with_fence;
 
-use crate::blockers::staying;
 use crate::fence::{LockFence, ReadOnly};
 use crate::inventory::StoredInventory;
-use crate::outcome::{after, of_delete, of_preflight, redacted, unavailable};
+use crate::outcome::{after, of_preflight, redacted, unavailable};
+use crate::polling::{Polling, SOFT_BUDGET};
 use crate::retained::{self, Retained};
 use crate::{Deps, leftover, protect_tag, row};
 
-/// After this time the worker returns, unless the planner allows a longer wait for a delete in progress.
-const SOFT_BUDGET: Millis = 10_000;
-/// The longest wait that the planner can allow. With the last call and its retries, it fits into the function's minute.
-const LONGEST_WAIT: Millis = 30_000;
-/// The limits of the time between two polls, which is a sixtieth of the time that the delete has taken so far.
-const SHORTEST_INTERVAL: Duration = Duration::from_millis(200);
-const LONGEST_INTERVAL: Duration = Duration::from_secs(5);
+/// `Err` has the result of a task that ends with this step.
+type Step<T> = Result<T, Box<TaskResult>>;
 
 pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps: &Deps, started: Millis) -> TaskResult {
-    let result = delete(request, key, logical_id, deps, started).await;
+    let job = Job { run: &request.run, task: &request.task, key, logical_id, deps, started };
+    let result = job.steps().await.unwrap_or_else(|result| *result);
     match (&result.outcome, &result.reason, &result.message) {
         _ if !request.task.is_preflight() => result,
         (TaskOutcome::Checked(_), ..) => result,
@@ -41,145 +39,154 @@ pub(crate) async fn work(request: &DeleteRequest, key: &StackKey, logical_id: &s
     }
 }
 
-async fn delete(request: &DeleteRequest, key: &StackKey, logical_id: &str, deps: &Deps, started: Millis) -> TaskResult {
-    let (run, task, clock) = (&request.run, &request.task, &deps.services.clock);
-    let blank = TaskResult::new(&task.id, task.step, TaskOutcome::InProgress);
-    let bucket = match deps.services.accounts.bucket(run).await {
-        Ok(bucket) => bucket,
-        Err(run_error) => return unavailable(blank, &run_error),
-    };
-    let is_read_only = matches!(task.mode, TaskMode::Check | TaskMode::CheckExists | TaskMode::CheckRetained);
-    let fence: Arc<dyn Fence> = match is_read_only {
-        true => Arc::new(ReadOnly),
-        false => Arc::new(LockFence::new(bucket.clone(), clock.clone(), key.clone(), run.clone())),
-    };
-    // Both at the same time, because most tasks are only these two short reads and one call.
-    let (open, row) = tokio::join!(
-        async { if is_read_only { Ok(()) } else { fence.check().await } },
-        row::read(&blank, &*bucket, key, logical_id, task, run)
-    );
-    if let Err(closed) = open {
-        return after(blank, 5_000).because(closed.reason, &closed.message);
-    }
-    if let (TaskMode::CheckRetained, Ok(row)) = (task.mode, &row) {
-        return retained::check(Retained { run, task, key, row }, bucket, deps, started + SOFT_BUDGET).await;
-    }
-    let resource = row.and_then(|row| {
-        let resource = row::check(&blank, &row, key, run, deps)?;
-        // No guardrail may keep a stopped run from finding out what it has deleted.
-        if !is_read_only {
-            row::check_guardrails(&blank, &row, key, run, deps)?;
-        }
-        Ok((resource, row))
-    });
-    let (resource, row) = match resource {
-        Ok(found) => found,
-        Err(result) => return *result,
-    };
-    let inventory = StoredInventory::new(bucket.clone(), run, &deps.guardrails);
-    let provider = match deps.providers.provider(run, &key.region, bucket.clone()).await {
-        Ok(provider) => provider,
-        Err(run_error) => return unavailable(blank, &run_error),
-    };
-
-    let own_contents = match inventory.allowed_contents(&row, task.own_contents).await {
-        Ok(allowed) => allowed,
-        Err(run_error) => return unavailable(blank, &run_error),
-    };
-
-    let &Task { started_at, deployed_at, parent_stays, whole_goes, ref callback_context, .. } = task;
-    let ctx = {
-        let (fence, clock, soft_deadline) = (&ReadOnly, &**clock, started + SOFT_BUDGET);
-        Context {
-            run,
-            started_at,
-            deployed_at,
-            parent_stays,
-            own_contents,
-            whole_goes,
-            own_entries_only: task.own_entries_only,
-            own_workloads: task.own_workloads.as_deref(),
-            inventory: &inventory,
-            snapshots: task.snapshots,
-            callback_context,
-            fence,
-            clock,
-            soft_deadline,
-        }
-    };
-    // Also right before the delete: nothing keeps others from adopting a leftover after its check.
-    if row.origin() == Some(Origin::Leftover) && task.mode != TaskMode::CheckExists && callback_context.is_empty() {
-        let check = leftover::Check { provider: &*provider, bucket: &*bucket, ctx: &ctx, guardrails: &deps.guardrails };
-        let check = Box::pin(check.of(&resource));
-        if let Some(stays) = with_fence(Arc::new(ReadOnly), check).await {
-            return of_preflight(blank, &resource, stays);
-        }
-    }
-    let checks = matches!(task.mode, TaskMode::Check | TaskMode::CheckAndDelete);
-    if task.mode != TaskMode::CheckExists {
-        let check = protect_tag::check(&*provider, &resource, &ctx, &deps.guardrails);
-        match with_fence(Arc::new(ReadOnly), check).await {
-            Some(stop) if checks => return of_preflight(blank, &resource, stop),
-            Some(stop) => return protect_tag::instead_of_delete(blank, &resource, stop),
-            None => {}
-        }
-    }
-    if checks {
-        let Checked { preflight, blockers } = with_fence(Arc::new(ReadOnly), call::check(&*provider, &resource, &ctx)).await;
-        let result = TaskResult { blockers: redacted(blockers, &resource), ..of_preflight(blank.clone(), &resource, preflight) };
-        let result = with_fence(Arc::new(ReadOnly), effects::complete(result, &*provider, &resource, &ctx)).await;
-        // Only the planner knows whether the plan of a bound run shows the protection that a reason tells of.
-        if task.is_preflight() || result.outcome != TaskOutcome::Checked(Preflight::Clear) || result.reason.is_some() {
-            return result;
-        }
-    }
-    let mut callback_context = task.callback_context.clone();
-    let max_wait = task.max_wait_ms.min(LONGEST_WAIT);
-    let soft_deadline = started + SOFT_BUDGET.max(max_wait);
-    let mut last_error = None;
-    loop {
-        let ctx = Context { fence: &*fence, callback_context: &callback_context, soft_deadline, ..ctx };
-        // Reading the state may have taken long.
-        if !is_read_only && let Err(closed) = fence.check().await {
-            return of_delete(blank, &resource, Err(closed), callback_context);
-        }
-        let (answer, next) = with_fence(fence.clone(), call::delete(&*provider, &resource, &ctx)).await;
-        let Ok(Progress::InProgress { callback_delay, ref message, .. }) = answer else {
-            let result = of_delete(blank, &resource, answer, next);
-            let blockers = if result.outcome == TaskOutcome::Failed { staying(&*provider, &resource, &ctx).await } else { None };
-            return TaskResult { blockers, ..result };
-        };
-        let (has_time, elapsed) = (ctx.has_time(), ctx.since(started_at));
-        // The planner must store this callback context before the next call. Otherwise, if this invocation is killed, Ebb does
-        // not know that it has switched off a protection.
-        let must_store = callback_delay.is_zero() && next != callback_context;
-        // A delete in progress may end sooner than expected, so it is polled. After an error, the whole delay is waited.
-        let interval = Duration::from_millis(millis(elapsed) / 60).clamp(SHORTEST_INTERVAL, LONGEST_INTERVAL);
-        let is_error = next.error.is_some();
-        if let Some(error) = next.error.as_ref().filter(|error| error.reason.code().is_none()) {
-            last_error = Some(crate::redact::redact(&format!("{}: {message}", error.reason), &resource));
-        }
-        callback_context = next;
-        // A changed callback context is returned sooner, so that the planner can store it.
-        let until = started + if callback_context == task.callback_context { max_wait } else { max_wait.min(SOFT_BUDGET) };
-        let left = Duration::from_millis(until.saturating_sub(clock.now()));
-        let wait = match is_error {
-            true => callback_delay,
-            // The last poll comes at the very end of the wait.
-            false if left >= SHORTEST_INTERVAL => callback_delay.min(interval).min(left),
-            false => callback_delay.min(interval),
-        };
-        let fits = callback_delay.is_zero() || (!wait.is_zero() && clock.now() + millis(wait) <= until);
-        if must_store || !has_time || !fits {
-            return TaskResult {
-                last_error: last_error.filter(|_| !is_error),
-                ..of_delete(blank, &resource, answer, callback_context)
-            };
-        }
-        clock.sleep(wait).await;
-    }
+struct Job<'a> {
+    run: &'a Run,
+    task: &'a Task,
+    key: &'a StackKey,
+    logical_id: &'a str,
+    deps: &'a Deps,
+    /// When this invocation began.
+    started: Millis,
 }
 
-fn millis(duration: Duration) -> Millis {
-    Millis::try_from(duration.as_millis()).unwrap_or(Millis::MAX)
+/// The task's resource, with what a call of its provider needs.
+#[derive(Clone, Copy)]
+pub(crate) struct Subject<'a> {
+    pub(crate) provider: &'a dyn Provider,
+    pub(crate) resource: &'a Resource,
+    /// Its fence is read-only.
+    pub(crate) ctx: Context<'a>,
+}
+
+impl Job<'_> {
+    async fn steps(&self) -> Step<TaskResult> {
+        let Job { run, task, key, deps, started, .. } = *self;
+        let bucket = deps.services.accounts.bucket(run).await.map_err(|error| self.unavailable(&error))?;
+        let fence = self.fence(&bucket);
+        let row = self.read_lock_and_row(&*bucket, &*fence).await?;
+        if task.mode == TaskMode::CheckRetained {
+            return Ok(retained::check(Retained { run, task, key, row: &row }, bucket, deps, started + SOFT_BUDGET).await);
+        }
+        let resource = self.allowed_resource(&row)?;
+
+        let inventory = StoredInventory::new(bucket.clone(), run, &deps.guardrails);
+        let provider = deps.providers.provider(run, &key.region, bucket.clone()).await;
+        let provider = provider.map_err(|error| self.unavailable(&error))?;
+        let own_contents = inventory.allowed_contents(&row, task.own_contents).await.map_err(|error| self.unavailable(&error))?;
+        let subject = Subject { provider: &*provider, resource: &resource, ctx: self.context(&inventory, own_contents) };
+
+        self.check_leftover(subject, &row, &*bucket).await?;
+        self.check_protect_tag(subject).await?;
+        self.check_guards_and_blockers(subject).await?;
+        let polling = Polling { task, subject, fence, is_read_only: self.is_read_only(), started };
+        Ok(polling.delete(self.blank()).await)
+    }
+
+    fn is_read_only(&self) -> bool {
+        matches!(self.task.mode, TaskMode::Check | TaskMode::CheckExists | TaskMode::CheckRetained)
+    }
+
+    fn is_with_check(&self) -> bool {
+        matches!(self.task.mode, TaskMode::Check | TaskMode::CheckAndDelete)
+    }
+
+    /// A task that changes something may do so only while the run has the lock of the resource's own stack.
+    fn fence(&self, bucket: &Arc<dyn Bucket>) -> Arc<dyn Fence> {
+        if self.is_read_only() {
+            return Arc::new(ReadOnly);
+        }
+        Arc::new(LockFence::new(bucket.clone(), self.deps.services.clock.clone(), self.key.clone(), self.run.clone()))
+    }
+
+    /// Reads both at the same time, because most tasks are only these two short reads and one call.
+    async fn read_lock_and_row(&self, bucket: &dyn Bucket, fence: &dyn Fence) -> Step<Row> {
+        let blank = self.blank();
+        let (open, row) = tokio::join!(
+            async { if self.is_read_only() { Ok(()) } else { fence.check().await } },
+            row::read(&blank, bucket, self.key, self.logical_id, self.task, self.run)
+        );
+        open.map_err(|closed| Box::new(after(blank, 5_000).because(closed.reason, &closed.message)))?;
+        row
+    }
+
+    /// The resource of the row, unless the state, the request or a guardrail forbids its delete.
+    fn allowed_resource(&self, row: &Row) -> Step<Resource> {
+        let Job { run, key, deps, .. } = *self;
+        let blank = self.blank();
+        let resource = row::check(&blank, row, key, run, deps)?;
+        // No guardrail may prevent a stopped run from finding out what it has deleted.
+        if !self.is_read_only() {
+            row::check_guardrails(&blank, row, key, run, deps)?;
+        }
+        Ok(resource)
+    }
+
+    fn context<'a>(&'a self, inventory: &'a StoredInventory<'_>, own_contents: Option<usize>) -> Context<'a> {
+        let task = self.task;
+        Context {
+            run: self.run,
+            started_at: task.started_at,
+            deployed_at: task.deployed_at,
+            parent_stays: task.parent_stays,
+            own_contents,
+            whole_goes: task.whole_goes,
+            own_entries_only: task.own_entries_only,
+            own_workloads: task.own_workloads.as_deref(),
+            inventory,
+            snapshots: task.snapshots,
+            callback_context: &task.callback_context,
+            fence: &ReadOnly,
+            clock: &*self.deps.services.clock,
+            soft_deadline: self.started + SOFT_BUDGET,
+        }
+    }
+
+    /// Runs in the check, and again right before the delete: no lock prevents others from adopting a leftover in between.
+    async fn check_leftover(&self, subject: Subject<'_>, row: &Row, bucket: &dyn Bucket) -> Step<()> {
+        let has_begun = !self.task.callback_context.is_empty();
+        if row.origin() != Some(Origin::Leftover) || self.task.mode == TaskMode::CheckExists || has_begun {
+            return Ok(());
+        }
+        let Subject { provider, resource, ctx } = subject;
+        let check = leftover::Check { provider, bucket, ctx: &ctx, guardrails: &self.deps.guardrails };
+        match with_fence(Arc::new(ReadOnly), Box::pin(check.of(resource))).await {
+            Some(stays) => Err(Box::new(of_preflight(self.blank(), resource, stays))),
+            None => Ok(()),
+        }
+    }
+
+    /// Ebb does not empty a container, such as a bucket, that has the protect tag in AWS.
+    async fn check_protect_tag(&self, subject: Subject<'_>) -> Step<()> {
+        if self.task.mode == TaskMode::CheckExists {
+            return Ok(());
+        }
+        let Subject { provider, resource, ctx } = subject;
+        match with_fence(Arc::new(ReadOnly), protect_tag::check(provider, resource, &ctx, &self.deps.guardrails)).await {
+            Some(stop) if self.is_with_check() => Err(Box::new(of_preflight(self.blank(), resource, stop))),
+            Some(stop) => Err(Box::new(protect_tag::instead_of_delete(self.blank(), resource, stop))),
+            None => Ok(()),
+        }
+    }
+
+    /// Asks for deletion protection, data and blockers. A preflight check ends here, and so does a delete that they refuse.
+    async fn check_guards_and_blockers(&self, subject: Subject<'_>) -> Step<()> {
+        if !self.is_with_check() {
+            return Ok(());
+        }
+        let Subject { provider, resource, ctx } = subject;
+        let Checked { preflight, blockers } = with_fence(Arc::new(ReadOnly), call::check(provider, resource, &ctx)).await;
+        let result = TaskResult { blockers: redacted(blockers, resource), ..of_preflight(self.blank(), resource, preflight) };
+        let result = with_fence(Arc::new(ReadOnly), effects::complete(result, provider, resource, &ctx)).await;
+        // A reason tells of a protection that the delete would switch off. Only the planner knows whether a bound run's plan shows it.
+        let is_clear = result.outcome == TaskOutcome::Checked(Preflight::Clear) && result.reason.is_none();
+        if is_clear && !self.task.is_preflight() { Ok(()) } else { Err(Box::new(result)) }
+    }
+
+    fn blank(&self) -> TaskResult {
+        TaskResult::new(&self.task.id, self.task.step, TaskOutcome::InProgress)
+    }
+
+    fn unavailable(&self, run_error: &RunError) -> Box<TaskResult> {
+        Box::new(unavailable(self.blank(), run_error))
+    }
 }

@@ -9,6 +9,7 @@ mod fence;
 mod inventory;
 mod leftover;
 mod outcome;
+mod polling;
 mod protect_tag;
 mod redact;
 mod retained;
