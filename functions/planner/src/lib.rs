@@ -6,6 +6,7 @@ mod bucket_key;
 mod check;
 mod cycle;
 mod extended_rights;
+mod first_record;
 mod foresee;
 mod holders;
 mod if_exists;

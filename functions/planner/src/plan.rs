@@ -2,21 +2,15 @@
 //! decision into the record, update the state again, answer. So a repeated call can continue after a crash at any point. The call
 //! that finds nothing left to do also ends the run, because its container is warm and knows the record and the states.
 
-use std::collections::BTreeMap;
-
 use ebb_core::base::text;
-use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::lock::FenceView;
-use ebb_core::record::leftovers::NamedLogs;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::note_facts;
-use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::PlanContext;
 use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_core::{
-    Bucket, Code, CriticalPath, FailState, Graph, Millis, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, StackKey,
-    Status,
+    Bucket, CriticalPath, FailState, Graph, Millis, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, StackKey, Status,
 };
 use ebb_finalizer::{finish, finish_planned, mark_removed};
 use ebb_runtime::Failure;
@@ -26,11 +20,11 @@ use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
 use ebb_store::{at_once, lock, retained, saved_rows};
 
-use crate::bucket_key::BucketKey;
+use crate::first_record::{self, Again};
 use crate::neighbours::{Inside, Neighbourhood};
-use crate::source::{self, Source};
+use crate::source::Source;
 use crate::survey::{Survey, survey_without};
-use crate::{Deps, extended_rights, foresee, holders, leftovers, needed_by, needed_keys, outside_needs};
+use crate::{Deps, holders, needed_by, outside_needs};
 
 /// What a warm container keeps of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -115,14 +109,6 @@ struct Planner<'a> {
     run: &'a Run,
     /// When this call began. It reads the locks after that.
     began: Millis,
-}
-
-/// A run that begins again, because holders of its marks are gone.
-#[derive(Clone, Copy)]
-struct Again<'a> {
-    earlier: &'a RunRecord,
-    etag: &'a str,
-    gone: &'a Gone,
 }
 
 impl Planner<'_> {
@@ -304,78 +290,14 @@ impl Planner<'_> {
     ) -> Result<PlanAnswer> {
         // The states that an earlier try has read may be out of date.
         *files = Files::default();
-        let (mut logs_of_others, mut needed) = (NamedLogs::default(), Vec::new());
-        let (mut record, graph) = match surveyed {
-            Ok(Some(mut survey)) => {
-                logs_of_others = std::mem::take(&mut survey.found.log_groups);
-                needed.extend(survey.marks.needed.keys().chain(survey.marks.occupied.keys()).cloned());
-                self.first_record(survey, files)
-            }
-            Err(run_error) if run_error.run_result == RunResult::Error => return Err(run_error),
-            nothing => {
-                let graph = Graph::build(Vec::new())?;
-                let record = plan::begin(self.run.clone(), &graph, BTreeMap::new(), Vec::new(), self.deps.services.clock.now());
-                (RunRecord { absent: nothing.is_ok(), run_error: nothing.err(), ..record }, graph)
-            }
-        };
+        let at = self.at();
+        let context = PlanContext { now: at.clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
+        let (mut record, graph) = Box::pin(first_record::make(at, self.deps, surveyed, again, files)).await?;
         let critical_path = CriticalPath::of(&graph);
-        let now = self.deps.services.clock.now();
-        let context = PlanContext { now, segment: request.segment, paused: self.deps.guardrails.paused };
-        let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
-        let of_orphans = orphan_key_holders(self.run, source::states(files).into_iter());
-        let keys = needed_keys::keep(self.bucket, &mut record, &graph, &gone, of_orphans);
-        let (bucket_key, askable) = tokio::try_join!(BucketKey::read(self.bucket, &graph), keys)?;
-        match again {
-            None => holders::ask(self.bucket, &mut record, &graph, &[askable, needed].concat()).await?,
-            Some(Again { earlier: &RunRecord { step, wave, segment, events, started_at, .. }, .. }) => {
-                record = RunRecord { step, wave, segment, events, started_at, ..record };
-            }
-        }
-        bucket_key.keep(&mut record, &graph);
-        let at = self.deps.neighbourhood(self.bucket, self.run);
-        leftovers::note(at, &self.deps.guardrails, &mut record, &graph, files, &logs_of_others).await?;
-        foresee::note(at, &mut record, &graph, files, &gone).await?;
-        extended_rights::foresee(&mut record, &graph, self.deps).await?;
         record = plan::advance(record, &graph, &critical_path, &[], context);
         Box::pin(self.source().write_what_stays(at, &mut record, &graph, files, true)).await?;
         set_digests(&mut record, files);
         self.carry_out(record, again.map(|again| again.etag), again.map_or(0, |again| again.earlier.step), request, files).await
-    }
-
-    fn first_record(&self, survey: Survey, files: &mut Files) -> (RunRecord, Graph) {
-        let mut digests = BTreeMap::new();
-        // The newest one: a deployment that was killed may have written only the state of a nested stack.
-        let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
-        let deployment = Deployment::of(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
-        let unknown_fields = ebb_core::cdkd::state::warn_of_unknown_fields(survey.files.values().map(|file| &file.doc));
-        let root = survey.files.get(&self.run.stack).filter(|_| self.run.dry_run);
-        let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(0));
-        for (stack, file) in survey.files {
-            digests.insert(stack.clone(), files.remember(&stack, file));
-        }
-        let mut record = plan::begin(self.run.clone(), &survey.graph, digests, survey.orphans, self.deps.services.clock.now());
-        // These warnings are first, because the execution's output shows only the first ones.
-        record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.warnings));
-        record.remains = survey.remains;
-        (record.traces.marked, files.lives) = (survey.marks.marked, survey.lives);
-        record.exports = survey.exports;
-        record.deployment = deployment;
-        record.planned_state = planned_state;
-        (record.neighbours_at, record.deployed_at) = (record.at, deployed_at);
-        if let Some(choice) = survey.choice {
-            choice.apply(&mut record);
-        }
-        survey.found.apply(&mut record, &survey.graph, &CriticalPath::of(&survey.graph));
-        record.note_adoptable(survey.graph.nodes(), |id| survey.found.verdict.shared.contains_key(id));
-        for (id, run_error) in survey.broken {
-            if let Some(row) = record.resources.get_mut(&id).filter(|row| row.status == Status::Waiting)
-                && row.change(Status::Failed, record.at).is_ok()
-            {
-                row.message = Some(text::display(&run_error.to_string()));
-                row.reason = Some(Code::Unavailable.into());
-            }
-        }
-        (record, survey.graph)
     }
 
     /// The answer of another call that has already written a step after `seen`. `None` if there is none.

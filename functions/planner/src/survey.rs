@@ -27,7 +27,7 @@ use crate::{cycle, named_resources, only_leftovers, strays};
 const MAX_DEPTH: usize = 5;
 
 /// Nested stacks whose state cannot be used. Their deletes fail, and their resources stay.
-type Broken = Vec<(String, RunError)>;
+pub(crate) type Broken = Vec<(String, RunError)>;
 
 /// A stack that may be torn down, with its nested stacks.
 #[derive(Debug)]

@@ -1,0 +1,159 @@
+//! Makes the first record of a run: every resource, with all that Ebb can decide about it before a worker asks AWS.
+//!
+//! Take a stack with a table, the key that encrypts it, and a queue that another stack records, too. If the table has
+//! `DeletionPolicy: Retain`, the first record says that the table and its key are retained, and that the queue is shared. A dry run
+//! shows this record, and a teardown plans its first wave from it.
+
+use std::collections::BTreeMap;
+
+use ebb_core::base::text;
+use ebb_core::cdkd::deployment::Deployment;
+use ebb_core::cdkd::state::warn_of_unknown_fields;
+use ebb_core::record::leftovers::NamedLogs;
+use ebb_core::record::mark::Gone;
+use ebb_core::stays::leftovers::Choice;
+use ebb_core::stays::rule::orphan_key_holders;
+use ebb_core::teardown::plan;
+use ebb_core::{Code, CriticalPath, Graph, Result, RunError, RunRecord, RunResult, Status};
+use ebb_store::reconcile::Files;
+
+use crate::bucket_key::BucketKey;
+use crate::neighbours::{Found, Neighbourhood};
+use crate::survey::{Broken, Survey};
+use crate::{Deps, extended_rights, foresee, holders, leftovers, needed_keys, source};
+
+/// A run that begins again, because its first wave has found that some of what its marks list does not exist any more.
+#[derive(Clone, Copy)]
+pub(crate) struct Again<'a> {
+    pub(crate) earlier: &'a RunRecord,
+    pub(crate) etag: &'a str,
+    pub(crate) gone: &'a Gone,
+}
+
+/// What the survey has found, and the steps of [`make`] write into the record.
+#[derive(Default)]
+struct Findings {
+    choice: Option<Choice>,
+    /// `None` without a survey.
+    neighbours: Option<Found>,
+    broken: Broken,
+    /// The resources (`stack/LogicalId`) that stay because a mark says that a leftover needs them.
+    marked: Vec<String>,
+}
+
+/// The steps are in this order because a resource has one status and one reason: most steps leave a resource alone that an earlier
+/// step has settled. So the steps that let resources stay come first, and the steps that describe the deletes come last.
+pub(crate) async fn make(
+    at: Neighbourhood<'_>,
+    deps: &Deps,
+    surveyed: Result<Option<Survey>>,
+    again: Option<Again<'_>>,
+    files: &mut Files,
+) -> Result<(RunRecord, Graph)> {
+    // 1. The states and the request give each resource its fate, such as `DeletionPolicy: Retain`.
+    let Begun { mut record, graph, findings } = match surveyed {
+        Ok(Some(survey)) => of_survey(at, survey, files),
+        Err(run_error) if run_error.run_result == RunResult::Error => return Err(run_error),
+        nothing => without_resources(at, nothing.err())?,
+    };
+
+    // 2. With `onlyLeftovers`, the choice replaces the rows of the entries that stay. It would erase what a later step writes.
+    if let Some(choice) = findings.choice {
+        choice.apply(&mut record);
+    }
+
+    // 3. What other stacks record or need stays. Only then is it clear what the next deployment of this stack may adopt.
+    let mut logs_of_others = NamedLogs::default();
+    if let Some(neighbours) = findings.neighbours {
+        neighbours.apply(&mut record, &graph, &CriticalPath::of(&graph));
+        record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));
+        logs_of_others = neighbours.log_groups;
+    }
+
+    // 4. A nested stack whose state cannot be used fails, unless a step above lets it stay anyway.
+    fail_broken(&mut record, findings.broken);
+
+    // 5. A key is retained if a mark says that the data of an earlier teardown needs it.
+    let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
+    let of_orphans = orphan_key_holders(at.run, source::states(files).into_iter());
+    let keys = needed_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans);
+    let (bucket_key, marked_keys) = tokio::try_join!(BucketKey::read(at.bucket, &graph), keys)?;
+
+    // 6. All that stays for a mark is known now, so the first wave can ask whether the data behind those marks still exists. A run
+    //    that begins again has its answer, and continues to count where it was.
+    match again {
+        None => holders::ask(at.bucket, &mut record, &graph, &[marked_keys, findings.marked].concat()).await?,
+        Some(Again { earlier: &RunRecord { step, wave, segment, events, started_at, .. }, .. }) => {
+            record = RunRecord { step, wave, segment, events, started_at, ..record };
+        }
+    }
+
+    // 7. The default key of the state bucket is retained. No answer of AWS could change that, so step 6 does not ask for its sake.
+    bucket_key.keep(&mut record, &graph);
+
+    // 8. Every fate is known, so the record can say what the run may leave, and which log groups `deleteLogs` must not delete.
+    leftovers::note(at, &deps.guardrails, &mut record, &graph, files, &logs_of_others).await?;
+
+    // 9. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
+    foresee::note(at, &mut record, &graph, files, &gone).await?;
+
+    // 10. Of the functions that are still to be deleted, a dry run names those that Ebb may not take out of their VPC.
+    extended_rights::foresee(&mut record, &graph, deps).await?;
+    Ok((record, graph))
+}
+
+/// The record after the first step.
+struct Begun {
+    record: RunRecord,
+    graph: Graph,
+    findings: Findings,
+}
+
+/// Moves the states of the survey into `files`.
+fn of_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun {
+    // The newest one: a deployment that was killed may have written only the state of a nested stack.
+    let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
+    let deployment = Deployment::of(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
+    let unknown_fields = warn_of_unknown_fields(survey.files.values().map(|file| &file.doc));
+    let root = survey.files.get(&at.run.stack).filter(|_| at.run.dry_run);
+    let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(0));
+    let mut digests = BTreeMap::new();
+    for (stack, file) in survey.files {
+        digests.insert(stack.clone(), files.remember(&stack, file));
+    }
+    files.lives = survey.lives;
+
+    let mut record = plan::begin(at.run.clone(), &survey.graph, digests, survey.orphans, at.clock.now());
+    // These warnings are first, because the execution's output shows only the first ones.
+    record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.warnings));
+    record.remains = survey.remains;
+    record.traces.marked = survey.marks.marked;
+    record.exports = survey.exports;
+    record.deployment = deployment;
+    record.planned_state = planned_state;
+    record.neighbours_at = record.at;
+    record.deployed_at = deployed_at;
+
+    let marked = survey.marks.needed.keys().chain(survey.marks.occupied.keys()).cloned().collect();
+    let findings = Findings { choice: survey.choice, neighbours: Some(survey.found), broken: survey.broken, marked };
+    Begun { record, graph: survey.graph, findings }
+}
+
+/// For a stack that has no state any more, or that the survey has refused with `refusal`.
+fn without_resources(at: Neighbourhood<'_>, refusal: Option<RunError>) -> Result<Begun> {
+    let graph = Graph::build(Vec::new())?;
+    let empty = plan::begin(at.run.clone(), &graph, BTreeMap::new(), Vec::new(), at.clock.now());
+    let record = RunRecord { absent: refusal.is_none(), run_error: refusal, ..empty };
+    Ok(Begun { record, graph, findings: Findings::default() })
+}
+
+fn fail_broken(record: &mut RunRecord, broken: Broken) {
+    for (id, run_error) in broken {
+        if let Some(row) = record.resources.get_mut(&id).filter(|row| row.status == Status::Waiting)
+            && row.change(Status::Failed, record.at).is_ok()
+        {
+            row.message = Some(text::display(&run_error.to_string()));
+            row.reason = Some(Code::Unavailable.into());
+        }
+    }
+}
