@@ -1,4 +1,5 @@
-//! What stays: the stacks that guardrails and keeps protect, and the resources that other stacks need.
+//! Decides what a teardown does not delete: whole stacks that a guardrail or a keep protects, and single resources that something
+//! else needs. [`rule`] is the place to begin.
 
 pub mod guardrails;
 pub mod kept;

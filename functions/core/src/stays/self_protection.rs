@@ -1,5 +1,5 @@
-//! Protects what a run itself needs: the app's functions, roles, state machines, rules and logs, the state bucket, and the
-//! role that Ebb assumes. A run that deleted one of them would stop in the middle and keep its lock.
+//! Protects what a run itself needs: the app's functions, roles, state machines, rules and logs, the state bucket, and the role
+//! that Ebb assumes. A run that deleted one of them would stop in the middle and never release its lock.
 
 mod names;
 mod old_names;

@@ -7,8 +7,8 @@ use crate::{Options, Refusal, Result};
 const CONFIRM_RESOURCES: &str = "confirmResources";
 pub(super) const DELETE_RETAINED: &str = "deleteRetained";
 
-/// The fields with which a request deletes more. `skipGuarded` and `retainResources` cannot be denied: they delete less, and
-/// they end a stack whatever else is denied.
+/// The fields with which a request deletes more. `skipGuarded` and `retainResources` cannot be denied: they delete less, and with
+/// them a teardown can delete a stack's state whatever else is denied.
 pub const DENIABLE: &[&str] = &[
     "removeProtection",
     "deleteData",

@@ -1,5 +1,8 @@
 //! Whether a stack is protected. The list of stacks, the installer and the teardown all ask here. Every state of the stack's tree
 //! counts, also that of a nested stack which would stay. Only a state that cannot be read says nothing.
+//!
+//! For example, `Shop` has a retained nested stack with a table, and `DenyTypes` is `AWS::DynamoDB::*`. The teardown would not
+//! delete that table, but `Shop` is protected all the same.
 
 use super::{Guardrails, denied_stack, denied_type, names, shown, stack_not_allowed, tagged, too_many};
 use crate::base::glob;
@@ -72,8 +75,8 @@ impl Guardrails {
         refuse(self.judge(stack, &self.of_states(states)), remove_protection)
     }
 
-    /// Refuses the leftovers of a stack whose next life somebody has marked as protected. The types and the number of its
-    /// resources say nothing about leftovers.
+    /// Refuses to delete the leftovers of a stack that was deployed again and that somebody has protected. The types and the
+    /// number of its resources say nothing about leftovers.
     #[doc(hidden)]
     pub fn check_next_life(&self, stack: &str, states: &[(&str, &StateDoc)], remove_protection: bool) -> Result<()> {
         refuse(self.marked(stack, &self.of_states(states)), remove_protection)

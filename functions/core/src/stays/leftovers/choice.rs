@@ -1,6 +1,9 @@
-//! Which entries of a list a teardown with `onlyLeftovers` may delete, as far as the bucket tells. The neighbours and AWS can
-//! keep more, and the table of what stays says what stays with each. Nothing here refuses the run: an entry that may not go stays
-//! in the list, with the reason.
+//! Says which entries of a list a teardown with `onlyLeftovers` may delete, as far as the state bucket tells. The neighbours and
+//! AWS can let more entries stay, and the table of what stays says what stays with each. Nothing here refuses the run: an entry
+//! that may not be deleted stays in the list, with the reason.
+//!
+//! For example, a list has a table, a bucket that someone has dismissed, and the key of both. The choice bars the bucket. The
+//! plan then retains the key for it, and deletes only the table.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -87,7 +90,7 @@ impl Choice {
         }
     }
 
-    /// Whether any entry may go.
+    /// Whether any entry may be deleted.
     pub fn has_any(&self) -> bool {
         self.bars.len() < self.listed.entries.len()
     }
@@ -102,7 +105,8 @@ impl Choice {
         self.listed.entries.values().flat_map(|entry| &entry.facts.needs).filter_map(|id| key_id(id)).collect()
     }
 
-    /// Applies the mark `path` of the entry `id`. A holder that is an entry itself keeps it only if it stays, too.
+    /// Applies the mark `path` of the entry `id`. If the mark lists another entry of this list, `id` stays only if that one
+    /// stays.
     pub fn add_mark(&mut self, run: &Run, id: &str, path: &str, holders: &[Holder], gone: &Gone) {
         let Some(entry) = self.listed.entries.get(id).cloned() else { return };
         let own_id = key_id(&entry.physical_id).unwrap_or_default();
@@ -172,7 +176,7 @@ impl Choice {
         bars.into_iter().for_each(|(id, bar)| self.keep(&id, bar));
     }
 
-    /// A long list goes in several runs.
+    /// A long list is deleted in several runs.
     pub fn limit(&mut self, most: usize) {
         self.listed.most = Some(most).filter(|most| *most < self.listed.entries.len());
     }

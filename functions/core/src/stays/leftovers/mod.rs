@@ -1,5 +1,9 @@
-//! Leftovers under the rule for what stays. A teardown notes the [`facts`] of what it retains, and [`saving`] gives it the rows to
-//! save. A later one with `onlyLeftovers` makes its [`Choice`] among the entries, and its [`graph`] from their rows.
+//! Applies the rule for what stays to leftovers.
+//!
+//! For example, a teardown retains the table `Orders` and its key. It notes their [`facts`] for the list of leftovers, and
+//! [`saving`] gives it their rows from the state, which it saves. Weeks later, a run with `onlyLeftovers` makes its [`Choice`]
+//! among the entries, and builds its [`graph`] from the saved rows. That graph knows that the table needs the key, as the first
+//! one did.
 
 mod choice;
 mod facts;

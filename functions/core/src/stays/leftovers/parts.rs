@@ -1,4 +1,5 @@
-//! Which leftovers are parts of others. A part needs no proof of its own, and leaves the list when its whole is adopted.
+//! Finds which leftovers are parts of others, such as the policy of a retained bucket. Ebb needs no proof that a part is still
+//! the stack's own if it has that proof for the bucket. If a deployment adopts the bucket, its policy leaves the list with it.
 
 use std::collections::BTreeMap;
 
@@ -65,7 +66,8 @@ fn ends_with_whole(Node { row, .. }: &Node, link: Link, region: &str) -> bool {
     }
 }
 
-/// An entry without a row names its whole. If Ebb cannot ask AWS about it, only the end of that tells its own.
+/// An entry without a row names the resource that it is a part of. If Ebb cannot ask AWS about the part, it counts as gone when
+/// that resource is.
 fn without_rows(listed: &Listed) -> BTreeMap<String, Whole> {
     let service = |entry: &Entry| entry.resource_type.rsplit_once("::").map(|(service, _)| service.to_owned());
     let parts = listed.entries.iter().filter(|(_, entry)| entry.facts.part_of.is_some());

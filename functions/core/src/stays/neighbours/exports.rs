@@ -1,4 +1,4 @@
-//! What a stack offers to others: its exports, and what CDK's `crossRegionReferences` writes for a stack in another region.
+//! What other stacks can import from a stack: its exports, and what CDK's `crossRegionReferences` writes for another region.
 
 use std::collections::{BTreeMap, BTreeSet};
 

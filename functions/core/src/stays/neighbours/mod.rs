@@ -1,6 +1,8 @@
-//! Answers "who else needs this?". A neighbour is another stack whose state lies in the same bucket, under any prefix. The index
-//! keeps a summary of each state, and finds the neighbours that matter. [`Claims`] compares their states with the stack's, and
-//! [`judge`] says what follows for the run.
+//! Answers "who else needs this?". A neighbour is another stack whose state lies in the same bucket, under any prefix.
+//!
+//! Take a teardown of `Data` in a bucket with 500 states. The index has a summary of each state, and shows that only `Api` has
+//! one of the names of `Data`. So Ebb reads only that state. [`Claims`] compares the two, and finds that a function of `Api` uses
+//! the table `Orders`. [`judge`] says what follows: the table is retained.
 
 mod claims;
 mod exports;

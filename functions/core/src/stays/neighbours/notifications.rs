@@ -22,7 +22,7 @@ impl Entries {
         Some(Entries { bucket: bucket.to_owned(), logical_id: Some(row.logical_id.clone()) })
     }
 
-    /// The entries that its handler removes. If its stack owns the bucket, these are all.
+    /// The entries that its handler removes. If its stack has created the bucket, these are all.
     pub(super) fn removed_by(row: &Row) -> Option<Entries> {
         let is_managed = row.properties.get("Managed").is_none_or(|managed| is_true(Some(managed)));
         Entries::of(row).map(|own| Entries { logical_id: own.logical_id.filter(|_| !is_managed), ..own })

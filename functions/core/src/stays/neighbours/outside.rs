@@ -1,5 +1,9 @@
-//! What the resources that a run retains need in other stacks and lists. When the run's state is gone, nothing shows that any
-//! more. So the run marks what they need, by the same table as inside a stack.
+//! Finds what the resources that a run retains need in other stacks, and among their leftovers. When the run's state is deleted,
+//! nothing shows that need any more. So the run writes a mark for each, by the same table as inside a stack.
+//!
+//! For example, a preview retains its database, which is in the subnets of the stack `Network`. The preview's teardown marks
+//! those subnets. A later teardown of `Network` reads the marks, and does not try to delete the subnets while the database
+//! exists.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -40,7 +44,7 @@ impl<'a> Outside<'a> {
 
     /// The index has the names of a state's data stores, and of the others only the types.
     pub fn may_need(&self, other: &StateSummary) -> bool {
-        // What has to go on working can also name a store by a word that only a grant explains.
+        // A resource that a neighbour needs must continue to work. It can also name a store by a word that only a grant explains.
         let goes_on_working = self.survivors.iter().any(|survivor| survivor.cause == Cause::Neighbour);
         let may_name_a_store = goes_on_working || !other.needable.is_disjoint(&self.words);
         other.types.iter().any(|name| (may_name_a_store || !is_store(name)) && self.may_need_type(name))
@@ -75,8 +79,8 @@ impl<'a> Outside<'a> {
         self.needed_in(&nodes, region).into_iter().map(|(node, holders)| (node.clone(), holders)).collect()
     }
 
-    /// The resources of another state in `region` that the survivors need, with their holders. The `id` of a holder is that of
-    /// its resource in the run.
+    /// The resources of another state in `region` that the survivors need, each with those survivors for its mark. The `id` of a
+    /// [`Holder`] is that of its resource in the run.
     pub fn needed_in<'n>(&self, others: &'n [Node], region: &str) -> Vec<(&'n Node, Vec<Holder>)> {
         let run = &self.record.run;
         let mut needable = Needable::of(others, region);

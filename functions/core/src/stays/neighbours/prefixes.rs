@@ -1,4 +1,4 @@
-//! The prefixes of a bucket. cdkd keeps no list of them, so the keys of the states tell.
+//! The prefixes of a bucket. cdkd has no list of them, so the keys of the states tell.
 
 use globset::{Error, GlobSet};
 

@@ -1,5 +1,5 @@
-//! The refusal of a stack that others need: who needs what, which stacks go first, and the ways out for a person who knows better.
-//! No program is offered these, because each of them can break the other stack or leave a resource behind.
+//! The refusal of a stack that others need: who needs what, which stacks to tear down first, and the ways out for a person who
+//! knows better. No program is offered these, because each of them can break the other stack or leave a resource behind.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -102,7 +102,8 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> R
     Err(RunError { used_by: Some(Box::new(used_by(first, uses))), choices, ..RunResult::ActiveImports.because(message) })
 }
 
-/// The `refusal` of a stack in a cycle. It advises one teardown of the stack and the `others`, because none can go first.
+/// The `refusal` of a stack in a cycle. It advises one teardown of the stack and the `others`, because none can be torn down
+/// first.
 #[doc(hidden)]
 pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, others: Vec<User>) -> RunError {
     let Some(used_by) = &mut refusal.used_by else { return refusal };

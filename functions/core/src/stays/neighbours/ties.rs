@@ -1,4 +1,6 @@
-//! How other stacks are tied to a stack, whatever its teardown could do about it. A sweep lets the stack wait for these.
+//! Says how other stacks are tied to a stack, whatever its teardown could do about it. A sweep lets the stack wait for these. For
+//! example, a teardown would retain a table that `Api` uses and delete the rest, but a sweep leaves the whole stack until `Api`
+//! is deleted.
 
 use std::collections::BTreeMap;
 

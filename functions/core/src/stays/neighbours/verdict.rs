@@ -34,7 +34,7 @@ pub struct Seen {
     pub is_parsed: bool,
     /// What protects this state, in words.
     pub protection: Option<String>,
-    /// A person keeps it. Ebb asks that only of a stack that has more than a look at the run's resources.
+    /// A person keeps it. Ebb asks that only of a stack whose IAM policies name a resource of the run.
     pub is_kept: bool,
     /// It is nested in the run's stack, and stays.
     pub is_inside: bool,
@@ -109,7 +109,7 @@ pub(super) struct Judge<'a> {
     pub(super) run: &'a Run,
     exports: &'a Exports,
     pub(super) seen: &'a [Seen],
-    /// The stacks from which the run's stacks import, also through others. None of them can go first.
+    /// The stacks from which the run's stacks import, also through others. None of them can be torn down first.
     producers: BTreeSet<String>,
 }
 
@@ -270,7 +270,7 @@ pub fn shown_prefix(prefix: &str) -> String {
 /// What becomes of a resource that another stack needs. The text says who needs it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Need {
-    /// A key or a data store is retained with its parts and its keys, and the rest of the stack goes.
+    /// A key or a data store is retained with its parts and its keys, and the rest of the stack is deleted.
     Retain(String),
     /// A container stays in the state until the other stack has removed what it has in it.
     Hold(String),
@@ -289,6 +289,6 @@ impl Need {
 pub struct Neighbour {
     /// The logical id and the stack, display-safe.
     pub name: String,
-    /// Whether its state could be parsed. If not, its text contains the resource's names, and this state keeps its record.
+    /// Whether its state could be parsed. If not, its text contains the resource's names, and the resource stays in this state.
     pub is_certain: bool,
 }

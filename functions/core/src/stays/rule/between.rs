@@ -1,4 +1,12 @@
-//! What follows if another stack names a resource of the stack that is torn down. The property decides, not the type.
+//! The table that says what follows if another stack names a resource of the stack that is torn down. The property that has the
+//! name decides, not the type of its resource.
+//!
+//! Take a teardown of `Data`, while the stack `Api` stays:
+//!
+//! - An alarm of `Api` watches a queue of `Data`. The queue is deleted, with a warning.
+//! - A function of `Api` has the URL of that queue in a variable. The teardown is refused until `Api` is deleted.
+//! - That function has the name of a table of `Data`. The table is retained, and the rest of `Data` is deleted.
+//! - `Api` has a record in a hosted zone of `Data`. The zone stays in the state of `Data` until that record is deleted.
 
 use ebb_types::parts::is_store;
 
@@ -20,7 +28,7 @@ pub(crate) enum Relation {
     None,
     /// The request names it in `goesWith`.
     GoesToo,
-    /// It cannot go first: the stack imports from it, or is nested with it and torn down alone.
+    /// It cannot be torn down first: the stack imports from it, or is nested with it and torn down alone.
     GoesLater,
     /// It is nested in the stack, and stays.
     Inside,
@@ -41,7 +49,7 @@ pub(crate) struct Named {
 pub(crate) enum Answer {
     Delete,
     Warn,
-    /// It is retained with what stays with it, and the stack ends.
+    /// It is retained with what stays with it, and the rest of the stack is deleted.
     Retain,
     /// It stays in the state until the other stack is gone.
     Hold,
@@ -70,7 +78,7 @@ pub(crate) fn answer(how: How, named: Named, other: Other, run: &Run) -> Answer 
     match how {
         How::StateKey => Answer::Retain,
         How::Notifications => Answer::OwnEntriesOnly,
-        // A dry run counts the other stack as gone. A teardown that finds it leaves in the state what only that stack's end frees.
+        // A dry run counts the other stack as gone. In a teardown, its keys and containers stay in the state until it really is.
         How::DataKey | How::Contents if goes_too && !run.dry_run && !named.is_retained => match how {
             How::Contents if run.options.delete_data => Answer::Delete,
             _ => Answer::Hold,

@@ -1,5 +1,5 @@
-//! The custom resources that a run deletes although their handlers could empty a retained bucket or repository. Only
-//! `retainResources` keeps such a handler from being called, so the plan has to show it.
+//! Finds the custom resources that a run deletes although their handlers could empty a retained bucket or repository. Only
+//! `retainResources` prevents the call of such a handler, so the plan has to show it.
 
 use ebb_types::Guard;
 

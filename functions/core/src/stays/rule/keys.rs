@@ -25,7 +25,7 @@ pub fn needed_keys(record: &RunRecord, graph: &Graph) -> BTreeMap<String, String
     key_holders(record, graph).into_iter().filter_map(|(id, mut holders)| Some((id, holders.pop()?.why))).collect()
 }
 
-/// The same with all who need each key.
+/// The same with everything that needs each key.
 pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let status = |node: &Node| record.resources.get(&node.id).map(|row| row.status);
     let stays_in_state = |node: &Node| matches!(status(node), Some(Status::Skipped | Status::Blocked | Status::Failed));
@@ -64,7 +64,7 @@ pub(crate) fn keys_named_by<'a>(row: &'a Row, aliases: &BTreeMap<&str, &'a str>)
 }
 
 /// The databases that the run itself has deleted, each with the ID or an alias of a key that it named. No later run can ask AWS about
-/// such a holder, because whoever deleted it may have taken a snapshot.
+/// such a database, because whoever deleted it may have taken a snapshot.
 #[doc(hidden)]
 pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a str)> {
     let is_deleted =
@@ -89,7 +89,7 @@ pub fn orphan_key_holders<'a>(run: &Run, states: impl Iterator<Item = (&'a str, 
     needed
 }
 
-/// What the run retains for data (`stack/LogicalId`), with all survivors of the run that need it. A key that only a mark keeps has
+/// What the run retains for data (`stack/LogicalId`), with all survivors of the run that need it. A key that stays only for a mark has
 /// none.
 pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));

@@ -1,5 +1,8 @@
-//! What the references between the resources of one run mean for what stays. Each kind of link is found when it is asked for,
-//! because most runs have few survivors.
+//! Says what the references between the resources of one run mean. For example, a function names its role, its log group and a
+//! table. The role and the log group are [`Link::RunsWith`], and the table is [`Link::Uses`]. The function's permission names the
+//! function, so it is a [`Link::Setting`] of it.
+//!
+//! Each kind of link is found only when it is asked for, because most runs have few survivors.
 
 use std::cell::OnceCell;
 use std::collections::HashMap;

@@ -1,9 +1,14 @@
-//! The one rule for what stays: *what stays, stays whole. A stack that another stack needs, waits. To watch or to admit something
-//! is not to need it.*
+//! The one rule for which resources stay. It has three parts:
 //!
-//! [`references`] finds which resource names which, in one stack or in two. Inside a stack, [`Links`] says what each reference
-//! means, [`table`] says which links a survivor follows for its [`Cause`], and [`walk`] follows them. [`between`] is the table
-//! for references from other stacks. `docs/neighbours.md` has both tables for people.
+//! - A resource that stays must still be usable, so what it needs stays, too. A retained table retains its KMS key.
+//! - A stack that another stack needs is not torn down. If a function of `Api` has the URL of a queue of `Jobs`, then `Jobs`
+//!   waits.
+//! - A resource that only watches another one, or only allows it access, does not need it. An alarm on that queue blocks nothing.
+//!
+//! A *survivor* is a resource that stays for a [`Cause`] of its own, such as its `DeletionPolicy`. [`references`] finds which
+//! resource names which, in one stack or in two. Inside a stack, [`Links`] says what each reference means, [`table`] says which
+//! links count for which cause, and [`walk`] follows them. [`between`] is the table for references from other stacks.
+//! `docs/neighbours.md` has both tables for users.
 
 pub(crate) mod between;
 mod emptiers;

@@ -1,5 +1,6 @@
-//! What AWS refuses to delete while a resource exists: its network, its groups and its container. AWS would refuse for as long as
-//! Ebb tried.
+//! Finds what AWS refuses to delete while a resource exists: its network, its groups and its container. For example, a retained
+//! database blocks its subnet group, the subnets of that group, and their VPC. Ebb does not try these deletes, because AWS would
+//! refuse them until they time out.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -10,7 +11,7 @@ use super::Links;
 use crate::cdkd::resource::is_true;
 use crate::{Graph, Row};
 
-/// Whether a holder holds the resource of this type that its `property` names.
+/// Whether a resource that lives in a network blocks the delete of what its `property` names, which has this type.
 pub(super) fn is_held(resource_type: &str, property: &str) -> bool {
     match held(resource_type) {
         Some(Named::Anywhere) => !FREE_TEXT.contains(&property),
@@ -19,7 +20,7 @@ pub(super) fn is_held(resource_type: &str, property: &str) -> bool {
     }
 }
 
-/// The nodes that `holder` holds, each with the node that names it.
+/// The nodes whose deletes `holder` blocks, each with the node that names it.
 pub(super) fn held_by(links: &Links<'_>, holder: usize) -> BTreeMap<usize, usize> {
     let (mut found, mut next) = (BTreeMap::new(), VecDeque::from([holder]));
     while let Some(by) = next.pop_front() {

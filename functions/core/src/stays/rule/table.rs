@@ -1,4 +1,14 @@
-//! What stays with a survivor inside its stack: one answer for each cause and each link.
+//! The table that says what stays with a survivor inside its stack. It has one answer for each [`Cause`] and each [`Link`].
+//!
+//! Take an RDS instance that has a KMS key, a subnet group and a monitoring role. If its `DeletionPolicy` is `Retain`, the table
+//! answers for the cause `Policy`:
+//!
+//! - The key (`Key`) is retained, because no one could read the data without it.
+//! - The subnet group (`Network`) stays in the state, because AWS refuses to delete it. A later run tries again.
+//! - The role (`RunsWith`) is deleted, because the author of the template has left its policy at `Delete`.
+//!
+//! If the instance stays because another stack uses it, the cause is `Neighbour`. Then it must continue to work, so the role is
+//! retained, too.
 
 use super::Link;
 
@@ -19,7 +29,7 @@ pub(crate) enum Cause {
     Guard,
     /// Another state or the state bucket needs it.
     Neighbour,
-    /// It stays in the state until another stack, or a member of it, is gone.
+    /// It is a container, such as a hosted zone, and stays in the state until another stack has deleted what it has in there.
     Occupied,
     /// Another state records it, too.
     Shared,
@@ -32,7 +42,7 @@ pub(crate) enum Cause {
 pub(crate) enum Effect {
     /// Its fate changes before the run begins, to that of the survivor.
     Fate,
-    /// It is retained, and the stack can end without it.
+    /// It is retained, and the stack's state is deleted all the same.
     Retained,
     /// It stays in the state, where a later run finds it again.
     Held,
@@ -47,7 +57,7 @@ pub(crate) struct Follow {
     pub(crate) then: Option<Cause>,
 }
 
-/// `None` if the resource at the end of the link goes.
+/// `None` if the resource at the end of the link is deleted.
 pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
     use Cause::{Copy, Guard, Neighbour, Occupied, Policy, Request, Rotation, Shared, Skipped, Spared};
     use Effect::{Fate, HandedOver, Held, Retained};
@@ -81,7 +91,7 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
 
         // No one can read data without its key, or sign in without its password.
         (Policy | Request | Rotation, Key | Alias | Password) => on(Retained, Policy),
-        // Without its policy, more roles may read a secret. Without its rotation it goes stale.
+        // Without its policy, more roles may read a secret. Without its rotation, its value never changes again.
         (Policy | Request | Rotation, SecretPart) => on(Retained, Rotation),
         (Rotation, RunsWith | Setting) => on(Retained, Rotation),
         // A request wants the resource as it is now: with its contents, wherever they are.
@@ -90,7 +100,7 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
         (Policy | Rotation, MayEmpty | OldCopy | Parent) | (Policy | Request, RunsWith | Setting) => None,
         (Policy | Request | Rotation, Uses | Configures | Member | Handler | Notifications) => None,
 
-        // It has to go on working. A guard and another stack's contents are passing, so the state keeps all of it.
+        // It must continue to work. A guard and another stack's contents may be gone by the next run, so all stays in the state.
         (
             Guard | Occupied,
             Key | Alias | Password | SecretPart | Parent | RunsWith | Uses | Setting | Configures | Member | MayEmpty | Handler,
@@ -99,11 +109,11 @@ pub(crate) fn follows(cause: Cause, link: Link) -> Option<Follow> {
             Neighbour,
             Key | Alias | Password | SecretPart | Parent | RunsWith | Uses | Setting | Configures | Member | MayEmpty | Handler,
         ) => on(Retained, Neighbour),
-        // The entries name functions and queues of this stack, which only a guard keeps.
+        // The entries name functions and queues of this stack, which stay only with a guarded bucket.
         (Guard, Notifications) => on(Held, Guard),
         (Neighbour | Occupied, Notifications) => None,
 
-        // The state keeps what it uses, so that the last stack that records it can still delete it.
+        // What it uses stays in the state, so that the last stack that records it can still delete it.
         (Shared, Key | Alias | Password | Parent | RunsWith | Uses | Grants) => only(Held),
         // AWS deletes these with it, whichever stack does that.
         (Shared, Setting | Notifications) => only(HandedOver),

@@ -1,4 +1,7 @@
-//! Follows the links from the survivors, as far as the table says.
+//! Follows the links from the survivors, step by step, as far as the table says.
+//!
+//! For example, a retained database names a secret, and a KMS key encrypts that secret. The first step retains the secret. The
+//! table says that the secret now is a survivor itself, so the second step retains the key.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -53,7 +56,7 @@ pub(crate) struct Step {
 
 /// The links that the table lets a survivor follow, with an effect that `counts`.
 pub(crate) fn steps(links: &Links<'_>, survivor: Survivor, counts: impl Fn(Effect) -> bool) -> Vec<Step> {
-    // No one calls the handler of a retained custom resource again, so it needs nothing. The graph keeps the handler of any other.
+    // No one calls the handler of a retained custom resource again, so it needs nothing. Any other blocks its handler in the graph.
     if ebb_types::is_custom_resource(&links.row(survivor.node).resource_type) {
         return Vec::new();
     }

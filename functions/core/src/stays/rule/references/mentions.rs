@@ -1,5 +1,5 @@
 //! Finds what may name a resource in a text: an ARN, a URL, a host name, a generated ID or a name. It does not know the resources,
-//! so the index can keep the result for every state.
+//! so the index can store the result for every state.
 
 use crate::Arn;
 use crate::base::names::{is_account, is_region};

@@ -1,5 +1,9 @@
-//! Finds which resources a recorded resource names, for every type and for one stack or two. [`texts`] reads the properties,
-//! [`mentions`] finds the words in them that may name something, and [`offers`] says when such a word means a resource.
+//! Finds which resources a recorded resource names, for every type and for one stack or two.
+//!
+//! Take a function with the variable `TABLE_NAME=orders`. [`texts`] reads that text from the properties, and says that the
+//! function needs what it names. [`mentions`] finds the word `orders` in it. [`offers`] knows a table of that name, and accepts
+//! the word because the variable's name says that it is a table. `TEAM=orders` would name nothing. An ARN or a generated ID
+//! counts in any property.
 
 mod id;
 mod mentions;
