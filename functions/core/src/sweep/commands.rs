@@ -1,4 +1,4 @@
-//! The commands for the stacks of a sweep: to keep one that is announced, and to go on with one that needs a person.
+//! The commands for the stacks of a sweep: to keep one that is announced, and to continue with one that needs a person.
 
 use serde_json::{Value, json};
 

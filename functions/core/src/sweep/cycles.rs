@@ -1,4 +1,5 @@
-//! Cycles of stacks that a sweep can never tear down, each with its way out. [`super::together`] has those that it can.
+//! Finds the cycles of stacks that a sweep can never tear down, each with its way out. For example, `A` and `B` import from each
+//! other, so each teardown is refused whatever the request says. [`super::together`] has the cycles that a sweep can tear down.
 
 use super::Tree;
 use super::excluded::{Excluded, ExclusionReason, Problem};
@@ -41,8 +42,8 @@ pub(super) fn stuck(trees: &[Tree], imports: &[Edge], needs: &[Edge], limit: Opt
     stuck
 }
 
-/// A stack that a person can tear down first, if the sweep cannot. A stack goes after a clean dry run of those that need it, and
-/// their dry runs come after their importers are gone. If that leads in a circle, nothing starts.
+/// A stack that a person can tear down first, if the sweep cannot. A member of a cycle starts after a clean dry run of the
+/// members that need it, and those dry runs wait until their importers are deleted. If that leads in a circle, nothing starts.
 fn crossed(cycle: &[usize], imports: &[Edge], needs: &[Edge]) -> Option<usize> {
     let importers_of = |stack: usize| imports.iter().filter(move |(_, on)| *on == stack).map(|(by, _)| *by);
     let through = needs.iter().flat_map(|&(holder, stack)| importers_of(holder).map(move |importer| (importer, stack)));

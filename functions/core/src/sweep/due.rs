@@ -1,5 +1,8 @@
 //! What a stack says with a tag that a sweep names: a due date, a lifetime or a value. All resources that need the tag must have
 //! it, because the tag of one resource says nothing about the others.
+//!
+//! For example, a queue has `teardown-after=2026-11-30`, and the table in the same stack has no such tag. The stack is then only
+//! partly tagged, and a sweep does not delete it.
 
 use std::collections::BTreeMap;
 use std::fmt::{Debug, Display};
@@ -48,7 +51,7 @@ struct Remembered {
 pub enum Verdict {
     /// No resource has the tag.
     Untagged,
-    /// The date, the lifetime or the hash that holds for the whole stack.
+    /// The date, the lifetime or the hash of the whole stack.
     Is(u64),
     /// Someone has tried to tag it.
     Unknown(Unknown),
@@ -158,7 +161,7 @@ impl Due {
         self.values(deployed_at) == TagValues::default()
     }
 
-    /// Why the tag does not hold for the whole stack.
+    /// Why the tag does not count for the whole stack.
     pub fn partly(&self, tag: &str) -> Option<Unknown> {
         (self.lacking > 0).then(|| Unknown { problem: Problem::PartlyTagged, cause: None, reason: self.lacks(tag) })
     }

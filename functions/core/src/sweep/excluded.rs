@@ -180,7 +180,8 @@ impl Excluded {
         self.code == RunResult::ActiveImports.name()
     }
 
-    /// Whether a person expects it among the chosen stacks: a problem, a guardrail, a keep, another stack or the plan holds it.
+    /// Whether a person expects it among the chosen stacks: it stays because of a problem, a guardrail, a keep, another stack or
+    /// the plan.
     pub fn is_notable(&self) -> bool {
         let is_not_planned = self.code == format!("{:?}", ExclusionReason::NotInPlan);
         self.problem.is_some() || self.waits() || self.code == RunResult::Refused.name() || is_not_planned
@@ -190,7 +191,7 @@ impl Excluded {
         Excluded { problem: Some(problem), ..self }
     }
 
-    /// A guardrail or a keep holds the stack whatever its problem is, so it needs no attention.
+    /// A guardrail or a keep protects the stack whatever its problem is, so it needs no attention.
     pub fn held_by(&mut self, refusal: &RunError) {
         if self.problem.take().is_some_and(|problem| self.code == problem.to_string()) {
             self.cause = None;

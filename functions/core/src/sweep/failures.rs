@@ -1,5 +1,6 @@
-//! The stacks that earlier sweeps have chosen and not deleted. Under a limit they go last, so that they do not use it up night
-//! after night. The list only sets an order and explains a stack: it never lets one go.
+//! Remembers the stacks that earlier sweeps have chosen and not deleted. With `limit: 5`, five stacks that always fail would
+//! otherwise use up the limit every night. So such stacks come last. The list only sets an order and explains a stack: it never
+//! makes a sweep choose one.
 
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -94,7 +95,7 @@ fn has_failed(row: &Row) -> bool {
     row.status == Status::Blocked || row.stays() && !row.is_spared()
 }
 
-/// Marks, neighbours or AWS have kept all its leftovers, and may do so every night.
+/// All its leftovers have stayed because of marks, neighbours or AWS, and may do so every night.
 pub(super) fn was_in_vain(row: &Row) -> bool {
     let of_leftovers = row.result.as_ref().filter(|result| result.result == RunResult::LeftoversDeleted);
     of_leftovers.is_some_and(|result| result.counts.is_none_or(|counts| counts.deleted == 0))

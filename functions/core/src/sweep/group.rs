@@ -1,5 +1,9 @@
-//! The progress of a group of connected stacks: which are torn down now, which wait for their consumers, and which stay
-//! because a consumer stays. Groups do not influence each other.
+//! The progress of a group of connected stacks: which are torn down now, which wait for their consumers, and which stay because a
+//! consumer stays. Groups do not influence each other.
+//!
+//! For example, `Web` and `Api` both import from `Network`. The first step starts the teardowns of `Web` and `Api`. If both
+//! stacks are deleted, the next step starts that of `Network`. If the teardown of `Api` fails, `Network` is blocked, and the
+//! sweep does not touch it.
 
 use std::collections::BTreeMap;
 
@@ -210,7 +214,7 @@ impl Group {
         self.stacks.iter().filter(is_meant).collect()
     }
 
-    /// Whether the sweep counts on the end of `other` for `row`. A stack that it has deleted and that is deployed again is a
+    /// Whether the sweep counts on the delete of `other` for `row`. A stack that it has deleted and that is deployed again is a
     /// neighbour like any other.
     #[doc(hidden)]
     pub fn counts_on(&self, row: &Row, other: &Tree) -> bool {
@@ -218,7 +222,8 @@ impl Group {
         tied.any(|one| one.stack == other.stack && one.region == other.region && (!one.is_gone() || one.written == other.written))
     }
 
-    /// Lets a stack stay whole for a neighbour that came after the choice. It fails only if that one would hold it for good.
+    /// Lets a stack stay whole for a neighbour that came after the choice. That is a failure only if no later sweep can delete
+    /// that neighbour.
     #[doc(hidden)]
     pub fn let_wait(&mut self, n: usize, why: &Excluded) {
         let Some(row) = self.stacks.iter_mut().find(|row| row.n == n) else { return };
@@ -276,7 +281,7 @@ impl Row {
         self.is_repeated && deployed_at.is_some_and(|at| at <= *chosen)
     }
 
-    /// Refuses a stack that the plan did not count among those that go.
+    /// Refuses a stack that the plan did not say would be deleted.
     fn check_plan(&self) -> Result<()> {
         let Some(Binding::Stays(why)) = &self.plan else { return Ok(()) };
         Err(Refusal::PlanNotValid.because(format!("the plan does not delete it: {why}")))

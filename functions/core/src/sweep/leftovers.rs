@@ -58,13 +58,14 @@ pub fn tree(StackRef { stack, region }: &StackRef, entries: Result<&[Entry]>) ->
     Tree { facts: entries.map(facts), written: Default::default(), ..Tree::named(stack, region) }
 }
 
-/// By name, region and exclusion. The list of a nested stack also goes by the name of its root.
+/// By name, region and exclusion. The name of a root stack also selects the lists of its nested stacks.
 pub fn pick_lists(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Excluded>) {
     pick(trees, &Select { older_than: None, deployed_before: None, ..select.clone() }, now)
 }
 
-/// Whether a sweep asks AWS about a list of which nothing can go. Someone may have deleted an entry, or what holds it, by hand.
-/// A list that only the options keep waits a week for the first time, and one that is too young is not asked about.
+/// Whether a sweep asks AWS about a list of which nothing can be deleted. Someone may have deleted an entry by hand, or what
+/// needs it. A list that stays only because of the options waits a week for the first time, and one that is too young is not
+/// asked about.
 #[doc(hidden)]
 pub fn is_time_to_ask(run: &Run, tree: &Tree, choice: &Choice, failures: &Failures) -> bool {
     let Some(left_at) = choice.listed.entries.values().map(|entry| entry.left_at).min() else { return false };
@@ -88,7 +89,7 @@ pub fn all_needed(tree: &Tree) -> Excluded {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Demand {
     pub chosen: usize,
-    /// Those of the chosen lists of which nothing can go.
+    /// Those of the chosen lists of which nothing can be deleted.
     pub idle: usize,
 }
 
@@ -112,20 +113,20 @@ impl Sweep {
     }
 }
 
-/// Why a list is not chosen, if nothing of it may go.
+/// Why a list is not chosen, if nothing of it may be deleted.
 pub fn nothing_due(tree: &Tree, choice: &Choice) -> Option<Excluded> {
     let first = choice.bars.values().next().map(|bar| format!(", for example because {}", bar.why)).unwrap_or_default();
     let reason = format!("none of its {} may go{first}", count(choice.bars.len(), "leftover"));
     (!choice.has_any()).then(|| Excluded::why(tree, ExclusionReason::NotDue, &reason))
 }
 
-/// The first entries with data that may go, and how many more there are.
+/// The first entries with data that may be deleted, and how many more there are.
 pub fn lost_data(choice: &Choice) -> Vec<String> {
     let free = choice.listed.entries.iter().filter(|(id, _)| !choice.bars.contains_key(*id));
     with_data(free.map(|(_, entry)| entry))
 }
 
-/// The same for entries that go.
+/// The same for entries that are deleted.
 #[doc(hidden)]
 pub fn with_data<'a>(entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
     let with_data = entries.filter(|entry| entry.kind != Kind::LogGroup && ebb_types::can_hold_data(&entry.resource_type));

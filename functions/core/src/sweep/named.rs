@@ -1,5 +1,5 @@
-//! The order of stacks that a person names, as in `ebb destroy A B`. A sweep of the same stacks has the same one, because both get
-//! it from the same selection and go through the same [`Group`].
+//! The order of stacks that a person names, as in `ebb destroy A B`. A sweep of the same stacks has the same one, because both
+//! get it from the same selection and use the same [`Group`].
 
 use super::select::{Earlier, Forecast, Judged, settle_links};
 use super::waiting::{self, Claim, Hold, Link, Prospect};
@@ -22,8 +22,8 @@ impl NamedStack {
     }
 }
 
-/// The stacks in their order, which is the given one wherever they are not tied. Stacks of which none can go first are left out,
-/// with all that wait for them. `None` if no stack needs another.
+/// The stacks in their order, which is the given one wherever they are not tied. Stacks of which none can be torn down first are
+/// left out, with all that wait for them. `None` if no stack needs another.
 pub fn group(stacks: &[NamedStack]) -> Option<Group> {
     let (mut imports, mut claims) = (Vec::new(), Vec::new());
     for (on, other) in stacks.iter().enumerate().flat_map(|(on, stack)| stack.needed_by.iter().map(move |other| (on, other))) {

@@ -1,4 +1,5 @@
-//! The order of stacks: consumers are torn down before their producers.
+//! The order of stacks: consumers are torn down before their producers. If `Api` imports the VPC of `Network`, the edge is `(Api,
+//! Network)`, and `Api` is torn down first.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -52,7 +52,7 @@ pub struct Selected {
     pub location: usize,
     pub bucket_location: Option<BucketLocation>,
     pub chosen: usize,
-    /// Those of the chosen lists of leftovers of which nothing can go.
+    /// Those of the chosen lists of leftovers of which nothing can be deleted.
     #[serde(skip_serializing_if = "crate::base::json::is_default")]
     pub idle: usize,
     pub excluded: usize,
@@ -118,7 +118,7 @@ pub struct AuthorizeAnswer {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Notice {
-    /// When the sweep goes on, as a time that Step Functions can read.
+    /// When the sweep continues, as a time that Step Functions can read.
     pub until: String,
     /// The event and the mail; see [`crate::tell::notification::announcement`].
     pub notification: Value,
@@ -358,7 +358,8 @@ impl StackResult {
         self.result == RunResult::Refused && self.refusal.is_some_and(is_meant_to_stay)
     }
 
-    /// Whether it is a dry run after which its cycle can go. In the result of an older app, only the message tells.
+    /// Whether it is a dry run after which its cycle can be torn down. In the result of an older installation, only the message
+    /// tells.
     pub fn is_clean_plan(&self) -> bool {
         self.result == RunResult::DryRun && self.is_clean.unwrap_or(self.message.is_none())
     }

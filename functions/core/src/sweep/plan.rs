@@ -1,5 +1,8 @@
 //! The stored dry run of a sweep, and what it binds: a sweep that names it in `plan` deletes only stacks that the dry run said it
 //! would delete, as they were then.
+//!
+//! For example, the dry run of Monday shows `Preview-1` and `Preview-2`. By Tuesday, someone has deployed `Preview-2` again, and
+//! `Preview-3` has become old enough. A sweep with Monday's plan deletes only `Preview-1`.
 
 use std::collections::BTreeMap;
 
@@ -40,7 +43,7 @@ pub enum Binding {
     DryRun(String),
     /// The stack had no dry run of its own. Its states and the options are those of the plan.
     States,
-    /// Nothing, and why: the plan did not count the stack among those that go.
+    /// Nothing, and why: the plan did not say that the stack would be deleted.
     Stays(String),
 }
 

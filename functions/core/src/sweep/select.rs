@@ -1,6 +1,9 @@
 //! Which stacks a sweep chooses, and why it does not choose the others. [`pick`] uses what the listing shows of every stack.
-//! [`settle`] then removes the stacks that the guardrails or their own states refuse, and those that wait for a stack
-//! that stays. It also puts the rest in order.
+//! [`settle`] then removes the stacks that the guardrails or their own states refuse, and those that wait for a stack that stays.
+//! It also puts the rest in order.
+//!
+//! For example, a sweep of `Preview-*` with `olderThan` of three days picks four of ten previews. One has the protect tag, and a
+//! younger preview imports from another. So two are chosen.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -93,7 +96,7 @@ pub struct Chosen {
     /// When it was last deployed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deployed_at: Option<Millis>,
-    /// The resources whose data goes with them, as far as its states tell.
+    /// The resources whose data is deleted with them, as far as its states tell.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_data: Vec<String>,
     /// What the sweep's `plan` allows for it.
@@ -108,7 +111,7 @@ pub fn pick(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, Vec<Ex
     let unnamed = select.stacks.is_empty() && select.names.is_empty();
     let (mut picked, mut excluded) = (Vec::new(), Vec::new());
     for (n, tree) in trees.iter().enumerate() {
-        // A nested stack that has outlived its root goes by both names.
+        // Both names select a nested stack that has outlived its root.
         let own = [tree.stack.as_str(), root_of(&tree.stack)];
         let matches = |names: &GlobSet| own.iter().any(|name| names.is_match(name));
         let named = unnamed || select.stacks.iter().any(|name| own.contains(&name.as_str())) || names.as_ref().is_ok_and(matches);
@@ -167,7 +170,8 @@ pub fn stray(tree: &Tree, select: &Select) -> Option<Excluded> {
     (!is_excluded).then(|| Excluded::judged(tree, &RunResult::NestedChild.because(why)))
 }
 
-/// Like [`settle_claims`], for a caller that has not compared the states: weak reads set the order, and only imports hold a stack.
+/// Like [`settle_claims`], for a caller that has not compared the states: weak reads set the order, and only imports make a stack
+/// wait.
 pub fn settle(
     sweep: &Sweep,
     select: &Select,
@@ -179,8 +183,8 @@ pub fn settle(
     settle_links(sweep, select, trees, Judged { verdicts: judged, excluded }, &links, &Earlier::default())
 }
 
-/// Puts the picked trees in order. Leaves out those that `judged` refuses, that are in a cycle that cannot go, that wait for a
-/// stack that stays, that the plan does not have, or that come after `limit`.
+/// Puts the picked trees in order. Leaves out those that `judged` refuses, that are in a cycle that cannot be torn down, that
+/// wait for a stack that stays, that the plan does not have, or that come after `limit`.
 pub fn settle_claims(
     sweep: &Sweep,
     select: &Select,

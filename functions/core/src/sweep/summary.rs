@@ -342,7 +342,7 @@ struct Plans {
     partly: usize,
     /// They would stay for a lock or for another stack.
     waiting: usize,
-    /// Lists of leftovers of which nothing can go.
+    /// Lists of leftovers of which nothing can be deleted.
     idle: usize,
 }
 

@@ -1,6 +1,14 @@
-//! Stacks that name each other without imports. Each of their teardowns alone would be refused, or would retain what the others
-//! name. If a sweep has chosen all of them, and a dry run of each shows that nothing keeps it, the sweep tells each teardown that
-//! the others go, too. A teardown then leaves the keys and containers of the others in its state, and is repeated at the end.
+//! Tears down a *cycle*: stacks that need each other without imports. Each of their teardowns alone would be refused, or would
+//! retain what the others need.
+//!
+//! For example, a function of `Api` sends to a queue of `Jobs`, and a function of `Jobs` calls the URL of `Api`. If a sweep has
+//! chosen both, it does this:
+//!
+//! 1. It makes a dry run of each member, with the others in `goesWith`. Each must show that its whole stack would be deleted.
+//!    Otherwise no member starts.
+//! 2. It starts the teardowns with the same `goesWith`, so that none is refused for the sake of another member.
+//! 3. A teardown leaves a key or a container in its state while another member still needs it. The sweep repeats that teardown
+//!    when the other members are deleted.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +42,7 @@ fn others<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
     group.iter().filter(|other| row.goes_with.contains(&other.n))
 }
 
-/// The stacks of its cycle that need it.
+/// The members of its cycle that need it.
 pub(super) fn holders<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
     group.iter().filter(|other| row.needed_by.contains(&other.n) && !row.after.contains(&other.n))
 }
@@ -43,14 +51,15 @@ fn goes(row: &Row) -> bool {
     row.is_gone() || (row.is_repeated || row.check == Some(Check::Passed)) && !row.stays()
 }
 
-/// Whether the stack's teardown waits until those that need it are known to go. The second one waits until they have gone as far
-/// as they can.
+/// Whether the stack's teardown waits for the members that need it. Its first teardown waits until their dry runs have passed.
+/// Its second teardown waits until they are deleted, or wait for a second teardown themselves.
 pub(super) fn waits_for_holders(row: &Row, group: &[Row]) -> bool {
     let is_through = |other: &Row| other.is_gone() || other.is_repeated && !other.stays();
     !needs_check(row, group) && !holders(row, group).all(|other| if row.is_repeated { is_through(other) } else { goes(other) })
 }
 
-/// The end of a stack whose dry run was not clean. The stacks that need it stay with it, so it is not torn down in part either.
+/// The result of a stack whose dry run was not clean. The stacks that need it stay with it, so it is not torn down in part
+/// either.
 pub(super) fn failed_check(row: &Row, step: u64, found: Option<&StackResult>) -> StackResult {
     let why = found.and_then(|found| found.message.as_deref()).unwrap_or("its result is unknown");
     let result = found.map_or(RunResult::Error, |found| found.result);
@@ -60,8 +69,8 @@ pub(super) fn failed_check(row: &Row, step: u64, found: Option<&StackResult>) ->
     StackResult { report, refusal, ..StackResult::of(row.n, step, result, &message) }
 }
 
-/// Whether `row` stays because `other` does. They have agreed to go together, each at the cost of what the others need. That ends
-/// when one of them stays, for all that have not begun.
+/// Whether `row` stays because `other` does. Each member deletes what the others need, which is right only if all are deleted. So
+/// when one member stays, all that have not begun stay, too.
 pub(super) fn stays_with(row: &Row, other: &Row, group: &[Row]) -> bool {
     let has_needs = || others(row, group).chain([row]).any(|member| holders(member, group).next().is_some());
     !row.is_repeated && row.goes_with.contains(&other.n) && has_needs()
@@ -105,8 +114,9 @@ pub(super) fn companions(edges: &[Edge], cycles: &[Vec<usize>], position: &BTree
     companions
 }
 
-/// The stacks in `goesWith` for the teardown of `row`. If one of the cycle may stay, it has only those that need the stack and go.
-/// A dry run deletes nothing, so there it also has the consumers, which a real sweep deletes first.
+/// The stacks in `goesWith` for the teardown of `row`. If a member of the cycle may stay, these are only the members that need
+/// the stack and will be deleted. A dry run deletes nothing, so there it also has the consumers, which a real sweep deletes
+/// first.
 pub(super) fn going_with<'a>(row: &'a Row, group: &'a [Row], dry_run: bool) -> Vec<&'a Row> {
     let is_meant = |other: &&Row| row.goes_with.contains(&other.n) || dry_run && row.after.contains(&other.n);
     let mut others: Vec<&Row> = group.iter().filter(is_meant).collect();

@@ -1,4 +1,7 @@
 //! `totalLimit`: how the accounts of a sweep share it. Each account chooses by itself, so their selections are cut afterwards.
+//!
+//! For example, three accounts have chosen 1, 6 and 8 stacks, and `totalLimit` is 9. They take turns, so they tear down 1, 4 and
+//! 4.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,12 +26,12 @@ impl Sweep {
 }
 
 impl Selection {
-    /// Keeps the first stacks. No stack that stays needs a chosen one.
+    /// Cuts the selection to its first stacks. No stack that is cut off needs a chosen one.
     pub fn cut(&mut self, share: usize) {
         self.limit(share, "`totalLimit` is reached");
     }
 
-    /// Keeps at most so many stacks, and gives them their groups and levels.
+    /// Cuts the selection to at most so many stacks, and gives them their groups and levels.
     pub(super) fn limit(&mut self, most: usize, reason: &str) {
         let numbers: BTreeMap<usize, usize> = self.first(most).into_iter().enumerate().map(|(new, old)| (old, new)).collect();
         let renumbered =

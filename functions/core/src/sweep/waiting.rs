@@ -1,4 +1,8 @@
-//! Which stacks wait for others. A stack that another one needs stays whole, unless that one goes in the same sweep.
+//! Says which stacks wait for others. A stack that another one needs stays whole, unless the same sweep deletes that one, too.
+//!
+//! For example, a sweep takes the previews that are older than three days. `Preview-7-Data` is that old, but `Preview-7-Api` uses
+//! its table and was deployed today. So `Preview-7-Data` waits, and a later sweep deletes both. If `Prod` used the table, the
+//! sweep could never delete `Preview-7-Data`, and would report that as a problem.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,7 +42,7 @@ pub fn is_picked_in_time(tree: &Tree, select: &Select) -> bool {
     !pick(std::slice::from_ref(tree), &select, Millis::MAX).0.is_empty()
 }
 
-/// Why a stack goes before another one.
+/// Why a stack is torn down before another one.
 #[derive(Clone, Debug)]
 pub(super) struct Link {
     pub(super) by: Option<usize>,
@@ -62,7 +66,7 @@ impl Link {
         Some((self.by?, self.on))
     }
 
-    /// Whether its stack waits. `goes` says that of the other stack's tree.
+    /// Whether its stack waits. `goes` says whether the sweep deletes the other stack's tree.
     fn holds(&self, goes: impl Fn(usize) -> bool) -> bool {
         self.hold != Hold::None && self.by.is_none_or(|by| !goes(by))
     }
@@ -94,7 +98,7 @@ pub(super) fn with_claims(mut links: Vec<Link>, claims: Vec<Claim>) -> Vec<Link>
     let imports: Vec<Edge> = links.iter().filter_map(Link::edge).collect();
     let (producers, importers) = (order::Reach::of(&imports), BTreeSet::from_iter(&imports));
     for Claim { on, by, tie, prospect } in claims {
-        // An importer goes before its producer, whatever that needs of it.
+        // An importer is torn down before its producer, whatever the producer needs of it.
         let is_settled = by.is_some_and(|by| importers.contains(&(by, on)) || producers.leads(on, by));
         let holds = match tie.kind {
             TieKind::Watches => false,

@@ -41,7 +41,7 @@ impl Outlook {
         match stack.result {
             StackEnd::Teardown(RunResult::DryRun) if is_guarded && !sweep.options.skip_guarded => Outlook::Refused,
             StackEnd::Teardown(RunResult::DryRun) if is_locked && sweep.options.lock_wait == 0 => Outlook::Waits,
-            // A stack of a cycle goes as a whole or not at all.
+            // A stack of a cycle is deleted as a whole or not at all.
             StackEnd::Teardown(RunResult::DryRun) if is_needed_in_cycle && (is_unclean || !is_whole) => Outlook::Waits,
             StackEnd::Teardown(RunResult::DryRun) if is_whole => Outlook::Goes,
             StackEnd::Teardown(RunResult::DryRun) => Outlook::Partly,
