@@ -56,7 +56,7 @@ struct Call<'a> {
 impl Call<'_> {
     async fn try_delete(self, next: &mut CallbackContext) -> Result<Progress, DeleteError> {
         let Call { ctx, .. } = self;
-        // Once AWS has the request, the delete goes on whatever Ebb says.
+        // Once AWS has the request, the delete continues whatever Ebb says.
         if next.provider.is_none() && next.requested_at.is_none() {
             options::check(self.resource, ctx)?;
         }
@@ -99,7 +99,7 @@ impl Call<'_> {
             Some(_) => ctx.parent_stays,
             None => ctx.deployed_at > 0,
         };
-        // A setting goes anyway if the run deletes what it is in.
+        // A setting is deleted anyway if the run deletes what it is in.
         let is_remnant = resource.remnant.is_some() && registry::setting(&resource.resource_type).is_none();
         if has_begun || !(can_differ || is_remnant) || ctx.run.confirms(resource) {
             return Ok(());
@@ -108,8 +108,8 @@ impl Call<'_> {
         current.check(resource, ctx).and_then(|()| current.prove(resource))
     }
 
-    /// Switches the deletion protection off. Returns `None` when it is off. The callback context holds the protection before it is
-    /// switched off, so that a later call can switch it on again if this one crashes.
+    /// Switches the deletion protection off. Returns `None` when it is off. The callback context records the protection before it
+    /// is switched off, so that a later call can switch it on again if this one crashes.
     async fn remove_protection(self, next: &mut CallbackContext) -> Result<Option<Progress>, DeleteError> {
         let Call { provider, resource, ctx } = self;
         // AWS has accepted the delete, so no protection is on.
@@ -185,7 +185,7 @@ fn retry(
             let message = format!("{} ({})", protected(ctx), error.message);
             return Err(DeleteError { reason: Code::Protected.into(), message, ..error });
         }
-        // The services have many names for a missing right, and Ebb has one. The message keeps the name of the service.
+        // The services have many names for a missing right, and Ebb has one. The message still has the name of the service.
         ErrorKind::Denied if error.reason != Code::Denied => {
             return Err(DeleteError {
                 reason: Code::Denied.into(),

@@ -1,11 +1,11 @@
-//! Refuses a delete that would destroy what a property of the resource tells CloudFormation to keep.
+//! Refuses a delete that would destroy what a property of the resource tells CloudFormation to retain.
 
 use ebb_types::delete_options;
 
 use crate::{Code, Context, DeleteError, Resource};
 
 pub(super) fn check(resource: &Resource, ctx: &Context<'_>) -> Result<(), DeleteError> {
-    // What an add-on leaves in its cluster goes with the cluster.
+    // What an add-on leaves in its cluster is deleted with the cluster.
     let property = delete_options::keeping(&resource.resource_type, &resource.properties).filter(|_| !ctx.whole_goes);
     let message =
         |property| format!("its {property} keeps something that a delete would destroy, and Ebb cannot pass it on to AWS");

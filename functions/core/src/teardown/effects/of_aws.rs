@@ -28,7 +28,7 @@ pub async fn complete(result: TaskResult, provider: &dyn Provider, resource: &Re
     add_protection(result, provider, resource, ctx).await
 }
 
-/// Whether a masked value may keep Ebb from deleting it. The planner knows that of a custom resource.
+/// Whether a masked value may prevent Ebb from deleting it. The planner knows that of a custom resource.
 pub(super) fn has_mask(resource_type: &str, properties: &Map<String, Value>) -> bool {
     !is_custom_resource(resource_type) && properties.values().flat_map(json::texts).any(is_masked)
 }
@@ -51,7 +51,7 @@ async fn add_protection(result: TaskResult, provider: &dyn Provider, resource: &
     let may_be_on = match provider.protection(resource, ctx).await {
         Ok(protection) => protection.is_some(),
         Err(error) if error.kind == ErrorKind::AlreadyGone => false,
-        // The delete would fail with the same error, or go on without switching anything off.
+        // The delete would fail with the same error, or continue without switching anything off.
         Err(error) if error.is_final() => false,
         Err(error) => {
             let message = "AWS did not say whether its deletion protection is on".to_owned();

@@ -41,15 +41,15 @@ pub fn note(record: &mut RunRecord, graph: &Graph, states: &BTreeMap<&str, &Stat
         Some(Foresight { protected_stacks: protected.map(|(stack, _)| (*stack).to_owned()).collect(), binding: None });
 }
 
-/// Only addresses go into it, because the digest of a weak secret would give the secret away. `life` is cdkd's ID of this life of
-/// the stack.
+/// Only addresses are part of it, because the digest of a weak secret would give the secret away. `life` is the ID that cdkd
+/// gives a stack when it first deploys it.
 fn identity(Node { row, .. }: &Node, region: &str, life: Option<&Value>) -> String {
     let name = row.resource_type.as_str();
     let more: Vec<Option<&Value>> = if is_custom_resource(name) {
         let target = ebb_types::helpers::target(name).map(|target| target.property);
         ["ServiceToken"].into_iter().chain(target).map(|property| row.properties.get(property)).collect()
     } else {
-        // A role that is made again keeps its name, but not its `RoleId`.
+        // A role that is made again has the same name, but another `RoleId`.
         let own_id = format!("{}Id", name.rsplit("::").next().unwrap_or_default());
         ["Arn", own_id.as_str()].into_iter().map(|attribute| row.attributes.get(attribute)).collect()
     };

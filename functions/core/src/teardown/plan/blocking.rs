@@ -1,4 +1,8 @@
-//! Whether a resource that is not deleted blocks the deletes of the resources that it needs.
+//! Says whether a resource that is not deleted blocks the deletes of the resources that it needs.
+//!
+//! For example, the delete of an instance fails. That blocks its subnet, which AWS would refuse to delete. It does not block a
+//! queue that the instance only names in `DependsOn`. A custom resource that fails blocks everything that it depends on, because
+//! its handler may use any of that in the next run.
 
 use super::plan_state::PlanState;
 use crate::{Code, Status};

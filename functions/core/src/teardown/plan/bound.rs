@@ -1,5 +1,8 @@
-//! Keeps a run inside the plan that its request names. Before the first delete, a run that would delete more is refused. Later,
-//! when a neighbour has gone, for example, the resource stays in the state.
+//! Makes sure that a *bound* run, whose request names a dry run in `plan`, deletes no more than that plan showed. Before the
+//! first delete, a run that would delete more is refused. After it, such a resource stays in the state.
+//!
+//! For example, the plan retains a table because another stack uses it. If that stack is deleted before the run, the run is
+//! refused. If it is deleted during the run, the table stays in the state.
 
 use super::blocking::BlockingState;
 use super::plan_state::PlanState;

@@ -1,4 +1,8 @@
-//! Decides the fate of each resource before the first plan, with what the other resources and earlier teardowns say.
+//! Decides the *fate* of each resource before the first plan: whether the run deletes or retains it. Its own policy and the
+//! request come first, then what the other resources and earlier teardowns say.
+//!
+//! For example, the request has `deleteRetained`, and names a table in `retainResources`. The table and its key both have the
+//! policy `Retain`. `deleteRetained` would delete the key, but spares it because the table needs it.
 
 use std::collections::BTreeMap;
 

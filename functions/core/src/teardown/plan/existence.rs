@@ -1,5 +1,7 @@
-//! Asks whether a retained resource still exists, if it would keep others from being deleted. That is the first wave of a run.
-//! So a person can delete the resource by hand, and the next run deletes what it held.
+//! Asks AWS whether a retained resource still exists, if it would block the deletes of others. That is the first wave of a run.
+//!
+//! For example, a retained database blocks its subnets, so the stack stays. A person deletes the database by hand. The next run
+//! finds it gone, and deletes the subnets.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,6 @@
-//! How a run ends if every delete succeeds. It plays the run on a copy of the record, with the rules of a real one, so that a dry
-//! run cannot promise anything else.
+//! Says how a run would end if every delete succeeded. It plays the run on a copy of the record, with the rules of a real one, so
+//! that a dry run cannot promise anything else. For example, a plan with `skipGuarded` shows that the subnets of a protected
+//! database stay, too.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,6 @@
-//! At the end of a run that leaves resources: what each of them would keep in the state if a request retained it, such as its
-//! network. An offer to retain names these, too, so that one input ends the stack.
+//! At the end of a run that leaves resources: says what each of them would block if a request retained it. For example, the
+//! delete of a database has failed. If the next request retained only the database, its subnets would still stay in the state. So
+//! the offer to retain the database names the subnets, too, and that one input deletes the stack's state.
 
 use std::collections::BTreeSet;
 
@@ -32,7 +33,7 @@ fn is_left(status: Status) -> bool {
     matches!(status, Status::Failed | Status::Skipped | Status::Blocked)
 }
 
-/// It does not list what Ebb retains with the resource by itself, but what that holds.
+/// It does not list what Ebb retains with the resource by itself, but what that blocks.
 fn held_by(state: &PlanState<'_>, node: usize) -> BTreeSet<usize> {
     let can_stay = |node: usize| state.status(node).is_some_and(|status| !matches!(status, Status::Deleted | Status::Retained));
     let mut survivors = vec![Survivor { node, cause: Cause::Request }];

@@ -1,8 +1,11 @@
-//! Resources that end with another one, their target, without a call of their own. They wait for it and block nothing.
+//! Some resources disappear with another one, their *target*, without a call of their own. They wait for it and block nothing.
+//! There are two kinds:
 //!
-//! One kind is CDK's helper of a bucket or a repository, if its handler fails: the preflight check has found that the target is
-//! empty, or that Ebb may empty it. If the target stays after all, the helper is skipped like any custom resource. The other kind
-//! has the policy `Retain`, but AWS deletes it with its target, such as the version of a function. It is retained if the target stays.
+//! - CDK's `Custom::S3AutoDeleteObjects` empties a bucket, and a similar helper empties a repository. If its handler fails, Ebb
+//!   still deletes the bucket: the preflight check has found that it is empty, or that Ebb may empty it. The helper then counts
+//!   as deleted. If the bucket stays after all, the helper is skipped like any custom resource.
+//! - The version of a function has the policy `Retain`, but AWS deletes it with the function. It counts as retained only if the
+//!   function stays.
 
 use super::plan_state::PlanState;
 use crate::base::text;

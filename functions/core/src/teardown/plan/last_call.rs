@@ -1,5 +1,8 @@
 //! A delete that fails because its resource is in use gets one more call, if the run deletes something afterwards: that may have
 //! been what used it. So the failure counts only when the run has nothing else to do, and until then it blocks nothing for good.
+//!
+//! For example, an ECS cluster's capacity provider is in use for longer than Ebb retries, because a service drains slowly. When
+//! the run has deleted the service, the capacity provider gets its last call.
 
 use super::plan_state::PlanState;
 use crate::record::LastCall;

@@ -1,5 +1,8 @@
-//! A teardown with `onlyLeftovers` refuses nothing: what would refuse a teardown keeps only that leftover. A leftover that stays is
-//! a survivor, and the table of what stays says what stays with it.
+//! A teardown with `onlyLeftovers` refuses nothing. What would refuse another teardown only lets that one leftover stay. Such a
+//! leftover is a survivor, and the table of what stays says what stays with it.
+//!
+//! For example, a list has a table with deletion protection, its key, and a log group. The table and the key stay in the list,
+//! and the log group is deleted.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -32,7 +35,7 @@ pub fn keep_leftovers(record: &mut RunRecord, verdict: &Verdict) {
     }
 }
 
-/// A leftover that stays anyway keeps its reason, unless this one `outweighs` it.
+/// A leftover that stays anyway has its reason already. This one replaces it only if it `outweighs` it.
 fn keep_for_state(record: &mut RunRecord, id: &str, why: &str, outweighs: bool) {
     let Some(row) = record.resources.get_mut(id).filter(|row| row.is_open() || row.is_retained()) else { return };
     if row.is_open() || outweighs {

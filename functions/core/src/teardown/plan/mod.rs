@@ -1,8 +1,12 @@
-//! Makes the plan of a run: takes the results of a wave and returns the next wave. The planner's function, the simulation and
-//! the benchmarks use the same code, which does no I/O.
+//! Makes the plan of a run: takes the results of a wave and returns the next wave. The planner's function, the simulation and the
+//! benchmarks use the same code, which does no I/O.
 //!
-//! A plan depends only on the record, the graph, the results and the time. It starts no delete before everything that needs
-//! the resource is settled, checks guards before the first delete, and blocks only the resources that a failed one needs.
+//! Take a function that has a role and uses a table. The first wave only checks the table for deletion protection. The second
+//! wave deletes the function. The third deletes the role and the table at the same time, because nothing needs them any more.
+//!
+//! A plan depends only on the record, the graph, the results and the time. It starts no delete before everything that needs the
+//! resource is *settled*: deleted, retained, skipped, failed or blocked. It checks guards before the first delete, and blocks
+//! only the resources that a failed one needs.
 
 mod begin;
 mod blocked;
@@ -64,7 +68,7 @@ pub const EVENT_BUDGET: u64 = 15_000;
 pub struct PlanContext {
     pub now: Millis,
     pub segment: u32,
-    /// Whether the app is paused: the run starts nothing, waits, and keeps its lock.
+    /// Whether the installation is paused: the run starts nothing and waits, and its lock is still renewed.
     pub paused: bool,
 }
 

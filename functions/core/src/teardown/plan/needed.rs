@@ -1,5 +1,8 @@
-//! Resources that another stack needs, although it does not record them. [`crate::stays::neighbours`] finds them. Nothing of this is
-//! written into the state: the next run asks the neighbours again.
+//! Resources that another stack needs, although it does not record them. [`crate::stays::neighbours`] finds them. Nothing of this
+//! is written into the state: the next run asks the neighbours again.
+//!
+//! For example, a function of another stack uses the table `Orders`. The table is retained, and so are its key and its auto
+//! scaling, because it must continue to work.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +16,8 @@ use crate::{Graph, RunRecord};
 const WARNED: usize = 12;
 
 /// Applies `needed`, which has the resources by `stack/LogicalId`. A resource whose delete has begun does not change, and neither
-/// does one that another stack records. What is retained anyway keeps more, because the other stack goes on using it.
+/// does one that another stack records. More stays with a resource that is retained anyway, because the other stack continues to
+/// use it.
 pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<String, Need>) {
     let (links, mut warnings, mut kept) = (Links::of(graph, &record.run.region), Vec::new(), Vec::new());
     for &node in graph.by_id() {
@@ -40,7 +44,7 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
         ending.give(&mut record.resources, id, why, record.at);
         kept.push((Kept { survivor: Survivor { node, cause }, why }, ending));
     }
-    // A record in the state is better than a leftover, so what is held comes first.
+    // A record in the state is better than a leftover, so what stays in the state comes first.
     kept.sort_by_key(|(_, ending)| *ending != Ending::OCCUPIED);
     // Only the first wave of a run asks whether retained resources still exist.
     let asks = !kept.is_empty() && record.step == 0;

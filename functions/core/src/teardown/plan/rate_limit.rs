@@ -1,4 +1,5 @@
-//! Quotas of an account: a delete that would exceed a quota has to wait. How long depends on when the other deletes began.
+//! Lets a delete wait if it would exceed a quota of the account. For example, API Gateway allows one `DeleteRestApi` in 30
+//! seconds, so the second API of a stack starts that long after the first.
 
 use std::collections::HashMap;
 

@@ -1,5 +1,5 @@
-//! Remnants that do not keep their stack: as in cdkd, a signal receiver that Ebb must not delete and a request that Cloud Control
-//! has forgotten are only named.
+//! Remnants that do not block the delete of their stack's state. As in cdkd, a signal receiver that Ebb must not delete, and a
+//! request that Cloud Control has forgotten, are only named.
 
 use super::plan_state::PlanState;
 use crate::base::text;

@@ -1,9 +1,12 @@
 //! Resources that another stack records, too. Ebb does not delete them, and calls nothing that empties or configures them.
 //!
-//! They come last. First, this stack's state records that the stack gives the resource up. Then Ebb reads the neighbours
-//! again: if one still records the resource, this state removes its record; if none does, Ebb deletes the resource. If two
-//! teardowns run at the same time, at least one of them sees that the other has given the resource up, so the resource neither
-//! stays without a record nor is deleted while a stack needs it.
+//! They come last. First, this stack's state records that the stack gives the resource up. Then Ebb reads the neighbours again:
+//! if one still records the resource, this state removes its record; if none does, Ebb deletes the resource. If two teardowns run
+//! at the same time, at least one of them sees that the other has given the resource up, so the resource neither stays without a
+//! record nor is deleted while a stack needs it.
+//!
+//! For example, `Blue` and `Green` both record the bucket `assets`. The teardown of `Blue` removes the bucket from its state and
+//! leaves it in AWS. The later teardown of `Green` finds no other record, and deletes it.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +33,7 @@ pub fn share(record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath
     }
     let is_recorded = |&node: &usize| is_shared(&state, node) && found.contains_key(state.id(node));
     let shared: Vec<usize> = graph.by_id().iter().copied().filter(is_recorded).collect();
-    // What is retained anyway is never given up, but the other stack goes on using it.
+    // What is retained anyway is never given up, but the other stack continues to use it.
     let is_retained = |&node: &usize| state.row(node).is_some_and(|row| row.is_retained() && row.shared.is_none());
     let retained: Vec<usize> = graph.by_id().iter().copied().filter(is_retained).collect();
     shared.iter().for_each(|&whole| hand_over_parts(&mut state, whole));
@@ -92,9 +95,9 @@ fn update(state: &mut PlanState<'_>, node: usize, neighbour: Option<&Neighbour>)
     }
 }
 
-/// A neighbour still records the resource after this stack gave it up, so the resource stays. If it uses other resources,
-/// these stay, too, and the state keeps all these records, so that the next run knows why. For the same reason, a state that
-/// has parts of it keeps its record.
+/// A neighbour still records the resource after this stack gave it up, so the resource stays. If it uses other resources, these
+/// stay, too, and all of them stay in the state, so that the next run knows why. For the same reason, it stays in a state that
+/// has parts of it.
 fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
     let used = staying(state, node, Effect::Held);
     let reason = format!("{neighbour} records it, too");
@@ -111,7 +114,7 @@ fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
     }
 }
 
-/// Keeps the resource in AWS and removes its record from this state.
+/// Leaves the resource in AWS and removes its record from this state.
 fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
     let dry_run = state.record.run.dry_run;
     state.settle(node, Status::Retained, Code::Shared, reason);

@@ -23,7 +23,7 @@ pub(super) fn whole_goes(graph: &Graph, rows: &[Option<&ResourceRecord>], node: 
     // The id of a database cluster can be an ARN.
     let is_id = |other: &str| other.rsplit(':').next().is_some_and(|name| is_same_id(whole.resource_type, name, id));
     let is_whole = |row: &Row| row.resource_type == whole.resource_type && row.physical_id.as_deref().is_some_and(is_id);
-    // AWS keeps the whole as long as one of its parts stays.
+    // AWS does not delete the whole as long as one of its parts stays.
     let is_part = |row: &Row| {
         service(&row.resource_type) == service(whole.resource_type)
             && row.properties.get(whole.property).and_then(|id| id.as_str()).is_some_and(is_id)
@@ -51,7 +51,7 @@ pub(super) fn own_workloads(record: &RunRecord, graph: &Graph, wave: &[usize], n
     }
     let is_own = |row: &&ResourceRecord| match row.resource_type.as_str() {
         "AWS::ECS::TaskDefinition" => row.shared.is_none(),
-        // A service that the stack keeps is no reason to refuse the stack, but the cluster does not wait for it.
+        // A service that the stack retains is no reason to refuse the stack, but the cluster does not wait for it.
         name => SERVICES.contains(&name) && (is_check || ends(row)),
     };
     let own: Vec<String> =
