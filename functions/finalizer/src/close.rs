@@ -20,7 +20,7 @@ pub(crate) async fn close(run: &Run, deps: &Deps) -> Result<CloseAnswer, Failure
     let checks = match record_file::read(bucket.as_ref(), run).await {
         Ok(Some(recorded)) if recorded.record.ended.is_none() => existence_checks(&recorded.record),
         Ok(_) => Vec::new(),
-        // The finish reads the record again, and the state then keeps these resources.
+        // The finish reads the record again, and these resources then stay in the state.
         Err(error) => {
             tracing::warn!(run = %run.run_id, %error, "the record was not read after the locks were closed");
             Vec::new()

@@ -30,7 +30,7 @@ pub(crate) async fn publish(bucket: &dyn Bucket, clock: &dyn Clock, record: &Run
     write_run(bucket, &key, &run_events(record)).await
 }
 
-/// Whether the stack has no state, and no lock of another owner.
+/// Whether the stack has no state, and no lock of another holder.
 async fn is_unused(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> bool {
     use ebb_core::lock::{FenceView, Shut};
     let key = record.run.key();

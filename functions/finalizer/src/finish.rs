@@ -222,7 +222,7 @@ impl<'a> Finisher<'a> {
             if let Some(digests) = record.stacks.get_mut(&self.run.stack).filter(|_| settled.is_kept) {
                 digests.removed = false;
             }
-            // Before the list: the next run would not know the holders of an entry that has left it.
+            // Before the list: the next run would not know which marks name an entry that has left it.
             let of_leftovers = left::settle_leftovers(self.bucket, self.clock, &record, settled.problem.is_none()).await;
             // Otherwise the list was written before the state was deleted.
             let listed = match settled.problem.is_some() || !left::ends_stack(&record) {

@@ -42,7 +42,7 @@ pub(crate) async fn prune_rows(bucket: &dyn Bucket, record: &RunRecord) -> Vec<S
     })
 }
 
-/// For a run with `onlyLeftovers`: settles `retained.json` if the run still `has_lock`, and ends the marks of deleted data.
+/// For a run with `onlyLeftovers`: settles `retained.json` if the run still `has_lock`, and removes deleted data from the marks.
 /// Returns warnings.
 pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord, has_lock: bool) -> Vec<String> {
     let mut warnings = Vec::new();
@@ -90,7 +90,7 @@ pub(crate) fn warnings(record: &RunRecord) -> Vec<String> {
     names.into_iter().chain(logs).collect()
 }
 
-/// Names the log groups that `deleteLogs` asks for and does not get, unless the stack's own settings keep them.
+/// Names the log groups that `deleteLogs` asks for and does not get, unless the stack's own settings retain them.
 fn logs_warning(record: &RunRecord) -> Option<String> {
     let why = |name: &str, group: &LogGroup| match (
         record.traces.log_deletes.get(&LogGroup::task_id(&record.run, name)),

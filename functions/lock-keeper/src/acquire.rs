@@ -1,5 +1,5 @@
-//! `acquire`: takes the locks of the stack and its nested stacks, or none. If another owner holds a lock, the run waits as long
-//! as `lockWait` allows. It never removes such a lock.
+//! `acquire`: takes the locks of the stack and its nested stacks, or none. If a lock has another holder, the run waits as long as
+//! `lockWait` allows. It never removes such a lock.
 
 use ebb_core::tell::payload::AcquireAnswer;
 use ebb_core::{Millis, Run, RunResult};

@@ -10,7 +10,7 @@ use ebb_store::state_file;
 
 use crate::Deps;
 
-/// How many seconds a run waits before it asks again whether the app is paused. Two days of that fit into its history.
+/// How many seconds a run waits before it asks again whether the installation is paused. Two days of that fit into its history.
 const PAUSED_WAIT: u64 = 120;
 
 /// The answer for a run that gets no lock now. `None` if it may take them.

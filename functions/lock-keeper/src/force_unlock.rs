@@ -1,4 +1,4 @@
-//! `force-unlock`: removes a stack's lock, whatever its owner. Only a person calls it, never a state machine. If the owner is a
+//! `force-unlock`: removes a stack's lock, whatever its holder. Only a person calls it, never a state machine. If the holder is a
 //! teardown that is still running, it finds that its lock is deleted and stops.
 
 use std::sync::Arc;
@@ -22,9 +22,9 @@ const LAST_RESORT: &str = "us-east-1";
 #[serde(rename_all = "camelCase")]
 pub struct Unlocked {
     pub key: String,
-    /// The lock's owner, safe to display.
+    /// The lock's holder, safe to display.
     pub owner: Option<String>,
-    /// The owner's operation, safe to display.
+    /// The holder's operation, safe to display.
     pub operation: Option<String>,
     /// Why the lock, or an old version of it, could not be removed.
     pub message: Option<String>,
@@ -50,7 +50,7 @@ pub(crate) async fn force_unlock(request: &ForceUnlockRequest, deps: &Deps) -> R
     Ok(answer)
 }
 
-/// Reads the lock only to report its owner, then deletes it without a condition and purges its old versions.
+/// Reads the lock only to report its holder, then deletes it without a condition and purges its old versions.
 async fn remove(bucket: &dyn Bucket, key: String, answer: &mut ForceUnlockAnswer) {
     let mut lock = Unlocked { key, owner: None, operation: None, message: None };
     let found = bucket.get(&lock.key).await;
@@ -98,7 +98,7 @@ async fn keys(request: &ForceUnlockRequest, bucket: &dyn Bucket, deps: &Deps) ->
 }
 
 async fn bucket_of(request: &ForceUnlockRequest, deps: &Deps) -> Result<Arc<dyn Bucket>> {
-    // Whether the app is paused does not matter here.
+    // Whether the installation is paused does not matter here.
     deps.guardrails.check_stack(&request.stack)?;
     request.region.as_deref().map_or(Ok(()), |region| deps.guardrails.check_region(region))?;
     deps.guardrails.check_target(request.target.as_ref())?;

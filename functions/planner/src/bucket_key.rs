@@ -1,4 +1,4 @@
-//! Keeps the default KMS key of the state bucket. Without it, cdkd and Ebb could write nothing there, and read nothing that was
+//! Retains the default KMS key of the state bucket. Without it, cdkd and Ebb could write nothing there, and read nothing that was
 //! written with it.
 
 use ebb_core::base::text;

@@ -1,4 +1,5 @@
-//! Finds out whether a stack that others refuse is in a cycle. None of its stacks can go first, so the refusal has to name them all.
+//! Finds out whether a stack that others refuse is in a cycle. If `Api` and `Jobs` need each other, the advice "tear down Jobs
+//! first" would be refused in turn. So the refusal has to name all members.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,5 @@
-//! Refuses a stack whose delete needs rights that the owner of the roles has switched off. IAM would deny the delete anyway, but
-//! only after the rest of the stack is gone.
+//! Refuses a stack whose delete needs rights that the administrator of the roles has switched off. IAM would deny the delete
+//! anyway, but only after the rest of the stack is gone.
 
 use ebb_core::base::text;
 use ebb_core::teardown::effects::functions_in_network;

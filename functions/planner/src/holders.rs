@@ -1,5 +1,9 @@
-//! Ends marks whose holders are gone. Only the worker can ask AWS, so the first wave of a run does that. If it finds a holder gone,
-//! the run begins again without it: nothing is deleted yet.
+//! Removes from marks the resources that do not exist any more. Only the worker can ask AWS, so the first wave of a run does
+//! that.
+//!
+//! For example, a key stays because its mark lists a retained table, and someone has since deleted the table by hand. The first
+//! wave finds the table gone. The planner removes it from the mark, and the run begins again, which is safe because nothing is
+//! deleted yet. This time it deletes the key.
 
 use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::Existence;
@@ -12,7 +16,8 @@ use ebb_store::{marks, retained, try_at_once};
 const MOST_RESOURCES: usize = 10;
 const MOST_MARKS: usize = 6;
 
-/// What else stays for data has the same holders as its key or its secret.
+/// Only keys and secrets are asked about. A secret's policy and rotation stay as long as the database that needs the secret, so
+/// the answer for the secret counts for them, too.
 fn is_asked_for(node: &Node) -> bool {
     ebb_types::is_kms_key(&node.row.resource_type) || node.row.resource_type == "AWS::SecretsManager::Secret"
 }
@@ -27,7 +32,7 @@ fn paths(run: &Run, graph: &Graph, node: &Node) -> Vec<String> {
     retained::keys_of(run, node).into_iter().chain(needed).collect()
 }
 
-/// Lets the first wave ask for the holders of `marked`, and for what a mark keeps from `deleteRetained`.
+/// Lets the first wave ask about what the marks of `marked` list, and about what a mark protects from `deleteRetained`.
 pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Graph, marked: &[String]) -> Result<()> {
     let (run, mut asked) = (&record.run, 0);
     for node in graph.nodes().iter().filter(|node| is_asked_for(node) || marked.contains(&node.id)) {
@@ -44,7 +49,7 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
     Ok(())
 }
 
-/// Tells the tasks of that wave where the holders are.
+/// Tells the tasks of that wave which marks to read.
 pub(crate) fn add_marks(tasks: &mut [Task], run: &Run, graph: &Graph) {
     for task in tasks.iter_mut().filter(|task| task.mode == TaskMode::CheckRetained) {
         let may_be_marked = |node: &Node| is_asked_for(node) || node.fate.is_deleted();
@@ -54,7 +59,7 @@ pub(crate) fn add_marks(tasks: &mut [Task], run: &Run, graph: &Graph) {
     }
 }
 
-/// Removes the holders from the marks of the run's retained resources. A dry run writes nothing.
+/// Removes what is `gone` from the marks of the run's retained resources. A dry run writes nothing.
 pub(crate) async fn remove(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph, gone: &Gone) -> Result<()> {
     let is_marked = |node: &&Node| !record.run.dry_run && record.resources.get(&node.id).is_some_and(stays);
     let all: Vec<String> = graph.nodes().iter().filter(is_marked).flat_map(|node| paths(&record.run, graph, node)).collect();

@@ -32,7 +32,7 @@ impl Journals {
         Ok(unfinished.add_journal(file))
     }
 
-    /// Those of the stacks in `files` whose journals the run has to keep up to date.
+    /// Those of the stacks in `files` whose journals the run has to update.
     pub(crate) fn with_creates(&self, files: &BTreeMap<String, StateFile>) -> BTreeSet<String> {
         files.keys().filter(|stack| self.with_creates.contains(*stack)).cloned().collect()
     }
@@ -51,7 +51,8 @@ impl Journals {
 }
 
 /// The resources of a journal that a list of leftovers or `retained.json` names, each with the reason. A journal without a state
-/// can also be the rest of a teardown that has left these on purpose. The same holds after a teardown has written the empty state.
+/// can also be the rest of a teardown that has left these on purpose. The same is true after a teardown has written the empty
+/// state.
 pub(crate) async fn left_on_purpose(at: Neighbourhood<'_>, root: &StateFile) -> Result<Marks> {
     let mut spared = Marks::new();
     if root.doc.ids().len() > 0 || root.doc.resource_count() == 0 {

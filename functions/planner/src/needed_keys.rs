@@ -1,5 +1,8 @@
-//! Keeps a KMS key for the data of another stack. When that stack's state is deleted, nothing shows any more that its final
+//! Retains a KMS key for the data of another stack. When that stack's state is deleted, nothing shows any more that its final
 //! snapshots and retained resources need the key. So its teardown writes a mark, and the teardown of the key's stack reads it.
+//!
+//! For example, the database of a preview uses the key `alias/shared` of the stack `Keys`, and leaves a final snapshot. The
+//! preview's teardown adds the snapshot to the mark of that alias. A teardown of `Keys` then retains the key.
 
 use std::collections::BTreeMap;
 
@@ -37,13 +40,13 @@ pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) 
     try_at_once(binds).await.map(drop)
 }
 
-/// Adds these holders to the marks of the keys, which are given by ID or alias.
+/// Adds these entries to the marks of the keys, which are given by ID or alias.
 pub(crate) async fn add(bucket: &dyn Bucket, needed: KeyHolders) -> Result<()> {
     let writes = needed.into_iter().map(|(id, holders)| async move { marks::add(bucket, &needed_key(&id), &holders).await });
     try_at_once(writes).await.map(drop)
 }
 
-/// Passes the holders of an alias on to its key, if that is not the run's. The teardown of that key does not know the alias.
+/// Copies the mark of an alias into that of its key, if that is not the run's. The teardown of that key does not know the alias.
 pub(crate) async fn follow_aliases(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
     let (own, region) = (names(graph), &record.run.region);
     for (alias, key_id) in rule::aliases(graph).into_iter().filter(|(_, key_id)| own.iter().all(|named| named.key_id != *key_id))
@@ -71,8 +74,8 @@ async fn bind(bucket: &dyn Bucket, alias: &str, key_id: &str, region: &str) -> R
     marks::change(bucket, &needed_key(alias), edit).await
 }
 
-/// Retains the run's keys that the data of earlier teardowns needs, or an orphan of this one. Returns those (`stack/LogicalId`) for which AWS can say that
-/// a holder is gone.
+/// Retains the run's keys that the data of earlier teardowns needs, or an orphan of this one. Returns those keys
+/// (`stack/LogicalId`) whose marks list something that Ebb can ask AWS about.
 pub(crate) async fn keep(
     bucket: &dyn Bucket,
     record: &mut RunRecord,

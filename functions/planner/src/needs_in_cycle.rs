@@ -1,5 +1,6 @@
-//! A dry run with `goesWith` says if a resource that stays needs something of those stacks. The teardown marks that, but the stacks
-//! of a cycle start together, so the other one would delete it before the mark is written.
+//! A dry run with `goesWith` warns if a resource that stays needs something of those stacks. For example, `Api` retains a
+//! database whose password is a secret of `Jobs`. Alone, the teardown of `Api` would mark the secret. But the members of a cycle
+//! start together, so `Jobs` could delete it before the mark is written.
 
 use ebb_core::base::text;
 use ebb_core::stays::neighbours::Outside;

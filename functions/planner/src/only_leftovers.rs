@@ -24,8 +24,8 @@ use ebb_store::{adoptable, at_once, leftovers, marks, retained, saved_rows, try_
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::survey::Survey;
 
-/// For how many entries a run asks whether the holders of their marks still exist, and in how many marks of each. Their keys have
-/// to fit into the payload of a wave.
+/// For how many entries a run asks whether what their marks list still exists, and in how many marks of each. Their keys have to
+/// fit into the payload of a wave.
 const MOST_ASKED: usize = 10;
 const MOST_MARKS: usize = 6;
 
@@ -123,7 +123,7 @@ fn refuse_unknown_names(choice: &Choice, run: &Run) -> Result<()> {
         .because(format!("`{field}` has {id}, which is no leftover of the stack: take the ID from a dry run")))
 }
 
-/// The marks that can keep an entry.
+/// The marks that can make an entry stay.
 fn marks_of(run: &Run, choice: &ebb_core::record::leftovers::Listed, node: &Node) -> Vec<String> {
     let of_key = choice.entries.get(&node.id).into_iter().flat_map(Choice::key_marks);
     retained::keys_of(run, node).into_iter().chain(of_key).collect()
@@ -145,7 +145,7 @@ async fn add_marks(bucket: &dyn Bucket, run: &Run, choice: &mut Choice, existing
     Ok(())
 }
 
-/// Lets the first wave ask whether the holders still exist for which marks keep entries.
+/// For entries that stay because of marks: lets the first wave ask whether what those marks list still exists.
 pub(crate) fn ask_for_holders(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     let listed = &record.traces.listed;
     let is_kept = |task: &Task| record.resources.get(&task.id).is_some_and(|row| row.has_reason(Code::StillNeeded));
@@ -159,7 +159,7 @@ pub(crate) fn ask_for_holders(tasks: &mut [Task], record: &RunRecord, graph: &Gr
     marked.take(MOST_ASKED).for_each(|(task, paths)| task.marks = paths);
 }
 
-/// Keeps the log groups that a state retains or uses by name, as `deleteLogs` does.
+/// Retains the log groups that a state retains or uses by name, as `deleteLogs` does.
 pub(crate) fn keep_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &NamedLogs, region: &str) {
     let is_named = |node: &&Node| node.row.physical_id.as_deref().is_some_and(|name| named.contains(name, region));
     for node in nodes.iter().filter(|node| node.row.resource_type == LOG_GROUP).filter(is_named) {
@@ -167,7 +167,7 @@ pub(crate) fn keep_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &Nam
     }
 }
 
-/// Keeps what a rollback journal names. The deployment that wrote it has not ended well, so the entry stays in the list.
+/// Retains what a rollback journal names. The deployment that wrote it has not ended well, so the entry stays in the list.
 pub(crate) async fn keep_for_journals(
     at: Neighbourhood<'_>,
     verdict: &mut Verdict,

@@ -1,4 +1,5 @@
-//! Marks what the resources that a run retains need in other stacks, and among the leftovers of all stacks.
+//! Marks what the resources that a run retains need in other stacks, and among the leftovers of all stacks. [`Outside`] decides,
+//! and has an example.
 
 use ebb_core::record::leftovers::{List, Lives};
 use ebb_core::record::mark::Holder;
@@ -9,7 +10,7 @@ use ebb_store::{Content, IndexedState, marks, retained, saved_rows, try_at_once}
 use crate::neighbours::Neighbourhood;
 use crate::source::Source;
 
-/// Resources of the run (`stack/LogicalId`), each with the key of a mark that it holds.
+/// Resources of the run (`stack/LogicalId`), each with the key of a mark that lists it.
 type Written = Vec<(String, String)>;
 
 /// It grows when a neighbour is deployed during the run.

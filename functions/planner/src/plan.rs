@@ -1,6 +1,10 @@
 //! Plans the next wave. The steps are: read the run record and the locks, update the state from the record, decide, write the
 //! decision into the record, update the state again, answer. So a repeated call can continue after a crash at any point. The call
 //! that finds nothing left to do also ends the run, because its container is warm and knows the record and the states.
+//!
+//! For example, a wave has deleted a queue. The planner first writes that into the record, with the digest that the state will
+//! have without the queue, and then writes the state. If it crashes between the two, the next call finds the old digest and
+//! writes the state again.
 
 use ebb_core::base::text;
 use ebb_core::lock::FenceView;
@@ -26,7 +30,7 @@ use crate::source::Source;
 use crate::survey::{Survey, survey_without};
 use crate::{Deps, holders, needed_by, outside_needs};
 
-/// What a warm container keeps of the last run. The digests in the run record show whether it is still valid.
+/// What a warm container remembers of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
 pub(crate) struct Warm {
     run_id: String,

@@ -1,5 +1,5 @@
-//! Says which stacks of the app's own bucket and prefix are protected, and which a change of the parameters has freed. The scripts
-//! that change parameters print this, so that a setting that protects nothing is seen at once.
+//! Says which stacks of the installation's own bucket and prefix are protected, and which a change of the parameters has freed.
+//! The scripts that change parameters print this, so that a setting that protects nothing is seen at once.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ pub(crate) struct Answer {
     prefix: String,
     paused: bool,
     stacks: Vec<Stack>,
-    /// About settings that may not do what the app's owner thinks.
+    /// About settings that may not do what Ebb's administrator thinks.
     warnings: Vec<String>,
 }
 

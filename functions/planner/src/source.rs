@@ -41,7 +41,7 @@ impl Source {
         }
     }
 
-    /// Tells the tasks that ask for retained resources where the holders of their marks are.
+    /// Tells the tasks that ask for retained resources which marks to read.
     pub(crate) fn add_marks(self, tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
         match self {
             Source::Leftovers => only_leftovers::ask_for_holders(tasks, record, graph),
@@ -77,7 +77,7 @@ impl Source {
                     adoptable::take_out(bucket, at.clock, record).await
                 }
                 Source::States => {
-                    // The mark of a key that stays for an orphan copies these holders.
+                    // The mark of a key that stays for an orphan copies these entries.
                     needed_keys::add(bucket, orphan_key_holders(at.run, states.iter().map(|(stack, doc)| (*stack, *doc))))
                         .await?;
                     tokio::try_join!(needed_keys::write(bucket, record, graph), retained::write(bucket, record, graph)).map(drop)

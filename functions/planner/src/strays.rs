@@ -1,5 +1,5 @@
-//! States of nested stacks that no parent lists. A first deployment that fails inside a nested stack leaves one. An empty one goes
-//! with its parent. Any other stays, because nothing says that its resources are still the parent's.
+//! States of nested stacks that no parent lists. A first deployment that fails inside a nested stack leaves one. An empty one is
+//! deleted with its parent. Any other stays, because nothing says that its resources are still the parent's.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +34,7 @@ pub(crate) async fn read(at: Neighbourhood<'_>, keys: Vec<StackKey>) -> Result<S
     let listed: Vec<String> = listed.collect();
     let mut judged: Vec<_> = keys.iter().map(|key| key.stack.clone()).zip(judged).collect();
     judged.retain(|(stack, _)| !listed.contains(stack));
-    // The deepest first, because a state that stays keeps those above it.
+    // The deepest first, because a state that stays blocks those above it.
     judged.sort_by_key(|(stack, _)| std::cmp::Reverse(stack.len()));
     let mut strays = Strays::default();
     for (stack, stray) in judged {

@@ -80,7 +80,7 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, regio
     }
 }
 
-/// Like [`survey`]. The holders in `gone` keep nothing.
+/// Like [`survey`], but as if the marks did not list what is `gone`.
 pub(crate) async fn survey_without(
     at: Neighbourhood<'_>,
     guardrails: &Guardrails,
@@ -152,7 +152,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let (mut marks, ()) = tokio::try_join!(marks.spared(bucket, run, &nodes, gone), named_resources::check(bucket, run, &nodes))?;
     disposition::decide_with_requests(&mut nodes, run, &marks.released, &marks.requested);
     marks.needed = spared.into_iter().chain(marks.needed).collect();
-    // A retained nested stack keeps its resources and its state.
+    // The resources and the state of a retained nested stack stay.
     let staying: Vec<Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && node.fate.is_retained()).cloned().collect();
     let is_torn_down = |stack: &str| !staying.iter().any(|row| row.encloses(stack));
     nodes.retain(|node| is_torn_down(&node.stack));

@@ -1,5 +1,5 @@
-//! `retained.json` during a teardown with `onlyLeftovers`. An entry there lets the next deployment adopt a resource, so it goes
-//! before the delete. The run record keeps it, and the end of the run puts it back unless the resource is gone.
+//! `retained.json` during a teardown with `onlyLeftovers`. An entry there lets the next deployment adopt a resource, so Ebb
+//! removes it before the delete. The run record stores it, and the end of the run puts it back unless the resource is gone.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! cdkd's exports index, which lists the exports of all stacks in a region. When a stack is deleted, Ebb removes its entries
-//! and keeps everything else. A failure is only a warning, because cdkd rebuilds the index when it needs it.
+//! cdkd's exports index, which lists the exports of all stacks in a region. When a stack is deleted, Ebb removes its entries and
+//! changes nothing else. A failure is only a warning, because cdkd rebuilds the index when it needs it.
 
 use std::time::Duration;
 

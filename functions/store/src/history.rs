@@ -1,5 +1,5 @@
-//! Deletes history that is older than the app's owner wants to keep it: run records, reports, answers, the objects of sweeps, and the
-//! deployment events of stacks that do not exist any more. Once a day for each bucket and prefix.
+//! Deletes history that is older than the installation's parameter allows: run records, reports, answers, the objects of sweeps,
+//! and the deployment events of stacks that do not exist any more. Once a day for each bucket and prefix.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Keeps a stack's rollback journal true while a run deletes the resources that only the journal records.
+//! Updates a stack's rollback journal while a run deletes the resources that only the journal records.
 
 use ebb_core::cdkd::state::Journal;
 use ebb_core::{Bucket, Clock, Put, Result, RunRecord, RunResult, StackKey, StateDoc};

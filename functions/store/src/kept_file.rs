@@ -41,7 +41,7 @@ pub async fn keep(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, kept: 
     Ok(if has_begun { Keeping::TooLate(kept) } else { Keeping::Kept(kept) })
 }
 
-/// Ends a keep. Fails if an object that someone wrote under another name still keeps the stack, and names that object.
+/// Removes a keep. Fails if an object that someone wrote under another name still keeps the stack, and names that object.
 pub async fn release(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Result<Released> {
     let object = bucket.get(&key.kept()).await?;
     if object.is_some() {

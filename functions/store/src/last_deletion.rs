@@ -11,7 +11,7 @@ use crate::{keys_under, try_at_once};
 /// How many records are read at most, the newest first. Dry runs have records, too.
 const MAX_RECORDS: usize = 10;
 
-/// A teardown that ended a stack.
+/// A teardown that deleted a stack.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Deletion {
     pub at: Millis,
@@ -26,7 +26,7 @@ impl fmt::Display for Deletion {
     }
 }
 
-/// The last teardown of the run's stack, if it ended the stack. A run without a region means every region. This only adds to a
+/// The last teardown of the run's stack, if it deleted the stack. A run without a region means every region. This only adds to a
 /// message, so what cannot be read gives `None`.
 pub async fn last_deletion(bucket: &dyn Bucket, run: &Run) -> Option<Deletion> {
     let folder = format!("{}{}/", own_folder("runs", &run.prefix), run.stack);
@@ -57,8 +57,8 @@ fn run_of<'a>(name: &'a str, run: &Run) -> Option<&'a str> {
     file.strip_suffix(".json").filter(|id| is_meant && !id.contains(['.', '/']))
 }
 
-/// Whether the state of the dry run's stack was deleted after it began. The bucket's versions tell that also of cdkd, and Ebb's run
-/// records also if the bucket keeps or shows no versions.
+/// Whether the state of the dry run's stack was deleted after it began. The bucket's versions tell that also of cdkd, and Ebb's
+/// run records also if the bucket has or shows no versions.
 #[doc(hidden)]
 pub async fn is_deleted_since(bucket: &dyn Bucket, plan: &Run) -> Result<bool, BucketError> {
     let (key, folder) = (plan.key().state(), plan.key().run_records());

@@ -61,7 +61,7 @@ pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<List, Leftovers
 }
 
 /// Adds what the run has left so far. Returns warnings. It is an error only if another try can help: a list that Ebb may not or
-/// cannot write must not keep a stack.
+/// cannot write must not block the teardown of a stack.
 pub async fn write(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecord) -> Result<Vec<String>> {
     apply(bucket, clock, &record.run.key(), &Update::of(record)).await
 }
@@ -93,7 +93,7 @@ pub fn no_list(run: &Run) -> RunError {
         .because(format!("no leftovers of {}{region} {place}. `ebb leftovers` lists those of all stacks", run.stack))
 }
 
-/// What keeps or protects a stack, keeps its leftovers. Returns the key that encrypts its state.
+/// A keep or a guardrail that protects a stack protects its leftovers, too. Returns the key that encrypts its state.
 pub async fn check_stack(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, guardrails: &Guardrails) -> Result<Option<String>> {
     let key = run.key().sibling(root_of(&run.stack));
     let (kept, state, keys) = join3(check_kept(bucket, clock, &key), bucket.get(&key.state()), tree::keys(bucket, run)).await;
@@ -122,7 +122,7 @@ pub async fn dismiss(
     key: &StackKey,
     is_meant: impl Fn(&Entry) -> bool,
 ) -> Result<(), LeftoversError> {
-    // The marks come first: they hold in every list and life, and the entry is only hidden.
+    // The marks come first: they count in every list and for every later deployment, and the entry is only hidden.
     let mut marked = read(bucket, key).await?.entries;
     marked.retain(|entry| is_meant(entry) && retained::needs_mark(entry));
     let writes: Vec<_> = marked.iter().map(|entry| retained::mark_dismissal(bucket, key, entry)).collect();
@@ -213,7 +213,7 @@ impl Lists {
         Ok(at_once(reads).await)
     }
 
-    /// The lists under all prefixes that can be read. A leftover holds, and is held, wherever its stack was deployed.
+    /// The lists under all prefixes that can be read. A leftover can need a resource, or be needed, under any prefix.
     #[doc(hidden)]
     pub async fn everywhere(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Arc<List>)>> {
         let objects = objects_under(bucket, FOLDER).await?;

@@ -23,8 +23,8 @@ pub struct Held {
     pub acquired_by: AcquiredBy,
 }
 
-/// Takes the lock of `key` for `run`. Never waits, and never takes a lock that another owner still holds. Fails with
-/// `LockHeld`, `LockError` or `LockLost`.
+/// Takes the lock of `key` for `run`. Never waits, and never takes a lock that another holder still has. Fails with `LockHeld`,
+/// `LockError` or `LockLost`.
 pub async fn acquire(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run: &Run) -> Result<Held> {
     let path = key.lock();
     let (acquired, error) = drive(bucket, clock, &path, Acquire::new(Identity::of(run), clock.now())).await;
@@ -147,7 +147,7 @@ pub async fn release(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, run
     }
 }
 
-/// Releases every lock of the run, the root's last. So the next owner of the root finds no lock of this run on a nested stack.
+/// Releases every lock of the run, the root's last. So the next holder of the root finds no lock of this run on a nested stack.
 /// Returns the stacks whose locks are gone, and warnings.
 pub async fn release_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> (Vec<StackKey>, Vec<String>) {
     let (keys, problem) = known_locks(bucket, run).await;

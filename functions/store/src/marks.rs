@@ -7,18 +7,18 @@ use ebb_core::{Bucket, Put, Result, RunResult, When};
 /// How often a change begins again because another teardown was faster. After that, the whole plan is tried again.
 const TRIES: usize = 8;
 
-/// The holders of a mark. One that cannot be read has a holder that never ends.
+/// The entries of a mark. A mark that cannot be read has one entry, which Ebb never removes.
 pub async fn holders(bucket: &dyn Bucket, path: &str) -> Result<Vec<Holder>> {
     let Some(object) = bucket.get(path).await? else { return Ok(Vec::new()) };
     Ok(Mark::parse(path, &object.body).map_or_else(|why| vec![Holder::unread(why)], |mark| mark.holders))
 }
 
-/// Adds holders. Repeating it changes nothing.
+/// Adds entries. Repeating it changes nothing.
 pub async fn add(bucket: &dyn Bucket, path: &str, holders: &[Holder]) -> Result<()> {
     change(bucket, path, |mark| holders.iter().for_each(|holder| mark.add(holder))).await
 }
 
-/// Changes a mark, and deletes it with its last holder. One that cannot be read stays as it is.
+/// Changes a mark, and deletes it with its last entry. One that cannot be read stays as it is.
 pub async fn change(bucket: &dyn Bucket, path: &str, edit: impl Fn(&mut Mark)) -> Result<()> {
     for _ in 0..TRIES {
         let (old, when) = match bucket.get(path).await? {

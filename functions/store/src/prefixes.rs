@@ -89,7 +89,7 @@ impl Prefixes<'_> {
         Ok(all)
     }
 
-    /// Whether the listing of the own prefix does not have the folder, and the app's owner does not ignore it.
+    /// Whether the listing of the own prefix does not have the folder, and Ebb's administrator does not ignore it.
     fn is_elsewhere(self, folder: &str) -> bool {
         !folder.starts_with(&format!("{}/", self.key.prefix)) && !self.ignored.covers(folder)
     }

@@ -26,7 +26,7 @@ pub struct Files {
 }
 
 impl Files {
-    /// Keeps a file that was read or written. Returns its digest.
+    /// Remembers a file that was read or written. Returns its digest.
     pub fn remember(&mut self, stack: &str, file: StateFile) -> String {
         let digest = digest(&file.body);
         self.known.insert(stack.to_owned(), (digest.clone(), file));
@@ -42,7 +42,7 @@ impl Files {
     }
 }
 
-/// The state after the record's step: `doc` without the deleted resources, and with `Retain` for what the run keeps.
+/// The state after the record's step: `doc` without the deleted resources, and with `Retain` for what the run retains.
 pub fn trimmed(doc: &StateDoc, record: &RunRecord, key: &StackKey) -> Vec<u8> {
     let (deleted, given_up) = (record.deleted_in(&key.stack).collect(), record.given_up_in(&key.stack).collect());
     let doc = doc.retaining_by_request(record.retained_by_request_in(&key.stack));

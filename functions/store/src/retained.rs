@@ -1,6 +1,6 @@
 //! Marks under `ebb/retained/`: one object for each resource that a teardown retained although its template does not say so. A
-//! state does not keep that: the next deployment writes the template's policy again, and a complete teardown deletes the state.
-//! `deleteRetained` does not delete a marked resource, and no other stack deletes one that a request has named. Only
+//! state does not remember that: the next deployment writes the template's policy again, and a complete teardown deletes the
+//! state. `deleteRetained` does not delete a marked resource, and no other stack deletes one that a request has named. Only
 //! `confirmResources` overrides a mark.
 
 use std::collections::BTreeSet;
@@ -28,7 +28,7 @@ pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Re
         if row.has_reason(Code::RetainedByRequest) {
             let request = Holder::request(run, node);
             let is_known = |holder: &Holder| holder.kind == HolderKind::Request && holder.is(&node.row, &run.region);
-            // A stack that only spares it for another one is no holder.
+            // A stack that only spares it for another one adds no entry to its mark.
             let is_own = run.retains(&node.stack, &node.row.logical_id);
             let add = |mark: &mut Mark| {
                 if is_own || !mark.holders.iter().any(is_known) {
@@ -150,7 +150,7 @@ impl Listed {
         Ok(paths.iter().zip(found).filter(|(_, holders)| is_chosen(holders)).map(|((name, _), _)| (*name).to_owned()).collect())
     }
 
-    /// Holders in `gone` do not count.
+    /// What is `gone` does not count in a mark.
     pub async fn spared(mut self, bucket: &dyn Bucket, run: &Run, nodes: &[Node], gone: &Gone) -> Result<Spared> {
         let paths: Vec<Vec<String>> = nodes.iter().map(|node| keys_of(run, node)).collect();
         // Pages come one after the other, so they are read only while that saves many requests.
@@ -175,7 +175,7 @@ async fn read_among(
     let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
     let found = try_at_once(reads).await?;
     let released = released(nodes, run);
-    // If the run keeps such a holder after all, the rule keeps what it needs.
+    // If the run retains such a resource after all, the rule retains what it needs.
     let goes = |holder: &Holder| {
         nodes.iter().any(|node| holder.ends_with(run, node) && Fate::of(run, &node.stack, &node.row).is_deleted())
     };
@@ -227,7 +227,7 @@ pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph
         Ok::<(), ebb_core::RunError>(())
     });
     try_at_once(ends).await?;
-    // An earlier run may have retained the database. Its final snapshot is a holder of its own.
+    // An earlier run may have retained the database. Its final snapshot has an entry of its own in the mark.
     for (node, key) in keys_of_deleted_databases(record, graph).into_iter().filter(|_| !run.dry_run) {
         for path in [needed_key(key), mark_of_key(&run.region, key)] {
             marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !holder.is_known_to_end_with(run, node))).await?;
@@ -267,7 +267,8 @@ pub fn mark_of_key(region: &str, key_id: &str) -> String {
     retained_mark(region, &format!("AWS::KMS\n{key_id}"))
 }
 
-/// Removes the holders whose data a teardown with `onlyLeftovers` has deleted, or has found gone. Repeating it changes nothing.
+/// Removes from the marks the entries whose data a teardown with `onlyLeftovers` has deleted, or has found gone. Repeating it
+/// changes nothing.
 pub async fn end_for_leftovers(bucket: &dyn Bucket, record: &RunRecord) -> Result<()> {
     let listed = &record.traces.listed;
     if !listed.entries.keys().any(|id| record.is_leftover_gone(id)) {
@@ -280,7 +281,7 @@ pub async fn end_for_leftovers(bucket: &dyn Bucket, record: &RunRecord) -> Resul
     let gone = listed.entries.iter().filter(|(id, _)| record.is_leftover_gone(id));
     let of_gone = gone.flat_map(|(id, entry)| entry.facts.marks.iter().chain(record.traces.marks.get(id).into_iter().flatten()));
     let paths: BTreeSet<&String> = listed.marks.iter().chain(of_gone).collect();
-    // The marks of a key have copies of the holders that name it by an alias.
+    // The mark of a key has copies of the entries that name it by an alias.
     let reads: Vec<_> = paths.iter().map(|path| marks::holders(bucket, path)).collect();
     let holders = try_at_once(reads).await?.concat();
     let keys = holders.iter().filter(|holder| record.has_ended(holder)).filter_map(|holder| holder.key.as_deref());

@@ -1,5 +1,5 @@
-//! Reads and writes the rows of leftovers under `ebb/rows/`: one object for each run that has left some. Like states, they can hold
-//! secrets. So each row goes with its entry, and no old version of it stays.
+//! Reads and writes the rows of leftovers under `ebb/rows/`: one object for each run that has left some. Like states, they can
+//! hold secrets. So each row is deleted with its entry, and no old version of it stays.
 
 use std::collections::BTreeSet;
 

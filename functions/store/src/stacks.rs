@@ -1,4 +1,4 @@
-//! Finds the stacks that have state under a prefix of the bucket. cdkd keeps no list: each key that ends in `state.json` is a
+//! Finds the stacks that have state under a prefix of the bucket. cdkd has no list: each key that ends in `state.json` is a
 //! stack. A regional key contains the region; for a legacy key, the region is in the state itself.
 
 use std::collections::BTreeSet;

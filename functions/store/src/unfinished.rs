@@ -36,7 +36,7 @@ impl Unfinished {
         }
     }
 
-    /// Whether a teardown has to keep the journal up to date.
+    /// Whether a teardown has to update the journal.
     pub fn has_creates(&self) -> bool {
         self.journal.as_ref().is_some_and(Journal::has_creates)
     }

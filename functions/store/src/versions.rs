@@ -1,5 +1,5 @@
-//! Deletes the old versions of an object. A versioned bucket keeps them after a delete, so Ebb purges objects that may contain
-//! secrets or that are of no use any more. It never purges a state, so that the user can restore it.
+//! Deletes the old versions of an object. A versioned bucket still has them after a delete, so Ebb purges objects that may
+//! contain secrets or that are of no use any more. It never purges a state, so that the user can restore it.
 
 use ebb_core::base::text;
 use ebb_core::{Bucket, BucketError, Version};

@@ -1,4 +1,4 @@
-//! A length of time such as `72h` or `3 days`, which is kept in seconds: the age in a request, and the lifetime in a tag.
+//! A length of time such as `72h` or `3 days`, which is stored in seconds: the age in a request, and the lifetime in a tag.
 
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

@@ -1,6 +1,6 @@
 //! The parameter `CompatibleWith`. [`crate::compat`] says what it changes.
 
-/// Whose values Ebb writes where releases differ: the app's parameter `CompatibleWith`.
+/// Whose values Ebb writes where releases differ: the installation's parameter `CompatibleWith`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Compatibility {
     #[default]

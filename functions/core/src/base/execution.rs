@@ -28,7 +28,7 @@ impl<'a> ExecutionArn<'a> {
         format!("arn:{partition}:states:{region}:{account}:execution:{app}-keeper:{name}")
     }
 
-    /// The owner of this execution's locks: `ebb@{account}:{region}/{machine}/{name}`, unchanged by the sanitiser.
+    /// The field `owner` of this execution's locks: `ebb@{account}:{region}/{machine}/{name}`, unchanged by the sanitiser.
     pub fn owner(&self) -> String {
         let owner = format!("ebb@{}:{}/{}/{}", self.account, self.region, self.machine, self.name);
         text::cut(&owner.chars().filter(|c| c.is_ascii_alphanumeric() || "@:/._-".contains(*c)).collect::<String>(), 256)

@@ -44,7 +44,7 @@ pub fn shorten_longest(lists: &mut [(&str, &mut dyn List)], more: &mut More) -> 
     entries > 0
 }
 
-/// Keeps the first `max` entries of a list and counts the others in `more`.
+/// Cuts a list to its first `max` entries and counts the others in `more`.
 pub fn limit(name: &str, list: &mut dyn List, max: usize, more: &mut More) {
     let left_out = list.entries().saturating_sub(max);
     if left_out > 0 {

@@ -67,7 +67,7 @@ pub fn headline(name: &str, badge: &str, tone: Tone, message: &str, details: &st
 /// A message as a sentence: with a capital letter and a full stop.
 pub fn sentence(message: &str) -> String {
     let mut chars = message.chars();
-    // A name or an ID keeps its case: people copy it.
+    // The case of a name or an ID does not change, because people copy it.
     let word = message.split(' ').next().unwrap_or_default().trim_end_matches([':', ',', ';', '.']);
     let is_name = !word.chars().all(|c| c.is_ascii_lowercase() || c == '\'');
     let first = chars.next().map(|first| if is_name { first } else { first.to_ascii_uppercase() });

@@ -1,4 +1,4 @@
-//! What helps after an error of AWS. The rule that recognises the error says it, and the run record keeps it.
+//! What helps after an error of AWS. The rule that recognises the error says it, and the run record stores it.
 
 use serde::{Deserialize, Serialize};
 

@@ -138,7 +138,7 @@ pub struct RunError {
     /// For `LockHeld`: which lock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub locked: Option<Box<Locked>>,
-    /// Ways out for a person. The message names no option that the app's owner can forbid: these do.
+    /// Ways out for a person. The message names no option that Ebb's administrator can forbid: these do.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub choices: Vec<Choice>,
 }

@@ -41,7 +41,7 @@ pub fn brief(text: &str, max: usize) -> String {
     cut(&display(text), max)
 }
 
-/// As [`display`], and only printable ASCII is kept: for names that appear in ready-made commands.
+/// As [`display`], but with printable ASCII only: for names that appear in ready-made commands.
 pub fn ascii(text: &str) -> String {
     trimmed(&text.replace(|c| !(' '..='~').contains(&c), ""), text)
 }

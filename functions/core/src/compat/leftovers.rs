@@ -58,7 +58,8 @@ fn tie_databases_to_secrets(entries: &mut [Entry]) {
     }
 }
 
-/// With these, the rule keeps a cluster's instances and the key of a final snapshot, and AWS can say whether a log role is in force.
+/// With these, the rule retains a cluster's instances and the key of a final snapshot, and AWS can say whether a log role is in
+/// force.
 fn inferred(entry: &Entry, all: &[Entry]) -> BTreeMap<String, Value> {
     if entry.saved_row.is_some() || entry.kind != Kind::Retained {
         return BTreeMap::new();

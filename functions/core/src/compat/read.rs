@@ -12,7 +12,7 @@ use crate::base::links;
 use crate::request::ForceUnlockRequest;
 use crate::sweep::{Group, RECORD_VERSION, Selection};
 
-/// The output or the Cause of `execution`. Step Functions keeps it for 90 days, so an earlier release may have written it.
+/// The output or the Cause of `execution`. Step Functions stores it for 90 days, so an earlier release may have written it.
 #[doc(hidden)]
 pub fn output<T: DeserializeOwned>(text: &str, execution: &str) -> Option<T> {
     let mut output: Value = serde_json::from_str(text).ok()?;
@@ -33,7 +33,7 @@ fn sweep(output: &mut Value, execution: &str) {
     for location in items(output, "/locations") {
         rename_old_fields(Some(location), LOCATION);
         if let Some(json) = location["report"].as_str() {
-            // cfb42a1 writes no page for a sweep, and does not name the bucket's region: the app's is the likeliest.
+            // cfb42a1 writes no page for a sweep, and does not name the bucket's region: the installation's is the likeliest.
             let url = ExecutionArn::parse(execution).and_then(|arn| links::object(execution, arn.region, json));
             location["report"] = json!({"json": json, "url": url});
         }

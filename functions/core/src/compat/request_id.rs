@@ -1,5 +1,5 @@
-//! Up to d5b45fc, the id of a request to a custom resource's handler began with `ebb-`. A run that goes on after an upgrade must find
-//! these response objects: it may not invoke a handler twice, and an answer can contain secrets.
+//! Up to d5b45fc, the id of a request to a custom resource's handler began with `ebb-`. A run that continues after an upgrade
+//! must find these response objects: it may not invoke a handler twice, and an answer can contain secrets.
 
 use crate::Run;
 use crate::cdkd::keys::custom_resource_response;

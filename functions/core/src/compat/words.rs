@@ -40,13 +40,13 @@ pub fn refusal(result: RunResult, message: &str) -> Option<Refusal> {
     }
 }
 
-/// Adds the causes that the output of an older app has only in words.
+/// Adds the causes that the output of an older installation has only in words.
 pub fn complete_output(output: &mut RunOutput) {
     output.refusal = output.refusal.or_else(|| refusal(output.result, &output.message));
     add_kinds(&output.warnings, &mut output.warning_kinds);
 }
 
-/// A worker of an earlier release may have answered while the app was updated.
+/// A worker of an earlier release may have answered while the installation was updated.
 pub fn complete_result(mut result: TaskResult) -> TaskResult {
     if result.outcome == TaskOutcome::Deleted && result.final_snapshot.is_none() {
         result.final_snapshot = final_snapshot(result.message.as_deref());

@@ -7,7 +7,7 @@ use crate::base::text;
 use crate::lock::{CLOSE_LEASE, CLOSED, OPEN, TTL};
 use crate::{Millis, Run};
 
-/// Who holds a lock. The same owner and timestamp mean the same holder, even after the lease.
+/// Who holds a lock. The same `owner` and `timestamp` mean the same holder, even after the lease.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Identity {
     pub owner: String,
@@ -65,7 +65,7 @@ pub enum Reading {
 /// The fields of a lock, sanitised. A field of the wrong type is missing, or has the name of its type as text.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct LockInfo {
-    /// The owner, or the name of its type if it is not text. Empty if it is missing.
+    /// The field `owner`, or the name of its type if it is not text. Empty if it is missing.
     pub owner: String,
     /// Whether `owner` is a text.
     pub named: bool,
@@ -106,7 +106,7 @@ impl LockInfo {
             .then(|| format!("{LOCKED} {owner}. A teardown that starts now ends LockHeld, unless it has lockWait"))
     }
 
-    /// Whether `identity` holds the lock: the displayed owner and the timestamp are the same.
+    /// Whether `identity` holds the lock: the displayed `owner` and the timestamp are the same.
     pub fn is(&self, identity: &Identity) -> bool {
         self.named && self.owner == text::display(&identity.owner) && self.timestamp == Some(identity.timestamp)
     }
@@ -115,7 +115,7 @@ impl LockInfo {
         self.operation == OPEN
     }
 
-    /// Whether a teardown of Ebb holds it. The owner that cdkd writes has no slash.
+    /// Whether a teardown of Ebb holds it. The `owner` that cdkd writes has no slash.
     pub fn is_held_by_ebb(&self) -> bool {
         self.owner.starts_with("ebb@") && self.owner.contains('/')
     }

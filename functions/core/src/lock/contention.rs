@@ -7,7 +7,7 @@ use crate::base::refusal::Locked;
 use crate::base::text;
 use crate::{Millis, Refusal, Run, RunError, StackKey, Target};
 
-/// A longer owner is cut in the message, so that the input for force-unlock fits.
+/// A longer `owner` is cut in the message, so that the input for force-unlock fits.
 const MAX_OWNER: usize = 256;
 
 /// Why a run could not take a lock.
@@ -50,7 +50,7 @@ impl Contention {
         RunError { locked, ..self.refusal().because(self.message(&ForceUnlockInput::new(run, key), now)) }
     }
 
-    /// The message: owner, operation, expiry, and how to remove the lock if its holder does not run any more.
+    /// The message: holder, operation, expiry, and how to remove the lock if its holder does not run any more.
     pub fn message(&self, unlock: &ForceUnlockInput, now: Millis) -> String {
         let mut message = format!("the lock of {} in {} ", text::ascii(&unlock.stack), text::ascii(&unlock.region));
         match (&self.info, self.reason) {
@@ -105,7 +105,7 @@ pub struct ForceUnlockInput {
     pub stack: String,
     pub region: String,
     pub bucket: String,
-    /// The prefix. It is also given when it is cdkd's default, because the app can have another default.
+    /// The prefix. It is also given when it is cdkd's default, because the installation can have another default.
     pub prefix: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     target: Option<Target>,

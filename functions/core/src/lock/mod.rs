@@ -57,7 +57,7 @@ pub enum LockRequest {
         /// The ETag just read.
         etag: String,
     },
-    /// Read cdkd's deployment events: does the owner of an expired lock still work?
+    /// Read cdkd's deployment events: does the holder of an expired lock still work?
     ReadActivity,
     Pause(Duration),
 }
@@ -89,9 +89,9 @@ pub enum Reply {
     /// No answer: the request may have had an effect.
     Unknown,
     Other,
-    /// The owner may still be working.
+    /// The holder may still be working.
     Active,
-    /// The owner does not work any more.
+    /// The holder does not work any more.
     Idle,
     Paused,
 }

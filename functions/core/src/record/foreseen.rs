@@ -46,7 +46,7 @@ pub enum Effect {
 }
 
 impl Effect {
-    /// Whether it keeps data, so that a delete without it does more harm.
+    /// Whether it saves data, so that a delete without it does more harm.
     pub fn saves(&self) -> bool {
         matches!(self, Effect::FinalSnapshot | Effect::Backups)
     }
@@ -89,7 +89,7 @@ pub struct Foresight {
     pub binding: Option<Binding>,
 }
 
-/// What a run keeps of the plan that its request names. The rest is in [`Foreseen::beyond`].
+/// What a run stores of the plan that its request names. The rest is in [`Foreseen::beyond`].
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

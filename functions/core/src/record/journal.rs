@@ -8,7 +8,7 @@ use crate::cdkd::state::{Journal, KeptBy};
 
 impl Journal {
     /// The journal of `stack` without the creates whose resources the run has deleted or left to another stack, and with `Retain`
-    /// for those that it keeps. What may be someone else's is marked as that.
+    /// for those that it retains. What may be someone else's is marked as that.
     pub fn after(&self, record: &RunRecord, stack: &str) -> Journal {
         let gone: Vec<&str> = record.deleted_in(stack).collect();
         let gone: Vec<_> = record.in_stack(stack).filter(|(id, _)| gone.contains(id)).collect();

@@ -1,5 +1,10 @@
-//! A mark says for whom a resource stays, when no state shows that any more. It lists all its holders, and ends with the last.
-//! It has names, types and IDs, but no property values.
+//! A mark is an object in the state bucket that says why a resource stays, when no state shows that any more. It has names, types
+//! and IDs, but no property values.
+//!
+//! For example, a preview retains its table, which a key of the stack `Keys` encrypts. The preview's teardown adds the table to
+//! the mark of that key. A teardown of `Keys` reads the mark and retains the key. Each entry of a mark is a [`Holder`]: a
+//! resource or a snapshot that needs the marked resource, or a person's choice to retain it. Ebb removes an entry when its
+//! resource is gone, and deletes the mark with its last entry.
 
 use std::collections::BTreeSet;
 
@@ -32,11 +37,11 @@ pub enum HolderKind {
     Request,
     /// Someone has dismissed the marked resource in a list of leftovers.
     Dismissal,
-    /// A resource that stays, and whose data ends with it.
+    /// A resource that stays, and whose data is deleted with it.
     Resource,
     /// A resource of a stack that is gone. It stays, and does not work without the marked one.
     Dependent,
-    /// Data whose end Ebb cannot see, such as a snapshot, or whatever a mark of version 1 was for.
+    /// Data of which Ebb cannot see when it is deleted, such as a snapshot, or whatever a mark of version 1 was for.
     #[default]
     Lasting,
 }
@@ -93,7 +98,7 @@ struct Version1 {
     why: String,
 }
 
-/// Why Ebb cannot use a mark. It keeps its resource, and Ebb never rewrites it.
+/// Why Ebb cannot use a mark. Its resource then stays, and Ebb never rewrites the mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadMark {
     #[error("a newer release of Ebb has marked it")]
@@ -133,7 +138,7 @@ impl Mark {
         Mark { mark_version: MARK_VERSION, ..self }
     }
 
-    /// A later run replaces the entry of an earlier one. So an answer of AWS about the earlier one does not end it.
+    /// A later run replaces the entry of an earlier one. So an answer of AWS about the earlier one does not remove it.
     pub fn add(&mut self, new: &Holder) {
         let without_run = |holder: &Holder| Holder { run_id: String::new(), ..holder.clone() };
         match self.holders.iter_mut().find(|known| without_run(known) == without_run(new)) {
@@ -148,7 +153,7 @@ impl Holder {
         Holder { why: why.to_owned(), ..Holder::default() }
     }
 
-    /// Stands for the holders of a mark that cannot be read.
+    /// Stands for the entries of a mark that cannot be read.
     pub fn unread(why: UnreadMark) -> Holder {
         Holder { is_unread: true, ..Holder::lasting(&why.to_string()) }
     }
@@ -178,7 +183,7 @@ impl Holder {
         }
     }
 
-    /// A run with `onlyLeftovers` has other IDs for its resources. The holder gets that of the entry.
+    /// A run with `onlyLeftovers` has other IDs for its resources. The mark gets the ID that the list of leftovers has.
     #[doc(hidden)]
     pub fn as_listed(self, listed: &Listed) -> Holder {
         let Some(entry) = listed.entries.get(&self.id) else { return self };
@@ -256,7 +261,7 @@ impl Holder {
         !self.own_identities(region).is_disjoint(&entry.identities(region)) && !self.has_other_unique_id(&entry.row())
     }
 
-    /// Whether a choice in the mark of this entry is about its resource. If the entry or the holder does not tell, it is.
+    /// Whether a choice in the mark of this entry is about its resource. If the list or the mark does not tell, it is.
     pub(crate) fn may_mean(&self, entry: &Entry, region: &str) -> bool {
         let is_unknown = self.identities.is_empty() || entry.facts.identities.is_empty() && !entry.can_be_asked();
         self.is_entry(entry, region) || is_unknown && !self.has_other_unique_id(&entry.row())
@@ -275,12 +280,12 @@ impl Holder {
         self.kind.is_choice() && has_other_parent || self.has_other_unique_id(row)
     }
 
-    /// A resource that has taken the name of a holder may need the same, so this counts only for a choice.
+    /// A new resource with the name of one that needed the marked resource may need the same, so this counts only for a choice.
     fn has_other_unique_id(&self, row: &Row) -> bool {
         self.kind.is_choice() && self.unique_id.as_deref().zip(unique_id(row)).is_some_and(|(own, other)| own != other)
     }
 
-    /// Whether it is this resource of the run, and its data ends with it.
+    /// Whether it is this resource of the run, and its data is deleted with it.
     pub fn ends_with(&self, run: &Run, node: &Node) -> bool {
         self.kind == HolderKind::Resource && self.id == node.id && self.is(&node.row, &run.region)
     }
@@ -291,7 +296,7 @@ impl Holder {
         self.ends_with(run, node) && self.unique_id.is_some() && self.unique_id.as_deref() == unique_id(&node.row)
     }
 
-    /// Whether it is the resource or the snapshot of this entry of the run's list. One holder can stand for several snapshots.
+    /// Whether it is the resource or the snapshot of this entry of the run's list. It can stand for several snapshots.
     pub fn stands_for(&self, entry: &Entry, run: &Run) -> bool {
         self.stands_for_entry_of(entry, &run.key())
     }
@@ -339,7 +344,7 @@ impl Holder {
     }
 }
 
-/// The holders of which AWS has said that they do not exist any more.
+/// The entries of marks whose resources, as AWS has said, do not exist any more.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Gone {

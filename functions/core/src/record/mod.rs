@@ -63,7 +63,7 @@ pub struct RunRecord {
     pub planned_state: Option<Millis>,
     /// Only in a dry run, and in a run that is bound to one.
     pub foresight: Option<Foresight>,
-    /// The age and the due dates that the stack keeps if a part of it stays.
+    /// The age and the due dates that the stack still has if a part of it stays.
     pub deployment: Option<crate::cdkd::deployment::Deployment>,
     pub stacks: BTreeMap<String, StateDigests>,
     /// Every resource, by `stack/LogicalId`.
@@ -180,7 +180,7 @@ pub struct ResourceRecord {
     /// Whether it is in flight for its preflight check.
     pub preflight: bool,
     pub preflight_result: Option<Preflight>,
-    /// What held it when a worker last asked.
+    /// What blocked it when a worker last asked.
     pub blockers: Findings,
     pub checked_at: Millis,
     /// Since when the check has had no result, or the worker could not read the state or use its role.
@@ -207,7 +207,7 @@ pub struct ResourceRecord {
     pub last_error: Option<String>,
     /// For a delete that has failed because the resource is in use.
     pub last_call: Option<LastCall>,
-    /// If the run leaves it: the resources (`stack/LogicalId`) that it would keep in the state if a request retained it.
+    /// If the run leaves it: the resources (`stack/LogicalId`) that it would block if a request retained it.
     pub held_if_retained: Vec<String>,
     /// The final snapshot of a deleted resource.
     pub final_snapshot: Option<FinalSnapshot>,
@@ -219,9 +219,9 @@ pub struct ResourceRecord {
     pub shared: Option<Shared>,
     /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
     pub own_entries_only: bool,
-    /// A state needs it, so it has to go on working, also with what it needs outside the run.
+    /// A state needs it, so it must continue to work, also with what it needs outside the run.
     pub needs_outside: bool,
-    /// For a retained resource that keeps others from being deleted: whether it still exists.
+    /// For a retained resource that blocks the deletes of others: whether it still exists.
     pub existence: Option<Existence>,
     /// It gets no call, blocks nothing, and ends with the delete of another resource: a helper of CDK whose handler has failed, or
     /// a retained part that AWS deletes with its whole.
@@ -418,7 +418,8 @@ impl RunRecord {
         counts
     }
 
-    /// Logical ids of a stack's resources that its state no longer records: deleted ones, and those that another stack keeps.
+    /// Logical ids of a stack's resources that its state no longer records: deleted ones, and those that another stack takes
+    /// over.
     pub fn deleted_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
         let left = |row: &ResourceRecord| row.shared_stage() == Some(SharedStage::Left);
         self.in_stack(stack).filter(move |(_, row)| row.status == Status::Deleted || left(row)).map(|(id, _)| id)

@@ -21,7 +21,7 @@ pub enum TaskMode {
     Delete,
     /// The run was stopped during the delete: read whether the resource still exists, and change nothing.
     CheckExists,
-    /// It is retained and keeps other resources: read whether it still exists, and change nothing.
+    /// It is retained and blocks other resources: read whether it still exists, and change nothing.
     CheckRetained,
 }
 
@@ -59,7 +59,8 @@ pub struct Task {
     /// For the check of a database with a final snapshot: how many the run takes that count against the same quota.
     #[serde(default, skip_serializing_if = "is_default")]
     pub snapshots: usize,
-    /// For a resource that marks keep: their keys in the bucket. The worker then also reads whether their holders still exist.
+    /// For a resource that stays because of marks: their keys in the bucket. The worker then also asks whether what they list
+    /// still exists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub marks: Vec<String>,
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]
@@ -116,9 +117,9 @@ pub struct TaskResult {
     pub final_snapshot: Option<FinalSnapshot>,
     /// How long to wait before the next call, in milliseconds.
     pub callback_delay_ms: Option<u64>,
-    /// The context for the next call. `None` keeps the old one.
+    /// The context for the next call. With `None`, the old one stays.
     pub callback_context: Option<CallbackContext>,
-    /// What holds the resource, if the worker has asked.
+    /// What blocks the resource, if the worker has asked.
     pub blockers: Option<Findings>,
     /// How long the worker took, in milliseconds.
     #[serde(default)]
@@ -135,7 +136,7 @@ impl TaskResult {
     pub const MAX_BYTES: usize = 1024;
     /// The largest callback context, in bytes of JSON. The message is shortened to make room for it.
     pub const MAX_CONTEXT_BYTES: usize = 512;
-    /// What a message keeps while blockers need the room, in bytes.
+    /// How many bytes of a message stay when blockers need the room.
     const SHORT_MESSAGE: usize = 400;
 
     pub fn new(id: &str, step: u64, outcome: TaskOutcome) -> Self {

@@ -108,7 +108,7 @@ impl Run {
         self.choice_to_name(effect, "retainResources", &self.retain_resources, ids)
     }
 
-    /// The same for `confirmResources`. `None`, too, if the app's owner forbids that.
+    /// The same for `confirmResources`. `None`, too, if Ebb's administrator forbids that.
     pub fn choice_to_confirm<'a>(&self, effect: &str, ids: impl IntoIterator<Item = &'a str>) -> Option<Choice> {
         self.choice_to_name(effect, "confirmResources", &self.confirm_resources, ids)
     }
@@ -130,7 +130,7 @@ impl Run {
         (fits && !new.is_empty() && self.may_offer(field)).then(|| Choice::new(effect, field, all))
     }
 
-    /// How its execution fails with the error. It has no choice that the app would refuse.
+    /// How its execution fails with the error. It has no choice that the installation would refuse.
     pub fn fail(&self, run_error: &RunError) -> crate::FailState {
         let mut run_error = run_error.clone();
         run_error.choices.retain(|choice| choice.options().all(|option| self.may_offer(option)));

@@ -1,6 +1,6 @@
-//! Limits that the app's owner sets and no request can change: which stacks, regions and roles, how many resources, and
-//! whether Ebb is paused. They come from the functions' environment variables. Every refusal names its guardrail and the
-//! template parameter that changes it.
+//! Limits that Ebb's administrator sets and no request can change: which stacks, regions and roles, how many resources, and
+//! whether Ebb is paused. They come from the functions' environment variables. Every refusal names its guardrail and the template
+//! parameter that changes it.
 
 mod denied_options;
 mod denied_types;
@@ -30,12 +30,12 @@ const DEFAULT_PROTECT_TAG: &str = "ebb:protect";
 
 #[derive(Clone, Debug)]
 pub struct Guardrails {
-    /// The app's name: its functions, roles and machines are `{app}-…`.
+    /// The installation's name: its functions, roles and machines are `{app}-…`.
     pub app: String,
-    /// The app's state bucket; `None` for cdkd's default of the account.
+    /// The installation's state bucket; `None` for cdkd's default of the account.
     pub default_bucket: Option<String>,
     pub default_prefix: String,
-    /// Whether the app is paused: nothing starts, and running teardowns wait.
+    /// Whether the installation is paused: nothing starts, and running teardowns wait.
     pub paused: bool,
     /// The most resources of a stack, with its nested stacks.
     pub max_resources: usize,
@@ -46,7 +46,7 @@ pub struct Guardrails {
     pub denied_options: Vec<String>,
     pub max_stacks: usize,
     pub ignored_prefixes: IgnoredPrefixes,
-    /// Whether the roles of the app's own account may delete the types that govern an account.
+    /// Whether the roles of the installation's own account may delete the types that govern an account.
     pub extended_rights: bool,
     allow: GlobSet,
     deny: GlobSet,
@@ -120,7 +120,8 @@ impl Guardrails {
         })
     }
 
-    /// Reads the parameters of the app's template, by name. The variable `EBB_DENY_STACKS` has the value of `DenyStacks`.
+    /// Reads the parameters of the installation's template, by name. The variable `EBB_DENY_STACKS` has the value of
+    /// `DenyStacks`.
     pub fn from_parameters(app: &str, parameters: &BTreeMap<String, String>) -> Result<Self> {
         Guardrails::from_vars(|variable| {
             let name = variable.strip_prefix("EBB_")?.replace('_', "");
@@ -129,8 +130,8 @@ impl Guardrails {
         })
     }
 
-    /// Checks a request, also one for a dry run: the app is not paused, and allows the stack, the region, the role and the
-    /// requester. `home` is the app's own account.
+    /// Checks a request, also one for a dry run: the installation is not paused, and allows the stack, the region, the role and
+    /// the requester. `home` is the installation's own account.
     pub fn check_request(&self, request: &Request, home: &str) -> Result<()> {
         self.check_start()?;
         self.check_stack(&request.stack)?;
@@ -194,7 +195,7 @@ impl Guardrails {
         if names(&self.allow, stack) { Ok(()) } else { Err(stack_not_allowed(stack)) }
     }
 
-    /// Checks the options that the app's owner denies, or allows only for some stacks with their nested stacks.
+    /// Checks the options that Ebb's administrator denies, or allows only for some stacks with their nested stacks.
     pub fn check_options(&self, stack: &str, options: &Options) -> Result<()> {
         self.check_denied_options(options)?;
         let what = format!("{} is not among the stacks for which a request may set `deleteRetained`", shown(stack));
@@ -232,12 +233,13 @@ impl Guardrails {
         self.deny_types.is_match(resource_type)
     }
 
-    /// The bucket that the request names, or the app's own. A request for another account does not use the app's own bucket.
+    /// The bucket that the request names, or the installation's own. A request for another account does not use the
+    /// installation's own bucket.
     pub fn bucket<'a>(&'a self, named: Option<&'a str>, target: Option<&Target>) -> Option<&'a str> {
         named.or(self.default_bucket.as_deref().filter(|_| target.is_none()))
     }
 
-    /// The app's own resources, which a run must not delete. The run works on `bucket` and assumes `target_role`.
+    /// The installation's own resources, which a run must not delete. The run works on `bucket` and assumes `target_role`.
     pub fn self_protection<'a>(&'a self, bucket: &'a str, target_role: Option<&'a str>) -> SelfProtection<'a> {
         SelfProtection { app: &self.app, bucket, state_key: None, target_role }
     }
@@ -474,7 +476,7 @@ mod tests {
         assert_eq!(super::tests::guardrails(&[("EBB_MAX_STACKS", "9999")]).unwrap().max_stacks, MAX_STACKS);
     }
 
-    /// The app's own bucket holds the states of the app's account only.
+    /// The installation's own bucket holds the states of the installation's account only.
     #[test]
     fn a_request_for_another_account_does_not_use_the_apps_own_bucket() {
         let guardrails = guardrails(&[("EBB_STATE_BUCKET", "states-of-home")]).unwrap();

@@ -1,5 +1,5 @@
-//! Protects what a run itself needs: the app's functions, roles, state machines, rules and logs, the state bucket, and the role
-//! that Ebb assumes. A run that deleted one of them would stop in the middle and never release its lock.
+//! Protects what a run itself needs: the installation's functions, roles, state machines, rules and logs, the state bucket, and
+//! the role that Ebb assumes. A run that deleted one of them would stop in the middle and never release its lock.
 
 mod names;
 mod old_names;
@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::Row;
 use crate::cdkd::id_case::folded;
 
-/// The app's functions, `{app}-{part}`.
+/// The installation's functions, `{app}-{part}`.
 pub const PARTS: [&str; 7] = ["planner", "worker", "lock-keeper", "finalizer", "console", "operator", "query"];
 const ROLE: &str = "AWS::IAM::Role";
 const FUNCTION_PARTS: [&str; 5] = ["Alias", "EventInvokeConfig", "Permission", "Url", "Version"];
@@ -58,7 +58,7 @@ impl SelfProtection<'_> {
                 (is_own, "it is one of this installation's schedules")
             }
             "AWS::Scheduler::ScheduleGroup" => (any("Name", &|n| last(n) == self.app), "it holds this installation's schedules"),
-            // The bus has the name of the app.
+            // The bus has the name of the installation.
             "AWS::Events::EventBus" => (any("Name", &|n| last(n) == self.app), "it is this installation's event bus"),
             "AWS::Events::EventBusPolicy" => (
                 property("EventBusName").is_some_and(|n| last(n) == self.app),

@@ -10,7 +10,7 @@ use crate::request::command::{Ebb, NextCommand, flag, option_flags};
 use crate::teardown::commands::{after, for_others};
 use crate::{Millis, Refusal, RunOutput, RunResult};
 
-/// Stands for the app's default prefix where that is not known. No request can name a prefix in this folder.
+/// Stands for the installation's default prefix where that is not known. No request can name a prefix in this folder.
 const UNNAMED: &str = "ebb/";
 /// How long the keep in a notice lasts after the notice has ended.
 const KEEP_DAYS: u64 = 7;

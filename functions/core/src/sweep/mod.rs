@@ -89,7 +89,7 @@ pub struct Sweep {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Location {
-    /// The role that Ebb assumes; none for the app's own account.
+    /// The role that Ebb assumes; none for the installation's own account.
     pub target: Option<Target>,
     /// The state bucket that the request names.
     pub bucket: Option<String>,
@@ -172,7 +172,7 @@ impl Location {
 }
 
 impl Sweep {
-    /// The sweep of an execution. `default_prefix` is the app's.
+    /// The sweep of an execution. `default_prefix` is the installation's.
     pub fn begin(mut request: SweepRequest, execution: &str, started_at: Millis, default_prefix: &str) -> Result<Self> {
         request.partition = ExecutionArn::parse(execution).map(|arn| arn.partition.to_owned());
         let notice = request.notice_hours * 3_600_000;
@@ -213,7 +213,7 @@ impl Sweep {
         (!ages.is_empty()).then(|| text::first(&Vec::from_iter(ages.into_iter().map(in_words)), 5, " or "))
     }
 
-    /// The account of a location: that of its bucket if it was found, otherwise the role's, otherwise the app's own.
+    /// The account of a location: that of its bucket if it was found, otherwise the role's, otherwise the installation's own.
     pub fn account(&self, location: usize) -> String {
         let of = self.locations.get(location);
         let bucket_location = of.and_then(|location| Some(location.bucket_location.as_ref()?.account.as_str()));

@@ -271,7 +271,7 @@ impl SweepReport {
         self.page_with(None)
     }
 
-    /// The same page, whose commands do not name the app's defaults.
+    /// The same page, whose commands do not name the installation's defaults.
     pub fn page_with(&self, defaults: Option<&Defaults>) -> String {
         page::page(self, &Commands::new(Ebb::of_execution(&self.execution, defaults), &self.sweep))
     }

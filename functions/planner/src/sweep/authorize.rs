@@ -96,7 +96,7 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
     let parts = patience::of_each(parts.collect()).await;
     let (mut groups, mut announced) = (Vec::new(), Vec::new());
     for (&Selected { location, .. }, part) in request.selected.iter().zip(parts) {
-        // A location that fails tears nothing down, which the summary reports, and the others go on.
+        // A location that fails tears nothing down, which the summary reports, and the others continue.
         let Part { groups: number, stacks, earlier } = part.unwrap_or_else(|run_error| {
             tracing::warn!(sweep = %sweep.sweep_id, location, error = %run_error.run_result, cause = %run_error.message, "location not swept");
             Part::default()
@@ -115,7 +115,7 @@ pub(crate) async fn authorize(request: &SelectedSweep, deps: &Deps) -> Result<Au
     }
     let mut answer = AuthorizeAnswer { next: SweepNext::Sweep, sweep, groups, notice: None, fail: FailState::default() };
     if let Some(until) = answer.sweep.notice_until.filter(|_| !announced.is_empty()) {
-        // The state machine holds the request and the answer at the same time.
+        // The state machine has the request and the answer at the same time.
         let room = PAYLOAD.saturating_sub(json!([request, answer]).to_string().len());
         let ebb = Ebb::of_execution(&answer.sweep.execution, deps.services.defaults.as_ref());
         let notification = announce(room, &answer.sweep, &ebb, until, &announced);

@@ -64,7 +64,7 @@ async fn choice(sweep: &Sweep, n: usize, location: &Location, deps: &Deps) -> Ch
     Choice { account: sweep.account(n), selection }
 }
 
-/// With it, a keep that ends before the start holds nothing.
+/// With it, a keep that expires before the start protects nothing.
 struct Ahead {
     clock: Arc<dyn Clock>,
     by: Millis,

@@ -1,5 +1,5 @@
-//! Chooses the lists of a sweep with `onlyLeftovers`: those of which an entry may go, as far as the bucket tells. It asks that with
-//! the code of a teardown. Only AWS is left to each teardown.
+//! Chooses the lists of a sweep with `onlyLeftovers`: those of which an entry may be deleted, as far as the bucket tells. It asks
+//! that with the code of a teardown. Only AWS is left to each teardown.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -95,8 +95,9 @@ pub(super) async fn select(
     Ok(selection)
 }
 
-/// Ends the entries whose resources a later deployment records, however young they are. Otherwise a later sweep would take such a
-/// resource for a leftover as soon as that stack has let go of it. This deletes nothing, so it needs no teardown.
+/// Removes the entries whose resources a later deployment records, however young they are. Otherwise a later sweep would take
+/// such a resource for a leftover as soon as that stack does not record it any more. This deletes nothing, so it needs no
+/// teardown.
 pub(super) async fn end_adopted(sweep: &Sweep, n: usize, found: &BucketLocation, bucket: &dyn Bucket, deps: &Deps) -> Result<()> {
     let lists = Lists { sweep, n, found, bucket, deps, around: OnceCell::new() };
     let all = lists.read().await?;
@@ -121,7 +122,7 @@ impl Listed {
         self.list.iter().flat_map(|list| &list.entries).filter(|entry| entry.kind != Kind::PendingDeletion)
     }
 
-    /// A dismissed entry holds what it needs until AWS says that it is gone.
+    /// What a dismissed entry needs stays until AWS says that the entry's resource is gone.
     fn worth_asking(&self) -> Vec<Entry> {
         self.still_left.iter().chain(self.entries().filter(|entry| entry.dismissed)).cloned().collect()
     }

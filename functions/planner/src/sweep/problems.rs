@@ -1,5 +1,5 @@
-//! A stack that a guardrail or a keep holds needs no attention, whatever else is wrong with it. The choice meets a problem before
-//! it asks the guardrails, so they are asked here.
+//! A stack that a guardrail or a keep protects needs no attention, whatever else is wrong with it. The choice meets a problem
+//! before it asks the guardrails, so they are asked here.
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,9 @@
 //! Finds the stacks of a group that can be torn down now. If this is called twice for one step, the first call writes the group's
-//! record, and the second returns the same stacks. A stack may have changed since it was chosen, so its states
-//! and its neighbours are read again.
+//! record, and the second returns the same stacks. A stack may have changed since it was chosen, so its states and its neighbours
+//! are read again.
+//!
+//! For example, a sweep has chosen `Preview-7` and announced that a day ago. Someone has deployed it again since. Its state has
+//! changed, so its teardown does not start.
 
 use std::collections::BTreeMap;
 

@@ -44,7 +44,8 @@ fn stack(fixture: &Fixture, name: &str, resources: Value) -> Run {
     run
 }
 
-/// Plans while the app is paused, writes an object during the pause, and ends the pause. Returns the request of the next plan.
+/// Plans while the installation is paused, writes an object during the pause, and ends the pause. Returns the request of the next
+/// plan.
 async fn change_during_pause(fixture: &mut Fixture, run: &Run, key: &str, body: &str) -> PlanRequest {
     let request = {
         let mut segment = Segment::of(fixture, run.clone());

@@ -1,4 +1,4 @@
-//! Tells whether the owner of an expired lock still works: by cdkd's deployment events, and by the files that it writes.
+//! Tells whether the holder of an expired lock still works: by cdkd's deployment events, and by the files that it writes.
 
 use std::collections::HashMap;
 
@@ -14,7 +14,7 @@ const LONGEST_WAIT: Millis = 60 * 60_000;
 /// A state, a rollback journal or an event that was written at most this long ago has a living writer.
 const JUST_WRITTEN: Millis = 5 * 60_000;
 
-/// Whether the owner of the lock in the folder `{prefix}/{stack}/{region}/` still works.
+/// Whether the holder of the lock in the folder `{prefix}/{stack}/{region}/` still works.
 pub(super) async fn is_active(bucket: &dyn Bucket, clock: &dyn Clock, folder: &str) -> Result<bool, BucketError> {
     let (stack, region) = folder.trim_end_matches('/').rsplit_once('/').unwrap_or_default();
     // While cdkd deploys a nested stack, it writes only the files of that stack.

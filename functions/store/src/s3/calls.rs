@@ -13,7 +13,7 @@ use aws_smithy_types::date_time::Format;
 use ebb_core::Millis;
 use percent_encoding::percent_decode_str;
 
-/// Keeps the `Date` of the last response: S3's clock, which the fence uses in addition to the local one.
+/// Remembers the `Date` of the last response: S3's clock, which the fence uses in addition to the local one.
 #[derive(Clone, Debug)]
 pub(super) struct DateOfAnswer(pub(super) Arc<Mutex<Option<Millis>>>);
 

@@ -68,7 +68,8 @@ pub(crate) async fn delete_state_of(
         let own = LegacyState { key: &file.key, body: &file.body, etag: &file.etag, deployed_at: file.deployed_at };
         return own.end(record, bucket, clock).await;
     }
-    // The object that the state was moved from goes first: by itself, it would bring back what earlier runs deleted or retained.
+    // The object that the state was moved from is deleted first: by itself, it would bring back what earlier runs deleted or
+    // retained.
     if let Some(etag) = &file.legacy_etag {
         match if_unchanged::delete(bucket, clock, &legacy, etag).await {
             Ok(()) | Err(ChangeError::Changed) => {}
@@ -100,7 +101,7 @@ pub async fn may_have_journal(bucket: &dyn Bucket, key: &StackKey) -> bool {
 }
 
 /// Deletes the rollback journal of a failed deploy and its old versions: a later rollback would apply it to a new stack. One that
-/// Ebb cannot read may be the only record of a resource, so it is moved aside and keeps its old versions. Returns warnings.
+/// Ebb cannot read may be the only record of a resource, so it is moved aside and its old versions stay. Returns warnings.
 pub async fn delete_journal(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey) -> Vec<String> {
     let journal = key.rollback_journal();
     let aside = format!("{journal}.unread-");

@@ -1,4 +1,4 @@
-//! An older `ebb` understands a newer app.
+//! An older `ebb` understands a newer installation.
 
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -21,8 +21,8 @@ macro_rules! closed {
     };
 }
 
-// The `ebb` of 0.2.0 cannot read an answer that has any other value in a field of these types. So do not extend this list: keep
-// a value that fits, and put the finer one into a new field. The app never sends `Unknown`.
+// The `ebb` of 0.2.0 cannot read an answer that has any other value in a field of these types. So do not extend this list: keep a
+// value that fits, and put the finer one into a new field. The installation never sends `Unknown`.
 closed! {
     Attention: Open Spared Mended TriedAgain Gone DeployedAgain Settled;
     Keeping: Kept KeptLonger TooLate;

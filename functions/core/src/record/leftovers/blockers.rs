@@ -6,7 +6,7 @@ use super::Behind;
 use crate::base::text;
 use crate::{RunRecord, Status};
 
-/// Each is listed once, also if it holds several resources, as a load balancer does.
+/// Each is listed once, also if it blocks several resources, as a load balancer does.
 pub(super) fn left_by(record: &RunRecord) -> Vec<Behind> {
     let (mut seen, mut left) = (BTreeSet::new(), Vec::new());
     for (id, row) in &record.resources {

@@ -165,7 +165,7 @@ pub fn log_hashes(row: &Row, region: &str) -> Vec<Hash> {
     names_of(row).into_iter().map(|name| hash([region, name])).collect()
 }
 
-/// The log groups with default names that other states record or use. Two names with the same hash keep a group too many.
+/// The log groups with default names that other states record or use. If two names have the same hash, one group too many stays.
 #[derive(Debug, Default)]
 pub struct NamedLogs(HashSet<Hash>);
 

@@ -23,7 +23,7 @@ pub enum Kind {
     /// A resource that a deleted state listed and the run had no order to delete.
     Orphan,
     FinalSnapshot,
-    /// Backups that AWS keeps of a deleted resource. The entry has the ID of that resource.
+    /// Backups that AWS retains of a deleted resource. The entry has the ID of that resource.
     Backups,
     /// A KMS key in its waiting period.
     PendingDeletion,
@@ -60,7 +60,7 @@ pub struct Entry {
     pub left_at: Millis,
     /// The run that left it.
     pub run_id: String,
-    /// A dismissed entry is hidden. It stays in the list until its resource is gone, because it still holds what it needs.
+    /// A dismissed entry is hidden. It stays in the list until its resource is gone, because what it needs must still stay.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub dismissed: bool,
     /// Whether a mark tells other stacks and lives of the dismissal. Earlier releases wrote none.
@@ -115,8 +115,8 @@ impl Entry {
         is_same_kind && is_same_copy && is_same_resource
     }
 
-    /// The entry after a later run has left the same resource again. Its data may still need the keys of its earlier life, and
-    /// an earlier reason to keep it still holds.
+    /// The entry after a later run has left the same resource again. Its data may still need the keys that it had then, and an
+    /// earlier reason to retain it still counts.
     pub(super) fn renewed(&self, mut new: Entry) -> Entry {
         if self.has_other_unique_id(&new) || self.kind == Kind::PendingDeletion || new.kind == Kind::PendingDeletion {
             return new;

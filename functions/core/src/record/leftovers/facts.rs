@@ -27,7 +27,7 @@ pub enum LeftBy {
     RetainResources,
     /// A deployment, its replacement of a resource, or its rollback left it.
     Orphan,
-    /// It held a resource, or a deleted resource left it behind.
+    /// It blocked a delete, or a deleted resource left it behind.
     LeftBehind,
     /// AWS deletes the key by itself.
     WaitingPeriod,
@@ -58,7 +58,7 @@ pub struct Facts {
     pub identities: BTreeSet<Hash>,
     /// For what `retainResources` has named: the cause that says which options delete it once `confirmResources` lifts that.
     pub usual_cause: Option<LeftBy>,
-    /// The keys of the marks with which it holds resources of other stacks.
+    /// The keys of the marks that say which resources of other stacks it needs.
     pub marks: BTreeSet<String>,
     /// For an entry of an earlier release: the properties that follow from its `needs`. They have only IDs.
     pub inferred: BTreeMap<String, serde_json::Value>,

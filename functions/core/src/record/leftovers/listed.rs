@@ -29,9 +29,9 @@ pub struct Listed {
     pub deferred: BTreeSet<String>,
     /// Entries whose resources a later deployment records, and their parts. That state is their trace, so they leave the list.
     pub adopted: BTreeSet<String>,
-    /// The keys of the marks that can have entries among their holders.
+    /// The keys of the marks that can name entries of this list.
     pub marks: BTreeSet<String>,
-    /// What `retained.json` has of the entries. The record keeps it, so that any call can put it back.
+    /// What `retained.json` has of the entries. The record stores it, so that any call can put it back.
     pub adoptable: BTreeMap<String, Vec<Value>>,
 }
 
@@ -66,8 +66,8 @@ impl Listed {
         self.entries.values().map(node).collect()
     }
 
-    /// Lets each resource depend on what it names and on what it holds, too: no state records an edge between two lives. `named`
-    /// has the positions of a resource and of one that it names. An edge that would close a cycle is left out.
+    /// Lets each resource depend on what it names and on what stays with it, too: no state records an edge between two lives.
+    /// `named` has the positions of a resource and of one that it names. An edge that would close a cycle is left out.
     pub(crate) fn order(&self, nodes: &mut [Node], named: Vec<(usize, usize)>) {
         let position: BTreeMap<&str, usize> = self.entries.keys().enumerate().map(|(n, id)| (id.as_str(), n)).collect();
         let names: Vec<String> = nodes.iter().map(|node| node.row.logical_id.clone()).collect();
@@ -128,7 +128,7 @@ impl RunRecord {
         std::iter::successors(Some(id), whole_of).take(wholes.len() + 1).any(is_gone)
     }
 
-    /// Whether all the data is gone for which a mark has this holder.
+    /// Whether all the data is gone for which a mark has this entry.
     pub fn has_ended(&self, holder: &Holder) -> bool {
         let mut meant = self.traces.listed.entries.iter().filter(|(_, entry)| holder.stands_for(entry, &self.run)).peekable();
         let has_ended = |(id, entry): (&String, &Entry)| match holder.kind {

@@ -1,5 +1,6 @@
-//! The rows of leftovers. A state forgets a resource when its stack ends, so the run saves the row first, in cdkd's own form.
-//! The rows that one run has saved are a *life* of the stack. They can hold secrets, so only the planner and the worker read them.
+//! The rows of leftovers. A state forgets a resource when its stack is deleted, so the run saves the row first, in cdkd's own
+//! form. The rows that one run has saved are a *life* of the stack. They can hold secrets, so only the planner and the worker
+//! read them.
 
 use std::collections::BTreeMap;
 

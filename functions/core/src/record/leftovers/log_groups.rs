@@ -120,7 +120,7 @@ impl LogGroup {
         }
     }
 
-    /// Whether nothing keeps it, so that `deleteLogs` deletes it with its resource.
+    /// Whether nothing retains it, so that `deleteLogs` deletes it with its resource.
     pub(crate) fn is_only_left(&self, record: &RunRecord) -> bool {
         self.kept.is_none() && self.used_by.iter().all(|id| goes(record, id))
     }

@@ -26,13 +26,13 @@ pub struct Traces {
     pub arns: BTreeMap<String, String>,
     /// Retained resources whose names the next deployment needs.
     pub fixed_names: BTreeSet<String>,
-    /// Resources of which AWS keeps backups that are no final snapshot.
+    /// Resources of which AWS retains backups that are no final snapshot.
     pub backups: BTreeSet<String>,
     pub orphans: Vec<Address>,
     /// The log groups that AWS makes for the resources, by name.
     pub log_groups: BTreeMap<String, LogGroup>,
     /// The deletes of these groups, by [`LogGroup::task_id`]. They begin when all resources are settled. They are not among the
-    /// resources, because no state records them: one that fails does not keep the stack.
+    /// resources, because no state records them: one that fails does not block the delete of the state.
     pub log_deletes: BTreeMap<String, ResourceRecord>,
     /// What a later delete needs, for the resources that are retained or can leave a snapshot or backups.
     pub facts: BTreeMap<String, Facts>,
@@ -42,7 +42,7 @@ pub struct Traces {
     pub listed: Listed,
     /// The names of the rows that the run has tried to save, each with whether that has worked.
     pub saved_rows: BTreeMap<String, bool>,
-    /// The keys of the marks with which each resource holds resources of other stacks.
+    /// The keys of the marks that say which resources of other stacks each resource needs.
     pub marks: BTreeMap<String, BTreeSet<String>>,
     /// The resources that had a mark when the run began.
     pub marked: BTreeSet<String>,
@@ -109,7 +109,7 @@ impl Traces {
         }
     }
 
-    /// Keeps the groups that `is_kept` chooses by name, unless something keeps them already.
+    /// Retains the groups that `is_kept` chooses by name, unless something retains them already.
     pub fn keep_logs(&mut self, why: &Keep, is_kept: impl Fn(&str) -> bool) {
         for (_, group) in self.log_groups.iter_mut().filter(|(name, _)| is_kept(name)) {
             group.kept.get_or_insert_with(|| why.clone());
@@ -135,8 +135,8 @@ fn own_arn(row: &Row) -> Option<String> {
 }
 
 impl RunRecord {
-    /// For a run that may not write the list: each `Custom::LogRetention` that retains a group stays in the state until the stack
-    /// ends, so that a later run sees it. Its handler would not have deleted anything.
+    /// For a run that may not write the list: each `Custom::LogRetention` that retains a group stays in the state until the state
+    /// is deleted, so that a later run sees it. Its handler would not have deleted anything.
     pub fn retain_log_retentions(&mut self) {
         for group in self.traces.log_groups.values() {
             let Some(Keep::LogRetention(id)) = &group.kept else { continue };

@@ -109,7 +109,7 @@ impl Update {
         !self.ended.is_empty() || self.cleans_up && !self.deleted.is_empty()
     }
 
-    /// Whether the run has deleted what an entry names. A deleted key keeps an entry for its waiting period.
+    /// Whether the run has deleted what an entry names. A deleted key has an entry for its waiting period.
     pub(super) fn removes(&self, entry: &Entry) -> bool {
         let is_deleted = self.deleted.iter().any(|gone| entry.is_of(&gone.id, &gone.resource_type, &gone.physical_id));
         is_deleted && !self.left.iter().any(|left| left.is_same(entry))
@@ -214,7 +214,7 @@ fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     let snapshot = match row.status {
         _ if ebb_types::find(&row.resource_type).snapshot.is_none() => None,
         Status::Deleted => row.final_snapshot.clone(),
-        // AWS goes on with the delete, and the next run does not know the name of the snapshot.
+        // AWS continues the delete, and the next run does not know the name of the snapshot.
         _ if row.is_being_deleted() || context.requested_at.is_some() || is_taken_before => {
             context.final_snapshot.as_deref().map(FinalSnapshot::unsure)
         }

@@ -145,7 +145,7 @@ impl Guardrails {
         Facts { stack, protect_tag, denied_type, resources: state.resource_count(), has_termination_protection }
     }
 
-    /// Settings that may not do what the app's owner thinks. `stacks` are the names of today's stacks.
+    /// Settings that may not do what Ebb's administrator thinks. `stacks` are the names of today's stacks.
     pub fn warnings(&self, stacks: &[&str]) -> Vec<String> {
         let is_idle = |pattern: &&String| {
             glob::any_case(std::slice::from_ref(*pattern)).is_ok_and(|set| !stacks.iter().any(|stack| names(&set, stack)))

@@ -1,5 +1,6 @@
-//! Compares a stack and its nested stacks with its neighbours, the other states that the app can list: which resources do both
-//! record, and which values does a neighbour still use? The index finds the neighbours that matter, and Ebb reads their states.
+//! Compares a stack and its nested stacks with its neighbours, the other states that the installation can list: which resources
+//! do both record, and which values does a neighbour still use? The index finds the neighbours that matter, and Ebb reads their
+//! states.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 

@@ -23,7 +23,8 @@ pub fn can_have_states(folder: &str) -> bool {
 #[derive(Clone, Debug, Default)]
 pub struct IgnoredPrefixes {
     patterns: GlobSet,
-    /// The app's own prefix is never ignored. Otherwise a teardown of a backup could delete the resources of a protected stack.
+    /// The installation's own prefix is never ignored. Otherwise a teardown of a backup could delete the resources of a protected
+    /// stack.
     own: String,
 }
 

@@ -21,7 +21,7 @@ const NAMED: usize = 12;
 #[derive(Debug, Default)]
 pub struct Seen {
     pub prefix: String,
-    /// `IgnorePrefixes` has no effect on the app's own prefix.
+    /// `IgnorePrefixes` has no effect on the installation's own prefix.
     pub is_prefix_of_app: bool,
     pub stack: String,
     /// The `stackName` in its state, if Ebb has read that.

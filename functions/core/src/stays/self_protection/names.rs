@@ -1,5 +1,5 @@
-//! The exact names of the app's resources. They all begin with `{app}-`, but so do those of a stack `ebb-test`, because cdkd names
-//! resources after their stack. The statement `KeepApp` in `infra/parts.yaml` denies the same names.
+//! The exact names of the installation's resources. They all begin with `{app}-`, but so do those of a stack `ebb-test`, because
+//! cdkd names resources after their stack. The statement `KeepApp` in `infra/parts.yaml` denies the same names.
 
 use super::{PARTS, old_names};
 use crate::{is_account, is_region};
@@ -66,7 +66,8 @@ impl Names<'_> {
         name.strip_prefix(self.app)?.strip_prefix('-')
     }
 
-    /// The rest of `{app}-{region}-{part}`, in any region: IAM is global, and the app of another region needs its roles, too.
+    /// The rest of `{app}-{region}-{part}`, in any region: IAM is global, and the installation of another region needs its roles,
+    /// too.
     fn regional_part(self, name: &str) -> Option<&str> {
         let rest = self.part(name)?;
         rest.match_indices('-').find(|(at, _)| is_region(&rest[..*at])).map(|(at, _)| &rest[at + 1..])

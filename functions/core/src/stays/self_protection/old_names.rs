@@ -1,4 +1,5 @@
-//! What follows `{app}-` in the names of an app with `CompatibleWith=cfb42a1`. `infra/compat/templates.py` gives these names.
+//! What follows `{app}-` in the names of an installation with `CompatibleWith=cfb42a1`. `infra/compat/templates.py` gives these
+//! names.
 
 pub(crate) const ROLES: [&str; 10] = [
     "planner",

@@ -107,7 +107,8 @@ pub(super) fn max_tasks(run: &Run) -> usize {
     }
 }
 
-/// Starts a wave, unless the app is paused or the history is full. `waits` says how long workers may wait for their deletes.
+/// Starts a wave, unless the installation is paused or the history is full. `waits` says how long workers may wait for their
+/// deletes.
 fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>, is_preflight: bool, waits: &Waits) -> Answer {
     let answer = |next, seconds| Answer { next, seconds };
     if let Some(later) = not_now(state.record, context, tasks.len().min(max_tasks(&state.record.run))) {
@@ -135,7 +136,7 @@ fn start(state: &mut PlanState<'_>, context: PlanContext, mut tasks: Vec<usize>,
     answer(PlanNext::Wave, 0)
 }
 
-/// What comes instead of a wave while the app is paused or the history is full.
+/// What comes instead of a wave while the installation is paused or the history is full.
 pub(super) fn not_now(record: &RunRecord, context: PlanContext, tasks: usize) -> Option<Answer> {
     if context.paused && !record.run.dry_run {
         return Some(budget(record, 0).unwrap_or(Answer { next: PlanNext::Wait, seconds: PAUSED_WAIT }));

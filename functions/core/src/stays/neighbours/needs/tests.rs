@@ -191,7 +191,7 @@ fn a_like_name_is_no_use() {
         json!({"Team": "orders", "Album": "photos", "TableName": "orders-eu", "Bucket": "photos-2"}),
         json!({"Any": [TABLE.replace("123456789012", "210987654321"), TABLE.replace(REGION, "us-west-2"), format!("{TABLE}2")]}),
         json!({"Image": "123456789012.dkr.ecr.us-east-1.amazonaws.com/team/app/base:1"}),
-        // Another copy of the app.
+        // Another copy of the installation.
         json!({"LogGroup": "/prod/AccessLogs8B620ECA"}),
         json!({"Description": TABLE, "Tags": [{"Key": "table", "Value": "orders"}]}),
     ] {
