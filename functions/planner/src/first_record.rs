@@ -18,9 +18,9 @@ use ebb_core::{Code, CriticalPath, Graph, Result, RunError, RunRecord, RunResult
 use ebb_store::reconcile::Files;
 
 use crate::bucket_key::BucketKey;
-use crate::neighbours::{Found, Neighbourhood};
+use crate::neighbours::{NeighbourFindings, Neighbourhood};
 use crate::survey::{Broken, Survey};
-use crate::{Deps, extended_rights, foresee, holders, leftovers, needed_keys, source};
+use crate::{Deps, extended_rights, foresee, leftovers, needed_keys, source, stale_marks};
 
 /// A run that begins again, because its first wave has found that some of what its marks list does not exist any more.
 #[derive(Clone, Copy)]
@@ -35,7 +35,7 @@ pub(crate) struct Again<'a> {
 struct Findings {
     choice: Option<Choice>,
     /// `None` without a survey.
-    neighbours: Option<Found>,
+    neighbours: Option<NeighbourFindings>,
     broken: Broken,
     /// The resources (`stack/LogicalId`) that stay because a mark says that a leftover needs them.
     marked: Vec<String>,
@@ -82,7 +82,7 @@ pub(crate) async fn make(
     // 6. All that stays for a mark is known now, so the first wave can ask whether the data behind those marks still exists. A run
     //    that begins again has its answer, and continues to count where it was.
     match again {
-        None => holders::ask(at.bucket, &mut record, &graph, &[marked_keys, findings.marked].concat()).await?,
+        None => stale_marks::ask(at.bucket, &mut record, &graph, &[marked_keys, findings.marked].concat()).await?,
         Some(Again { earlier: &RunRecord { step, wave, segment, events, started_at, .. }, .. }) => {
             record = RunRecord { step, wave, segment, events, started_at, ..record };
         }

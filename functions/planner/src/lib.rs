@@ -8,7 +8,6 @@ mod cycle;
 mod extended_rights;
 mod first_record;
 mod foresee;
-mod holders;
 mod if_exists;
 mod journals;
 mod leftovers;
@@ -23,6 +22,7 @@ mod plan;
 mod protected;
 mod retry;
 mod source;
+mod stale_marks;
 mod strays;
 mod survey;
 mod sweep;
@@ -47,7 +47,7 @@ use serde_json::Value;
 pub use sweep::announced::{Announcement, earlier_sweeps, running_sweeps};
 pub use sweep::forecast::{Choice, Forecaster};
 
-/// The planner's dependencies, and what a warm container keeps in memory.
+/// The planner's dependencies, and what a warm container remembers.
 pub struct Deps {
     services: Services,
     guardrails: Guardrails,

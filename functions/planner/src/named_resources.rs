@@ -19,13 +19,13 @@ const NAMED: usize = 8;
 const HASH: usize = 8;
 
 /// An ID of the request.
-struct Named<'a> {
+struct RequestedId<'a> {
     field: &'static str,
     stack: &'a str,
     logical_id: &'a str,
 }
 
-impl Named<'_> {
+impl RequestedId<'_> {
     fn id(&self) -> String {
         format!("{}/{}", self.stack, self.logical_id)
     }
@@ -36,7 +36,7 @@ pub(crate) async fn check(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Res
     let mut unknown = Vec::new();
     for (field, ids) in [("retainResources", &run.retain_resources), ("confirmResources", &run.confirm_resources)] {
         for (stack, logical_id) in ids.iter().map(|id| split_id(&run.stack, id)) {
-            let named = Named { field, stack, logical_id };
+            let named = RequestedId { field, stack, logical_id };
             let is_known = nodes.iter().any(|node| node.stack == stack && node.row.logical_id == logical_id);
             if !is_known && !is_in_unread_stack(bucket, run, nodes, &named).await? {
                 unknown.push(named);
@@ -59,7 +59,7 @@ pub(crate) async fn check(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Res
 }
 
 /// Whether the ID is in a nested stack whose resources the run leaves alone: it is retained, or its state cannot be used.
-async fn is_in_unread_stack(bucket: &dyn Bucket, run: &Run, nodes: &[Node], named: &Named<'_>) -> Result<bool> {
+async fn is_in_unread_stack(bucket: &dyn Bucket, run: &Run, nodes: &[Node], named: &RequestedId<'_>) -> Result<bool> {
     if nodes.iter().any(|node| node.stack == named.stack) || !nodes.iter().any(|node| node.encloses(named.stack)) {
         return Ok(false);
     }
@@ -85,7 +85,7 @@ fn is_of_same_resources(earlier: &RunRecord, nodes: &[Node]) -> bool {
 }
 
 /// A run that has accepted the same ID counts, too, because the record of the run that settled it may be old and deleted.
-fn has_settled(earlier: &RunRecord, named: &Named<'_>) -> bool {
+fn has_settled(earlier: &RunRecord, named: &RequestedId<'_>) -> bool {
     let (run, row) = (&earlier.run, earlier.resources.get(&named.id()));
     match row {
         Some(row) => !run.dry_run && row.status.is_settled(),
@@ -93,7 +93,7 @@ fn has_settled(earlier: &RunRecord, named: &Named<'_>) -> bool {
     }
 }
 
-fn not_found(named: &Named<'_>, run: &Run, nodes: &[Node]) -> RunError {
+fn not_found(named: &RequestedId<'_>, run: &Run, nodes: &[Node]) -> RunError {
     let shown = |id: &str| text::brief(short_id(&run.stack, id), 200);
     // CDK adds a hash to the name of a construct, which people leave out.
     let logical_ids: BTreeSet<&str> = nodes.iter().map(|node| node.row.logical_id.as_str()).collect();

@@ -16,26 +16,27 @@ use ebb_store::{marks, try_at_once};
 type KeyHolders = BTreeMap<String, Vec<Holder>>;
 
 /// One name of a key of the run.
-struct Named<'a> {
+struct KeyName<'a> {
     key: &'a Node,
     key_id: &'a str,
     /// The ID, or an alias.
     name: &'a str,
 }
 
-fn names(graph: &Graph) -> Vec<Named<'_>> {
+fn names(graph: &Graph) -> Vec<KeyName<'_>> {
     let keys = rule::own_keys(graph);
     // The ID of a key comes before its aliases.
     let id_of = |key: &Node| keys.iter().find(|(other, _)| other.id == key.id).map(|(_, id)| *id);
-    keys.iter().filter_map(|&(key, name)| Some(Named { key, key_id: id_of(key)?, name })).collect()
+    keys.iter().filter_map(|&(key, name)| Some(KeyName { key, key_id: id_of(key)?, name })).collect()
 }
 
 /// Writes which keys the run's data needs, and which key an alias means: the run may delete the alias, and a new key can get it.
 pub(crate) async fn write(bucket: &dyn Bucket, next: &RunRecord, graph: &Graph) -> Result<()> {
     add(bucket, rule::key_holders(next, graph)).await?;
     follow_aliases(bucket, next, graph).await?;
-    let is_kept = |named: &Named<'_>| next.resources.get(&named.key.id).is_some_and(|row| row.is_retained());
-    let aliases: Vec<Named<'_>> = names(graph).into_iter().filter(|named| named.name != named.key_id && is_kept(named)).collect();
+    let is_kept = |named: &KeyName<'_>| next.resources.get(&named.key.id).is_some_and(|row| row.is_retained());
+    let aliases: Vec<KeyName<'_>> =
+        names(graph).into_iter().filter(|named| named.name != named.key_id && is_kept(named)).collect();
     let binds: Vec<_> = aliases.iter().map(|alias| bind(bucket, alias.name, alias.key_id, &next.run.region)).collect();
     try_at_once(binds).await.map(drop)
 }
@@ -91,7 +92,7 @@ pub(crate) async fn keep(
     let reads: Vec<_> = keys.iter().map(|(path, _)| marks::holders(bucket, path)).collect();
     let found = try_at_once(reads).await?;
     let (run, mut askable) = (&record.run, Vec::new());
-    for ((path, Named { key, key_id, name }), mut holders) in keys.iter().zip(found) {
+    for ((path, KeyName { key, key_id, name }), mut holders) in keys.iter().zip(found) {
         holders.extend(of_orphans.remove(*name).unwrap_or_default());
         holders.retain(|holder| holder.is_unread() || !run.confirms_id(&key.stack, &key.row.logical_id));
         let goes_first = |holder: &Holder| users(graph, key).any(|user| user.fate.is_deleted() && holder.ends_with(run, user));

@@ -30,7 +30,7 @@ mod held_users;
 pub(crate) type Inside = BTreeMap<String, StateDoc>;
 
 #[derive(Debug, Default)]
-pub(crate) struct Found {
+pub(crate) struct NeighbourFindings {
     pub(crate) verdict: Verdict,
     pub(crate) log_groups: NamedLogs,
 }
@@ -45,7 +45,7 @@ pub(crate) struct Neighbourhood<'a> {
 }
 
 #[derive(Default)]
-struct Answer {
+struct Comparison {
     overlap: Overlap,
     imports: Vec<Import>,
     is_parsed: bool,
@@ -54,7 +54,7 @@ struct Answer {
     deployed_at: Option<ebb_core::Millis>,
 }
 
-impl Found {
+impl NeighbourFindings {
     /// Writes into the record which resources stay for the neighbours.
     pub(crate) fn apply(&self, record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath) {
         // The neighbours' warnings are first, because the execution's output shows only the first ones.
@@ -85,7 +85,13 @@ impl Neighbourhood<'_> {
 
     /// Checks all neighbours. `nodes` are the resources that are left. Refuses the run if the verdict does, or if a state cannot
     /// be read.
-    pub(crate) async fn judge(self, all: AllStates, nodes: &[Node], exports: &Exports, inside: &Inside) -> Result<Found> {
+    pub(crate) async fn judge(
+        self,
+        all: AllStates,
+        nodes: &[Node],
+        exports: &Exports,
+        inside: &Inside,
+    ) -> Result<NeighbourFindings> {
         let (run, AllStates { mut states, journals, mut warnings }) = (self.run, all);
         let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
@@ -125,7 +131,7 @@ impl Neighbourhood<'_> {
             }
         };
         verdict.warnings.extend(warnings);
-        Ok(Found { verdict, log_groups })
+        Ok(NeighbourFindings { verdict, log_groups })
     }
 
     pub(crate) fn not_known(self, prefix: &str, why: &RunError) -> RunError {
@@ -148,7 +154,7 @@ impl Neighbourhood<'_> {
             Content::Summary(entry) => self.guardrails.protection(&listed.stack, &entry.summary),
             _ => self.guardrails.protection(&listed.stack, &StateSummary::default()),
         };
-        let Answer { overlap, imports, is_parsed, recorded_name, warning, deployed_at } = answer;
+        let Comparison { overlap, imports, is_parsed, recorded_name, warning, deployed_at } = answer;
         let is_kept = overlap.needs.values().any(|found| found.how == How::Policy) && self.is_kept(&key).await?;
         let (StackKey { prefix, stack, .. }, region) = (key, listed.region.clone());
         let protection = protection.map(|protection| protection.to_string());
@@ -187,7 +193,7 @@ impl Neighbourhood<'_> {
         }
     }
 
-    async fn check_state(self, claims: &Claims, key: &StackKey, state: &IndexedState) -> Result<Answer> {
+    async fn check_state(self, claims: &Claims, key: &StackKey, state: &IndexedState) -> Result<Comparison> {
         let summary = match &state.content {
             Content::Withheld(why) => return self.withheld(key, &state.listed.key, why).await,
             Content::Streamed(outline) => return self.streamed(claims, &state.listed.key, outline).await,
@@ -198,14 +204,14 @@ impl Neighbourhood<'_> {
         // The hashes contain the region, which the oldest states do not have.
         let is_regionless = state.listed.region.is_none();
         if !is_regionless && !claims.may_overlap(summary) {
-            return Ok(Answer { imports, is_parsed: true, ..Answer::default() });
+            return Ok(Comparison { imports, is_parsed: true, ..Comparison::default() });
         }
         // The lock is read before the state. If the neighbour's teardown ends in between, the state already shows its result.
         let may_give_up = self.run.options.only_leftovers.is_none() && (is_regionless || claims.may_share(summary));
         let is_torn_down = may_give_up && self.is_torn_down(key).await?;
         // The index contains only hashes, so the state decides.
         let Some(object) = self.bucket.get(&state.listed.key).await? else {
-            return Ok(Answer::default());
+            return Ok(Comparison::default());
         };
         let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };
         let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else {
@@ -219,7 +225,7 @@ impl Neighbourhood<'_> {
         let state_keys = object.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
         overlap.needs.extend(state_keys.map(|id| (id, Use { how: How::StateKey, by: String::new(), word: None })));
         let deployed_at = state_file::deployed_at(&object).or(doc.last_modified());
-        Ok(Answer { overlap, imports, is_parsed: true, recorded_name: doc.stack_name(), warning: None, deployed_at })
+        Ok(Comparison { overlap, imports, is_parsed: true, recorded_name: doc.stack_name(), warning: None, deployed_at })
     }
 
     /// Whether a teardown of the stack is running. Only then does the stack give up the resources that its state marks.
@@ -233,11 +239,11 @@ impl Neighbourhood<'_> {
 }
 
 /// Searches the text of a state that is malformed or has a newer version.
-fn unparsed(claims: &Claims, key: &str, body: &[u8]) -> Result<Answer> {
+fn unparsed(claims: &Claims, key: &str, body: &[u8]) -> Result<Comparison> {
     let imports = imports_of_unparsed(body).map_err(|why| why.run_result.because(format!("{key}: {}", why.message)))?;
     let warning = imports.as_ref().err().map(|why| {
         text::display(&format!("Ebb could not parse {key}, so it only searched the text for shared resources: {why}"))
     });
     let overlap = claims.search(&String::from_utf8_lossy(body));
-    Ok(Answer { overlap, imports: imports.unwrap_or_else(|_| imports_in_text(body)), warning, ..Answer::default() })
+    Ok(Comparison { overlap, imports: imports.unwrap_or_else(|_| imports_in_text(body)), warning, ..Comparison::default() })
 }

@@ -28,7 +28,7 @@ use crate::first_record::{self, Again};
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::source::Source;
 use crate::survey::{Survey, survey_without};
-use crate::{Deps, holders, needed_by, outside_needs};
+use crate::{Deps, needed_by, outside_needs, stale_marks};
 
 /// What a warm container remembers of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -156,7 +156,7 @@ impl Planner<'_> {
         let graph = self.source().graph(&record, files)?;
         let gone = Gone::among(&request.results, record.step);
         if !gone.is_empty() && !record.has_begun() {
-            holders::remove(self.bucket, &record, &graph, &gone).await?;
+            stale_marks::remove(self.bucket, &record, &graph, &gone).await?;
             let again = Again { earlier: &record, etag: &etag, gone: &gone };
             return Box::pin(self.begin(Box::pin(self.survey(&gone)).await?, Some(again), request, files)).await;
         }

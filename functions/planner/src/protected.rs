@@ -16,7 +16,7 @@ const SESSION: &str = "protected-stacks";
 
 /// All texts are display-safe.
 #[derive(Serialize)]
-pub(crate) struct Answer {
+pub(crate) struct ProtectedStacks {
     bucket: String,
     prefix: String,
     paused: bool,
@@ -36,7 +36,7 @@ struct Stack {
     no_longer_protected_by: Option<String>,
 }
 
-pub(crate) async fn protected(before: Option<&BTreeMap<String, String>>, deps: &Deps) -> Result<Answer> {
+pub(crate) async fn protected(before: Option<&BTreeMap<String, String>>, deps: &Deps) -> Result<ProtectedStacks> {
     let (guardrails, accounts, clock) = (&deps.guardrails, &deps.services.accounts, &*deps.services.clock);
     // Parameters that cannot be read let no teardown run. That must not hide today's answer.
     let before = before.and_then(|parameters| Guardrails::from_parameters(&guardrails.app, parameters).ok());
@@ -62,7 +62,7 @@ pub(crate) async fn protected(before: Option<&BTreeMap<String, String>>, deps: &
     }
     let names: Vec<&str> = states.iter().map(|state| state.listed.stack.as_str()).collect();
     let warnings = guardrails.warnings(&names);
-    Ok(Answer { bucket: found.name, prefix: text::display(prefix), paused: guardrails.paused, stacks, warnings })
+    Ok(ProtectedStacks { bucket: found.name, prefix: text::display(prefix), paused: guardrails.paused, stacks, warnings })
 }
 
 /// The states of each stack and of the stacks nested in it.

@@ -11,7 +11,7 @@ use ebb_store::reconcile::Files;
 use ebb_store::{adoptable, retained, saved_rows};
 
 use crate::neighbours::Neighbourhood;
-use crate::{holders, needed_keys, only_leftovers, outside_needs};
+use crate::{needed_keys, only_leftovers, outside_needs, stale_marks};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Source {
@@ -45,7 +45,7 @@ impl Source {
     pub(crate) fn add_marks(self, tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
         match self {
             Source::Leftovers => only_leftovers::ask_for_holders(tasks, record, graph),
-            Source::States => holders::add_marks(tasks, &record.run, graph),
+            Source::States => stale_marks::add_marks(tasks, &record.run, graph),
         }
     }
 

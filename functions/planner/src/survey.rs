@@ -20,7 +20,7 @@ use ebb_store::state_file::{self, StateFile, tree as whole_tree};
 use ebb_store::unfinished::Unfinished;
 
 use crate::journals::{Journals, left_on_purpose};
-use crate::neighbours::{Found, Inside, Neighbourhood};
+use crate::neighbours::{Inside, NeighbourFindings, Neighbourhood};
 use crate::{cycle, named_resources, only_leftovers, strays};
 
 /// How many levels deep stacks may be nested. More than two are rare.
@@ -39,7 +39,7 @@ pub(crate) struct Survey {
     pub(crate) orphans: Vec<String>,
     /// The values that other stacks may use.
     pub(crate) exports: Exports,
-    pub(crate) found: Found,
+    pub(crate) found: NeighbourFindings,
     pub(crate) inside: Inside,
     /// What the marks of earlier teardowns say.
     pub(crate) marks: retained::Spared,
@@ -60,7 +60,7 @@ impl Survey {
             broken: Broken::new(),
             orphans: Vec::new(),
             exports: Exports::default(),
-            found: Found::default(),
+            found: NeighbourFindings::default(),
             inside: Inside::new(),
             marks: retained::Spared::default(),
             remains: Remains::default(),
@@ -183,7 +183,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
         broken,
         orphans,
         exports,
-        found: Found::default(),
+        found: NeighbourFindings::default(),
         inside,
         marks,
         remains,

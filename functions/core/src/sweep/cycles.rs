@@ -26,10 +26,10 @@ pub(super) fn stuck(trees: &[Tree], imports: &[Edge], needs: &[Edge], limit: Opt
         };
         let (imports, needs) = (inside(imports), inside(needs));
         if let Some(first) = crossed(&cycle, &imports, &needs) {
-            let holders = needs.iter().filter(|(_, on)| *on == first).map(|(by, _)| trees[*by].stack.clone());
-            let (first, holders) = (&trees[first].stack, text::first(&Vec::from_iter(holders), 5, ", "));
+            let dependents = needs.iter().filter(|(_, on)| *on == first).map(|(by, _)| trees[*by].stack.clone());
+            let (first, dependents) = (&trees[first].stack, text::first(&Vec::from_iter(dependents), 5, ", "));
             let why = format!(
-                "its cycle has imports that cross, so no stack can go first. Tear {first} down by itself, with {holders} in goesWith"
+                "its cycle has imports that cross, so no stack can go first. Tear {first} down by itself, with {dependents} in goesWith"
             );
             stuck.extend(all(trees, cycle, RunResult::CircularDependency.name(), &why));
         } else if limit.is_some_and(|limit| cycle.len() > limit) {
@@ -46,7 +46,7 @@ pub(super) fn stuck(trees: &[Tree], imports: &[Edge], needs: &[Edge], limit: Opt
 /// members that need it, and those dry runs wait until their importers are deleted. If that leads in a circle, nothing starts.
 fn crossed(cycle: &[usize], imports: &[Edge], needs: &[Edge]) -> Option<usize> {
     let importers_of = |stack: usize| imports.iter().filter(move |(_, on)| *on == stack).map(|(by, _)| *by);
-    let through = needs.iter().flat_map(|&(holder, stack)| importers_of(holder).map(move |importer| (importer, stack)));
+    let through = needs.iter().flat_map(|&(dependent, stack)| importers_of(dependent).map(move |importer| (importer, stack)));
     let circle = order::cycles(&Vec::from_iter(imports.iter().copied().chain(through))).concat();
     circle.iter().chain(cycle).copied().find(|stack| importers_of(*stack).next().is_none()).filter(|_| !circle.is_empty())
 }

@@ -174,7 +174,7 @@ impl Group {
             false => {
                 row.is_ready(&self.stacks)
                     && !together::waits_for_checks(row, &self.stacks)
-                    && !together::waits_for_holders(row, &self.stacks)
+                    && !together::waits_for_dependents(row, &self.stacks)
             }
         };
         self.stacks.iter().filter(free)

@@ -43,7 +43,7 @@ fn others<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
 }
 
 /// The members of its cycle that need it.
-pub(super) fn holders<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
+pub(super) fn dependents<'a>(row: &'a Row, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
     group.iter().filter(|other| row.needed_by.contains(&other.n) && !row.after.contains(&other.n))
 }
 
@@ -53,9 +53,9 @@ fn goes(row: &Row) -> bool {
 
 /// Whether the stack's teardown waits for the members that need it. Its first teardown waits until their dry runs have passed.
 /// Its second teardown waits until they are deleted, or wait for a second teardown themselves.
-pub(super) fn waits_for_holders(row: &Row, group: &[Row]) -> bool {
+pub(super) fn waits_for_dependents(row: &Row, group: &[Row]) -> bool {
     let is_through = |other: &Row| other.is_gone() || other.is_repeated && !other.stays();
-    !needs_check(row, group) && !holders(row, group).all(|other| if row.is_repeated { is_through(other) } else { goes(other) })
+    !needs_check(row, group) && !dependents(row, group).all(|other| if row.is_repeated { is_through(other) } else { goes(other) })
 }
 
 /// The result of a stack whose dry run was not clean. The stacks that need it stay with it, so it is not torn down in part
@@ -72,7 +72,7 @@ pub(super) fn failed_check(row: &Row, step: u64, found: Option<&StackResult>) ->
 /// Whether `row` stays because `other` does. Each member deletes what the others need, which is right only if all are deleted. So
 /// when one member stays, all that have not begun stay, too.
 pub(super) fn stays_with(row: &Row, other: &Row, group: &[Row]) -> bool {
-    let has_needs = || others(row, group).chain([row]).any(|member| holders(member, group).next().is_some());
+    let has_needs = || others(row, group).chain([row]).any(|member| dependents(member, group).next().is_some());
     !row.is_repeated && row.goes_with.contains(&other.n) && has_needs()
 }
 
@@ -121,7 +121,7 @@ pub(super) fn going_with<'a>(row: &'a Row, group: &'a [Row], dry_run: bool) -> V
     let is_meant = |other: &&Row| row.goes_with.contains(&other.n) || dry_run && row.after.contains(&other.n);
     let mut others: Vec<&Row> = group.iter().filter(is_meant).collect();
     if !(dry_run || row.is_being_checked() || goes(row) && others.iter().all(|other| goes(other))) {
-        others = holders(row, group).filter(|other| goes(other)).collect();
+        others = dependents(row, group).filter(|other| goes(other)).collect();
     }
     others
 }

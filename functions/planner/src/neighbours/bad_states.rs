@@ -6,24 +6,29 @@ use ebb_core::{Result, RunError, RunResult, StackKey, StateSummary, root_of};
 use ebb_store::pieces::{self, Outline};
 use ebb_store::state_file;
 
-use super::{Answer, Neighbourhood};
+use super::{Comparison, Neighbourhood};
 
 impl Neighbourhood<'_> {
-    pub(super) async fn streamed(self, claims: &Claims, path: &str, outline: &Outline) -> Result<Answer> {
+    pub(super) async fn streamed(self, claims: &Claims, path: &str, outline: &Outline) -> Result<Comparison> {
         let mut search = Search::of(claims);
         if !pieces::read(self.bucket, path, |piece| search.add(piece.text)).await? {
-            return Ok(Answer::default());
+            return Ok(Comparison::default());
         }
         let mut overlap = search.overlap();
         let state_keys = outline.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
         overlap.needs.extend(state_keys.map(|id| (id, Use { how: How::StateKey, by: String::new(), word: None })));
         let why = &outline.why.message;
         let warning = format!("Ebb could not parse {path}, so it only searched the text for shared resources: {why}");
-        Ok(Answer { overlap, imports: outline.imports.clone(), warning: Some(text::display(&warning)), ..Answer::default() })
+        Ok(Comparison {
+            overlap,
+            imports: outline.imports.clone(),
+            warning: Some(text::display(&warning)),
+            ..Comparison::default()
+        })
     }
 
     /// Refuses the run, unless `goesWith` names the stack and a request could tear it down.
-    pub(super) async fn withheld(self, key: &StackKey, path: &str, why: &RunError) -> Result<Answer> {
+    pub(super) async fn withheld(self, key: &StackKey, path: &str, why: &RunError) -> Result<Comparison> {
         // A bucket that is only busy gives the state out later. A disabled key counts as denied.
         // A sweep names stacks that it could read, and says nothing about one that is denied since.
         if key.prefix != self.run.prefix || why.run_result != RunResult::AccessDenied || self.run.is_in_sweep() {
@@ -46,7 +51,7 @@ impl Neighbourhood<'_> {
             return refuse(&format!("{name} is kept or protected, so goesWith cannot name it"));
         }
         let warning = format!("Ebb could not read {path} and does not know what it needs. It goes on: goesWith names {name}");
-        Ok(Answer { warning: Some(text::display(&warning)), ..Answer::default() })
+        Ok(Comparison { warning: Some(text::display(&warning)), ..Comparison::default() })
     }
 
     async fn is_in_protected_stack(self, key: &StackKey) -> Result<bool> {

@@ -11,7 +11,7 @@ use crate::cdkd::identity::{self, Hash, identity_hashes};
 use crate::cdkd::state::{Proof, bare_row};
 use crate::graph::final_snapshot;
 use crate::record::leftovers::{Facts, Identifier, LeftBy, UniqueId};
-use crate::stays::rule::references::Offers;
+use crate::stays::rule::references::IdentifierIndex;
 use crate::stays::rule::{Cause, Effect, Links, Survivor, aliases, key_id, keys_named_by, own_keys, walk};
 use crate::{Fate, Graph, Millis, Node, ProvisionedBy, Row, RunRecord, is_masked};
 
@@ -114,7 +114,7 @@ fn identifier(row: &Row, region: &str, deployed_at: Millis) -> Option<Identifier
 
 /// The words by which another state can name the resource.
 pub(crate) fn words(row: &Row, region: &str) -> BTreeSet<Hash> {
-    Offers::of([row].into_iter(), region).hashes(0).collect()
+    IdentifierIndex::of([row].into_iter(), region).hashes(0).collect()
 }
 
 fn unique_id(row: &Row) -> Option<UniqueId> {

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::cdkd::identity::Hash;
 use crate::cdkd::state::producer;
 use crate::record::Exports;
-use crate::stays::rule::references::{Offers, words_in};
+use crate::stays::rule::references::{IdentifierIndex, words_in};
 use crate::{Row, StateDoc, is_masked};
 
 /// The values that a resource writes for another region, and that region.
@@ -28,16 +28,16 @@ fn named_by_outputs(states: &[(&str, &StateDoc)], region: &str) -> BTreeMap<Stri
     if states.iter().all(|(_, state)| state.output_names().is_empty()) {
         return named;
     }
-    let (mut offers, mut resources) = (Offers::default(), Vec::new());
+    let (mut identifiers, mut resources) = (IdentifierIndex::default(), Vec::new());
     for &(stack, state) in states {
         for row in state.rows() {
-            offers.add(&row, region);
+            identifiers.add(&row, region);
             resources.push((stack, row.logical_id));
         }
     }
     for &(stack, state) in states {
         for (name, value) in state.outputs().filter(|(_, value)| !value.as_str().is_some_and(is_masked)) {
-            let mut meant = Vec::from_iter(offers.in_output(&value, region).into_iter().map(|target| &resources[target]));
+            let mut meant = Vec::from_iter(identifiers.in_output(&value, region).into_iter().map(|target| &resources[target]));
             // A bus and a cluster can have the same name. CDK names the output of a reference after its resource.
             let is_its_own = |(_, id): &&(&str, String)| {
                 ["OutputRef", "OutputFnGetAtt"].iter().any(|how| name.contains(&format!("{how}{id}")))

@@ -9,7 +9,7 @@ use super::exports::written_by;
 use super::notifications::Entries;
 use crate::cdkd::identity::Hash;
 use crate::cdkd::state::Import;
-use crate::stays::rule::references::{Evidence, Offers, Reference, Sense, names_type};
+use crate::stays::rule::references::{Evidence, IdentifierIndex, Reference, Sense, names_type};
 use crate::{Node, Row, StateDoc};
 
 const NOTIFICATIONS: &str = "S3BucketNotifications";
@@ -68,7 +68,7 @@ pub type Uses = BTreeMap<String, Use>;
 #[derive(Debug, Default)]
 pub struct Needable {
     resources: Vec<Resource>,
-    offers: Offers,
+    identifiers: IdentifierIndex,
     hashes: HashSet<Hash>,
     region: String,
     /// The helpers (`stack/LogicalId`) that the run would call, with the notifications that they remove.
@@ -94,19 +94,19 @@ struct Resource {
 
 impl Needable {
     pub fn of(nodes: &[Node], region: &str) -> Needable {
-        let mut offers = Offers::of(nodes.iter().map(|node| &node.row), region);
+        let mut identifiers = IdentifierIndex::of(nodes.iter().map(|node| &node.row), region);
         for (values, reader) in nodes.iter().filter_map(|node| written_by(&node.row)) {
-            offers.in_value("", values, region).into_iter().for_each(|target| offers.share_with(target, reader));
+            identifiers.in_value("", values, region).into_iter().for_each(|target| identifiers.share_with(target, reader));
         }
         let called = nodes.iter().filter(|node| node.fate.is_deleted());
         let notifications: Vec<_> = called.filter_map(|node| Some((node.id.clone(), Entries::removed_by(&node.row)?))).collect();
         let hashes =
-            (0..nodes.len()).flat_map(|n| offers.hashes(n)).chain(notifications.iter().map(|(_, entries)| entries.hash()));
+            (0..nodes.len()).flat_map(|n| identifiers.hashes(n)).chain(notifications.iter().map(|(_, entries)| entries.hash()));
         let resource = |node: &Node| Resource { id: node.id.clone(), resource_type: node.row.resource_type.clone() };
         Needable {
             resources: nodes.iter().map(resource).collect(),
             hashes: hashes.collect(),
-            offers,
+            identifiers,
             region: region.to_owned(),
             notifications,
             outputs: BTreeMap::new(),
@@ -118,7 +118,7 @@ impl Needable {
     }
 
     pub(super) fn set_account(&mut self, account: &str) {
-        self.offers.set_account(account);
+        self.identifiers.set_account(account);
     }
 
     pub(super) fn may_be_among(&self, uses: &[Hash]) -> bool {
@@ -145,7 +145,7 @@ impl Needable {
 
     /// The resources (`stack/LogicalId`) of which one of `hashes` is a name or an ID.
     pub(super) fn among(&self, hashes: &BTreeSet<Hash>) -> BTreeSet<String> {
-        let is_among = |&n: &usize| self.offers.hashes(n).any(|hash| hashes.contains(&hash));
+        let is_among = |&n: &usize| self.identifiers.hashes(n).any(|hash| hashes.contains(&hash));
         (0..self.resources.len()).filter(is_among).map(|n| self.resources[n].id.clone()).collect()
     }
 
@@ -170,14 +170,14 @@ impl Needable {
     /// Every reference of the `rows`, which are all resources of a stack in `region`.
     pub(super) fn named_by(&self, rows: &[&Row], region: &str, output_reads: &[Import]) -> Vec<Naming> {
         // What the neighbour records itself is shared, which has its own rules.
-        let own = Offers::of(rows.iter().copied(), region);
-        let named: Vec<Vec<Reference<'_>>> = rows.iter().map(|row| self.offers.named_by(row, region, Some(&own))).collect();
+        let own = IdentifierIndex::of(rows.iter().copied(), region);
+        let named: Vec<Vec<Reference<'_>>> = rows.iter().map(|row| self.identifiers.named_by(row, region, Some(&own))).collect();
         // An ARN in a policy, or an output that it reads, shows which resource a plain name means.
         let mut known = self.read_in(output_reads);
         known.extend(named.iter().flatten().filter(|at| at.sense == Sense::Grants).map(|at| at.target));
         let mut found = Vec::new();
         for (by, (row, named)) in rows.iter().zip(named).enumerate() {
-            for at in named.into_iter().chain(self.offers.by_name(row, region, known.iter().copied(), Some(&own))) {
+            for at in named.into_iter().chain(self.identifiers.by_name(row, region, known.iter().copied(), Some(&own))) {
                 let shown = match at.evidence {
                     Evidence::Word => Shown::Somewhere,
                     Evidence::Name { word, key } if !known.contains(&at.target) => {
@@ -196,7 +196,7 @@ impl Needable {
         let unknown = |id: &String, how| (id.clone(), Use { how, by: String::new(), word: None });
         let is_named = |entries: &Entries| text.contains(NOTIFICATIONS) && text.contains(&entries.bucket);
         let notifications = self.notifications.iter().filter(|(_, entries)| is_named(entries));
-        let named = (0..self.resources.len()).filter(|&n| self.offers.is_in_text(n, text));
+        let named = (0..self.resources.len()).filter(|&n| self.identifiers.is_in_text(n, text));
         let named = named.map(|n| unknown(&self.resources[n].id, How::Property));
         named.chain(notifications.map(|(id, _)| unknown(id, How::Notifications))).collect()
     }
@@ -209,7 +209,7 @@ impl Needable {
 
     /// The keys and aliases (`stack/LogicalId`) that `key` means: an ARN, or an ID or an alias in `region`.
     pub fn keys(&self, key: &str, region: &str) -> BTreeSet<String> {
-        let resources = self.offers.in_value("", &Value::from(key), region).into_iter().map(|n| &self.resources[n]);
+        let resources = self.identifiers.in_value("", &Value::from(key), region).into_iter().map(|n| &self.resources[n]);
         resources.filter(|key| key.resource_type.starts_with("AWS::KMS::")).map(|key| key.id.clone()).collect()
     }
 }

@@ -5,7 +5,7 @@ use super::verdict::Judge;
 use super::{How, Need, Neighbour, Seen, Verdict};
 use crate::base::text;
 use crate::record::Exports;
-use crate::stays::rule::between::Answer;
+use crate::stays::rule::between::Consequence;
 use crate::{Node, Run};
 
 /// How many entries get a warning of their own.
@@ -39,7 +39,7 @@ pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> Verdict {
     for found in &answers {
         let is_needed = match found.found.how {
             How::Watches => false,
-            How::Policy => found.answer == Answer::Retain,
+            How::Policy => found.answer == Consequence::Retain,
             How::Property | How::DataKey | How::Notifications | How::Contents | How::StateKey => true,
         };
         if is_needed {

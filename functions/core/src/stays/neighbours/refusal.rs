@@ -4,12 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::needs::Word;
-use super::verdict::{Answered, Judge};
+use super::verdict::{Judge, JudgedUse};
 use crate::base::fit::{List, fit, shorten_longest};
 use crate::base::refusal::{UsedBy, User};
 use crate::base::text;
 use crate::request::short_id;
-use crate::stays::rule::between::{Answer, Relation};
+use crate::stays::rule::between::{Consequence, Relation};
 use crate::{Result, Run, RunError, RunResult, root_of};
 
 /// A message has 1 KiB, and the ways out are at its end.
@@ -18,7 +18,7 @@ const ROOM_OF_THE_USES: usize = 340;
 /// The room for the whole lists, in bytes of JSON. The Cause of an execution has 32 KiB.
 const ROOM_OF_THE_DATA: usize = 12 * 1024;
 
-pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> Result<()> {
+pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> Result<()> {
     let (mut uses, mut first, mut has_import) = (BTreeSet::new(), BTreeMap::new(), false);
     let (mut needed, mut unexported) = (BTreeSet::new(), BTreeSet::new());
     for other in judge.seen {
@@ -32,7 +32,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> R
         };
         let mut by_name = 0;
         if own.is_empty() {
-            let is_refused = |found: &&Answered<'_>| matches!(found.answer, Answer::Refuse | Answer::RefuseExported);
+            let is_refused = |found: &&JudgedUse<'_>| matches!(found.answer, Consequence::Refuse | Consequence::RefuseExported);
             for found in answers.iter().filter(|found| std::ptr::eq(found.other, other)).filter(is_refused) {
                 let word = found
                     .found
@@ -42,7 +42,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[Answered<'_>]) -> R
                 by_name += usize::from(word.is_some());
                 own.push(used(short_id(&judge.run.stack, found.id), &found.found.by) + &word.unwrap_or_default());
                 needed.insert(found.id);
-                unexported.extend((found.answer == Answer::Refuse).then_some(found.id));
+                unexported.extend((found.answer == Consequence::Refuse).then_some(found.id));
             }
         }
         // A caller may have found the use of an export by itself.

@@ -19,7 +19,7 @@ use crate::cdkd::tag_values::TagValues;
 use crate::cdkd::unfinished;
 use crate::record::leftovers::log_hashes;
 use crate::stays::guardrails::ProtectTags;
-use crate::stays::rule::references::{Offers, words_in};
+use crate::stays::rule::references::{IdentifierIndex, words_in};
 use crate::{Millis, Row, StateDoc};
 
 /// How many of the resources that lack a tag are named.
@@ -90,12 +90,12 @@ pub struct TagSummary {
 
 impl StateSummary {
     pub fn of(doc: &StateDoc, region: &str) -> StateSummary {
-        let (mut recorded, mut offers, mut entries) = (HashSet::new(), Offers::default(), Vec::new());
+        let (mut recorded, mut identifiers, mut entries) = (HashSet::new(), IdentifierIndex::default(), Vec::new());
         let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
         let (mut types, mut stores) = (BTreeSet::new(), Vec::new());
         let tags = StateSummary::read_tags(doc, |row| {
             recorded.extend(identities(row, region).iter().map(|identity| identity.hash()));
-            let target = offers.add(row, region);
+            let target = identifiers.add(row, region);
             stores.extend(ebb_types::parts::is_store(&row.resource_type).then_some(target));
             entries.extend(Entries::of(row).map(|entries| entries.hash()));
             owners.extend(owners_of(row));
@@ -121,10 +121,11 @@ impl StateSummary {
         recorded.extend(orphans.iter().flat_map(|orphan| identities(orphan, region)).map(|identity| identity.hash()));
         summary.identities = recorded.into_iter().collect();
         summary.identities.sort_unstable();
-        let uses: BTreeSet<Hash> = doc.rows().flat_map(|row| offers.foreign_words(&row, region)).chain(entries).collect();
+        let uses: BTreeSet<Hash> = doc.rows().flat_map(|row| identifiers.foreign_words(&row, region)).chain(entries).collect();
         summary.uses = uses.into_iter().collect();
-        summary.needable = stores.into_iter().flat_map(|store| offers.hashes(store)).collect();
-        let own = LazyCell::new(|| (0..doc.resource_count()).flat_map(|target| offers.hashes(target)).collect::<HashSet<Hash>>());
+        summary.needable = stores.into_iter().flat_map(|store| identifiers.hashes(store)).collect();
+        let own =
+            LazyCell::new(|| (0..doc.resource_count()).flat_map(|target| identifiers.hashes(target)).collect::<HashSet<Hash>>());
         summary.exported = exported_words(doc).filter(|word| own.contains(word)).collect();
         summary
     }

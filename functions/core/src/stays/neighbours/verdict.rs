@@ -11,7 +11,7 @@ use crate::base::text;
 use crate::cdkd::state::{Import, producer, tree};
 use crate::record::Exports;
 use crate::stays::rule::Links;
-use crate::stays::rule::between::{Answer, Named, Other, Relation, answer};
+use crate::stays::rule::between::{Consequence, NamedResource, Other, Relation, answer};
 use crate::{Node, Refusal, Result, Run, root_of};
 
 /// How many resources get a warning of their own.
@@ -73,7 +73,7 @@ pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Res
     }
     let mut answers = judge.answers(nodes);
     // A resource that another stack records stays anyway, unless that stack gives it up. Then Ebb asks again.
-    answers.retain(|found| !verdict.shared.contains_key(found.id) || found.answer == Answer::RefuseExported);
+    answers.retain(|found| !verdict.shared.contains_key(found.id) || found.answer == Consequence::RefuseExported);
     refuse_consumers(&judge, &answers)?;
     for found in &answers {
         if let Some(need) =
@@ -82,8 +82,8 @@ pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Res
             verdict.needed.insert(found.id.to_owned(), need);
         }
     }
-    let mut warned: BTreeMap<&str, &Answered<'_>> = BTreeMap::new();
-    for found in answers.iter().filter(|found| found.answer == Answer::Warn && !verdict.needed.contains_key(found.id)) {
+    let mut warned: BTreeMap<&str, &JudgedUse<'_>> = BTreeMap::new();
+    for found in answers.iter().filter(|found| found.answer == Consequence::Warn && !verdict.needed.contains_key(found.id)) {
         let known = warned.entry(found.id).or_insert(found);
         if known.found.how < found.found.how {
             *known = found;
@@ -97,12 +97,12 @@ pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Res
 }
 
 /// What the table says about one resource that one neighbour names.
-pub(super) struct Answered<'a> {
+pub(super) struct JudgedUse<'a> {
     pub(super) other: &'a Seen,
     /// `stack/LogicalId`.
     pub(super) id: &'a str,
     pub(super) found: &'a Use,
-    pub(super) answer: Answer,
+    pub(super) answer: Consequence,
 }
 
 pub(super) struct Judge<'a> {
@@ -156,7 +156,7 @@ impl<'a> Judge<'a> {
         Ok(())
     }
 
-    pub(super) fn answers(&self, nodes: &[Node]) -> Vec<Answered<'a>> {
+    pub(super) fn answers(&self, nodes: &[Node]) -> Vec<JudgedUse<'a>> {
         let links = Links::among(nodes, &self.run.region);
         let by_id = LazyCell::new(|| nodes.iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect::<HashMap<_, _>>());
         let mut answers = Vec::new();
@@ -164,8 +164,8 @@ impl<'a> Judge<'a> {
             let other = Other { relation: self.relation(seen), is_protected: seen.is_kept || self.protection(seen).is_some() };
             for (id, found) in &seen.overlap.needs {
                 let Some(&node) = by_id.get(id.as_str()) else { continue };
-                let named = Named::of(&links, node, self.run, seen.overlap.exported.contains(id));
-                answers.push(Answered { other: seen, id, found, answer: answer(found.how, named, other, self.run) });
+                let named = NamedResource::of(&links, node, self.run, seen.overlap.exported.contains(id));
+                answers.push(JudgedUse { other: seen, id, found, answer: answer(found.how, named, other, self.run) });
             }
         }
         answers
@@ -189,7 +189,7 @@ impl<'a> Judge<'a> {
         other.imports.iter().filter(move |_| self.is_here(other) && !other.is_inside && !goes_first).filter(is_ours)
     }
 
-    fn need(&self, Answered { other, id, found, answer }: &Answered<'_>) -> Option<Need> {
+    fn need(&self, JudgedUse { other, id, found, answer }: &JudgedUse<'_>) -> Option<Need> {
         let is_confirmed = id.split_once('/').is_some_and(|(stack, logical_id)| self.run.confirms_id(stack, logical_id));
         let by = self.row_of(other, &found.by);
         let why = match found.how {
@@ -207,14 +207,14 @@ impl<'a> Judge<'a> {
             How::Watches | How::Property | How::DataKey => format!("{by} uses it"),
         };
         match answer {
-            Answer::Retain => Some(Need::Retain(why)),
-            Answer::Hold => Some(Need::Hold(why)),
-            Answer::OwnEntriesOnly => Some(Need::OwnEntriesOnly(why)),
-            Answer::Delete | Answer::Warn | Answer::RefuseExported | Answer::Refuse => None,
+            Consequence::Retain => Some(Need::Retain(why)),
+            Consequence::Hold => Some(Need::Hold(why)),
+            Consequence::OwnEntriesOnly => Some(Need::OwnEntriesOnly(why)),
+            Consequence::Delete | Consequence::Warn | Consequence::RefuseExported | Consequence::Refuse => None,
         }
     }
 
-    fn warning(&self, Answered { other, id, found, .. }: &Answered<'_>) -> String {
+    fn warning(&self, JudgedUse { other, id, found, .. }: &JudgedUse<'_>) -> String {
         let (by, id, stack) = (self.row_of(other, &found.by), text::display(id), text::display(&self.run.stack));
         let keep = "That does not keep it: to keep it, name it in retainResources";
         let uses = || format!("{} uses {id} in {}", self.name(other), text::display(&found.by));

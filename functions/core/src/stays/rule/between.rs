@@ -36,7 +36,7 @@ pub(crate) enum Relation {
 
 /// What is known of the resource that it names.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Named {
+pub(crate) struct NamedResource {
     /// It is a key, a data store or a part of one. A hosted zone and an event bus count, too.
     pub(crate) is_store: bool,
     pub(crate) is_exported: bool,
@@ -46,7 +46,7 @@ pub(crate) struct Named {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Answer {
+pub(crate) enum Consequence {
     Delete,
     Warn,
     /// It is retained with what stays with it, and the rest of the stack is deleted.
@@ -60,10 +60,10 @@ pub(crate) enum Answer {
     Refuse,
 }
 
-impl Named {
-    pub(crate) fn of(links: &Links<'_>, node: usize, run: &Run, is_exported: bool) -> Named {
+impl NamedResource {
+    pub(crate) fn of(links: &Links<'_>, node: usize, run: &Run, is_exported: bool) -> NamedResource {
         let Node { stack, row, fate, .. } = &links.nodes()[node];
-        Named {
+        NamedResource {
             is_store: is_store(&row.resource_type) || links.is_part_of_store(node),
             is_exported,
             is_retained: fate.is_retained(),
@@ -73,35 +73,35 @@ impl Named {
     }
 }
 
-pub(crate) fn answer(how: How, named: Named, other: Other, run: &Run) -> Answer {
+pub(crate) fn answer(how: How, named: NamedResource, other: Other, run: &Run) -> Consequence {
     let goes_too = other.relation == Relation::GoesToo;
     match how {
-        How::StateKey => Answer::Retain,
-        How::Notifications => Answer::OwnEntriesOnly,
+        How::StateKey => Consequence::Retain,
+        How::Notifications => Consequence::OwnEntriesOnly,
         // A dry run counts the other stack as gone. In a teardown, its keys and containers stay in the state until it really is.
         How::DataKey | How::Contents if goes_too && !run.dry_run && !named.is_retained => match how {
-            How::Contents if run.options.delete_data => Answer::Delete,
-            _ => Answer::Hold,
+            How::Contents if run.options.delete_data => Consequence::Delete,
+            _ => Consequence::Hold,
         },
-        _ if goes_too => Answer::Delete,
-        How::Policy if other.is_protected && named.is_store && !named.is_confirmed => Answer::Retain,
-        How::Watches | How::Policy if named.is_retained => Answer::Delete,
-        How::Watches | How::Policy => Answer::Warn,
+        _ if goes_too => Consequence::Delete,
+        How::Policy if other.is_protected && named.is_store && !named.is_confirmed => Consequence::Retain,
+        How::Watches | How::Policy if named.is_retained => Consequence::Delete,
+        How::Watches | How::Policy => Consequence::Warn,
         How::Property | How::DataKey | How::Contents => needed(how, named, other.relation),
     }
 }
 
-fn needed(how: How, named: Named, relation: Relation) -> Answer {
+fn needed(how: How, named: NamedResource, relation: Relation) -> Consequence {
     match relation {
-        _ if named.is_in_retain_resources => Answer::Retain,
-        Relation::None if named.is_exported => Answer::RefuseExported,
-        _ if named.is_retained => Answer::Retain,
-        _ if named.is_store && how == How::Contents => Answer::Hold,
-        _ if named.is_store => Answer::Retain,
-        _ if named.is_confirmed => Answer::Warn,
+        _ if named.is_in_retain_resources => Consequence::Retain,
+        Relation::None if named.is_exported => Consequence::RefuseExported,
+        _ if named.is_retained => Consequence::Retain,
+        _ if named.is_store && how == How::Contents => Consequence::Hold,
+        _ if named.is_store => Consequence::Retain,
+        _ if named.is_confirmed => Consequence::Warn,
         // No one could tear that stack down first, because it is to stay.
-        Relation::Inside => Answer::Retain,
-        Relation::GoesLater | Relation::GoesToo => Answer::Warn,
-        Relation::None => Answer::Refuse,
+        Relation::Inside => Consequence::Retain,
+        Relation::GoesLater | Relation::GoesToo => Consequence::Warn,
+        Relation::None => Consequence::Refuse,
     }
 }

@@ -11,7 +11,7 @@ use ebb_types::holds::{Named, held, is_holder};
 use ebb_types::{Guard, is_custom_resource, is_kms_key, parts};
 
 use super::network;
-use super::references::{Offers, Reference, Sense};
+use super::references::{IdentifierIndex, Reference, Sense};
 use crate::cdkd::identity::Hash;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::state::Origin;
@@ -114,7 +114,7 @@ pub(crate) struct Links<'a> {
     /// Without it, there are no containers, and only the states say what a masked value may be.
     graph: Option<&'a Graph>,
     region: String,
-    offers: OnceCell<Offers>,
+    identifiers: OnceCell<IdentifierIndex>,
     /// For each node, what it names.
     named: Vec<OnceCell<Vec<Reference<'a>>>>,
     /// For each node, the references to it. Their `target` is the node that has them.
@@ -137,7 +137,7 @@ impl<'a> Links<'a> {
             nodes,
             graph: None,
             region: region.to_owned(),
-            offers: OnceCell::new(),
+            identifiers: OnceCell::new(),
             named: nodes.iter().map(|_| OnceCell::new()).collect(),
             naming: OnceCell::new(),
             credentials: OnceCell::new(),
@@ -211,14 +211,14 @@ impl<'a> Links<'a> {
         self.attachments(node).into_iter().flat_map(|attachment| self.credentials(attachment, |name| name == SECRET)).collect()
     }
 
-    /// The resource whose properties name `held`, which `holder` holds: the holder itself, or its subnet group, for example.
-    pub(crate) fn named_for(&self, holder: usize, held: usize) -> usize {
-        network::held_by(self, holder).get(&held).copied().unwrap_or(holder)
+    /// The resource whose properties name `held`, whose delete `blocker` blocks: the blocker itself, or its subnet group, for example.
+    pub(crate) fn named_for(&self, blocker: usize, held: usize) -> usize {
+        network::held_by(self, blocker).get(&held).copied().unwrap_or(blocker)
     }
 
     /// The hashes of the words with which it may need something that the run does not record.
     pub(crate) fn needed_outside(&self, node: usize) -> Vec<Hash> {
-        self.offers().foreign_needs(self.row(node), &self.region)
+        self.identifiers().foreign_needs(self.row(node), &self.region)
     }
 
     /// What it needs in any way, as opposed to what it only watches, admits or has access to.
@@ -226,8 +226,8 @@ impl<'a> Links<'a> {
         self.needed(node, |_, _| true)
     }
 
-    fn offers(&self) -> &Offers {
-        self.offers.get_or_init(|| Offers::of(self.nodes.iter().map(|node| &node.row), &self.region))
+    fn identifiers(&self) -> &IdentifierIndex {
+        self.identifiers.get_or_init(|| IdentifierIndex::of(self.nodes.iter().map(|node| &node.row), &self.region))
     }
 
     /// Whether the resource configures a key or a data store, or is a member of one.
@@ -240,13 +240,13 @@ impl<'a> Links<'a> {
 
     pub(super) fn named(&self, node: usize) -> &[Reference<'a>] {
         self.named[node].get_or_init(|| {
-            let offers = self.offers();
+            let identifiers = self.identifiers();
             let row = self.row(node);
-            let mut named = offers.named_by(row, &self.region, None);
+            let mut named = identifiers.named_by(row, &self.region, None);
             // cdkd records a dependency for every reference, so that is evidence for a name.
             let unnamed: Vec<usize> =
                 self.dependencies(node).filter(|&other| named.iter().all(|at| at.target != other)).collect();
-            named.extend(offers.by_name(row, &self.region, unnamed.into_iter(), None));
+            named.extend(identifiers.by_name(row, &self.region, unnamed.into_iter(), None));
             named.retain(|at| at.target != node);
             named
         })
@@ -348,7 +348,9 @@ impl<'a> Links<'a> {
 
     fn reaches(&self, custom: usize, node: usize) -> bool {
         // A handler takes any property, so there a name needs no other evidence.
-        let names = |offers: &Offers| !offers.by_name(self.row(custom), &self.region, [node].into_iter(), None).is_empty();
+        let names = |identifiers: &IdentifierIndex| {
+            !identifiers.by_name(self.row(custom), &self.region, [node].into_iter(), None).is_empty()
+        };
         let (mut seen, mut next) = (vec![false; self.nodes.len()], vec![custom]);
         while let Some(by) = next.pop() {
             if !std::mem::replace(&mut seen[by], true) {
@@ -356,7 +358,7 @@ impl<'a> Links<'a> {
                 next.extend(named.chain(self.dependencies(by)));
             }
         }
-        seen[node] || self.offers.get().is_some_and(names)
+        seen[node] || self.identifiers.get().is_some_and(names)
     }
 
     fn old_copies(&self, node: usize) -> Vec<usize> {

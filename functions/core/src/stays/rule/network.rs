@@ -20,25 +20,25 @@ pub(super) fn is_held(resource_type: &str, property: &str) -> bool {
     }
 }
 
-/// The nodes whose deletes `holder` blocks, each with the node that names it.
-pub(super) fn held_by(links: &Links<'_>, holder: usize) -> BTreeMap<usize, usize> {
-    let (mut found, mut next) = (BTreeMap::new(), VecDeque::from([holder]));
+/// The nodes whose deletes `blocker` blocks, each with the node that names it.
+pub(super) fn held_by(links: &Links<'_>, blocker: usize) -> BTreeMap<usize, usize> {
+    let (mut found, mut next) = (BTreeMap::new(), VecDeque::from([blocker]));
     while let Some(by) = next.pop_front() {
         for node in links.needed(by, is_held) {
-            if node != holder && !found.contains_key(&node) {
+            if node != blocker && !found.contains_key(&node) {
                 found.insert(node, by);
                 next.push_back(node);
             }
         }
     }
-    if has_public_address(links.row(holder), found.keys().map(|&node| links.row(node))) {
+    if has_public_address(links.row(blocker), found.keys().map(|&node| links.row(node))) {
         let vpcs: Vec<&Value> = found.keys().filter_map(|&node| links.row(node).properties.get("VpcId")).collect();
         let is_attachment = |row: &Row| {
             row.resource_type == "AWS::EC2::VPCGatewayAttachment"
                 && row.properties.contains_key("InternetGatewayId")
                 && row.properties.get("VpcId").is_some_and(|vpc| vpcs.contains(&vpc))
         };
-        found.extend((0..links.nodes().len()).filter(|&node| is_attachment(links.row(node))).map(|node| (node, holder)));
+        found.extend((0..links.nodes().len()).filter(|&node| is_attachment(links.row(node))).map(|node| (node, blocker)));
     }
     found
 }
@@ -58,9 +58,9 @@ pub(super) fn may_be_in(graph: &Graph, node: usize, container: usize) -> bool {
 }
 
 /// AWS does not detach an internet gateway from a VPC that has a public address.
-fn has_public_address<'a>(holder: &Row, mut held: impl Iterator<Item = &'a Row>) -> bool {
-    let property = |name: &str| holder.properties.get(name);
-    match holder.resource_type.as_str() {
+fn has_public_address<'a>(blocker: &Row, mut held: impl Iterator<Item = &'a Row>) -> bool {
+    let property = |name: &str| blocker.properties.get(name);
+    match blocker.resource_type.as_str() {
         "AWS::EC2::NatGateway" => property("ConnectivityType").is_none_or(|kind| kind == "public"),
         "AWS::ElasticLoadBalancing::LoadBalancer" | "AWS::ElasticLoadBalancingV2::LoadBalancer" => {
             property("Scheme").is_none_or(|scheme| scheme == "internet-facing")

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use super::mentions::{Form, Mention};
-use super::offers::{Kind, Target};
+use super::words::{Kind, Target};
 use super::{in_texts, texts};
 use crate::cdkd::identity::{Hash, hash};
 use crate::{Row, StateDoc};
@@ -35,13 +35,13 @@ impl Id {
     pub fn of_row(row: &Row, region: &str) -> BTreeSet<Id> {
         let (target, mut found) = (Target::of(row, region), BTreeSet::new());
         let arns = row.attributes.get("Arn").and_then(Value::as_str).into_iter().chain(row.physical_id.as_deref());
-        let own = arns.filter(|arn| arn.starts_with("arn:") && !target.offers.is_empty());
+        let own = arns.filter(|arn| arn.starts_with("arn:") && !target.words.is_empty());
         own.for_each(|arn| Id::all(&arn.into(), region, &mut found));
-        for offer in &target.offers {
+        for indexed in &target.words {
             let as_bucket =
-                (row.resource_type == "AWS::S3::Bucket").then_some(Form::Arn { service: "s3", resource: &offer.word });
-            let forms = as_bucket.into_iter().chain((offer.kind == Kind::Generated).then_some(Form::Word));
-            found.extend(forms.filter_map(|form| Id::of(&Mention::new(&offer.word, form), region)));
+                (row.resource_type == "AWS::S3::Bucket").then_some(Form::Arn { service: "s3", resource: &indexed.word });
+            let forms = as_bucket.into_iter().chain((indexed.kind == Kind::Generated).then_some(Form::Word));
+            found.extend(forms.filter_map(|form| Id::of(&Mention::new(&indexed.word, form), region)));
         }
         found
     }

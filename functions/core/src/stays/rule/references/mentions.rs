@@ -13,7 +13,7 @@ const DOMAINS: [&str; 4] = [".amazonaws.com", ".amazonaws.com.cn", ".cloudfront.
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Mention<'a> {
-    /// The name or ID, by which the index and [`super::Offers`] look it up.
+    /// The name or ID, by which the index and [`super::IdentifierIndex`] look it up.
     pub(super) word: &'a str,
     pub(super) form: Form<'a>,
     /// `None` if the text does not say: the region of its state is meant then.

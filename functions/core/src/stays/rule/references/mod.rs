@@ -1,25 +1,25 @@
 //! Finds which resources a recorded resource names, for every type and for one stack or two.
 //!
 //! Take a function with the variable `TABLE_NAME=orders`. [`texts`] reads that text from the properties, and says that the
-//! function needs what it names. [`mentions`] finds the word `orders` in it. [`offers`] knows a table of that name, and accepts
+//! function needs what it names. [`mentions`] finds the word `orders` in it. [`words`] knows a table of that name, and accepts
 //! the word because the variable's name says that it is a table. `TEAM=orders` would name nothing. An ARN or a generated ID
 //! counts in any property.
 
 mod id;
 mod mentions;
 mod nouns;
-mod offers;
 mod texts;
+mod words;
 
 use std::cell::LazyCell;
 use std::collections::{BTreeSet, HashMap};
 
 pub use id::Id;
 use mentions::{Form, Mention};
-use offers::{Kind, Place, Target};
 use serde_json::Value;
 pub(crate) use texts::Sense;
 use texts::Text;
+use words::{Kind, Place, Target};
 
 use crate::Row;
 use crate::cdkd::id_case::{folded, searched};
@@ -28,7 +28,7 @@ use crate::cdkd::identity::{Hash, hash};
 /// That a property names a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Reference<'a> {
-    /// The position of the resource among those that the [`Offers`] were made of.
+    /// The position of the resource among those that the [`IdentifierIndex`] were made of.
     pub(crate) target: usize,
     pub(crate) sense: Sense,
     /// The outermost property.
@@ -47,32 +47,32 @@ pub(crate) enum Evidence<'a> {
     Word,
 }
 
-/// Resources, by the words that name them.
+/// An index of resources by their identifiers: their names, their IDs, the ends of their ARNs and their host names.
 #[derive(Debug, Default)]
-pub(crate) struct Offers {
+pub(crate) struct IdentifierIndex {
     targets: Vec<Target>,
-    /// The targets that offer a word, which is in lower case.
+    /// The targets that have a word, which is in lower case.
     by_word: HashMap<String, Vec<usize>>,
     account: Option<String>,
 }
 
-/// A mention in a resource.
-struct Found<'a> {
+/// A mention, with the text of a resource in which it stands.
+struct PlacedMention<'a> {
     mention: Mention<'a>,
     at: Text<'a>,
 }
 
-impl Offers {
-    pub(crate) fn of<'a>(rows: impl Iterator<Item = &'a Row>, region: &str) -> Offers {
-        let mut offers = Offers::default();
-        rows.for_each(|row| _ = offers.add(row, region));
-        offers
+impl IdentifierIndex {
+    pub(crate) fn of<'a>(rows: impl Iterator<Item = &'a Row>, region: &str) -> IdentifierIndex {
+        let mut index = IdentifierIndex::default();
+        rows.for_each(|row| _ = index.add(row, region));
+        index
     }
 
     /// Returns its position.
     pub(crate) fn add(&mut self, row: &Row, region: &str) -> usize {
         let (n, target) = (self.targets.len(), Target::of(row, region));
-        target.offers.iter().for_each(|offer| self.by_word.entry(offer.word.to_ascii_lowercase()).or_default().push(n));
+        target.words.iter().for_each(|indexed| self.by_word.entry(indexed.word.to_ascii_lowercase()).or_default().push(n));
         self.targets.push(target);
         n
     }
@@ -89,7 +89,7 @@ impl Offers {
     }
 
     /// What `row` of a state in `region` names. What fits a resource of `own`, which is that state's, means that one.
-    pub(crate) fn named_by<'a>(&self, row: &'a Row, region: &str, own: Option<&Offers>) -> Vec<Reference<'a>> {
+    pub(crate) fn named_by<'a>(&self, row: &'a Row, region: &str, own: Option<&IdentifierIndex>) -> Vec<Reference<'a>> {
         let texts = texts::of(row);
         let mut found = in_texts(&texts);
         found.extend(zones(row));
@@ -104,10 +104,10 @@ impl Offers {
         references
     }
 
-    fn evidence<'a>(&self, &Found { mention, at }: &Found<'a>, target: usize) -> Evidence<'a> {
-        let mut offers = self.targets[target].offers.iter().filter(|offer| offer.word.eq_ignore_ascii_case(mention.word));
+    fn evidence<'a>(&self, &PlacedMention { mention, at }: &PlacedMention<'a>, target: usize) -> Evidence<'a> {
+        let mut words = self.targets[target].words.iter().filter(|indexed| indexed.word.eq_ignore_ascii_case(mention.word));
         match mention.form {
-            Form::Name { said } if offers.all(|offer| offer.kind == Kind::Chosen) && !at.text.contains("{{resolve:") => {
+            Form::Name { said } if words.all(|indexed| indexed.kind == Kind::Chosen) && !at.text.contains("{{resolve:") => {
                 Evidence::Name { word: mention.word, key: if at.text.contains('"') && !said.is_empty() { said } else { at.key } }
             }
             _ => Evidence::Id,
@@ -133,18 +133,18 @@ impl Offers {
         row: &'a Row,
         region: &str,
         targets: impl Iterator<Item = usize>,
-        own: Option<&Offers>,
+        own: Option<&IdentifierIndex>,
     ) -> Vec<Reference<'a>> {
         let texts = LazyCell::new(|| texts::of(row));
         let targets = targets.filter(|&target| self.targets[target].is_in(region));
         targets.flat_map(|target| self.with_name(&texts, target, own)).collect()
     }
 
-    fn with_name<'a>(&self, texts: &[Text<'a>], target: usize, own: Option<&Offers>) -> Vec<Reference<'a>> {
+    fn with_name<'a>(&self, texts: &[Text<'a>], target: usize, own: Option<&IdentifierIndex>) -> Vec<Reference<'a>> {
         let is_own = |name: &str| own.is_some_and(|own| own.by_word.contains_key(&name.to_ascii_lowercase()));
-        let Target { resource_type, offers, .. } = &self.targets[target];
+        let Target { resource_type, words, .. } = &self.targets[target];
         let mut references = Vec::new();
-        for name in offers.iter().filter(|offer| matches!(offer.kind, Kind::Chosen | Kind::Generated)) {
+        for name in words.iter().filter(|indexed| matches!(indexed.kind, Kind::Chosen | Kind::Generated)) {
             let word = folded(resource_type, &name.word);
             let evidence = if name.kind == Kind::Generated { Evidence::Id } else { Evidence::Word };
             let named = texts.iter().filter(|at| has_name(&searched(resource_type, at.text), &word) && !is_own(&word));
@@ -155,20 +155,20 @@ impl Offers {
 
     /// The hashes of the words that name a resource.
     pub(crate) fn hashes(&self, target: usize) -> impl Iterator<Item = Hash> {
-        self.targets.get(target).into_iter().flat_map(|target| &target.offers).map(|offer| hash_of(&offer.word))
+        self.targets.get(target).into_iter().flat_map(|target| &target.words).map(|indexed| hash_of(&indexed.word))
     }
 
     /// Whether a text that cannot be parsed has an ID of the resource that counts without evidence.
     pub(crate) fn is_in_text(&self, target: usize, text: &str) -> bool {
         let of = &self.targets[target];
         let text = searched(&of.resource_type, text);
-        let word = |offer: &offers::Offer| folded(&of.resource_type, &offer.word);
-        let is_named = |offer: &offers::Offer| match offer.kind {
-            Kind::Generated | Kind::Host => text.contains(&word(offer)),
-            Kind::Chosen => [':', '/'].iter().any(|before| text.contains(&format!("{before}{}\"", word(offer)))),
+        let word = |indexed: &words::IndexedWord| folded(&of.resource_type, &indexed.word);
+        let is_named = |indexed: &words::IndexedWord| match indexed.kind {
+            Kind::Generated | Kind::Host => text.contains(&word(indexed)),
+            Kind::Chosen => [':', '/'].iter().any(|before| text.contains(&format!("{before}{}\"", word(indexed)))),
             Kind::Within(_) | Kind::Domain => false,
         };
-        of.offers.iter().any(is_named)
+        of.words.iter().any(is_named)
     }
 
     /// The hashes of the words by which `row` may name resources of other states, for the index. `self` has those of its own.
@@ -181,12 +181,12 @@ impl Offers {
         self.foreign(row, region, |found| found.at.sense == Sense::Needs)
     }
 
-    fn foreign(&self, row: &Row, region: &str, counts: impl Fn(&Found<'_>) -> bool) -> Vec<Hash> {
+    fn foreign(&self, row: &Row, region: &str, counts: impl Fn(&PlacedMention<'_>) -> bool) -> Vec<Hash> {
         let texts = texts::of(row);
         let mut found = in_texts(&texts);
         found.extend(zones(row));
         found.retain(counts);
-        let may_count = |found: &&Found<'_>| match found.mention.form {
+        let may_count = |found: &&PlacedMention<'_>| match found.mention.form {
             // cdkd names a resource `{Stack}-{LogicalId}`.
             Form::Name { said: "" } if found.at.is_variable() && found.mention.word.contains('-') => true,
             Form::Name { said: "" } => nouns::means_a_type(found.at.key) || found.mention.word.starts_with("alias/"),
@@ -196,20 +196,20 @@ impl Offers {
         foreign.map(|found| hash_of(found.mention.word)).collect()
     }
 
-    fn meant<'a>(&'a self, found: &'a Found<'a>, texts: &'a [Text<'a>], region: &'a str) -> impl Iterator<Item = usize> {
-        let Found { mention, at } = found;
+    fn meant<'a>(&'a self, found: &'a PlacedMention<'a>, texts: &'a [Text<'a>], region: &'a str) -> impl Iterator<Item = usize> {
+        let PlacedMention { mention, at } = found;
         let place = Place { region, account: self.account.as_deref() };
         let targets = self.by_word.get(&mention.word.to_ascii_lowercase()).into_iter().flatten().copied();
         targets.filter(move |&n| {
             let target = &self.targets[n];
-            let mut offers = target.offers.iter().filter(|offer| offer.word.eq_ignore_ascii_case(mention.word));
-            offers.any(|offer| match (&offer.kind, mention.form) {
+            let mut words = target.words.iter().filter(|indexed| indexed.word.eq_ignore_ascii_case(mention.word));
+            words.any(|indexed| match (&indexed.kind, mention.form) {
                 (Kind::Within(parents), Form::Name { said }) => {
                     let is_beside = |parent: &String| texts.iter().any(|other| has_word(other.text, parent));
                     let is_said = [at.key, said].iter().any(|key| nouns::means(key, &target.resource_type));
                     is_said && target.is_in(region) && parents.iter().all(is_beside)
                 }
-                _ => target.fits(offer, mention, at, place),
+                _ => target.fits(indexed, mention, at, place),
             })
         })
     }
@@ -235,22 +235,22 @@ pub(crate) fn names_type(property: &str, resource_type: &str) -> bool {
     nouns::means(property, resource_type)
 }
 
-fn in_texts<'a>(texts: &[Text<'a>]) -> Vec<Found<'a>> {
+fn in_texts<'a>(texts: &[Text<'a>]) -> Vec<PlacedMention<'a>> {
     let (mut all, mut mentions) = (Vec::new(), Vec::new());
     for &at in texts {
         mentions::in_text(at.text, &mut mentions);
-        all.extend(mentions.drain(..).map(|mention| Found { mention, at }));
+        all.extend(mentions.drain(..).map(|mention| PlacedMention { mention, at }));
     }
     all
 }
 
 /// The zone of a DNS record whose properties do not have its ID. The record's own ID can begin with it. Otherwise every zone of
 /// the domain may be meant. A custom resource can add records, too, as for a delegation.
-fn zones(row: &Row) -> Vec<Found<'_>> {
+fn zones(row: &Row) -> Vec<PlacedMention<'_>> {
     let at = Text { property: "HostedZoneId", key: "HostedZoneId", text: "", sense: Sense::Needs };
     let is_record = row.resource_type.starts_with("AWS::Route53::RecordSet");
     if let Some((zone, _)) = row.physical_id.as_deref().filter(|_| is_record).and_then(|id| id.split_once('|')) {
-        return vec![Found { mention: Mention::new(zone, Form::Name { said: "" }), at }];
+        return vec![PlacedMention { mention: Mention::new(zone, Form::Name { said: "" }), at }];
     }
     if !is_record && !ebb_types::is_custom_resource(&row.resource_type) {
         return Vec::new();
@@ -265,7 +265,7 @@ fn zones(row: &Row) -> Vec<Found<'_>> {
         let by_id = id.map(|id| Mention::new(id.trim_start_matches("/hostedzone/"), Form::Name { said: "" }));
         let mention =
             by_id.filter(|_| is_record).or(domain.filter(|_| id.is_none()).map(|name| Mention::new(name, Form::Domain)));
-        found.extend(mention.map(|mention| Found { mention, at }));
+        found.extend(mention.map(|mention| PlacedMention { mention, at }));
     }
     found
 }

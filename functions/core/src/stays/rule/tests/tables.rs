@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::graph::testing::rows;
 use crate::stays::neighbours::How;
-use crate::stays::rule::between::{Answer, Named, Other, Relation, answer};
+use crate::stays::rule::between::{Consequence, NamedResource, Other, Relation, answer};
 use crate::stays::rule::{Cause, Effect, Link, Links, Survivor, walk};
 use crate::{Graph, Layout, Node, Run, StateDoc};
 
@@ -119,43 +119,45 @@ fn a_custom_resource_that_stays_needs_nothing() {
 
 #[test]
 fn between_stacks_the_property_decides() {
-    let (plain, anyone) = (Named::default(), Other::default());
-    let (store, exported) = (Named { is_store: true, ..plain }, Named { is_exported: true, ..plain });
-    let (confirmed, named) =
-        (|of| Named { is_confirmed: true, ..of }, |of| Named { is_retained: true, is_in_retain_resources: true, ..of });
+    let (plain, anyone) = (NamedResource::default(), Other::default());
+    let (store, exported) = (NamedResource { is_store: true, ..plain }, NamedResource { is_exported: true, ..plain });
+    let (confirmed, named) = (
+        |of| NamedResource { is_confirmed: true, ..of },
+        |of| NamedResource { is_retained: true, is_in_retain_resources: true, ..of },
+    );
     let (protected, with) = (Other { is_protected: true, ..anyone }, |relation| Other { relation, ..anyone });
     for (how, named, other, expected) in [
-        (How::Property, exported, anyone, Answer::RefuseExported),
-        (How::Property, Named { is_exported: true, ..store }, anyone, Answer::RefuseExported),
-        (How::Property, confirmed(exported), anyone, Answer::RefuseExported),
-        (How::Property, named(exported), anyone, Answer::Retain),
-        (How::Property, exported, with(Relation::GoesToo), Answer::Delete),
-        (How::Property, exported, with(Relation::GoesLater), Answer::Warn),
-        (How::Property, store, anyone, Answer::Retain),
-        (How::Property, confirmed(store), anyone, Answer::Retain),
-        (How::Property, store, with(Relation::GoesLater), Answer::Retain),
-        (How::Property, store, with(Relation::GoesToo), Answer::Delete),
-        (How::DataKey, store, anyone, Answer::Retain),
-        (How::DataKey, store, with(Relation::GoesToo), Answer::Hold),
-        (How::Contents, store, anyone, Answer::Hold),
-        (How::Contents, store, with(Relation::GoesToo), Answer::Hold),
-        (How::StateKey, store, with(Relation::GoesToo), Answer::Retain),
-        (How::Notifications, plain, anyone, Answer::OwnEntriesOnly),
-        (How::Property, plain, anyone, Answer::Refuse),
-        (How::Contents, plain, anyone, Answer::Refuse),
-        (How::Property, confirmed(plain), protected, Answer::Warn),
-        (How::Property, named(plain), anyone, Answer::Retain),
-        (How::Property, Named { is_retained: true, ..plain }, anyone, Answer::Retain),
-        (How::Property, plain, with(Relation::Inside), Answer::Retain),
-        (How::Policy, store, anyone, Answer::Warn),
-        (How::Policy, exported, protected, Answer::Warn),
-        (How::Policy, store, protected, Answer::Retain),
-        (How::Policy, confirmed(store), protected, Answer::Warn),
-        (How::Watches, store, protected, Answer::Warn),
-        (How::Watches, exported, anyone, Answer::Warn),
+        (How::Property, exported, anyone, Consequence::RefuseExported),
+        (How::Property, NamedResource { is_exported: true, ..store }, anyone, Consequence::RefuseExported),
+        (How::Property, confirmed(exported), anyone, Consequence::RefuseExported),
+        (How::Property, named(exported), anyone, Consequence::Retain),
+        (How::Property, exported, with(Relation::GoesToo), Consequence::Delete),
+        (How::Property, exported, with(Relation::GoesLater), Consequence::Warn),
+        (How::Property, store, anyone, Consequence::Retain),
+        (How::Property, confirmed(store), anyone, Consequence::Retain),
+        (How::Property, store, with(Relation::GoesLater), Consequence::Retain),
+        (How::Property, store, with(Relation::GoesToo), Consequence::Delete),
+        (How::DataKey, store, anyone, Consequence::Retain),
+        (How::DataKey, store, with(Relation::GoesToo), Consequence::Hold),
+        (How::Contents, store, anyone, Consequence::Hold),
+        (How::Contents, store, with(Relation::GoesToo), Consequence::Hold),
+        (How::StateKey, store, with(Relation::GoesToo), Consequence::Retain),
+        (How::Notifications, plain, anyone, Consequence::OwnEntriesOnly),
+        (How::Property, plain, anyone, Consequence::Refuse),
+        (How::Contents, plain, anyone, Consequence::Refuse),
+        (How::Property, confirmed(plain), protected, Consequence::Warn),
+        (How::Property, named(plain), anyone, Consequence::Retain),
+        (How::Property, NamedResource { is_retained: true, ..plain }, anyone, Consequence::Retain),
+        (How::Property, plain, with(Relation::Inside), Consequence::Retain),
+        (How::Policy, store, anyone, Consequence::Warn),
+        (How::Policy, exported, protected, Consequence::Warn),
+        (How::Policy, store, protected, Consequence::Retain),
+        (How::Policy, confirmed(store), protected, Consequence::Warn),
+        (How::Watches, store, protected, Consequence::Warn),
+        (How::Watches, exported, anyone, Consequence::Warn),
     ] {
         assert_eq!(answer(how, named, other, &Run::default()), expected, "{how:?} {named:?} {other:?}");
     }
     let dry_run = Run { dry_run: true, ..Run::default() };
-    assert_eq!(answer(How::Contents, store, with(Relation::GoesToo), &dry_run), Answer::Delete);
+    assert_eq!(answer(How::Contents, store, with(Relation::GoesToo), &dry_run), Consequence::Delete);
 }

@@ -29,7 +29,7 @@ const IN_ARNS: [(&str, &str); 7] = [
 
 /// A word that names a resource.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Offer {
+pub(super) struct IndexedWord {
     pub(super) word: String,
     pub(super) kind: Kind,
 }
@@ -57,7 +57,7 @@ pub(super) struct Target {
     /// Empty if it belongs to no region.
     pub(super) regions: Vec<String>,
     account: Option<String>,
-    pub(super) offers: Vec<Offer>,
+    pub(super) words: Vec<IndexedWord>,
 }
 
 impl Target {
@@ -65,7 +65,7 @@ impl Target {
         let resource_type = row.resource_type.clone();
         let service = resource_type.split("::").nth(1).unwrap_or_default().to_ascii_lowercase();
         let regions = Vec::from_iter((!ebb_types::is_global(&resource_type)).then(|| region.to_owned()));
-        let mut target = Target { resource_type, service, arns: Vec::new(), regions, account: None, offers: Vec::new() };
+        let mut target = Target { resource_type, service, arns: Vec::new(), regions, account: None, words: Vec::new() };
         if let Some(id) = own_id(row) {
             target.add_id(row, id);
             target.add_attributes(row);
@@ -73,7 +73,7 @@ impl Target {
             let replicas = row.properties.get("Replicas").into_iter().flat_map(json::items);
             target.regions.extend(replicas.filter_map(|replica| Some(replica["Region"].as_str()?.to_owned())));
             let domain = row.properties.get("Name").and_then(Value::as_str).filter(|_| row.resource_type == ZONE);
-            domain.into_iter().for_each(|domain| target.offer(domain.trim_end_matches('.'), Kind::Domain));
+            domain.into_iter().for_each(|domain| target.add_word(domain.trim_end_matches('.'), Kind::Domain));
         }
         target
     }
@@ -98,11 +98,11 @@ impl Target {
             } else if parents.is_empty() || is_unique(row, part) {
                 self.name(row, part.trim_start_matches("/hostedzone/"));
             } else {
-                self.offer(part, Kind::Within(parents.iter().map(|parent| (*parent).to_owned()).collect()));
+                self.add_word(part, Kind::Within(parents.iter().map(|parent| (*parent).to_owned()).collect()));
             }
         }
         if id.contains('|') {
-            self.offer(id, Kind::Chosen);
+            self.add_word(id, Kind::Chosen);
         }
     }
 
@@ -115,9 +115,9 @@ impl Target {
             match (Arn::parse(value), host) {
                 _ if is_masked(value) || row.properties.values().any(|property| property == value) => {}
                 (Some(arn), _) if is_own || value.ends_with(id) => self.add_arn(row, &arn),
-                (None, Some(host)) => self.offer(host, Kind::Host),
+                (None, Some(host)) => self.add_word(host, Kind::Host),
                 (None, None) if is_own && (name.ends_with("Id") || name.ends_with("Group")) && is_unique(row, value) => {
-                    self.offer(value, Kind::Generated);
+                    self.add_word(value, Kind::Generated);
                 }
                 _ => {}
             }
@@ -139,25 +139,25 @@ impl Target {
         }
         // The version of a function, or a service in its cluster.
         if let Some((parent, own)) = word.rsplit_once([':', '/']).filter(|_| ["ecs", "lambda"].contains(&service)) {
-            self.offer(own, if is_unique(row, own) { Kind::Generated } else { Kind::Within(vec![parent.to_owned()]) });
+            self.add_word(own, if is_unique(row, own) { Kind::Generated } else { Kind::Within(vec![parent.to_owned()]) });
         }
     }
 
     fn name(&mut self, row: &Row, word: &str) {
-        self.offer(word, if is_unique(row, word) { Kind::Generated } else { Kind::Chosen });
+        self.add_word(word, if is_unique(row, word) { Kind::Generated } else { Kind::Chosen });
     }
 
-    fn offer(&mut self, word: &str, kind: Kind) {
-        let offer = Offer { word: word.trim_start_matches('/').to_owned(), kind };
-        if !offer.word.is_empty() && !self.offers.contains(&offer) {
-            self.offers.push(offer);
+    fn add_word(&mut self, word: &str, kind: Kind) {
+        let indexed = IndexedWord { word: word.trim_start_matches('/').to_owned(), kind };
+        if !indexed.word.is_empty() && !self.words.contains(&indexed) {
+            self.words.push(indexed);
         }
     }
 
-    /// Whether a mention with the word of `offer` means this resource. `at` is the text that has it.
-    pub(super) fn fits(&self, offer: &Offer, mention: &Mention<'_>, at: &Text<'_>, place: Place<'_>) -> bool {
-        let is_generated = offer.kind == Kind::Generated;
-        let has_form = match (mention.form, &offer.kind) {
+    /// Whether a mention with the word of `indexed` means this resource. `at` is the text that has it.
+    pub(super) fn fits(&self, indexed: &IndexedWord, mention: &Mention<'_>, at: &Text<'_>, place: Place<'_>) -> bool {
+        let is_generated = indexed.kind == Kind::Generated;
+        let has_form = match (mention.form, &indexed.kind) {
             (Form::Host, Kind::Host) | (Form::Domain, Kind::Domain) => return true,
             (Form::Host | Form::Domain, _) | (_, Kind::Host | Kind::Domain | Kind::Within(_)) => false,
             (Form::Arn { service, .. }, _) if self.arns.iter().all(|own| own.0 != service) => is_generated || self.is_of(service),
@@ -171,9 +171,9 @@ impl Target {
         let account = self.account.as_deref().or(place.account);
         // The ID of a user pool has its region in it.
         let region =
-            mention.region.or(offer.word.split_once('_').map(|(region, _)| region).filter(|region| crate::is_region(region)));
+            mention.region.or(indexed.word.split_once('_').map(|(region, _)| region).filter(|region| crate::is_region(region)));
         has_form
-            && is_same_id(&self.resource_type, &offer.word, mention.word)
+            && is_same_id(&self.resource_type, &indexed.word, mention.word)
             && self.is_in(region.unwrap_or(place.region))
             && account.zip(mention.account).is_none_or(|(own, named)| own == named)
     }
