@@ -3,6 +3,7 @@
 import asyncio
 
 import pytest
+
 from emulator.ministack_races import repeating_reads
 
 
