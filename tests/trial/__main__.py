@@ -1,7 +1,7 @@
 """Tries a release on the emulator: `python tests/trial FOLDER [OLDER]`. `make release` ends with it.
 
 In a copy of the folder, without cargo and checkout, it runs the commands of the README, the guide and the recipes, and asks AWS what they
-did. With the folder of an older release, that one is installed first, and makes a schedule and leftovers. The README then upgrades it.
+did. With the folder of an older release, that one is installed first, and makes a schedule and leftovers. The installer then upgrades it.
 """
 
 from __future__ import annotations
@@ -35,8 +35,9 @@ def main(release: Path, older: Path | None = None) -> None:
     with tempfile.TemporaryDirectory() as empty, aws_cli() as tools, Emulator(wait_scale=0.05) as emulator:
         folder = Path(shutil.copytree(release, Path(empty) / release.name))
         reader = Reader(emulator, Path(empty), tools)
-        # The first commands of the README are for a clone.
-        install, *readme = commands_in((folder / "README.md").read_text().partition("\n## Install\n")[2])
+        # The README installs from a clone. The folder has its own commands for that.
+        install, link = commands_in((folder / "docs/installation.md").read_text().split("\n## From a built version\n")[1].split("\n## ")[0])
+        readme = [command for command in commands_in((folder / "README.md").read_text()) if not command.startswith(("make ", "cargo "))]
         *guide, remove = commands_in((folder / "docs/guide.md").read_text())
         recipes = commands_in((folder / "docs/recipes.md").read_text())
 
@@ -47,7 +48,7 @@ def main(release: Path, older: Path | None = None) -> None:
         if after_upgrade:
             after_upgrade(folder)
         story = Story(reader, folder)
-        story.follow([*readme, *guide, *recipes])
+        story.follow([link, *readme, *guide, *recipes])
         story.end()
 
         shop = seed.mixed_stack(emulator, RESOURCES, "Shop")
