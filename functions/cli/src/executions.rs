@@ -1,5 +1,7 @@
 //! Starts, finds, waits for and stops the executions of the app.
 
+use std::ops::Range;
+
 use aws_sdk_sfn::types::ExecutionStatus;
 use aws_smithy_types::DateTime;
 use ebb_core::base::text;
@@ -14,10 +16,12 @@ use crate::ended::Ended;
 use crate::error::{Error, Result};
 use crate::screen::GoesOn;
 
-/// How long Step Functions may fail, or not know a new execution, before the command gives up.
+/// How long Step Functions may fail, throttle a list, or not know a new execution, before the command gives up.
 const PATIENCE: Millis = 60_000;
 /// The most executions that one call of ListExecutions returns.
 const LONGEST_PAGE: i32 = 1000;
+/// The pause after a throttled list is random, so that the command does not always ask just after a caller that polls.
+const THROTTLE_PAUSE: Range<Millis> = 200..800;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Execution {
@@ -150,10 +154,25 @@ pub(crate) async fn describe(app: &App, arn: &str) -> Result<Option<Execution>> 
 }
 
 /// The first page of a machine's executions, or that of a token.
-pub(crate) async fn page(app: &App, machine: Machine, status: Option<ExecutionStatus>, token: Option<String>) -> Result<Page> {
+///
+/// The whole account shares the small quota of ListExecutions, and it refills within seconds. So this function repeats a throttled
+/// call, and calls `on_throttle` before it does.
+pub(crate) async fn page(
+    app: &App,
+    machine: Machine,
+    status: Option<ExecutionStatus>,
+    token: Option<String>,
+    on_throttle: &dyn Fn(),
+) -> Result<Page> {
     let call = app.sfn.list_executions().state_machine_arn(app.machine(machine)).max_results(LONGEST_PAGE);
-    let answer = call.set_status_filter(status).set_next_token(token).send().await;
-    let answer = answer.map_err(|error| app.failed("states:ListExecutions", &error))?;
+    let (call, began) = (call.set_status_filter(status).set_next_token(token), clock::now());
+    let answer = loop {
+        match call.clone().send().await.map_err(|error| app.failed("states:ListExecutions", &error)) {
+            Err(error) if error.is("ThrottlingException") && clock::since(began) < PATIENCE => on_throttle(),
+            answer => break answer?,
+        }
+        clock::sleep(fastrand::u64(THROTTLE_PAUSE)).await;
+    };
     let executions = answer.executions().iter().map(|item| Listed {
         arn: item.execution_arn().to_owned(),
         name: item.name().to_owned(),

@@ -1,5 +1,7 @@
 //! Finds the execution that a person means. It asks Step Functions alone, because `ebb stop` must work while no function can start.
 
+use std::cell::Cell;
+
 use aws_sdk_sfn::types::ExecutionStatus;
 use ebb_core::base::execution::is_run_id;
 use ebb_core::base::page::sentence;
@@ -21,12 +23,30 @@ pub(crate) const MACHINES: [Machine; 2] = [Machine::Teardown, Machine::Sweep];
 /// So many executions are read at the same time.
 const BATCH: usize = 8;
 
+/// What a person can do if the list of executions is not available.
+const WITHOUT_LIST: &str = "The name or the ARN of the execution works without that list";
+
 /// The one running execution that `name` means, or else the execution with this ID. If it can mean several, prints them.
 pub(crate) async fn find(name: Option<&str>, verb: &str, app: &App, screen: &Screen) -> Result<Option<Execution>> {
-    if let Some(id) = name.filter(|name| name.starts_with("arn:") || is_run_id(name)) {
-        return by_id(id, app).await;
+    let has_said_so = Cell::new(false);
+    let on_throttle = || {
+        if !has_said_so.replace(true) {
+            screen.warn(format!("Step Functions throttles ListExecutions, so ebb tries again for a minute. {WITHOUT_LIST}"));
+        }
+    };
+    // The name of an execution comes first, because it needs no list.
+    let named = match name {
+        Some(arn) if arn.starts_with("arn:") => return by_arn(arn, app).await,
+        Some(name) => by_name(name, app).await?,
+        None => None,
+    };
+    if named.as_ref().is_some_and(|execution| execution.end.is_none()) {
+        return Ok(named);
     }
-    let mut search = Search::new(name, &MACHINES, Some(ExecutionStatus::Running), app);
+    if let Some(id) = name.filter(|name| is_run_id(name)) {
+        return Ok(by_run_id(id, app, &on_throttle).await?.or(named));
+    }
+    let mut search = Search::new(name, Pages::new(&MACHINES, Some(ExecutionStatus::Running), app, &on_throttle));
     let mut running = Vec::new();
     while let Some(found) = search.next().await? {
         running.extend(found.into_iter().filter(|execution| execution.end.is_none()));
@@ -40,41 +60,56 @@ pub(crate) async fn find(name: Option<&str>, verb: &str, app: &App, screen: &Scr
         }
         return Err(Error::invalid(format!("{} executions fit: choose one of them", running.len())));
     }
-    match (running.pop(), name) {
-        (None, Some(name)) => by_id(name, app).await,
-        (found, _) => Ok(found),
-    }
+    Ok(running.pop().or(named))
 }
 
-/// The execution with this ARN or name, or that of the run with this ID. Dry runs count. An execution that is named like its stack
-/// or sweep does not: the name then means their latest run.
+/// The execution with this ARN or name, or that of the run with this ID. Dry runs count.
 pub(crate) async fn by_id(id: &str, app: &App) -> Result<Option<Execution>> {
     if id.starts_with("arn:") {
-        let name = ExecutionArn::parse(id).map_or("", |arn| arn.name);
-        if !MACHINES.iter().any(|machine| executions::arn(app, *machine, name) == id) {
-            return Err(Error::invalid(format!("{id} is no teardown or sweep of this Ebb: check --region and --app-name")));
-        }
-        return executions::describe(app, id).await;
+        return by_arn(id, app).await;
     }
-    if is_run_id(id) {
-        let mut pages = Pages::new(&MACHINES, None, app);
-        while let Some(listed) = pages.next().await? {
-            if let Some(found) = listed.iter().find(|listed| run_id(&listed.arn, listed.started_at) == id) {
-                return executions::describe(app, &found.arn).await;
-            }
+    if is_run_id(id)
+        && let Some(execution) = by_run_id(id, app, &wait_silently).await?
+    {
+        return Ok(Some(execution));
+    }
+    by_name(id, app).await
+}
+
+async fn by_arn(arn: &str, app: &App) -> Result<Option<Execution>> {
+    let name = ExecutionArn::parse(arn).map_or("", |arn| arn.name);
+    if !MACHINES.iter().any(|machine| executions::arn(app, *machine, name) == arn) {
+        return Err(Error::invalid(format!("{arn} is no teardown or sweep of this Ebb: check --region and --app-name")));
+    }
+    executions::describe(app, arn).await
+}
+
+/// The ID of a run has only a hash of its execution's ARN, so this needs the list.
+async fn by_run_id(id: &str, app: &App, on_throttle: &dyn Fn()) -> Result<Option<Execution>> {
+    let mut pages = Pages::new(&MACHINES, None, app, on_throttle);
+    while let Some(listed) = pages.next().await? {
+        if let Some(found) = listed.iter().find(|listed| run_id(&listed.arn, listed.started_at) == id) {
+            return executions::describe(app, &found.arn).await;
         }
     }
-    if !is_execution_name(id) {
+    Ok(None)
+}
+
+/// An execution that is named like its stack or sweep does not count: the name then means their latest run.
+async fn by_name(name: &str, app: &App) -> Result<Option<Execution>> {
+    if !is_execution_name(name) {
         return Ok(None);
     }
     for machine in MACHINES {
-        let found = executions::describe(app, &executions::arn(app, machine, id)).await?;
-        if let Some(execution) = found.filter(|execution| execution.subject() != id) {
+        let found = executions::describe(app, &executions::arn(app, machine, name)).await?;
+        if let Some(execution) = found.filter(|execution| execution.subject() != name) {
             return Ok(Some(execution));
         }
     }
     Ok(None)
 }
+
+fn wait_silently() {}
 
 /// <https://docs.aws.amazon.com/step-functions/latest/apireference/API_StartExecution.html>
 fn is_execution_name(name: &str) -> bool {
@@ -85,7 +120,7 @@ fn is_execution_name(name: &str) -> bool {
 /// The latest real run of the stack or sweep of this name, however many dry runs have followed it.
 pub(crate) async fn latest(name: &str, machines: &[Machine], app: &App, screen: &Screen) -> Result<Option<Execution>> {
     let _busy = screen.busy(text::display(&format!("Looking for the latest run of {name}")));
-    let (mut search, mut turned_away) = (Search::new(Some(name), machines, None, app), None);
+    let (mut search, mut turned_away) = (Search::new(Some(name), Pages::new(machines, None, app, &wait_silently)), None);
     while let Some(found) = search.next().await? {
         for execution in found {
             if !has_met_teardown(&execution, app) {
@@ -117,17 +152,21 @@ struct Pages<'a> {
     status: Option<ExecutionStatus>,
     /// The machines that have another page, with its token.
     open: Vec<(Machine, Option<String>)>,
+    on_throttle: &'a dyn Fn(),
 }
 
 impl<'a> Pages<'a> {
-    fn new(machines: &[Machine], status: Option<ExecutionStatus>, app: &'a App) -> Self {
-        Pages { app, status, open: machines.iter().map(|machine| (*machine, None)).collect() }
+    fn new(machines: &[Machine], status: Option<ExecutionStatus>, app: &'a App, on_throttle: &'a dyn Fn()) -> Self {
+        Pages { app, status, open: machines.iter().map(|machine| (*machine, None)).collect(), on_throttle }
     }
 
     async fn next(&mut self) -> Result<Option<Vec<Listed>>> {
         let open = std::mem::take(&mut self.open);
-        let calls = open.iter().map(|(machine, token)| executions::page(self.app, *machine, self.status.clone(), token.clone()));
-        let (pages, mut listed) = (try_join_all(calls).await?, Vec::new());
+        let calls = open
+            .iter()
+            .map(|(machine, token)| executions::page(self.app, *machine, self.status.clone(), token.clone(), self.on_throttle));
+        let with_advice = |error: Error| Error { message: format!("{error}. {WITHOUT_LIST}"), ..error };
+        let (pages, mut listed) = (try_join_all(calls).await.map_err(with_advice)?, Vec::new());
         for ((machine, _), page) in open.iter().zip(pages) {
             self.open.extend(page.next.map(|token| (*machine, Some(token))));
             listed.extend(page.executions);
@@ -146,8 +185,8 @@ struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    fn new(name: Option<&'a str>, machines: &[Machine], status: Option<ExecutionStatus>, app: &'a App) -> Self {
-        Search { name, pages: Pages::new(machines, status, app), waiting: Vec::new(), pace: Pace::new() }
+    fn new(name: Option<&'a str>, pages: Pages<'a>) -> Self {
+        Search { name, pages, waiting: Vec::new(), pace: Pace::new() }
     }
 
     /// Those among the next executions. `None` after the last one.

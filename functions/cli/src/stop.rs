@@ -1,4 +1,4 @@
-//! `ebb stop`. It calls no function of the app: a sweep that runs away can use all the functions that the account may run at once.
+//! `ebb stop`. It calls no function of the installation: a sweep that runs away can use all the functions that the account may run at once.
 
 use ebb_core::RunResult;
 use ebb_core::base::page::sentence;
@@ -18,12 +18,13 @@ pub(crate) struct Args {
 
 pub(crate) async fn stop(Args { name }: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let app = &App::without_functions(global).await?;
-    let found = find(Some(name), "stop", app, screen).await?.filter(|execution| execution.end.is_none());
+    let found = find(Some(name), "stop", app, screen).await.map_err(with_other_way)?;
+    let found = found.filter(|execution| execution.end.is_none());
     let not_running = || {
-        Error::of(RunResult::StackNotFound, format!("nothing was stopped: no teardown or sweep of the name {name} is running"))
+        Error::of(RunResult::StackNotFound, format!("nothing was stopped: no teardown or sweep with the name {name} is running"))
     };
     let execution = found.ok_or_else(not_running)?;
-    execution.stop(app).await?;
+    execution.stop(app).await.map_err(with_other_way)?;
     let follows = match execution.machine {
         Machine::Sweep => "It starts no more teardowns, and AWS tries to stop those that are running",
         Machine::Teardown => {
@@ -34,4 +35,12 @@ pub(crate) async fn stop(Args { name }: &Args, global: &Global, screen: &Screen)
     screen.text("", sentence(&message));
     screen.json(&json!({"result": "Stopped", "exitCode": 0, "message": message, "execution": execution.arn}));
     Ok(0)
+}
+
+/// A person who stops a run may be in a hurry. So an error of AWS names the way that needs no call to Step Functions.
+fn with_other_way(error: Error) -> Error {
+    if error.code.is_none() {
+        return error;
+    }
+    Error { message: format!("{error}. `infra/configure Paused=true` pauses all teardowns instead"), ..error }
 }
