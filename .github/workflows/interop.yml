@@ -24,6 +24,7 @@ jobs:
         with:
           path: ~/.cache/ebb
           key: ebb-${{ hashFiles('Cargo.lock', '**/requirements.txt') }}
+      # cdkd needs Node 22.12 or newer.
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 24

@@ -13,7 +13,7 @@ from emulator.cloudcontrol_types import KINDS
 from interop.account import Account
 
 BUCKET, KEY, LOG_GROUP, PARAMETER = "AWS::S3::Bucket", "AWS::KMS::Key", "AWS::Logs::LogGroup", "AWS::SSM::Parameter"
-REPOSITORY = "AWS::ECR::Repository"
+REPOSITORY, ROLE, STATE_MACHINE = "AWS::ECR::Repository", "AWS::IAM::Role", "AWS::StepFunctions::StateMachine"
 _NAME = "(Tags[?Key=='Name'].Value)[0]"
 Delete = Callable[[Any, str], Any]
 
@@ -65,6 +65,12 @@ def _role(iam: Any, name: str) -> None:
     iam.delete_role(RoleName=name)
 
 
+def _machine(states: Any, name: str) -> None:
+    for machine in states.get_paginator("list_state_machines").paginate().search("stateMachines[]"):
+        if machine["name"] == name:
+            states.delete_state_machine(stateMachineArn=machine["stateMachineArn"])
+
+
 def _rule(events: Any, name: str) -> None:
     if targets := [target["Id"] for target in events.list_targets_by_rule(Rule=name)["Targets"]]:
         events.remove_targets(Rule=name, Ids=targets)
@@ -90,7 +96,7 @@ def _known(kind: str, operation: str, path: str) -> dict[str, _Kind]:
 # the rule with which Step Functions waits for nested executions.
 _KINDS: dict[str, _Kind] = {
     "AWS::CloudFormation::Stack": _Kind("cloudformation", "list_stacks", "StackSummaries[?StackStatus!='DELETE_COMPLETE'].StackName", None),
-    "AWS::StepFunctions::StateMachine": _Kind("stepfunctions", "list_state_machines", "stateMachines[].name", None),
+    STATE_MACHINE: _Kind("stepfunctions", "list_state_machines", "stateMachines[].name", _machine),
     "AWS::IAM::ManagedPolicy": _Kind("iam", "list_policies", "Policies[].Arn", None),
     "AWS::CloudWatch::Dashboard": _Kind("cloudwatch", "list_dashboards", "DashboardEntries[].DashboardName", None),
     "AWS::Events::EventBus": _Kind("events", "list_event_buses", "EventBuses[].Name", None),
@@ -125,7 +131,7 @@ _KINDS: dict[str, _Kind] = {
     **_known("AWS::EC2::SecurityGroup", "describe_security_groups", "SecurityGroups[?GroupName!='default'].[GroupId, VpcId]"),
     "AWS::EC2::InternetGateway": _Kind("ec2", "describe_internet_gateways", f"InternetGateways[].[InternetGatewayId, {_NAME}]", _gateway),
     **_known("AWS::EC2::VPC", "describe_vpcs", f"Vpcs[].[VpcId, {_NAME}]"),
-    "AWS::IAM::Role": _Kind("iam", "list_roles", "Roles[?!starts_with(Path, '/aws-service-role/')].RoleName", _role),
+    ROLE: _Kind("iam", "list_roles", "Roles[?!starts_with(Path, '/aws-service-role/')].RoleName", _role),
 }
 _FILTERS: dict[str, dict[str, Any]] = {"list_policies": {"Scope": "Local"}, "describe_db_snapshots": {"SnapshotType": "manual"}}
 

@@ -11,7 +11,7 @@ from emulator.cloudcontrol import is_absent
 from interop.account import Account
 from interop.cdkd import Cdkd, FailedError
 
-from . import census, installation
+from . import bootstrap_key, census, installation
 from .census import Resource
 from .ledger import Ledger, path_of, storage_of_cdkd
 from .say import say
@@ -31,12 +31,13 @@ class Cleanup:
 
     def run(self) -> list[Resource] | None:
         """Prints and returns what is left; `None` if that is unknown."""
-        say("Cleaning up. This goes on after Ctrl-C.")
+        say("Cleaning up. This continues after Ctrl-C.")
         parts: list[Callable[[], object]] = [self._stop_ebb, self._destroy_stacks, self._delete_marked, self._remove_ebb, self._remove_storage]
         succeeded = [self._attempt(part) for part in parts]
         try:
             left = self.account.settled(lambda: self.ledger.new(self.account), lambda new: not new)
-            is_done = all(succeeded[-2:]) and not any(one.has(self.ledger.mark) or one in storage_of_cdkd(self.account) for one in left)
+            of_cdkd = storage_of_cdkd(self.account) + bootstrap_key.made_by_run(self.account, self.ledger)
+            is_done = all(succeeded[-2:]) and not any(one.has(self.ledger.mark) or one in of_cdkd for one in left)
         except Exception as error:
             say(f"It is unknown what is left: {error}")
             left, is_done = None, False
@@ -47,7 +48,7 @@ class Cleanup:
         if is_done:
             path_of(self.account.id).unlink()
         else:
-            say(f"The clean-up is not finished, and what is left can cost money. To go on with it: make conformance ACCOUNT={self.account.id}")
+            say(f"The clean-up is not finished, and what is left can cost money. To continue it: make conformance ACCOUNT={self.account.id}")
         return left
 
     @staticmethod
@@ -55,7 +56,7 @@ class Cleanup:
         try:
             part()
         except Exception as error:
-            say(f"A part of the clean-up has failed, and the others go on: {error}")
+            say(f"A part of the clean-up has failed, and the others continue: {error}")
             return False
         return True
 
@@ -66,7 +67,7 @@ class Cleanup:
 
         stack = self.account.settled(lambda: installation.find_stack(self.account, name), is_at_rest, installation.PATIENCE)
         if stack and stack["StackId"] not in self.ledger.stacks:
-            raise FailedError(f"it is unknown whether this run has made the stack {name}. If it may go, remove it: make undeploy")
+            raise FailedError(f"it is unknown whether this run has made the stack {name}. If you do not need it, remove it: make undeploy")
         return bool(stack)
 
     def _stop_ebb(self) -> None:
@@ -131,11 +132,14 @@ class Cleanup:
 
     def _remove_storage(self) -> None:
         if foreign := [key for key in self._states() if not self._is_own(key)]:
-            raise FailedError(f"cdkd's buckets stay, because someone has deployed a stack during the run: {', '.join(foreign[:10])}")
+            raise FailedError(f"cdkd's buckets and key stay, because someone has deployed a stack during the run: {', '.join(foreign[:10])}")
         if self.ledger.marked(self.account):
-            raise FailedError("cdkd's buckets stay, because their states can record what is left")
+            raise FailedError("cdkd's buckets and key stay, because the states can record what is left")
         new, s3 = self.ledger.new(self.account), self.account.client("s3")
         self._delete([one for one in storage_of_cdkd(self.account) if one in new])
+        if keys := bootstrap_key.made_by_run(self.account, self.ledger):
+            bootstrap_key.delete_alias(self.account, keys)
+            self._delete(keys)
         for bucket, before in self.ledger.versions_before.items():
             known = {(one["Key"], one["VersionId"]) for one in before}
             added = [one for one in census.versions(s3, bucket) if (one["Key"], one["VersionId"]) not in known]

@@ -60,6 +60,7 @@ def collect(steps: Steps, began: datetime, reports: list[dict[str, Any]], left: 
                     for one in steps.results],
         "teardowns": [_teardown(report, mark, names) for report in reports],
         "durations": durations(reports),
+        "answers": steps.probes.answers,
         "left": None if left is None else sorted(resource.type for resource in left),
         "cloudTrail": {"complete": is_complete, "calls": len(events)},
         "errors": trail.errors(events, resources, names),

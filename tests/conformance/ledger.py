@@ -18,7 +18,7 @@ def path_of(account: str) -> Path:
 
 
 def storage_of_cdkd(account: Account) -> list[Resource]:
-    """What `cdkd bootstrap` makes unless it exists. The state bucket comes last."""
+    """What `cdkd bootstrap` makes unless it exists, except its KMS key (see bootstrap_key.py). The state bucket comes last."""
     place = f"{account.id}-{account.region}"
     return [Resource(census.REPOSITORY, f"cdkd-container-assets-{place}"), Resource(census.BUCKET, f"cdkd-assets-{place}"),
             Resource(census.BUCKET, account.state_bucket)]
@@ -34,6 +34,8 @@ class Ledger:
     versions_before: dict[str, list[dict[str, str]]]
     # The IDs of the CloudFormation stacks that the run has made.
     stacks: list[str] = field(default_factory=list)
+    # The IDs of the KMS keys that `cdkd bootstrap` has made. `None` until that command has succeeded.
+    bootstrap_keys: list[str] | None = None
 
     @staticmethod
     def begin(account: Account, mark: str) -> Ledger:

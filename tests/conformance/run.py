@@ -17,7 +17,7 @@ from interop.account import Account
 from interop.cdkd import Cdkd
 from interop.deployment import synthesize
 
-from . import evidence, guard
+from . import bootstrap_key, evidence, guard
 from .cleanup import Cleanup
 from .guard import RefusedError
 from .installation import EBB
@@ -30,6 +30,8 @@ _SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 _CREATES = """This creates in account {account}, region {region}, and deletes again:
   - Ebb, with roles that may delete almost every resource of the account, and a bucket for its code
   - cdkd's state bucket, asset bucket and image repository, unless they exist
+  - cdkd's KMS key {alias}, unless it exists
+  - three buckets, two state machines and a role, to record how AWS answers calls that fail
   - small stacks with queues, a topic, a table, buckets, functions, roles, log groups, parameters, an alarm, a rule and a KMS key
 """
 _QUICK = "It takes about an hour, and costs about 0.20 USD."
@@ -48,7 +50,7 @@ def run(variables: Mapping[str, str]) -> int:
         if ledger := Ledger.unfinished(account):
             return _finish(account, ledger, variables, folder)
         warnings = guard.check_credentials(variables, hours=5 if slow else 2) + guard.check_unused(account)
-        say(_CREATES.format(account=account.id, region=account.region) + (_SLOW if slow else _QUICK))
+        say(_CREATES.format(account=account.id, region=account.region, alias=bootstrap_key.ALIAS) + (_SLOW if slow else _QUICK))
         for warning in warnings:
             say(f"Warning: {warning}")
         guard.ask(account, variables.get("CONFIRM", ""))
@@ -92,7 +94,8 @@ def _try(steps: Steps, commit: str | None) -> int:
 def _finish(account: Account, ledger: Ledger, variables: Mapping[str, str], folder: Path) -> int:
     if ledger.region != account.region:
         raise RefusedError(f"An earlier run in {ledger.region} has not finished its clean-up. Run this again with AWS_REGION={ledger.region}.")
-    say(f"An earlier run has not finished its clean-up ({path_of(account.id)}). This deletes only what it has made: {ledger.mark}*, and its Ebb.")
+    say(f"An earlier run has not finished its clean-up ({path_of(account.id)}). This deletes only what that run has created:\n"
+        f"{ledger.mark}*, its Ebb, and cdkd's buckets, repository and KMS key {bootstrap_key.ALIAS} if they did not exist before.")
     guard.ask(account, variables.get("CONFIRM", ""))
     cdkd = Cdkd.find(variables.get("CDKD", ""), folder)
     _on_signals(_go_on)

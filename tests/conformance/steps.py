@@ -15,9 +15,10 @@ from interop.account import Account
 from interop.cdkd import Cdkd
 from interop.deployment import APPS, LOG_GROUP, Deployment, Expected, names, require, require_deleted, types
 
-from . import installation
+from . import bootstrap_key, installation
 from .installation import PATIENCE
 from .ledger import Ledger
+from .probes import Probes
 from .say import say
 
 _SLOW = ("database", "vpc-function")
@@ -57,13 +58,20 @@ class Steps:
     results: list[Result] = field(default_factory=list)
     # The names of Ebb's roles.
     roles: list[str] = field(default_factory=list)
+    probes: Probes = field(init=False)
     _deployed: dict[str, Deployment] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        self.probes = Probes(self.account, self.ledger.mark)
 
     def run(self) -> None:
         """A step that fails does not end the run, because the others still give evidence. Only the installation does."""
         steps: dict[str, Callable[[], None]] = {
             "install Ebb": self._install,
             "ebb doctor --teardown": self._doctor,
+            "record a failed delete of Cloud Control": self.probes.failed_delete,
+            "record conditional deletes of S3": self.probes.conditional_delete,
+            "record a failed child execution": self.probes.failed_child,
             "add a schedule": self._add_schedule,
             "stop a run": self._stop,
             "the schedule fires": self._await_schedule,
@@ -101,6 +109,7 @@ class Steps:
 
     def _install(self) -> None:
         self.cdkd(self.account.variables, "bootstrap", "--yes")
+        bootstrap_key.record(self.account, self.ledger)
         say("          infra/deploy builds the functions, which takes about a quarter of an hour the first time")
         try:
             installation.infra(self.account, "deploy")

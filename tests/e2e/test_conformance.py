@@ -14,12 +14,14 @@ import boto3
 import pytest
 
 from app import ACCOUNT, REGION, ROOT, STATE_BUCKET
-from conformance import census, guard, ledger, trail
+from conformance import bootstrap_key, census, evidence, guard, ledger, trail
 from conformance.cleanup import Cleanup
 from conformance.ledger import Ledger
+from conformance.probes import Probes
+from conformance.steps import Steps
 from emulator import Emulator, seed
 from interop.account import Account
-from interop.cdkd import Cdkd, environment
+from interop.cdkd import Cdkd, FailedError, environment
 
 MARK = "Ebbtest12345678"
 ASKED = "Type the account's ID to go on"
@@ -73,6 +75,7 @@ def test_credentials_that_end_before_the_run_are_refused() -> None:
 def test_it_says_what_it_creates_and_goes_on_only_with_the_id_of_the_account(emulator: Emulator, program: Program) -> None:
     code, said = program("yes\n", SLOW="1")
     assert code == 1 and all(text in said for text in ("MySQL database", "about 1 USD", ASKED, f"add CONFIRM={ACCOUNT}")), said
+    assert "KMS key alias/cdkd-noecho-mac" in said.partition(ASKED)[0]
     code, said = program(CONFIRM=ACCOUNT, AWS_SESSION_TOKEN="test", AWS_CREDENTIAL_EXPIRATION="2999-01-01T00:00:00Z")
     assert code == 1 and "MySQL" not in said and ASKED not in said and "The run needs the AWS CLI" in said, said
     assert emulator.journal() == [] and os.listdir() == []
@@ -207,3 +210,91 @@ def test_the_next_command_finishes_a_clean_up_that_has_failed(emulator: Emulator
     code, said = program(ACCOUNT)
     assert code == 0 and "Nothing is left" in said, said
     assert own.survivors() == [] and emulator.client("s3").list_buckets()["Buckets"] == [] and os.listdir() == []
+
+
+def bootstrap(emulator: Emulator, *, with_alias: bool = True) -> str:
+    """Creates the key as `cdkd bootstrap` does in AWS."""
+    kms, tag = emulator.client("kms"), {"TagKey": "cdkd:purpose", "TagValue": "noecho-value-mac"}
+    key = kms.create_key(KeySpec="HMAC_256", KeyUsage="GENERATE_VERIFY_MAC", Tags=[tag])["KeyMetadata"]["KeyId"]
+    if with_alias:
+        kms.create_alias(AliasName="alias/cdkd-noecho-mac", TargetKeyId=key)
+    return key
+
+
+def state_and_aliases(emulator: Emulator, key: str) -> tuple[str, list[str]]:
+    kms = emulator.client("kms")
+    aliases = [alias["AliasName"] for alias in kms.list_aliases()["Aliases"] if alias.get("TargetKeyId") == key]
+    return kms.describe_key(KeyId=key)["KeyMetadata"]["KeyState"], aliases
+
+
+@pytest.mark.parametrize("cdkd", ["succeeded", "was killed", "was killed before the alias"])
+def test_the_clean_up_deletes_the_key_that_the_bootstrap_has_made(emulator: Emulator, account: Account, cdkd: str) -> None:
+    begun = Ledger.begin(account, MARK)
+    key = bootstrap(emulator, with_alias="alias" not in cdkd)
+    other = emulator.client("kms").create_key()["KeyMetadata"]["KeyId"]
+    if cdkd == "succeeded":
+        bootstrap_key.record(account, begun)
+    assert clean_up(account, Ledger.unfinished(account)) == [f"AWS::KMS::Key {other}"]
+    assert state_and_aliases(emulator, key) == ("PendingDeletion", []) and not ledger.path_of(account.id).exists()
+
+
+@pytest.mark.parametrize("made", ["before the run", "after its bootstrap"])
+def test_a_key_of_cdkd_that_the_run_has_not_made_stays(emulator: Emulator, account: Account, made: str) -> None:
+    earlier = bootstrap(emulator) if made == "before the run" else None
+    begun = Ledger.begin(account, MARK)
+    bootstrap_key.record(account, begun)
+    key = earlier or bootstrap(emulator)
+    assert clean_up(account, begun) == ([] if earlier else [f"AWS::KMS::Key {key}"])
+    assert state_and_aliases(emulator, key) == ("Enabled", ["alias/cdkd-noecho-mac"])
+
+
+def test_the_clean_up_is_not_finished_while_the_key_of_the_bootstrap_exists(emulator: Emulator, account: Account) -> None:
+    begun = Ledger.begin(account, MARK)
+    key = bootstrap(emulator)
+    emulator.add_faults({"service": "kms", "action": "ScheduleKeyDeletion", "code": "AccessDeniedException"})
+    assert clean_up(account, begun) == [f"AWS::KMS::Key {key}"] and ledger.path_of(account.id).exists()
+    assert clean_up(account, begun) == [] and state_and_aliases(emulator, key) == ("PendingDeletion", [])
+
+
+def test_the_probes_record_answers_without_names_and_leave_nothing(emulator: Emulator, account: Account) -> None:
+    begun = Ledger.begin(account, MARK)
+    steps = Steps(account, begun, Cdkd([], "none", Path()), Path(), slow=False)
+    steps.probes.failed_delete()
+    steps.probes.conditional_delete()
+    steps.probes.failed_child()
+    answers = evidence.collect(steps, datetime.now(UTC), [], [], waits=False)["answers"]
+    assert {case: (one["operationStatus"], one["errorCode"]) for case, one in answers["cloudControlDelete"].items()} == {
+        "bucketNotEmpty": ("FAILED", "GeneralServiceException"), "missingBucket": ("FAILED", "NotFound")}
+    for probe, has_versions in (("conditionalDelete", False), ("conditionalDeleteWithVersions", True)):
+        assert list(answers[probe]) == ["otherETag", "sameETag", "deletedKey", "missingKey"]
+        assert (answers[probe]["otherETag"]["httpStatus"], answers[probe]["otherETag"]["existsAfterwards"]) == (412, True)
+        assert answers[probe]["sameETag"] == {"httpStatus": 204, "deleteMarker": has_versions, "existsAfterwards": False}
+    child = answers["failedChild"]["sync2"]
+    assert (child["error"], child["cause"]["Error"], child["cause"]["ExecutionArn"]) == ("States.TaskFailed", "ChildError", "a string")
+    assert ACCOUNT not in json.dumps(answers) and MARK.lower() not in json.dumps(answers).lower()
+    assert begun.new(account) == []
+
+
+def test_the_clean_up_deletes_what_a_probe_could_not(emulator: Emulator, account: Account) -> None:
+    begun = Ledger.begin(account, MARK)
+    emulator.add_faults({"service": "stepfunctions", "action": "DeleteStateMachine", "code": "AccessDeniedException"})
+    with pytest.raises(FailedError, match="could not be deleted"):
+        Probes(account, MARK).failed_child()
+    assert [str(one) for one in begun.new(account)] == [f"AWS::StepFunctions::StateMachine {MARK}Parent"]
+    assert clean_up(account, begun) == []
+
+
+@pytest.mark.parametrize(("node", "is_refused"), [("v20.20.2", True), ("v22.9.0", True), ("v22.12.0", False), ("v24.1.0", False)])
+def test_the_newest_cdkd_needs_its_version_of_node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, node: str, is_refused: bool) -> None:
+    npm = """mkdir -p node_modules/.bin node_modules/@go-to-k/cdkd
+             echo '{"engines": {"node": ">=22.12.0"}}' > node_modules/@go-to-k/cdkd/package.json
+             ln -s "$(dirname "$0")/cdkd" node_modules/.bin/cdkd"""
+    for name, script in {"npm": npm, "node": f"echo {node}", "cdkd": "echo 1.2.3"}.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
+    if is_refused:
+        with pytest.raises(FailedError, match=f"needs Node 22.12.0 or newer, and this is Node {node}"):
+            Cdkd.find("", tmp_path)
+    else:
+        assert Cdkd.find("", tmp_path).version == "1.2.3"

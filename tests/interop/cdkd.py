@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
+import re
 import shlex
 import shutil
 import signal
@@ -86,4 +88,18 @@ def _install(folder: Path) -> str:
     folder.mkdir()
     npm = shutil.which("npm") or "npm"
     run([npm, "install", "--prefix", str(folder), "--ignore-scripts", "--no-audit", "--no-fund", f"{PACKAGE}@latest"], dict(os.environ), folder)
+    _check_node(folder / "node_modules" / PACKAGE)
     return str(folder / "node_modules/.bin/cdkd")
+
+
+def _check_node(package: Path) -> None:
+    """npm only warns if Node is too old for a package. cdkd could then fail in the middle of a deployment."""
+    needed = json.loads((package / "package.json").read_text(encoding="utf-8")).get("engines", {}).get("node", "")
+    found = run(["node", "--version"], dict(os.environ), package).strip()
+    oldest = re.fullmatch(r">= *([0-9.]+)", needed)
+    if oldest and _numbers(found) < _numbers(oldest[1]):
+        raise FailedError(f"The newest cdkd needs Node {oldest[1]} or newer, and this is Node {found}. Install a newer Node.")
+
+
+def _numbers(version: str) -> list[int]:
+    return [int(number) for number in re.findall(r"[0-9]+", version)]
