@@ -104,12 +104,21 @@ def test_a_download_that_is_not_verified_never_runs(runner: Runner, fault: str) 
     assert log.startswith("::warning::The released ebb is not used") and runner.has_nothing()
 
 
-def test_the_documented_workflow_runs_despite_a_conflict_and_checks_out_nothing() -> None:
-    """A conflict holds back every `pull_request` workflow: https://github.com/hashicorp/waypoint/pull/4272"""
+def documented_workflows() -> list[dict]:
     pages = "".join(page.read_text() for page in [ROOT / "README.md", *ROOT.glob("docs/**/*.md")])
-    examples = [text for text in re.findall(r"^```yaml\n(.*?)^```", pages, re.M | re.S) if "actions/teardown" in text]
-    assert examples
-    for text in examples:
-        workflow = yaml.load(text, yaml.BaseLoader)
-        assert workflow["on"] == {"pull_request_target": {"types": ["closed"]}} and "role-duration-seconds" in text
+    return [yaml.load(text, yaml.BaseLoader) for text in re.findall(r"^```yaml\n(.*?)^```", pages, re.M | re.S) if "actions/teardown" in text]
+
+
+def test_the_documented_workflow_runs_in_a_public_repository_and_checks_out_nothing() -> None:
+    """GitHub blocks `pull_request_target` there: https://github.com/radius-project/radius/issues/13085"""
+    workflows = documented_workflows()
+    assert {"pull_request": {"types": ["closed"]}} in [workflow["on"] for workflow in workflows]
+    for workflow in workflows:
+        assert "pull_request_target" not in workflow["on"] and "role-duration-seconds" in str(workflow)
         assert [step for job in workflow["jobs"].values() for step in job["steps"] if "run" in step or "checkout" in step["uses"]] == []
+
+
+def test_the_documented_workflow_that_fills_the_cache_deletes_nothing() -> None:
+    """Only a cache of the default branch serves every pull request."""
+    (workflow,) = (workflow for workflow in documented_workflows() if "push" in workflow["on"])
+    assert [step["with"]["dry-run"] for job in workflow["jobs"].values() for step in job["steps"] if "actions/teardown" in step["uses"]] == ["true"]

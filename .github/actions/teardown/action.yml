@@ -17,7 +17,7 @@ inputs:
     description: Also delete what is in buckets, repositories and zones.
     default: "false"
   delete-retained:
-    description: Also delete what a DeletionPolicy retains. Needs delete-data, and the app's parameter AllowDeleteRetained.
+    description: Also delete what a DeletionPolicy retains. Needs delete-data, and Ebb's parameter AllowDeleteRetained.
     default: "false"
   delete-logs:
     description: Also delete the log groups that AWS made for the stack.
@@ -26,11 +26,11 @@ inputs:
     description: Switch deletion protection off.
     default: "false"
   lock-wait:
-    description: How many seconds to wait for a deployment that holds the stack's lock.
+    description: How many seconds to wait for a deployment that has the stack's lock.
   state-bucket:
     description: The state bucket, if it is not the default.
   state-prefix:
-    description: The prefix of the state, if it is not the app's.
+    description: The key prefix of cdkd's states, if it is not the one in Ebb's parameter Prefix.
   app-name:
     description: The name of Ebb's stack, if it is not ebb.
   app-region:
@@ -73,6 +73,7 @@ runs:
         EBB_REPOSITORY: ${{ github.action_repository }}
         EBB_REF: ${{ github.action_ref }}
         GH_TOKEN: ${{ github.token }}
+    # A job of a pull request can read a cache of the default branch, but its own cache serves no other pull request.
     - id: cache
       if: steps.source.outputs.hash && !steps.release.outputs.downloaded
       uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
