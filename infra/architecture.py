@@ -22,4 +22,4 @@ def refuse_without_code(installed: dict[str, str], settings: dict[str, str]) -> 
         # After any other error CloudFormation may still be able to read the zips.
         if "(404)" in str(error):
             stop(f"The installation has no functions for {wanted}. Nothing was changed. Install them: infra/deploy Architecture={wanted}\n"
-                 f"Run it in a checkout, or in a release that has planner-{wanted}.zip.")
+                 f"Run that command in a checkout, or in the folder of a built version that has planner-{wanted}.zip.")

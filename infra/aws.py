@@ -78,7 +78,7 @@ def put_stack(name, template, values, *options):
     """Creates or updates a stack; returns its outputs, by name."""
     stack = find_stack(name)
     if stack and stack["StackStatus"] in ("CREATE_FAILED", "ROLLBACK_COMPLETE", "ROLLBACK_FAILED", "DELETE_FAILED"):
-        print(f"The last attempt to create or delete {name} failed. This deletes what is left of it and keeps its parameters.", flush=True)
+        print(f"The last attempt to create or delete {name} failed. Deleting what is left of it, then creating it again with its parameters.", flush=True)
         values = parameters(stack) | values
         delete_stack(name)
     if stack and stack["StackStatus"] == "UPDATE_ROLLBACK_FAILED":
@@ -97,7 +97,7 @@ def put_stack(name, template, values, *options):
             print("\nYou may not create roles in this account. Ask an administrator to run this command, or to allow you iam:CreateRole;"
                   "\nwhere roles need a permissions boundary, add PermissionsBoundaryArn=<ARN of the policy>.", file=sys.stderr)
         if name == "ebb-artifacts":
-            print("\nebb-artifacts has the bucket for the code. You can name a bucket of yours in this region instead: BUCKET=<bucket>", file=sys.stderr)
+            print("\nThe stack ebb-artifacts only creates a bucket for Ebb's code. You can use your own bucket in this region instead: BUCKET=<bucket>", file=sys.stderr)
         stop(f"{name} could not be deployed:\n{error}")
     return outputs(find_stack(name))
 

@@ -25,7 +25,7 @@ def check_deny_types(settings: dict[str, str], installed: dict[str, str]) -> Non
     for pattern in patterns(settings):
         if pattern not in old and not names_a_type(pattern, known_types()):
             stop(f"DenyTypes: {pattern} matches no resource type, so it would protect nothing. {proposal(pattern, known_types())} "
-                 "Nothing was changed.\nIf the type is newer than this release, set the parameter in the console of CloudFormation.")
+                 "Nothing was changed.\nIf the type is newer than this version of Ebb, set the parameter in the CloudFormation console.")
 
 
 def patterns(settings: dict[str, str]) -> list[str]:

@@ -15,7 +15,8 @@ MAP_CONCURRENCY = 40
 def check_name(app: str, region: str) -> None:
     room = ROLE_NAME - len(f"-{region}-teardown-machine")
     if len(app) > room:
-        stop(f"The name {app} has {len(app)} characters. In {region}, the names of Ebb's roles leave room for {room}. Choose another: APP=<name>")
+        stop(f"The name {app} has {len(app)} characters. Ebb's role names begin with it, so in {region} it can have at most {room}.\n"
+             "Choose a shorter one: APP=<name>")
 
 
 def check_settings(settings: dict[str, str]) -> None:

@@ -33,6 +33,6 @@ def print_parameters(app: str, place: str, installed: dict[str, str]) -> None:
         else:
             changed.append(line)
     print(f"# The parameters of {app} in {place}. To change one, edit its line and run it.")
-    for heading, lines in (("Changed", changed), ("As by default", usual), ("Set by infra/deploy", fixed)):
+    for heading, lines in (("Changed", changed), ("Default values", usual), ("Set by infra/deploy", fixed)):
         if lines:
             print("", f"# {heading}:", *lines, sep="\n")

@@ -8,7 +8,7 @@ import shutil
 from pathlib import Path
 
 STEPS = (
-    ("Check the installation with a small stack of its own", "doctor --teardown"),
+    ("Check the installation, and let Ebb delete a small test stack", "doctor --teardown"),
     ("List your stacks", "list"),
     ("See what a teardown of one of them would delete. This changes nothing", "plan YourStack"),
 )

@@ -104,7 +104,7 @@ def attachments(policies: list[str], own_roles: list[str], *flags: str) -> list[
 
 
 def fixed_attachments(attached: list[Attachment], boundaries: list[Attachment]) -> Iterator[str]:
-    """Without its boundary, a role could do more than before. So that is its owner's decision."""
+    """Without its boundary, a role could do more than before. So a person has to decide that."""
     for one in boundaries:
         yield f"- Replace {one}, where it is the permissions boundary."
     for one in attached:

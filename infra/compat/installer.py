@@ -41,9 +41,9 @@ def app_settings(stack: Stack | None, given: Settings, *, old_form: bool) -> Set
     elif old_form and release is None:
         needed = {SWITCH: FIRST}
     elif old_form and not parameters(stack).get(SWITCH) and SWITCH not in given:
-        print(f"This installation keeps today's names of roles and values in results. For those of {FIRST}, add {SWITCH}={FIRST}.", flush=True)
+        print(f"This installation uses today's role names and result values. For those of version {FIRST}, add {SWITCH}={FIRST}.", flush=True)
     if added := [f"{name}={value}" for name, value in needed.items() if name not in given]:
-        print(f"To keep what {FIRST} offered, this sets {' '.join(added)}. See docs/upgrading.md.", flush=True)
+        print(f"So that Ebb behaves like version {FIRST}, this command sets {' '.join(added)}. See docs/upgrading.md.", flush=True)
     return needed | given
 
 
@@ -60,7 +60,7 @@ def keeps_old_forms(stack: Stack | None, settings: Settings) -> bool:
 def refuse_update_while_running(app: str, stack: Stack | None, settings: Settings) -> None:
     """Executions of cfb42a1 cannot continue with newer functions, so their locks would stay until they expire."""
     if installed_release(stack) == FIRST:
-        refuse_while_running(app, f"They are executions of {FIRST}, which cannot continue after the update")
+        refuse_while_running(app, f"Version {FIRST} has started them, and they cannot continue after the update")
     else:
         refuse_switch_while_running(app, stack, settings)
 
@@ -73,7 +73,8 @@ def refuse_switch_while_running(app: str, stack: Stack | None, settings: Setting
 def refuse_while_running(app: str, why: str) -> None:
     if running := running_executions(app):
         stop(f"Executions of {app} still run:\n{running}\n{why}. Nothing was changed.\n"
-             "Wait until they have ended, then try again. A keeper ends minutes after its teardown; a paused teardown ends only if you stop it.\n"
+             f"Wait until they have ended, then try again. An execution of {app}-keeper ends a few minutes after its teardown.\n"
+             "A paused teardown ends only if you stop it.\n"
              f"To switch the schedule off meanwhile: APP={app} infra/configure ScheduleState=DISABLED")
 
 
@@ -81,8 +82,8 @@ def refuse_older_release(known: set[str], stack: Stack | None, settings: Setting
     """Ends the program if a release lacks a parameter that is needed. The AWS CLI would ignore it."""
     needed = {SWITCH: parameters(stack).get(SWITCH, "")} | settings
     if missing := [name for name, value in needed.items() if value and name not in known]:
-        stop(f"This release is too old: it has no parameter {' and no '.join(missing)}. Nothing was deployed.\n"
-             "Name a newer release with --release, or build this checkout with `make build`.")
+        stop(f"This version of Ebb is too old: it has no parameter {' and no '.join(missing)}. Nothing was deployed.\n"
+             "Name a newer version with --release, or build this checkout with `make build`.")
 
 
 def copy_zips(folder: Path) -> None:

@@ -172,7 +172,7 @@ def test_the_old_form_installs_the_old_names_and_they_can_be_left_when_nothing_r
     assert planner_role(emulator) == f"ebb-{REGION}-planner"
 
     printed = succeeded(deploy("my-code"))
-    assert "keeps today's names" in printed and printed.splitlines()[-1] == TEARDOWNS
+    assert "uses today's role names" in printed and printed.splitlines()[-1] == TEARDOWNS
     assert chosen(emulator) == ["", "RequestBus", "365"] and planner_role(emulator) == f"ebb-{REGION}-planner"
 
 
