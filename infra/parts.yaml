@@ -6,25 +6,31 @@
 x-parameters:
   - &StateBucket
     Type: String
-    Description: Bucket that holds cdkd's state. Empty - cdkd's default buckets of this account (cdkd-state-ACCOUNT and cdkd-state-ACCOUNT-REGION).
+    Description: >-
+      The S3 bucket in which cdkd stores its states. If this is empty, Ebb uses cdkd's default buckets of this account, cdkd-state-ACCOUNT and
+      cdkd-state-ACCOUNT-REGION.
     Default: ""
     AllowedPattern: ^$|^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
     ConstraintDescription: a bucket's name, or nothing
   - &ExtraDeletePolicyArn
     Type: String
-    Description: A managed policy with more rights for every role that deletes, for example for third-party resource types. Empty - none.
+    Description: >-
+      The ARN of a managed policy that gives more rights to every role that deletes resources, for example for third-party resource types. Leave it
+      empty if you need none.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
   - &ExtendedRights
     Type: String
     Description: >-
-      Whether the roles get the rights that govern an account, such as closing it or deleting its trails, and wide rights that only rare types need.
-      Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/supported-types.md lists.
+      Whether Ebb's roles get the rights that govern an account, such as closing it or deleting its trails, and wide rights that only rare types
+      need. Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/supported-types.md lists for this parameter.
     Default: "true"
     AllowedValues: ["true", "false"]
   - &PermissionsBoundaryArn
     Type: String
-    Description: A managed policy that is set as the permissions boundary of every role of this template. Empty - none.
+    Description: >-
+      The ARN of a managed policy that becomes the permissions boundary of every role in this template. If this is empty, the roles have no
+      boundary.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
 

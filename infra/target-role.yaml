@@ -25,61 +25,64 @@ Metadata:
 Parameters:
   AppAccount:
     Type: String
-    Description: The account that Ebb runs in.
+    Description: The ID of the account in which Ebb runs.
     AllowedPattern: ^[0-9]{12}$
   AppRegion:
     Type: String
-    Description: The region that Ebb runs in. Empty - the region of this stack.
+    Description: The region in which Ebb runs. If this is empty, it is the region of this CloudFormation stack.
     Default: ''
     AllowedPattern: ^$|^([a-z]{2}|eusc)(-[a-z]+)+-[0-9]$
     ConstraintDescription: the name of a region such as us-west-2
   AppName:
     Type: String
-    Description: The name of Ebb's CloudFormation stack there. The names of its roles begin with it.
+    Description: The name of Ebb's CloudFormation stack in AppAccount. The role trusts only Ebb's roles, whose names begin with it.
     Default: ebb
     AllowedPattern: ^[A-Za-z][A-Za-z0-9-]*$
   ExternalId:
     Type: String
-    Description: Every request that uses this role must contain this external ID (target.externalId). Empty - none.
+    Description: If you set this, every request that uses the role must have the same external ID (--external-id, or target.externalId in JSON).
     Default: ''
     AllowedPattern: ^$|^[A-Za-z0-9+=,.@:/_-]{2,1224}$
   OrganizationId:
     Type: String
-    Description: The AWS organization that Ebb's account must belong to. Empty - not checked.
+    Description: If you set this, Ebb can use the role only while its account belongs to the AWS organization with this ID.
     Default: ''
     AllowedPattern: ^$|^o-[a-z0-9]{10,32}$
   RoleName:
     Type: String
-    Description: The name of the role. Installations in two regions need two roles. Empty - ebb-target, or {AppName}-target if AppRegion is empty, too.
+    Description: The name of the role. Installations of Ebb in two regions need two roles with different names. If this is empty, the name is ebb-target; if AppRegion
+      is empty, too, it is {AppName}-target.
     Default: ''
     AllowedPattern: ^[A-Za-z0-9+=,.@_-]{0,54}$
   StateBucket:
     Type: String
-    Description: Bucket that holds cdkd's state. Empty - cdkd's default buckets of this account (cdkd-state-ACCOUNT and cdkd-state-ACCOUNT-REGION).
+    Description: The S3 bucket in which cdkd stores its states. If this is empty, Ebb uses cdkd's default buckets of this account, cdkd-state-ACCOUNT and cdkd-state-ACCOUNT-REGION.
     Default: ''
     AllowedPattern: ^$|^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
     ConstraintDescription: a bucket's name, or nothing
   ProtectTag:
     Type: String
-    Description: 'The same as Ebb''s ProtectTag: the key of a tag, or key=value. IAM denies to delete keys, secrets and data stores that have this tag, or ebb:protect.'
+    Description: 'Give the same value as for Ebb''s own parameter ProtectTag: the key of a tag, or key=value. IAM then does not let this role delete keys, secrets
+      and data stores that have this tag or the tag ebb:protect.'
     Default: ebb:protect
     AllowedPattern: ^[A-Za-z0-9 _.:/=+@-]{1,128}$
   ExtendedRights:
     Type: String
-    Description: Whether the roles get the rights that govern an account, such as closing it or deleting its trails, and wide rights that only rare types need. Ordinary
-      stacks need none of them. With false, Ebb refuses to delete the types that docs/supported-types.md lists.
+    Description: Whether Ebb's roles get the rights that govern an account, such as closing it or deleting its trails, and wide rights that only rare types need.
+      Ordinary stacks need none of them. With false, Ebb refuses to delete the types that docs/supported-types.md lists for this parameter.
     Default: 'true'
     AllowedValues:
     - 'true'
     - 'false'
   PermissionsBoundaryArn:
     Type: String
-    Description: A managed policy that is set as the permissions boundary of every role of this template. Empty - none.
+    Description: The ARN of a managed policy that becomes the permissions boundary of every role in this template. If this is empty, the roles have no boundary.
     Default: ''
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
   ExtraDeletePolicyArn:
     Type: String
-    Description: A managed policy with more rights for every role that deletes, for example for third-party resource types. Empty - none.
+    Description: The ARN of a managed policy that gives more rights to every role that deletes resources, for example for third-party resource types. Leave it empty
+      if you need none.
     Default: ''
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9a-z]+:policy/.+$
 Conditions:
@@ -6505,7 +6508,7 @@ Resources:
               - Fn::Sub: ${AppName}-target
 Outputs:
   RoleArn:
-    Description: For Ebb's AllowedTargetRoles and a request's target.roleArn
+    Description: Add this ARN to Ebb's parameter AllowedTargetRoles, and name it in requests with --role-arn or target.roleArn
     Value:
       Fn::GetAtt:
       - TargetRole

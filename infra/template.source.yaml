@@ -1,4 +1,4 @@
-# The app. This file is a source: `make templates` makes template.yaml from it. It inserts the parts of parts.yaml
+# The installation. This file is a source: `make templates` makes template.yaml from it. It inserts the parts of parts.yaml
 # and console.yaml that this file names with a *, and adds the delete policies and roles.
 AWSTemplateFormatVersion: "2010-09-09"
 Description: >-
@@ -33,226 +33,255 @@ Parameters:
   StateBucket: *StateBucket
   Prefix:
     Type: String
-    Description: Key prefix of cdkd's state, exactly as cdkd uses it. A prefix that is ebb, or starts with ebb/, is refused.
+    Description: >-
+      The key prefix under which cdkd stores its states in the bucket, exactly as cdkd uses it. Ebb refuses the prefix ebb and prefixes that start
+      with ebb/, because it stores its own files there.
     Default: cdkd
     AllowedPattern: ^[ -~]*$
   IgnorePrefixes:
     Type: CommaDelimitedList
     Description: >-
-      Globs of other prefixes in a state bucket whose states are no deployed stacks, for example backup. Their states hold no resource.
-      Empty - Ebb reads every prefix.
+      Ebb reads the states under every prefix of a state bucket, and does not delete what those stacks still need. List the prefixes that have only
+      copies of states, for example backup, and Ebb ignores them. Separate them with commas; * and ? are wildcards.
     Default: ""
     AllowedPattern: ^[ -Z^-z|~]*$
     ConstraintDescription: prefixes without brackets, braces and backslashes
   Paused:
     Type: String
-    Description: Set to true to refuse new teardowns and to pause running ones, which still hold their locks.
+    Description: >-
+      Set this to true to stop all deletes. Ebb then refuses new teardowns. Running teardowns wait, and still have the locks of their stacks.
     Default: "false"
     AllowedValues: ["true", "false"]
   AllowStacks:
     Type: CommaDelimitedList
-    Description: Globs of the stacks that may be torn down, for example Dev*,Preview-*.
+    Description: The stacks that Ebb may delete, for example Dev*,Preview-*. Separate the names with commas; * and ? are wildcards.
     Default: "*"
     AllowedPattern: ^[A-Za-z0-9*?~_-]*$
     ConstraintDescription: names of stacks, with * and ?, separated by commas, such as Shop-*,*-live
   DenyStacks:
     Type: CommaDelimitedList
     Description: >-
-      Globs of the stacks that are never torn down, even if AllowStacks matches them, for example Prod*. Case does not matter.
+      The stacks that Ebb never deletes, even if AllowStacks matches them, for example Prod*. Separate the names with commas; * and ? are wildcards.
+      Case does not matter.
     Default: ""
     AllowedPattern: ^[A-Za-z0-9*?~_-]*$
     ConstraintDescription: names of stacks, with * and ?, separated by commas, such as Shop-*,*-live
   AllowDeleteRetained:
     Type: CommaDelimitedList
-    Description: Globs of the stacks for which a request may set deleteRetained, for example Preview-*. Empty - none.
+    Description: >-
+      The stacks for which a request may also delete resources whose DeletionPolicy is Retain (--delete-retained), for example Preview-*. If this is
+      empty, no request may do that.
     Default: ""
     AllowedPattern: ^[A-Za-z0-9*?~_-]*$
     ConstraintDescription: names of stacks, with * and ?, separated by commas, such as Shop-*,*-live
   DenyTypes:
     Type: CommaDelimitedList
-    Description: Globs of resource types, for example AWS::RDS::*. A stack with a resource of such a type is never torn down.
+    Description: >-
+      Ebb refuses to delete a stack that has a resource of one of these types, for example AWS::RDS::*. Separate the types with commas; * and ? are
+      wildcards.
     Default: ""
     AllowedPattern: ^[A-Za-z0-9:*?_@-]*$
     ConstraintDescription: patterns of resource types, separated by commas, such as AWS::RDS::*,Custom::My-Db
   DenyOptions:
     Type: CommaDelimitedList
-    Description: Fields that no teardown and no sweep may set, for example deleteData,removeProtection. Empty - none.
+    Description: >-
+      Ebb refuses a teardown or a sweep whose request sets one of these options, for example deleteData,removeProtection. If this is empty, a
+      request may set every option.
     Default: ""
     AllowedPattern: ^$|^(removeProtection|deleteData|deleteRetained|deleteLogs|skipFinalSnapshot|trustRegion|allowNestedChild|purgeEvents|onlyLeftovers|confirmResources)$
     ConstraintDescription: some of removeProtection,deleteData,deleteRetained,deleteLogs,skipFinalSnapshot,trustRegion,allowNestedChild,purgeEvents,onlyLeftovers,confirmResources
   AllowedRegions:
     Type: CommaDelimitedList
-    Description: Regions whose stacks may be torn down, for example eu-west-1,us-east-1. Empty - all.
+    Description: >-
+      The regions in which Ebb may delete stacks, for example eu-west-1,us-east-1. If this is empty, Ebb may delete stacks in every region.
     Default: ""
     AllowedPattern: ^$|^([a-z]{2}|eusc)(-[a-z]+)+-[0-9]$
     ConstraintDescription: names of regions such as us-west-2
   ProtectTag:
     Type: String
     Description: >-
-      Key of a tag that protects a stack from being torn down, or key=value. The tag ebb:protect always protects, too. Set it with
-      Tags.of(stack).add('ebb:protect', 'true') in CDK. Tags in the properties of the stack protect it only if a recent cdkd deployed it.
+      Ebb refuses to delete a stack that has this tag. Give the key of the tag, or key=value. The tag ebb:protect always protects a stack, too. In
+      CDK, set it with Tags.of(stack).add('ebb:protect', 'true'). A tag in the stack's properties protects it only if a recent cdkd deployed it.
     Default: ebb:protect
     AllowedPattern: ^[A-Za-z0-9 _.:/=+@-]{1,128}$
     ConstraintDescription: the key of one tag, such as do-not-delete, or key=value, such as env=prod
   MaxResources:
     Type: Number
-    Description: The largest stack that may be torn down, in resources, nested stacks included.
+    Description: Ebb refuses to delete a stack that has more resources than this. The resources of its nested stacks count, too.
     Default: 1000
     MinValue: 1
     MaxValue: 10000
   MaxStacks:
     Type: Number
-    Description: How many stacks one sweep may tear down, in all its accounts together. A sweep that chooses more is refused, unless it sets totalLimit.
+    Description: >-
+      How many stacks one sweep may delete, in all its accounts together. Ebb refuses a sweep that chooses more stacks, unless the sweep sets
+      totalLimit.
     Default: 50
     MinValue: 1
     MaxValue: 500
   AllowedTargetRoles:
     Type: CommaDelimitedList
     Description: >-
-      ARNs of the roles that a request may use in other accounts. About 60 fit; for more, use * and ?, as in arn:aws:iam::*:role/ebb-target.
-      Empty - this account only.
+      The ARNs of the roles that Ebb may assume to delete stacks in other accounts, separated by commas. About 60 fit; for more, use * and ?, as in
+      arn:aws:iam::*:role/ebb-target. If this is empty, Ebb works only in its own account.
     Default: ""
     AllowedPattern: ^$|^arn:[a-z-]+:iam::[0-9*?]+:role/[A-Za-z0-9*?+=.@_/-]+$
     ConstraintDescription: role ARNs such as arn:aws:iam::123456789012:role/ebb-target
   TrustedRequesters:
     Type: CommaDelimitedList
-    Description: Accounts whose events may start teardowns in every account. Events of other accounts may start teardowns in their own account only. Empty - none.
+    Description: >-
+      The IDs of the accounts that may send an event to delete a stack of any account, separated by commas. Every other account may ask only for its
+      own stacks.
     Default: ""
     AllowedPattern: ^$|^[0-9]{12}$
-    ConstraintDescription: account ids of 12 digits
+    ConstraintDescription: account IDs of 12 digits
   ExtendedRights: *ExtendedRights
   ExtraDeletePolicyArn: *ExtraDeletePolicyArn
   PermissionsBoundaryArn: *PermissionsBoundaryArn
   ScheduleExpression:
     Type: String
-    Description: When Ebb starts the request of ScheduleInput, for example cron(0 22 ? * MON-FRI *) or rate(1 day). Empty - no schedule.
+    Description: >-
+      When Ebb starts the request in ScheduleInput, for example cron(0 22 ? * MON-FRI *) or rate(1 day). If this is empty, the template creates no
+      schedule.
     Default: ""
     AllowedPattern: ^$|^(cron|rate|at)\(.+\)$
     ConstraintDescription: cron(minute hour day month weekday year) such as cron(0 22 ? * MON-FRI *), or rate(1 day), or at(2030-01-31T22:00:00)
   ScheduleTimezone:
     Type: String
-    Description: Time zone of the schedule, for example Europe/Berlin.
+    Description: The time zone of ScheduleExpression, for example Europe/Berlin.
     Default: UTC
   ScheduleState:
     Type: String
-    Description: Whether the schedule is on.
+    Description: Set this to DISABLED to switch the schedule of ScheduleExpression off without losing its settings.
     Default: ENABLED
     AllowedValues: [ENABLED, DISABLED]
   ScheduleStarts:
     Type: String
-    Description: What the schedule starts, a teardown of one stack or a sweep.
+    Description: Whether the schedule starts a teardown, which deletes one stack, or a sweep, which chooses stacks and deletes them.
     Default: teardown
     AllowedValues: [teardown, sweep]
   ScheduleInput:
     Type: String
-    Description: The request that the schedule starts, as JSON (events/scheduled.json and events/sweep.json are examples).
+    Description: The request that the schedule starts, as JSON. The files events/scheduled.json and events/sweep.json are examples.
     Default: "{}"
     AllowedPattern: ^\s*\{[\s\S]*\}\s*$
     ConstraintDescription: a JSON object
   ScheduleNoticeHours:
     Type: Number
     Description: >-
-      How many hours before the first delete a scheduled sweep announces which stacks it will delete. Until then a person can keep them. 0 - it
-      deletes at once.
+      A scheduled sweep first announces which stacks it will delete, and then waits this many hours. In that time, an operator can keep a stack with
+      ebb keep. With 0, the sweep deletes them at once.
     Default: 0
     MinValue: 0
     MaxValue: 168
   ScheduleWindowMinutes:
     Type: Number
-    Description: By how many minutes the start may be late. 0 - it starts on time.
+    Description: EventBridge Scheduler may start the schedule up to this many minutes late. With 0, it starts on time.
     Default: 0
     MinValue: 0
     MaxValue: 1440
   EventOrganizationId:
     Type: String
-    Description: AWS organization whose accounts, this one included, may start teardowns with an event on Ebb's event bus. Empty - none.
+    Description: >-
+      The ID of an AWS organization. All its accounts, this one included, may start teardowns by sending an event to Ebb's event bus. If this is
+      empty, only the accounts in EventAccounts may.
     Default: ""
     AllowedPattern: ^$|^o-[a-z0-9]{10,32}$
   EventAccounts:
     Type: String
     Description: >-
-      Accounts, separated by commas, that may start teardowns with an event on Ebb's event bus. This account needs to be named, too. Empty - none.
+      The IDs of the accounts that may start teardowns by sending an event to Ebb's event bus, separated by commas. To send events from Ebb's own
+      account, list it, too.
     Default: ""
     AllowedPattern: ^$|^ *[0-9]{12}( *, *[0-9]{12})* *$
-    ConstraintDescription: account ids of 12 digits, separated by commas
+    ConstraintDescription: account IDs of 12 digits, separated by commas
   MaxConcurrency:
     Type: Number
-    Description: How many resources of one stack Ebb deletes at the same time. Step Functions runs 40 at most, also with a higher value.
+    Description: >-
+      How many resources of one stack Ebb deletes at the same time. Step Functions deletes at most 40 at once, even if this value is higher.
     Default: 40
     MinValue: 1
     MaxValue: 100
   SweepConcurrency:
     Type: Number
     Description: >-
-      How many groups of connected stacks a sweep tears down at the same time, and how many accounts it reads at the same time. At most 5 stacks of a
-      group are torn down at the same time, so up to 5 x SweepConcurrency teardowns run in parallel (50 by default, 200 at most). Each teardown uses up
-      to MaxConcurrency of the account's concurrent Lambda executions.
+      How many groups of stacks a sweep deletes at the same time, and how many accounts it reads at the same time. A group is a single stack, or
+      stacks that depend on each other. Ebb deletes at most 5 stacks of a group at once, so up to 5 x SweepConcurrency teardowns run in parallel (50
+      by default, 200 at most). Each teardown uses up to MaxConcurrency of the account's concurrent Lambda executions.
     Default: 10
     MinValue: 1
     MaxValue: 40
   WorkerReservedConcurrency:
     Type: String
     Description: >-
-      Reserved concurrency of the worker function. It stops sweeps from using up the account's concurrency, which other functions need.
-      Empty - none is reserved.
+      The reserved concurrency of the Lambda function that deletes resources. Set it so that a sweep cannot use up the concurrency that your other
+      functions need. If this is empty, none is reserved.
     Default: ""
     AllowedPattern: ^$|^[1-9][0-9]{0,3}$
     ConstraintDescription: a number, or nothing
   HistoryDays:
     Type: String
     Description: >-
-      How many days Ebb stores its reports and records in the state bucket, and the deployment events of stacks that do not exist any more. It deletes
-      older ones once a day, after a teardown. 0 - it never deletes them.
+      How many days Ebb stores its reports and run records in the state bucket, and cdkd's deployment events of stacks that are gone. Once a day,
+      after a teardown, Ebb deletes the older ones. With 0, it never deletes them.
     Default: "365"
     AllowedPattern: ^0*(0|[3-9][0-9]|[1-9][0-9]{2,3}|[12][0-9]{4}|3[0-5][0-9]{3}|36[0-4][0-9]{2}|36500)$
     ConstraintDescription: a number from 30 to 36500, or 0
   LogRetentionDays:
     Type: Number
-    Description: How long the logs of functions and state machines are stored, in days.
+    Description: How many days CloudWatch stores the logs of Ebb's functions and state machines.
     Default: 30
     AllowedValues: [1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1827, 3653]
   ResultTopicArn:
     Type: String
-    Description: SNS topic that gets a message when a teardown or a sweep has ended. Empty - there is only the event.
+    Description: >-
+      The ARN of the SNS topic that gets a message when a teardown or a sweep has ended. It must be a standard topic in the region in which Ebb
+      runs: a FIFO topic or a topic in another region never gets a message. If this is empty, Ebb sends only an EventBridge event.
     Default: ""
-    AllowedPattern: ^$|^arn:[a-z-]+:sns:.+$
+    AllowedPattern: ^$|^arn:[a-z-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]{1,256}$
+    ConstraintDescription: the ARN of a standard SNS topic, not a FIFO topic, such as arn:aws:sns:us-east-1:123456789012:ebb
   SweepMails:
     Type: String
     Description: >-
-      each - ResultTopicArn gets a message for a sweep and one for each of its teardowns. one - it gets only that of the sweep. The events stay the same.
+      How many messages a sweep sends to ResultTopicArn. With each, it sends a summary and one message for each of its teardowns. With one, it sends
+      only the summary. This does not change the EventBridge events.
     Default: each
     AllowedValues: [each, one]
   AlarmTopicArn:
     Type: String
-    Description: SNS topic that gets the alarms. Empty - they only show in the console.
+    Description: >-
+      The ARN of the SNS topic that gets Ebb's CloudWatch alarms. It must be a standard topic in the region in which Ebb runs. If this is empty, the
+      alarms show only in the CloudWatch console.
     Default: ""
-    AllowedPattern: ^$|^arn:[a-z-]+:sns:.+$
+    AllowedPattern: ^$|^arn:[a-z-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]{1,256}$
+    ConstraintDescription: the ARN of a standard SNS topic, not a FIFO topic, such as arn:aws:sns:us-east-1:123456789012:ebb
   CompatibleWith:
     Type: String
     Description: >-
-      An older release whose names of roles, values in results and subjects of mails Ebb goes on using. docs/upgrading.md lists them. Change it only while no
-      execution runs. Empty - none.
+      Set this to an older version to continue using its role names, result values and mail subjects. docs/upgrading.md lists them. Change it only
+      while no execution of Ebb is running. A new installation leaves it empty.
     Default: ""
     AllowedValues: ["", cfb42a1]
   BusLogicalId:
     Type: String
-    Description: The logical ID under which this stack has its event bus. Never change it, because CloudFormation cannot move a bus to another ID.
+    Description: >-
+      The logical ID of the event bus in this CloudFormation stack. Never change it, because CloudFormation cannot move a bus to another ID.
     Default: RequestBus
     AllowedValues: [RequestBus, EventBus]
   ArtifactBucket:
     Type: String
-    Description: Bucket, in this region, with the code of the functions and the definitions of the state machines.
+    Description: The S3 bucket that has the code of Ebb's functions and the definitions of its state machines. It must be in this region.
     AllowedPattern: ^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
   ArtifactPrefix:
     Type: String
     Description: >-
-      Prefix of the keys in that bucket, for example ebb/1a2b3c4d/. CloudFormation deploys new code only when this value changes, so it contains a
-      hash of the content.
+      The key prefix of the code in ArtifactBucket, for example ebb/1a2b3c4d/. CloudFormation deploys new code only when this value changes, so it
+      contains a hash of the code.
     Default: ""
     AllowedPattern: ^[A-Za-z0-9._/-]*$
   Architecture:
     Type: String
-    Description: The architecture that the functions were built for.
+    Description: The processor architecture of Ebb's Lambda functions. ArtifactBucket must have the code for it.
     Default: arm64
     AllowedValues: [arm64, x86_64]
 
@@ -723,6 +752,7 @@ Resources:
           InputTransformer:
             InputPathsMap:
               execution: $.detail.executionArn
+            # `ebb doctor` reads the topic from here.
             InputTemplate: !Sub '{"execution": "<execution>", "topic": "${ResultTopicArn}"}'
 
   NightlySchedule:
@@ -888,6 +918,26 @@ Resources:
             Resource: !Sub "arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${AWS::StackName}-query"
           - *ManageSchedules
           - *PassScheduleRole
+          # `ebb doctor` makes these calls with the rights of its caller.
+          - Sid: CheckConcurrency
+            Effect: Allow
+            Action: lambda:GetAccountSettings
+            Resource: "*"
+          - Sid: CheckDeliveries
+            Effect: Allow
+            Action: [sqs:GetQueueUrl, sqs:GetQueueAttributes]
+            Resource: !Sub "arn:${AWS::Partition}:sqs:${AWS::Region}:${AWS::AccountId}:${AWS::StackName}-undelivered"
+          - Sid: FindResultTopic
+            Effect: Allow
+            Action: events:ListTargetsByRule
+            Resource: !Sub "arn:${AWS::Partition}:events:${AWS::Region}:${AWS::AccountId}:rule/${AWS::StackName}-ended"
+          - !If
+            - HasResultTopic
+            - Sid: CheckResultTopic
+              Effect: Allow
+              Action: sns:GetTopicAttributes
+              Resource: !Ref ResultTopicArn
+            - !Ref AWS::NoValue
 
   # ------------------------------------------------------------------- alarms
 
@@ -970,11 +1020,11 @@ Outputs:
     Description: Attach this policy to the role of a pipeline in this account
     Value: !Ref PipelinePolicy
   SegmentStateMachineArn:
-    Description: Deletes the resources of a teardown, wave after wave. The teardown starts it
+    Description: The state machine that deletes the resources of a stack, wave after wave. Only a teardown starts it
     Value: !Ref SegmentStateMachine
   KeeperStateMachineArn:
-    Description: Renews the lock of a teardown and settles its run
+    Description: The state machine that renews the lock of a teardown, and releases it if the teardown fails or is stopped
     Value: !Ref KeeperStateMachine
   NotifyStateMachineArn:
-    Description: Sends the results of teardowns and sweeps
+    Description: The state machine that sends the results of teardowns and sweeps
     Value: !Ref NotifyStateMachine

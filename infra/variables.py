@@ -13,16 +13,20 @@ Settings = dict[str, str]
 
 # Lambda measures them as JSON without spaces: https://github.com/github-aws-runners/terraform-aws-github-runner/issues/3594
 MOST_BYTES = 4096
-PARTITIONS = {"cn-": "aws-cn", "us-gov-": "aws-us-gov", "eusc-": "aws-eusc"}
+PARTITIONS = {"cn-": "aws-cn", "us-gov-": "aws-us-gov", "eusc-": "aws-eusc", "us-iso-": "aws-iso", "us-isob-": "aws-iso-b",
+              "eu-isoe-": "aws-iso-e", "us-isof-": "aws-iso-f"}
+
+
+def partition_of(region: str) -> str:
+    return next((name for prefix, name in PARTITIONS.items() if region.startswith(prefix)), "aws")
 
 
 class Values:
     """What the expressions of a template become in one stack."""
 
     def __init__(self, template: Json, settings: Settings, app: str, account: str, region: str) -> None:
-        partition = next((name for prefix, name in PARTITIONS.items() if region.startswith(prefix)), "aws")
         self.resources: Json = template["Resources"]
-        self.names = {"AWS::StackName": app, "AWS::AccountId": account, "AWS::Region": region, "AWS::Partition": partition}
+        self.names = {"AWS::StackName": app, "AWS::AccountId": account, "AWS::Region": region, "AWS::Partition": partition_of(region)}
         for name, rules in template["Parameters"].items():
             value = settings.get(name, str(rules.get("Default", "")))
             self.names[name] = ",".join(one.strip() for one in value.split(",")) if rules["Type"] == "CommaDelimitedList" else value
@@ -72,7 +76,7 @@ def check_variables(template: Json, settings: Settings, app: str, account: str, 
         longest = max(sorted(values.used), key=lambda name: len(values.names[name]))
         example = ", such as AllowedTargetRoles=arn:aws:iam::*:role/ebb-target" if longest == "AllowedTargetRoles" else " with * and ?"
         stop(f"The parameters give the function {function} {size} bytes of variables, and Lambda allows {MOST_BYTES}. Nothing was changed.\n"
-             f"The longest is {longest}, with {len(values.names[longest])}. Shorten a list by a pattern{example}")
+             f"The longest is {longest}, with {len(values.names[longest])} characters. Replace several entries of a list with one pattern{example}")
 
 
 def check_installed_variables(installed: Settings, given: Settings, app: str, account: str, region: str) -> None:

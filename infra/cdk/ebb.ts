@@ -7,6 +7,7 @@ import { Asset } from "aws-cdk-lib/aws-s3-assets";
 import { CfnSchedule } from "aws-cdk-lib/aws-scheduler";
 import { CfnStateMachine } from "aws-cdk-lib/aws-stepfunctions";
 import { CfnInclude } from "aws-cdk-lib/cloudformation-include";
+import { RegionInfo } from "aws-cdk-lib/region-info";
 import { Construct } from "constructs";
 
 /** Limits that no request can override. */
@@ -79,6 +80,7 @@ type Settings = Record<string, string | number | string[] | undefined>;
 interface Parameter {
   readonly Type: string;
   readonly AllowedPattern?: string;
+  readonly ConstraintDescription?: string;
   readonly AllowedValues?: (string | number)[];
   readonly MinValue?: number;
   readonly MaxValue?: number;
@@ -101,6 +103,7 @@ export class Ebb extends Construct {
     const warnings = [...keepDenials(props, given), ...idleTypes(props.release, given.DenyTypes)];
     for (const warning of warnings) Annotations.of(this).addWarningV2("ebb:guardrails", warning);
     if (!given.CompatibleWith) checkName(Stack.of(this));
+    for (const name of ["ResultTopicArn", "AlarmTopicArn"]) checkTopic(name, given[name], Stack.of(this));
     this.template = include(this, readFileSync(join(props.release, "template.json"), "utf8"), given);
 
     // The validation warns about empty defaults, which are in unused branches, and about conditions that are constant here.
@@ -203,6 +206,22 @@ function checkName({ stackName, region }: Stack): void {
   }
 }
 
+/**
+ * Refuses a topic that can never get a message, as `infra/topics.py` and `ebb doctor` do. Only the deployment knows the value of a
+ * reference, so this checks the other parts of the ARN. The template's pattern checks the form of an ARN without references.
+ */
+function checkTopic(name: string, value: Settings[string], stack: Stack): void {
+  const known = (text?: string) => (Token.isUnresolved(text) ? undefined : text);
+  const arn = String(value ?? "");
+  const [, partition, , region] = arn.split(":").map(known);
+  const ownRegion = known(stack.region) ?? region;
+  const ownPartition = ownRegion && RegionInfo.get(ownRegion).partition;
+  const differs = (given?: string, own?: string) => given && own && given !== own;
+  if (arn.endsWith(".fifo") || differs(region, ownRegion) || differs(partition, ownPartition)) {
+    throw new Error(`${name}: ${arn} can never get a message. Give a standard SNS topic, not a FIFO topic, in the region in which Ebb runs`);
+  }
+}
+
 /** Includes the template with the given settings in the place of its parameters. */
 function include(scope: Construct, text: string, given: Settings): CfnInclude {
   const parameters = values(JSON.parse(text).Parameters, given);
@@ -251,7 +270,8 @@ function values(known: Record<string, Parameter>, given: Settings): Record<strin
     for (const text of texts.filter((one) => !Token.isUnresolved(one))) {
       const allowed = parameter.AllowedValues?.map(String).includes(text) ?? new RegExp(parameter.AllowedPattern ?? "").test(text);
       const inRange = parameter.MinValue === undefined || (Number(text) >= parameter.MinValue && Number(text) <= (parameter.MaxValue ?? Infinity));
-      if (!allowed || !inRange) throw new Error(`${name}: ${JSON.stringify(text)} is not allowed. See its description in infra/template.yaml`);
+      const fix = parameter.ConstraintDescription ? `It must be ${parameter.ConstraintDescription}` : "See its description in docs/parameters.md";
+      if (!allowed || !inRange) throw new Error(`${name}: ${JSON.stringify(text)} is not allowed. ${fix}`);
     }
     replaced[name] = parameter.Type === "CommaDelimitedList" ? texts : texts.join(",");
   }

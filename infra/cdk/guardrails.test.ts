@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { App, Fn, Stack } from "aws-cdk-lib";
+import { App, Aws, Fn, Stack } from "aws-cdk-lib";
 import { Annotations, Match, Template } from "aws-cdk-lib/assertions";
 import { Ebb, EbbProps } from "./ebb";
 
@@ -53,4 +53,17 @@ test("a protectTag that only the deployment knows is in no condition", () => {
   const template = Template.fromStack(stack({ guardrails: { protectTag: Fn.importValue("shared-tag") } })).toJSON();
   assert.doesNotMatch(JSON.stringify(template.Conditions), /shared-tag/);
   assert.match(JSON.stringify(template.Resources.DeleteRole3), /shared-tag/);
+});
+
+test("a topic that can never get a message is refused", () => {
+  const { region, usable, malformed, elsewhere } = JSON.parse(readFileSync(join(__dirname, "../../tests/topic-arns.json"), "utf8"));
+  const add = (parameters: EbbProps["parameters"], env: { region?: string } = { region }) =>
+    new Ebb(new Stack(new App(), "ebb", { env }), "Ebb", { release, parameters });
+  add({ ResultTopicArn: usable[0], AlarmTopicArn: usable[1] });
+  // Without a fixed region, only the deployment knows where Ebb runs.
+  add({ ResultTopicArn: elsewhere[0] }, {});
+  const withReferences = [`arn:${Aws.PARTITION}:sns:eu-west-1:${Aws.ACCOUNT_ID}:results`, `arn:aws:sns:${Aws.REGION}:${Aws.ACCOUNT_ID}:results.fifo`];
+  for (const name of ["ResultTopicArn", "AlarmTopicArn"]) {
+    for (const arn of [...malformed, ...elsewhere, ...withReferences]) assert.throws(() => add({ [name]: arn }), /standard SNS topic/, arn);
+  }
 });

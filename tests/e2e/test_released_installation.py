@@ -64,7 +64,9 @@ def test_every_parameter_takes_the_values_that_it_took(release: str, part: str) 
             values = range(then["MinValue"], then["MaxValue"] + 1)
         values = [*values, *RELEASES[release][part].get("accepted", {}).get(name, [])]
         assert [value for value in values if not is_allowed(str(value), now[name])] == [], name
-        if "AllowedPattern" in then and name not in ("EventAccounts", "AllowedRegions", "AppRegion", "RoleName", "DenyTypes"):
+        # The two topics refuse only what could never get a message; test_topics.py tests them.
+        changed = ("EventAccounts", "AllowedRegions", "AppRegion", "RoleName", "DenyTypes", "ResultTopicArn", "AlarmTopicArn")
+        if "AllowedPattern" in then and name not in changed:
             # DenyOptions takes one more option.
             pattern = TEMPLATES[part]["Parameters"][name]["AllowedPattern"]
             assert pattern.replace("|onlyLeftovers", "") == then["AllowedPattern"].replace("|onlyLeftovers", ""), name

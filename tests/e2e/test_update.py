@@ -149,6 +149,15 @@ def test_only_a_first_installation_loses_the_extended_rights(emulator: Emulator,
         assert {"Key": "ebb:extended-rights", "Value": value} in tags
 
 
+def test_an_installation_with_a_fifo_topic_is_updated_together_with_its_topic(emulator: Emulator, deploy: Run, build: Path) -> None:
+    topic = f"arn:aws:sns:{REGION}:{ACCOUNT}:results"
+    install_first_release(emulator, ResultTopicArn=f"{topic}.fifo")
+    assert "Add ResultTopicArn=" in refused(deploy("--release", str(build)))
+    assert described(emulator)["status"] == "CREATE_COMPLETE"
+    succeeded(deploy("--release", str(build), f"ResultTopicArn={topic}"))
+    assert described(emulator)["ResultTopicArn"] == topic
+
+
 def test_given_values_win_over_those_of_the_first_release(emulator: Emulator, deploy: Run, build: Path) -> None:
     install_first_release(emulator)
     printed = succeeded(deploy("--release", str(build), "CompatibleWith=", "HistoryDays=90"))
