@@ -246,7 +246,7 @@ def test_the_doctor_lets_ebb_tear_down_a_stack_of_its_own(app, ebb):
 
 
 @pytest.mark.parametrize(("fault", "flags", "said"), [
-    ({"service": "sqs", "action": "DeleteQueue", "agent": "rust"}, [], "it ended Partial"),
+    ({"service": "sqs", "action": "DeleteQueue", "agent": "rust"}, [], "ended with the result Partial"),
     ({"service": "scheduler", "action": "CreateScheduleGroup"}, [], "you may not call scheduler:CreateScheduleGroup"),
     (None, ["--stack-prefix", "ProdDoctor"], "--stack-prefix"),
 ])

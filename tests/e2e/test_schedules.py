@@ -108,7 +108,11 @@ def test_schedules_are_added_listed_replaced_and_removed_with_ebb(app, ebb):
     scheduler.create_schedule(Name="by-hand", ScheduleExpression="rate(7 days)", FlexibleTimeWindow={"Mode": "OFF"}, Target=target)
     listed = ebb("schedule", "list").out
     assert f"{NIGHTLY} Europe/Berlin" in listed and "by-hand will be refused" in listed, listed
+    once = target | {"Input": '{"stack": "Shop", "confirm": "Shop"}'}
+    scheduler.create_schedule(Name="spent", ScheduleExpression="at(2020-01-01T00:00:00)", FlexibleTimeWindow={"Mode": "OFF"}, Target=once)
     doctor = ebb("doctor")
+    scheduler.delete_schedule(Name="spent")
+    assert [line.split()[0] for line in doctor.out.splitlines() if "default/spent" in line] == ["ok"], doctor
     assert doctor.code == 1 and "default/by-hand will be refused" in doctor.out and "due starts a sweep" in doctor.out, doctor
     assert "has no schedule by-hand" in ebb("schedule", "remove", "by-hand").err
     assert ebb("schedule", "remove", "due").code == 0 and scheduler.list_schedules(GroupName="ebb")["Schedules"] == []

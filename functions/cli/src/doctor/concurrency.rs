@@ -12,7 +12,7 @@ use crate::error::{Error, Result};
 const CHECK: &str = "concurrency";
 /// Step Functions runs at most so many items of an inline Map at the same time.
 const MAP_CONCURRENCY: u32 = 40;
-/// The template's, for an app that does not say its own.
+/// The template's defaults, for an older installation that does not report its settings.
 const DEFAULTS: Concurrency = Concurrency { resources: 40, stacks: 10, reserved: None };
 
 pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
@@ -20,9 +20,13 @@ pub(super) async fn check(app: &App, findings: &mut Findings<'_>) {
         Ok(limit) => limit,
         Err(error) => return findings.add(CHECK, Health::Warning, format!("not checked: {error}")),
     };
-    let found = format!("the account may run {limit} functions at once");
+    let found = format!("the account may run {limit} Lambda functions at once");
     let Some(Concurrency { resources, stacks, .. }) = proposal(app.installation.concurrency.unwrap_or(DEFAULTS), limit) else {
-        return findings.add(CHECK, Health::Ok, format!("{found}, and Ebb's settings fit that"));
+        return findings.add(
+            CHECK,
+            Health::Ok,
+            format!("{found}, and Ebb's settings leave enough of them for your own functions"),
+        );
     };
     let uses = if app.installation.concurrency.is_some() { "Ebb" } else { "with its default settings, Ebb" };
     let name = if app.name == DEFAULT_APP { String::new() } else { format!("APP={} ", app.name) };

@@ -1,4 +1,4 @@
-//! The checks of `ebb doctor` in the app's own account. The app makes most of the calls, so they test its rights, not the caller's.
+//! The checks of `ebb doctor` in Ebb's own account. Ebb's functions make most of the calls, so they test Ebb's rights, not the caller's.
 
 use aws_sdk_sqs::types::QueueAttributeName;
 use ebb_core::RunResult;
@@ -8,7 +8,7 @@ use ebb_core::tell::client::{BucketCheck, Place, Question, Stacks, Standing};
 use futures::{StreamExt, stream};
 
 use super::Health::{Failed, Ok as Good, Warning};
-use super::{Findings, States, concurrency};
+use super::{Findings, States, concurrency, topics};
 use crate::app::App;
 use crate::args::PlaceFlags;
 use crate::error::Result;
@@ -23,9 +23,11 @@ pub(super) async fn check(app: &App, flags: &PlaceFlags, findings: &mut Findings
     let found = format!("{} in account {} and region {}", app.name, app.installation.account, app.region);
     match app.installation.paused {
         false => findings.add("installation", Good, found),
-        true => {
-            findings.add("installation", Warning, format!("{found} refuses every teardown: run `infra/configure Paused=false`"))
-        }
+        true => findings.add(
+            "installation",
+            Warning,
+            format!("{found} is paused, and refuses every teardown: run `infra/configure Paused=false`"),
+        ),
     }
     let place = flags.place();
     let bucket = bucket(app, &place, findings).await;
@@ -36,7 +38,8 @@ pub(super) async fn check(app: &App, flags: &PlaceFlags, findings: &mut Findings
         target_roles(app, flags, findings).await;
     }
     schedules(app, findings).await;
-    reporting(app, findings).await;
+    topics::check(app, findings).await;
+    deliveries(app, findings).await;
     concurrency::check(app, findings).await;
     bucket
 }
@@ -50,7 +53,7 @@ async fn bucket(app: &App, place: &Place, findings: &mut Findings<'_>) -> Option
         None => findings.add(
             "conditional writes",
             Good,
-            format!("the bucket passes all {} checks of what the lock needs", checked.passed),
+            format!("the bucket supports what the lock of a stack needs: all {} checks passed", checked.passed),
         ),
         Some(failures) => findings.add("conditional writes", Failed, failures),
     }
@@ -60,8 +63,13 @@ async fn bucket(app: &App, place: &Place, findings: &mut Findings<'_>) -> Option
 
 fn failures(BucketCheck { bucket, failed, .. }: &BucketCheck) -> Option<String> {
     let first = failed.first()?;
-    let fix = "Its policy and its key must let Ebb read, write and delete objects and their versions";
-    Some(format!("{bucket} fails {}, first \"{}\": {}. {fix}", count(failed.len(), "check"), first.check, first.why))
+    let fix = "The bucket's policy and its KMS key must let Ebb read, write and delete objects and their versions";
+    Some(format!(
+        "the bucket {bucket} fails {}. The first is \"{}\": {}. {fix}",
+        count(failed.len(), "check"),
+        first.check,
+        first.why
+    ))
 }
 
 async fn states(app: &App, place: &Place, findings: &mut Findings<'_>) {
@@ -86,17 +94,21 @@ async fn states(app: &App, place: &Place, findings: &mut Findings<'_>) {
         (0, _) => findings.add(
             "states",
             Warning,
-            "there are none. If cdkd has deployed stacks, check the parameters StateBucket and Prefix",
+            "the bucket has no state of cdkd. If cdkd has deployed stacks, check the parameters StateBucket and Prefix",
         ),
         (all, 0) => findings.add("states", Good, format!("Ebb can read the states of {}", count(all, "stack"))),
         (all, n) => findings.add(
             "states",
             Failed,
-            format!("Ebb cannot read {n} of {all}:\n{}", text::first(&unreadable, MAX_NAMED, "\n")),
+            format!("Ebb cannot read the states of {n} of {all} stacks:\n{}", text::first(&unreadable, MAX_NAMED, "\n")),
         ),
     }
     if !unfinished.is_empty() {
-        findings.add("states", Warning, format!("only cdkd can delete these:\n{}", text::first(&unfinished, MAX_NAMED, "\n")));
+        findings.add(
+            "states",
+            Warning,
+            format!("only cdkd can delete these stacks:\n{}", text::first(&unfinished, MAX_NAMED, "\n")),
+        );
     }
     listed.warnings.iter().for_each(|warning| findings.add("guardrails", Warning, warning));
 }
@@ -106,7 +118,7 @@ async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>
     let (patterns, roles): (Vec<&String>, Vec<&String>) =
         app.installation.target_roles.iter().partition(|role| role.contains(['*', '?']));
     if patterns.is_empty() && roles.is_empty() {
-        return findings.add(CHECK, Good, "none: Ebb works in its own account only");
+        return findings.add(CHECK, Good, "no target role is allowed, so Ebb deletes stacks only in its own account");
     }
     let ask = async |role: &String| {
         let place = Place { target: Some(flags.target(role)), ..Place::default() };
@@ -116,14 +128,16 @@ async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>
     while let Some((role, answer)) = answers.next().await {
         let again = advice::command(&app.global, ["doctor", "--role-arn", &role]);
         match answer.map(|checked| (failures(&checked), checked.bucket)) {
-            Ok((None, bucket)) => findings.add(CHECK, Good, format!("{role} reaches {bucket}")),
+            Ok((None, bucket)) => findings.add(CHECK, Good, format!("Ebb can use {role} and the state bucket {bucket}")),
             Ok((Some(failures), _)) => findings.add(CHECK, Failed, format!("{role}: {failures}")),
             // Each role can ask for its own external ID and have its own bucket, which only requests know.
             Err(error) if matches!(error.result, RunResult::AccessDenied | RunResult::BucketNotFound) => {
                 findings.add(
                     CHECK,
                     Warning,
-                    format!("{role}: {error}. If it needs --external-id or --state-bucket, add them to `{again}`"),
+                    format!(
+                        "Ebb cannot use {role}: {error}. If the role needs --external-id or --state-bucket, add them to `{again}`"
+                    ),
                 );
             }
             Err(error) => findings.add(CHECK, Failed, format!("{role}: {error}")),
@@ -133,37 +147,21 @@ async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>
         findings.add(
             CHECK,
             Warning,
-            format!("{pattern} is a pattern, and is not checked: name one of its roles with --role-arn"),
+            format!("{pattern} is a pattern, so it was not checked: to check one of its roles, add --role-arn"),
         );
     }
 }
 
-async fn reporting(app: &App, findings: &mut Findings<'_>) {
-    for (check, has_topic, what, parameter) in [
-        ("mails", app.installation.has_result_topic, "results", "ResultTopicArn"),
-        ("alarms", app.installation.has_alarm_topic, "alarms", "AlarmTopicArn"),
-    ] {
-        match has_topic {
-            true => findings.add(check, Good, format!("{what} go to the topic of the parameter {parameter}")),
-            false => {
-                findings.add(check, Warning, format!("nobody gets the {what}: run `infra/configure {parameter}=<an SNS topic>`"))
-            }
-        }
-    }
+async fn deliveries(app: &App, findings: &mut Findings<'_>) {
+    const CHECK: &str = "deliveries";
     let queue = format!("{}-undelivered", app.name);
     match undelivered(app, &queue).await {
-        Ok(0) => findings.add("deliveries", Good, "no event and no schedule has failed to start Ebb"),
+        Ok(0) => findings.add(CHECK, Good, "no event and no schedule has failed to start Ebb"),
         Ok(n) => {
-            let what = format!(
-                "events or schedules could not start Ebb: read the {} in the queue {queue}, then purge it",
-                count(n, "message")
-            );
-            findings.add("deliveries", Failed, what);
+            let fix = format!("read the {} in the SQS queue {queue}, then purge the queue", count(n, "message"));
+            findings.add(CHECK, Failed, format!("events or schedules could not start Ebb: {fix}"));
         }
-        Err(error) if error.result == RunResult::AccessDenied => {
-            findings.add("deliveries", Warning, format!("not checked: {error}"))
-        }
-        Err(error) => findings.add("deliveries", Failed, error.message),
+        Err(error) => findings.add_error(CHECK, &error),
     }
 }
 
@@ -185,14 +183,21 @@ async fn schedules(app: &App, findings: &mut Findings<'_>) {
         Err(error) => return findings.add(CHECK, Failed, error.message),
     };
     if listed.schedules.is_empty() {
-        findings.add(CHECK, Good, "none: Ebb deletes only when it is asked");
+        findings.add(CHECK, Good, "no schedule starts Ebb, so it deletes a stack only on request");
     }
     for one in &listed.schedules {
         let (name, next) = (schedule::shown(one, app), schedule::next_start(one));
         match (&one.problem, one.next_start) {
             (Some(problem), _) => findings.add(CHECK, Failed, format!("{name} will be refused: {problem}")),
             (None, Some(_)) => findings.add(CHECK, Good, format!("{name} starts a {} {next}", one.starts)),
-            (None, None) => findings.add(CHECK, Warning, format!("{name} does not start: {next}")),
+            // Scheduler does not delete a one-time schedule after its start.
+            (None, None) if one.enabled && one.expression.starts_with("at(") => {
+                findings.add(CHECK, Good, format!("{name} is a one-time schedule whose time has passed"));
+            }
+            (None, None) if one.enabled => {
+                findings.add(CHECK, Warning, format!("{name} has no next start: check its expression"))
+            }
+            (None, None) => findings.add(CHECK, Warning, format!("{name} is disabled, so it starts nothing")),
         }
     }
     listed.warnings.iter().for_each(|warning| findings.add(CHECK, Warning, warning));

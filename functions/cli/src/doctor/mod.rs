@@ -1,8 +1,9 @@
-//! `ebb doctor`: checks the installation, and says how to mend what is wrong.
+//! `ebb doctor`: checks the installation, and says how to correct what is wrong.
 
 mod concurrency;
 mod installation;
 mod samples;
+mod topics;
 mod trial;
 
 use ebb_core::base::page::{count, sentence};
@@ -46,7 +47,7 @@ fn stack_prefix(text: &str) -> Result<String, &'static str> {
 #[serde(rename_all = "camelCase")]
 pub(crate) enum Health {
     Ok,
-    /// It works, but maybe not as its owner thinks. Or it could not be checked.
+    /// It works, but maybe not as Ebb's administrator expects. Or it could not be checked.
     Warning,
     Failed,
 }
@@ -89,6 +90,14 @@ impl Findings<'_> {
         }
     }
 
+    /// A check that has ended with an error. If the caller only lacks a right, that says nothing about the installation.
+    fn add_error(&mut self, check: &'static str, error: &Error) {
+        match error.result {
+            RunResult::AccessDenied => self.add(check, Health::Warning, format!("not checked: {error}")),
+            _ => self.add(check, Health::Failed, &error.message),
+        }
+    }
+
     fn with(&self, status: Health) -> usize {
         self.all.iter().filter(|finding| finding.status == status).count()
     }
@@ -111,7 +120,9 @@ pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Res
     };
     match (until_ctrl_c(checks).await?, args.teardown) {
         (Some(states), true) => trial::run(args, &route, &states, &mut findings).await?,
-        (None, true) => findings.add("teardown", Health::Failed, "it was not tried, because of the failure above"),
+        (None, true) => {
+            findings.add("teardown", Health::Failed, "the test teardown was not started, because a check above has failed")
+        }
         (_, false) => {}
     }
     let (failed, warnings) = (findings.with(Health::Failed), findings.with(Health::Warning));
@@ -122,7 +133,7 @@ pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Res
     };
     screen.heading(Tone::of(code), sentence(&message));
     if !args.teardown && failed == 0 {
-        screen.text("", "With --teardown, Ebb also tears down a small stack that this command makes.");
+        screen.text("", "To test a real teardown, add --teardown. It creates a small, free stack and lets Ebb delete it.");
     }
     let result = if failed == 0 { "Passed" } else { "Failed" };
     screen.json(&json!({"result": result, "exitCode": code, "message": message, "checks": findings.all}));
@@ -131,7 +142,7 @@ pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Res
 
 /// Where the trial writes its state.
 enum States {
-    /// As the app has said.
+    /// As the installation has answered.
     Known { bucket: String, region: String, prefix: String },
     /// A sender has only its flags and cdkd's defaults.
     OfSender,
@@ -145,13 +156,15 @@ async fn check_answer(args: &Args, route: &Route, findings: &mut Findings<'_>) -
     let role = request["target"]["roleArn"].as_str().unwrap_or_default();
     let (status, message) = match route.plan(&request, findings.screen).await.map(|plan| plan.ended.read::<RunOutput>()) {
         Ok(RunOutput { result: RunResult::NothingToDo, .. }) => {
-            (Health::Ok, format!("Ebb takes your events, and answers through {role}"))
+            (Health::Ok, format!("Ebb accepts events from this account, and answers through the role {role}"))
         }
         // A guardrail for the made-up name.
         Ok(RunOutput { result: RunResult::Refused, message, .. }) => {
-            (Health::Warning, format!("Ebb answers, but refuses: {message}"))
+            (Health::Warning, format!("Ebb answers your events, but refuses a dry run of a test stack: {message}"))
         }
-        Ok(RunOutput { result, message, .. }) => (Health::Failed, format!("Ebb answers {result}: {}", with_flags(&message))),
+        Ok(RunOutput { result, message, .. }) => {
+            (Health::Failed, format!("a dry run of a test stack ended with the result {result}: {}", with_flags(&message)))
+        }
         Err(error) => (Health::Failed, error.message),
     };
     findings.add("requests by event", status, message);

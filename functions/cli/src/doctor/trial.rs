@@ -1,4 +1,4 @@
-//! `ebb doctor --teardown`: makes a stack as cdkd would, lets the app tear it down, and asks AWS whether it is gone. Whatever is left
+//! `ebb doctor --teardown`: makes a stack as cdkd would, lets Ebb tear it down, and asks AWS whether it is gone. Whatever is left
 //! then, it deletes itself. Every name has a random part, so it touches nothing that it has not made.
 
 use std::cell::Cell;
@@ -35,7 +35,7 @@ pub(super) async fn run(args: &Args, route: &Route, states: &States, findings: &
     let Err(interrupted) = until_ctrl_c(work.as_mut().map(Ok)).await else { return Ok(()) };
     is_interrupted.set(true);
     screen.line("");
-    screen.text("", "Cleaning up first. Press Ctrl-C again to end at once.");
+    screen.text("", "Cleaning up first. Press Ctrl-C again to exit without cleaning up.");
     if until_ctrl_c(work.map(Ok)).await.is_err() {
         let what = format!("delete the queue, the parameters and the schedule group whose names begin with {stack}, and {state}");
         screen.goes_on(Some(GoesOn { what, commands: Vec::new() }));
@@ -95,7 +95,7 @@ impl<'a> Trial<'a> {
         let busy = screen.busy(format!("Making the stack {stack}"));
         self.make().await?;
         drop(busy);
-        self.go_on()?;
+        self.check_interrupt()?;
         screen.line("");
         let began = clock::now();
         let ended = self.route.tear_down(&self.request, Wait::UntilEnded, screen).await;
@@ -115,7 +115,7 @@ impl<'a> Trial<'a> {
         }
     }
 
-    fn go_on(&self) -> Result<()> {
+    fn check_interrupt(&self) -> Result<()> {
         if self.is_interrupted.get() { Err(Error::of(RunResult::Interrupted, "interrupted")) } else { Ok(()) }
     }
 
@@ -123,7 +123,7 @@ impl<'a> Trial<'a> {
         let may_have_succeeded = |answer: Option<&Error>| answer.is_none_or(|error| error.result != RunResult::AccessDenied);
         let mut resources = Map::new();
         for sample in SAMPLES {
-            self.go_on()?;
+            self.check_interrupt()?;
             let made = self.samples.create(sample).await;
             self.made.extend(may_have_succeeded(made.as_ref().err()).then_some(sample));
             resources.insert(format!("{sample:?}"), made?);
@@ -153,7 +153,7 @@ impl<'a> Trial<'a> {
                 }
                 return Ok(left);
             }
-            self.go_on()?;
+            self.check_interrupt()?;
             clock::pause(began).await;
         }
     }
@@ -171,9 +171,11 @@ impl<'a> Trial<'a> {
         let stack = &self.key.stack;
         match (left.is_empty(), self.may_have_state) {
             (true, _) => findings.add("clean-up", Health::Ok, format!("no resource and no state of {stack} is left")),
-            (false, true) => {
-                findings.add("clean-up", Health::Failed, format!("run `cdkd state destroy {stack}`, for:\n{}", left.join("\n")))
-            }
+            (false, true) => findings.add(
+                "clean-up",
+                Health::Failed,
+                format!("these could not be deleted, so run `cdkd state destroy {stack}`:\n{}", left.join("\n")),
+            ),
             (false, false) => findings.add("clean-up", Health::Failed, format!("delete these yourself:\n{}", left.join("\n"))),
         }
     }
@@ -181,12 +183,13 @@ impl<'a> Trial<'a> {
 
 fn failure(output: &RunOutput) -> String {
     let crash = output.crash.as_ref().map_or_else(String::new, |crash| format!(": {crash}"));
-    let mut lines = vec![with_flags(&format!("it ended {}: {}{crash}", output.result, output.message))];
+    let mut lines =
+        vec![with_flags(&format!("the test teardown ended with the result {}: {}{crash}", output.result, output.message))];
     lines.extend(
         output.left.iter().map(|left| with_flags(&format!("{}: {}", left.id, left.reason.as_deref().unwrap_or_default()))),
     );
     if matches!(output.refusal, Some(ebb_core::Refusal::AllowStacks | ebb_core::Refusal::DenyStacks)) {
-        lines.push("Choose a name that is allowed with --stack-prefix".to_owned());
+        lines.push("Use --stack-prefix to give the test stack a name that the guardrails allow".to_owned());
     }
     lines.join("\n")
 }
