@@ -18,15 +18,15 @@ pub(crate) async fn state_machine(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let arn = r.physical_id.as_str();
     same_region(arn, cx)?;
     let found = describe(arn, cx).send().await?;
-    if found.status() != Some(&StateMachineStatus::Deleting) {
-        cx.fence.check().await?;
-        cx.aws.sfn().delete_state_machine().state_machine_arn(arn).send().await?;
-    } else if let Some(progress) = executions::while_deleting(r, cx).await? {
-        return Ok(progress);
-    }
-    // AWS deletes a state machine without executions within a moment.
+    // AWS often deletes a state machine without executions within a moment, but it can take minutes.
     let callback_delay = Duration::from_secs(if cx.is_requested() { 5 } else { 1 });
-    Ok(cx.requested(callback_delay, "the state machine is DELETING: its executions end first"))
+    let poll = || cx.requested(callback_delay, "the state machine is DELETING: its executions end first");
+    if found.status() == Some(&StateMachineStatus::Deleting) {
+        return executions::while_deleting(poll(), r, cx).await;
+    }
+    cx.fence.check().await?;
+    cx.aws.sfn().delete_state_machine().state_machine_arn(arn).send().await?;
+    Ok(poll())
 }
 
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

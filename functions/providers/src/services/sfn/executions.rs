@@ -1,10 +1,16 @@
 //! Running executions. AWS deletes a state machine only when they have ended, and ends each at its next state transition (API
-//! reference, DeleteStateMachine). So most end by themselves, but one that waits can hold its machine for a year.
+//! reference, DeleteStateMachine). So most end by themselves, but one that waits can block its machine for a year.
 
 use aws_sdk_sfn::types::ExecutionStatus;
 
 use crate::prelude::*;
 use crate::unrecorded;
+
+/// AWS can take minutes to delete even an idle machine. In most regions, it allows an account only two lists of executions a
+/// second (Step Functions guide, service quotas), and `ebb stop` and the dashboards need them, too.
+const LIST_AGAIN: Duration = Duration::from_secs(60);
+/// The key in the callback context for the time of the last list that left nothing to do.
+const LISTED_AT: &str = "listedAt";
 
 /// The newest executions. The delete asks again until there are none.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
@@ -30,10 +36,20 @@ async fn stop(execution: String, cx: &Cx<'_>) -> Result<()> {
     Ok(())
 }
 
-/// For a machine that is DELETING: stops its executions, or ends the wait for them.
-pub(super) async fn while_deleting(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
+/// For a machine that is DELETING: stops its executions, or ends the wait for them. Otherwise the result is `poll`.
+pub(super) async fn while_deleting(mut poll: Progress, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let can_act = cx.run.options.delete_data || unrecorded::has_waited(cx.known.times.timeout, r, cx);
-    if can_act { crate::blockers::clear(r, cx).await } else { Ok(None) }
+    // No execution starts on a machine that is DELETING. Only one that the last list was too early for can still appear.
+    if !can_act || cx.is_recent(LISTED_AT, LIST_AGAIN) {
+        return Ok(poll);
+    }
+    if let Some(progress) = crate::blockers::clear(r, cx).await? {
+        return Ok(progress);
+    }
+    if let Progress::InProgress { context, .. } = &mut poll {
+        context.provider = Some(callback_context::with(cx, [(LISTED_AT, cx.clock.now().into())]));
+    }
+    Ok(poll)
 }
 
 #[cfg(test)]
@@ -83,6 +99,21 @@ mod tests {
         bench.pass(1);
         let error = bench.next(running(deleting())).await.unwrap_err();
         assert!(error.reason == Code::DataGuard && error.message.contains("order-17"), "{error}");
+    }
+
+    #[tokio::test]
+    async fn after_an_empty_list_the_polls_list_once_a_minute() {
+        let mut bench = machine(true);
+        in_progress(bench.next(deleting().json(&["ListExecutions"], 200, json!({"executions": []}))).await);
+        for _ in 0..11 {
+            bench.pass(5);
+            in_progress(bench.next(deleting()).await);
+        }
+        bench.pass(5);
+        // As long as a list has executions, each poll asks afresh.
+        for _ in 0..2 {
+            in_progress(bench.next(running(deleting()).json(&["StopExecution"], 200, json!({"stopDate": 2}))).await);
+        }
     }
 
     #[tokio::test]
