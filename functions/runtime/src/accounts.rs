@@ -30,7 +30,7 @@ pub struct AwsAccounts {
     sessions: Arc<Sessions>,
     accounts: Mutex<HashMap<TargetKey, String>>,
     regions: Mutex<HashMap<(String, String), String>>,
-    /// Clients with the function's role, by region. Clients with a target role are not kept, because their session ends.
+    /// Clients with the function's role, by region. Clients with a target role are not stored, because their session ends.
     clients: Mutex<HashMap<String, Client>>,
 }
 
@@ -123,7 +123,7 @@ impl Accounts for AwsAccounts {
         }
         let config = self.sessions.config(target, run_id, self.sessions.home_region()).await?;
         let answer = aws_sdk_sts::Client::new(&config).get_caller_identity().send().await;
-        // Every S3 call needs the account as the bucket's expected owner, so Ebb cannot continue without it.
+        // Every S3 call names the account that has to own the bucket, so Ebb cannot continue without it.
         let response = answer.as_ref().err().and_then(|error| error.raw_response());
         let is_denied = response.is_some_and(|response| response.status().as_u16() == 403);
         let run_result = if is_denied { RunResult::AccessDenied } else { RunResult::Error };

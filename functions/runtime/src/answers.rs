@@ -36,7 +36,7 @@ async fn write(services: &Services, to: &Address, run_id: &str, answer: &Answer)
     if services.accounts.account(target, run_id).await? != to.account {
         return Err(Refusal::WrongAccount.because("STS says that the role belongs to another account than the sender"));
     }
-    // Each call names the sender as the bucket's expected owner.
+    // Each call names the sender as the account that has to own the bucket.
     let at = Caller { target, run_id, account: &to.account };
     let found = services.accounts.find_bucket(at, to.bucket.as_deref(), to.region.as_deref()).await?;
     let bucket = services.accounts.open_bucket(at, &found.name, &found.region).await?;

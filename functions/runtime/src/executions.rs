@@ -18,7 +18,7 @@ pub struct SfnExecutions {
 }
 
 impl SfnExecutions {
-    /// `config` must have the app's region.
+    /// `config` must have the installation's region.
     pub fn new(config: &SdkConfig) -> Self {
         SfnExecutions { client: Client::new(config) }
     }

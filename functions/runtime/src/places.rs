@@ -1,4 +1,4 @@
-//! Opens the state bucket that a person names, in the app's account or through a target role.
+//! Opens the state bucket that a person names, in the installation's account or through a target role.
 
 use std::sync::Arc;
 

@@ -145,7 +145,7 @@ const KEEPER_DELAY: Millis = 5 * 60_000;
 const TRIES: u32 = 3;
 
 /// Finds the run of a teardown as its check made it. The teardown gives it to a keeper of the same name before it takes a lock, so
-/// the run stays the same however the stack, the app or the account changes later. `given` is the run in the keeper's own input;
+/// the run stays the same however the stack, the installation or the account changes later. `given` is the run in the keeper's own input;
 /// a keeper that an event started has none.
 pub async fn find_run(services: &Services, execution_arn: &str, given: Option<Box<Run>>) -> Result<Resolution, Failure> {
     let Some(arn) = ExecutionArn::parse(execution_arn) else { return Ok(Resolution::NotARun) };
@@ -198,7 +198,7 @@ mod tests {
         (one, services)
     }
 
-    /// The state can be deleted, the bucket unreachable or the app reconfigured by then.
+    /// The state can be deleted, the bucket unreachable or the installation reconfigured by then.
     #[tokio::test(start_paused = true)]
     async fn the_keeper_finds_the_run_that_the_check_made() {
         let (one, services) = account(false);

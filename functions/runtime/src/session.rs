@@ -101,7 +101,7 @@ impl Sessions {
         let cell = {
             let mut assumed = self.assumed.lock().await;
             let needed_until = self.clock.now() + u64::try_from(SPARE.as_millis()).unwrap_or(0);
-            // An empty cell that no call holds is from a failure.
+            // An empty cell that no call uses is from a failure.
             assumed.retain(|_, cell| cell.get().map_or(Arc::strong_count(cell) > 1, |session| session.ends > needed_until));
             assumed.entry(key).or_default().clone()
         };

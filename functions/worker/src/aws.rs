@@ -1,5 +1,5 @@
-//! The providers for AWS. A container keeps its clients, one set for each role, run and region. The credentials of a target role
-//! are renewed automatically.
+//! The providers for AWS. A container reuses its clients, one set for each role, run and region. The credentials of a target
+//! role are renewed automatically.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -13,8 +13,8 @@ use ebb_runtime::Sessions;
 
 use crate::ProviderFactory;
 
-/// How many sets of clients a container keeps. When there would be more, it drops all of them.
-const MOST_KEPT: usize = 32;
+/// How many sets of clients a container stores. When there would be more, it drops all of them.
+const MOST_STORED: usize = 32;
 
 /// Role and external ID, run, region.
 type Key = (Option<(String, Option<String>)>, String, String);
@@ -43,7 +43,7 @@ impl AwsProviders {
         let role = run.target.as_ref().map(|target| (target.role_arn.clone(), target.external_id.clone()));
         let key = (role, run.run_id.clone(), region.to_owned());
         let mut clients = self.clients.lock().unwrap_or_else(PoisonError::into_inner);
-        if clients.len() >= MOST_KEPT && !clients.contains_key(&key) {
+        if clients.len() >= MOST_STORED && !clients.contains_key(&key) {
             clients.clear();
         }
         clients.entry(key).or_insert_with(|| Arc::new(Clients::new(self.config(run, region)))).clone()
@@ -92,6 +92,6 @@ mod tests {
         for n in 0..100 {
             providers.clients(&Run { run_id: format!("run-{n}"), ..run.clone() }, "us-west-2");
         }
-        assert!(providers.clients.lock().unwrap().len() <= MOST_KEPT);
+        assert!(providers.clients.lock().unwrap().len() <= MOST_STORED);
     }
 }

@@ -59,7 +59,7 @@ impl<'a> Emptied<'a> {
     }
 }
 
-/// Why the delete of the resource must not begin or go on. `None` if it may. The fence must be closed.
+/// Why the delete of the resource must not begin or continue. `None` if it may. The fence must be closed.
 pub(crate) async fn check(
     provider: &dyn Provider,
     resource: &Resource,

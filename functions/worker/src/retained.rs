@@ -1,4 +1,5 @@
-//! Reads whether a retained resource still exists, and the holders of its marks. It changes nothing.
+//! Reads whether a retained resource still exists, and whether the resources that need it, which its marks name, still do.
+//! It changes nothing.
 
 use std::sync::Arc;
 
@@ -61,7 +62,7 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
     }
 }
 
-/// A holder that Ebb cannot read or ask about is not gone.
+/// The dependents in these marks that no longer exist. One that Ebb cannot read or ask about is not gone.
 async fn gone_holders(paths: &[String], bucket: &dyn Bucket, provider: &dyn Provider, ctx: &Context<'_>) -> Gone {
     let mut gone = Gone::default();
     for path in paths {
@@ -92,7 +93,7 @@ async fn is_gone(holder: &Holder, bucket: &dyn Bucket, provider: &dyn Provider, 
     !rows.is_empty()
 }
 
-/// The leftovers that a holder stands for. `None` if Ebb cannot read them, or cannot ask AWS about one.
+/// The leftovers that a dependent stands for. `None` if Ebb cannot read them, or cannot ask AWS about one.
 async fn listed_rows(holder: &Holder, bucket: &dyn Bucket, region: &str) -> Option<Vec<Row>> {
     let Some(key) = holder.list_to_ask(region) else { return Some(Vec::new()) };
     let (list, mut lives) = (leftovers::read(bucket, &key).await.ok()?, Lives::default());

@@ -56,7 +56,7 @@ async fn read_part(bucket: &dyn Bucket, key: &StackKey, logical_id: &str, task: 
 }
 
 /// Refuses a delete that a guardrail does not allow. The planner has checked the same, but the worker can be invoked without it,
-/// and the app's owner may have changed a parameter since.
+/// and Ebb's administrator may have changed a parameter since.
 pub(crate) fn check_guardrails(
     blank: &TaskResult,
     row: &Row,
@@ -85,7 +85,7 @@ pub(crate) fn check(blank: &TaskResult, row: &Row, key: &StackKey, run: &Run, de
         return Err(failed(Code::Denied, "the parameter DenyTypes does not let Ebb delete log groups"));
     }
     let fate = match deps.guardrails.check_options(&run.stack, &run.options) {
-        // The app's owner may have withdrawn `deleteRetained` since the run began.
+        // Ebb's administrator may have withdrawn `deleteRetained` since the run began.
         Err(_) if Fate::recorded(row).is_retained() => Fate::recorded(row),
         _ => Fate::of(run, &key.stack, row),
     };

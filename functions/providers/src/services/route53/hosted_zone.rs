@@ -1,6 +1,6 @@
 //! Hosted zones. AWS only deletes a zone that has no records except its own NS and SOA records. Ebb deletes records that the
 //! stack does not own only if the request sets `deleteData`. Without it, Ebb changes nothing in the zone. Records that validate a
-//! certificate hold nothing: AWS adds them and leaves them behind.
+//! certificate block nothing: AWS adds them and leaves them behind.
 
 use aws_sdk_route53::types::{AcceleratedRecoveryStatus, HostedZone, ResourceRecordSet, RrType};
 
@@ -37,7 +37,7 @@ async fn get(id: &str, cx: &Cx<'_>) -> Result<HostedZone> {
     found.ok_or_else(|| ProviderError::invalid_response("Route 53 answered without a hosted zone"))
 }
 
-/// Ebb keeps a zone that another service created.
+/// Ebb does not delete a zone that another service created.
 fn managed<'a>(zone: &HostedZone) -> Option<Found<'a>> {
     let by = zone.linked_service()?.service_principal().unwrap_or("another service");
     let message = format!("the hosted zone is managed by {by}: delete it there (Cloud Map deletes a zone with its namespace)");
@@ -54,7 +54,7 @@ fn is_apex(set: &ResourceRecordSet, zone: &HostedZone) -> bool {
     matches!(set.r#type, RrType::Ns | RrType::Soa) && name::same(&set.name, &zone.name)
 }
 
-/// The records among `sets` that keep the zone.
+/// The records among `sets` that block the delete of the zone.
 async fn among<'a>(id: &str, zone: &HostedZone, sets: &[ResourceRecordSet], cx: &Cx<'_>) -> Blockers<'a> {
     let Some(mut strangers) = search(id, cx).await? else { return Ok(Vec::new()) };
     add(&mut strangers, zone, sets);
@@ -81,7 +81,7 @@ fn add(strangers: &mut Strangers, zone: &HostedZone, sets: &[ResourceRecordSet])
     }
 }
 
-/// The settings with which AWS keeps the zone, and which Ebb does not change. It must know them before it deletes a record.
+/// The settings that block the delete of the zone, and which Ebb does not change. It must know them before it deletes a record.
 async fn settings<'a>(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Blockers<'a> {
     use AcceleratedRecoveryStatus::{DisableFailed, EnableFailed};
     let mut found = match signing(id, zone, cx).await {

@@ -1,5 +1,5 @@
-//! Route 53: hosted zones and records. The service is global. It allows five calls per second and one change of a zone at a
-//! time. A DELETE must repeat the record set exactly, so Ebb always reads it first.
+//! Route 53: hosted zones and records. The service is global. It allows an account ten calls a second, and one change of a zone
+//! at a time. A DELETE must repeat the record set exactly, so Ebb always reads it first.
 
 pub(super) mod hosted_zone;
 mod name;
