@@ -212,6 +212,7 @@ fn largest_wave(ids: Vec<String>) -> usize {
         step: record.step,
         wave: Some(record.wave),
         tasks,
+        in_one_call: true,
         seconds: None,
         errors_since: Some(1_765_000_000_000),
         output: None,

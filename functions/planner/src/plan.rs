@@ -100,7 +100,17 @@ pub(crate) async fn first_of_dry_run(run: &Run, survey: Survey, bucket: &dyn Buc
 
 fn blank(next: PlanNext, step: u64) -> PlanAnswer {
     let fail = FailState::default();
-    PlanAnswer { next, step, wave: None, tasks: Vec::new(), seconds: None, errors_since: None, output: None, fail }
+    PlanAnswer {
+        next,
+        step,
+        wave: None,
+        tasks: Vec::new(),
+        in_one_call: false,
+        seconds: None,
+        errors_since: None,
+        output: None,
+        fail,
+    }
 }
 
 fn stop(run_error: &RunError, step: u64, run: &Run) -> PlanAnswer {
@@ -358,6 +368,7 @@ impl Planner<'_> {
             let graph = self.source().graph(record, files)?;
             (answer.wave, answer.tasks) = (Some(record.wave), plan::tasks(record, &graph, &CriticalPath::of(&graph)));
             self.source().add_marks(&mut answer.tasks, record, &graph);
+            answer.in_one_call = plan::share_reads(&answer.tasks);
         }
         // The positions are right only if `files` match the record.
         for task in &mut answer.tasks {

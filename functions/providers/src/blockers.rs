@@ -1,9 +1,14 @@
-//! Asks a type what holds a resource, and does what the table in `ebb_core::ports::blockers` says. The check and the delete ask
-//! the same function. It only reads: a blocker carries the call that removes it, and only the delete makes that call.
+//! Asks a type what blocks the delete of a resource, and does what the table in `ebb_core::ports::blockers` says. The check and
+//! the delete ask the same function. That function only reads: a blocker carries the call that removes it, and only the delete
+//! makes that call.
 
+pub(crate) mod shared_reads;
+
+use ebb_core::Preflight;
 use ebb_core::base::text;
 use ebb_core::ports::blockers::{self, Blocker, Checked, Class, Cleared, Identity, Needs, Permits, Step};
 use futures::future::BoxFuture;
+pub use shared_reads::with_shared_reads;
 
 use crate::prelude::*;
 use crate::services;
@@ -11,6 +16,8 @@ use crate::services;
 /// The time between two tries while AWS releases a blocker. Each is another delete call, and EC2 allows only a few of them.
 const WHILE_WAITING: Duration = Duration::from_secs(15);
 const AFTER_REMOVAL: Duration = Duration::from_secs(3);
+/// The time until a delete continues to read a list in which it was interrupted.
+const AFTER_INTERRUPTION: Duration = Duration::from_secs(5);
 /// The most bytes of a name in the callback context.
 const LONGEST_NAME: usize = 100;
 const CLOUDFORMATION: &str = "aws:cloudformation:stack-name";
@@ -26,13 +33,33 @@ pub(crate) struct Found<'a> {
     tags: Vec<(String, String)>,
     may_be_stale: bool,
     removal: Option<BoxFuture<'a, Result<()>>>,
+    interruption: Option<Interruption>,
+}
+
+/// Why a question has not reached the end of a long list, and where the next call continues.
+struct Interruption {
+    error: DeleteError,
+    bookmark: Value,
+}
+
+/// The interruption of the question, if it had one. Nothing may be decided from such an answer.
+fn interruption(found: &mut [Found<'_>]) -> Option<Interruption> {
+    found.iter_mut().find_map(|found| found.interruption.take())
 }
 
 impl<'a> Found<'a> {
-    /// `name` is for people, and fits after "it is held by".
+    /// `name` is for people, and fits after "it is blocked by".
     pub(crate) fn new(class: Class, name: impl Into<String>) -> Self {
         let blocker = Blocker { name: name.into(), class, identity: None, explanation: None };
-        Found { blocker, at_delete: None, if_not_removed: None, tags: Vec::new(), may_be_stale: false, removal: None }
+        Found {
+            blocker,
+            at_delete: None,
+            if_not_removed: None,
+            tags: Vec::new(),
+            may_be_stale: false,
+            removal: None,
+            interruption: None,
+        }
     }
 
     /// Data in a container, which the type's delete removes if the request sets `deleteData`.
@@ -84,8 +111,15 @@ impl<'a> Found<'a> {
         Found::new(Class::Uncertain, format!("something that could not be listed ({code})"))
     }
 
+    /// Stands for the rest of a list that takes many calls, after an error that can pass. The next call of the question finds
+    /// `bookmark` in its callback context, so that it does not spend the account's quota on the same reads again.
+    pub(crate) fn interrupted(error: ProviderError, bookmark: Value, cx: &Cx<'_>) -> Self {
+        let interruption = Some(Interruption { error: crate::classified(error, cx.known), bookmark });
+        Found { interruption, ..Found::new(Class::Uncertain, "something that Ebb has not read yet") }
+    }
+
     /// Corrects the class by what the states and the guardrails say.
-    async fn find_owner(&mut self, cx: &Cx<'_>) -> Result<()> {
+    async fn attribute(&mut self, cx: &Cx<'_>) -> Result<()> {
         let Blocker { name, class, identity: Some(identity), explanation } = &mut self.blocker else { return Ok(()) };
         if matches!(class, Class::Own | Class::Released(_) | Class::Fixed) {
             return Ok(());
@@ -97,21 +131,21 @@ impl<'a> Found<'a> {
         if *class == Class::LeftBehind {
             return Ok(());
         }
-        let owner = match self.tags.iter().find(|(key, _)| key == CLOUDFORMATION) {
+        let whose = match self.tags.iter().find(|(key, _)| key == CLOUDFORMATION) {
             Some((_, stack)) => Some(format!("of the CloudFormation stack {stack}")),
             None if matches!(class, Class::MadeForIt(_)) && cx.inventory.is_guarded(&identity.resource_type, &self.tags) => {
                 Some("that a guardrail covers".to_owned())
             }
             None => cx.inventory.other_stack(identity).await?.map(|stack| format!("of the stack {stack}")),
         };
-        if let Some(owner) = owner {
-            (*name, *class, *explanation) = (format!("{name} {owner}"), Class::Foreign, None);
+        if let Some(whose) = whose {
+            (*name, *class, *explanation) = (format!("{name} {whose}"), Class::Foreign, None);
         }
         Ok(())
     }
 }
 
-/// Who asks what holds a resource.
+/// Who asks what blocks the delete of a resource.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Asker {
     /// What the run deletes first still exists, and does not count.
@@ -131,7 +165,7 @@ async fn classed<'a>(mut all: Vec<Found<'a>>, cx: &Cx<'_>) -> Blockers<'a> {
         if let Some(class) = found.at_delete.filter(|_| cx.asker == Asker::Delete) {
             found.blocker.class = class;
         }
-        found.find_owner(cx).await?;
+        found.attribute(cx).await?;
     }
     Ok(all)
 }
@@ -140,7 +174,7 @@ async fn classed<'a>(mut all: Vec<Found<'a>>, cx: &Cx<'_>) -> Blockers<'a> {
 pub(crate) fn warn_if_denied<'a>(answer: Blockers<'a>, cx: &Cx<'_>) -> Blockers<'a> {
     match answer {
         Err(ProviderError::Call(call)) if classify(&call, cx.known).kind == ErrorKind::Denied => {
-            tracing::warn!(code = call.code, "the role may not ask what holds the resource: AWS decides about its delete");
+            tracing::warn!(code = call.code, "the role may not ask what blocks the delete of the resource: AWS decides");
             Ok(vec![Found::unlisted(&call.code)])
         }
         answer => answer,
@@ -156,13 +190,13 @@ fn plain(found: &[Found<'_>]) -> Vec<Blocker> {
     found.iter().map(|found| found.blocker.clone()).collect()
 }
 
-/// For the check.
+/// For the check: says whether the blockers refuse the teardown, and lists them.
 pub(crate) async fn check(r: &Resource, cx: &Cx<'_>) -> Result<Checked> {
     let answer = async {
         services::compare_as_delete(r, cx).await?;
         ask(r, cx).await
     };
-    let found = match answer.await {
+    let mut found = match answer.await {
         // Without a guard, nothing is lost if Ebb tries the delete.
         Err(error) if cx.known.guard.is_none() && !can_pass(&error, cx) => match crate::classified(error, cx.known) {
             gone if gone.kind == ErrorKind::AlreadyGone => Vec::new(),
@@ -171,6 +205,10 @@ pub(crate) async fn check(r: &Resource, cx: &Cx<'_>) -> Result<Checked> {
         },
         answer => answer?,
     };
+    if let Some(Interruption { error, bookmark }) = interruption(&mut found) {
+        let unknown = Preflight::Unknown { reason: error.reason, message: error.message };
+        return Ok(Checked { bookmark: Some(bookmark), ..unknown.into() });
+    }
     Ok(blockers::check(&plain(&found), Permits::of(cx.run, r)))
 }
 
@@ -198,12 +236,16 @@ pub(crate) async fn after_refusal(refusal: CallError, r: &Resource, cx: &Cx<'_>)
         Err(error) => vec![Found::unlisted(crate::classified(error, cx.known).reason.name())],
         Ok(found) => found,
     };
-    let holding = found.iter().filter(|found| found.blocker.class != Class::LeftBehind);
-    let names = holding.map(|found| found.blocker.name.clone()).collect();
+    let blocking = found.iter().filter(|found| found.blocker.class != Class::LeftBehind);
+    let names = blocking.map(|found| found.blocker.name.clone()).collect();
     act(found, r, cx).await?.ok_or_else(|| refusal.in_use_by(names).into())
 }
 
 async fn act(mut found: Vec<Found<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
+    if let Some(Interruption { error, bookmark }) = interruption(&mut found) {
+        let progress = Progress::in_progress_with(AFTER_INTERRUPTION, error.message, bookmark);
+        return Ok(Some(progress.after_error(error.reason, cx.clock.now())));
+    }
     let mut cleared = cx.callback_context.blockers.clone().unwrap_or_default();
     let progress = |delay, message: String, cleared: Cleared| {
         Progress::in_progress_with(delay, message, CallbackContext { blockers: Some(cleared), ..CallbackContext::default() })
@@ -226,7 +268,7 @@ async fn act(mut found: Vec<Found<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<Opt
                         one.blocker.name += &format!(" ({})", call.code);
                         (one.blocker.class, has_changed) = (class, true);
                     }
-                    // Without the right to remove it, the blocker may still end by itself.
+                    // Without the right to remove it, the blocker may still disappear by itself.
                     (answer, _) => match contents::unless_denied(answer, cx)? {
                         Some(()) => removed.push(one.blocker.name.clone()),
                         None => break,

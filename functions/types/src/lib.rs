@@ -225,6 +225,8 @@ fields! {
     guard: Option<Guard> = None, guard(guard: Guard) => Some(guard);
     /// Its blockers are checked with every request: `ebb-providers` asks what holds it.
     has_blockers: bool = false, has_blockers() => true;
+    /// Its check reads a list of the whole account, which the checks of other resources need, too.
+    shares_reads: bool = false, shares_reads() => true;
     /// It holds data, but has neither a guard nor a snapshot; see [`can_hold_data`].
     holds_data: bool = false, holds_data() => true;
     /// Whether its provider can compare a resource with its record; see [`is_compared`].

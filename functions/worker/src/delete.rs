@@ -8,8 +8,8 @@ use ebb_core::ports::blockers::Checked;
 use ebb_core::teardown::{call, effects};
 use ebb_core::tell::payload::DeleteRequest;
 use ebb_core::{
-    Bucket, Context, Fence, Millis, Preflight, Provider, Resource, Row, Run, RunError, StackKey, Task, TaskMode, TaskOutcome,
-    TaskResult,
+    Bucket, CallbackContext, Context, Fence, Millis, Preflight, Provider, Resource, Row, Run, RunError, StackKey, Task, TaskMode,
+    TaskOutcome, TaskResult,
 };
 use ebb_providers::with_fence;
 
@@ -143,7 +143,7 @@ impl Job<'_> {
 
     /// Runs in the check, and again right before the delete: no lock prevents others from adopting a leftover in between.
     async fn check_leftover(&self, subject: Subject<'_>, row: &Row, bucket: &dyn Bucket) -> Step<()> {
-        let has_begun = !self.task.callback_context.is_empty();
+        let has_begun = !self.task.is_preflight() && !self.task.callback_context.is_empty();
         if row.origin() != Some(Origin::Leftover) || self.task.mode == TaskMode::CheckExists || has_begun {
             return Ok(());
         }
@@ -174,8 +174,12 @@ impl Job<'_> {
             return Ok(());
         }
         let Subject { provider, resource, ctx } = subject;
-        let Checked { preflight, blockers } = with_fence(Arc::new(ReadOnly), call::check(provider, resource, &ctx)).await;
-        let result = TaskResult { blockers: redacted(blockers, resource), ..of_preflight(self.blank(), resource, preflight) };
+        let checked = with_fence(Arc::new(ReadOnly), call::check(provider, resource, &ctx)).await;
+        let Checked { preflight, blockers, bookmark } = checked;
+        // The planner would take a delete with a callback context for one that has begun, and would not check it again.
+        let callback_context = bookmark.filter(|_| self.task.is_preflight()).map(CallbackContext::from);
+        let blockers = redacted(blockers, resource);
+        let result = TaskResult { blockers, callback_context, ..of_preflight(self.blank(), resource, preflight) };
         let result = with_fence(Arc::new(ReadOnly), effects::complete(result, provider, resource, &ctx)).await;
         // A reason tells of a protection that the delete would switch off. Only the planner knows whether a bound run's plan shows it.
         let is_clear = result.outcome == TaskOutcome::Checked(Preflight::Clear) && result.reason.is_none();

@@ -3,8 +3,8 @@
 
 mod aws;
 mod blockers;
+mod check_all;
 mod delete;
-mod dry_run;
 mod fence;
 mod inventory;
 mod leftover;
@@ -46,7 +46,7 @@ pub struct Deps {
 pub async fn answer(request: WorkerRequest, deps: &Deps) -> Result<Value, Failure> {
     match request {
         WorkerRequest::Delete(request) => ebb_runtime::lambda::write(&handle(*request, deps).await?),
-        WorkerRequest::CheckAll(request) => ebb_runtime::lambda::write(&dry_run::check_all(*request, deps).await?),
+        WorkerRequest::CheckAll(request) => ebb_runtime::lambda::write(&check_all::check_all(*request, deps).await?),
         WorkerRequest::WarmUp => Ok(json!({})),
     }
 }

@@ -44,7 +44,7 @@ def _domains(aws: Aws, api: str, stage: str | None) -> str:
         mappings = gateway.get_base_path_mappings(domainName=domain).get("items", [])
         return any(one["restApiId"] == api and stage in (None, one.get("stage")) for one in mappings)
 
-    return ", ".join(one["domainName"] for one in gateway.get_domain_names().get("items", []) if is_mapped(one["domainName"]))
+    return ", ".join(one["domainName"] for one in gateway.get_domain_names(limit=500).get("items", []) if is_mapped(one["domainName"]))
 
 
 @refuses("apigateway", "DeleteRestApi")

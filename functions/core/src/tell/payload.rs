@@ -157,6 +157,9 @@ pub struct PlanAnswer {
     pub wave: Option<u64>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tasks: Vec<Task>,
+    /// One call of the worker makes all checks of the wave, so that they share their reads. Only written if it is true.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub in_one_call: bool,
     /// How long to wait, in seconds.
     pub seconds: Option<u64>,
     /// When the bucket's errors began, because of which there is no plan. Always written, because the state machine reads it.
@@ -172,7 +175,7 @@ pub struct PlanAnswer {
 #[serde(tag = "action", rename_all = "camelCase")]
 pub enum WorkerRequest {
     Delete(Box<DeleteRequest>),
-    /// Run the checks of a dry run's wave.
+    /// Make all checks of a wave.
     CheckAll(Box<CheckAllRequest>),
     /// Do nothing. Lambda starts a container for this request, and a task can then use it.
     WarmUp,

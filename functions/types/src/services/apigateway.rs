@@ -30,6 +30,7 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::ApiGateway::RestApi")
         .provider(WITH_MAPPINGS)
         .has_blockers()
+        .shares_reads()
         .duration(5, 2 * MINUTE)
         .gone(GONE)
         .retry(&[
@@ -43,6 +44,7 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::ApiGateway::Stage")
         .provider(WITH_MAPPINGS)
         .has_blockers()
+        .shares_reads()
         .duration(1, 6)
         .gone(GONE)
         .retry(&[("ConflictException", 2, 2 * MINUTE), ("BadRequestException~usage plan", 5, 5 * MINUTE)])

@@ -62,7 +62,7 @@ impl Provider for FakeProvider {
 
     async fn check(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Checked, DeleteError> {
         let preflight = self.preflight(resource, ctx).await?;
-        Ok(Checked { preflight, blockers: self.blockers.lock().unwrap().clone() })
+        Ok(Checked { preflight, blockers: self.blockers.lock().unwrap().clone(), bookmark: None })
     }
 
     async fn protection(&self, _: &Resource, _: &Context<'_>) -> Result<Option<String>, DeleteError> {

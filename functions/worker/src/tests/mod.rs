@@ -2,7 +2,7 @@
 
 mod answers;
 pub(crate) mod bench;
-mod dry_run;
+mod check_all;
 mod fence;
 mod fuzz;
 mod guardrails;

@@ -1,6 +1,7 @@
 //! The blockers of a resource as the run record keeps them, for the plan and for the list of leftovers.
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::{Action, Blocker, Identity, Permits, action};
 use crate::Preflight;
@@ -17,11 +18,13 @@ const MOST: usize = 10;
 pub struct Checked {
     pub preflight: Preflight,
     pub blockers: Findings,
+    /// If the check was interrupted in a long list: where it continues. The next check gets this in its callback context.
+    pub bookmark: Option<Value>,
 }
 
 impl From<Preflight> for Checked {
     fn from(preflight: Preflight) -> Self {
-        Checked { preflight, blockers: Findings::default() }
+        Checked { preflight, blockers: Findings::default(), bookmark: None }
     }
 }
 

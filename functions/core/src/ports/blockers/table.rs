@@ -68,7 +68,8 @@ pub fn action(class: Class, permits: Permits) -> Action {
 /// The result of the check of a resource with these blockers.
 pub fn check(blockers: &[Blocker], permits: Permits) -> Checked {
     let refuses = |refusal: Refusal| Preflight::Refuses { reason: refusal.code, message: refusal.message };
-    Checked { preflight: refusal(blockers, permits).map_or(Preflight::Clear, refuses), blockers: Findings::of(blockers, permits) }
+    let preflight = refusal(blockers, permits).map_or(Preflight::Clear, refuses);
+    Checked { preflight, blockers: Findings::of(blockers, permits), bookmark: None }
 }
 
 /// What a delete does next.

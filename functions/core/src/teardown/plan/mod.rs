@@ -12,6 +12,7 @@ mod begin;
 mod blocked;
 mod blocking;
 mod bound;
+mod check_again;
 mod contents;
 mod critical_path;
 mod databases;
@@ -53,6 +54,8 @@ pub use log_deletes::begins_log_delete;
 pub use needed::keep_for_others;
 use plan_state::PlanState;
 pub use shared::share;
+#[doc(hidden)]
+pub use tasks::share_reads;
 pub use tasks::{existence_checks, tasks};
 pub use warm_up::workers_to_warm_up;
 

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use super::check_again::{self, CHECK_AGAIN};
 use super::plan_state::PlanState;
 use super::polling::{poll_delay, spread};
 use super::{DRAIN, bound, helpers, last_call, remnants};
@@ -11,9 +12,6 @@ use crate::{Code, Millis, Preflight, Reason, RunRecord, Status, TaskOutcome, Tas
 
 /// How often the worker of a resource may crash. After one more crash, the resource has failed.
 const MAX_CRASHES: u32 = 3;
-/// How often, and for how long, Ebb repeats a preflight check that had no result.
-const CHECK_AGAIN: Millis = 15_000;
-const NO_ANSWER: Millis = 2 * 60_000;
 /// How long the run waits, with its lock, for Lambda to start the workers of its preflight checks.
 const NOT_STARTED: Millis = 60 * 60_000;
 
@@ -146,7 +144,7 @@ fn poll_later(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
 }
 
 /// Whether AWS refused the call because the account makes too many calls.
-fn is_throttled(reason: &Reason) -> bool {
+pub(super) fn is_throttled(reason: &Reason) -> bool {
     match reason {
         Reason::Ebb(code) => *code == Code::WorkerNotStarted,
         Reason::Aws(code) => ebb_types::THROTTLES.contains(&code.as_str()),
@@ -163,14 +161,12 @@ fn checked(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     let at = state.record.at;
     // A pause does not count.
     let begun_at = state.record.started_at.max(state.record.checks_from);
+    let run_id = state.record.run.run_id.clone();
     let Some(resource) = state.row_mut(node) else { return };
     let preflight = match &result.outcome {
         TaskOutcome::Checked(Preflight::Unknown { reason, message }) => {
-            if !resource.is_unchecked() {
-                resource.unknown_since = at;
-            }
-            resource.next_poll_at = at + CHECK_AGAIN;
-            no_result(reason, message, at - resource.unknown_since < NO_ANSWER)
+            let bookmark = result.callback_context.as_ref().and_then(|context| context.provider.as_ref());
+            no_result(reason, message, check_again::schedule(resource, reason, bookmark, &run_id, at))
         }
         TaskOutcome::Checked(preflight) => preflight.clone(),
         // Lambda did not start the worker, so nothing was checked. The shorter time limit is for checks that were made.
@@ -186,6 +182,8 @@ fn checked(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     if !matches!(preflight, Preflight::Unknown { .. }) {
         // Errors of the delete have their own time limit.
         resource.unknown_since = 0;
+        // The delete reads a list from its beginning, not from the bookmark of the check.
+        resource.callback_context.provider = None;
     }
     (resource.crashes, resource.checked_at) = (0, at);
     resource.preflight_result = Some(preflight);

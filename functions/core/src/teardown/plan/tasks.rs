@@ -24,6 +24,13 @@ pub fn tasks(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) ->
     [in_flight(record, &record.resources, graph, critical_path), log_deletes::in_flight(record)].concat()
 }
 
+/// Whether the tasks are checks of which several read the same list, as those of an API and of its stage do.
+#[doc(hidden)]
+pub fn share_reads(tasks: &[Task]) -> bool {
+    let sharing = tasks.iter().filter(|task| ebb_types::find(&task.resource_type).shares_reads);
+    tasks.iter().all(Task::is_preflight) && sharing.count() > 1
+}
+
 /// `rows` are those of the graph's nodes.
 pub(super) fn in_flight(
     record: &RunRecord,

@@ -1,99 +1,95 @@
 //! The mappings of custom domains. AWS deletes neither an API nor a stage while a mapping names it
 //! (<https://github.com/glomex/gcdt/issues/373>). No call lists the mappings of an API, so Ebb reads those of every domain.
+//!
+//! That takes one call for each domain, and API Gateway allows ten calls a second for the whole account. So the checks of a stack
+//! share these reads, and a search that is throttled or out of time continues later from a bookmark.
 
-use aws_sdk_apigateway::types::{DomainName, EndpointType};
+mod bookmark;
+mod domains;
 
+use bookmark::Bookmark;
+use domains::{Address, Domains, GONE, Mapping, ROOT};
+
+use crate::blockers::can_pass;
 use crate::ids::{Parent, child};
 use crate::prelude::*;
 use crate::unrecorded;
 
-/// The path of a mapping without one.
-const ROOT: &str = "(none)";
 const BASE_PATH: &str = "AWS::ApiGateway::BasePathMapping";
 const PRIVATE: &str = "AWS::ApiGateway::BasePathMappingV2";
-const GONE: &[&str] = &["NotFoundException"];
 
-struct Mapping {
-    domain: String,
-    path: String,
-    api: Option<String>,
-    stage: Option<String>,
-    address: Address,
+/// The API or the stage whose mappings Ebb looks for.
+struct Target<'r> {
+    api: &'r str,
+    /// `None` for the whole API.
+    stage: Option<&'r str>,
+    is_rest: bool,
 }
 
-/// Version 2 of the API knows only regional domains, and version 1 knows no paths with several levels.
-enum Address {
-    Regional {
-        mapping_id: String,
-    },
-    /// A private domain has an ID.
-    Other {
-        domain_id: Option<String>,
-    },
+impl<'r> Target<'r> {
+    fn of(r: &'r Resource) -> Result<Self> {
+        let with_stage = |(api, stage)| (api, Some(stage));
+        let (api, stage) = match r.resource_type.as_str() {
+            "AWS::ApiGateway::Stage" => with_stage(child(r, "RestApiId", Parent::First)?),
+            "AWS::ApiGatewayV2::Stage" => with_stage(child(r, "ApiId", Parent::Unknown)?),
+            _ => (physical_id(r, "an API id")?, None),
+        };
+        Ok(Target { api, stage, is_rest: r.resource_type.starts_with("AWS::ApiGateway::") })
+    }
+
+    fn is_named_by(&self, mapping: &Mapping) -> bool {
+        mapping.api.as_deref() == Some(self.api) && self.stage.is_none_or(|stage| mapping.stage.as_deref() == Some(stage))
+    }
 }
 
 /// For an API or a stage, of either version.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let with_stage = |(api, stage)| (api, Some(stage));
-    let (api, stage) = match r.resource_type.as_str() {
-        "AWS::ApiGateway::Stage" => with_stage(child(r, "RestApiId", Parent::First)?),
-        "AWS::ApiGatewayV2::Stage" => with_stage(child(r, "ApiId", Parent::Unknown)?),
-        _ => (physical_id(r, "an API id")?, None),
+    let mut bookmark = Bookmark::of(cx);
+    let mappings = match search(&Target::of(r)?, &mut bookmark, cx).await {
+        Err(error) if can_pass(&error, cx) => return Ok(vec![Found::interrupted(error, json!(bookmark), cx)]),
+        answer => answer?,
     };
-    let is_rest = r.resource_type.starts_with("AWS::ApiGateway::");
-    let domains = cx.aws.apigateway().get_domain_names().into_paginator().page_size(500).items().send().try_collect().await;
     let mut found = Vec::new();
-    for domain in domains.of_another_resource()? {
-        if !cx.has_time() {
-            found.push(Found::new(Class::Uncertain, "a mapping of one of the domains that Ebb had no time to read"));
-            break;
-        }
-        for mapping in of_domain(domain, is_rest, cx).await.map_err(ProviderError::of_another_resource)? {
-            if mapping.api.as_deref() == Some(api) && stage.is_none_or(|stage| mapping.stage.as_deref() == Some(stage)) {
-                found.push(mapping.blocker(cx).await?);
-            }
-        }
+    for mapping in mappings {
+        found.push(mapping.blocker(cx).await?);
     }
     Ok(found)
+}
+
+/// The mappings that name the target. After an error, `bookmark` says how far the search has come.
+async fn search(target: &Target<'_>, bookmark: &mut Bookmark, cx: &Cx<'_>) -> Result<Vec<Mapping>> {
+    let api_gateway = Domains::new(cx);
+    let all = api_gateway.list().await?;
+    // AWS maps HTTP and WebSocket APIs only to regional domains.
+    let domains = Vec::from_iter(all.iter().filter(|domain| domain.is_regional || target.is_rest));
+    let mut with_mappings = Vec::from_iter(domains.iter().copied().filter(|domain| bookmark.had_mapping(domain)));
+    for domain in bookmark.unread(&domains) {
+        if !cx.has_time() {
+            return Err(out_of_time());
+        }
+        let has_mapping = api_gateway.mappings(domain).await?.iter().any(|mapping| target.is_named_by(mapping));
+        bookmark.advance(domain, has_mapping, cx.clock.now());
+        with_mappings.extend(has_mapping.then_some(domain));
+    }
+    with_mappings.sort_by_key(|&domain| (&domain.name, &domain.id));
+    with_mappings.dedup();
+    // The bookmark has no room for the mappings themselves. Only the domains that an earlier call has read cost a call here.
+    let mut found = Vec::new();
+    for domain in with_mappings {
+        found.extend(api_gateway.mappings(domain).await?.iter().filter(|mapping| target.is_named_by(mapping)).cloned());
+    }
+    Ok(found)
+}
+
+fn out_of_time() -> ProviderError {
+    let error = DeleteError::fatal(Code::NoAnswer, "Ebb has not read the mappings of all custom domains yet");
+    DeleteError { kind: ErrorKind::Retry { after: Duration::ZERO, give_up: None }, ..error }.into()
 }
 
 /// The result of the delete of an API or a stage. Only a refusal is worth the calls that find the mappings.
 pub(crate) async fn deleted<T>(answer: impl CallResult<T> + Send, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some(refusal) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
     crate::blockers::after_refusal(refusal, r, cx).await
-}
-
-async fn of_domain(domain: DomainName, is_rest: bool, cx: &Cx<'_>) -> Result<Vec<Mapping>> {
-    let is_regional = domain.endpoint_configuration().is_some_and(|of| of.types().contains(&EndpointType::Regional));
-    let (Some(name), domain_id) = (domain.domain_name, domain.domain_name_id) else { return Ok(Vec::new()) };
-    let mapping = |path: Option<String>, api, stage, address| Mapping {
-        domain: name.clone(),
-        path: path.filter(|path| !path.is_empty()).unwrap_or_else(|| ROOT.into()),
-        api,
-        stage,
-        address,
-    };
-    let mut found = Vec::new();
-    if is_regional {
-        let mut token = None;
-        loop {
-            let page = cx.aws.apigatewayv2().get_api_mappings().domain_name(&name).set_next_token(token).send().await;
-            let Some(page) = page.ignore(GONE)? else { break };
-            found.extend(page.items.into_iter().flatten().filter_map(|one| {
-                Some(mapping(one.api_mapping_key, one.api_id, one.stage, Address::Regional { mapping_id: one.api_mapping_id? }))
-            }));
-            token = page.next_token;
-            if token.is_none() {
-                break;
-            }
-        }
-    } else if is_rest {
-        let list = cx.aws.apigateway().get_base_path_mappings().domain_name(&name).set_domain_name_id(domain_id.clone());
-        let items = list.into_paginator().page_size(500).items().send().try_collect().await.ignore(GONE)?;
-        let address = || Address::Other { domain_id: domain_id.clone() };
-        found.extend(items.into_iter().flatten().map(|one| mapping(one.base_path, one.rest_api_id, one.stage, address())));
-    }
-    Ok(found)
 }
 
 impl Mapping {

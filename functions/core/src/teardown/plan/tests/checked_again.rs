@@ -47,6 +47,72 @@ fn a_run_is_refused_if_a_preflight_check_has_no_result() {
     assert!(bench.record.resources.values().all(|row| row.status == Status::Waiting), "nothing was changed");
 }
 
+const API: &str = "AWS::ApiGatewayV2::Api";
+const THROTTLE: &str = "TooManyRequestsException";
+
+fn api_with_stage() -> Bench {
+    let mut bench = Bench::new(json!([["Api", API], ["Stage", "AWS::ApiGatewayV2::Stage", null, {}, ["Api"]]]));
+    bench.plan(&[]);
+    bench
+}
+
+/// Answers all checks of the wave with an error, and waits for the next wave or the end. Returns the seconds of that wait.
+fn interrupt(bench: &mut Bench, code: &str, bookmark: Option<Value>) -> u64 {
+    let unknown = TaskOutcome::Checked(Preflight::Unknown { reason: Reason::aws(code), message: "no".into() });
+    let with_bookmark = |result| TaskResult { callback_context: bookmark.clone().map(Into::into), ..result };
+    let results: Vec<TaskResult> = bench.all(unknown).into_iter().map(with_bookmark).collect();
+    let begun = bench.now;
+    while bench.plan(&results) == PlanNext::Wait {
+        bench.now += bench.seconds() * 1000;
+    }
+    (bench.now - begun) / 1000
+}
+
+#[test]
+fn a_throttled_check_is_repeated_for_fifteen_minutes_also_after_one_fault() {
+    let mut bench = api_with_stage();
+    let begun = bench.now;
+    while bench.now - begun < 5 * MINUTE {
+        interrupt(&mut bench, THROTTLE, Some(json!("stuck")));
+        assert!(bench.record.run_error.is_none());
+    }
+    interrupt(&mut bench, "InternalError", None);
+    while bench.record.answer.next == PlanNext::Wave {
+        interrupt(&mut bench, THROTTLE, Some(json!("stuck")));
+    }
+    assert!((15..19).contains(&((bench.now - begun) / MINUTE)), "{}", bench.now - begun);
+    let run_error = bench.record.run_error.clone().unwrap();
+    assert!(run_error.message.contains("S/Api (NotChecked: ") && run_error.message.contains(THROTTLE), "{run_error}");
+}
+
+#[test]
+fn checks_that_advance_continue_together_and_the_delete_gets_no_bookmark() {
+    let mut bench = api_with_stage();
+    // These take more than fifteen minutes.
+    for position in 0..200 {
+        assert!((5..=10).contains(&interrupt(&mut bench, THROTTLE, Some(json!(position)))));
+        let tasks = bench.tasks();
+        assert!(crate::teardown::plan::share_reads(&tasks));
+        assert_eq!(Vec::from_iter(tasks.into_iter().map(|task| task.callback_context.provider)), vec![Some(json!(position)); 2]);
+    }
+    bench.plan(&bench.all(CLEAR));
+    assert_eq!((bench.tasks()[0].mode, bench.row("Api").callback_context.is_empty()), (TaskMode::Delete, true));
+    assert!(bench.tasks()[0].callback_context.is_empty());
+}
+
+#[test]
+fn only_checks_that_read_the_same_list_are_made_in_one_call() {
+    let is_one_call = |bench: &Bench| crate::teardown::plan::share_reads(&bench.tasks());
+    let mut one = Bench::new(json!([["Api", API], ["Table", TABLE]]));
+    one.plan(&[]);
+    assert!(!is_one_call(&one));
+    let mut two = Bench::new(json!([["Api", API], ["Other", API]]));
+    two.plan(&[]);
+    assert!(is_one_call(&two));
+    two.plan(&two.all(CLEAR));
+    assert!(two.tasks().len() == 2 && !is_one_call(&two), "these are deletes");
+}
+
 #[test]
 fn with_skip_guarded_a_resource_that_could_not_be_checked_is_skipped() {
     let mut bench = Bench::with(rows(), json!({"skipGuarded": true}));

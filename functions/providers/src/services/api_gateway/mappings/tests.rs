@@ -3,6 +3,7 @@ use ebb_core::ports::blockers::{Action, Course};
 use super::{BASE_PATH, PRIVATE};
 use crate::prelude::*;
 use crate::testing::{Bench, Script, in_progress};
+use crate::with_shared_reads;
 
 const REFUSAL: &str = "Deleting RestApi api1 failed. Please remove all base path mappings related to the RestApi in your domains";
 const API_MAPPING: &str = "AWS::ApiGatewayV2::ApiMapping";
@@ -34,7 +35,7 @@ async fn found(bench: &Bench) -> Vec<(String, Action)> {
 }
 
 #[tokio::test]
-async fn an_api_is_held_by_all_its_mappings_and_a_stage_by_its_own() {
+async fn an_api_is_blocked_by_all_its_mappings_and_a_stage_by_its_own() {
     let [root, shop] =
         ["a.example/", "b.example/shop"].map(|at| (format!("the mapping of {at}"), Action::Refuse(Code::DataGuard)));
     for (bench, expected) in [
@@ -107,4 +108,96 @@ async fn a_private_domain_is_read_by_its_id() {
     let arn = "arn:aws:apigateway:us-east-1:123456789012:/domainnames/in.example+d1e2f3/basepathmappings/";
     bench.inventory.add(PRIVATE, arn, Course::Goes);
     assert_eq!(bench.preflight(&script()).await, Preflight::Clear);
+}
+
+fn http_api() -> Bench {
+    Bench::new("AWS::ApiGatewayV2::Api", "api1", json!({}))
+}
+
+fn listed(script: Script, names: &[&str]) -> Script {
+    let domain = |name: &&str| json!({"domainName": name, "endpointConfiguration": {"types": ["REGIONAL"]}});
+    script.json(&["GET", "/domainnames?"], 200, json!({"item": Vec::from_iter(names.iter().map(domain))}))
+}
+
+/// The domain has one mapping, to this API.
+fn read(script: Script, domain: &str, api: &str) -> Script {
+    let mapping = json!({"apiMappingId": "m1", "apiId": api, "stage": "prod"});
+    script.json(&["GET", &format!("/{domain}/apimappings")], 200, json!({"items": [mapping]}))
+}
+
+fn throttled(script: Script, domain: &str) -> Script {
+    script.json_error(&["GET", &format!("/{domain}/apimappings")], "TooManyRequestsException", "Too Many Requests")
+}
+
+/// In the order of their digests, in which Ebb reads them.
+const THREE: [&str; 3] = ["c.example", "a.example", "b.example"];
+
+/// The first domain has a mapping to the API, and the read of the third one is throttled.
+fn up_to_throttle(script: Script) -> Script {
+    throttled(read(read(listed(script, &THREE), THREE[0], "api1"), THREE[1], "api2"), THREE[2])
+}
+
+/// The list has lost the domain at which the bookmark is.
+fn after_throttle(script: Script) -> Script {
+    read(read(listed(script, &[THREE[2], THREE[0]]), THREE[2], "api2"), THREE[0], "api1")
+}
+
+fn refuses(preflight: &Preflight) -> bool {
+    matches!(preflight, Preflight::Refuses { reason: Code::DataGuard, message } if message.contains("c.example/"))
+}
+
+#[tokio::test]
+async fn checks_share_their_reads_and_a_delete_asks_afresh() {
+    let all = |script| read(listed(script, &THREE[..1]), THREE[0], "api1");
+    let stage = |name: &str| Bench::new("AWS::ApiGatewayV2::Stage", name, json!({"ApiId": "api1"}));
+    Box::pin(with_shared_reads(async {
+        assert!(refuses(&http_api().preflight(&all(Script::new())).await));
+        assert!(refuses(&stage("prod").preflight(&Script::new()).await));
+        assert_eq!(stage("test").preflight(&Script::new()).await, Preflight::Clear);
+        let refused = Script::new().json_error(&["DELETE", "/v2/apis/api1"], "BadRequestException", REFUSAL);
+        assert_eq!(http_api().next(all(refused)).await.unwrap_err().reason, Code::DataGuard);
+    }))
+    .await;
+}
+
+#[tokio::test]
+async fn a_throttled_check_continues_at_its_bookmark_and_forgets_no_mapping() {
+    let mut bench = http_api();
+    let checked = bench.check(&up_to_throttle(Script::new())).await;
+    assert!(matches!(checked.preflight, Preflight::Unknown { .. }), "{checked:?}");
+    bench.callback_context = checked.bookmark.unwrap().into();
+    assert!(refuses(&bench.preflight(&after_throttle(Script::new())).await));
+    // After five minutes, it begins again.
+    bench.pass(300);
+    bench.check(&up_to_throttle(Script::new())).await;
+}
+
+#[tokio::test]
+async fn a_throttled_delete_continues_at_its_bookmark() {
+    let refused = || Script::new().json_error(&["DELETE", "/v2/apis/api1"], "BadRequestException", REFUSAL);
+    let mut bench = http_api();
+    bench.run.options.delete_data = true;
+    in_progress(bench.next(up_to_throttle(refused())).await);
+    in_progress(bench.next(after_throttle(refused()).on(&["DELETE", "/c.example/apimappings/m1"], 204, "")).await);
+}
+
+#[tokio::test]
+async fn domains_that_a_check_had_no_time_for_are_no_answer() {
+    let mut bench = http_api();
+    bench.soft_budget = 0;
+    let checked = bench.check(&listed(Script::new(), &THREE)).await;
+    assert!(matches!(checked.preflight, Preflight::Unknown { .. }) && checked.bookmark.is_some(), "{checked:?}");
+}
+
+#[tokio::test]
+async fn the_bookmark_of_an_api_with_many_domains_fits_into_a_callback_context() {
+    let names = Vec::from_iter((0..120).map(|number| format!("{}{number}.example", "long.".repeat(45))));
+    let mapped = json!({"items": [{"apiMappingId": "m1", "apiId": "api1"}]});
+    let mut script = listed(Script::new(), &Vec::from_iter(names.iter().map(String::as_str)));
+    for _ in 1..names.len() {
+        script = script.json(&["apimappings"], 200, mapped.clone());
+    }
+    let script = script.json_error(&["apimappings"], "TooManyRequestsException", "Too Many Requests");
+    let bookmark = http_api().check(&script).await.bookmark.unwrap();
+    assert!(bookmark.to_string().len() < 320, "{bookmark}");
 }

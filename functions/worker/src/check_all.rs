@@ -1,8 +1,9 @@
-//! Runs the checks of a dry run in one call. The plan of a sweep then takes one function for each stack, and not one for each
-//! resource, of which a new account has only ten.
+//! Makes all checks of a wave in one call, in which they share their reads. The plan of a sweep then also takes one function
+//! for each stack, and not one for each resource. A new account can run only ten functions at the same time.
 
 use ebb_core::tell::payload::{CheckAllRequest, DeleteRequest};
 use ebb_core::{Millis, RunResult, Task, TaskResult};
+use ebb_providers::with_shared_reads;
 use ebb_runtime::Failure;
 use ebb_store::at_once;
 
@@ -13,8 +14,8 @@ const LAST_START: Millis = 20_000;
 
 /// After an error, a segment runs each check in a call of its own.
 pub(crate) async fn check_all(CheckAllRequest { run, tasks }: CheckAllRequest, deps: &Deps) -> Result<Vec<TaskResult>, Failure> {
-    if !run.dry_run {
-        return Err(Failure::new(RunResult::InvalidRequest.name(), "only a dry run has several tasks in one call"));
+    if !tasks.iter().all(Task::is_preflight) {
+        return Err(Failure::new(RunResult::InvalidRequest.name(), "only checks can be made in one call"));
     }
     let (run, started) = (&run, deps.services.clock.now());
     let check = |task: Task| async move {
@@ -24,5 +25,5 @@ pub(crate) async fn check_all(CheckAllRequest { run, tasks }: CheckAllRequest, d
         Box::pin(handle(DeleteRequest { run: run.clone(), task, retry: 0 }, deps)).await
     };
     let checks: Vec<_> = tasks.into_iter().map(check).collect();
-    at_once(checks).await.into_iter().collect()
+    with_shared_reads(at_once(checks)).await.into_iter().collect()
 }

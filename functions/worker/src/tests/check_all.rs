@@ -4,13 +4,17 @@ use ebb_core::tell::payload::{CheckAllRequest, DeleteRequest};
 use ebb_core::{Preflight, Task, TaskMode, TaskOutcome};
 
 use super::bench::fixture;
-use crate::dry_run::check_all;
+use crate::check_all::check_all;
 
 #[tokio::test(start_paused = true)]
-async fn one_call_takes_only_the_checks_of_a_dry_run() {
-    for (dry_run, mode, is_taken) in
-        [(true, TaskMode::Check, true), (false, TaskMode::Check, false), (true, TaskMode::CheckAndDelete, false)]
-    {
+async fn one_call_takes_only_checks() {
+    for (dry_run, mode, is_taken) in [
+        (true, TaskMode::Check, true),
+        (false, TaskMode::Check, true),
+        (true, TaskMode::CheckAndDelete, false),
+        (false, TaskMode::CheckAndDelete, false),
+        (false, TaskMode::Delete, false),
+    ] {
         let fixture = fixture();
         *fixture.provider.preflight.lock().unwrap() = Some(Ok(Preflight::Clear));
         let DeleteRequest { mut run, task, .. } = fixture.request.clone();

@@ -1,0 +1,37 @@
+//! When a check that had no result is made again, and when Ebb gives up and refuses the stack.
+//!
+//! A throttle says nothing about a resource. In a sweep, it usually means that other teardowns use the same quota of the account,
+//! so Ebb waits for it much longer than for a service that does not answer.
+
+use serde_json::Value;
+
+use super::polling::spread;
+use super::results::is_throttled;
+use crate::{Millis, Preflight, Reason, ResourceRecord};
+
+/// The time between two tries of a check that AWS did not answer, and how long Ebb tries.
+pub(super) const CHECK_AGAIN: Millis = 15_000;
+const NO_ANSWER: Millis = 2 * 60_000;
+/// The shortest time between two tries of a throttled check, and how long Ebb tries.
+const AFTER_THROTTLE: Millis = 5_000;
+const THROTTLED: Millis = 15 * 60_000;
+
+/// Plans the next try of a check that had no result because of `reason`. Returns whether there is time for that try.
+/// `bookmark` is where the check was interrupted in a long list. If it has moved, the time limit starts again.
+pub(super) fn schedule(row: &mut ResourceRecord, reason: &Reason, bookmark: Option<&Value>, run_id: &str, at: Millis) -> bool {
+    let has_advanced = bookmark.is_some() && bookmark != row.callback_context.provider.as_ref();
+    if has_advanced {
+        row.callback_context.provider = bookmark.cloned();
+    }
+    if has_advanced || !row.is_unchecked() {
+        row.unknown_since = at;
+    }
+    let waited = at.saturating_sub(row.unknown_since);
+    // Each run gets another delay, so that the runs of a sweep take turns. The checks of one run get the same delay, so that
+    // they are in one wave again and share their reads.
+    let delay = if has_advanced || is_throttled(reason) { spread(run_id, at, AFTER_THROTTLE + waited / 10) } else { CHECK_AGAIN };
+    row.next_poll_at = at + delay;
+    // Otherwise a single fault of AWS would refuse a stack whose check has been throttled for two minutes.
+    let was_throttled = matches!(&row.preflight_result, Some(Preflight::Unknown { reason, .. }) if is_throttled(reason));
+    waited < if was_throttled || is_throttled(reason) { THROTTLED } else { NO_ANSWER }
+}
