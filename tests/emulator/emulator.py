@@ -243,6 +243,19 @@ class Emulator:
             _http("POST", f"{self.endpoint}/_emulator/concurrency", before)
 
     @contextmanager
+    def rate_limits(self) -> Iterator[None]:
+        """Within the `with`, calls are throttled at AWS's documented rates (see `rate_limits`)."""
+        _http("POST", f"{self.endpoint}/_emulator/rate-limits")
+        try:
+            yield
+        finally:
+            _http("DELETE", f"{self.endpoint}/_emulator/rate-limits")
+
+    def throttles(self) -> dict[str, int]:
+        """Within `rate_limits`: how many calls they have throttled, by `service:Action`."""
+        return _http("GET", f"{self.endpoint}/_emulator/rate-limits")
+
+    @contextmanager
     def lambda_keeps_interfaces(self) -> Iterator[None]:
         """Within the `with`, the network interfaces of deleted functions stay attached."""
         _http("POST", f"{self.endpoint}/_emulator/kept-interfaces")

@@ -9,7 +9,7 @@ calls that change something (journal) and the times of calls of traced functions
     POST /_emulator/wait (see waits)     DELETE /_emulator/wait?execution=ARN
     POST /_emulator/reset                POST /_emulator/config {"cloudcontrol_seconds": 0.4}    GET /_emulator/health
     POST /_emulator/concurrency {"limit": 10, "taken": 0}                  POST, DELETE /_emulator/kept-interfaces
-    POST, DELETE /_emulator/runtime-errors (see strict_paths)
+    POST, DELETE /_emulator/runtime-errors (see strict_paths)             POST, GET, DELETE /_emulator/rate-limits
 """
 
 from __future__ import annotations
@@ -33,6 +33,7 @@ from .cloudcontrol import CloudControl
 from .concurrency import Concurrency
 from .faults import Faults
 from .journal import Journal, key_parameters
+from .rate_limits import RateLimits
 from .response_fixes import fix
 from .rules.lambda_interfaces import KEEPS
 from .timings import Timings
@@ -58,6 +59,7 @@ class Proxy:
         self.faults = Faults()
         self.waits = Waits(self.faults)
         self.concurrency = Concurrency()
+        self.rate_limits = RateLimits()
         self.clients = Clients()
         self.cloudcontrol = CloudControl(self.clients)
         self.memory: dict[str, Any] = {}
@@ -86,6 +88,7 @@ class Proxy:
         self.faults.clear()
         self.cloudcontrol.clear()
         self.concurrency.set()
+        self.rate_limits.switch(False)
         self.clients.forget()
         self.memory.clear()
         self.runtime_errors.clear()
@@ -134,6 +137,9 @@ class Proxy:
         return reply
 
     def _serve(self, call: Call) -> Reply:
+        if self.rate_limits.are_on:
+            # The functions of the main account have keys of their own, and its tests have the key "test".
+            self.rate_limits.admit(call, self.clients.account(call.access_key).replace("test", "0" * 12))
         if (call.service, call.action) == ("cloudtrail", "LookupEvents"):
             return json_reply(self.trail.look_up(call, self.clients.ministack))
         if call.service == "cloudcontrol" and call.protocol == "json":
@@ -215,6 +221,11 @@ class Proxy:
         if page == ("POST", "concurrency"):
             self.concurrency.set(**json.loads(call.body))
             return json_reply({})
+        if page in (("POST", "rate-limits"), ("DELETE", "rate-limits")):
+            self.rate_limits.switch(call.method == "POST")
+            return json_reply({})
+        if page == ("GET", "rate-limits"):
+            return json_reply(self.rate_limits.throttles())
         if page in (("POST", "kept-interfaces"), ("DELETE", "kept-interfaces")):
             self.memory[KEEPS] = call.method == "POST"
             return json_reply({})
