@@ -23,10 +23,10 @@ const LONGEST_NAME: usize = 100;
 const CLOUDFORMATION: &str = "aws:cloudformation:stack-name";
 
 /// The answer to the question.
-pub(crate) type Blockers<'a> = Result<Vec<Found<'a>>>;
+pub(crate) type Blockers<'a> = Result<Vec<FoundBlocker<'a>>>;
 
 /// A blocker as a type's function reports it.
-pub(crate) struct Found<'a> {
+pub(crate) struct FoundBlocker<'a> {
     blocker: Blocker,
     at_delete: Option<Class>,
     if_not_removed: Option<Class>,
@@ -43,15 +43,15 @@ struct Interruption {
 }
 
 /// The interruption of the question, if it had one. Nothing may be decided from such an answer.
-fn interruption(found: &mut [Found<'_>]) -> Option<Interruption> {
+fn interruption(found: &mut [FoundBlocker<'_>]) -> Option<Interruption> {
     found.iter_mut().find_map(|found| found.interruption.take())
 }
 
-impl<'a> Found<'a> {
+impl<'a> FoundBlocker<'a> {
     /// `name` is for people, and fits after "it is blocked by".
     pub(crate) fn new(class: Class, name: impl Into<String>) -> Self {
         let blocker = Blocker { name: name.into(), class, identity: None, explanation: None };
-        Found {
+        FoundBlocker {
             blocker,
             at_delete: None,
             if_not_removed: None,
@@ -64,7 +64,7 @@ impl<'a> Found<'a> {
 
     /// Data in a container, which the type's delete removes if the request sets `deleteData`.
     pub(crate) fn data(name: impl Into<String>) -> Self {
-        Found::new(Class::MadeForIt(Needs::DeleteData), name)
+        FoundBlocker::new(Class::MadeForIt(Needs::DeleteData), name)
     }
 
     /// It is a resource that a state could record. If the run records it, it is the stack's own. If another state does, or a
@@ -76,17 +76,17 @@ impl<'a> Found<'a> {
 
     /// Its tags in AWS. With CloudFormation's tag or a protect tag, it is someone else's.
     pub(crate) fn tagged(self, tags: Vec<(String, String)>) -> Self {
-        Found { tags, ..self }
+        FoundBlocker { tags, ..self }
     }
 
     /// Its class once the run has deleted everything that needs the resource.
     pub(crate) fn at_delete(self, class: Class) -> Self {
-        Found { at_delete: Some(class), ..self }
+        FoundBlocker { at_delete: Some(class), ..self }
     }
 
     /// AWS may still list it for some seconds after its delete, so a delete that it refuses looks again.
     pub(crate) fn may_be_stale(self) -> Self {
-        Found { may_be_stale: true, ..self }
+        FoundBlocker { may_be_stale: true, ..self }
     }
 
     /// The whole message of its refusal.
@@ -98,24 +98,24 @@ impl<'a> Found<'a> {
     /// The calls that remove it. They run behind a checked fence, may run twice, and need not wait: the question is asked again.
     /// Without them, the type's delete removes it.
     pub(crate) fn removed_by(self, removal: impl Future<Output = Result<()>> + Send + 'a) -> Self {
-        Found { removal: Some(Box::pin(removal)), ..self }
+        FoundBlocker { removal: Some(Box::pin(removal)), ..self }
     }
 
     /// Its class if its removal fails, which is then no error.
     pub(crate) fn if_not_removed(self, class: Class) -> Self {
-        Found { if_not_removed: Some(class), ..self }
+        FoundBlocker { if_not_removed: Some(class), ..self }
     }
 
     /// A role may not make a call without which AWS itself refuses the delete.
     pub(crate) fn unlisted(code: &str) -> Self {
-        Found::new(Class::Uncertain, format!("something that could not be listed ({code})"))
+        FoundBlocker::new(Class::Uncertain, format!("something that could not be listed ({code})"))
     }
 
     /// Stands for the rest of a list that takes many calls, after an error that can pass. The next call of the question finds
     /// `bookmark` in its callback context, so that it does not spend the account's quota on the same reads again.
     pub(crate) fn interrupted(error: ProviderError, bookmark: Value, cx: &Cx<'_>) -> Self {
         let interruption = Some(Interruption { error: crate::classified(error, cx.known), bookmark });
-        Found { interruption, ..Found::new(Class::Uncertain, "something that Ebb has not read yet") }
+        FoundBlocker { interruption, ..FoundBlocker::new(Class::Uncertain, "something that Ebb has not read yet") }
     }
 
     /// Corrects the class by what the states and the guardrails say.
@@ -160,7 +160,7 @@ async fn ask<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
 }
 
 /// Gives each blocker the class that it has for this asker and by the states.
-async fn classed<'a>(mut all: Vec<Found<'a>>, cx: &Cx<'_>) -> Blockers<'a> {
+async fn classed<'a>(mut all: Vec<FoundBlocker<'a>>, cx: &Cx<'_>) -> Blockers<'a> {
     for found in &mut all {
         if let Some(class) = found.at_delete.filter(|_| cx.asker == Asker::Delete) {
             found.blocker.class = class;
@@ -175,7 +175,7 @@ pub(crate) fn warn_if_denied<'a>(answer: Blockers<'a>, cx: &Cx<'_>) -> Blockers<
     match answer {
         Err(ProviderError::Call(call)) if classify(&call, cx.known).kind == ErrorKind::Denied => {
             tracing::warn!(code = call.code, "the role may not ask what blocks the delete of the resource: AWS decides");
-            Ok(vec![Found::unlisted(&call.code)])
+            Ok(vec![FoundBlocker::unlisted(&call.code)])
         }
         answer => answer,
     }
@@ -186,7 +186,7 @@ pub(crate) fn can_pass(error: &ProviderError, cx: &Cx<'_>) -> bool {
     matches!(crate::classified(error.clone(), cx.known).kind, ErrorKind::Retry { .. })
 }
 
-fn plain(found: &[Found<'_>]) -> Vec<Blocker> {
+fn plain(found: &[FoundBlocker<'_>]) -> Vec<Blocker> {
     found.iter().map(|found| found.blocker.clone()).collect()
 }
 
@@ -201,7 +201,7 @@ pub(crate) async fn check(r: &Resource, cx: &Cx<'_>) -> Result<Checked> {
         Err(error) if cx.known.guard.is_none() && !can_pass(&error, cx) => match crate::classified(error, cx.known) {
             gone if gone.kind == ErrorKind::AlreadyGone => Vec::new(),
             changed if changed.reason == Code::Changed => return Err(changed.into()),
-            error => vec![Found::unlisted(error.reason.name())],
+            error => vec![FoundBlocker::unlisted(error.reason.name())],
         },
         answer => answer?,
     };
@@ -218,7 +218,7 @@ pub(crate) async fn clear(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>>
 }
 
 /// For a delete that reads the resource anyway, and gives what it has read to the function that the check asks, too.
-pub(crate) async fn refuse(found: Vec<Found<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<()> {
+pub(crate) async fn refuse(found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<()> {
     let found = classed(found, cx).await?;
     match blockers::step(&plain(&found), cx.run, r, cx.started_at, cx.clock.now()) {
         Step::Fail(error) => Err(refusal(error, &found)),
@@ -226,14 +226,14 @@ pub(crate) async fn refuse(found: Vec<Found<'_>>, r: &Resource, cx: &Cx<'_>) -> 
     }
 }
 
-fn refusal(error: DeleteError, found: &[Found<'_>]) -> ProviderError {
+fn refusal(error: DeleteError, found: &[FoundBlocker<'_>]) -> ProviderError {
     if found.iter().all(|found| found.may_be_stale) { contents::for_a_minute(error) } else { error.into() }
 }
 
 /// For a delete that AWS has refused because the resource is in use. The error names what Ebb can do nothing about.
 pub(crate) async fn after_refusal(refusal: CallError, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let found = match ask(r, cx).await {
-        Err(error) => vec![Found::unlisted(crate::classified(error, cx.known).reason.name())],
+        Err(error) => vec![FoundBlocker::unlisted(crate::classified(error, cx.known).reason.name())],
         Ok(found) => found,
     };
     let blocking = found.iter().filter(|found| found.blocker.class != Class::LeftBehind);
@@ -241,7 +241,7 @@ pub(crate) async fn after_refusal(refusal: CallError, r: &Resource, cx: &Cx<'_>)
     act(found, r, cx).await?.ok_or_else(|| refusal.in_use_by(names).into())
 }
 
-async fn act(mut found: Vec<Found<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
+async fn act(mut found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {
     if let Some(Interruption { error, bookmark }) = interruption(&mut found) {
         let progress = Progress::in_progress_with(AFTER_INTERRUPTION, error.message, bookmark);
         return Ok(Some(progress.after_error(error.reason, cx.clock.now())));

@@ -7,7 +7,7 @@ use ebb_core::ports::blockers::Course;
 use ebb_core::{Code, DeleteError, ErrorKind, Progress, Resource, is_masked};
 
 use crate::Cx;
-use crate::blockers::{Asker, Found};
+use crate::blockers::{Asker, FoundBlocker};
 use crate::call::{ProviderError, Result};
 use crate::classify::classify;
 
@@ -72,11 +72,11 @@ impl Strangers {
     }
 
     /// `what` says what they are, such as "records".
-    pub(crate) fn blocker<'a>(&self, what: &str) -> Option<Found<'a>> {
+    pub(crate) fn blocker<'a>(&self, what: &str) -> Option<FoundBlocker<'a>> {
         let name = format!("{what} that do not belong to the stack");
         // With unnamed things of its own, the stack may have any of those that were found.
         let examples = if self.unnamed == 0 { format!(": {}", text::first(&self.found, NAMED, ", ")) } else { String::new() };
-        self.has_one().then(|| Found::data(&name).explained(format!("it contains {name}{examples}")))
+        self.has_one().then(|| FoundBlocker::data(&name).explained(format!("it contains {name}{examples}")))
     }
 }
 

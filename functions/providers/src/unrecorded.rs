@@ -24,9 +24,9 @@ pub(crate) async fn has_handler(cx: &Cx<'_>) -> Result<bool> {
 }
 
 /// For what Ebb never removes from a container. A custom resource that needs the container may remove it before the delete.
-pub(crate) async fn fixed<'a>(name: impl Into<String> + Send, cx: &Cx<'_>) -> Result<Found<'a>> {
+pub(crate) async fn fixed<'a>(name: impl Into<String> + Send, cx: &Cx<'_>) -> Result<FoundBlocker<'a>> {
     let may_go = cx.asker == Asker::Check && cx.own_contents.is_none() && has_handler(cx).await?;
-    Ok(Found::new(if may_go { Class::Uncertain } else { Class::Fixed }, name))
+    Ok(FoundBlocker::new(if may_go { Class::Uncertain } else { Class::Fixed }, name))
 }
 
 /// In the check: whether the run first deletes a resource of this type with such an ID.
@@ -38,8 +38,8 @@ pub(crate) async fn goes_first(resource_type: &str, is_it: impl Fn(&str) -> bool
 }
 
 /// For what may end by itself, such as an execution. Without `deleteData`, the delete gives it `seconds`, or `resourceTimeout`.
-pub(crate) fn ending<'a>(name: String, seconds: u32, r: &Resource, cx: &Cx<'_>) -> Found<'a> {
-    let found = Found::new(if cx.run.options.delete_data { WITH_DELETE_DATA } else { Class::Uncertain }, name);
+pub(crate) fn ending<'a>(name: String, seconds: u32, r: &Resource, cx: &Cx<'_>) -> FoundBlocker<'a> {
+    let found = FoundBlocker::new(if cx.run.options.delete_data { WITH_DELETE_DATA } else { Class::Uncertain }, name);
     if has_waited(seconds, r, cx) { found.at_delete(WITH_DELETE_DATA) } else { found }
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn has_waited(seconds: u32, r: &Resource, cx: &Cx<'_>) -> bool {
     cx.since(cx.started_at) >= Duration::from_millis(limit)
 }
 
-impl Found<'_> {
+impl FoundBlocker<'_> {
     /// For a resource that a state can record under several types or IDs: the form that a state has, or else the first.
     pub(crate) async fn recorded_as(self, forms: Vec<(&str, String)>, cx: &Cx<'_>) -> Result<Self> {
         let identity =

@@ -21,11 +21,11 @@ pub async fn with_shared_reads<T>(checks: impl Future<Output = T>) -> T {
     OF_CHECKS.scope(SharedReads::default(), checks).await
 }
 
-type Answer = Result<Arc<dyn Any + Send + Sync>>;
+type ReadResult = Result<Arc<dyn Any + Send + Sync>>;
 
 /// The answers so far, by the name of the read.
 #[derive(Clone, Default)]
-pub(crate) struct SharedReads(Arc<Mutex<HashMap<String, Answer>>>);
+pub(crate) struct SharedReads(Arc<Mutex<HashMap<String, ReadResult>>>);
 
 impl SharedReads {
     /// For a check, the reads of the checks beside it. For a delete, none: it asks afresh.

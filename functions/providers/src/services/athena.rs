@@ -23,7 +23,7 @@ pub(crate) async fn force(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>>
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(limit) = contents::limit(cx).filter(|_| !may_empty(r, cx)) else { return Ok(Vec::new()) };
     let blocker = |found| {
-        Found::data(found).explained(format!("the workgroup has {found}, and was not deployed with RecursiveDeleteOption"))
+        FoundBlocker::data(found).explained(format!("the workgroup has {found}, and was not deployed with RecursiveDeleteOption"))
     };
     Ok(Vec::from_iter(foreign(r, limit, cx).await?.map(blocker)))
 }

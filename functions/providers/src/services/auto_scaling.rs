@@ -50,13 +50,13 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
 async fn protected_instances<'a>(group: &AutoScalingGroup, cx: &Cx<'_>) -> Blockers<'a> {
     for id in group.instances().iter().filter_map(|instance| instance.instance_id()) {
         if !cx.has_time() {
-            return Ok(vec![Found::new(Class::Uncertain, "the protection of an instance that Ebb had no time to read")]);
+            return Ok(vec![FoundBlocker::new(Class::Uncertain, "the protection of an instance that Ebb had no time to read")]);
         }
         match has_termination_protection(id, cx).await {
             Ok(true) => {
                 let offer = cx.run.offer("removeProtection", ", or set removeProtection in the request");
                 let message = format!("its instance {id} has termination protection: switch it off{offer}");
-                return Ok(vec![Found::new(Class::Protected, format!("the protected instance {id}")).explained(message)]);
+                return Ok(vec![FoundBlocker::new(Class::Protected, format!("the protected instance {id}")).explained(message)]);
             }
             Ok(false) => {}
             Err(error) if error.aws_code() == Some("InvalidInstanceID.NotFound") => {}

@@ -21,14 +21,14 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
         return Ok(Vec::new());
     }
     Ok(vec![match cx.aws.backup().describe_backup_vault().backup_vault_name(vault).send().await?.locked {
-        Some(true) => Found::new(Class::Fixed, POINTS).explained(LOCKED),
-        _ => Found::new(Class::MadeForIt(Needs::Confirmation), POINTS).explained(NOT_ALLOWED),
+        Some(true) => FoundBlocker::new(Class::Fixed, POINTS).explained(LOCKED),
+        _ => FoundBlocker::new(Class::MadeForIt(Needs::Confirmation), POINTS).explained(NOT_ALLOWED),
     }])
 }
 
 /// Such a vault is always locked.
 pub(crate) async fn air_gapped_blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    let blocker = || Found::new(Class::Fixed, POINTS).explained("AWS keeps the vault's recovery points until they expire");
+    let blocker = || FoundBlocker::new(Class::Fixed, POINTS).explained("AWS keeps the vault's recovery points until they expire");
     Ok(Vec::from_iter(has_points(name_of(r, "backup-vault:", cx)?, cx).await?.then(blocker)))
 }
 

@@ -54,7 +54,7 @@ pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
         return Ok(Vec::new());
     }
     let mut images = cx.aws.ecr().list_images().repository_name(name(r, cx)?).into_paginator().page_size(1).items().send();
-    Ok(Vec::from_iter(images.try_next().await?.map(|_| Found::data("images").explained(NOT_EMPTY))))
+    Ok(Vec::from_iter(images.try_next().await?.map(|_| FoundBlocker::data("images").explained(NOT_EMPTY))))
 }
 
 #[cfg(test)]

@@ -28,7 +28,7 @@ struct Cluster<'c> {
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let name = name_of(r, "cluster/", cx)?;
     let Some(vpc) = vpc(r, cx).await? else {
-        return Ok(vec![Found::new(Class::Uncertain, "load balancers of its controllers: Ebb does not know its VPC")]);
+        return Ok(vec![FoundBlocker::new(Class::Uncertain, "load balancers of its controllers: Ebb does not know its VPC")]);
     };
     let cluster = Cluster { name, vpc: &vpc };
     let found = async {
@@ -80,7 +80,7 @@ async fn node_groups<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
     groups.retain(|group| !recorded.iter().any(|recorded| recorded.resource_type == NODE_GROUP && has(recorded, group)));
     for group in groups {
         let class = if unrecorded::has_handler(cx).await? { Class::Uncertain } else { Class::Foreign };
-        let blocker = Found::new(class, format!("the node group {group}")).at_delete(Class::Foreign);
+        let blocker = FoundBlocker::new(class, format!("the node group {group}")).at_delete(Class::Foreign);
         found.push(blocker.resource(NODE_GROUP, format!("{cluster}/{group}")));
     }
     Ok(found)
@@ -96,7 +96,9 @@ async fn volumes<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
             tag(&tags, &owner_tag(cluster)) == Some("owned") && tag(&tags, "kubernetes.io/created-for/pvc/name").is_some();
         volume.volume_id().filter(|_| is_claimed)
     });
-    Ok(claimed.map(|id| Found::new(Class::LeftBehind, format!("the volume {id}")).resource("AWS::EC2::Volume", id)).collect())
+    Ok(claimed
+        .map(|id| FoundBlocker::new(Class::LeftBehind, format!("the volume {id}")).resource("AWS::EC2::Volume", id))
+        .collect())
 }
 
 fn owner_tag(cluster: &str) -> String {

@@ -136,7 +136,7 @@ async fn holders<'a>(bus: &str, rules: &[Rule], cx: &Cx<'_>) -> Blockers<'a> {
         }
     }
     found.extend(strangers.and_then(|strangers| strangers.blocker("rules")));
-    Ok(found.into_iter().map(Found::may_be_stale).collect())
+    Ok(found.into_iter().map(FoundBlocker::may_be_stale).collect())
 }
 
 /// The name of a recorded rule, if its ID says that it is on this bus.

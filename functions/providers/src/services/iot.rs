@@ -11,7 +11,7 @@ pub(crate) async fn attachments<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers
     let mut found = Vec::new();
     for target in page.targets.unwrap_or_default() {
         let short = Arn::parse(&target).map_or(target.as_str(), |arn| arn.resource);
-        let blocker = Found::new(unrecorded::added(cx).await?, format!("its attachment to {short}"));
+        let blocker = FoundBlocker::new(unrecorded::added(cx).await?, format!("its attachment to {short}"));
         let blocker = blocker.resource("AWS::IoT::PolicyPrincipalAttachment", format!("{policy}|{target}"));
         found.push(blocker.removed_by(async move {
             cx.aws.iot().detach_policy().policy_name(policy).target(target).send().await.ignore(cx.known.gone)?;

@@ -5,8 +5,9 @@ use crate::prelude::*;
 
 /// `found` is whether the container has `what`.
 fn fixed<'a>(found: Result<bool, impl Into<ProviderError>>, what: &str) -> Blockers<'a> {
-    let blocker =
-        || Found::new(Class::Fixed, what).explained(format!("it contains {what}, which no option deletes: remove them first"));
+    let blocker = || {
+        FoundBlocker::new(Class::Fixed, what).explained(format!("it contains {what}, which no option deletes: remove them first"))
+    };
     Ok(Vec::from_iter(found.map_err(Into::into)?.then(blocker)))
 }
 

@@ -72,7 +72,7 @@ pub(crate) async fn group_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Block
             strangers.add(name, name);
         }
     }
-    Ok(Vec::from_iter(strangers.blocker("schedules").map(Found::may_be_stale)))
+    Ok(Vec::from_iter(strangers.blocker("schedules").map(FoundBlocker::may_be_stale)))
 }
 
 #[cfg(test)]

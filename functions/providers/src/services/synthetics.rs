@@ -15,7 +15,7 @@ pub(crate) async fn left_behind<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers
     // The API reference of DeleteCanary has the beginning of the name.
     let start: String = unmasked_id(r)?.chars().take(21).collect();
     let function = format!("cwsyn-{start}-{}", r.attributes.get("Id").and_then(Value::as_str).unwrap_or("*"));
-    let found = Found::new(Class::LeftBehind, format!("the function {function} with its layers"));
+    let found = FoundBlocker::new(Class::LeftBehind, format!("the function {function} with its layers"));
     Ok(vec![found.resource("AWS::Lambda::Function", function)])
 }
 

@@ -31,7 +31,7 @@ struct Call {
 }
 
 #[derive(Clone, Debug)]
-enum Answer {
+enum ScriptedReply {
     Body(String),
     Error { status: u16, code: String, message: String },
 }
@@ -75,7 +75,7 @@ pub(crate) struct Script {
     /// Every call succeeds with an empty answer, in the protocol of its service.
     answers_nothing: bool,
     /// Answers for operations, in any order and number. The last one for an operation counts.
-    by_operation: Vec<(String, Answer)>,
+    by_operation: Vec<(String, ScriptedReply)>,
 }
 
 impl Script {
@@ -95,13 +95,14 @@ impl Script {
 
     /// Answers every unexpected call of `operation` with `body`.
     pub(crate) fn answering(mut self, operation: &str, body: impl ToString) -> Self {
-        self.by_operation.push((operation.to_owned(), Answer::Body(body.to_string())));
+        self.by_operation.push((operation.to_owned(), ScriptedReply::Body(body.to_string())));
         self
     }
 
     /// Answers every unexpected call of `operation` with an error, whatever the service's protocol.
     pub(crate) fn refusing(mut self, operation: &str, status: u16, code: &str, message: &str) -> Self {
-        self.by_operation.push((operation.to_owned(), Answer::Error { status, code: code.into(), message: message.into() }));
+        self.by_operation
+            .push((operation.to_owned(), ScriptedReply::Error { status, code: code.into(), message: message.into() }));
         self
     }
 
@@ -234,8 +235,8 @@ impl Script {
 
     fn for_operation(&self, request: &HttpRequest, body: &str) -> Option<Call> {
         match &self.by_operation.iter().rfind(|(name, _)| name == operation::of(request))?.1 {
-            Answer::Body(answer) => success(request, body, answer),
-            Answer::Error { status, code, message } => Some(Call { status: *status, ..failure(request, code, message)? }),
+            ScriptedReply::Body(answer) => success(request, body, answer),
+            ScriptedReply::Error { status, code, message } => Some(Call { status: *status, ..failure(request, code, message)? }),
         }
     }
 

@@ -46,7 +46,7 @@ impl<'r> Target<'r> {
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let mut bookmark = Bookmark::of(cx);
     let mappings = match search(&Target::of(r)?, &mut bookmark, cx).await {
-        Err(error) if can_pass(&error, cx) => return Ok(vec![Found::interrupted(error, json!(bookmark), cx)]),
+        Err(error) if can_pass(&error, cx) => return Ok(vec![FoundBlocker::interrupted(error, json!(bookmark), cx)]),
         answer => answer?,
     };
     let mut found = Vec::new();
@@ -93,7 +93,7 @@ pub(crate) async fn deleted<T>(answer: impl CallResult<T> + Send, r: &Resource, 
 }
 
 impl Mapping {
-    async fn blocker<'a>(self, cx: &'a Cx<'a>) -> Result<Found<'a>> {
+    async fn blocker<'a>(self, cx: &'a Cx<'a>) -> Result<FoundBlocker<'a>> {
         let Mapping { domain, path, .. } = &self;
         let base_path = |path: &str| (BASE_PATH, format!("{domain}|{path}"));
         let mut forms = if path == ROOT { vec![base_path(ROOT), base_path("")] } else { vec![base_path(path)] };
@@ -108,7 +108,7 @@ impl Mapping {
             Address::Other { domain_id: None } => {}
         }
         let name = format!("the mapping of {domain}/{}", if path == ROOT { "" } else { path });
-        let found = Found::new(unrecorded::added(cx).await?, name).recorded_as(forms, cx).await?;
+        let found = FoundBlocker::new(unrecorded::added(cx).await?, name).recorded_as(forms, cx).await?;
         Ok(found.removed_by(self.remove(cx)))
     }
 

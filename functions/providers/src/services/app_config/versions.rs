@@ -15,7 +15,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     let mut found = Vec::new();
     for version in page.items().iter().filter(|version| version.configuration_profile_id() == Some(profile)) {
         let number = version.version_number();
-        let blocker = Found::new(unrecorded::added(cx).await?, format!("the hosted version {number}"));
+        let blocker = FoundBlocker::new(unrecorded::added(cx).await?, format!("the hosted version {number}"));
         let blocker = blocker.resource("AWS::AppConfig::HostedConfigurationVersion", format!("{application}|{profile}|{number}"));
         found.push(blocker.removed_by(async move {
             let delete = cx.aws.appconfig().delete_hosted_configuration_version().application_id(application);

@@ -23,7 +23,7 @@ pub(crate) async fn force(r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>>
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(arn) = arn(r, cx)?.filter(|_| !may_empty(r, cx)) else { return Ok(Vec::new()) };
     let found = cx.aws.codebuild().list_reports_for_report_group().report_group_arn(arn).send().await?;
-    Ok(Vec::from_iter(found.reports().first().map(|_| Found::data("reports").explained(NOT_EMPTY))))
+    Ok(Vec::from_iter(found.reports().first().map(|_| FoundBlocker::data("reports").explained(NOT_EMPTY))))
 }
 
 #[cfg(test)]

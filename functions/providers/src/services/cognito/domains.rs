@@ -14,7 +14,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     let mut found = Vec::new();
     for domain in [described.domain, described.custom_domain].into_iter().flatten() {
         let class = if is_deleting(&domain, cx).await? { Class::Released(RELEASED) } else { unrecorded::added(cx).await? };
-        let blocker = Found::new(class, format!("the domain {domain}")).resource("AWS::Cognito::UserPoolDomain", &domain);
+        let blocker = FoundBlocker::new(class, format!("the domain {domain}")).resource("AWS::Cognito::UserPoolDomain", &domain);
         found.push(blocker.removed_by(remove(pool, domain, cx)));
     }
     Ok(found)

@@ -4,7 +4,7 @@ use crate::prelude::*;
 
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(test, derive(Debug))]
-pub(super) enum Answer {
+pub(super) enum HandlerAnswer {
     Success,
     Failed {
         /// The handler's own text: untrusted.
@@ -19,7 +19,7 @@ pub(super) enum Answer {
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(test, derive(Debug))]
 pub(super) enum Payload {
-    Answered(Answer),
+    Answered(HandlerAnswer),
     /// Nothing, `{}`, or a value that is no object: an asynchronous handler writes its answer to the response URL.
     Empty,
     /// An object that is not an answer. If the handler writes to the response URL, it has already done so.
@@ -29,11 +29,11 @@ pub(super) enum Payload {
 impl Payload {
     pub(super) fn of(bytes: &[u8]) -> Self {
         match serde_json::from_slice(bytes) {
-            Ok(Value::Object(object)) if !object.is_empty() => match Answer::of_object(&object) {
+            Ok(Value::Object(object)) if !object.is_empty() => match HandlerAnswer::of_object(&object) {
                 Some(answer) => Payload::Answered(answer),
                 None if object.contains_key("Status") => Payload::Other,
                 None if object.contains_key("PhysicalResourceId") || object.contains_key("Data") => {
-                    Payload::Answered(Answer::Success)
+                    Payload::Answered(HandlerAnswer::Success)
                 }
                 None => Payload::Other,
             },
@@ -42,18 +42,18 @@ impl Payload {
     }
 }
 
-impl Answer {
+impl HandlerAnswer {
     /// The answer in a response object. `None` if it contains no answer yet: it is empty, not JSON, or has no known status.
     pub(super) fn of_response(body: &[u8]) -> Option<Self> {
-        Answer::of_object(&serde_json::from_slice(body).ok()?)
+        HandlerAnswer::of_object(&serde_json::from_slice(body).ok()?)
     }
 
     fn of_object(object: &Map<String, Value>) -> Option<Self> {
         match object.get("Status")?.as_str()? {
-            "SUCCESS" => Some(Answer::Success),
+            "SUCCESS" => Some(HandlerAnswer::Success),
             "FAILED" => {
                 let reason = object.get("Reason").and_then(Value::as_str).unwrap_or_default();
-                Some(Answer::Failed { transient: is_transient(reason), reason: reason.to_owned() })
+                Some(HandlerAnswer::Failed { transient: is_transient(reason), reason: reason.to_owned() })
             }
             _ => None,
         }
@@ -70,7 +70,7 @@ fn is_transient(reason: &str) -> bool {
 mod tests {
     use super::*;
 
-    const FAILED: Answer = Answer::Failed { reason: String::new(), transient: false };
+    const FAILED: HandlerAnswer = HandlerAnswer::Failed { reason: String::new(), transient: false };
 
     #[test]
     fn a_payload_is_read_as_in_cdkd() {
@@ -78,10 +78,10 @@ mod tests {
             ("", Payload::Empty),
             (" \n", Payload::Empty),
             ("null", Payload::Empty),
-            (r#"{"Status":"SUCCESS"}"#, Payload::Answered(Answer::Success)),
+            (r#"{"Status":"SUCCESS"}"#, Payload::Answered(HandlerAnswer::Success)),
             (r#"{"Status":"FAILED"}"#, Payload::Answered(FAILED)),
-            (r#"{"PhysicalResourceId":"x"}"#, Payload::Answered(Answer::Success)),
-            (r#"{"Data":{}}"#, Payload::Answered(Answer::Success)),
+            (r#"{"PhysicalResourceId":"x"}"#, Payload::Answered(HandlerAnswer::Success)),
+            (r#"{"Data":{}}"#, Payload::Answered(HandlerAnswer::Success)),
             (r#"{"Status":"WAITING","Data":{}}"#, Payload::Other),
             (r#"{"Status":1,"Data":{}}"#, Payload::Other),
             (r#"{"started":true}"#, Payload::Other),
@@ -103,10 +103,10 @@ mod tests {
             ("{}", None),
             (r#"{"PhysicalResourceId":"x","Data":{}}"#, None),
             (r#"{"Status":"success"}"#, None),
-            (r#"{"Status":"SUCCESS","PhysicalResourceId":"another"}"#, Some(Answer::Success)),
+            (r#"{"Status":"SUCCESS","PhysicalResourceId":"another"}"#, Some(HandlerAnswer::Success)),
             (r#"{"Status":"FAILED"}"#, Some(FAILED)),
         ] {
-            assert_eq!(Answer::of_response(body.as_bytes()), read, "{body}");
+            assert_eq!(HandlerAnswer::of_response(body.as_bytes()), read, "{body}");
         }
     }
 

@@ -13,7 +13,7 @@ mod target;
 #[cfg(test)]
 mod tests;
 
-use answer::{Answer, Payload};
+use answer::{HandlerAnswer, Payload};
 use ebb_core::base::text;
 use ebb_core::cdkd::keys;
 use ebb_core::cdkd::resource::holds_mask;
@@ -21,7 +21,7 @@ use ebb_core::compat::earlier_response_key;
 use ebb_core::ports::provider::{DELIVERIES, request_id};
 use ebb_types::THROTTLES;
 use handler::{Handler, Readiness};
-use response::{Found, Mark};
+use response::{Mark, ResponseObject};
 use send::Sent;
 use serde::{Deserialize, Serialize};
 
@@ -111,7 +111,7 @@ async fn by_handler(r: &Resource, cx: &Cx<'_>, log_group: &mut Option<String>) -
         found => found,
     };
     match found {
-        Ok(Some(Found { answer: Some(answer), .. })) => conclude(r, cx, state, answer),
+        Ok(Some(ResponseObject { answer: Some(answer), .. })) => conclude(r, cx, state, answer),
         Ok(Some(found)) => poll(r, cx, state, state.delivered.or(found.mark.map(|mark| mark.at))),
         // The handler was invoked, even if its response object is missing or cannot be read now.
         Ok(None) | Err(_) if state.delivered.is_some() => poll(r, cx, state, state.delivered),
@@ -156,7 +156,7 @@ async fn deliver(r: &Resource, cx: &Cx<'_>, handler: &Handler<'_>, state: Handle
             None => poll(r, cx, state, state.delivered),
         },
         Sent::Returned(_) | Sent::Unknown => match response::find(cx.bucket, key).await {
-            Ok(Some(Found { answer: Some(answer), .. })) => conclude(r, cx, state, answer),
+            Ok(Some(ResponseObject { answer: Some(answer), .. })) => conclude(r, cx, state, answer),
             _ => poll(r, cx, HandlerState { until, answers_within, ..state }, state.delivered),
         },
         Sent::Refused(error) => {
@@ -210,11 +210,11 @@ fn poll(r: &Resource, cx: &Cx<'_>, state: HandlerState, delivered: Option<Millis
 }
 
 /// The result for the resource. The handler's reason is untrusted, so it only goes to the log, shortened and printable.
-fn conclude(r: &Resource, cx: &Cx<'_>, state: HandlerState, answer: Answer) -> DeleteResult {
+fn conclude(r: &Resource, cx: &Cx<'_>, state: HandlerState, answer: HandlerAnswer) -> DeleteResult {
     match answer {
-        Answer::Success => Ok(Progress::DELETED),
-        Answer::Incomplete => Err(did_not_complete(None)),
-        Answer::Failed { reason, transient } => {
+        HandlerAnswer::Success => Ok(Progress::DELETED),
+        HandlerAnswer::Incomplete => Err(did_not_complete(None)),
+        HandlerAnswer::Failed { reason, transient } => {
             let reason = text::display(&reason);
             tracing::warn!(stack = %r.stack, run = %cx.run.run_id, resource = %r.logical_id, reason, "the handler reported FAILED");
             let delivery = state.delivery + 1;

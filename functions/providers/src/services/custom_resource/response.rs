@@ -6,7 +6,7 @@ use std::hash::{BuildHasher, Hasher, RandomState};
 
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Object, Put, When};
 
-use super::answer::Answer;
+use super::answer::HandlerAnswer;
 use crate::prelude::*;
 
 const INVOCATION: &str = "ebb-invocation";
@@ -37,27 +37,27 @@ impl Mark {
     }
 }
 
-pub(super) struct Found {
+pub(super) struct ResponseObject {
     /// The mark, until the handler overwrites the object.
     pub(super) mark: Option<Mark>,
-    pub(super) answer: Option<Answer>,
+    pub(super) answer: Option<HandlerAnswer>,
 }
 
-impl From<Object> for Found {
+impl From<Object> for ResponseObject {
     fn from(object: Object) -> Self {
-        let answer = Answer::of_response(&object.body).or_else(|| match object.metadata.get(VERDICT)?.as_str() {
-            "success" => Some(Answer::Success),
-            "failed" => Some(Answer::Failed { reason: String::new(), transient: false }),
-            "transient" => Some(Answer::Failed { reason: String::new(), transient: true }),
-            "incomplete" => Some(Answer::Incomplete),
+        let answer = HandlerAnswer::of_response(&object.body).or_else(|| match object.metadata.get(VERDICT)?.as_str() {
+            "success" => Some(HandlerAnswer::Success),
+            "failed" => Some(HandlerAnswer::Failed { reason: String::new(), transient: false }),
+            "transient" => Some(HandlerAnswer::Failed { reason: String::new(), transient: true }),
+            "incomplete" => Some(HandlerAnswer::Incomplete),
             _ => None,
         });
-        Found { mark: Mark::read(&object.metadata), answer }
+        ResponseObject { mark: Mark::read(&object.metadata), answer }
     }
 }
 
-pub(super) async fn find(bucket: &dyn Bucket, key: &str) -> Result<Option<Found>, BucketError> {
-    Ok(bucket.get(key).await?.map(Found::from))
+pub(super) async fn find(bucket: &dyn Bucket, key: &str) -> Result<Option<ResponseObject>, BucketError> {
+    Ok(bucket.get(key).await?.map(ResponseObject::from))
 }
 
 pub(super) enum Marked {
@@ -94,12 +94,18 @@ pub(super) async fn remove_mark(bucket: &dyn Bucket, key: &str, etag: &str) {
 /// Stores the answer from a payload in the metadata of the mark, so that a repeated call finds the same answer. Returns the
 /// answer that counts: as in CloudFormation, that is the one that the handler has written into the body, if there is one. `None`
 /// if it cannot be read now.
-pub(super) async fn put_answer(bucket: &dyn Bucket, key: &str, etag: &str, mark: &Mark, answer: Answer) -> Option<Answer> {
+pub(super) async fn put_answer(
+    bucket: &dyn Bucket,
+    key: &str,
+    etag: &str,
+    mark: &Mark,
+    answer: HandlerAnswer,
+) -> Option<HandlerAnswer> {
     let verdict = match &answer {
-        Answer::Success => "success",
-        Answer::Failed { transient: false, .. } => "failed",
-        Answer::Failed { transient: true, .. } => "transient",
-        Answer::Incomplete => "incomplete",
+        HandlerAnswer::Success => "success",
+        HandlerAnswer::Failed { transient: false, .. } => "failed",
+        HandlerAnswer::Failed { transient: true, .. } => "transient",
+        HandlerAnswer::Incomplete => "incomplete",
     };
     let mut metadata = mark.metadata();
     metadata.insert(VERDICT.to_owned(), verdict.to_owned());

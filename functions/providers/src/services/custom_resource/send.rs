@@ -8,7 +8,7 @@ use aws_smithy_types::error::metadata::ProvideErrorMetadata;
 use aws_smithy_types::retry::RetryConfig;
 use aws_smithy_types::timeout::TimeoutConfig;
 
-use super::answer::{Answer, Payload};
+use super::answer::{HandlerAnswer, Payload};
 use crate::prelude::*;
 
 /// How long Ebb waits for an invocation. With the other calls, the total stays below the worker's timeout of one minute.
@@ -59,7 +59,7 @@ pub(super) async fn invoke(clients: &Clients, function: &str, body: String) -> S
         .stalled_stream_protection(StalledStreamProtectionConfig::disabled());
     let call = clients.lambda().invoke().function_name(function).invocation_type(InvocationType::RequestResponse);
     match call.payload(body.into_bytes().into()).customize().config_override(once).send().await {
-        Ok(answer) if answer.function_error().is_some() => Sent::Returned(Payload::Answered(Answer::Incomplete)),
+        Ok(answer) if answer.function_error().is_some() => Sent::Returned(Payload::Answered(HandlerAnswer::Incomplete)),
         Ok(answer) => Sent::Returned(Payload::of(answer.payload().map(|payload| payload.as_ref()).unwrap_or_default())),
         Err(error) => not_answered(error),
     }

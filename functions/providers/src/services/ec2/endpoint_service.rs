@@ -18,7 +18,8 @@ pub(crate) async fn connections<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers
             connection.service_id() == Some(service) && (is_same(state, "available") || is_same(state, "pendingAcceptance"));
         let Some(endpoint) = connection.vpc_endpoint_id.filter(|_| holds) else { continue };
         let owner = connection.vpc_endpoint_owner.unwrap_or_default();
-        let blocker = Found::new(unrecorded::added(cx).await?, format!("the connection of {endpoint} in the account {owner}"));
+        let blocker =
+            FoundBlocker::new(unrecorded::added(cx).await?, format!("the connection of {endpoint} in the account {owner}"));
         let blocker = if owner == cx.run.account { blocker.resource("AWS::EC2::VPCEndpoint", &endpoint) } else { blocker };
         found.push(blocker.removed_by(reject(service, endpoint, cx)));
     }

@@ -11,13 +11,13 @@ const ENDPOINT_GONE: &[&str] = &["InvalidVpcEndpoint.NotFound", "InvalidVpcEndpo
 const MADE_FOR_THE_VPC: Class = Class::MadeForIt(Needs::Nothing);
 
 /// The blocker in a VPC that this run deletes. `None` if the endpoint is not GuardDuty's.
-pub(super) fn endpoint<'a>(found: &VpcEndpoint, cx: &'a Cx<'a>) -> Option<Found<'a>> {
+pub(super) fn endpoint<'a>(found: &VpcEndpoint, cx: &'a Cx<'a>) -> Option<FoundBlocker<'a>> {
     let id = found.vpc_endpoint_id().filter(|_| is_its_endpoint(found))?.to_owned();
     let name = format!("GuardDuty's endpoint {id}");
     if super::endpoint::state(found) == "deleting" {
-        return Some(Found::new(ENDING, name));
+        return Some(FoundBlocker::new(ENDING, name));
     }
-    let blocker = Found::new(MADE_FOR_THE_VPC, name).resource("AWS::EC2::VPCEndpoint", &id).tagged(pairs(found.tags()));
+    let blocker = FoundBlocker::new(MADE_FOR_THE_VPC, name).resource("AWS::EC2::VPCEndpoint", &id).tagged(pairs(found.tags()));
     Some(blocker.removed_by(async move {
         let answer = cx.aws.ec2().delete_vpc_endpoints().vpc_endpoint_ids(&id).send().await.map_err(CallError::from);
         removed(answer.and_then(|answer| unsuccessful(answer.unsuccessful(), &id)), ENDPOINT_GONE, cx)
@@ -25,16 +25,16 @@ pub(super) fn endpoint<'a>(found: &VpcEndpoint, cx: &'a Cx<'a>) -> Option<Found<
 }
 
 /// Its endpoint in a VPC that stays.
-pub(super) fn staying<'a>(id: &str, vpc: &str) -> Found<'a> {
-    Found::new(Class::Fixed, format!("GuardDuty's endpoint {id}")).explained(format!(
+pub(super) fn staying<'a>(id: &str, vpc: &str) -> FoundBlocker<'a> {
+    FoundBlocker::new(Class::Fixed, format!("GuardDuty's endpoint {id}")).explained(format!(
         "in use by GuardDuty's endpoint {id}, which stays because this run does not delete {vpc}: remove the subnet from the endpoint"
     ))
 }
 
 /// `None` if the group is not GuardDuty's.
-pub(super) fn group<'a>(found: &SecurityGroup, vpc: &str, cx: &'a Cx<'a>) -> Option<Found<'a>> {
+pub(super) fn group<'a>(found: &SecurityGroup, vpc: &str, cx: &'a Cx<'a>) -> Option<FoundBlocker<'a>> {
     let id = found.group_id().filter(|_| is_its_group(found, vpc))?.to_owned();
-    let blocker = Found::new(MADE_FOR_THE_VPC, format!("GuardDuty's security group {id}"));
+    let blocker = FoundBlocker::new(MADE_FOR_THE_VPC, format!("GuardDuty's security group {id}"));
     Some(blocker.resource("AWS::EC2::SecurityGroup", &id).tagged(pairs(found.tags())).removed_by(async move {
         let answer = cx.aws.ec2().delete_security_group().group_id(id).send().await;
         removed(answer.map(drop).map_err(CallError::from), &["InvalidGroup.NotFound"], cx)

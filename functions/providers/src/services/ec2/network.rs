@@ -61,7 +61,7 @@ pub(crate) async fn of_vpc<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> 
 }
 
 /// Many services create a security group, and delete it later.
-fn other_group<'a>(group: &SecurityGroup, owners: &Owners<'a, '_>) -> Found<'a> {
+fn other_group<'a>(group: &SecurityGroup, owners: &Owners<'a, '_>) -> FoundBlocker<'a> {
     const GROUP: &str = "AWS::EC2::SecurityGroup";
     let [id, name] = [group.group_id(), group.group_name()].map(Option::unwrap_or_default);
     // Some states record a group by its name.

@@ -97,7 +97,7 @@ impl<'a, 'p> Owners<'a, 'p> {
             found.push(match self.blocker(owner, interface).await {
                 Ok(blocker) => blocker,
                 Err(error) if self.asks_again(&error) => return Err(error),
-                Err(_) => Found::new(Class::Uncertain, interfaces::name(interface)),
+                Err(_) => FoundBlocker::new(Class::Uncertain, interfaces::name(interface)),
             });
         }
         Ok(found)
@@ -108,9 +108,9 @@ impl<'a, 'p> Owners<'a, 'p> {
         self.cx.asker == Asker::Check && can_pass(error, self.cx)
     }
 
-    async fn blocker(&self, owner: Owner<'_>, interface: &NetworkInterface) -> Result<Found<'a>> {
+    async fn blocker(&self, owner: Owner<'_>, interface: &NetworkInterface) -> Result<FoundBlocker<'a>> {
         let id = interface.network_interface_id().unwrap_or_default();
-        let named = |class| Ok(Found::new(class, interfaces::name(interface)));
+        let named = |class| Ok(FoundBlocker::new(class, interfaces::name(interface)));
         // Ebb cannot ask about the resources of an account with which the subnet is shared: they would look deleted.
         let is_elsewhere = interface.owner_id().is_some_and(|account| account != self.cx.run.account);
         let recorded = match owner {
@@ -123,7 +123,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         match (owner, recorded.or(self.course(INTERFACE, id))) {
             (_, Some(Course::Deleted)) => named(ENDING),
             (_, Some(_)) => named(Class::Own),
-            (Owner::AgentCore, _) => Ok(Found::new(AGENT_CORE, format!("AgentCore's network interface {id}"))),
+            (Owner::AgentCore, _) => Ok(FoundBlocker::new(AGENT_CORE, format!("AgentCore's network interface {id}"))),
             (Owner::Function(name), _) => self.function(name, interface).await,
             (Owner::Unnamed, _) => Ok(self.unnamed(interface)),
             _ if is_elsewhere || !self.cx.has_time() => named(Class::Uncertain),
@@ -143,22 +143,22 @@ impl<'a, 'p> Owners<'a, 'p> {
     }
 
     /// Something that exists and that the run does not record. It has the `class` unless it may go with a resource of the run.
-    pub(super) fn unrecorded(&self, class: Class, name: String, tags: Vec<(String, String)>) -> Found<'a> {
+    pub(super) fn unrecorded(&self, class: Class, name: String, tags: Vec<(String, String)>) -> FoundBlocker<'a> {
         // Only AWS sets such tags. An instance does not end with its launch template.
         let names_owner =
             |key: &str| key.starts_with("aws:") && !key.starts_with("aws:cloudformation:") && !key.contains("template");
         let is_recorded = |id: &str| self.recorded.iter().any(|recorded| recorded.physical_id == id);
         if class == Class::Own || tags.iter().any(|(key, value)| names_owner(key) && is_recorded(value)) {
-            Found::new(Class::Own, name)
+            FoundBlocker::new(Class::Own, name)
         } else if self.may_have_launched() {
             // Without its tags: Beanstalk and others create their resources with CloudFormation.
-            Found::new(Class::Uncertain, name)
+            FoundBlocker::new(Class::Uncertain, name)
         } else {
-            Found::new(class, name).tagged(tags)
+            FoundBlocker::new(class, name).tagged(tags)
         }
     }
 
-    fn unnamed(&self, interface: &NetworkInterface) -> Found<'a> {
+    fn unnamed(&self, interface: &NetworkInterface) -> FoundBlocker<'a> {
         let (description, name) = (interface.description().unwrap_or_default(), interfaces::name(interface));
         let owns = |Recorded { resource_type, physical_id, .. }: &Recorded| {
             let is_network = ["AWS::EC2::SecurityGroup", "AWS::EC2::Subnet", "AWS::EC2::VPC"].contains(&resource_type.as_str());
@@ -167,7 +167,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         };
         let class = if self.recorded.iter().any(owns) { Class::Own } else { Class::Uncertain };
         match interface.requester_managed() {
-            Some(true) => Found::new(class, name),
+            Some(true) => FoundBlocker::new(class, name),
             _ => self
                 .unrecorded(class, name, pairs(interface.tag_set()))
                 .resource(INTERFACE, interface.network_interface_id().unwrap_or_default()),
@@ -175,7 +175,7 @@ impl<'a, 'p> Owners<'a, 'p> {
     }
 
     /// Lambda deletes its interfaces only some time after their last function. Ebb deletes those that Lambda has detached.
-    async fn function(&self, function: &str, interface: &NetworkInterface) -> Result<Found<'a>> {
+    async fn function(&self, function: &str, interface: &NetworkInterface) -> Result<FoundBlocker<'a>> {
         let (cx, id) = (self.cx, interface.network_interface_id().unwrap_or_default().to_owned());
         let name = format!("Lambda's network interface {id}");
         if interface.status() == Some(&NetworkInterfaceStatus::Available) && !matches!(self.place, InterfaceFilter::Vpc(_)) {
@@ -184,14 +184,14 @@ impl<'a, 'p> Owners<'a, 'p> {
                 answer.ignore(&["InvalidNetworkInterfaceID.NotFound"]).map(drop)
             };
             // It may have been attached a moment ago, or only Lambda may delete it.
-            return Ok(Found::new(Class::MadeForIt(Needs::Nothing), name).removed_by(removal).if_not_removed(LAMBDA));
+            return Ok(FoundBlocker::new(Class::MadeForIt(Needs::Nothing), name).removed_by(removal).if_not_removed(LAMBDA));
         }
         Ok(match self.course(FUNCTION, function) {
-            Some(Course::Stays) => Found::new(Class::Own, name),
+            Some(Course::Stays) => FoundBlocker::new(Class::Own, name),
             None if self.is_used_by(function, interface).await? => {
                 self.unrecorded(Class::Foreign, format!("function {function}"), Vec::new()).resource(FUNCTION, function)
             }
-            _ => Found::new(LAMBDA, name),
+            _ => FoundBlocker::new(LAMBDA, name),
         })
     }
 
@@ -213,28 +213,28 @@ impl<'a, 'p> Owners<'a, 'p> {
     }
 
     #[cfg(feature = "all-services")]
-    async fn balancer(&self, name: &str) -> Result<Found<'a>> {
+    async fn balancer(&self, name: &str) -> Result<FoundBlocker<'a>> {
         let (run, region) = (self.cx.run, self.cx.aws.region());
         let partition = run.execution.split(':').nth(1).unwrap_or("aws");
         let arn = format!("arn:{partition}:elasticloadbalancing:{region}:{}:loadbalancer/{name}", run.account);
         let answer = self.cx.aws.elb().describe_load_balancer_attributes().load_balancer_arn(&arn).send().await;
         Ok(match answer.ignore(ebb_types::find(BALANCER).gone)? {
             Some(_) => self.unrecorded(Class::Foreign, format!("load balancer {name}"), Vec::new()).resource(BALANCER, arn),
-            None => Found::new(ENDING, format!("the network interfaces of the deleted load balancer {name}")),
+            None => FoundBlocker::new(ENDING, format!("the network interfaces of the deleted load balancer {name}")),
         })
     }
 
     /// The demo's worker cannot ask.
     #[cfg(not(feature = "all-services"))]
-    async fn balancer(&self, name: &str) -> Result<Found<'a>> {
-        Ok(Found::new(Class::Uncertain, format!("load balancer {name}")))
+    async fn balancer(&self, name: &str) -> Result<FoundBlocker<'a>> {
+        Ok(FoundBlocker::new(Class::Uncertain, format!("load balancer {name}")))
     }
 
-    async fn endpoint_with(&self, id: &str, interface: &NetworkInterface) -> Result<Found<'a>> {
+    async fn endpoint_with(&self, id: &str, interface: &NetworkInterface) -> Result<FoundBlocker<'a>> {
         let vpc = interface.vpc_id().unwrap_or_default();
         let endpoints = endpoints_in(self.cx, vpc).await?;
         let Some(endpoint) = endpoints.iter().find(|endpoint| endpoint.vpc_endpoint_id() == Some(id)) else {
-            return Ok(Found::new(ENDING, format!("the network interface of the deleted endpoint {id}")));
+            return Ok(FoundBlocker::new(ENDING, format!("the network interface of the deleted endpoint {id}")));
         };
         Ok(match guard_duty::endpoint(endpoint, self.cx) {
             Some(blocker) if self.cx.whole_goes || endpoint::state(endpoint) == "deleting" => blocker,
@@ -243,32 +243,32 @@ impl<'a, 'p> Owners<'a, 'p> {
         })
     }
 
-    pub(super) fn endpoint(&self, found: &VpcEndpoint) -> Found<'a> {
+    pub(super) fn endpoint(&self, found: &VpcEndpoint) -> FoundBlocker<'a> {
         let [id, service] = [found.vpc_endpoint_id(), found.service_name()].map(Option::unwrap_or_default);
         let name = format!("endpoint {id} of {service}");
         match endpoint::state(found).as_str() {
-            "deleting" => Found::new(ENDING, name),
+            "deleting" => FoundBlocker::new(ENDING, name),
             // A service has created it, and deletes it some time after its own resource.
-            _ if found.requester_managed() == Some(true) => Found::new(Class::Uncertain, name),
+            _ if found.requester_managed() == Some(true) => FoundBlocker::new(Class::Uncertain, name),
             _ => self.unrecorded(Class::Foreign, name, pairs(found.tags())).resource(ENDPOINT, id),
         }
     }
 
-    async fn instance(&self, id: &str) -> Result<Found<'a>> {
+    async fn instance(&self, id: &str) -> Result<FoundBlocker<'a>> {
         let answer = self.cx.aws.ec2().describe_instances().instance_ids(id).send().await?;
         let mut instances = answer.reservations().iter().flat_map(|reservation| reservation.instances());
         let name = format!("instance {id}");
         // Such as one that a service runs in its own account.
         let Some(instance) = instances.find(|instance| instance.instance_id() == Some(id)) else {
-            return Ok(Found::new(Class::Uncertain, name));
+            return Ok(FoundBlocker::new(Class::Uncertain, name));
         };
         Ok(match instance.state().and_then(|state| state.name()) {
-            Some(InstanceStateName::ShuttingDown | InstanceStateName::Terminated) => Found::new(ENDING, name),
+            Some(InstanceStateName::ShuttingDown | InstanceStateName::Terminated) => FoundBlocker::new(ENDING, name),
             _ => self.unrecorded(Class::Foreign, name, pairs(instance.tags())).resource(INSTANCE, id),
         })
     }
 
-    async fn nat_gateway(&self, id: &str) -> Result<Found<'a>> {
+    async fn nat_gateway(&self, id: &str) -> Result<FoundBlocker<'a>> {
         let answer = self.cx.aws.ec2().describe_nat_gateways().nat_gateway_ids(id).send().await?;
         let name = format!("NAT gateway {id}");
         let lasting = answer.nat_gateways().iter().find(|gateway| {
@@ -277,7 +277,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         });
         Ok(match lasting {
             Some(gateway) => self.unrecorded(Class::Foreign, name, pairs(gateway.tags())).resource(NAT_GATEWAY, id),
-            None => Found::new(ENDING, name),
+            None => FoundBlocker::new(ENDING, name),
         })
     }
 }

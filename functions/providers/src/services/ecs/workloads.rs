@@ -22,7 +22,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
         for service in described.services().iter().filter(|service| service.status() == Some("ACTIVE")) {
             let name = service.service_name().unwrap_or("unknown");
             let id = service.service_arn().unwrap_or(name);
-            let foreign = Found::new(Class::Foreign, format!("service {name}"));
+            let foreign = FoundBlocker::new(Class::Foreign, format!("service {name}"));
             // A service that the stack keeps would count as its own, and the cluster would wait for it.
             let is_kept = |recorded: &Recorded| recorded.course == Course::Stays && last_part(&recorded.physical_id) == name;
             let is_kept = cx.inventory.recorded().await?.iter().any(is_kept);
@@ -38,7 +38,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
             // A task on an EC2 instance may end with the stack's instance.
             let may_end = task.launch_type() == Some(&LaunchType::Ec2) && !is_own(definition);
             let before = if may_end { Class::Uncertain } else { class };
-            let blocker = Found::new(before, format!("task {id} of {definition}")).at_delete(class);
+            let blocker = FoundBlocker::new(before, format!("task {id} of {definition}")).at_delete(class);
             found.push(blocker.removed_by(stop(cluster, task.task_arn, cx)));
         }
     }

@@ -10,7 +10,7 @@ const TAGGED: usize = 20;
 
 #[derive(Default)]
 pub(super) struct Balancers<'a> {
-    pub(super) blockers: Vec<Found<'a>>,
+    pub(super) blockers: Vec<FoundBlocker<'a>>,
     /// One of them stays.
     pub(super) left: bool,
 }
@@ -19,9 +19,9 @@ impl<'a> Balancers<'a> {
     fn add(&mut self, owner: Owner, kind: &str, id: &str, name: &str, removal: impl Future<Output = Result<()>> + Send + 'a) {
         let found = match owner {
             Owner::Controller => {
-                Found::new(Class::MadeForIt(Needs::Nothing), format!("the load balancer {name}")).removed_by(removal)
+                FoundBlocker::new(Class::MadeForIt(Needs::Nothing), format!("the load balancer {name}")).removed_by(removal)
             }
-            Owner::Guarded => Found::new(Class::LeftBehind, format!("the protected load balancer {name}")),
+            Owner::Guarded => FoundBlocker::new(Class::LeftBehind, format!("the protected load balancer {name}")),
             Owner::Other => return,
         };
         self.left |= owner == Owner::Guarded;

@@ -16,9 +16,9 @@ pub(super) async fn of<'a>(cluster: Cluster<'_>, stay: bool, cx: &'a Cx<'a>) -> 
     let found = |owner: Owner, name: String| match owner {
         Owner::Other => None,
         Owner::Controller if !stay && cx.since(cx.started_at) < PATIENCE => {
-            Some(Found::new(Class::MadeForIt(Needs::Nothing), name))
+            Some(FoundBlocker::new(Class::MadeForIt(Needs::Nothing), name))
         }
-        Owner::Controller | Owner::Guarded => Some(Found::new(Class::LeftBehind, name)),
+        Owner::Controller | Owner::Guarded => Some(FoundBlocker::new(Class::LeftBehind, name)),
     };
     let mut all = Vec::new();
     let targets = cx.aws.elb().describe_target_groups().into_paginator().items().send().try_collect().await?;

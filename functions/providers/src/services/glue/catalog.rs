@@ -63,7 +63,7 @@ pub(crate) async fn registry_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Bl
             strangers.add(name, name);
         }
     }
-    Ok(Vec::from_iter(strangers.blocker("schemas").map(Found::may_be_stale)))
+    Ok(Vec::from_iter(strangers.blocker("schemas").map(FoundBlocker::may_be_stale)))
 }
 
 pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {

@@ -11,7 +11,7 @@ const POLL: Duration = Duration::from_secs(2);
 
 /// What the description of a snapshot says.
 #[derive(Default)]
-struct Found {
+struct DescribedSnapshot {
     created_at: Option<Millis>,
     status: String,
     tags: Tags,
@@ -20,9 +20,13 @@ struct Found {
     accounts: Vec<String>,
 }
 
-impl Found {
-    fn new(created_at: Option<&DateTime>, status: Option<&str>) -> Found {
-        Found { created_at: created_at.and_then(millis), status: status.unwrap_or_default().to_lowercase(), ..Found::default() }
+impl DescribedSnapshot {
+    fn new(created_at: Option<&DateTime>, status: Option<&str>) -> DescribedSnapshot {
+        DescribedSnapshot {
+            created_at: created_at.and_then(millis),
+            status: status.unwrap_or_default().to_lowercase(),
+            ..DescribedSnapshot::default()
+        }
     }
 }
 
@@ -43,7 +47,7 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 }
 
 pub(super) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
-    let Found { status, mut tags, arn, mut accounts, .. } = find(r, cx).await?;
+    let DescribedSnapshot { status, mut tags, arn, mut accounts, .. } = find(r, cx).await?;
     let (id, rds) = (&r.physical_id, cx.aws.rds());
     match r.resource_type.as_str() {
         BACKUPS if status == "active" => return Ok(Standing { claim: Some("their database exists".into()), tags }),
@@ -71,52 +75,59 @@ fn is_of_cluster(r: &Resource) -> bool {
     r.physical_id.starts_with("cluster-")
 }
 
-async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Found> {
+async fn find(r: &Resource, cx: &Cx<'_>) -> Result<DescribedSnapshot> {
     let (id, aws) = (unmasked_id(r)?, cx.aws);
     let rds_tags =
         |tags: &[aws_sdk_rds::types::Tag]| -> Tags { tags.iter().map(|found| tag(found.key(), found.value())).collect() };
     let found = match r.resource_type.as_str() {
         DATABASE => {
             let all = aws.rds().describe_db_snapshots().db_snapshot_identifier(id).send().await?;
-            all.db_snapshots()
-                .first()
-                .map(|it| Found { tags: rds_tags(it.tag_list()), ..Found::new(it.snapshot_create_time(), it.status()) })
+            all.db_snapshots().first().map(|it| DescribedSnapshot {
+                tags: rds_tags(it.tag_list()),
+                ..DescribedSnapshot::new(it.snapshot_create_time(), it.status())
+            })
         }
         CLUSTER => {
             let all = aws.rds().describe_db_cluster_snapshots().db_cluster_snapshot_identifier(id).send().await?;
             let first = all.db_cluster_snapshots().first();
-            first.map(|it| Found { tags: rds_tags(it.tag_list()), ..Found::new(it.snapshot_create_time(), it.status()) })
+            first.map(|it| DescribedSnapshot {
+                tags: rds_tags(it.tag_list()),
+                ..DescribedSnapshot::new(it.snapshot_create_time(), it.status())
+            })
         }
         BACKUPS if is_of_cluster(r) => {
             let all = aws.rds().describe_db_cluster_automated_backups().db_cluster_resource_id(id).send().await?;
-            all.db_cluster_automated_backups().first().map(|it| Found::new(None, it.status()))
+            all.db_cluster_automated_backups().first().map(|it| DescribedSnapshot::new(None, it.status()))
         }
         BACKUPS => {
             let all = aws.rds().describe_db_instance_automated_backups().dbi_resource_id(id).send().await?;
-            all.db_instance_automated_backups().first().map(|it| Found::new(None, it.status()))
+            all.db_instance_automated_backups().first().map(|it| DescribedSnapshot::new(None, it.status()))
         }
         CACHE => {
             let all = aws.elasticache().describe_snapshots().snapshot_name(id).send().await?;
             all.snapshots().first().map(|it| {
                 let created_at = it.node_snapshots().iter().find_map(|node| node.snapshot_create_time());
-                Found { arn: it.arn().map(str::to_owned), ..Found::new(created_at, it.snapshot_status()) }
+                DescribedSnapshot { arn: it.arn().map(str::to_owned), ..DescribedSnapshot::new(created_at, it.snapshot_status()) }
             })
         }
         SERVERLESS_CACHE => {
             let all = aws.elasticache().describe_serverless_cache_snapshots().serverless_cache_snapshot_name(id).send().await?;
             let first = all.serverless_cache_snapshots().first();
-            first.map(|it| Found { arn: it.arn().map(str::to_owned), ..Found::new(it.create_time(), it.status()) })
+            first.map(|it| DescribedSnapshot {
+                arn: it.arn().map(str::to_owned),
+                ..DescribedSnapshot::new(it.create_time(), it.status())
+            })
         }
         WAREHOUSE => {
             let all = aws.redshift().describe_cluster_snapshots().snapshot_identifier(id).send().await?;
-            all.snapshots().first().map(|it| Found {
+            all.snapshots().first().map(|it| DescribedSnapshot {
                 tags: it.tags().iter().map(|found| tag(found.key(), found.value())).collect(),
                 accounts: it
                     .accounts_with_restore_access()
                     .iter()
                     .map(|to| to.account_id().unwrap_or("all").to_owned())
                     .collect(),
-                ..Found::new(it.snapshot_create_time(), it.status())
+                ..DescribedSnapshot::new(it.snapshot_create_time(), it.status())
             })
         }
         _ => return Err(no_copy()),

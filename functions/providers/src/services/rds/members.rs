@@ -35,7 +35,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
         } else {
             unrecorded::added(cx).await?
         };
-        let blocker = Found::new(class, format!("{id} (instance)")).resource(&resource_type, id).tagged(tags);
+        let blocker = FoundBlocker::new(class, format!("{id} (instance)")).resource(&resource_type, id).tagged(tags);
         found.push(blocker.removed_by(remove(id.to_owned(), instance.engine() == Some("docdb"), cx)));
     }
     Ok(found)

@@ -8,7 +8,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     let needed = i64::try_from(cx.snapshots).unwrap_or(i64::MAX);
     let Some(name) = cx.known.snapshot_quota.filter(|_| r.snapshot && needed > 0) else { return Ok(Vec::new()) };
     let unknown =
-        |why: &str| Ok(vec![Found::new(Class::Uncertain, format!("the quota {name}, which Ebb could not read ({why})"))]);
+        |why: &str| Ok(vec![FoundBlocker::new(Class::Uncertain, format!("the quota {name}, which Ebb could not read ({why})"))]);
     let answer = match cx.aws.rds().describe_account_attributes().send().await.map_err(ProviderError::from) {
         Ok(answer) => answer,
         Err(error) if crate::blockers::can_pass(&error, cx) => return Err(error),
@@ -24,5 +24,5 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
         "the account uses {used} of {max} in the RDS quota {name}, and the final snapshots of this teardown need {needed}: \
          delete {missing} of the old snapshots, or have AWS raise the quota"
     );
-    Ok(vec![Found::new(Class::SnapshotQuota, format!("the quota {name} ({used} of {max})")).explained(message)])
+    Ok(vec![FoundBlocker::new(Class::SnapshotQuota, format!("the quota {name} ({used} of {max})")).explained(message)])
 }

@@ -38,10 +38,10 @@ async fn get(id: &str, cx: &Cx<'_>) -> Result<HostedZone> {
 }
 
 /// Ebb does not delete a zone that another service created.
-fn managed<'a>(zone: &HostedZone) -> Option<Found<'a>> {
+fn managed<'a>(zone: &HostedZone) -> Option<FoundBlocker<'a>> {
     let by = zone.linked_service()?.service_principal().unwrap_or("another service");
     let message = format!("the hosted zone is managed by {by}: delete it there (Cloud Map deletes a zone with its namespace)");
-    Some(Found::new(Class::Foreign, "the service that manages it").explained(message))
+    Some(FoundBlocker::new(Class::Foreign, "the service that manages it").explained(message))
 }
 
 /// The first page of the zone's records, without its own NS and SOA records.
@@ -85,12 +85,12 @@ fn add(strangers: &mut Strangers, zone: &HostedZone, sets: &[ResourceRecordSet])
 async fn settings<'a>(id: &str, zone: &HostedZone, cx: &Cx<'_>) -> Blockers<'a> {
     use AcceleratedRecoveryStatus::{DisableFailed, EnableFailed};
     let mut found = match signing(id, zone, cx).await {
-        Err(error) if !blockers::can_pass(&error, cx) => vec![Found::unlisted(error.aws_code().unwrap_or_default())],
+        Err(error) if !blockers::can_pass(&error, cx) => vec![FoundBlocker::unlisted(error.aws_code().unwrap_or_default())],
         answer => answer?,
     };
     if let Some(status @ (EnableFailed | DisableFailed)) = recovery(zone) {
         let message = format!("accelerated recovery of the hosted zone is {}: switch it off in Route 53 first", status.as_str());
-        found.push(Found::new(Class::Fixed, "accelerated recovery").explained(message));
+        found.push(FoundBlocker::new(Class::Fixed, "accelerated recovery").explained(message));
     }
     Ok(found)
 }

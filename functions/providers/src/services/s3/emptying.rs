@@ -216,6 +216,6 @@ pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
         return Ok(Vec::new());
     }
     let mut found = super::object_lock::blockers(bucket.name, r, cx).await?;
-    found.push(Found::data("objects").explained(NOT_EMPTY));
+    found.push(FoundBlocker::data("objects").explained(NOT_EMPTY));
     Ok(found)
 }

@@ -20,7 +20,7 @@ pub(super) async fn blockers<'a>(bucket: &str, r: &Resource, cx: &Cx<'_>) -> Blo
     locked(bucket, cx).await.or_else(|error| match error.aws_code().unwrap_or_default() {
         _ if crate::blockers::can_pass(&error, cx) => Err(error),
         "NoSuchBucket" => Ok(Vec::new()),
-        code => Ok(vec![Found::new(Class::Uncertain, format!("Object Lock, which Ebb could not read ({code})"))]),
+        code => Ok(vec![FoundBlocker::new(Class::Uncertain, format!("Object Lock, which Ebb could not read ({code})"))]),
     })
 }
 
@@ -32,12 +32,12 @@ async fn locked<'a>(bucket: &str, cx: &Cx<'_>) -> Blockers<'a> {
         try_join_all(versions.iter().copied().take(ASKED).map(|version| lock(bucket, version, cx)).collect::<Vec<_>>()).await?;
     // A key can be personal data, so the message has none.
     let found = match locks.into_iter().flatten().max() {
-        Some(Lock::LegalHold) => Found::new(Class::Fixed, "an object with a legal hold")
+        Some(Lock::LegalHold) => FoundBlocker::new(Class::Fixed, "an object with a legal hold")
             .explained("an object in it has a legal hold, and Ebb never lifts one: ask who has placed it"),
-        Some(Lock::Until(at)) => Found::new(Class::Fixed, format!("an object that is locked until {}", text::iso(at)))
+        Some(Lock::Until(at)) => FoundBlocker::new(Class::Fixed, format!("an object that is locked until {}", text::iso(at)))
             .explained(format!("an object in it is locked until {}, and Ebb never lifts a lock", text::iso(at))),
         None if versions.len() > ASKED || page.is_truncated() == Some(true) => {
-            Found::new(Class::Uncertain, format!("Object Lock: Ebb has asked only for {ASKED} of its versions"))
+            FoundBlocker::new(Class::Uncertain, format!("Object Lock: Ebb has asked only for {ASKED} of its versions"))
         }
         None => return Ok(Vec::new()),
     };

@@ -18,7 +18,7 @@ pub(crate) async fn tables<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> 
         let name = table.name;
         let class = if table.r#type == TableType::Aws { Class::Foreign } else { unrecorded::added(cx).await? };
         let forms = vec![(TABLE, table.table_arn), (TABLE, format!("{bucket}|{namespace}|{name}"))];
-        let blocker = Found::new(class, format!("the table {name}")).recorded_as(forms, cx).await?;
+        let blocker = FoundBlocker::new(class, format!("the table {name}")).recorded_as(forms, cx).await?;
         found.push(blocker.removed_by(async move {
             let delete = cx.aws.s3tables().delete_table().table_bucket_arn(bucket).namespace(namespace).name(name);
             delete.send().await.ignore(cx.known.gone)?;

@@ -22,7 +22,7 @@ pub(crate) async fn instances<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'
         let name = format!("{id} (registered instance)");
         let blocker = match ecs_service(&instance) {
             Some(_) if cx.since(cx.started_at) >= ECS_MAX_WAIT => unrecorded::ending(name, DEREGISTERS, r, cx),
-            Some(of) => Found::new(Class::Uncertain, name).resource(ECS_SERVICE, of),
+            Some(of) => FoundBlocker::new(Class::Uncertain, name).resource(ECS_SERVICE, of),
             None => {
                 let blocker = unrecorded::ending(name, DEREGISTERS, r, cx);
                 blocker.resource("AWS::ServiceDiscovery::Instance", format!("{service}|{id}"))
@@ -45,18 +45,18 @@ pub(crate) async fn services<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
     Ok(found)
 }
 
-async fn in_namespace<'a>(service: &ServiceSummary, cx: &'a Cx<'a>) -> Result<Option<Found<'a>>> {
+async fn in_namespace<'a>(service: &ServiceSummary, cx: &'a Cx<'a>) -> Result<Option<FoundBlocker<'a>>> {
     const SERVICE: &str = "AWS::ServiceDiscovery::Service";
     let Some(id) = service.id() else { return Ok(None) };
     let name = format!("{id} (service {})", service.name().unwrap_or_default());
     let is_it = |recorded: &Recorded| recorded.resource_type == SERVICE && recorded.physical_id.rsplit('/').next() == Some(id);
     if cx.inventory.recorded().await?.iter().any(is_it) {
-        return Ok(Some(Found::new(Class::Own, name)));
+        return Ok(Some(FoundBlocker::new(Class::Own, name)));
     }
     // ECS deletes it some minutes after its own service.
     if let Some(of) = service.description().and_then(|text| text.strip_prefix(SERVICE_CONNECT)).filter(|of| of.contains(":ecs:"))
     {
-        return Ok(Some(Found::new(Class::Uncertain, name).resource(ECS_SERVICE, of)));
+        return Ok(Some(FoundBlocker::new(Class::Uncertain, name).resource(ECS_SERVICE, of)));
     }
     let Some(instances) = instances_of(id, cx).await.map(Some).or_else(unless_missing)? else { return Ok(None) };
     let is_foreign = service.created_by_account().is_some_and(|account| account != cx.run.account)
@@ -67,7 +67,7 @@ async fn in_namespace<'a>(service: &ServiceSummary, cx: &'a Cx<'a>) -> Result<Op
         None => Vec::new(),
     };
     let blocker =
-        Found::new(class, name).resource(SERVICE, id).tagged(tags.into_iter().map(|tag| (tag.key, tag.value)).collect());
+        FoundBlocker::new(class, name).resource(SERVICE, id).tagged(tags.into_iter().map(|tag| (tag.key, tag.value)).collect());
     Ok(Some(blocker.removed_by(remove(id.to_owned(), instances, cx))))
 }
 
