@@ -34,7 +34,7 @@ pub enum ProviderError {
 }
 
 impl ProviderError {
-    /// The recorded id cannot be parsed: Ebb makes no call and keeps the record.
+    /// The recorded id cannot be parsed: Ebb makes no call and leaves the record.
     pub fn malformed_id(expected: &str) -> Self {
         Self::skip(Code::MalformedPhysicalId, format!("malformed physicalId in state (expected {expected})"))
     }

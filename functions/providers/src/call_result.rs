@@ -33,7 +33,8 @@ pub(crate) trait CallResult<T> {
     /// `Ok(None)` when the call failed with one of `codes`, which mean success for this call.
     fn ignore(self, codes: &[&str]) -> Result<Option<T>>;
 
-    /// For a call about another resource: a not-found error does not mean that the one that Ebb deletes is gone.
+    /// For a call about another resource: a not-found error does not mean that the one that Ebb deletes is gone. It means that an
+    /// earlier answer is out of date, so Ebb repeats the check or the delete.
     fn of_another_resource(self) -> Result<T>;
 
     /// `Ok(None)` when the call failed: the delete continues without it. A closed fence is still an error.

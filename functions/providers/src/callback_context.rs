@@ -45,7 +45,7 @@ impl Cx<'_> {
 /// The state of a resource whose delete AWS accepts first and carries out later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DeleteState {
-    /// The resource does not exist, or AWS only keeps its record.
+    /// The resource does not exist, or AWS only lists its record.
     Deleted,
     Deleting,
     /// The resource exists, and AWS does not show that it is being deleted.

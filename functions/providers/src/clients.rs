@@ -1,4 +1,4 @@
-//! The AWS clients of one account and region. Each is created on first use and kept as long as the Lambda container lives.
+//! The AWS clients of one account and region. Each is created on first use and reused as long as the Lambda container lives.
 //! Every client has the fence guard, so it sends no mutating call without an open fence.
 
 use std::collections::HashMap;

@@ -92,7 +92,7 @@ pub(crate) fn for_a_minute(refusal: DeleteError) -> ProviderError {
 }
 
 /// `None` if the role may not make the call. Only for a call without which AWS itself refuses the delete: the role of an older
-/// release lacks the right, and must still delete what it could delete before.
+/// version lacks the right, and must still delete what it could delete before.
 pub(crate) fn unless_denied<T>(answer: Result<T>, cx: &Cx<'_>) -> Result<Option<T>> {
     match answer {
         Err(ProviderError::Call(call)) if classify(&call, cx.known).kind == ErrorKind::Denied => {

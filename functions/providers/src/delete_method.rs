@@ -7,8 +7,8 @@ use ebb_types::{Method, cannot_delete, is_third_party, registry};
 
 use crate::call::ProviderError;
 
-/// What deletes a resource, or why nothing can delete it. With `extra_policy`, the worker has more permissions than the app
-/// gives it, so it may delete types of third parties. No option of the request changes the method.
+/// What deletes a resource, or why nothing can delete it. With `extra_policy`, the worker has more permissions than the
+/// installation gives it, so it may delete types of third parties. No option of the request changes the method.
 pub fn delete_method(resource: &Resource, _options: &Options, extra_policy: bool) -> Result<Method, DeleteError> {
     let name = resource.resource_type.as_str();
     if let Some(why) = final_snapshot::unsupported(resource) {

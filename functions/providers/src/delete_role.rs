@@ -8,7 +8,7 @@ use ebb_types::rights::delete_role;
 use crate::Cx;
 
 impl Cx<'_> {
-    /// Sends a call of Cloud Control with the delete role of the type. The role in a target account may hold the handlers'
+    /// Sends a call of Cloud Control with the delete role of the type. The role in a target account may have the handlers'
     /// permissions itself and have no delete roles: if it may not pass one, Ebb repeats the call without.
     pub(crate) async fn with_delete_role<T, E, F>(
         &self,

@@ -122,7 +122,7 @@ async fn a_closed_fence_stops_every_type() {
         if script.seen().is_empty() {
             wrong.push(format!("{}: no call: {answer:?}", entry.name));
         }
-        // With answers to its reads, a provider goes on to its changes.
+        // With answers to its reads, a provider continues with its changes.
         for script in [Script::fails("AccessDenied", "no"), existing()] {
             let mut bench = self::bench(entry);
             bench.fence(false);

@@ -1,4 +1,4 @@
-//! Final snapshots: their names, how long Ebb waits for them, and how the report names them. If a snapshot fails, Ebb keeps
+//! Final snapshots: their names, how long Ebb waits for them, and how the report names them. If a snapshot fails, Ebb leaves
 //! the resource. Some deletes take the snapshot themselves and only get its name (`planned`). For other types Ebb takes the
 //! snapshot first and waits until it is complete (`SnapshotInProgress`); Cloud Control deletes some of these
 //! (`by_cloud_control`).
@@ -98,7 +98,7 @@ impl State {
     }
 }
 
-/// A snapshot that is being taken, as the callback context holds it.
+/// A snapshot that is being taken, as the callback context stores it.
 #[derive(Clone, Deserialize, Serialize)]
 pub(crate) struct SnapshotInProgress {
     pub(crate) snapshot: String,
@@ -148,7 +148,7 @@ impl SnapshotInProgress {
     }
 }
 
-/// There is no final snapshot, so Ebb keeps the resource.
+/// There is no final snapshot, so Ebb does not delete the resource.
 pub(crate) fn failed(message: impl Into<String>) -> ProviderError {
     ProviderError::refuse(Code::FinalSnapshotFailed, message)
 }

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::testing::{Bench, Script};
 
-/// Ids that a state may hold.
+/// Ids that a state may contain.
 const IDS: [&str; 22] = [
     "|",
     "||",
@@ -35,7 +35,7 @@ const IDS: [&str; 22] = [
     "true",
 ];
 
-/// Properties that a state may hold: none, values of the wrong kind, and the id itself as every value.
+/// Properties that a state may contain: none, values of the wrong kind, and the id itself as every value.
 fn properties(id: &str) -> [Value; 3] {
     const NAMES: [&str; 24] = [
         "FunctionName",

@@ -72,7 +72,7 @@ pub struct Providers {
     pub clients: Arc<Clients>,
     /// The handlers of custom resources write their responses to it.
     pub bucket: Arc<dyn Bucket>,
-    /// Whether the worker has a delete policy in addition to the app's. Only then does Ebb try to delete types of third parties.
+    /// Whether the worker has a delete policy beyond the installation's. Only then does Ebb try to delete types of third parties.
     pub extra_delete_policy: bool,
     /// The beginning of the ARNs of the account's delete roles; a number follows.
     pub delete_roles: Option<String>,
@@ -229,7 +229,7 @@ async fn by_provider(resource: &Resource, cx: &Cx<'_>) -> Result<Progress, Delet
     concluded(answer, &cloud_control::ERRORS)
 }
 
-/// Deletes a custom resource. If its type has blockers, they go before the handler is called.
+/// Deletes a custom resource. If its type has blockers, Ebb removes them before it calls the handler.
 async fn by_handler(resource: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if cx.callback_context.provider.is_none()
         && let Some(progress) = blockers::clear(resource, cx).await?

@@ -155,7 +155,7 @@ async fn a_throttled_question_has_no_answer_yet() {
     assert!(asked > 50, "{asked}");
 }
 
-/// The role of an older release may lack these rights.
+/// The role of an older version may lack these rights.
 #[tokio::test]
 async fn a_denied_question_that_no_data_depends_on_only_warns() {
     for case in others::cases() {

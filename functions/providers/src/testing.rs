@@ -94,7 +94,7 @@ impl FaultRules for NoBucket {
 /// The beginning of the ARNs of the delete roles.
 pub(crate) const DELETE_ROLES: &str = "arn:aws:iam::123456789012:role/ebb-us-east-1-delete-";
 
-/// A resource under test, with its run. `callback_context` is kept from call to call, as the planner does.
+/// A resource under test, with its run. `callback_context` is stored from call to call, as the planner does.
 pub(crate) struct Bench {
     pub(crate) resource: Resource,
     pub(crate) run: Run,
@@ -104,7 +104,7 @@ pub(crate) struct Bench {
     pub(crate) bucket: Arc<dyn Bucket>,
     /// Milliseconds until a delete function should return instead of making more calls.
     pub(crate) soft_budget: u64,
-    /// The worker has a delete policy in addition to the app's.
+    /// The worker has a delete policy beyond the installation's.
     pub(crate) extra_delete_policy: bool,
     fence: Arc<TestFence>,
     started_at: Millis,
@@ -228,7 +228,7 @@ impl Bench {
         }
     }
 
-    /// One call of the worker against `script`; keeps the callback context for the next.
+    /// One call of the worker against `script`; stores the callback context for the next.
     pub(crate) async fn delete(&mut self, script: &Script) -> Result<Progress, DeleteError> {
         let providers = self.providers(script);
         let context = self.context();
@@ -291,7 +291,7 @@ pub(crate) async fn assert_protection(
 ) {
     for (on, preflight) in [(true, "refuses"), (false, "clear")] {
         let script = reads(Script::new(), on);
-        // Without the protection, the check goes on to the blockers.
+        // Without the protection, the check continues with the blockers.
         let script = script.answering("DescribeUserPool", "{}").answering("DescribeDBInstances", NO_INSTANCES);
         let script = script.answering("DescribeAutoScalingGroups", "");
         let found = match bench().preflight(&script).await {

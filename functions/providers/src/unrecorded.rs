@@ -1,5 +1,5 @@
 //! The class of a blocker that names the resource as its parent, where that does not tell whether it will still be there at the
-//! delete. A stack that ends without an option must not be refused for it.
+//! delete. A stack that Ebb can delete without an option must not be refused for it.
 
 use ebb_core::ports::blockers::{Course, Identity};
 

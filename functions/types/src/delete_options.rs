@@ -13,7 +13,7 @@ pub enum Effect {
     NamesSnapshot,
     /// It only matters for that snapshot.
     OfSnapshot,
-    /// It keeps something, unless it has one of these values. Ebb cannot pass it on, and refuses.
+    /// It retains something, unless it has one of these values. Ebb cannot pass it on, and refuses.
     Keeps(&'static [&'static str]),
     /// It deletes more, or overrides a refusal of AWS. Ebb cannot pass it on, and warns.
     DeletesMore,
@@ -63,7 +63,7 @@ pub fn naming_snapshot(name: &str, properties: &Map<String, Value>) -> Option<&'
     recorded(name, properties, |effect, _| effect == NamesSnapshot)
 }
 
-/// The recorded property that keeps something. A masked value may do so, too.
+/// The recorded property that retains something. A masked value may do so, too.
 pub fn keeping(name: &str, properties: &Map<String, Value>) -> Option<&'static str> {
     recorded(name, properties, |effect, value| matches!(effect, Keeps(unless) if !unless.iter().any(|text| is(value, text))))
 }

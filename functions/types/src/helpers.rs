@@ -21,7 +21,8 @@ pub fn target(name: &str) -> Option<Target> {
     Some(Target { resource_type, property })
 }
 
-/// The target, if the helper's delete removes what is in it. A deployment keeps its files unless `RetainOnDelete` says otherwise.
+/// The target, if the helper's delete removes what is in it. A deployment retains its files unless `RetainOnDelete` says
+/// otherwise.
 pub fn emptied_target(name: &str, properties: &Map<String, Value>) -> Option<Target> {
     let empties = match name {
         "Custom::CDKBucketDeployment" => properties.get("RetainOnDelete").is_some_and(|keeps| *keeps != true && *keeps != "true"),

@@ -1,8 +1,8 @@
 //! Which resources AWS refuses to delete while another one uses them, mostly the parts of a network. Ebb does not try to delete
 //! them while their user is retained.
 
-/// Types that hold what their properties name: they have network interfaces, or are a part of a VPC. A launch template, a private
-/// hosted zone or a subnet group names a network, too, but does not hold it. Sorted.
+/// Types that block what their properties name: they have network interfaces, or are a part of a VPC. A launch template, a
+/// private hosted zone or a subnet group names a network, too, but does not block it. Sorted.
 pub const HOLDERS: &[&str] = &[
     "AWS::AmazonMQ::Broker",
     "AWS::AutoScaling::AutoScalingGroup",
@@ -53,7 +53,7 @@ pub const HOLDERS: &[&str] = &[
     "AWS::SageMaker::NotebookInstance",
 ];
 
-/// How the properties of a holder name what it holds.
+/// How the properties of a blocker name what it blocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Named {
     /// AWS generates its ID, so every property with this ID means it.
@@ -62,7 +62,7 @@ pub enum Named {
     In(&'static [&'static str]),
 }
 
-/// Properties with values of the user's choice. An ID in them holds nothing.
+/// Properties with values of the user's choice. An ID in them blocks nothing.
 pub const FREE_TEXT: &[&str] = &["Environment", "Tags"];
 
 /// IAM actions with which the worker reads whether a retained resource still exists, if no delete has them.
@@ -72,7 +72,7 @@ pub fn is_holder(name: &str) -> bool {
     HOLDERS.binary_search(&name).is_ok()
 }
 
-/// How a holder names a resource of this type. `None` if nothing holds the type.
+/// How a blocker names a resource of this type. `None` if nothing blocks the type.
 pub fn held(name: &str) -> Option<Named> {
     let (service, kind) = name.strip_prefix("AWS::")?.split_once("::")?;
     let properties: &[&str] = match (service, kind) {

@@ -223,11 +223,11 @@ fields! {
     same_as: Option<&'static str> = None, same_as(name: &'static str) => Some(name);
     /// What is checked before the run deletes anything.
     guard: Option<Guard> = None, guard(guard: Guard) => Some(guard);
-    /// Its blockers are checked with every request: `ebb-providers` asks what holds it.
+    /// Its blockers are checked with every request: `ebb-providers` asks what blocks it.
     has_blockers: bool = false, has_blockers() => true;
     /// Its check reads a list of the whole account, which the checks of other resources need, too.
     shares_reads: bool = false, shares_reads() => true;
-    /// It holds data, but has neither a guard nor a snapshot; see [`can_hold_data`].
+    /// It stores data, but has neither a guard nor a snapshot; see [`can_hold_data`].
     holds_data: bool = false, holds_data() => true;
     /// Whether its provider can compare a resource with its record; see [`is_compared`].
     compared: bool = false, compared() => true;
@@ -256,7 +256,7 @@ fields! {
     rate_limit: Option<RateLimit> = None;
     /// Types that its delete deletes with it, or that it must not contain any more.
     contains: &'static [&'static str] = &[], contains(list: &'static [&'static str]) => list;
-    /// Types that belong to it and without which it does not work. They stay if a guard keeps it.
+    /// Types that belong to it and without which it does not work. They stay if a guard stops its delete.
     members: &'static [&'static str] = &[], members(list: &'static [&'static str]) => list;
     /// What it is a part of. Its delete may change that only if the run deletes it, too.
     whole: Option<Whole> = None,
@@ -326,7 +326,7 @@ pub fn find(name: &str) -> &'static Type {
     BY_NAME.get(if is_custom_resource(name) { "Custom::*" } else { name }).copied().unwrap_or(&DEFAULT)
 }
 
-/// Whether `ebb-providers` asks what holds a resource of the type, with every request.
+/// Whether `ebb-providers` asks what blocks a resource of the type, with every request.
 pub fn has_blockers(name: &str) -> bool {
     find(name).has_blockers || name == CDK_EKS_CLUSTER
 }

@@ -80,8 +80,8 @@ const PLAIN_TYPES: &[&str] = &[
 /// The exceptions in those services.
 const LAUNCHING: &[&str] = &["AWS::EC2::EC2Fleet", "AWS::EC2::SpotFleet", "AWS::Lambda::CapacityProvider"];
 
-/// Whether a resource of the type may have created an instance, a load balancer, a NAT gateway, an endpoint or a function that goes
-/// with it. For a type that Ebb does not know, it may.
+/// Whether a resource of the type may have created an instance, a load balancer, a NAT gateway, an endpoint or a function that
+/// AWS deletes with it. For a type that Ebb does not know, it may.
 pub fn may_launch(name: &str) -> bool {
     let service = name.strip_prefix("AWS::").and_then(|rest| rest.split_once("::")).map(|(service, _)| service);
     let is_plain = PLAIN_TYPES.contains(&name)

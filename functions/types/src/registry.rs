@@ -51,7 +51,7 @@ pub struct Setting {
     /// The properties that name the other resource, or several.
     #[serde(borrow)]
     pub of: Vec<&'static str>,
-    /// The properties that hold the value.
+    /// The properties that contain the value.
     #[serde(borrow)]
     pub value: Vec<&'static str>,
 }

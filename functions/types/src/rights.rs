@@ -23,13 +23,13 @@ const CLOUD_CONTROL: &[&str] = &[
 ];
 
 /// A delete role has the rights for a part of the alphabet. Each part but the first begins at one of these names, so that a new
-/// type changes one role. When a role no longer holds its part, add a name here.
+/// type changes one role. When a role has no room for its part, add a name here.
 const PARTS: &[&str] = &["AWS::ECR", "AWS::P"];
 
 /// Characters of a managed policy that are left for actions. IAM allows 6,144 and does not count white space.
 const POLICY: usize = 6_000;
 
-/// Managed policies, as lists of IAM actions. A role can have ten; each keeps one free for `ExtraDeletePolicyArn`.
+/// Managed policies, as lists of IAM actions. A role can have ten; each leaves one free for `ExtraDeletePolicyArn`.
 #[derive(Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct DeletePolicies {

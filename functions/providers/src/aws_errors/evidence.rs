@@ -47,7 +47,7 @@ async fn replay(evidence: Evidence) -> Replayed {
         let known = ebb_types::find(error.resource_type.as_deref().unwrap_or_default());
         let is_denied =
             classify(&CallError::inside(error.code.as_str(), error.message.as_str()), known).kind == ErrorKind::Denied;
-        // A first installation has no extended rights. The worker tries such a call, and goes on without it.
+        // A first installation has no extended rights. The worker tries such a call, and continues without it.
         let is_optional = error.role == "worker" && is_extended(&format!("{}:{}", error.service, error.operation));
         let difference = match effect(&error).await {
             found if found == Some(Class::Denied) || (is_denied && !is_optional) => "the role lacks a right",
@@ -82,7 +82,7 @@ async fn effect(error: &Recorded) -> Option<Class> {
     script.operations().contains(&row.operation).then(|| class(&row, &answer, &bench, &script))
 }
 
-/// The file in the variable `EVIDENCE`, or the files that the repository keeps.
+/// The file in the variable `EVIDENCE`, or the files in the repository.
 fn files() -> Vec<PathBuf> {
     if let Some(file) = env::var_os("EVIDENCE").filter(|file| !file.is_empty()) {
         return vec![PathBuf::from(file)];

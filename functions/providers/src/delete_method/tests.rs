@@ -24,7 +24,7 @@ fn a_provider_serves_its_type_whoever_created_the_resource() {
     }
 }
 
-/// Its delete handler works with the worker's permissions, which only the app's owner can extend.
+/// Its delete handler works with the worker's permissions, which only Ebb's administrator can extend.
 #[tokio::test]
 async fn a_third_party_type_needs_an_extra_delete_policy() {
     let mut bench = Bench::new("Acme::Web::Site", "id", json!({}));
@@ -48,7 +48,7 @@ fn an_extra_policy_does_not_make_a_type_deletable() {
     }
 }
 
-/// Ebb makes no call and keeps the record.
+/// Ebb makes no call and leaves the record.
 #[tokio::test]
 async fn a_type_without_snapshots_is_refused_under_the_snapshot_policy() {
     for name in ["AWS::SQS::Queue", "AWS::DynamoDB::Table", "Custom::Seed", "AWS::CDK::Metadata", "Acme::Web::Site"] {

@@ -13,7 +13,7 @@ pub(super) struct Case {
     pub(super) code: Code,
     /// An AWS with or without the cause.
     pub(super) aws: fn(bool) -> Script,
-    /// The type and ID of a resource whose delete ends the cause.
+    /// The type and ID of a resource whose delete removes the cause.
     pub(super) ends_with: Option<(&'static str, &'static str)>,
     /// The question that finds the cause, if a role may lack its right.
     pub(super) may_be_denied: Option<&'static str>,

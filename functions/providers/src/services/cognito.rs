@@ -1,5 +1,5 @@
 //! Cognito: user pools. UpdateUserPool resets every setting that the request leaves out, so Ebb changes the protection of a
-//! pool together with all other settings. AWS keeps a deleted pool for 14 days, and only AWS Support can restore it.
+//! pool together with all other settings. AWS stores a deleted pool for 14 days, and only AWS Support can restore it.
 
 pub(super) mod domains;
 
@@ -28,7 +28,7 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     let pool = physical_id(r, "a user pool id")?;
     let found = describe(pool, cx).await?;
     let to = if to.is_some() { DeletionProtectionType::Active } else { DeletionProtectionType::Inactive };
-    // All other settings go back unchanged.
+    // Ebb sends all other settings back unchanged.
     let days = found.policies().and_then(|p| p.password_policy()).map_or(0, |p| p.temporary_password_validity_days);
     let admin = found.admin_create_user_config.map(|mut admin| {
         // DescribeUserPool returns this setting next to the one that replaced it, but UpdateUserPool refuses both together.

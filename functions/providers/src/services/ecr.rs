@@ -10,7 +10,7 @@ const NOT_EMPTY: &str = "the repository still contains images, and was deployed 
 const ALLOWED: &str = "aws-cdk:auto-delete-images";
 
 /// Whether the request, the recorded properties or the tag allow the delete of the images. The state must record the tag, and the
-/// repository must still have it: a person may have removed it to keep the images. A masked value allows nothing.
+/// repository must still have it: a person may have removed it to protect the images. A masked value allows nothing.
 async fn may_empty(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let allowed = cx.run.options.delete_data || r.flag("EmptyOnDelete");
     if allowed || !is_true(r.tag(ALLOWED)) {

@@ -1,6 +1,6 @@
 //! EKS. Controllers in a cluster make load balancers, target groups, security groups and volumes, and nothing deletes these with
-//! the cluster (API reference, DeleteCluster). They cost money and hold the VPC. Only the cluster's name proves whose they are, so
-//! Ebb removes them while the state still has the cluster. Its nodes are gone by then, so no controller makes them again.
+//! the cluster (API reference, DeleteCluster). They cost money and block the VPC. Only the cluster's name proves whose they are,
+//! so Ebb removes them while the state still has the cluster. Its nodes are gone by then, so no controller makes them again.
 
 mod balancers;
 mod groups;
@@ -60,8 +60,8 @@ async fn vpc(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
         .and_then(|subnet| subnet.vpc_id))
 }
 
-/// The managed node groups with running nodes. AWS does not delete a cluster that has one, and a cluster that stays must keep its
-/// load balancers.
+/// The managed node groups with running nodes. AWS does not delete a cluster that has one, and a cluster that stays still needs
+/// its load balancers.
 async fn node_groups<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let filter = Filter::builder().name("tag:eks:cluster-name").values(cluster).build();
     let reservations = cx.aws.ec2().describe_instances().filters(filter).into_paginator().items().send().try_collect().await?;
@@ -86,7 +86,7 @@ async fn node_groups<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
     Ok(found)
 }
 
-/// The volumes of persistent volume claims. They hold nothing and have data, so they stay.
+/// The volumes of persistent volume claims. They block nothing and have data, so they stay.
 async fn volumes<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let filter = Filter::builder().name(format!("tag:{}", owner_tag(cluster))).values("owned").build();
     let volumes = cx.aws.ec2().describe_volumes().filters(filter).into_paginator().items().send().try_collect().await?;
@@ -137,7 +137,8 @@ impl Cluster<'_> {
     }
 }
 
-/// For a resource with the tags of a controller. It does not hold the cluster, so one that someone else has is no reason to refuse.
+/// For a resource with the tags of a controller. It does not block the cluster, so one that someone else has is no reason to
+/// refuse.
 async fn owner(resource_type: &str, id: &str, tags: &[(String, String)], cx: &Cx<'_>) -> Result<Owner> {
     let identity = Identity { resource_type: resource_type.into(), physical_id: id.into() };
     let is_recorded = tag(tags, "aws:cloudformation:stack-name").is_some()

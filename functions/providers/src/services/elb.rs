@@ -39,7 +39,7 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     Ok(())
 }
 
-/// Listeners and rules keep the target group from being deleted; registered targets do not.
+/// Listeners and rules block the delete of the target group; registered targets do not.
 pub(crate) async fn target_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let arn = arn(r, "targetgroup/", cx)?;
     let answer = cx.aws.elb().delete_target_group().target_group_arn(arn).send().await;

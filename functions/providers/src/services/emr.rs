@@ -36,7 +36,7 @@ fn state(cluster: &Cluster) -> Option<&ClusterState> {
     cluster.status().and_then(|status| status.state())
 }
 
-/// A terminated cluster keeps its protection flag, but the flag has no effect any more.
+/// A terminated cluster still has its protection flag, but the flag has no effect any more.
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let ends = [ClusterState::Terminating, ClusterState::Terminated, ClusterState::TerminatedWithErrors];
     let found = describe(id(r)?, cx).await?;
@@ -49,8 +49,8 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
     Ok(())
 }
 
-/// The cluster of a TASK group or fleet, whose instances Ebb can remove before the cluster. MASTER and CORE groups end with
-/// the cluster. There is no delete call for any of them, so a group without a usable cluster id ends with its cluster too.
+/// The cluster of a TASK group or fleet, whose instances Ebb can remove before the cluster. AWS deletes MASTER and CORE groups
+/// with the cluster. There is no delete call for any of them, so the same is true for a group without a usable cluster id.
 fn shrinkable<'r>(r: &'r Resource, role: &str, cluster: &str) -> Option<&'r str> {
     if r.properties.get(role).and_then(Value::as_str) != Some("TASK") {
         return None;

@@ -1,4 +1,4 @@
-//! EventBridge: rules and buses. Ebb deletes the targets before their rule and the rules before their bus. It keeps rules
+//! EventBridge: rules and buses. Ebb deletes the targets before their rule and the rules before their bus. It leaves rules
 //! that an AWS service manages. DeleteRule and DeleteEventBus succeed for a missing resource, so Ebb first lists the targets
 //! or rules.
 
@@ -120,7 +120,7 @@ pub(crate) async fn bus_contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blocker
     if contents::limit(cx).is_some() { answer } else { blockers::warn_if_denied(answer, cx) }
 }
 
-/// What keeps a bus that has these rules.
+/// What blocks a bus that has these rules.
 async fn holders<'a>(bus: &str, rules: &[Rule], cx: &Cx<'_>) -> Blockers<'a> {
     let mut strangers = Strangers::search(cx, |id| rule_on(bus, id).map(str::to_owned)).await?;
     let mut found = Vec::new();

@@ -1,5 +1,5 @@
-//! Reads whether a retained resource still exists: one that holds a network or a mark, or one that is in a container. Only an
-//! answer of AWS counts as a no.
+//! Reads whether a retained resource still exists: one that blocks a network or needs a key, or one that is in a container. Only
+//! an answer of AWS counts as a no.
 
 use ebb_core::Context;
 use ebb_types::Method;

@@ -18,7 +18,7 @@ pub(crate) async fn key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 /// Refuses a key that a role or a user may use by a grant: the stack does not record what they encrypted. AWS services retire
-/// their own grants, some of them only days later, so these hold nothing.
+/// their own grants, some of them only days later, so these block nothing.
 async fn refuse_grants(key: &str, cx: &Cx<'_>) -> Result<()> {
     let grants = cx.aws.kms().list_grants().key_id(key).into_paginator().items().send().try_collect().await?;
     let is_own = |grantee: &&str| {

@@ -114,7 +114,7 @@ macro_rules! functions {
             }
         }
 
-        /// Asks what holds a resource. Only reads. If the role may not ask, AWS decides about the delete, except for `contents`.
+        /// Asks what blocks a resource. Only reads. If the role may not ask, AWS decides about the delete, except for `contents`.
         pub(crate) fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Call<'a, Vec<FoundBlocker<'a>>> {
             match r.resource_type.as_str() {
                 $($($(#[$built] $name => Some(Box::pin($blockers(r, cx))),)?)*)*

@@ -74,7 +74,7 @@ async fn create(id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
     let name = final_snapshot::name(id, LONGEST, cx.clock.now());
     cx.fence.check().await?;
     let call = cx.aws.redshift().create_cluster_snapshot().snapshot_identifier(&name).cluster_identifier(id);
-    // -1 means that AWS keeps the snapshot forever. The cluster's default may let it expire.
+    // -1 means that AWS stores the snapshot forever. The cluster's default may let it expire.
     match call.manual_snapshot_retention_period(-1).send().await.map_err(CallError::from) {
         Ok(_) => Ok(Some(name)),
         Err(call) if call.is(cx.known.gone) => Ok(None),

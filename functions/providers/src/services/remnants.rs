@@ -10,7 +10,7 @@ const RECEIVER_TAG: &str = "cdkd:signal-receiver";
 const RECEIVER_DESCRIPTION: &str = "cdkd signal receiver: answers cfn-signal / cfn-init for ";
 const POLL: Duration = Duration::from_secs(5);
 
-/// The planner retains a receiver that is skipped, so an older target role does not keep the stack.
+/// The planner retains a receiver that is skipped, so an older target role does not block the teardown.
 pub(crate) async fn signal_receiver(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     match delete_receiver(r, cx).await {
         Err(ProviderError::Call(call)) if call.is(&["AccessDenied", "AccessDeniedException"]) => Ok(Progress::skipped(

@@ -13,7 +13,7 @@ pub(crate) async fn service(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     crate::blockers::after_refusal(call, r, cx).await
 }
 
-/// The role of an older release may not ask, and then proves nothing.
+/// The role of an older version may not ask, and then proves nothing.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.servicediscovery().get_service().id(name_of(r, "service/", cx)?).send().await;
     let service = contents::unless_denied(found.map_err(Into::into), cx)?.and_then(|found| found.service);

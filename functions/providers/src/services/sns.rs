@@ -114,7 +114,7 @@ fn is_default(policy: &str, topic: &str, account: &str) -> bool {
     plain(policy) == plain(&owner_only(topic, account))
 }
 
-/// The policy of a new topic: only the owner has access.
+/// The policy of a new topic: only its own account has access.
 fn owner_only(topic: &str, account: &str) -> String {
     let actions = [
         "SNS:GetTopicAttributes",

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::Script;
 
-/// Every call succeeds. An answer is empty unless a provider needs more to go on.
+/// Every call succeeds. An answer is empty unless a provider needs more to continue.
 pub(crate) fn existing() -> Script {
     let disabled = "<DistributionConfig><Enabled>false</Enabled></DistributionConfig>";
     let zone = "<HostedZone><Id>/hostedzone/thing-1</Id><Name>example.com.</Name></HostedZone>";

@@ -183,7 +183,7 @@ async fn many_instances_are_unprotected_in_several_calls() {
     assert!(is_in_progress(&bench.next(script.on(FORCED, 200, done("DeleteAutoScalingGroup"))).await));
 }
 
-// A new instance is unprotected too, in any position of the sorted ids. Otherwise it would keep running.
+// A new instance is unprotected too, in any position of the sorted ids. Otherwise it would continue to run.
 #[tokio::test]
 async fn all_instances_are_unprotected_again_if_the_group_changed() {
     for ids in [&["i-0", "i-2", "i-3"][..], &["i-0", "i-1", "i-2", "i-3"], &["i-3"]] {

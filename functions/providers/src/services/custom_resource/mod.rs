@@ -1,4 +1,4 @@
-//! Custom resources. The delete runs code of the stack's owner, so Ebb invokes the handler only once. Each call first reads
+//! Custom resources. The delete runs code of the stack's author, so Ebb invokes the handler only once. Each call first reads
 //! the response object of the request id. If it contains an answer, the delete ends. If it contains a mark, the handler was
 //! already invoked, and Ebb only polls. The finalizer deletes the response objects, so that a repeated call finds the same
 //! answer.
@@ -36,7 +36,7 @@ const REFUSALS: Millis = 40_000;
 /// How long a function may take to become ready.
 const READINESS: Millis = 600_000;
 
-/// The callback context keeps the function's log group for the call that finds a failure. It has room for so many bytes of it.
+/// The callback context stores the function's log group for the call that finds a failure. It has room for so many bytes of it.
 const LOG_GROUP: &str = "logGroup";
 const LONGEST_LOG_GROUP: usize = 160;
 
@@ -55,7 +55,7 @@ struct HandlerState {
     delivered: Option<Millis>,
     /// When to stop polling.
     until: Option<Millis>,
-    /// How long after its invocation the handler's function has ended. Only kept if Ebb did not get its return value.
+    /// How long after its invocation the handler's function has ended. Only stored if Ebb did not get its return value.
     answers_within: Option<Millis>,
     /// Since when the function is not ready.
     waiting: Option<Millis>,
@@ -209,7 +209,7 @@ fn poll(r: &Resource, cx: &Cx<'_>, state: HandlerState, delivered: Option<Millis
     state.in_progress(Duration::from_millis(wait.min(left)), "Ebb waits for the handler's answer")
 }
 
-/// The result for the resource. The handler's reason is untrusted, so it only goes to the log, shortened and printable.
+/// The result for the resource. The handler's reason is untrusted, so Ebb only logs it, shortened and printable.
 fn conclude(r: &Resource, cx: &Cx<'_>, state: HandlerState, answer: HandlerAnswer) -> DeleteResult {
     match answer {
         HandlerAnswer::Success => Ok(Progress::DELETED),

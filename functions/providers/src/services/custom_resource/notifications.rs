@@ -24,7 +24,7 @@ struct Entry<'a> {
 pub(super) async fn remove_own(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     match remove(r, cx).await {
         Err(error) if error.aws_code() == Some("NoSuchBucket") => Ok(Progress::AlreadyGone),
-        // The role of an earlier release lacks the rights. A stop reads without the lock, and must not give the entries up.
+        // The role of an earlier version lacks the rights. A stop reads without the lock, and must not give the entries up.
         Err(error) if error.aws_code() == Some("AccessDenied") => {
             cx.fence.check().await?;
             Ok(Progress::deleted_with(DENIED))

@@ -20,7 +20,7 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if found.table_status == Some(TableStatus::Deleting) {
         return Ok(cx.requested(CALLBACK_DELAY, DELETING));
     }
-    // AWS refuses the delete of a protected table, so Ebb also keeps its replicas and scaling targets.
+    // AWS refuses the delete of a protected table, so Ebb also leaves its replicas and scaling targets.
     if found.deletion_protection_enabled != Some(true) {
         if let Some(progress) = delete_scaling_targets(r, table, &found, cx).await? {
             return Ok(progress);

@@ -7,7 +7,7 @@ use super::interfaces::{self, InterfaceFilter};
 use super::{endpoint, filter};
 use crate::prelude::*;
 
-/// The interfaces with a public address in a VPC: they keep the internet gateway attached.
+/// The interfaces with a public address in a VPC: they block the detach of the internet gateway.
 pub(super) async fn public_interfaces_in(cx: &Cx<'_>, vpc: &str) -> Result<Vec<String>> {
     let found = interfaces::find(cx, InterfaceFilter::Vpc(vpc)).await?;
     Ok(found.iter().filter(|i| i.association().is_some_and(|a| a.public_ip().is_some())).map(interfaces::name).collect())

@@ -1,5 +1,5 @@
 //! Endpoint services. AWS deletes one only after its available and pending connections are rejected (API reference,
-//! DeleteVpcEndpointServiceConfigurations). A rejected endpoint stays with its owner.
+//! DeleteVpcEndpointServiceConfigurations). A rejected endpoint stays in its account.
 
 use aws_sdk_ec2::types::Filter;
 

@@ -1,5 +1,5 @@
 //! GuardDuty's runtime monitoring puts an endpoint and a security group into every VPC with workloads. No state records them,
-//! and AWS keeps the VPC and its subnets while they exist. Ebb removes them only from a VPC that this run deletes.
+//! and they block the deletes of the VPC and its subnets. Ebb removes them only from a VPC that this run deletes.
 
 use aws_sdk_ec2::types::{NetworkInterface, SecurityGroup, Tag, VpcEndpoint};
 
@@ -41,7 +41,7 @@ pub(super) fn group<'a>(found: &SecurityGroup, vpc: &str, cx: &'a Cx<'a>) -> Opt
     }))
 }
 
-/// They never end by themselves, so a missing right is final.
+/// AWS never deletes them by itself, so a missing right is final.
 fn removed(answer: Result<(), CallError>, gone: &[&str], cx: &Cx<'_>) -> Result<()> {
     match answer {
         Err(call) if !call.is(gone) => Err(classify(&call.of_another_resource(), cx.known).into()),

@@ -51,7 +51,7 @@ async fn is_on(against: Against, id: &str, cx: &Cx<'_>) -> Result<bool> {
     Ok(value.is_some_and(|value| value.value == Some(true)))
 }
 
-/// Switches off only what the callback context holds, so that Ebb can switch it on again. The change may need half a minute to
+/// Switches off only what the callback context has, so that Ebb can switch it on again. The change may need half a minute to
 /// take effect.
 pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) -> Result<()> {
     let stored = match &cx.callback_context.protection {
@@ -64,7 +64,7 @@ pub(crate) async fn set_protection(r: &Resource, cx: &Cx<'_>, to: Option<&str>) 
         Some(BOTH) => {
             switch(Against::Termination, on, r, cx).await?;
             let second = switch(Against::Stop, on, r, cx).await;
-            // After an error, the caller takes the whole protection to be on. If a part stays off, the delete goes on: AWS
+            // After an error, the caller takes the whole protection to be on. If a part stays off, the delete continues: AWS
             // refuses it, and the caller switches both on again.
             if second.is_err() && !on && switch(Against::Termination, true, r, cx).await.is_err() {
                 return Ok(());

@@ -1,4 +1,4 @@
-//! Network interfaces, which keep a subnet, a security group or a VPC from being deleted.
+//! Network interfaces, which block the delete of a subnet, a security group or a VPC.
 
 use aws_sdk_ec2::types::{NetworkInterface, NetworkInterfaceStatus};
 
@@ -28,7 +28,7 @@ pub(super) async fn find(cx: &Cx<'_>, wanted: InterfaceFilter<'_>) -> Result<Vec
     Ok(found)
 }
 
-/// The interface with its purpose, its owner and its status, for people.
+/// The interface with its purpose, its requester and its status, for people.
 pub(super) fn name(interface: &NetworkInterface) -> String {
     let instance = interface.attachment().and_then(|a| a.instance_id());
     let owner = instance.or(interface.requester_id()).or(interface.owner_id()).unwrap_or("unknown");

@@ -1,4 +1,4 @@
-//! What holds a VPC, a subnet or a security group. Every service that uses one has network interfaces in it.
+//! What blocks a VPC, a subnet or a security group. Every service that uses one has network interfaces in it.
 
 use aws_sdk_ec2::types::SecurityGroup;
 use ebb_core::ports::blockers::Course;

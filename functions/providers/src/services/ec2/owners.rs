@@ -1,5 +1,5 @@
-//! Whose a network interface is. Its description or its attachment names the owner, and the owner's service says whether that
-//! still exists. A refusal needs both, and a stack in which nothing can have created the owner. All else is only a warning.
+//! Which resource a network interface belongs to. Its description or its attachment names it, and its service says whether it
+//! still exists. A refusal needs both, and a stack in which nothing can have created that resource. All else is a warning.
 
 use aws_sdk_ec2::types::{InstanceStateName, NatGatewayState, NetworkInterface, NetworkInterfaceStatus, Tag, VpcEndpoint};
 use ebb_core::ports::blockers::{Course, Identity};
@@ -15,7 +15,7 @@ const LAMBDA: Class = Class::Released(Duration::from_secs(LAMBDA_RELEASE_LONGEST
 /// https://github.com/aws-samples/sample-autonomous-cloud-coding-agents/issues/111. Issue 47399 of Terraform's AWS provider has the
 /// type of these interfaces.
 const AGENT_CORE: Class = Class::Released(Duration::from_hours(8));
-/// For an owner that is deleted or being deleted. Terraform's `aws_subnet` waits so long for the interfaces of load balancers.
+/// For a resource that is deleted or being deleted. Terraform's `aws_subnet` waits so long for the interfaces of load balancers.
 pub(super) const ENDING: Class = Class::Released(Duration::from_mins(20));
 /// How long what a deleted resource has created may still look as if it stayed.
 const GRACE: Duration = Duration::from_mins(10);
@@ -84,7 +84,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         self.recorded.iter().find(|recorded| recorded.is(&identity)).map(|recorded| recorded.course)
     }
 
-    /// One blocker for each owner. An owner about which AWS gives no answer is not certain.
+    /// One blocker for each resource that has interfaces. One about which AWS gives no answer is not certain.
     pub(super) async fn of(&self, interfaces: &[NetworkInterface]) -> Blockers<'a> {
         let (mut found, mut seen) = (Vec::new(), Vec::new());
         for interface in interfaces {
@@ -142,9 +142,9 @@ impl<'a, 'p> Owners<'a, 'p> {
             .any(|recorded| may_launch(&recorded.resource_type) && (is_recent || recorded.course != Course::Deleted))
     }
 
-    /// Something that exists and that the run does not record. It has the `class` unless it may go with a resource of the run.
+    /// Something that exists and that the run does not record. It has the `class` unless a delete of the run may remove it.
     pub(super) fn unrecorded(&self, class: Class, name: String, tags: Vec<(String, String)>) -> FoundBlocker<'a> {
-        // Only AWS sets such tags. An instance does not end with its launch template.
+        // Only AWS sets such tags. AWS does not terminate an instance with its launch template.
         let names_owner =
             |key: &str| key.starts_with("aws:") && !key.starts_with("aws:cloudformation:") && !key.contains("template");
         let is_recorded = |id: &str| self.recorded.iter().any(|recorded| recorded.physical_id == id);

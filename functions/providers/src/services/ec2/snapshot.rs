@@ -1,5 +1,5 @@
 //! The final snapshot of a volume. Ebb finds it by its tag or creates it, and waits until it is complete. If the snapshot
-//! fails, Ebb keeps the volume.
+//! fails, Ebb does not delete the volume.
 
 use aws_sdk_ec2::types::{ResourceType, Snapshot, SnapshotState, Tag, TagSpecification};
 

@@ -1,4 +1,4 @@
-//! VPCs, their subnets and their flow logs. The log group or the bucket of a flow log keeps the data.
+//! VPCs, their subnets and their flow logs. The data of a flow log stays in its log group or bucket.
 
 use super::unsuccessful;
 use crate::blockers;

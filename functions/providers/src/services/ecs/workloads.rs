@@ -1,4 +1,4 @@
-//! The tasks and services in a cluster. A task that a schedule or a state machine started is in no state, and keeps its cluster.
+//! The tasks and services in a cluster. A task that a schedule or a state machine started is in no state, and blocks its cluster.
 //! Ebb stops it if it runs one of the stack's task definitions. It changes nothing else in the cluster, and does not wait for it.
 
 use aws_sdk_ecs::types::{LaunchType, Task};
@@ -9,7 +9,7 @@ use super::last_part;
 use crate::classify::matches;
 use crate::prelude::*;
 
-/// What runs in the cluster and is not ending. The tasks of a service end with it, so they are not listed.
+/// What runs in the cluster and is not stopping. AWS stops the tasks of a service with it, so they are not listed.
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(own) = cx.own_workloads else { return Ok(Vec::new()) };
     name_of(r, "cluster/", cx)?;
@@ -23,7 +23,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
             let name = service.service_name().unwrap_or("unknown");
             let id = service.service_arn().unwrap_or(name);
             let foreign = FoundBlocker::new(Class::Foreign, format!("service {name}"));
-            // A service that the stack keeps would count as its own, and the cluster would wait for it.
+            // A service that the stack retains would count as its own, and the cluster would wait for it.
             let is_kept = |recorded: &Recorded| recorded.course == Course::Stays && last_part(&recorded.physical_id) == name;
             let is_kept = cx.inventory.recorded().await?.iter().any(is_kept);
             found.push(if is_kept { foreign } else { foreign.resource("AWS::ECS::Service", id) });
@@ -35,7 +35,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
         for task in described.tasks.into_iter().flatten().filter(|task| runs_alone(task, cluster)) {
             let [id, definition] = [task.task_arn(), task.task_definition_arn()].map(|arn| last_part(arn.unwrap_or("unknown")));
             let class = if is_own(definition) { Class::MadeForIt(Needs::Nothing) } else { by_family(definition, cx).await? };
-            // A task on an EC2 instance may end with the stack's instance.
+            // A task on an EC2 instance may stop with the stack's instance.
             let may_end = task.launch_type() == Some(&LaunchType::Ec2) && !is_own(definition);
             let before = if may_end { Class::Uncertain } else { class };
             let blocker = FoundBlocker::new(before, format!("task {id} of {definition}")).at_delete(class);

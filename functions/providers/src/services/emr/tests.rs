@@ -94,7 +94,7 @@ async fn a_protected_cluster_is_kept_without_remove_protection() {
     script.assert_done();
 }
 
-// There is no delete call: both end with their cluster. Only TASK groups and fleets can be reduced to zero before.
+// There is no delete call: AWS deletes both with their cluster. Only TASK groups and fleets can be reduced to zero before.
 #[tokio::test]
 async fn only_a_task_group_or_fleet_is_reduced_to_zero() {
     let group = |properties: Value| Bench::new("AWS::EMR::InstanceGroupConfig", "ig-1", properties);

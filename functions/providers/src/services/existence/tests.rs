@@ -6,7 +6,7 @@ use serde_json::json;
 use crate::every_type::{Sample, bench};
 use crate::testing::{Bench, Script};
 
-/// The types that can keep others from being deleted and that a provider reads.
+/// The types that can block the deletes of others and that a provider reads.
 fn asked() -> impl Iterator<Item = Sample> {
     let contents = ebb_types::all().flat_map(|entry| entry.contains);
     let by_cloud_control = ["AWS::ElastiCache::ReplicationGroup", "AWS::Redshift::Cluster"];

@@ -137,7 +137,8 @@ impl Attached {
     }
 }
 
-/// The roles and users that have the policy as their permissions boundary. They keep it, because they could do more without it.
+/// The roles and users that have the policy as their permissions boundary. Ebb leaves it on them, because they could do more
+/// without it.
 async fn bounded_by(arn: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
     let Attached { roles, users, .. } = Attached::of(arn, "PermissionsBoundary", cx).await?;
     let roles = roles.iter().map(|role| format!("role {role} (as its boundary)"));

@@ -1,5 +1,5 @@
 //! Functions. Ebb first removes a function from its VPC, so that Lambda starts to delete the function's network interfaces.
-//! The deletes of subnets and security groups wait for the rest of them.
+//! The deletes of subnets and security groups wait for the rest of them, or else `interfaces.rs` does.
 
 use aws_sdk_lambda::types::{LastUpdateStatus, VpcConfig};
 use aws_smithy_types::DateTime;
@@ -17,7 +17,7 @@ const DETACHED_AT: &str = "detached";
 const DELETING: &str = "Lambda is deleting the function";
 
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    // With a qualifier, AWS would only delete that version and keep the function.
+    // With a qualifier, AWS would only delete that version and leave the function.
     let name = FunctionName::parse(&r.physical_id, cx.aws.region())?.function;
     if cx.is_requested() {
         cx.aws.lambda().get_function().function_name(name).send().await?;

@@ -53,7 +53,7 @@ pub(crate) async fn alias(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.aws.lambda().delete_alias().function_name(name.function).name(alias).send().await.deleted()
 }
 
-/// Functions that use the layer continue to work, because Lambda keeps a copy.
+/// Functions that use the layer continue to work, because Lambda stores a copy.
 pub(crate) async fn layer_version(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let malformed = || ProviderError::malformed_id("a layer version's ARN");
     let parts: Vec<&str> = unmasked_id(r)?.split(':').collect();

@@ -51,7 +51,7 @@ async fn a_function_is_deleted_by_name_or_arn() {
     one_call_deletes(f, ARN, json!({ "VpcConfig": { "SubnetIds": [] } }), &["DELETE", PATH]).await;
 }
 
-/// With a qualifier, DeleteFunction deletes that version and keeps the function.
+/// With a qualifier, DeleteFunction deletes that version and leaves the function.
 #[tokio::test]
 async fn a_qualifier_in_a_functions_id_is_not_sent() {
     let script = Script::new().on(&["DELETE", PATH], 204, "");

@@ -1,4 +1,4 @@
-//! What Ebb asks AWS before it deletes a leftover. An imported resource keeps its age and its unique ID, so a comparison with
+//! What Ebb asks AWS before it deletes a leftover. An import changes neither the age nor the unique ID, so a comparison with
 //! its entry cannot show that it is in use again.
 
 #[cfg(feature = "all-services")]

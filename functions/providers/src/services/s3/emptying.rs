@@ -10,7 +10,7 @@ use crate::prelude::*;
 #[derive(Clone, Copy)]
 struct Bucket<'a> {
     name: &'a str,
-    /// A directory bucket has no versions, but unfinished uploads keep it from being deleted.
+    /// A directory bucket has no versions, but unfinished uploads block its delete.
     directory: bool,
 }
 
@@ -20,7 +20,7 @@ impl<'a> Bucket<'a> {
         Bucket { name: if directory { &r.physical_id } else { super::name(&r.physical_id) }, directory }
     }
 
-    /// The expected owner of the bucket. Directory buckets answer this header with 501 (S3 API reference, DeleteBucket).
+    /// The account that must own the bucket. Directory buckets answer this header with 501 (S3 API reference, DeleteBucket).
     fn owner(self, cx: &Cx<'_>) -> Option<String> {
         (!self.directory).then(|| cx.run.account.clone())
     }
@@ -43,7 +43,7 @@ struct Emptying {
 const ALLOWED: &str = "aws-cdk:auto-delete-objects";
 
 /// Whether the request or the tag allows it. The state must record the tag, and the bucket must still have it: someone may have
-/// removed it to keep the objects. A masked value does not allow it.
+/// removed it to protect the objects. A masked value does not allow it.
 async fn may_empty(bucket: Bucket<'_>, r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     if cx.run.options.delete_data || !is_true(r.tag(ALLOWED)) || bucket.directory {
         return Ok(cx.run.options.delete_data || is_true(r.tag(ALLOWED)));
@@ -122,7 +122,7 @@ async fn list(bucket: Bucket<'_>, at_most: i32, cx: &Cx<'_>) -> Result<Vec<Objec
     objects.collect::<Result<_, _>>().map_err(|_| ProviderError::refuse(Code::DataGuard, "S3 listed an object without a key"))
 }
 
-/// Unfinished uploads keep a directory bucket from being deleted. Aborts one page of them and returns whether there were any.
+/// Unfinished uploads block the delete of a directory bucket. Aborts one page of them and returns whether there were any.
 async fn abort_uploads(bucket: &str, cx: &Cx<'_>) -> Result<bool> {
     let page = cx.aws.s3().list_multipart_uploads().bucket(bucket).send().await?;
     for upload in page.uploads() {
@@ -197,7 +197,7 @@ fn in_progress(callback_delay: Duration, note: &'static str, state: Emptying) ->
     Ok(Progress::in_progress_with(callback_delay, note, json!(state)))
 }
 
-/// What keeps the bucket under the same conditions as in the delete.
+/// What blocks the bucket under the same conditions as in the delete.
 pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let bucket = Bucket::of(r);
     match may_empty(bucket, r, cx).await {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use crate::prelude::*;
 
-/// The ARN goes on with `CloudFront Origin Access Identity` and the id, joined by spaces or underscores.
+/// The ARN continues with `CloudFront Origin Access Identity` and the id, joined by spaces or underscores.
 const IDENTITY: &str = ":iam::cloudfront:user/";
 
 /// The policy with each identity of this account under its canonical user id, unless the record has its ARN.

@@ -114,7 +114,7 @@ async fn a_bucket_with_data_is_refused_without_permission_to_empty_it() {
     }
 }
 
-/// A person removed it to keep the objects.
+/// A person removed it to protect the objects.
 #[tokio::test]
 async fn a_bucket_without_its_tag_is_not_emptied() {
     for answer in [Script::new().on(TAGS, 200, tags("false")), Script::new().s3_error(TAGS, 404, "NoSuchTagSet", "no")] {

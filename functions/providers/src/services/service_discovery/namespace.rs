@@ -38,7 +38,7 @@ pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
 }
 
-/// A namespace that is created again under its name has the same ID. The role of an older release may not ask, and then proves
+/// A namespace that is created again under its name has the same ID. The role of an older version may not ask, and then proves
 /// nothing.
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.servicediscovery().get_namespace().id(name_of(r, "namespace/", cx)?).send().await;

@@ -168,7 +168,7 @@ async fn a_subscription_recorded_without_an_arn_is_found_by_protocol_and_endpoin
     assert!(matches!(answer, Ok(Progress::Skipped { reason: Code::MalformedPhysicalId, .. })));
 }
 
-// AWS refuses an empty policy. If that error counted as deleted, the topic would keep the stack's permissions.
+// AWS refuses an empty policy. If that error counted as deleted, the topic would still have the stack's permissions.
 #[tokio::test]
 async fn a_topic_policy_is_replaced_by_the_default_policy() {
     let other = "arn:aws:sns:eu-west-1:123456789012:audit";
@@ -230,7 +230,7 @@ fn default_policy_with(actions: &[&str], more: &[Value]) -> String {
     json!({"Version": "2008-10-17", "Id": "__default_policy_ID", "Statement": statements}).to_string()
 }
 
-/// `AddPermission` keeps the ID of the default policy.
+/// `AddPermission` does not change the ID of the default policy.
 #[tokio::test]
 async fn a_policy_is_the_default_one_only_if_it_equals_it() {
     let grant = json!({"Sid": "partner", "Effect": "Allow", "Principal": {"AWS": "210987654321"}, "Action": "SNS:Publish"});

@@ -1,4 +1,4 @@
-//! The tags of what holds data, from its own service. The tagging API may be behind, and answers the same for a resource that it
+//! The tags of what stores data, from its own service. The tagging API may be behind, and answers the same for a resource that it
 //! does not know as for one without tags.
 
 use aws_sdk_route53::types::TagResourceType;
@@ -51,7 +51,7 @@ pub(super) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Option<Tags>> {
         }
         // Only S3 Control has a call for these tags. IAM also denies a session of a bucket with the protect tag.
         "AWS::S3Express::DirectoryBucket" => by_arn(&arn("s3express", "bucket/")?, cx).await?,
-        // A namespace has no tags. What it holds is in its bucket.
+        // A namespace has no tags. Its data is in its bucket.
         "AWS::S3Tables::Namespace" | "AWS::S3Tables::TableBucket" => {
             let [bucket] = s3_tables::parts(r, "a table bucket's ARN", cx)?;
             let found = cx.aws.s3tables().list_tags_for_resource().resource_arn(bucket).send().await?;

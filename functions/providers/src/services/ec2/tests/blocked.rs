@@ -185,7 +185,7 @@ fn the_message_names_at_most_five_dependents() {
     assert!(note.contains("eni-4") && !note.contains("eni-5") && note.ends_with(" and 2 more"), "{note}");
 }
 
-/// One message names both, with the purpose and the owner of each interface.
+/// One message names both, with the purpose and the requester of each interface.
 #[test]
 fn the_message_names_interfaces_and_rules_that_use_a_group() {
     let balancer = Interface {

@@ -85,7 +85,7 @@ fn the_message_names_an_interface_that_cannot_be_deleted() {
     }
 }
 
-/// The message names each interface with its purpose, its owner and its status. After half an hour the error has the same
+/// The message names each interface with its purpose, its requester and its status. After half an hour the error has the same
 /// text.
 #[test]
 fn the_message_names_interfaces_that_are_not_lambdas() {
@@ -141,7 +141,7 @@ fn groups(all: Value) -> String {
 }
 
 /// The delete function does not know whether the stack owns another group, so Ebb never revokes its rules. It revokes the group's own
-/// rules, which may keep that other group.
+/// rules, which may block that other group.
 #[test]
 fn the_message_names_groups_with_rules_for_the_group() {
     let all = json!([
