@@ -11,6 +11,9 @@ use crate::base::text;
 /// The error that Ebb's state machines raise for an answer that they do not know. They write its Cause themselves.
 const NOT_UNDERSTOOD: &str = "NotUnderstood";
 
+/// The error of every nested execution that fails. Its own error is in the Cause.
+const NESTED_FAILED: &str = "States.TaskFailed";
+
 /// The error output of a `Catch` in a state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -26,11 +29,14 @@ pub struct Crash {
 impl Crash {
     /// The error's name, display-safe.
     pub fn name(&self) -> String {
-        text::cut(&text::ascii(&self.error), 64)
+        self.of_nested().map_or_else(|| text::cut(&text::ascii(&self.error), 64), |nested| nested.name())
     }
 
     /// The message of the function, display-safe.
     pub fn message(&self) -> Option<String> {
+        if let Some(nested) = self.of_nested() {
+            return nested.message();
+        }
         let cause = self.cause.as_deref()?;
         let message = match serde_json::from_str::<Value>(cause) {
             Ok(cause) => text::display(cause["errorMessage"].as_str()?),
@@ -38,6 +44,12 @@ impl Crash {
             Err(_) => return None,
         };
         Some(text::shorten(&message, 300)).filter(|message| !message.is_empty())
+    }
+
+    /// The crash inside a nested execution, such as a segment. The Cause describes that execution, with `Error` and `Cause`.
+    fn of_nested(&self) -> Option<Crash> {
+        let description = self.cause.as_deref().filter(|_| self.error == NESTED_FAILED)?;
+        serde_json::from_str::<Crash>(description).ok().filter(|nested| !nested.error.is_empty())
     }
 }
 
@@ -69,5 +81,16 @@ mod tests {
         assert_eq!(shown("States.Runtime", Some("no '$.x' in the input '{\"externalId\": \"hunter2\"}'")), "States.Runtime");
         assert_eq!(shown("States.TaskFailed", Some(r#"{"Status": "FAILED", "Input": "hunter2"}"#)), "States.TaskFailed");
         assert_eq!(shown("NotUnderstood", Some("deploy one version")), "NotUnderstood: deploy one version");
+    }
+
+    #[test]
+    fn a_crash_in_a_nested_execution_has_its_own_name() {
+        let failed = |error: &str, cause: Option<&str>| {
+            let description = serde_json::json!({"Status": "FAILED", "Input": "hunter2", "Error": error, "Cause": cause});
+            shown("States.TaskFailed", Some(&description.to_string()))
+        };
+        assert_eq!(failed("Sandbox.Timedout", Some(r#"{"errorMessage": "Task timed out"}"#)), "Sandbox.Timedout: Task timed out");
+        assert_eq!(failed("States.Timeout", None), "States.Timeout");
+        assert_eq!(failed("States.Runtime", Some("no '$.x' in the input 'hunter2'")), "States.Runtime");
     }
 }
