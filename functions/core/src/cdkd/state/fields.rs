@@ -20,11 +20,12 @@ const OF_STACK: &[&str] = &[
 ];
 #[rustfmt::skip]
 const OF_RESOURCE: &[&str] = &[
-    "acceptedCreateOnlyDrops", "attributes", "constructPath", "deletionPolicy", "dependencies", "maskedPropertyFingerprints",
-    "maskedPropertyInputFingerprints", "maskedPropertyReferenceFingerprints", "metadata", "nameGeneration", "nameGenerationHigh",
-    "noEchoAttributeNames", "noEchoExactEchoLeaves", "noEchoLeaves", "noEchoValueMacs", "observedBaselineRefusalReason",
-    "observedBaselineRefused", "observedProperties", "physicalId", "properties", "provisionedBy", "referenceProvenance",
-    "resourceType", "secretNamedAttributes", "typedPayloadLeaves", "unsettledItems", "unsettledProperties", "updateReplacePolicy",
+    "acceptedCreateOnlyDrops", "attributes", "attributesReadAfterApply", "constructPath", "deletionPolicy", "dependencies",
+    "maskedPropertyFingerprints", "maskedPropertyInputFingerprints", "maskedPropertyReferenceFingerprints", "metadata",
+    "nameGeneration", "nameGenerationHigh", "noEchoAttributeNames", "noEchoExactEchoLeaves", "noEchoLeaves", "noEchoValueMacs",
+    "observedBaselineRefusalReason", "observedBaselineRefused", "observedMaskedLeaves", "observedProperties", "physicalId",
+    "properties", "provisionedBy", "referenceProvenance", "resourceType", "secretNamedAttributes", "typedPayloadLeaves",
+    "unsettledItems", "unsettledProperties", "updateReplacePolicy",
 ];
 #[rustfmt::skip]
 const OF_SUPERSEDED: &[&str] = &[
@@ -101,6 +102,15 @@ mod tests {
     fn a_state_with_known_fields_has_no_warning() {
         let row = json!({"resourceType": "T", "properties": {}, "constructPath": "S/A", "ebbRetainedByRequest": true});
         let state = json!({"version": 16, "resources": {"A": row}, "stackInstanceId": "i", "stackIdFromInstance": true});
+        assert_eq!(warn_of_unknown_fields([&doc(&state.to_string(), Layout::Regional)]), None);
+    }
+
+    /// Only `cdkd deploy` and `cdkd drift` read them.
+    #[test]
+    fn the_fields_for_masked_echoes_and_attributes_that_were_read_again_are_known() {
+        let row =
+            json!({"resourceType": "T", "properties": {}, "observedMaskedLeaves": [["Key"]], "attributesReadAfterApply": "ab"});
+        let state = json!({"resources": {"A": row}});
         assert_eq!(warn_of_unknown_fields([&doc(&state.to_string(), Layout::Regional)]), None);
     }
 }
