@@ -133,6 +133,31 @@ pub fn day_and_time(at: Millis) -> String {
     text::instant(at).and_then(|instant| instant.format(&format).ok()).unwrap_or_else(|| text::iso(at))
 }
 
+/// A time within a message: `Thu, 17 Dec 2026 at 13:31 UTC`.
+#[doc(hidden)]
+pub fn in_utc(at: Millis) -> String {
+    format!("{} UTC", day_and_time(at))
+}
+
+/// How old something is: `5 min`, `30 h`, `3 days`.
+#[doc(hidden)]
+pub fn age(ms: Millis) -> String {
+    match ms / 60_000 {
+        minutes @ 0..60 => format!("{minutes} min"),
+        minutes @ 60..2_880 => format!("{} h", minutes / 60),
+        minutes => format!("{} days", minutes / 1_440),
+    }
+}
+
+/// `just now`, `5 min ago`, `3 days ago`.
+#[doc(hidden)]
+pub fn ago(at: Millis, now: Millis) -> String {
+    match now.saturating_sub(at) {
+        0..60_000 => "just now".to_owned(),
+        ms => format!("{} ago", age(ms)),
+    }
+}
+
 /// `1 resource`, `2 resources`.
 pub fn count(n: usize, noun: &str) -> String {
     format!("{n} {noun}{}", if n == 1 { "" } else { "s" })

@@ -33,7 +33,7 @@ async fn policy(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     })
 }
 
-/// Everyone counts, too, unless a condition names the own account.
+/// The other accounts that a policy admits. `*` admits all, unless a condition limits it to some.
 pub(super) fn admitted(policy: &Value, own: &str) -> Vec<String> {
     let mut accounts = BTreeSet::new();
     for statement in items(&policy["Statement"]).iter().filter(|statement| statement["Effect"] == "Allow") {
@@ -41,13 +41,26 @@ pub(super) fn admitted(policy: &Value, own: &str) -> Vec<String> {
         accounts.extend(statement.get("NotPrincipal").map(|_| "all".to_owned()));
         let principal = &statement["Principal"];
         for name in texts(if principal.is_object() { &principal["AWS"] } else { principal }) {
-            let account = Arn::parse(name).map_or(name, |arn| arn.account);
-            if account == "*" && !texts(&statement["Condition"]).iter().any(|value| value.contains(own)) {
-                accounts.insert("all".to_owned());
-            } else if is_account(account) && account != own {
-                accounts.insert(account.to_owned());
+            match account_in(name) {
+                "*" => accounts.extend(limited_to(&statement["Condition"]).unwrap_or(vec!["all"]).into_iter().map(str::to_owned)),
+                account if is_account(account) => _ = accounts.insert(account.to_owned()),
+                _ => {}
             }
         }
     }
+    accounts.remove(own);
     accounts.into_iter().collect()
+}
+
+fn account_in(name: &str) -> &str {
+    Arn::parse(name).map_or(name, |arn| arn.account)
+}
+
+/// The accounts that one key of a condition demands. `StringNotEquals` or `StringEqualsIfExists` name an account without
+/// demanding it.
+fn limited_to(condition: &Value) -> Option<Vec<&str>> {
+    let operators = ["ArnEquals", "ArnLike", "StringEquals", "StringEqualsIgnoreCase", "StringLike"];
+    let demanded = operators.iter().filter_map(|operator| condition[*operator].as_object()).flat_map(Map::values);
+    let accounts = demanded.map(|values| Vec::from_iter(texts(values).into_iter().map(account_in)));
+    accounts.filter(|accounts| accounts.iter().all(|account| is_account(account))).min_by_key(Vec::len)
 }

@@ -65,6 +65,9 @@ fn a_policy_shares_with_other_accounts_and_with_everyone() {
     assert!(of("Deny", others, json!(null)).is_empty());
     assert_eq!(of("Allow", json!("*"), json!({"StringEquals": {"aws:PrincipalOrgID": "o-1"}})), ["all"]);
     assert!(of("Allow", json!({"AWS": "*"}), json!({"StringEquals": {"kms:CallerAccount": "123456789012"}})).is_empty());
+    let callers = |operator: &str, accounts| of("Allow", json!("*"), json!({operator: {"aws:PrincipalAccount": accounts}}));
+    assert_eq!(callers("StringEquals", json!(["123456789012", "111111111111"])), ["111111111111"]);
+    assert_eq!(callers("StringNotEquals", json!("123456789012")), ["all"]);
     assert!(of("Allow", json!({"Service": "logs.amazonaws.com"}), json!(null)).is_empty());
     let single = json!({"Statement": {"Effect": "Allow", "NotPrincipal": {"AWS": "111111111111"}}});
     assert_eq!(admitted(&single, "123456789012"), ["all"]);
