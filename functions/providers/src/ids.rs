@@ -1,8 +1,9 @@
 //! Reads recorded ids for AWS calls: refuses masked and empty ids, and splits composite ids at their `|`.
 
 use ebb_core::cdkd::resource::Masked;
-use ebb_core::{ProvisionedBy, Resource, is_masked};
+use ebb_core::{Code, ProvisionedBy, Resource, is_masked};
 use ebb_types::registry;
+use serde_json::Value;
 
 use crate::call::{ProviderError, Result};
 
@@ -16,7 +17,19 @@ pub(crate) fn unmasked_id(r: &Resource) -> Result<&str, Masked> {
 
 /// A property without which no call can address the resource.
 pub(crate) fn required<'r>(r: &'r Resource, name: &str) -> Result<&'r str> {
-    r.address(name)?.ok_or_else(|| ProviderError::missing(name))
+    optional(r, name)?.ok_or_else(|| ProviderError::missing(name))
+}
+
+/// A property of an address that has a default, such as the bus of a rule. An unresolved reference must not mean that default:
+/// the call would address another resource.
+pub(crate) fn optional<'r>(r: &'r Resource, name: &str) -> Result<Option<&'r str>> {
+    if r.properties.get(name).is_some_and(Value::is_object) {
+        return Err(ProviderError::skip(
+            Code::MissingAddress,
+            format!("the recorded {name} is a reference that Ebb cannot resolve"),
+        ));
+    }
+    Ok(r.address(name)?)
 }
 
 /// A whole number, which cdkd records as a number or as a text.

@@ -16,7 +16,9 @@ pub(crate) use crate::call_result::{CallResult, unless_gone};
 pub(crate) use crate::callback_context::{self, DeleteState, delete_and_poll};
 pub(crate) use crate::classify::{classify, is_in_use};
 pub(crate) use crate::contents::Strangers;
-pub(crate) use crate::ids::{check_id, fits_path, integer, is_same, physical_id, registry_fields, required, unmasked_id};
+pub(crate) use crate::ids::{
+    check_id, fits_path, integer, is_same, optional, physical_id, registry_fields, required, unmasked_id,
+};
 pub(crate) use crate::{Clients, Cx, contents};
 
 /// A deletion protection that is only on or off.

@@ -11,6 +11,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use super::id_case::{folded, searched};
+use super::inline_policy::name_beside_id;
 use crate::base::json;
 use crate::{Arn, Row, is_custom_resource, is_masked};
 
@@ -58,11 +59,12 @@ pub fn identities(row: &Row, region: &str) -> Vec<Identity> {
         if holders.is_empty() {
             holders.extend(Some(if is_named { role } else { name }).filter(|holder| !holder.is_empty()));
         }
-        let of = |holder: &&str| {
+        let of = |holder: &str, name: &str| {
             let names = [short(holder)].into_iter().chain(is_named.then(|| name.to_owned()));
             identity(names.collect(), holder)
         };
-        return holders.iter().map(of).collect();
+        let names = [Some(name), name_beside_id(id, &row.properties).filter(|_| is_named)].into_iter().flatten();
+        return names.flat_map(|name| holders.iter().map(move |holder| of(holder, name))).collect();
     }
     let mut names: BTreeSet<String> = id.split('|').map(short).collect();
     let properties = match resource_type {
@@ -261,6 +263,10 @@ mod tests {
             (
                 ("AWS::IAM::Policy", "P", json!({"Roles": ["A", "Shared"]})),
                 ("AWS::IAM::RolePolicy", "P", json!({"RoleName": "Shared"})),
+            ),
+            (
+                ("AWS::IAM::Policy", "Migra-Grant-1X2Y3Z4ABCDEF", json!({"PolicyName": "Deploy", "Roles": ["Shared"]})),
+                ("AWS::IAM::Policy", "Deploy", json!({"Roles": ["Shared"]})),
             ),
             (("AWS::IAM::Policy", "P:Shared", json!({})), ("AWS::IAM::Policy", "P", json!({"Roles": ["Shared"]}))),
             (

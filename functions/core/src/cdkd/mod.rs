@@ -4,6 +4,8 @@ pub mod deployment;
 pub mod encoding;
 pub mod id_case;
 pub mod identity;
+#[doc(hidden)]
+pub mod inline_policy;
 pub mod keys;
 pub mod owner;
 pub mod resource;

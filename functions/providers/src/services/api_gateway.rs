@@ -11,7 +11,7 @@ use crate::prelude::*;
 /// The role that API Gateway uses for logs is one setting for the account and region, shared by all stacks. Ebb clears it
 /// only while it is the role that this stack set.
 pub(crate) async fn account(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let Some(role) = r.address("CloudWatchRoleArn")? else { return Ok(Progress::AlreadyGone) };
+    let Some(role) = optional(r, "CloudWatchRoleArn")? else { return Ok(Progress::AlreadyGone) };
     let apigateway = cx.aws.apigateway();
     if apigateway.get_account().send().await?.cloudwatch_role_arn() != Some(role) {
         return Ok(Progress::AlreadyGone);

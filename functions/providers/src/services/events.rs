@@ -28,7 +28,7 @@ fn address(r: &Resource) -> Result<Address<'_>> {
     } else if let Some((bus, rule)) = id.split_once('|') {
         (Some(bus), rule)
     } else {
-        (r.address("EventBusName")?, id)
+        (optional(r, "EventBusName")?, id)
     };
     let bus = bus.map(bus_name);
     if rule.is_empty() || bus == Some("") {

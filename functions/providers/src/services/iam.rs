@@ -33,9 +33,9 @@ fn principals<'r>(r: &'r Resource, property: &str) -> Result<Option<Vec<&'r str>
     let Some(value) = r.properties.get(property) else { return Ok(None) };
     let usable = |name: &&str| !name.is_empty() && !is_masked(name);
     let names = value.as_array().and_then(|names| names.iter().map(|n| n.as_str().filter(usable).map(name)).collect());
-    names
-        .map(Some)
-        .ok_or_else(|| ProviderError::skip(Code::MaskedAddress, format!("{property} is not a list of usable IAM names")))
+    names.map(Some).ok_or_else(|| {
+        ProviderError::skip(Code::MaskedAddress, format!("{property} is masked, or has a reference that Ebb cannot resolve"))
+    })
 }
 
 #[cfg(test)]

@@ -18,6 +18,7 @@ pub mod size;
 mod trim;
 mod typed_leaves;
 mod unparsed;
+mod unresolved;
 mod version;
 pub mod wait_signals;
 
@@ -142,22 +143,27 @@ impl StateDoc {
             return self.remnants.rows.get(logical_id).cloned();
         };
         // `parse` has read every resource, so none is missing here.
-        row::read(id, text).ok()
+        self.resolved_row(id, text)
     }
 
-    /// The position of a resource in the body, with its name. [`Row::alone`] reads these bytes.
+    /// The position of a resource in the body, with its name. [`Row::alone`] reads these bytes. `None` for a resource that may
+    /// have unresolved references, because only the whole state has their values.
     pub fn span(&self, logical_id: &str) -> Option<Range<usize>> {
-        self.spans.get(self.resources.get_index_of(logical_id)?).cloned()
+        let (index, _, text) = self.resources.get_full(logical_id)?;
+        self.spans.get(index).filter(|_| !unresolved::may_be_in(text)).cloned()
     }
 
     /// All resources in the file's order, then the remnants. Each one is parsed when the iterator reaches it.
     pub fn rows(&self) -> impl Iterator<Item = Row> {
-        self.resources.iter().filter_map(|(id, text)| row::read(id, text).ok()).chain(self.remnants.rows.values().cloned())
+        self.resources.iter().filter_map(|(id, text)| self.resolved_row(id, text)).chain(self.remnants.rows.values().cloned())
     }
 
     /// The resources whose text has this word. The others are not parsed.
     pub(crate) fn rows_with(&self, word: &str) -> impl Iterator<Item = Row> {
-        self.resources.iter().filter(move |(_, text)| text.get().contains(word)).filter_map(|(id, text)| row::read(id, text).ok())
+        self.resources
+            .iter()
+            .filter(move |(_, text)| text.get().contains(word))
+            .filter_map(|(id, text)| self.resolved_row(id, text))
     }
 
     /// Names of the outputs. If there are any, other stacks may import from this one.

@@ -3,14 +3,21 @@
 use serde_json::{Map, Value, json};
 
 use super::remnants::value_of;
-use super::{RETAINED_BY_REQUEST, Row, StateDoc, row};
+use super::{RETAINED_BY_REQUEST, Row, StateDoc, row, unresolved};
 use crate::ProvisionedBy;
 use crate::base::json;
 
 impl StateDoc {
     /// All that the state records of this resource, also the fields that Ebb does not read.
     pub(crate) fn record_of(&self, row: &Row) -> Value {
-        self.resources.get(&row.logical_id).map_or_else(|| row.to_record(), |raw| value_of(raw))
+        let Some(text) = self.resources.get(&row.logical_id) else { return row.to_record() };
+        let mut record = value_of(text);
+        // The resources that its references name may not be saved with it.
+        if let Some(members) = record.as_object_mut().filter(|_| unresolved::may_be_in(text)) {
+            members.insert("properties".into(), json!(row.properties));
+            members.insert("dependencies".into(), json!(row.dependencies));
+        }
+        record
     }
 
     /// The orphans and the doubtful resources of which the state has more than an ID.

@@ -171,10 +171,10 @@ fn a_composite_alarm_is_deleted_before_the_alarms_that_it_names() {
         ["Outer", composite, "outer", {"AlarmName": "outer", "AlarmRule": rule}],
         ["Inner", composite, "inner", {"AlarmRule": "NOT ALARM(named)"}],
         ["Named", alarm, "physical", {"AlarmName": "named"}],
-        ["ById", alarm, "by-id", {"AlarmName": {"Fn::Join": ["", []]}}],
+        ["ById", alarm, "by-id", {"AlarmName": {"Ref": "Parameter"}}],
         ["ByArn", alarm, "by-arn"],
         ["Unnamed", alarm, "other"],
-        ["Masked", composite, "m", {"AlarmRule": {"Fn::Join": ["", []]}}],
+        ["Masked", composite, "m", {"AlarmRule": {"Ref": "Parameter"}}],
     ]));
     assert_eq!(graph.arrows(), ["Inner>Named", "Outer>ByArn", "Outer>ById", "Outer>Inner", "Outer>Named"]);
 }

@@ -19,7 +19,7 @@ fn recorded(r: &Resource) -> Result<&str> {
 pub(crate) async fn eip(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let recorded = recorded(r)?;
     // Without the group, AWS does not find an address of a Local Zone or a Wavelength Zone, and Ebb would take it for deleted.
-    let border_group = r.address("NetworkBorderGroup")?.map(str::to_owned);
+    let border_group = optional(r, "NetworkBorderGroup")?.map(str::to_owned);
     // If the instance is masked, the id still identifies the address.
     let instance = r.address("InstanceId").ok().flatten();
     let allocation = match instance {

@@ -32,7 +32,7 @@ fn address(r: &Resource) -> Result<(Option<&str>, Option<&str>, &str)> {
     match parts(&r.physical_id) {
         Some(["IGW", vpc]) => Ok((Some(required(r, "InternetGatewayId")?), None, vpc)),
         Some(["VGW", vpc]) => Ok((None, Some(required(r, "VpnGatewayId")?), vpc)),
-        Some([id, vpc]) if id.starts_with("igw-") => Ok((Some(id), r.address("VpnGatewayId")?, vpc)),
+        Some([id, vpc]) if id.starts_with("igw-") => Ok((Some(id), optional(r, "VpnGatewayId")?, vpc)),
         Some([id, vpc]) if id.starts_with("vgw-") => Ok((None, Some(id), vpc)),
         _ => Err(ProviderError::unreadable_id("gateway id|VPC id")),
     }

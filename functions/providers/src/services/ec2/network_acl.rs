@@ -74,8 +74,30 @@ fn address(r: &Resource) -> Result<(&str, i32, bool)> {
     {
         return Ok((acl, number, egress));
     }
+    // A masked or unresolved direction would count as inbound, and the inbound rule with this number is another resource.
+    optional(r, "Egress")?;
     match (r.address("NetworkAclId")?, integer(r, "RuleNumber")) {
         (Some(acl), Some(number)) => Ok((acl, number, r.flag("Egress"))),
         _ => Err(ProviderError::malformed_id("network ACL id|rule number|egress")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::Bench;
+
+    #[test]
+    fn an_entry_whose_direction_is_not_recorded_has_no_address() {
+        for (egress, expected) in
+            [(json!(true), Some(true)), (json!("false"), Some(false)), (json!("***"), None), (json!({"Ref": "Out"}), None)]
+        {
+            let bench = Bench::new(
+                "AWS::EC2::NetworkAclEntry",
+                "entry",
+                json!({"NetworkAclId": "acl-1", "RuleNumber": 100, "Egress": egress}),
+            );
+            assert_eq!(address(&bench.resource).ok().map(|(.., egress)| egress), expected, "{egress}");
+        }
     }
 }

@@ -204,3 +204,10 @@ async fn many_rules_are_deleted_in_several_calls() {
     assert!(matches!(bench.delete(&script).await, Ok(Progress::InProgress { .. })));
     script.assert_done();
 }
+
+/// The default bus may have a rule with the same name.
+#[tokio::test]
+async fn an_unresolved_bus_is_not_the_default_bus() {
+    let bench = Bench::new("AWS::Events::Rule", "nightly", json!({ "EventBusName": { "Ref": "BusParameter" } }));
+    crate::testing::assert_not_addressed(bench, ebb_core::Code::MissingAddress).await;
+}

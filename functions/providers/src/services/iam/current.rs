@@ -1,32 +1,28 @@
 //! What tells IAM's resources from others with the same name: their unique ids, and the documents of inline policies.
 
-use percent_encoding::percent_decode_str;
-
 use super::policy::{Inline, managed_arn};
 use super::recorded_name;
 use crate::prelude::*;
 
-type Answer = Result<Current>;
-
-pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> Answer {
+pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_role().role_name(recorded_name(r)?).send().await?;
     let found = answer.role.map(|role| Current::unique(millis(role.create_date()), "RoleId", role.role_id()));
     Ok(found.unwrap_or_default())
 }
 
-pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> Answer {
+pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_user().user_name(recorded_name(r)?).send().await?;
     let found = answer.user.map(|user| Current::unique(millis(user.create_date()), "UserId", user.user_id()));
     Ok(found.unwrap_or_default())
 }
 
-pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> Answer {
+pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_group().group_name(recorded_name(r)?).max_items(1).send().await?;
     let found = answer.group.map(|group| Current::unique(millis(group.create_date()), "GroupId", group.group_id()));
     Ok(found.unwrap_or_default())
 }
 
-pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> Answer {
+pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_instance_profile().instance_profile_name(recorded_name(r)?).send().await?;
     let of = |profile: aws_sdk_iam::types::InstanceProfile| {
         Current::unique(millis(profile.create_date()), "InstanceProfileId", profile.instance_profile_id())
@@ -34,7 +30,7 @@ pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> Answer {
     Ok(answer.instance_profile.map(of).unwrap_or_default())
 }
 
-pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> Answer {
+pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let Some(policy) = cx.aws.iam().get_policy().policy_arn(managed_arn(r)?).send().await?.policy else {
         return Ok(Current::default());
     };
@@ -43,26 +39,7 @@ pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> Answer {
 }
 
 /// The documents of an inline policy in its roles, groups and users.
-pub(crate) async fn policy(r: &Resource, cx: &Cx<'_>) -> Answer {
-    let (iam, gone) = (cx.aws.iam(), cx.known.gone);
-    let Inline { name, roles, groups, users } = Inline::of(r)?;
-    let mut found = Vec::new();
-    for role in roles {
-        let answer = iam.get_role_policy().role_name(role).policy_name(name).send().await.ignore(gone)?;
-        found.extend(answer.map(|policy| document(policy.policy_document())));
-    }
-    for group in groups {
-        let answer = iam.get_group_policy().group_name(group).policy_name(name).send().await.ignore(gone)?;
-        found.extend(answer.map(|policy| document(policy.policy_document())));
-    }
-    for user in users {
-        let answer = iam.get_user_policy().user_name(user).policy_name(name).send().await.ignore(gone)?;
-        found.extend(answer.map(|policy| document(policy.policy_document())));
-    }
-    Ok(Current::setting(found))
-}
-
-/// IAM returns the document with escapes, as in a URL.
-fn document(escaped: &str) -> Value {
-    json!({ "PolicyDocument": percent_decode_str(escaped).decode_utf8_lossy() })
+pub(crate) async fn policy(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
+    let documents = Inline::find(r, cx).await?.documents(cx).await?;
+    Ok(Current::setting(documents.into_iter().map(|document| json!({ "PolicyDocument": document }))))
 }

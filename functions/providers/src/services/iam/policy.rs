@@ -1,20 +1,61 @@
 //! Inline and managed policies.
 
 use ebb_core::ProvisionedBy;
+use ebb_core::cdkd::inline_policy::name_beside_id;
+use ebb_core::cdkd::resource::is_placeholder;
+use percent_encoding::percent_decode_str;
 
 use super::principals;
 use crate::prelude::*;
 
 pub(super) struct Inline<'r> {
-    pub(super) name: &'r str,
-    pub(super) roles: Vec<&'r str>,
-    pub(super) groups: Vec<&'r str>,
-    pub(super) users: Vec<&'r str>,
+    name: &'r str,
+    roles: Vec<&'r str>,
+    groups: Vec<&'r str>,
+    users: Vec<&'r str>,
 }
 
 impl<'r> Inline<'r> {
+    /// Where the policy is. If nothing has a policy with the recorded ID as its name, the name is that in `PolicyName`.
+    pub(super) async fn find(r: &'r Resource, cx: &Cx<'_>) -> Result<Self> {
+        let by_id = Inline::of(r)?;
+        let name = name_beside_id(&r.physical_id, &r.properties).filter(|name| *name != by_id.name);
+        let Some(name) = name else { return Ok(by_id) };
+        if !by_id.documents(cx).await?.is_empty() {
+            return Ok(by_id);
+        }
+        let by_name = Inline { name, ..by_id };
+        // In a role that stays, the comparison of the documents shows that this is the stack's policy.
+        let has_document =
+            r.properties.get("PolicyDocument").is_some_and(|document| !document.as_str().is_some_and(is_placeholder));
+        if cx.parent_stays && !has_document && !cx.run.confirms(r) && !by_name.documents(cx).await?.is_empty() {
+            let message = "a policy has its PolicyName, but the state has no document that shows that it is the stack's";
+            return Err(ProviderError::refuse(Code::Unproven, message));
+        }
+        Ok(by_name)
+    }
+
+    /// Its document in each role, group and user that has it.
+    pub(super) async fn documents(&self, cx: &Cx<'_>) -> Result<Vec<String>> {
+        let (iam, gone, mut found) = (cx.aws.iam(), cx.known.gone, Vec::new());
+        for role in &self.roles {
+            let answer = iam.get_role_policy().role_name(*role).policy_name(self.name).send().await.ignore(gone)?;
+            found.extend(answer.map(|policy| policy.policy_document));
+        }
+        for group in &self.groups {
+            let answer = iam.get_group_policy().group_name(*group).policy_name(self.name).send().await.ignore(gone)?;
+            found.extend(answer.map(|policy| policy.policy_document));
+        }
+        for user in &self.users {
+            let answer = iam.get_user_policy().user_name(*user).policy_name(self.name).send().await.ignore(gone)?;
+            found.extend(answer.map(|policy| policy.policy_document));
+        }
+        // IAM returns a document with escapes, as in a URL.
+        Ok(found.iter().map(|escaped| percent_decode_str(escaped).decode_utf8_lossy().into_owned()).collect())
+    }
+
     /// If the state names none of them, Ebb cannot delete the policy, and must not report a success.
-    pub(super) fn of(r: &'r Resource) -> Result<Self> {
+    fn of(r: &'r Resource) -> Result<Self> {
         let (recorded, legacy_role) = match r.provisioned_by {
             ProvisionedBy::Sdk => r.physical_id.split_once(':').unwrap_or((&r.physical_id, "")),
             // Cloud Control makes up an id that is not the name.
@@ -39,7 +80,7 @@ impl<'r> Inline<'r> {
 
 /// An inline policy only exists in its roles, groups and users.
 pub(crate) async fn policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let Inline { name: policy, roles, groups, users } = Inline::of(r)?;
+    let Inline { name: policy, roles, groups, users } = Inline::find(r, cx).await?;
     let iam = cx.aws.iam();
     let mut already = true;
     for role in roles {

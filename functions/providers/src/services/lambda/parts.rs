@@ -11,7 +11,7 @@ pub(crate) async fn permission(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let function = match (r.address("FunctionName"), Some(recorded).filter(|function| !function.is_empty())) {
         (Ok(Some(function)), _) | (_, Some(function)) => function,
         (Err(masked), None) => return Err(masked.into()),
-        (Ok(None), None) => return Err(ProviderError::missing("FunctionName")),
+        (Ok(None), None) => required(r, "FunctionName")?,
     };
     let name = FunctionName::parse(function, cx.aws.region())?;
     let call = cx.aws.lambda().remove_permission().function_name(name.function).statement_id(statement);
@@ -22,7 +22,7 @@ pub(crate) async fn permission(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 /// Without the qualifier, the call would delete the URL of the unqualified function.
 pub(crate) async fn url(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let name = FunctionName::parse(&r.physical_id, cx.aws.region())?;
-    let qualifier = r.address("Qualifier")?.or(name.qualifier);
+    let qualifier = optional(r, "Qualifier")?.or(name.qualifier);
     let call = cx.aws.lambda().delete_function_url_config().function_name(name.function);
     call.set_qualifier(qualifier.map(str::to_owned)).send().await.deleted()
 }

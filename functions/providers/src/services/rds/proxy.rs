@@ -54,7 +54,7 @@ const NO_TARGET: &str = "DBProxyTargetNotFoundFault";
 /// A target group is part of its proxy, so Ebb only deregisters the targets.
 pub(crate) async fn target_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let proxy = required(r, "DBProxyName")?;
-    let group = r.address("TargetGroupName")?.unwrap_or("default");
+    let group = optional(r, "TargetGroupName")?.unwrap_or("default");
     let clusters = targets(r, "DBClusterIdentifiers")?;
     let instances = targets(r, "DBInstanceIdentifiers")?;
     if clusters.is_empty() && instances.is_empty() {

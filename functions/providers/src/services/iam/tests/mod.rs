@@ -364,3 +364,23 @@ async fn the_roles_of_an_instance_profile_are_removed_first() {
     let script = Script::new().fails("GetInstanceProfile", "NoSuchEntity");
     assert_eq!(Bench::new("AWS::IAM::InstanceProfile", "web", json!({})).delete(&script).await, Ok(Progress::AlreadyGone));
 }
+
+/// cdkd has put the stack's name in front, so a policy that is called `access` is not this one.
+#[tokio::test]
+async fn an_id_that_cdkd_has_made_from_the_name_is_the_only_name() {
+    let script = Script::new().query_error(&["DeleteRolePolicy", "PolicyName=Shop-access"], "NoSuchEntity", "no");
+    let properties = json!({ "PolicyName": "access", "Roles": ["app-role"] });
+    assert_eq!(policy("Shop-access", properties).next(script).await, Ok(Progress::AlreadyGone));
+}
+
+#[tokio::test]
+async fn an_imported_policy_without_a_recorded_document_needs_a_confirmation() {
+    let found = "<RoleName>r</RoleName><PolicyName>access</PolicyName><PolicyDocument>%7B%7D</PolicyDocument>";
+    let by_id = || Script::new().query_error(&["GetRolePolicy", "PolicyName=Migra-Grant-1X2Y3Z4ABCDEF"], "NoSuchEntity", "no");
+    let mut bench = policy("Migra-Grant-1X2Y3Z4ABCDEF", json!({ "PolicyName": "access", "Roles": ["r"] }));
+    bench.parent_stays = true;
+    let script = by_id().query(&["GetRolePolicy", "PolicyName=access"], "GetRolePolicy", found);
+    assert_eq!(bench.next(script).await.unwrap_err().reason, Code::Unproven);
+    bench.run.confirm_resources = vec!["Logical".into()];
+    assert_eq!(bench.next(by_id().done("DeleteRolePolicy", &["PolicyName=access"])).await, Ok(Progress::DELETED));
+}
