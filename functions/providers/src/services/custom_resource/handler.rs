@@ -81,10 +81,7 @@ impl<'a> Handler<'a> {
         let since = state.waiting.unwrap_or(now);
         if ready || now.saturating_sub(since) >= super::wait(r, cx, READINESS) {
             let log_group = configuration.and_then(|function| function.logging_config()?.log_group.clone());
-            return Ok(Readiness::Ready {
-                log_group,
-                answers_within: configuration.and_then(|function| answers_within(function, r)),
-            });
+            return Ok(Readiness::Ready { log_group, answers_within: configuration.and_then(answers_within) });
         }
         HandlerState { waiting: Some(since), ..state }
             .in_progress(Duration::from_secs(3), "the handler's function is being updated")
@@ -107,12 +104,12 @@ impl<'a> Handler<'a> {
     }
 }
 
-/// How long a function can take to answer: until its timeout, or as long as the resource's `ServiceTimeout` says. `None` if something
-/// else may answer later, as the state machine of CDK's provider framework does.
-fn answers_within(function: &FunctionConfiguration, r: &Resource) -> Option<Millis> {
+/// How long a function can take to answer: until its timeout. `None` if something else may answer later, as the state machine of
+/// CDK's provider framework does.
+fn answers_within(function: &FunctionConfiguration) -> Option<Millis> {
     let may_hand_over = function.environment().is_some_and(|environment| {
         environment.error().is_some() || environment.variables().is_some_and(|all| all.contains_key("WAITER_STATE_MACHINE_ARN"))
     });
-    let seconds = function.timeout().filter(|_| !may_hand_over)?.max(integer(r, "ServiceTimeout").unwrap_or(0));
+    let seconds = function.timeout().filter(|_| !may_hand_over)?;
     Some(1000 * Millis::try_from(seconds).ok()?)
 }

@@ -42,6 +42,8 @@ const LONGEST_LOG_GROUP: usize = 160;
 
 const HANDLER_FAILED: &str = "Delete handler reported FAILED — resource unproven";
 const DID_NOT_COMPLETE: &str = "Delete request to the handler did not complete — resource unproven";
+const SERVICE_TIMEOUT_OVER: &str = "the handler has not answered within the resource's ServiceTimeout. Set resourceTimeout to wait \
+                                    longer, or check whether it has deleted what it created and name the resource in retainResources";
 const NO_RETURN_VALUE: &str = "the handler returned nothing within 45 seconds, and has ended without an answer to its ResponseURL. \
                                Check whether it has deleted what it created, then name the resource in retainResources";
 
@@ -190,19 +192,27 @@ fn did_not_complete(code: Option<&str>) -> ProviderError {
     ProviderError::Skip { reason: Code::HandlerDidNotComplete, message: format!("{DID_NOT_COMPLETE}{code}") }
 }
 
+/// How long CloudFormation would wait for the handler's answer, if the template says so.
+fn service_timeout(r: &Resource) -> Option<Millis> {
+    Some(1000 * Millis::try_from(integer(r, "ServiceTimeout")?).ok()?).filter(|timeout| *timeout > 0)
+}
+
 /// Polls again later: 2 seconds after the invocation, then half as long again each time, at most 30 seconds.
 fn poll(r: &Resource, cx: &Cx<'_>, state: HandlerState, delivered: Option<Millis>) -> DeleteResult {
     let now = cx.clock.now();
     let delivered = delivered.unwrap_or(now);
     let last = delivered.saturating_add(wait(r, cx, URL_LIFETIME));
-    let ended = state.answers_within.map(|within| delivered.saturating_add(wait(r, cx, within + SHORT_POLL)));
-    let until = state.until.or(ended).unwrap_or(last).min(last);
+    let service_timeout = service_timeout(r);
+    let ended = service_timeout.or(state.answers_within).map(|within| delivered.saturating_add(wait(r, cx, within + SHORT_POLL)));
+    let until = [state.until, ended].into_iter().flatten().fold(last, Millis::min);
     let left = until.saturating_sub(now);
-    if left == 0 && ended.is_some() {
-        return Err(ProviderError::Skip { reason: Code::HandlerDidNotComplete, message: NO_RETURN_VALUE.into() });
-    }
     if left == 0 {
-        return Err(did_not_complete(None));
+        let message = match service_timeout {
+            Some(_) if ended == Some(until) => SERVICE_TIMEOUT_OVER,
+            None if ended.is_some() => NO_RETURN_VALUE,
+            _ => return Err(did_not_complete(None)),
+        };
+        return Err(ProviderError::Skip { reason: Code::HandlerDidNotComplete, message: message.into() });
     }
     let wait = if state.until.is_some() { 2000 } else { (2000 + now.saturating_sub(delivered) / 2).min(30_000) };
     let state = HandlerState { delivered: Some(delivered), ..state };

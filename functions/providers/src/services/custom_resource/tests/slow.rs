@@ -58,3 +58,17 @@ async fn the_message_for_a_masked_property_names_the_way_out() {
     let (code, message) = skipped(custom.poll().await);
     assert!(code == Code::MaskedAddress && message.contains("retainResources"), "{message}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn service_timeout_bounds_every_wait_for_an_answer() {
+    let impatient = || custom(json!({ "ServiceToken": FUNCTION, "ServiceTimeout": 10 }));
+    let returns_nothing = || function(json!({ "Timeout": 900 })).on(INVOKE, 200, "null");
+    let waiter = json!({ "Timeout": 120, "Environment": { "Variables": { "WAITER_STATE_MACHINE_ARN": "arn" } } });
+    for script in [returns_nothing(), function(json!({ "Timeout": 900 })).lost(INVOKE), function(waiter).lost(INVOKE)] {
+        let (seconds, message) = polls(impatient(), script).await;
+        assert!(seconds == 40 && message.contains("ServiceTimeout"), "{seconds}: {message}");
+    }
+    let mut longer = impatient();
+    longer.bench.run.options = serde_json::from_value(json!({"resourceTimeout": ["5m"]})).unwrap();
+    assert_eq!(polls(longer, returns_nothing()).await.0, 300);
+}
