@@ -24,7 +24,7 @@ impl Cx<'_> {
     /// Checks the fence, then sends a call that removes something. Returns whether that existed.
     pub(crate) async fn remove<T>(&self, call: impl Future<Output = impl CallResult<T>>) -> Result<bool> {
         self.fence.check().await?;
-        Ok(call.await.ignore(self.known.gone)?.is_some())
+        Ok(call.await.ignore(self.known.gone).map_err(ProviderError::of_another_resource)?.is_some())
     }
 }
 

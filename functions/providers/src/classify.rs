@@ -120,6 +120,8 @@ fn kind(call: &CallError, known: &Type) -> ErrorKind {
         Some(((_, wait, budget), false)) => retry(wait, Some(budget)),
         None if call.is(DENIALS) => ErrorKind::Denied,
         None if call.is(FINAL) => ErrorKind::Fatal,
+        // Something that a list has named was deleted before the next call. The next list will not name it.
+        None if call.of_another_resource && (is_one_of(known.gone) || is_not_found(&call.code)) => retry(1, Some(60)),
         None if call.is(THROTTLES) || matches!(call.status, Some(429 | 503)) => retry(4, None),
         None if call.is(CREDENTIALS) => retry(10, Some(120)),
         None if no_answer || matches!(call.status, Some(500 | 502 | 504)) || call.is(FAULTS) => retry(3, None),
@@ -142,6 +144,11 @@ fn says(call: &CallError, text: &str, fragment: &str) -> bool {
         !letter(before) && (fragment.contains(' ') || !letter(after))
     };
     call.code.eq_ignore_ascii_case(&fragment) || text.match_indices(&fragment).any(|(at, _)| stands_alone(at))
+}
+
+/// Whether the code says that something does not exist, in any of the ways in which AWS's services spell that.
+fn is_not_found(code: &str) -> bool {
+    ["DoesNotExist", "NonExistent", "NoSuch", "NotFound"].iter().any(|words| code.contains(words))
 }
 
 /// `text` must be in lower case.

@@ -131,17 +131,19 @@ impl SnapshotInProgress {
         match state {
             State::Complete => return Ok(Saved::In(under_way.snapshot)),
             State::Ended(status) => {
-                return Err(failed(format!("the final snapshot {name} ended with status {status}: Ebb keeps the resource")));
+                return Err(failed(format!(
+                    "the final snapshot {name} ended with status {status}: Ebb does not delete the resource"
+                )));
             }
             State::Missing if missing.is_some_and(|since| cx.since(since) >= MISSING) => {
-                return Err(failed(format!("AWS does not find the final snapshot {name}: Ebb keeps the resource")));
+                return Err(failed(format!("AWS does not find the final snapshot {name}: Ebb does not delete the resource")));
             }
             State::UnderWay | State::Missing => {}
         }
         let longest = cx.run.options.resource_timeout.wait(cx.known.name, MAX_WAIT);
         if cx.since(under_way.since) >= longest {
             let waited = ebb_core::base::page::duration(longest.as_secs() * 1000);
-            let message = format!("the final snapshot {name} is not complete after {waited}: Ebb keeps the resource");
+            let message = format!("the final snapshot {name} is not complete after {waited}: Ebb does not delete the resource");
             return Err(ProviderError::refuse(Code::FinalSnapshotTimeout, message));
         }
         Ok(Saved::NotYet(under_way.in_progress()))
@@ -169,7 +171,13 @@ pub(crate) async fn then_delete(
         Saved::Nothing => return delete.await,
         Saved::In(name) => name,
     };
-    let mut progress = delete.await?;
+    let mut progress = match delete.await {
+        // A failure has no callback context, and the list of leftovers needs the name. The next call reports the failure.
+        Err(error) if crate::classified(error.clone(), cx.known).is_final() => {
+            Progress::in_progress(Duration::ZERO, format!("the final snapshot {name} is complete"))
+        }
+        answer => answer?,
+    };
     match &mut progress {
         Progress::InProgress { context, .. } => context.final_snapshot = Some(name),
         Progress::Deleted { .. } | Progress::AlreadyGone => progress = Progress::deleted_after(FinalSnapshot::taken(&name)),

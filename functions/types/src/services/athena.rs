@@ -13,6 +13,6 @@ pub(super) const TYPES: &[Type] = &[
         ])
         .guard(Guard::Data)
         .contains(&["AWS::Athena::NamedQuery", "AWS::Athena::PreparedStatement"])
-        .gone(&["InvalidRequestException~not found"])
+        .gone(&["InvalidRequestException~not found", "ResourceNotFoundException"])
         .note("with its queries, notebooks and history if it has `RecursiveDeleteOption`, or with `deleteData`"),
 ];

@@ -172,3 +172,16 @@ async fn a_cluster_that_a_node_group_keeps_does_not_lose_its_load_balancer() {
     bench.inventory.add("AWS::EKS::Nodegroup", "shop/workers", Course::Goes);
     assert_eq!(found(&bench, &script).await, [("the load balancer k8s-web".into(), REMOVED)]);
 }
+
+/// A controller or another worker can delete one at any time.
+#[tokio::test]
+async fn a_load_balancer_that_is_deleted_after_the_list_is_gone() {
+    for operation in ["DescribeTags", "DescribeLoadBalancerAttributes"] {
+        let outdated = || with_balancer("vpc-1", OF_INGRESS).refusing(operation, 400, "LoadBalancerNotFound", "not found");
+        let mut bench = cluster();
+        assert!(matches!(bench.preflight(&outdated()).await, Preflight::Unknown { .. }), "{operation}: the check is repeated");
+        assert_eq!(in_progress(bench.delete(&outdated()).await).0, 1, "{operation}");
+        let deleted = json!({"ProgressEvent": {"OperationStatus": "SUCCESS", "RequestToken": "t"}});
+        assert_eq!(bench.delete(&empty().answering("DeleteResource", deleted)).await, Ok(Progress::DELETED));
+    }
+}

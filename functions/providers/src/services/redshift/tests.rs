@@ -161,8 +161,12 @@ async fn a_paused_cluster_is_not_deleted_without_its_snapshot() {
 #[tokio::test]
 async fn a_failed_snapshot_keeps_the_cluster() {
     for code in ["ClusterSnapshotQuotaExceeded", "TagLimitExceededFault", "ResourceNotFoundException"] {
-        let script = here().query_error(CREATE, code, "not found");
-        assert_eq!(cluster(true).next(script).await.map_err(|e| e.kind), Err(ErrorKind::Fatal), "{code}");
+        let (mut bench, script) = (cluster(true), || here().query_error(&CREATE[..1], code, "not found"));
+        if code.contains("NotFound") {
+            in_progress(bench.next(script()).await);
+            bench.pass(60);
+        }
+        assert_eq!(bench.next(script()).await.map_err(|e| e.kind), Err(ErrorKind::Fatal), "{code}");
     }
     let script = here().query_error(CREATE, "ClusterSnapshotAlreadyExists", "taken");
     assert_eq!(in_progress(cluster(true).next(script).await).0, 5);
@@ -172,8 +176,10 @@ async fn a_failed_snapshot_keeps_the_cluster() {
         assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Fatal, Code::FinalSnapshotFailed.to_string()), "{status}");
     }
     let mut bench = under_way().await;
-    let script = Script::new().query_error(&["DescribeClusterSnapshots"], "ClusterNotFound", "an odd answer");
-    assert_eq!(bench.next(script).await.map_err(|e| e.kind), Err(ErrorKind::Fatal));
+    let script = || Script::new().query_error(&["DescribeClusterSnapshots"], "ClusterNotFound", "an odd answer");
+    in_progress(bench.next(script()).await);
+    bench.pass(60);
+    assert_eq!(bench.next(script()).await.map_err(|e| e.kind), Err(ErrorKind::Fatal));
 }
 
 #[tokio::test]

@@ -5,6 +5,7 @@ use aws_sdk_s3::types::{Delete, ObjectIdentifier};
 use ebb_types::Type;
 use serde::{Deserialize, Serialize};
 
+use crate::classify::matches;
 use crate::prelude::*;
 
 #[derive(Clone, Copy)]
@@ -29,6 +30,8 @@ impl<'a> Bucket<'a> {
 /// How often Ebb empties the bucket again because someone wrote to it.
 const MAX_ROUNDS: u32 = 3;
 
+/// S3 has the code of a missing right for a locked version, but no right helps.
+const LOCKED: &str = "AccessDenied~object lock";
 const NOT_EMPTY: &str = "the bucket is not empty, and does not have the tag aws-cdk:auto-delete-objects = true";
 const STILL_WRITTEN: &str = "the bucket is not empty: Ebb emptied it, but someone still writes to it";
 
@@ -176,7 +179,11 @@ fn fits_xml(key: &str) -> bool {
 /// The error that decides: a final error comes before a passing one.
 fn deciding_error(failures: &[CallError], known: &Type) -> Option<DeleteError> {
     let passes = |error: &DeleteError| matches!(error.kind, ErrorKind::Retry { .. });
-    failures.iter().map(|call| classify(call, known)).min_by_key(passes)
+    let classified = |call: &CallError| match matches(call, LOCKED) {
+        true => DeleteError::fatal(Code::NotEmpty, "an object in it is protected by Object Lock, and Ebb never lifts a lock"),
+        false => classify(call, known),
+    };
+    failures.iter().map(classified).min_by_key(passes)
 }
 
 /// If an object cannot be deleted now, the next call lists it again. If it can never be deleted, the delete ends.
@@ -186,6 +193,7 @@ fn after_errors(error: DeleteError, emptied: usize, state: Emptying) -> DeleteRe
             in_progress(Duration::from_secs(2), "S3 could not delete all objects yet: Ebb tries again", state)
         }
         ErrorKind::Retry { .. } => Err(ProviderError::Ours(error)),
+        _ if error.reason == Code::NotEmpty => Err(ProviderError::Ours(error)),
         _ => {
             let why = "an object cannot be deleted (an object lock, MFA delete or the bucket's policy?)";
             Err(DeleteError { message: format!("{why}: {}", error.message), ..error }.into())

@@ -2,7 +2,7 @@
 //! lists the locked versions, so Ebb asks for some of them.
 
 use aws_sdk_s3::types::{ObjectLockLegalHoldStatus, ObjectVersion};
-use ebb_core::base::text;
+use ebb_core::base::page;
 use futures::future::try_join_all;
 
 use crate::prelude::*;
@@ -34,8 +34,8 @@ async fn locked<'a>(bucket: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let found = match locks.into_iter().flatten().max() {
         Some(Lock::LegalHold) => FoundBlocker::new(Class::Fixed, "an object with a legal hold")
             .explained("an object in it has a legal hold, and Ebb never lifts one: ask who has placed it"),
-        Some(Lock::Until(at)) => FoundBlocker::new(Class::Fixed, format!("an object that is locked until {}", text::iso(at)))
-            .explained(format!("an object in it is locked until {}, and Ebb never lifts a lock", text::iso(at))),
+        Some(Lock::Until(at)) => FoundBlocker::new(Class::Fixed, format!("an object that is locked until {}", page::in_utc(at)))
+            .explained(format!("an object in it is locked until {}, and Ebb never lifts a lock", page::in_utc(at))),
         None if versions.len() > ASKED || page.is_truncated() == Some(true) => {
             FoundBlocker::new(Class::Uncertain, format!("Object Lock: Ebb has asked only for {ASKED} of its versions"))
         }
@@ -88,7 +88,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_lock_or_a_legal_hold_is_refused_whatever_the_request_allows() {
-        for (script, words) in [(with(1, "ON", "2020"), "legal hold"), (with(1, "OFF", "2031"), "locked until 2031-01-01")] {
+        for (script, words) in [(with(1, "ON", "2020"), "legal hold"), (with(1, "OFF", "2031"), "locked until Wed, 1 Jan 2031")] {
             for delete_data in [true, false] {
                 let mut bench = bucket();
                 bench.run.options.delete_data = delete_data;

@@ -126,7 +126,7 @@ async fn a_bucket_without_its_tag_is_not_emptied() {
     assert_eq!(opted_in().next(script).await.unwrap_err().reason, Code::DataGuard);
 }
 
-// Delete markers alone also keep a versioned bucket from being deleted.
+// Delete markers alone also block the delete of a versioned bucket.
 #[tokio::test]
 async fn versions_and_delete_markers_are_deleted_if_it_is_allowed() {
     let key = "aws-cdk:auto-delete-objects";
@@ -328,4 +328,21 @@ async fn a_target_role_that_cannot_read_tags_deletes_a_bucket_but_no_objects() {
     let full = Script::new().s3_error(&["DELETE"], 409, "BucketNotEmpty", "no");
     assert_eq!(bench.next(denied(full)).await.unwrap_err().reason, Code::Denied);
     assert_eq!(bench.next(Script::new().on(&["DELETE"], 204, "")).await, Ok(Progress::DELETED));
+}
+
+/// A lifecycle rule can remove a version between the list and the delete.
+#[tokio::test]
+async fn a_version_that_is_deleted_after_the_list_is_gone() {
+    let mut bench = opted_in();
+    let script = Script::new().not_empty().tagged().lists(page(&["a@1"], &[], false)).deletes(&[], failures(&["NoSuchVersion"]));
+    assert!(is_in_progress(&bench.next(script).await, Duration::from_secs(1)));
+    assert_eq!(bench.next(Script::new().bucket_deleted()).await, Ok(Progress::DELETED));
+}
+
+#[tokio::test]
+async fn a_locked_version_is_no_missing_right() {
+    let locked = failures(&["AccessDenied"]).replace("why", "Access Denied because object protected by object lock.");
+    let script = Script::new().not_empty().tagged().lists(page(&["a@1"], &[], false)).deletes(&[], locked);
+    let error = opted_in().next(script).await.unwrap_err();
+    assert_eq!((error.reason, error.kind), (Code::NotEmpty.into(), ErrorKind::Fatal));
 }

@@ -103,3 +103,13 @@ async fn the_tags_of_a_bucket_are_read_in_its_own_region() {
     let found = Bench::new("AWS::S3::Bucket", "site", json!({})).tags(&script).await;
     assert_eq!(found, Ok(Tags::from([("keep".to_owned(), "yes".to_owned())])));
 }
+
+/// `ListTagsForResource` has both errors.
+#[tokio::test]
+async fn a_missing_workgroup_is_gone() {
+    for (code, message) in [("InvalidRequestException", "WorkGroup team is not found."), ("ResourceNotFoundException", "no")] {
+        let script = Script::new().json_error(&["ListTagsForResource"], code, message);
+        let error = Bench::new("AWS::Athena::WorkGroup", "team", json!({})).tags(&script).await.unwrap_err();
+        assert_eq!(error.kind, ErrorKind::AlreadyGone, "{code}");
+    }
+}

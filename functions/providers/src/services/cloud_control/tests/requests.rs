@@ -1,6 +1,6 @@
 //! When Ebb polls a running request, and requests that Ebb did not send.
 
-use ebb_core::{ErrorKind, Progress};
+use ebb_core::Progress;
 use serde_json::{Value, json};
 
 use super::{DELETE, STATUS, accepted, bench, event};
@@ -47,7 +47,7 @@ async fn retry_after_is_honoured() {
     }
 }
 
-/// Ebb keeps the token: AWS goes on with the delete.
+/// Ebb stores the token, because AWS continues the delete.
 #[tokio::test]
 async fn a_slow_request_is_polled_once_a_minute() {
     for (name, minutes) in [("AWS::Athena::WorkGroup", 15), ("AWS::OpenSearchService::Domain", 30)] {
@@ -103,13 +103,15 @@ async fn a_running_delete_of_a_composite_is_adopted() {
 }
 
 #[tokio::test]
-async fn a_denied_list_of_requests_is_a_final_error() {
-    let script = Script::new().json_error(DELETE, "ConcurrentOperationException", "x").json_error(
-        &["ListResourceRequests"],
-        "ResourceNotFoundException",
-        "x",
-    );
-    assert_eq!(bench().delete(&script).await.unwrap_err().kind, ErrorKind::Fatal);
+async fn a_missing_list_of_requests_does_not_mean_that_the_resource_is_gone() {
+    let script = || {
+        Script::new().json_error(DELETE, "ConcurrentOperationException", "x").json_error(
+            &["ListResourceRequests"],
+            "ResourceNotFoundException",
+            "x",
+        )
+    };
+    crate::testing::assert_passes(bench(), script, 1, 60).await;
 }
 
 /// Cloud Control repeats the failure for the token of a request, and for its client token.

@@ -188,9 +188,11 @@ fn a_missing_snapshot_keeps_the_volume() {
     let error = next(&mut bench, by_id(here(Script::new()), None)).unwrap_err();
     assert_eq!(error.reason.to_string(), Code::FinalSnapshotFailed.to_string());
 
-    let script = here(Script::new()).ec2_error(&["DescribeSnapshots"], "InvalidVolume.NotFound", "an odd answer");
+    let script = || here(Script::new()).ec2_error(&["DescribeSnapshots"], "InvalidVolume.NotFound", "an odd answer");
     let mut bench = self::bench(true);
-    assert_eq!(next(&mut bench, script).map_err(|e| e.kind), Err(ErrorKind::Fatal));
+    in_progress(next(&mut bench, script()));
+    bench.pass(60);
+    assert_eq!(next(&mut bench, script()).map_err(|e| e.kind), Err(ErrorKind::Fatal));
 }
 
 #[test]
@@ -257,4 +259,14 @@ fn a_closed_fence_prevents_the_snapshot() {
     bench.fence(false);
     let answer = next(&mut bench, search(here(Script::new()), &[]));
     assert_eq!(answer.map_err(|e| e.kind), Err(ErrorKind::FenceClosed));
+}
+
+/// The list of leftovers takes the name from the callback context.
+#[test]
+fn the_snapshot_is_stored_before_a_delete_fails() {
+    let denied = |script: Script| script.ec2_error(&["DeleteVolume"], "UnauthorizedOperation", "no");
+    let mut bench = bench(true);
+    in_progress(next(&mut bench, denied(create(search(here(Script::new()), &[]), "completed"))));
+    assert_eq!(next(&mut bench, denied(Script::new())).unwrap_err().kind, ErrorKind::Denied);
+    assert_eq!(bench.callback_context.final_snapshot.as_deref(), Some("snap-1"));
 }

@@ -197,14 +197,19 @@ async fn a_group_that_changes_is_not_deleted_without_its_snapshot() {
     }
 }
 
-/// Contract 5.9: this holds for any error message.
+/// This is true for any error message.
 #[tokio::test]
 async fn a_failed_snapshot_keeps_the_group() {
     for code in
         ["SnapshotQuotaExceededFault", "SnapshotFeatureNotSupportedFault", "CacheClusterNotFound", "ResourceNotFoundException"]
     {
-        let script = listed(described(Some("available"), false), "").query_error(CREATE, code, "not found");
-        assert_eq!(group(true).next(script).await.map_err(|e| e.kind), Err(ErrorKind::Fatal), "{code}");
+        let script = || listed(described(Some("available"), false), "").query_error(&CREATE[..1], code, "not found");
+        let mut bench = group(true);
+        if code.contains("NotFound") {
+            in_progress(bench.next(script()).await);
+            bench.pass(60);
+        }
+        assert_eq!(bench.next(script()).await.map_err(|e| e.kind), Err(ErrorKind::Fatal), "{code}");
     }
     for status in ["failed", "error", "cancelled", "deleted", "deleting"] {
         let mut bench = under_way().await;
@@ -213,8 +218,10 @@ async fn a_failed_snapshot_keeps_the_group() {
         assert!(error.message.contains(NAME));
     }
     let mut bench = under_way().await;
-    let script = Script::new().query_error(&["DescribeSnapshots"], "ReplicationGroupNotFoundFault", "an odd answer");
-    assert_eq!(bench.next(script).await.map_err(|e| e.kind), Err(ErrorKind::Fatal));
+    let script = || Script::new().query_error(&["DescribeSnapshots"], "ReplicationGroupNotFoundFault", "an odd answer");
+    in_progress(bench.next(script()).await);
+    bench.pass(60);
+    assert_eq!(bench.next(script()).await.map_err(|e| e.kind), Err(ErrorKind::Fatal));
     let memberless = "<ReplicationGroups><ReplicationGroup><ReplicationGroupId>orders</ReplicationGroupId></ReplicationGroup></ReplicationGroups>";
     let script = Script::new().query(&["DescribeReplicationGroups"], "DescribeReplicationGroups", memberless).query(
         &["DescribeSnapshots"],
