@@ -1,14 +1,15 @@
 //! Which IAM actions Ebb needs: those of the worker, and those of the delete roles that Cloud Control works with.
-//! `infra/policies/delete-policies.json` is made here.
+//! `infra/policies/delete-policies.json` is made here, from the types and from its own last content.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::extended_rights::is_extended;
 use crate::{Method, all, find, registry};
 
 pub const FILE: &str = "infra/policies/delete-policies.json";
+const COMMITTED: &str = include_str!("../../../infra/policies/delete-policies.json");
 
 /// What the worker calls for any type that Cloud Control deletes.
 const CLOUD_CONTROL: &[&str] = &[
@@ -43,6 +44,16 @@ pub struct DeletePolicies {
     pub native_types: BTreeSet<&'static str>,
 }
 
+/// The policy in which each action is so far.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Placement<'a> {
+    #[serde(borrow)]
+    worker: Vec<Vec<&'a str>>,
+    #[serde(borrow)]
+    delete_roles: Vec<Vec<Vec<&'a str>>>,
+}
+
 /// The number, from 1, of the delete role that Cloud Control needs to delete a type. `None` for a type that it does not
 /// delete, and for a third party's type, for which it uses the worker's own rights.
 pub fn delete_role(name: &str) -> Option<u8> {
@@ -52,6 +63,10 @@ pub fn delete_role(name: &str) -> Option<u8> {
 }
 
 pub fn policies() -> DeletePolicies {
+    policies_after(&serde_json::from_str(COMMITTED).unwrap_or_default())
+}
+
+fn policies_after(before: &Placement<'_>) -> DeletePolicies {
     let called =
         all().flat_map(|entry| entry.actions).chain(CLOUD_CONTROL).chain(crate::holds::READS).chain(crate::copies::READS);
     let called = called.chain(crate::containers::READS);
@@ -61,7 +76,10 @@ pub fn policies() -> DeletePolicies {
             roles[usize::from(role) - 1].extend(actions);
         }
     }
-    let (worker, delete_roles) = (packed(called.copied()), roles.into_iter().map(packed).collect::<Vec<_>>());
+    let worker = placed(called.copied(), &before.worker);
+    let of_role =
+        |(n, actions): (usize, Vec<&'static str>)| placed(actions, before.delete_roles.get(n).map_or(&[], Vec::as_slice));
+    let delete_roles = Vec::from_iter(roles.into_iter().enumerate().map(of_role));
     let extended = delete_roles.iter().flatten().chain(&worker).flatten().copied().filter(|action| is_extended(action)).collect();
     let native_types = all().filter(|entry| entry.method == Method::Provider).map(|entry| entry.name).collect();
     DeletePolicies { worker, delete_roles, extended, native_types }
@@ -75,7 +93,7 @@ pub fn missing(roles: &[Vec<Vec<&str>>], name: &str) -> Vec<&'static str> {
 }
 
 pub fn text() -> serde_json::Result<String> {
-    Ok(serde_json::to_string_pretty(&policies())? + "\n")
+    Ok(serde_json::to_string_pretty(&policies_after(&serde_json::from_str(COMMITTED)?))? + "\n")
 }
 
 /// What Cloud Control's handlers call to read and delete a type and to switch its protection off, if a resource of the type is ever
@@ -95,26 +113,25 @@ pub(crate) fn handler_actions(name: &str) -> Option<Vec<&'static str>> {
     Some(actions)
 }
 
-/// Sorted actions in as few lists as possible. The actions of a service stay together where they fit, so that a new action
-/// changes one list or two.
-fn packed(actions: impl IntoIterator<Item = &'static str>) -> Vec<Vec<&'static str>> {
+/// The actions as sorted lists. Each action stays in the list that it was in `before`: CloudFormation updates one policy after
+/// the other, so a role would lack a moved action for a while, and a teardown that runs then would fail. A new action joins those
+/// of its service if there is room.
+fn placed(actions: impl IntoIterator<Item = &'static str>, before: &[Vec<&str>]) -> Vec<Vec<&'static str>> {
     // IAM ignores case, and the registry has some names in two spellings.
-    let unique: BTreeMap<String, &str> = actions.into_iter().map(|action| (action.to_lowercase(), action)).collect();
-    let sorted: Vec<&str> = unique.into_values().collect();
-    let (mut policies, mut policy, mut free) = (Vec::new(), Vec::new(), POLICY);
-    for service in sorted.chunk_by(|a, b| a.split(':').next() == b.split(':').next()) {
-        let whole: usize = service.iter().map(|action| size(action)).sum();
-        for (n, &action) in service.iter().enumerate() {
-            let needed = if n == 0 && whole <= POLICY { whole } else { size(action) };
-            if needed > free {
-                policies.push(std::mem::take(&mut policy));
-                free = POLICY;
-            }
-            free -= size(action);
-            policy.push(action);
+    let mut new: BTreeMap<String, &str> = actions.into_iter().map(|action| (action.to_lowercase(), action)).collect();
+    let still_needed = |policy: &Vec<&str>| Vec::from_iter(policy.iter().filter_map(|action| new.remove(&action.to_lowercase())));
+    let mut policies = Vec::from_iter(before.iter().map(still_needed));
+    for action in new.into_values() {
+        let has_room = |policy: &[&str]| policy.iter().map(|one| size(one)).sum::<usize>() + size(action) <= POLICY;
+        let has_service = |policy: &[&str]| policy.iter().any(|one| one.split(':').next() == action.split(':').next());
+        match policies.iter_mut().filter(|policy| has_room(policy)).min_by_key(|policy| !has_service(policy)) {
+            Some(policy) => policy.push(action),
+            None => policies.push(vec![action]),
         }
     }
-    policies.push(policy);
+    for policy in &mut policies {
+        policy.sort_by_cached_key(|action| action.to_lowercase());
+    }
     policies
 }
 
@@ -138,6 +155,15 @@ mod tests {
                 assert!(document.to_string().len() <= 6144 && !policy.is_empty());
             }
         }
+    }
+
+    #[test]
+    fn an_action_stays_in_its_policy_whatever_is_added_or_removed() {
+        let full: &'static str = format!("b:{}", "X".repeat(POLICY - 5)).leak();
+        let before = [vec![full], vec!["c:Old", "c:stays"], vec!["d:Stays"]];
+        let after = placed(["a:New", full, "b:New", "c:Stays", "d:New", "d:Stays"], &before);
+        assert_eq!(after, [vec![full], vec!["a:New", "b:New", "c:Stays"], vec!["d:New", "d:Stays"]]);
+        assert_eq!(placed([full, "a:New"], &before[..1]), [[full], ["a:New"]]);
     }
 
     #[test]

@@ -19,6 +19,10 @@ fn main() -> ExitCode {
 }
 
 fn write(root: &Path) -> std::io::Result<()> {
-    fs::write(root.join(rights::FILE), rights::text()?)?;
+    // The crate includes this file, so a write makes Cargo build everything again.
+    let (file, policies) = (root.join(rights::FILE), rights::text()?);
+    if fs::read_to_string(&file)? != policies {
+        fs::write(file, policies)?;
+    }
     fs::write(root.join(page::FILE), page::text())
 }
