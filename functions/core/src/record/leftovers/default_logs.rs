@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use serde_json::Value;
 
+use super::service_logs::service_logs;
 use crate::base::json;
 use crate::cdkd::identity::{Hash, hash};
 use crate::cdkd::state::bare_row;
@@ -107,16 +108,32 @@ pub(super) fn default_log(row: &Row) -> Option<DefaultLog> {
     is_default_name(&name).then_some(DefaultLog { name, is_used })
 }
 
-/// The groups that functions write to under a name of one's own, and that none of the `nodes` is. Lambda makes these, too.
+/// The groups that AWS makes for the `nodes` and that `deleteLogs` spares: those that functions write to under a name of one's
+/// own, and those of [`service_logs`]. A group that one of the `nodes` is, or deletes, does not count.
 pub(super) fn own_log_groups(nodes: &[Node]) -> BTreeMap<String, String> {
-    let groups = nodes.iter().filter(|node| node.row.resource_type == LOG_GROUP);
-    let recorded: HashSet<&str> = groups.filter_map(|group| group.row.physical_id.as_deref()).collect();
-    let own = |Node { id, row, .. }: &Node| {
-        let name = row.properties.get("LoggingConfig")?["LogGroup"].as_str()?;
-        let is_own = row.resource_type == "AWS::Lambda::Function" && default_log(row).is_none_or(|log| !log.is_used);
-        (is_own && name.chars().all(is_name_char) && !recorded.contains(name)).then(|| (name.to_owned(), id.clone()))
-    };
-    nodes.iter().filter_map(own).collect()
+    let recorded: HashSet<&str> = nodes.iter().filter_map(|node| managed_group(&node.row)).collect();
+    let mut groups = BTreeMap::new();
+    for Node { id, row, .. } in nodes {
+        let names = service_logs(row).into_iter().chain(own_name(row).map(str::to_owned));
+        let unrecorded = names.filter(|name| name.chars().all(is_name_char) && !recorded.contains(name.as_str()));
+        groups.extend(unrecorded.map(|name| (name, id.clone())));
+    }
+    groups
+}
+
+fn managed_group(row: &Row) -> Option<&str> {
+    match row.resource_type.as_str() {
+        LOG_GROUP => row.physical_id.as_deref(),
+        "Custom::LogRetention" if row.properties.get("RemovalPolicy")? == "destroy" => {
+            row.properties.get("LogGroupName")?.as_str()
+        }
+        _ => None,
+    }
+}
+
+fn own_name(row: &Row) -> Option<&str> {
+    let name = row.properties.get("LoggingConfig")?["LogGroup"].as_str()?;
+    (row.resource_type == "AWS::Lambda::Function" && default_log(row).is_none_or(|log| !log.is_used)).then_some(name)
 }
 
 /// Whether AWS can make the group again after its delete: a function delivers its last lines minutes later.

@@ -13,6 +13,7 @@ mod listed;
 mod lives;
 mod log_groups;
 mod row;
+mod service_logs;
 pub mod snapshot_note;
 mod traces;
 mod update;

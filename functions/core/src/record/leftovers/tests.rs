@@ -161,6 +161,31 @@ fn a_list_of_version_one_opens_and_a_newer_one_is_refused() {
 }
 
 #[test]
+fn the_log_groups_of_databases_and_clusters_are_listed_unless_the_stack_deletes_them() {
+    let deleted = |resource_type, id, properties| row(resource_type, id, "Delete", properties);
+    let insights = |value| json!({"ClusterSettings": [{"Name": "containerInsights", "Value": value}]});
+    let state = json!({"resources": {
+        "Db": deleted("AWS::RDS::DBInstance", "Orders", json!({"EnableCloudwatchLogsExports": ["audit", "error", "general"]})),
+        "Errors": deleted("AWS::Logs::LogGroup", "/aws/rds/instance/orders/error", json!({})),
+        "General": deleted("Custom::LogRetention", "g", json!({"LogGroupName": "/aws/rds/instance/orders/general", "RemovalPolicy": "destroy"})),
+        "Ecs": deleted("AWS::ECS::Cluster", "arn:aws:ecs:us-east-1:123456789012:cluster/web", insights("enhanced")),
+        "Quiet": deleted("AWS::ECS::Cluster", "quiet", insights("disabled")),
+        "Eks": deleted("AWS::EKS::Cluster", "k", json!({"Logging": {"ClusterLogging": {"EnabledTypes": [{"Type": "api"}]}}})),
+        "Flow": deleted("AWS::MWAA::Environment", "etl", json!({"LoggingConfiguration": {"TaskLogs": {"Enabled": true}}})),
+    }});
+    let left = Update::of(&ended(run("r"), &state)).left;
+    assert_eq!(
+        Vec::from_iter(left.iter().filter(|entry| entry.kind == Kind::LogGroup).map(|entry| entry.physical_id.as_str())),
+        [
+            "/aws/ecs/containerinsights/web/performance",
+            "/aws/eks/k/cluster",
+            "/aws/rds/instance/orders/audit",
+            "airflow-etl-Task"
+        ]
+    );
+}
+
+#[test]
 fn each_type_has_the_log_group_that_aws_names() {
     let (function, project, stage) = ("AWS::Lambda::Function", "AWS::CodeBuild::Project", "AWS::ApiGateway::Stage");
     let logging = |level: &str| json!({"RestApiId": "a1", "MethodSettings": [{"LoggingLevel": level}]});

@@ -195,9 +195,10 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
         {
             of(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))
         }
-        Status::Deleted if ebb_types::is_kms_key(&row.resource_type) && !row.already => {
-            of(Kind::PendingDeletion, "AWS deletes the key after a waiting period of 7 to 30 days. Until then you can keep it")
-        }
+        Status::Deleted if ebb_types::is_kms_key(&row.resource_type) && !row.already => of(
+            Kind::PendingDeletion,
+            "AWS deletes the key after a waiting period of 7 to 30 days. Until then you can cancel that",
+        ),
         _ => None,
     }
 }
@@ -225,7 +226,7 @@ fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
     match snapshot {
         Some(FinalSnapshot { name, unverified }) => Some(Entry { unverified, ..of_snapshot(&name) }),
         None if row.status == Status::Deleted && record.traces.backups.contains(id) => {
-            Some(Entry { unverified: true, ..of(Kind::Backups, &row.physical_id, "AWS keeps backups of it after its delete") })
+            Some(Entry { unverified: true, ..of(Kind::Backups, &row.physical_id, "AWS retains backups of it after its delete") })
         }
         None => None,
     }
@@ -233,7 +234,10 @@ fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
 
 fn log_groups(record: &RunRecord) -> impl Iterator<Item = Entry> {
     let with_own_names = record.traces.own_log_groups.iter().filter(|(_, of)| is_let_go(record, of)).map(|(name, of)| {
-        let why = "Lambda made it under a name that others may write to as well";
+        let why = match record.resources.get(of).is_none_or(|row| row.resource_type == "AWS::Lambda::Function") {
+            true => "Lambda made it under a name that others may write to as well",
+            false => "AWS made it for the logs of its resource, and does not delete it with the resource",
+        };
         log_entry(record, of, name, LeftBy::SparedLogs, why)
     });
     record.traces.log_groups.iter().filter_map(|(name, group)| log_group(record, name, group)).chain(with_own_names)
