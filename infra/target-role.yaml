@@ -6272,6 +6272,7 @@ Resources:
           - lambda:GetEventSourceMapping
           - lambda:GetFunction
           - lambda:InvokeFunction
+          - lambda:ListFunctions
           - lambda:RemovePermission
           - Fn::If:
             - HasExtendedRights

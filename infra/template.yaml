@@ -3559,6 +3559,7 @@ Resources:
           - lambda:GetEventSourceMapping
           - lambda:GetFunction
           - lambda:InvokeFunction
+          - lambda:ListFunctions
           - lambda:RemovePermission
           - Fn::If:
             - HasExtendedRights
@@ -9879,6 +9880,7 @@ Resources:
           - lambda:GetEventSourceMapping
           - lambda:GetFunction
           - lambda:InvokeFunction
+          - lambda:ListFunctions
           - lambda:RemovePermission
           - Fn::If:
             - HasExtendedRights

@@ -1,6 +1,7 @@
 //! Lambda deletes the network interfaces of a deleted function with the function's role, and can take most of an hour for that:
 //! <https://docs.aws.amazon.com/lambda/latest/dg/configuration-vpc.html#configuration-vpc-enis>. So such a role, and the policies
-//! that give it the right, await the subnets and security groups, whose deletes wait for the interfaces.
+//! that give it the right, await the subnets and security groups, whose deletes wait for the interfaces. If the stack has none of
+//! the function's, the delete of the function waits itself.
 //!
 //! The function has left the state by then, so the role alone tells: Lambda may assume it, and it may delete interfaces.
 
@@ -43,7 +44,7 @@ impl ExecutionRoles {
     }
 
     /// Whether a recorded edge only comes from CDK, which lets all parts of a function depend on the routes of its subnets. A role
-    /// needs no route, and with that edge it would go before the subnet.
+    /// needs no route, and with that edge it would be deleted before the subnet.
     pub(super) fn is_inherited(&self, nodes: &[Node], (earlier, later): Edge) -> bool {
         matches!(&*nodes[later].row.resource_type, "AWS::EC2::Route" | "AWS::EC2::SubnetRouteTableAssociation")
             && self.rights.contains(&earlier)

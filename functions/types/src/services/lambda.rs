@@ -17,7 +17,13 @@ pub(super) const TYPES: &[Type] = &[
         .gone(GONE)
         .retry(&[("ResourceInUseException", 5, 2 * MINUTE), ("ResourceConflictException", 5, 2 * MINUTE)]),
     Type::new("AWS::Lambda::Function")
-        .provider(&["lambda:DeleteFunction", "lambda:GetFunction", "lambda:UpdateFunctionConfiguration"])
+        .provider(&[
+            "ec2:DescribeNetworkInterfaces",
+            "lambda:DeleteFunction",
+            "lambda:GetFunction",
+            "lambda:ListFunctions",
+            "lambda:UpdateFunctionConfiguration",
+        ])
         .duration(1, 3)
         .timeout(12 * HOUR)
         .variant("VpcConfig", None, 4 * MINUTE, 25 * MINUTE, 30 * MINUTE)
@@ -29,7 +35,7 @@ pub(super) const TYPES: &[Type] = &[
             ("AWS::EC2::Subnet", &[By::OptionalProperty("VpcConfig.SubnetIds")]),
             ("AWS::EC2::SecurityGroup", &[By::OptionalProperty("VpcConfig.SecurityGroupIds")]),
         ])
-        .note("with `ExtendedRights`, it is taken out of its VPC first; its role goes after the subnets and security groups"),
+        .note("with `ExtendedRights`, it is taken out of its VPC first; its role is deleted after Lambda's network interfaces"),
     Type::new("AWS::Lambda::LayerVersion").provider(&["lambda:DeleteLayerVersion"]).always().gone(GONE).retry(BUSY),
     Type::new("AWS::Lambda::MicrovmImage").duration(MINUTE, 5 * MINUTE),
     Type::new("AWS::Lambda::Permission").provider(&["lambda:RemovePermission"]).gone(GONE).retry(BUSY),

@@ -5,15 +5,18 @@ use aws_sdk_ec2::types::{NetworkInterface, NetworkInterfaceStatus};
 use super::filter;
 use crate::prelude::*;
 
+/// How the description of an interface of Lambda begins.
+pub(crate) const LAMBDA_DESCRIPTION: &str = "AWS Lambda VPC ENI-";
+
 #[derive(Clone, Copy, Debug)]
-pub(super) enum InterfaceFilter<'a> {
+pub(crate) enum InterfaceFilter<'a> {
     Subnet(&'a str),
     Group(&'a str),
     Vpc(&'a str),
 }
 
 /// The interfaces that match a filter. Ebb checks each of them again, because an endpoint may ignore the filter.
-pub(super) async fn find(cx: &Cx<'_>, wanted: InterfaceFilter<'_>) -> Result<Vec<NetworkInterface>> {
+pub(crate) async fn find(cx: &Cx<'_>, wanted: InterfaceFilter<'_>) -> Result<Vec<NetworkInterface>> {
     let call = cx.aws.ec2().describe_network_interfaces().filters(match wanted {
         InterfaceFilter::Subnet(id) => filter("subnet-id", [id]),
         InterfaceFilter::Group(id) => filter("group-id", [id]),

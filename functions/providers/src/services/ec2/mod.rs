@@ -9,7 +9,7 @@ pub(super) mod endpoint_service;
 pub(super) mod gateway;
 mod guard_duty;
 pub(super) mod instance;
-mod interfaces;
+pub(super) mod interfaces;
 pub(super) mod nat_gateway;
 pub(super) mod network;
 pub(super) mod network_acl;

@@ -6,7 +6,7 @@ use aws_smithy_types::DateTime;
 use aws_smithy_types::date_time::Format;
 use ebb_types::THROTTLES;
 
-use super::{FunctionName, not_deleted};
+use super::{FunctionName, interfaces, not_deleted};
 use crate::prelude::*;
 
 const FIRST_POLL: Duration = Duration::from_secs(2);
@@ -19,6 +19,19 @@ const DELETING: &str = "Lambda is deleting the function";
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     // With a qualifier, AWS would only delete that version and leave the function.
     let name = FunctionName::parse(&r.physical_id, cx.aws.region())?.function;
+    let answer = if interfaces::is_waiting(cx) { Ok(Progress::DELETED) } else { delete_function(name, r, cx).await };
+    let is_gone = match &answer {
+        Ok(progress) => *progress == Progress::DELETED,
+        Err(ProviderError::Call(call)) => call.is(cx.known.gone),
+        Err(_) => false,
+    };
+    if is_gone && let Some(progress) = interfaces::wait(name, r, cx).await {
+        return Ok(progress);
+    }
+    answer
+}
+
+async fn delete_function(name: &str, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if cx.is_requested() {
         cx.aws.lambda().get_function().function_name(name).send().await?;
         return Ok(cx.requested(CALLBACK_DELAY, DELETING));

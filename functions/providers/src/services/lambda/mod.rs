@@ -2,6 +2,7 @@
 //! without a qualifier. Without the right qualifier, a delete would remove the whole function.
 
 pub(crate) mod function;
+mod interfaces;
 mod name;
 pub(super) mod parts;
 #[cfg(test)]
