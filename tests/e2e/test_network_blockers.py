@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
@@ -87,7 +88,7 @@ def test_the_delete_waits_until_aws_releases_an_interface(app, stack):
     found = app.tear_down(stack.name, resourceTimeout=["AWS::EC2::Subnet=1s"])
     assert error(found) == PARTIAL and stack.survivors() == ["VPC", "Subnet"]
     held = app.record(stack.name, found["executionArn"])["resources"][f"{stack.name}/Subnet"]
-    assert held["reason"] == {"ebb": "NotReleased"} and "try again after 20" in held["message"] and kept in held["message"]
+    assert held["reason"] == {"ebb": "NotReleased"} and re.search(r"try again after \w{3}, \d+ \w{3} 20", held["message"]) and kept in held["message"]
 
     with app.emulator.hold(service="ec2", action="DeleteSubnet", skip=1) as second_try:
         run = app.start({"stack": stack.name, "confirm": stack.name, "region": REGION})

@@ -67,6 +67,11 @@ impl<'a> FoundBlocker<'a> {
         FoundBlocker::new(Class::MadeForIt(Needs::DeleteData), name)
     }
 
+    /// A resource that AWS made for the one that is deleted, and that stays. `what` comes before its ID in its name.
+    pub(crate) fn left_behind(what: &str, resource_type: &str, physical_id: &str) -> Self {
+        FoundBlocker::new(Class::LeftBehind, format!("{what} {physical_id}")).resource(resource_type, physical_id)
+    }
+
     /// It is a resource that a state could record. If the run records it, it is the stack's own. If another state does, or a
     /// guardrail covers it, it is someone else's. If it stays, it is a leftover.
     pub(crate) fn resource(mut self, resource_type: &str, physical_id: impl Into<String>) -> Self {

@@ -293,7 +293,10 @@ pub(crate) async fn assert_protection(
         let script = reads(Script::new(), on);
         // Without the protection, the check continues with the blockers.
         let script = script.answering("DescribeUserPool", "{}").answering("DescribeDBInstances", NO_INSTANCES);
-        let script = script.answering("DescribeAutoScalingGroups", "");
+        let script = script
+            .answering("DescribeAutoScalingGroups", "")
+            .answering("DescribeInstances", "")
+            .answering("DescribeCluster", "{}");
         let found = match bench().preflight(&script).await {
             Preflight::Refuses { reason: Code::Protected, .. } => "refuses",
             Preflight::Clear => "clear",

@@ -14,11 +14,17 @@ use ebb_store::prefixes::Prefixes;
 use ebb_store::{Content, IndexedState, StateIndex, lock, record_file, state_file};
 use tokio::sync::OnceCell;
 
+/// What the run record says about the resources of the run.
+struct OfRun {
+    recorded: Vec<Recorded>,
+    left_behind: Vec<Identity>,
+}
+
 pub(crate) struct StoredInventory<'a> {
     bucket: Arc<dyn Bucket>,
     run: &'a Run,
     guardrails: &'a Guardrails,
-    recorded: OnceCell<Vec<Recorded>>,
+    of_run: OnceCell<OfRun>,
     going: OnceCell<Vec<Row>>,
     /// The states of all other stacks, each with its prefix.
     others: OnceCell<Vec<(String, IndexedState)>>,
@@ -26,13 +32,19 @@ pub(crate) struct StoredInventory<'a> {
 
 impl<'a> StoredInventory<'a> {
     pub(crate) fn new(bucket: Arc<dyn Bucket>, run: &'a Run, guardrails: &'a Guardrails) -> Self {
-        StoredInventory { bucket, run, guardrails, recorded: OnceCell::new(), going: OnceCell::new(), others: OnceCell::new() }
+        StoredInventory { bucket, run, guardrails, of_run: OnceCell::new(), going: OnceCell::new(), others: OnceCell::new() }
+    }
+
+    async fn of_run(&self) -> Result<&OfRun, DeleteError> {
+        self.of_run.get_or_try_init(|| self.read_record()).await.map_err(unavailable)
     }
 
     /// The record, and not the states: it still has what is deleted.
-    async fn read_recorded(&self) -> Result<Vec<Recorded>> {
+    async fn read_record(&self) -> Result<OfRun> {
         let found = record_file::read(&*self.bucket, self.run).await?;
         let record = found.ok_or_else(|| RunResult::RunRecordLost.because("the run record does not exist"))?.record;
+        let deleted = record.resources.values().filter(|row| row.status == Status::Deleted);
+        let left_behind = deleted.flat_map(|row| row.blockers.staying(true)).map(|(identity, _)| identity.clone()).collect();
         let recorded = |row: ResourceRecord| Recorded {
             course: match row.status {
                 _ if row.shared.is_some() => Course::Stays,
@@ -45,7 +57,7 @@ impl<'a> StoredInventory<'a> {
         };
         let mut all: Vec<Recorded> = record.resources.into_values().map(recorded).collect();
         all.extend(self.going().await?.iter().filter_map(|row| of_row(row, Course::GoesWithOther)));
-        Ok(all)
+        Ok(OfRun { recorded: all, left_behind })
     }
 
     /// What the teardowns of the stacks of `goesWith` delete.
@@ -119,7 +131,11 @@ fn unavailable(error: RunError) -> DeleteError {
 #[async_trait]
 impl Inventory for StoredInventory<'_> {
     async fn recorded(&self) -> Result<&[Recorded], DeleteError> {
-        Ok(self.recorded.get_or_try_init(|| self.read_recorded()).await.map_err(unavailable)?)
+        Ok(&self.of_run().await?.recorded)
+    }
+
+    async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
+        Ok(&self.of_run().await?.left_behind)
     }
 
     async fn other_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError> {

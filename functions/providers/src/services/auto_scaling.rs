@@ -5,7 +5,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use aws_sdk_autoscaling::types::{AutoScalingGroup, DeletionProtection};
 use aws_sdk_ec2::types::AttributeBooleanValue;
 
-use super::ec2::instance::has_termination_protection;
+use super::ec2::instance::{has_termination_protection, lasting_volumes};
 use crate::blockers;
 use crate::prelude::*;
 
@@ -37,13 +37,13 @@ pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 }
 
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
-    if cx.run.options.remove_protection {
-        return Ok(Vec::new());
+    let Some(group) = describe(name(r, cx)?, cx).await?.filter(|group| group.status().is_none()) else { return Ok(Vec::new()) };
+    let mut found = if cx.run.options.remove_protection { Vec::new() } else { protected_instances(&group, cx).await? };
+    if found.is_empty() {
+        found =
+            lasting_volumes(&Vec::from_iter(group.instances().iter().filter_map(|instance| instance.instance_id())), cx).await?;
     }
-    match describe(name(r, cx)?, cx).await?.filter(|group| group.status().is_none()) {
-        Some(group) => protected_instances(&group, cx).await,
-        None => Ok(Vec::new()),
-    }
+    Ok(found)
 }
 
 /// The first instance with termination protection. EC2 has no call that asks for several.

@@ -26,6 +26,22 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(cx.requested(CALLBACK_DELAY, "the cluster is being terminated"))
 }
 
+/// EMR makes the security groups that the template does not name. All such clusters of a VPC share them, and they stay:
+/// <https://github.com/hashicorp/terraform-provider-aws/issues/27747>
+pub(crate) async fn left_behind<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let Some(ec2) = describe(id(r)?, cx).await?.and_then(|cluster| cluster.ec2_instance_attributes) else {
+        return Ok(Vec::new());
+    };
+    let groups = [
+        ("EmrManagedMasterSecurityGroup", ec2.emr_managed_master_security_group),
+        ("EmrManagedSlaveSecurityGroup", ec2.emr_managed_slave_security_group),
+        ("ServiceAccessSecurityGroup", ec2.service_access_security_group),
+    ];
+    let is_named = |property: &str| r.properties.get("Instances").is_some_and(|instances| !instances[property].is_null());
+    let made = groups.into_iter().filter_map(|(property, id)| id.filter(|id| !id.is_empty() && !is_named(property)));
+    Ok(made.map(|id| FoundBlocker::left_behind("the security group", "AWS::EC2::SecurityGroup", &id)).collect())
+}
+
 /// The cluster. `None` if it does not exist.
 async fn describe(id: &str, cx: &Cx<'_>) -> Result<Option<Cluster>> {
     let answer = cx.aws.emr().describe_cluster().cluster_id(id).send().await.ignore(cx.known.gone)?;

@@ -46,6 +46,7 @@ cfg_if::cfg_if! {
         mod glue;
         mod iot;
         mod kinesis;
+        mod left_behind;
         mod only_if_empty;
         pub(crate) mod rds;
         mod redshift;
@@ -160,7 +161,7 @@ functions! {
         "AWS::DynamoDB::Table" => delete(dynamodb::table) current(dynamodb::current) protection(dynamodb);
         "AWS::EC2::EIP" => delete(ec2::address::eip);
         "AWS::EC2::FlowLog" => delete(ec2::vpc::flow_log);
-        "AWS::EC2::Instance" => delete(ec2::instance::instance) protection(ec2::instance);
+        "AWS::EC2::Instance" => delete(ec2::instance::instance) blockers(ec2::instance::left_behind) protection(ec2::instance);
         "AWS::EC2::InternetGateway" => delete(ec2::gateway::internet_gateway);
         "AWS::EC2::NatGateway" => delete(ec2::nat_gateway::nat_gateway);
         "AWS::EC2::NetworkAcl" => delete(ec2::network_acl::network_acl);
@@ -245,7 +246,7 @@ functions! {
         "AWS::Backup::BackupVault" => force(backup::empty) blockers(backup::blockers);
         "AWS::Backup::LogicallyAirGappedBackupVault" => blockers(backup::air_gapped_blockers);
         "AWS::Budgets::Budget" => delete(budgets::budget);
-        "AWS::CertificateManager::Certificate" => delete(acm::certificate);
+        "AWS::CertificateManager::Certificate" => delete(acm::certificate) blockers(acm::left_behind);
         "AWS::CloudFront::CloudFrontOriginAccessIdentity" => delete(cloudfront::identity);
         "AWS::CloudFront::Distribution" => delete(cloudfront::distribution);
         "AWS::CloudFront::OriginAccessControl" => delete(cloudfront::control);
@@ -263,7 +264,7 @@ functions! {
         "AWS::ECS::Service" => delete(ecs::service::service) current(ecs::service::current);
         "AWS::ECS::TaskDefinition" => delete(ecs::task_definition);
         "AWS::EKS::Cluster" => blockers(eks::blockers);
-        "AWS::EMR::Cluster" => delete(emr::cluster) protection(emr);
+        "AWS::EMR::Cluster" => delete(emr::cluster) blockers(emr::left_behind) protection(emr);
         "AWS::EMR::InstanceFleetConfig" => delete(emr::instance_fleet);
         "AWS::EMR::InstanceGroupConfig" => delete(emr::instance_group);
         "AWS::ElastiCache::CacheCluster" =>
@@ -287,6 +288,7 @@ functions! {
         "AWS::Glue::Trigger" => delete(glue::running::trigger);
         "AWS::Glue::Workflow" => delete(glue::workflow);
         "AWS::HealthImaging::Datastore" => blockers(only_if_empty::imaging_datastore);
+        "AWS::ImageBuilder::Image" => blockers(left_behind::of_image);
         "AWS::IoT::Policy" => blockers(iot::attachments);
         "AWS::Kinesis::Stream" => delete(kinesis::stream) current(kinesis::current);
         "AWS::Kinesis::StreamConsumer" => delete(kinesis::consumer);
@@ -316,8 +318,10 @@ functions! {
             delete(s3_tables::table_bucket) current(s3_tables::current) contents(s3_tables::table_bucket_contents);
         "AWS::S3Vectors::VectorBucket" =>
             delete(s3_vectors::vector_bucket) current(s3_vectors::current) contents(s3_vectors::bucket_contents);
+        "AWS::SageMaker::Domain" => blockers(left_behind::of_sagemaker_domain);
         "AWS::Scheduler::Schedule" => delete(scheduler::schedule) current(scheduler::current);
         "AWS::Scheduler::ScheduleGroup" => contents(scheduler::group_contents);
+        "AWS::SecurityLake::DataLake" => blockers(left_behind::of_data_lake);
         "AWS::ServiceDiscovery::HttpNamespace" =>
             delete(service_discovery::namespace::namespace) current(service_discovery::namespace::current)
             blockers(service_discovery::blockers::services);

@@ -9,6 +9,7 @@ pub(crate) struct TestInventory {
     recorded: Vec<Recorded>,
     /// The IDs that the stack `Other` records.
     pub(crate) of_other: Vec<String>,
+    pub(crate) left_behind: Vec<Identity>,
 }
 
 impl TestInventory {
@@ -21,6 +22,10 @@ impl TestInventory {
 impl Inventory for TestInventory {
     async fn recorded(&self) -> Result<&[Recorded], DeleteError> {
         Ok(&self.recorded)
+    }
+
+    async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
+        Ok(&self.left_behind)
     }
 
     async fn other_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError> {

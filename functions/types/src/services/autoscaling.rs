@@ -4,6 +4,7 @@ pub(super) const TYPES: &[Type] = &[Type::new("AWS::AutoScaling::AutoScalingGrou
         "autoscaling:DescribeAutoScalingGroups",
         "autoscaling:UpdateAutoScalingGroup",
         "ec2:DescribeInstanceAttribute",
+        "ec2:DescribeInstances",
         "ec2:ModifyInstanceAttribute",
     ])
     .compared()
@@ -17,4 +18,4 @@ pub(super) const TYPES: &[Type] = &[Type::new("AWS::AutoScaling::AutoScalingGrou
         ("ResourceContention", 3, 2 * MINUTE),
     ])
     .protected(&["ValidationError~deletion protection"])
-    .note("its instances are terminated")];
+    .note("its instances are terminated; volumes without `DeleteOnTermination` are listed as leftovers")];

@@ -37,11 +37,12 @@ pub(super) const TYPES: &[Type] = &[
             "ec2:ModifyInstanceAttribute",
             "ec2:TerminateInstances",
         ])
+        .has_blockers()
         .duration(45, 90)
         .guard(Guard::DeletionProtection)
         .gone(&["InvalidInstanceID.NotFound"])
         .retry(&[("IncorrectInstanceState", 5, 2 * MINUTE)])
-        .note("stop protection counts as deletion protection"),
+        .note("stop protection counts as deletion protection; volumes without `DeleteOnTermination` are listed as leftovers"),
     Type::new("AWS::EC2::InternetGateway")
         .provider(&["ec2:DeleteInternetGateway", "ec2:DescribeInternetGateways"])
         .duration(2, 20)

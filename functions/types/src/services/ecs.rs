@@ -13,7 +13,7 @@ pub(super) const TYPES: &[Type] = &[
         ])
         .guard(Guard::Contents)
         .has_blockers()
-        .note("tasks of the stack's task definitions are stopped first; other tasks and services hold it")
+        .note("tasks of the stack's task definitions are stopped first; other tasks and services block it")
         .duration(2, 30)
         .gone(&["ClusterNotFoundException"])
         .retry(&[("UpdateInProgressException", 10, 10 * MINUTE)])

@@ -7,12 +7,14 @@ pub(super) const TYPES: &[Type] = &[
             "elasticmapreduce:SetTerminationProtection",
             "elasticmapreduce:TerminateJobFlows",
         ])
+        .has_blockers()
         .duration(7 * MINUTE, 12 * MINUTE)
         .timeout(HOUR)
         .guard(Guard::DeletionProtection)
         .gone(GONE)
         .retry(&[("ThrottlingException", 5, 2 * MINUTE)])
-        .protected(&["ValidationException~protect"]),
+        .protected(&["ValidationException~protect"])
+        .note("the security groups that EMR made stay, and are listed as leftovers"),
     Type::new("AWS::EMR::InstanceFleetConfig")
         .provider(&["elasticmapreduce:ModifyInstanceFleet"])
         .timeout(HOUR)

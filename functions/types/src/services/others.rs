@@ -62,6 +62,7 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::EKS::Nodegroup").duration(4 * MINUTE, 8 * MINUTE),
     Type::new("AWS::GlobalAccelerator::Accelerator").duration(MINUTE, 3 * MINUTE),
     only_if_empty("AWS::HealthImaging::Datastore", &["medical-imaging:SearchImageSets"]).gone(&["ResourceNotFoundException"]),
+    Type::new("AWS::ImageBuilder::Image").has_blockers().note("its AMI stays, and is listed as a leftover"),
     // After a detach, AWS can refuse the delete for five minutes (API reference, DeletePolicy).
     Type::new("AWS::IoT::Policy")
         .calls(&["iot:DetachPolicy", "iot:ListTargetsForPolicy"])
@@ -84,9 +85,16 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Rekognition::Collection").holds_data(),
     Type::new("AWS::Route53Resolver::ResolverEndpoint").duration(90, 4 * MINUTE),
     Type::new("AWS::Route53Resolver::ResolverRule").duration(5, 20),
-    Type::new("AWS::SageMaker::Domain").holds_data().duration(4 * MINUTE, 10 * MINUTE).timeout(HOUR),
+    Type::new("AWS::SageMaker::Domain")
+        .holds_data()
+        .calls(&["ec2:DescribeSecurityGroups"])
+        .has_blockers()
+        .duration(4 * MINUTE, 10 * MINUTE)
+        .timeout(HOUR)
+        .note("its file system and the security groups of that file system stay, and are listed as leftovers"),
     Type::new("AWS::SageMaker::Endpoint").duration(15, MINUTE),
     Type::new("AWS::SageMaker::FeatureGroup").holds_data(),
+    Type::new("AWS::SecurityLake::DataLake").has_blockers().note("its bucket stays, and is listed as a leftover"),
     Type::new("AWS::SES::ContactList").holds_data(),
     Type::new("AWS::Synthetics::Canary").has_blockers().duration(20, 90),
     only_if_empty(

@@ -1,4 +1,4 @@
-//! The blockers of a resource as the run record keeps them, for the plan and for the list of leftovers.
+//! The blockers of a resource as the run record stores them, for the plan and for the list of leftovers.
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -40,15 +40,15 @@ pub struct Finding {
 }
 
 impl Finding {
-    /// What the plan says about it, after the name of the resource that it holds.
+    /// What the plan says about it, after the name of the resource that it blocks.
     pub fn sentence(&self) -> String {
         let name = &self.name;
         match self.action {
-            Action::Nothing => format!("{name} goes with the stack"),
+            Action::Nothing => format!("{name} is deleted with the stack"),
             Action::Remove { .. } => format!("Ebb first removes {name}"),
             Action::Wait { seconds } => format!("AWS can take {} to release {name}", page::duration(seconds * 1000)),
-            Action::Refuse(_) => format!("it is held by {name}"),
-            Action::Warn => format!("it may be held by {name}"),
+            Action::Refuse(_) => format!("it is blocked by {name}"),
+            Action::Warn => format!("it may be blocked by {name}"),
             Action::Leave => format!("its delete leaves {name} behind"),
         }
     }
@@ -103,7 +103,7 @@ impl Findings {
         was_listed
     }
 
-    /// The resources that are still in AWS after the run. AWS does not delete a resource while something holds it.
+    /// The resources that are still in AWS after the run. AWS does not delete a resource while something blocks it.
     pub fn staying(&self, is_deleted: bool) -> impl Iterator<Item = (&Identity, &Finding)> {
         let stays = move |found: &&Finding| match found.action {
             Action::Leave => is_deleted,

@@ -46,6 +46,12 @@ pub trait Inventory: Send + Sync {
     /// The resources of the run, nested stacks included, and those of the stacks of `goesWith`.
     async fn recorded(&self) -> Result<&[Recorded], DeleteError>;
 
+    /// What the deletes of the run have left behind so far.
+    #[doc(hidden)]
+    async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
+        Ok(&[])
+    }
+
     /// The name of another stack whose state records the resource.
     async fn other_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError>;
 

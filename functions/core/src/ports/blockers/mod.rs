@@ -1,4 +1,4 @@
-//! What holds a resource, so that AWS refuses its delete. A type answers that with one read-only question, which the check and
+//! What blocks a resource, so that AWS refuses its delete. A type answers that with one read-only question, which the check and
 //! the delete both ask. `table.rs` says what follows for each class of blocker.
 
 mod findings;
@@ -14,7 +14,7 @@ pub use inventory::{Course, Inventory, NoInventory, Recorded};
 use serde::{Deserialize, Serialize};
 pub use table::{Action, LONGEST_WAIT, Permits, Step, action, check, step};
 
-/// Something that holds a resource.
+/// Something that blocks the delete of a resource.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Blocker {
     /// For people: `task 6a1f of report:1`, or `images`.
@@ -39,7 +39,7 @@ pub struct Identity {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Class {
-    /// This stack records it, or it goes with such a resource.
+    /// This stack records it, or AWS deletes it with such a resource.
     Own,
     /// It was made for a resource that this run deletes. AWS's owner tag or the ID of its parent proves that.
     MadeForIt(Needs),
@@ -55,7 +55,7 @@ pub enum Class {
     /// The account has no room for the final snapshots of the run.
     SnapshotQuota,
     Uncertain,
-    /// It holds nothing, but AWS made it for the resource and keeps it after the delete.
+    /// It does not block the delete. AWS made it for the resource, and does not delete it with the resource.
     LeftBehind,
 }
 

@@ -105,12 +105,12 @@ pub fn step(blockers: &[Blocker], run: &Run, resource: &Resource, started_at: Mi
         return Step::Wait(format!("AWS can take {usual} to release {awaited}"));
     }
     let advice = match Duration::from_millis(waited) < Duration::from_secs(longest) {
-        true => format!("AWS can take {usual}, so try again after {}", text::iso(started_at + longest * 1000)),
+        true => format!("AWS can take {usual}, so try again after {}", page::in_utc(started_at + longest * 1000)),
         false => format!("that is longer than the usual {usual}, so look for what else uses it, and try again in an hour"),
     };
     Step::Fail(DeleteError::fatal(
         Code::NotReleased,
-        format!("still held after {}: {advice}. Held by {awaited}", page::duration(waited)),
+        format!("still blocked after {}: {advice}. Blocked by {awaited}", page::duration(waited)),
     ))
 }
 
@@ -126,7 +126,10 @@ fn refusal(blockers: &[Blocker], permits: Permits) -> Option<Refusal> {
             let refusing = || blockers.iter().filter(|blocker| action(blocker.class, permits) == Action::Refuse(code));
             let explanation = refusing().next()?.explanation.clone();
             let why = if code == Code::NotEmpty { "which Ebb does not remove" } else { "which would be lost" };
-            Some(Refusal { code, message: explanation.unwrap_or_else(|| format!("it is held by {}, {why}", names(refusing()))) })
+            Some(Refusal {
+                code,
+                message: explanation.unwrap_or_else(|| format!("it is blocked by {}, {why}", names(refusing()))),
+            })
         },
     )
 }

@@ -69,9 +69,9 @@ fn every_cell_of_the_table() {
 fn the_check_refuses_with_the_reason_against_which_an_option_helps_least() {
     let checked = |classes: &[Class]| check(&blockers(classes), Permits::default()).preflight;
     assert_eq!(checked(&[Class::Own, PLAIN, hours(8), Class::Uncertain, Class::LeftBehind]), Preflight::Clear);
-    let message = "it is held by thing 1, which would be lost".into();
+    let message = "it is blocked by thing 1, which would be lost".into();
     assert_eq!(checked(&[PLAIN, DATA]), Preflight::Refuses { reason: Code::DataGuard, message });
-    let message = "it is held by thing 1, thing 2, which Ebb does not remove".into();
+    let message = "it is blocked by thing 1, thing 2, which Ebb does not remove".into();
     assert_eq!(checked(&[DATA, Class::Foreign, Class::Fixed]), Preflight::Refuses { reason: Code::NotEmpty, message });
 }
 
@@ -83,7 +83,7 @@ fn the_plan_gets_all_but_the_stacks_own_blockers() {
         Vec::from_iter(found.listed.iter().map(Finding::sentence)),
         [
             "its delete leaves thing 4 behind",
-            "it may be held by thing 3",
+            "it may be blocked by thing 3",
             "AWS can take 8 h to release thing 2",
             "Ebb first removes thing 1"
         ]
@@ -116,7 +116,10 @@ fn a_delete_waits_an_hour_or_its_resource_timeout_and_then_says_when_to_try_agai
     assert_eq!(step_after(59, &classes, &json!({})), waits);
     let (code, message) = failure(step_after(60, &classes, &json!({})));
     assert_eq!(code, Some(Code::NotReleased));
-    assert!(message.starts_with("still held after 1 h: AWS can take 8 h, so try again after 2026-01-01T08:00:00"), "{message}");
+    assert!(
+        message.starts_with("still blocked after 1 h: AWS can take 8 h, so try again after Thu, 1 Jan 2026 at 08:00 UTC"),
+        "{message}"
+    );
     let longer = json!({"resourceTimeout": ["9h"]});
     assert_eq!(step_after(539, &classes, &longer), waits);
     assert!(failure(step_after(540, &classes, &longer)).1.contains("longer than the usual 8 h"));

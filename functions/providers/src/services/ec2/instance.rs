@@ -1,13 +1,46 @@
 //! AWS still lists a terminated instance for about an hour. Volumes without DeleteOnTermination outlive their instance.
 
 use aws_sdk_ec2::types::{AttributeBooleanValue, InstanceAttributeName, InstanceStateName};
+use ebb_core::ports::blockers::Identity;
 use ebb_core::ports::progress::Protection;
 
+use super::filter;
 use crate::prelude::*;
+
+const VOLUME: &str = "AWS::EC2::Volume";
+/// The most values that EC2 accepts in a filter.
+const FILTER_VALUES: usize = 200;
 
 pub(crate) async fn instance(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let terminate = cx.remove(cx.aws.ec2().terminate_instances().instance_ids(&r.physical_id).send());
     Ok(delete_and_poll(terminate, delete_state(r, cx), cx).await?.unwrap_or(cx.deleting("the instance is shutting down")))
+}
+
+pub(crate) async fn left_behind<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    lasting_volumes(&[&r.physical_id], cx).await
+}
+
+/// The volumes that outlive these instances, except those that another stack records.
+pub(crate) async fn lasting_volumes<'a>(instances: &[&str], cx: &Cx<'_>) -> Blockers<'a> {
+    let mut found = Vec::new();
+    for ids in instances.chunks(FILTER_VALUES) {
+        let call = cx.aws.ec2().describe_instances().filters(filter("instance-id", ids.iter().copied()));
+        let reservations = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
+        let mut volumes = Vec::new();
+        for instance in reservations.iter().flat_map(|reservation| reservation.instances()) {
+            if instance.instance_id().is_some_and(|id| ids.contains(&id)) {
+                let attached = instance.block_device_mappings().iter().filter_map(|mapping| mapping.ebs());
+                volumes
+                    .extend(attached.filter(|ebs| ebs.delete_on_termination() == Some(false)).filter_map(|ebs| ebs.volume_id()));
+            }
+        }
+        for volume in volumes {
+            if cx.inventory.other_stack(&Identity { resource_type: VOLUME.into(), physical_id: volume.into() }).await?.is_none() {
+                found.push(FoundBlocker::left_behind("the volume", VOLUME, volume));
+            }
+        }
+    }
+    Ok(found)
 }
 
 /// AWS refuses to terminate an instance with either of its two protections.

@@ -32,6 +32,14 @@ fn filter(name: &str, values: impl IntoIterator<Item = impl Into<String>>) -> Fi
     Filter::builder().name(name).set_values(Some(values.into_iter().map(Into::into).collect())).build()
 }
 
+/// The IDs of the security groups that have one of these names.
+pub(super) async fn security_groups_named(names: &[String], cx: &Cx<'_>) -> Result<Vec<String>> {
+    let call = cx.aws.ec2().describe_security_groups().filters(filter("group-name", names));
+    let groups = call.into_paginator().items().send().try_collect().await.of_another_resource()?;
+    let named = groups.into_iter().filter(|group| group.group_name.as_ref().is_some_and(|name| names.contains(name)));
+    Ok(named.filter_map(|group| group.group_id).collect())
+}
+
 /// The first error about `id` in the answer of a batch call. An item without an id counts too, because Ebb sent only one id.
 fn unsuccessful(items: &[aws_sdk_ec2::types::UnsuccessfulItem], id: &str) -> Result<(), CallError> {
     let ours = |item: &&aws_sdk_ec2::types::UnsuccessfulItem| item.resource_id().is_none_or(|r| r == id);

@@ -66,5 +66,8 @@ fn other_group<'a>(group: &SecurityGroup, owners: &Owners<'a, '_>) -> FoundBlock
     let [id, name] = [group.group_id(), group.group_name()].map(Option::unwrap_or_default);
     // Some states record a group by its name.
     let class = if owners.course(GROUP, name).is_some() { Class::Own } else { Class::Uncertain };
-    owners.unrecorded(class, format!("security group {id} ({name})"), pairs(group.tags())).resource(GROUP, id)
+    let name = format!("security group {id} ({name})");
+    owners
+        .left_behind(GROUP, id, &name)
+        .unwrap_or_else(|| owners.unrecorded(class, name, pairs(group.tags())).resource(GROUP, id))
 }

@@ -4,6 +4,7 @@
 use aws_sdk_ec2::types::{InstanceStateName, NatGatewayState, NetworkInterface, NetworkInterfaceStatus, Tag, VpcEndpoint};
 use ebb_core::ports::blockers::{Course, Identity};
 use ebb_types::network::{LAMBDA_RELEASE_LONGEST, may_launch, may_own};
+use ebb_types::{is_cdk_helper, is_custom_resource};
 
 use super::dependents::endpoints_in;
 use super::interfaces::{self, InterfaceFilter};
@@ -24,12 +25,13 @@ const SHORTEST_ID: usize = 8;
 
 const BALANCER: &str = "AWS::ElasticLoadBalancingV2::LoadBalancer";
 const ENDPOINT: &str = "AWS::EC2::VPCEndpoint";
+const FILE_SYSTEM: &str = "AWS::EFS::FileSystem";
 const FUNCTION: &str = "AWS::Lambda::Function";
 const INSTANCE: &str = "AWS::EC2::Instance";
 const INTERFACE: &str = "AWS::EC2::NetworkInterface";
 const NAT_GATEWAY: &str = "AWS::EC2::NatGateway";
 
-/// What an interface says about its owner.
+/// The resource that an interface belongs to, as far as the interface says.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Owner<'i> {
     AgentCore,
@@ -39,6 +41,8 @@ enum Owner<'i> {
     /// The function for which Lambda created it. Others with the same subnet and groups use it, too.
     Function(&'i str),
     Instance(&'i str),
+    /// The file system of a mount target.
+    MountTargetOf(&'i str),
     NatGateway(&'i str),
     Unnamed,
 }
@@ -49,10 +53,11 @@ impl<'i> Owner<'i> {
         let is_agent = interface.interface_type().is_some_and(|kind| kind.as_str() == "agentic_ai");
         let instance = interface.attachment().and_then(|attachment| attachment.instance_id()).filter(|id| id.starts_with("i-"));
         (is_agent.then_some(Owner::AgentCore))
-            .or(after("AWS Lambda VPC ENI-").map(without_uuid).map(Owner::Function))
+            .or(after(interfaces::LAMBDA_DESCRIPTION).map(without_uuid).map(Owner::Function))
             .or(after("ELB ").filter(|name| name.contains('/')).map(Owner::Balancer))
             .or(after("VPC Endpoint Interface ").map(Owner::Endpoint))
             .or(after("Interface for NAT Gateway ").map(Owner::NatGateway))
+            .or(after("EFS mount target for ").and_then(|ids| ids.split(' ').next()).map(Owner::MountTargetOf))
             .or(instance.map(Owner::Instance))
             .unwrap_or(Owner::Unnamed)
     }
@@ -72,11 +77,12 @@ pub(super) struct Owners<'a, 'p> {
     cx: &'a Cx<'a>,
     place: InterfaceFilter<'p>,
     recorded: &'a [Recorded],
+    left_behind: &'a [Identity],
 }
 
 impl<'a, 'p> Owners<'a, 'p> {
     pub(super) async fn new(place: InterfaceFilter<'p>, cx: &'a Cx<'a>) -> Result<Self> {
-        Ok(Owners { cx, place, recorded: cx.inventory.recorded().await? })
+        Ok(Owners { cx, place, recorded: cx.inventory.recorded().await?, left_behind: cx.inventory.left_behind().await? })
     }
 
     pub(super) fn course(&self, resource_type: &str, id: &str) -> Option<Course> {
@@ -89,7 +95,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         let (mut found, mut seen) = (Vec::new(), Vec::new());
         for interface in interfaces {
             let owner = Owner::of(interface);
-            let is_shared = !matches!(owner, Owner::AgentCore | Owner::Function(_) | Owner::Unnamed);
+            let is_shared = !matches!(owner, Owner::AgentCore | Owner::Function(_) | Owner::MountTargetOf(_) | Owner::Unnamed);
             if is_shared && seen.contains(&owner) {
                 continue;
             }
@@ -117,6 +123,7 @@ impl<'a, 'p> Owners<'a, 'p> {
             Owner::Balancer(name) => self.course(BALANCER, name),
             Owner::Endpoint(id) => self.course(ENDPOINT, id),
             Owner::Instance(id) => self.course(INSTANCE, id),
+            Owner::MountTargetOf(id) => self.mount_target_course(interface).or(self.course(FILE_SYSTEM, id)),
             Owner::NatGateway(id) => self.course(NAT_GATEWAY, id),
             Owner::AgentCore | Owner::Function(_) | Owner::Unnamed => None,
         };
@@ -130,8 +137,36 @@ impl<'a, 'p> Owners<'a, 'p> {
             (Owner::Balancer(name), _) => self.balancer(name).await,
             (Owner::Endpoint(id), _) => self.endpoint_with(id, interface).await,
             (Owner::Instance(id), _) => self.instance(id).await,
+            (Owner::MountTargetOf(id), _) => Ok(self.mount_target(id)),
             (Owner::NatGateway(id), _) => self.nat_gateway(id).await,
         }
+    }
+
+    /// The description ends with the mount target's ID in parentheses.
+    fn mount_target_course(&self, interface: &NetworkInterface) -> Option<Course> {
+        let (_, id) = interface.description()?.strip_suffix(')')?.rsplit_once('(')?;
+        self.course("AWS::EFS::MountTarget", id)
+    }
+
+    /// EFS deletes the interface together with its mount target, so the interface proves that the mount target exists.
+    fn mount_target(&self, file_system: &str) -> FoundBlocker<'a> {
+        let name = format!("a mount target of the file system {file_system}");
+        let left = self.left_behind(FILE_SYSTEM, file_system, &name);
+        left.unwrap_or_else(|| {
+            self.unrecorded(Class::Foreign, name, Vec::new()).may_be_stale().resource(FILE_SYSTEM, file_system)
+        })
+    }
+
+    /// Something that a delete of the run has left behind. No wait removes it, unless the stack has a custom resource for that.
+    pub(super) fn left_behind(&self, resource_type: &str, id: &str, name: &str) -> Option<FoundBlocker<'a>> {
+        let is_left = self.left_behind.iter().any(|left| left.resource_type == resource_type && left.physical_id == id);
+        let may_clean_up =
+            |Recorded { resource_type, .. }: &Recorded| is_custom_resource(resource_type) && !is_cdk_helper(resource_type);
+        (is_left && !self.recorded.iter().any(may_clean_up)).then(|| {
+            let message =
+                format!("it is blocked by {name}, which AWS made for a deleted resource: delete that, and tear down again");
+            FoundBlocker::new(Class::Fixed, name).resource(resource_type, id).explained(message)
+        })
     }
 
     /// Whether the run has, or has just deleted, a resource that may have created others.
@@ -200,10 +235,11 @@ impl<'a, 'p> Owners<'a, 'p> {
         if !self.cx.has_time() || interface.owner_id().is_some_and(|account| account != self.cx.run.account) {
             return Ok(false);
         }
-        let found = match self.cx.aws.lambda().get_function().function_name(function).send().await.of_another_resource() {
-            Ok(found) => found,
+        let answer = self.cx.aws.lambda().get_function().function_name(function).send().await;
+        let found = match answer.ignore(ebb_types::find(FUNCTION).gone) {
+            Ok(Some(found)) => found,
             Err(error) if self.asks_again(&error) => return Err(error),
-            Err(_) => return Ok(false),
+            Ok(None) | Err(_) => return Ok(false),
         };
         Ok(found.configuration().and_then(|function| function.vpc_config()).is_some_and(|vpc| match self.place {
             InterfaceFilter::Subnet(id) => vpc.subnet_ids().iter().any(|subnet| subnet == id),
@@ -269,9 +305,10 @@ impl<'a, 'p> Owners<'a, 'p> {
     }
 
     async fn nat_gateway(&self, id: &str) -> Result<FoundBlocker<'a>> {
-        let answer = self.cx.aws.ec2().describe_nat_gateways().nat_gateway_ids(id).send().await?;
+        let answer = self.cx.aws.ec2().describe_nat_gateways().nat_gateway_ids(id).send().await;
+        let answer = answer.ignore(ebb_types::find(NAT_GATEWAY).gone)?;
         let name = format!("NAT gateway {id}");
-        let lasting = answer.nat_gateways().iter().find(|gateway| {
+        let lasting = answer.iter().flat_map(|answer| answer.nat_gateways()).find(|gateway| {
             gateway.nat_gateway_id() == Some(id)
                 && matches!(gateway.state(), Some(NatGatewayState::Available | NatGatewayState::Pending))
         });

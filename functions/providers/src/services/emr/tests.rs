@@ -144,7 +144,7 @@ async fn the_protection_of_a_running_cluster_is_switched() {
     let fails = |script| reads(script, false).json_error(TERMINATE, "AccessDeniedException", "no");
     assert_protection(cluster, &reads, &sets, &fails).await;
     for state in ["TERMINATING", "TERMINATED"] {
-        let script = Script::new().json(DESCRIBE, 200, described(state, true));
+        let script = Script::new().answering("DescribeCluster", described(state, true));
         assert_eq!(cluster().preflight(&script).await, Preflight::Clear, "{state}");
     }
 }

@@ -58,7 +58,7 @@ async fn only_the_protections_that_were_on_are_switched_off_and_on_again_after_a
         let reads = |script, on| reads(script, if on { which } else { &[] });
         assert_protection(|| bench(false), &reads, &|script, on| sets(script, which, on), &fails).await;
     }
-    let ending = Script::fails("IncorrectInstanceState", "it is terminated");
+    let ending = Script::fails("IncorrectInstanceState", "it is terminated").answering("DescribeInstances", "");
     assert_eq!(bench(false).preflight(&ending).await, Preflight::Clear);
 }
 

@@ -1,6 +1,6 @@
 //! Whose the interfaces in a subnet are, in the check and in the delete.
 
-use ebb_core::ports::blockers::{Action, Course};
+use ebb_core::ports::blockers::{Action, Course, Identity};
 use ebb_core::{Code, Preflight};
 use serde_json::json;
 
@@ -120,6 +120,19 @@ fn an_instance_is_the_stacks_only_by_a_tag_of_aws() {
     assert_eq!(checked(&template, instance("shutting-down", "Name", "n")), minutes(20));
     let beanstalk = subnet(&[("AWS::ElasticBeanstalk::Environment", "env", Course::Goes)]);
     assert_eq!(checked(&beanstalk, instance("running", "aws:cloudformation:stack-name", "awseb-e-1-stack")), WARN);
+}
+
+#[test]
+fn a_subnet_fails_at_once_if_a_delete_has_left_a_file_system_in_it() {
+    const MOUNT_TARGET: &str = "EFS mount target for fs-1 (fsmt-1)";
+    assert_eq!(checked(&subnet(&[]), has(MOUNT_TARGET, "")), REFUSE);
+    assert_eq!(checked(&subnet(&[("AWS::SageMaker::Domain", "d-1", Course::Goes)]), has(MOUNT_TARGET, "")), WARN);
+    for (other, fails) in [("AWS::SQS::Queue", true), ("Custom::Cleanup", false)] {
+        let mut bench = subnet(&[("AWS::SageMaker::Domain", "d-1", Course::Deleted), (other, "o", Course::Deleted)]);
+        bench.inventory.left_behind.push(Identity { resource_type: "AWS::EFS::FileSystem".into(), physical_id: "fs-1".into() });
+        let answer = next(&mut bench, refused(MOUNT_TARGET, ""));
+        assert_eq!(answer.is_err_and(|error| error.reason == Code::NotEmpty && error.message.contains("fs-1")), fails, "{other}");
+    }
 }
 
 #[test]
