@@ -2,6 +2,7 @@
 //! For a dry run, it also makes the first plan.
 
 use ebb_core::cdkd::owner::owner_of;
+use ebb_core::request::refuse_name_of_dry_run;
 use ebb_core::teardown::plan;
 use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::tell::payload::CheckAnswer;
@@ -27,6 +28,7 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
         Err(run_error) => return Ok(refuse(&run_error, None, false)),
     };
     let run = || async {
+        refuse_name_of_dry_run(execution, request.dry_run)?;
         deps.guardrails.check_request(&request, home)?;
         let run = requested_run(&deps.services, &deps.guardrails, &request, execution, started_at).await?;
         // The first check used the account in the role's ARN. This is the account that STS returned.

@@ -2,7 +2,7 @@
 
 use super::PLAN_PREFIX;
 use crate::base::execution::is_run_id;
-use crate::{ExecutionArn, Run};
+use crate::{ExecutionArn, Result, Run, RunResult};
 
 /// Begins the names of the dry runs that the dry run of a sweep starts. Unlike a plan with [`PLAN_PREFIX`], each sends its event.
 pub const SWEEP_DRY_RUN_PREFIX: &str = "dry-run-";
@@ -10,6 +10,18 @@ pub const SWEEP_DRY_RUN_PREFIX: &str = "dry-run-";
 /// Whether Ebb gives this name only to a dry run. One that a person or an older release has named shows only in its input.
 pub fn is_dry_run_name(name: &str) -> bool {
     name.starts_with(PLAN_PREFIX) || (name.starts_with(SWEEP_DRY_RUN_PREFIX) && NameInSweep::parse(name).is_some())
+}
+
+/// Refuses a teardown or a sweep that would delete under the name of a dry run. Ebb sends no mail about such an execution, and
+/// leaves it out of the history.
+#[doc(hidden)]
+pub fn refuse_name_of_dry_run(execution: &str, dry_run: bool) -> Result<()> {
+    if dry_run || !ExecutionArn::parse(execution).is_some_and(|arn| is_dry_run_name(arn.name)) {
+        return Ok(());
+    }
+    Err(RunResult::InvalidRequest.because(format!(
+        "the execution's name is one that Ebb reserves for dry runs, such as {PLAN_PREFIX}…. Start it with another name"
+    )))
 }
 
 /// Begins the name of a teardown that the dashboard starts. The name of its plan follows.
@@ -21,7 +33,9 @@ const MAX_NAME: usize = 80;
 /// them from a time in seconds.
 pub fn name_of_command(subject: &str, random: u64) -> String {
     let subject: String = subject.chars().filter(|c| c.is_ascii_alphanumeric() || "-_".contains(*c)).take(50).collect();
-    format!("{subject}-{:x}", (0xa << 36) + random % (0x6 << 36))
+    let name = format!("{subject}-{:x}", (0xa << 36) + random % (0x6 << 36));
+    // A stack can have a name that begins like that of a plan.
+    if is_dry_run_name(&name) { name.replacen('-', "_", 1) } else { name }
 }
 
 /// Whether the command gives this name. Earlier releases began the digits with any digit.
@@ -99,6 +113,13 @@ mod tests {
         };
         assert!(of("2-Pr-1", "Pr-1") && of("2.2-Pr-1", "Pr-1") && !of("2-Pr-1", "Pr-12") && !of("2-Pr-12", "Pr-1"));
         assert!(of(&format!("2-{}", "L".repeat(47)), &"L".repeat(100)));
+    }
+
+    #[test]
+    fn the_command_gives_no_teardown_the_name_of_a_plan() {
+        assert_eq!(name_of_command("console-plan", 0), "console_plan-a000000000");
+        assert_eq!(name_of_command("console-plan-7", 0), "console_plan-7-a000000000");
+        assert!(is_name_of_command("console_plan-7-a000000000", "console-plan-7"));
     }
 
     #[test]

@@ -11,6 +11,8 @@ mod resource_ids;
 mod resource_timeout;
 pub mod run;
 
+#[doc(hidden)]
+pub use execution_name::refuse_name_of_dry_run;
 pub use execution_name::{
     DASHBOARD_PREFIX, NameInSweep, SWEEP_DRY_RUN_PREFIX, is_dry_run_name, is_name_of_command, name_of_command,
 };

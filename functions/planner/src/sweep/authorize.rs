@@ -1,8 +1,8 @@
 //! Checks the request of a sweep, and later the number of chosen stacks, which it limits and announces.
 
 use ebb_core::base::text;
-use ebb_core::request::MAX_STACKS;
 use ebb_core::request::command::Ebb;
+use ebb_core::request::{MAX_STACKS, refuse_name_of_dry_run};
 use ebb_core::sweep::leftovers::Demand;
 use ebb_core::sweep::payload::{AuthorizeAnswer, GroupRef, Notice, Selected, SelectedSweep, SweepAnswer, SweepNext};
 use ebb_core::sweep::request::refuse_overlap;
@@ -42,6 +42,7 @@ pub(crate) async fn check(execution_arn: &str, deps: &Deps) -> Result<SweepAnswe
 
 fn authorized(input: &str, execution_arn: &str, started_at: Millis, deps: &Deps) -> Result<Sweep> {
     let sweep = Sweep::begin(SweepRequest::parse(input)?, execution_arn, started_at, &deps.guardrails.default_prefix)?;
+    refuse_name_of_dry_run(execution_arn, sweep.dry_run)?;
     check_sweep(&sweep, deps)?;
     Ok(Sweep { denied_options: deps.guardrails.denied_options.clone(), ..sweep })
 }

@@ -477,3 +477,26 @@ async fn a_stack_that_a_person_keeps_is_refused_until_the_date() {
     fixture.put(&run.key().kept(), "{");
     assert!(refused(&fixture.check(teardown("EdgeNetwork", "us-east-1")).await, RunResult::Refused).contains("cannot be read"));
 }
+
+#[tokio::test(start_paused = true)]
+async fn only_a_dry_run_may_have_the_name_of_a_plan() {
+    let fixture = Fixture::new();
+    fixture.put(NETWORK_KEY, NETWORK);
+    let cause = async |machine: &str, name: &str, input: &Value| {
+        let input = input.to_string();
+        fixture.executes(Ok(Some(Execution { input, started_at: T, running: true, redriven: false, end: None })));
+        let execution = format!("{}:ebb-{machine}:{name}", ARN.rsplitn(3, ':').last().unwrap());
+        let request = if machine == "sweep" { PlannerRequest::Sweep { execution } } else { PlannerRequest::Check { execution } };
+        handle(request, &fixture.deps).await.unwrap()["cause"].as_str().map(str::to_owned)
+    };
+    for (machine, mut input) in [
+        ("teardown", teardown("EdgeNetwork", "us-east-1")),
+        ("sweep", json!({"name": "edge", "confirm": "edge", "select": {"names": ["Edge*"]}})),
+    ] {
+        let refusal = cause(machine, "console-plan-mine", &input).await.unwrap();
+        assert!(refusal.contains("InvalidRequest") && refusal.contains("Start it with another name"), "{refusal}");
+        assert_eq!(cause(machine, "mine", &input).await, None);
+        input["dryRun"] = true.into();
+        assert_eq!(cause(machine, "console-plan-mine", &input).await, None);
+    }
+}
