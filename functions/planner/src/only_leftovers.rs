@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::needed_key;
-use ebb_core::record::leftovers::{Kind, LOG_GROUP, List, Lives, NamedLogs};
+use ebb_core::record::leftovers::{Entry, Kind, LOG_GROUP, List, Lives, NamedLogs};
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::{Choice, graph};
 use ebb_core::stays::neighbours::{Claims, Need, Verdict};
@@ -45,7 +45,7 @@ impl Around {
     }
 }
 
-/// `None` if the list has no entry that a run could end.
+/// `None` if a run would have nothing to do with any entry of the list.
 pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone: &Gone) -> Result<Option<Survey>> {
     let Neighbourhood { bucket, clock, run, .. } = at;
     let key = run.key();
@@ -56,7 +56,9 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
     let list = list.map_err(leftovers::unusable)?;
     // A plan shows the IDs with which `confirmResources` lifts a dismissal, and a sweep asks whether dismissed entries still exist.
     let takes_dismissed = run.dry_run || !run.confirm_resources.is_empty() || run.is_in_sweep();
-    if !list.entries.iter().any(|entry| entry.kind != Kind::PendingDeletion && (takes_dismissed || !entry.dismissed)) {
+    let is_open = |entry: &Entry| entry.kind != Kind::PendingDeletion && (takes_dismissed || !entry.dismissed);
+    // Only a run writes the mark with which an older dismissal counts against `deleteRetained`.
+    if !list.entries.iter().any(|entry| is_open(entry) || retained::lacks_dismissal_mark(entry)) {
         return Ok(None);
     }
     let (state_key, around) = (state_key?, around?);

@@ -65,10 +65,15 @@ pub async fn write_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Gra
         .map(|node| async move { marks::add(bucket, &key_of(run, node), &[Holder::request(run, node).as_listed(listed)]).await });
     try_at_once(Vec::from_iter(writes)).await?;
     let stays = |id: &str| record.resources.get(id).is_some_and(ResourceRecord::is_retained) && !record.is_leftover_gone(id);
-    let lacks_mark = |entry: &Entry| entry.dismissed && !entry.has_dismissal_mark && needs_mark(entry);
-    let dismissed = listed.entries.iter().filter(|(id, entry)| lacks_mark(entry) && stays(id));
+    let dismissed = listed.entries.iter().filter(|(id, entry)| lacks_dismissal_mark(entry) && stays(id));
     let key = run.key();
     try_at_once(Vec::from_iter(dismissed.map(|(_, entry)| mark_dismissal(bucket, &key, entry)))).await.map(drop)
+}
+
+/// Whether someone has dismissed the entry with a version of Ebb that wrote no mark for that.
+#[doc(hidden)]
+pub fn lacks_dismissal_mark(entry: &Entry) -> bool {
+    entry.dismissed && !entry.has_dismissal_mark && needs_mark(entry)
 }
 
 /// No state can record a copy or a key in its waiting period, so their entries say enough.

@@ -115,6 +115,19 @@ fn a_run_of_leftovers_makes_a_dismissal_hold_against_delete_retained() {
 }
 
 #[test]
+fn a_run_marks_a_dismissal_also_if_the_whole_list_is_dismissed() {
+    let (mut story, files) = (left_by_0_2_0(), bucket("Files").retained());
+    let stored = serde_json::from_str::<Map<String, Value>>(include_str!("left_by_0_2_0.json")).unwrap();
+    let (key, mut list) = stored.into_iter().find(|(key, _)| key.starts_with("ebb/leftovers/cdkd/Dismissed/")).unwrap();
+    list["entries"].as_array_mut().unwrap().iter_mut().for_each(|entry| entry["dismissed"] = true.into());
+    story.put_object(&key, &list);
+    story.delete_leftovers("Dismissed", data());
+    story.deploy("Prod", &[&files]);
+    story.tear_down("Prod", all());
+    story.stays(&[&files]);
+}
+
+#[test]
 fn what_lacked_proof_still_needs_confirm_resources() {
     let (mut story, hook) = (left_by_0_2_0(), function("Hook"));
     story.delete_leftovers("Function", all());
