@@ -175,6 +175,7 @@ impl Sweep {
     /// The sweep of an execution. `default_prefix` is the installation's.
     pub fn begin(mut request: SweepRequest, execution: &str, started_at: Millis, default_prefix: &str) -> Result<Self> {
         request.partition = ExecutionArn::parse(execution).map(|arn| arn.partition.to_owned());
+        request.home = ExecutionArn::parse(execution).map(|arn| arn.account.to_owned());
         let notice = request.notice_hours * 3_600_000;
         Ok(Sweep {
             sweep_id: run_id(execution, started_at),

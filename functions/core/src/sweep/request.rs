@@ -43,7 +43,8 @@ pub struct SweepRequest {
     /// At most so many stacks of all accounts together. The accounts take turns, and the other stacks wait for the next sweep.
     #[cfg_attr(test, schemars(range(min = 1, max = MAX_STACKS)))]
     pub total_limit: Option<usize>,
-    /// Up to 200 accounts to sweep, by their IDs in quotes. They all have the role `roleName`, and cdkd's default bucket or none.
+    /// Up to 200 accounts to sweep, by their IDs in quotes. Ebb reaches each through the role `roleName`, and looks in cdkd's
+    /// default bucket there. Its own account needs no role, and has the installation's bucket.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_ACCOUNTS)))]
     account_ids: Vec<String>,
@@ -71,6 +72,9 @@ pub struct SweepRequest {
     /// Ebb's partition, for the roles of `accountIds`. Default: `aws`.
     #[serde(skip)]
     pub partition: Option<String>,
+    /// The installation's own account, which needs no role in `accountIds`.
+    #[serde(skip)]
+    pub(super) home: Option<String>,
 }
 
 /// What the schedule adds to a sweep.
@@ -163,6 +167,10 @@ impl SweepRequest {
             let (target, bucket, prefix) = (self.target.clone(), self.bucket.clone(), default_prefix.to_owned());
             vec![Location { target, bucket, prefix, select, bucket_location: None }]
         };
+        let mut of_ids = locations.iter_mut().skip(self.accounts.len()).zip(&self.account_ids);
+        if let Some((own, _)) = of_ids.find(|(_, id)| self.home.as_ref() == Some(*id)) {
+            own.target = None;
+        }
         for Location { select, .. } in &mut locations {
             select.limit = select.limit.into_iter().chain(self.total_limit).min();
         }
@@ -224,7 +232,7 @@ impl Select {
     /// `of` is the path of the object, such as `select.`.
     fn check(&self, of: &str) -> Result<()> {
         const PATTERN: &str = "a pattern: letters, digits, hyphens and ~, with * and ?";
-        check_list(of, "stacks", &self.stacks, MAX_STACKS, is_stack_name, "a stack's name; patterns go into `names`")?;
+        check_list(of, "stacks", &self.stacks, MAX_STACKS, is_stack_name, "a stack's name; patterns belong in `names`")?;
         check_list(of, "names", &self.names, MAX_LIST, is_glob, PATTERN)?;
         check_list(of, "exclude", &self.exclude, MAX_LIST, is_glob, PATTERN)?;
         check_regions(of, &self.regions)?;

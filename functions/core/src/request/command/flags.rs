@@ -26,7 +26,7 @@ const OPTIONS: [(&str, &str); 17] = [
 ];
 
 /// The fields that a message marks with backticks, and their flags.
-const FIELDS: [(&str, &str); 23] = [
+const FIELDS: [(&str, &str); 28] = [
     ("stack", "STACK"),
     ("region", "--stack-region"),
     ("bucket", "--state-bucket"),
@@ -43,6 +43,11 @@ const FIELDS: [(&str, &str); 23] = [
     ("limit", "--limit"),
     ("select.limit", "--limit"),
     ("select.olderThan", "--older-than"),
+    ("olderThan", "--older-than"),
+    ("dueTag", "--due-tag"),
+    ("lifetimeTag", "--lifetime-tag"),
+    ("exclude", "--exclude"),
+    ("select.regions", "--stack-region"),
     ("select.dueTag", "--due-tag"),
     ("select.lifetimeTag", "--lifetime-tag"),
     ("select.tags", "--tag"),

@@ -3,15 +3,20 @@
 
 mod flags;
 
+use std::collections::BTreeSet;
+
 pub use flags::{flag, option_flags, with_flags};
 use maud::{Markup, html};
 use serde::Serialize;
 use serde_json::Value;
 
 use crate::base::text;
-use crate::{ExecutionArn, account_of_role, is_stack_name};
+use crate::{ExecutionArn, StackRef, account_of_role, is_stack_name};
 
 pub const DEFAULT_APP: &str = "ebb";
+/// The name that `infra/target-role.yaml` gives the role.
+#[doc(hidden)]
+pub const DEFAULT_ROLE: &str = "ebb-target";
 /// A command ends up in mails and logs, so the shell puts the external ID in.
 const EXTERNAL_ID: [&str; 2] = ["--external-id", "\"$EBB_EXTERNAL_ID\""];
 
@@ -49,6 +54,17 @@ pub struct Ebb {
     pub home: String,
     /// Without them, a command names every bucket and prefix that its request names.
     pub defaults: Option<Defaults>,
+    /// `None` for a mail, a report or JSON. Their commands are run later and by others, so they have every flag that says where.
+    #[doc(hidden)]
+    pub in_terminal: Option<InTerminal>,
+}
+
+/// What lets a command in the terminal do with fewer flags.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct InTerminal {
+    /// The stacks that have no namesake in another region, and so need no `--stack-region`.
+    pub in_one_region: BTreeSet<StackRef>,
 }
 
 impl Ebb {
@@ -79,8 +95,25 @@ impl Ebb {
 
     /// The same, with the flags that find the stack of `request`.
     pub fn about(&self, words: impl IntoIterator<Item = impl Into<String>>, request: &Value) -> String {
-        let region = flag("--stack-region", request["region"].as_str().filter(|region| !region.is_empty()));
+        let region = flag("--stack-region", request["region"].as_str().filter(|region| self.needs_region(region, request)));
         self.command(words.into_iter().map(Into::into).chain(region).chain(self.place_flags(request)))
+    }
+
+    fn needs_region(&self, region: &str, request: &Value) -> bool {
+        let stack = StackRef { stack: request["stack"].as_str().unwrap_or_default().to_owned(), region: region.to_owned() };
+        let is_alone = self.in_terminal.as_ref().is_some_and(|known| known.in_one_region.contains(&stack));
+        // `trustRegion` is about the region that the request names.
+        !region.is_empty() && (!is_alone || request["trustRegion"] == true)
+    }
+
+    /// `--account` means the usual role, but no role at all for the installation's own account.
+    fn role_flag(&self, role: &str) -> Vec<String> {
+        let account = account_of_role(role);
+        let is_other = !self.home.is_empty() && account != self.home;
+        match self.in_terminal.is_some() && is_other && role.ends_with(&format!(":role/{DEFAULT_ROLE}")) {
+            true => flag("--account", Some(account)),
+            false => flag("--role-arn", Some(role)),
+        }
     }
 
     /// `verb` and `more` for the stack of `request`. `None` if a name in it cannot be printed as it is, because the command would
@@ -105,7 +138,7 @@ impl Ebb {
         let flags = [
             flag("--state-bucket", request["bucket"].as_str().filter(|bucket| Some(*bucket) != usual_bucket.as_deref())),
             flag("--state-prefix", request["prefix"].as_str().filter(|prefix| Some(*prefix) != usual_prefix)),
-            flag("--role-arn", role),
+            role.map(|role| self.role_flag(role)).unwrap_or_default(),
             external_id.map(str::to_owned).collect(),
         ];
         flags.concat()

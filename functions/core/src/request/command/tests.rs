@@ -73,3 +73,24 @@ fn no_command_is_made_that_would_mean_another_stack() {
         assert_eq!(next(request), None);
     }
 }
+
+#[test]
+fn only_the_terminal_leaves_out_a_flag_and_only_if_the_command_means_the_same_without_it() {
+    let for_mail = Ebb { region: None, ..Ebb::of_execution(EXECUTION, None) };
+    let in_one_region = [StackRef { stack: "S".into(), region: "r".into() }].into();
+    let brief = Ebb { name: "ebb".into(), in_terminal: Some(InTerminal { in_one_region }), ..for_mail.clone() };
+    let (usual, at_home) = ("arn:aws:iam::210987654321:role/ebb-target", "arn:aws:iam::123456789012:role/ebb-target");
+    for (request, expected) in [
+        (json!({"stack": "S", "region": "r"}), "ebb plan".to_owned()),
+        (json!({"stack": "T", "region": "r"}), "ebb plan --stack-region r".to_owned()),
+        (json!({"stack": "S", "region": "other"}), "ebb plan --stack-region other".to_owned()),
+        (json!({"stack": "S", "region": "r", "trustRegion": true}), "ebb plan --stack-region r".to_owned()),
+        (json!({"target": {"roleArn": usual}}), "ebb plan --account 210987654321".to_owned()),
+        (json!({"target": {"roleArn": ROLE}}), format!("ebb plan --role-arn {ROLE}")),
+        (json!({"target": {"roleArn": at_home}}), format!("ebb plan --role-arn {at_home}")),
+    ] {
+        assert_eq!(brief.about(["plan"], &request), expected);
+    }
+    let request = json!({"stack": "S", "region": "r", "target": {"roleArn": usual}});
+    assert_eq!(for_mail.about(["plan"], &request), format!("ebb plan --stack-region r --role-arn {usual} --app-name my-ebb"));
+}

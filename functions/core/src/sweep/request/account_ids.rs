@@ -4,11 +4,9 @@
 use super::{Account, SweepRequest};
 use crate::base::names::is_role_arn;
 use crate::request::check_target;
+use crate::request::command::DEFAULT_ROLE;
 use crate::request::input::require;
 use crate::{Result, Target, is_account};
-
-/// The name that `infra/target-role.yaml` gives the role.
-const DEFAULT_ROLE: &str = "ebb-target";
 
 impl SweepRequest {
     /// The entries of `accounts` that `accountIds` stands for.
@@ -64,6 +62,17 @@ mod tests {
         assert_eq!(json!(targets), json!([{"roleArn": entry["roleArn"]}, by_id]));
         let named = begin(&json!({"accountIds": ids(1), "roleName": "path/other"})).unwrap();
         assert_eq!(json!(named.locations[0].target), json!({"roleArn": "arn:aws-cn:iam::010000000000:role/path/other"}));
+    }
+
+    #[test]
+    fn the_installations_own_id_needs_no_role_but_an_entry_has_the_role_that_it_names() {
+        let roles = |fields: Value| {
+            Vec::from_iter(begin(&fields).unwrap().locations.into_iter().map(|at| at.target.map(|target| target.role_arn)))
+        };
+        let other = "arn:aws-cn:iam::210987654321:role/t".to_owned();
+        assert_eq!(roles(json!({"accountIds": ["123456789012", "210987654321"], "roleName": "t"})), [None, Some(other)]);
+        let own = "arn:aws-cn:iam::123456789012:role/t".to_owned();
+        assert_eq!(roles(json!({"accounts": [{"account": "123456789012", "roleArn": own}]})), [Some(own)]);
     }
 
     /// A parameter of CloudFormation holds 4,096 bytes.

@@ -110,7 +110,7 @@ fn every_bad_field_is_named_with_what_to_write_instead() {
         (selecting(json!({"names": [""]})), "`select.names` has an element that is not a pattern"),
         (
             selecting(json!({"stacks": ["Preview-*"]})),
-            "`select.stacks` has an element that is not a stack's name; patterns go into `names`",
+            "`select.stacks` has an element that is not a stack's name; patterns belong in `names`",
         ),
         (
             selecting(json!({"stacks": ["A"], "regions": ["Oregon"]})),
