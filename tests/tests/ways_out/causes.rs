@@ -170,5 +170,5 @@ async fn no_output_names_an_option_that_is_forbidden() {
 #[tokio::test(start_paused = true)]
 async fn a_teardown_that_deletes_nothing_says_why() {
     let output = App::with(json!({"It": row(TABLE, json!({"deletionPolicy": "Retain"}))})).tear_down(json!({})).await;
-    assert_eq!(output.message, "0 of 1 resource deleted; 1 retained: It (kept by its DeletionPolicy)");
+    assert_eq!(output.message, "0 of 1 resource deleted; 1 retained: It (retained by its DeletionPolicy)");
 }

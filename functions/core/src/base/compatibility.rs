@@ -9,7 +9,7 @@ pub enum Compatibility {
 }
 
 impl Compatibility {
-    /// Reads the environment of a function. The template allows no value that this release does not know.
+    /// Reads the environment of a function. The template allows no value that this version of Ebb does not know.
     pub fn from_vars(var: impl Fn(&str) -> Option<String>) -> Self {
         match var("EBB_COMPATIBLE_WITH").as_deref() {
             Some("cfb42a1") => Compatibility::Cfb42a1,

@@ -9,7 +9,7 @@ use crate::base::text;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Advice {
     pub text: &'static str,
-    /// The options in `text` that Ebb's owner can forbid.
+    /// The options in `text` that Ebb's administrator can forbid.
     options: &'static [&'static str],
     without_options: &'static str,
 }
@@ -29,7 +29,7 @@ impl Advice {
     }
 }
 
-// An advice that names an option which the app's owner can forbid lists it after `if`, and has another text after `else`.
+// An advice that names an option which Ebb's administrator can forbid lists it after `if`, and has another text after `else`.
 macro_rules! codes {
     ($($(#[$doc:meta])* $name:ident $(=> $advice:literal $(if [$($option:literal),+] else $plain:literal)?)?,)*) => {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
@@ -58,37 +58,37 @@ macro_rules! codes {
 }
 
 codes! {
-    /// The recorded `ServiceToken` cannot be called.
+    /// Ebb cannot call the `ServiceToken` that the state records for a custom resource.
     BadServiceToken => "Delete by hand what its handler created, then name it in retainResources",
-    /// A resource that needs it was not deleted.
+    /// Another resource needs this one, and was not deleted.
     Blocked,
-    /// The provider has more data for the next call than fits into the run record.
+    /// The delete has to remember more between two calls than fits into the run record.
     CallbackContextTooLarge => "Delete it by hand if it exists, then name it in retainResources",
-    /// It is a setting of a resource that stays, and someone has changed it since the deployment.
+    /// The resource is a setting of something that stays, and someone has changed that setting since the deployment.
     Changed => "Check whether it is still needed. If it is, name it in retainResources. If not, name it in confirmResources" if ["confirmResources"] else "Check whether it is still needed. If not, remove it by hand. Then name it in retainResources",
-    /// Resources of the nested stack failed.
+    /// The resource is a nested stack, and the delete of some of its resources has failed.
     ChildFailed,
-    /// Resources of the nested stack were skipped.
+    /// The resource is a nested stack, and Ebb has skipped some of its resources.
     ChildSkipped,
-    /// AWS created it after the stack's last deployment, so it is another resource with the same name.
+    /// AWS created the resource after the stack's last deployment, so it is another one with the same name.
     CreatedAgain => "Find out who created it. If it belongs to the stack, name it in confirmResources. If not, name it in retainResources" if ["confirmResources"] else "Find out who created it. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
-    /// It holds data, and the request does not allow to delete data.
+    /// The resource contains data, such as objects in a bucket, and the request does not have `deleteData`.
     DataGuard => "Save its data. Then empty it, or set deleteData" if ["deleteData"] else "Save its data, then empty it. To leave it in AWS, name it in retainResources",
-    /// One of its properties tells CloudFormation to preserve something when it is deleted, and Ebb cannot pass that on.
+    /// A property of the resource tells CloudFormation to preserve something during the delete, and Ebb cannot pass that on.
     DeleteOptionUnsupported => "Delete it by hand with the option that the reason names, then name it in retainResources",
-    /// The role has no right to delete it.
+    /// Ebb's role has no right to delete the resource.
     Denied => "AWS does not say which policy denies the call. Look for the protect tag on the resource, and at the policies of the resource and the organization. Or allow the action with the parameter ExtraDeletePolicyArn, or name the resource in retainResources",
-    /// The lock is not ours, closed, or about to end.
+    /// Ebb did not call AWS, because the run has lost the stack's lock, was stopped, or its lock is about to expire.
     FenceClosed,
-    /// No final snapshot could be taken.
+    /// AWS could not take the resource's final snapshot.
     FinalSnapshotFailed => "Take a snapshot by hand, or set skipFinalSnapshot" if ["skipFinalSnapshot"] else "Fix the error that the reason names, then start again",
-    /// The final snapshot was not complete in time.
+    /// The resource's final snapshot was not complete in time.
     FinalSnapshotTimeout => "Wait until AWS has finished the snapshot, then start again. Ebb takes another one, usually in less time",
-    /// No final snapshot can be taken of it.
+    /// The `DeletionPolicy` asks for a final snapshot, but Ebb cannot take one of this resource.
     FinalSnapshotUnsupported => "Copy its data by hand, then set skipFinalSnapshot" if ["skipFinalSnapshot"] else "Copy its data by hand, then deploy it with the DeletionPolicy Delete. To leave it in AWS, name it in retainResources",
-    /// A guardrail does not allow its delete. Ebb's owner has changed a parameter since the run began.
-    Guardrail => "Ask Ebb's owner about the parameter that the reason names, then start again",
-    /// It is protected or holds data, and the request has `skipGuarded`.
+    /// A guardrail forbids the delete, because Ebb's administrator has changed a parameter since the run began.
+    Guardrail => "Ask Ebb's administrator about the parameter that the reason names, then start again",
+    /// The resource is protected or contains data, and the request has `skipGuarded`.
     Guarded => "Remove the cause that the reason names, then start again. To leave it in AWS, name it in retainResources",
     /// The custom resource's handler did not answer.
     HandlerDidNotComplete => "Read the log of its handler. If the handler cannot answer any more, name the resource in retainResources",
@@ -96,21 +96,21 @@ codes! {
     HandlerFailed => "Read the log of its handler and fix the error. Or name the resource in retainResources: Ebb then deletes the rest, with the handler and perhaps its log",
     /// The custom resource's handler does not exist any more.
     HandlerGone => "Delete by hand what its handler created, then name it in retainResources",
-    /// Roles or users may still use the key.
+    /// The KMS key has grants, so roles or users may still use it.
     HasGrants => "Ask who uses the key. Revoke the grants if no one needs them",
-    /// It is a backup vault with recovery points.
+    /// The resource is a backup vault with recovery points.
     HasRecoveryPoints => "Copy the recovery points that you need. Then set deleteData and name the vault in confirmResources. To leave the vault in AWS, name it in retainResources" if ["deleteData", "confirmResources"] else "Copy the recovery points that you need, and delete them by hand. To leave the vault in AWS, name it in retainResources",
-    /// A retained resource needs it.
-    HoldsRetained => "A retained resource needs it. To delete it, delete that resource by hand or with deleteRetained, then start again. To leave it in AWS and end the teardown, name it in retainResources" if ["deleteRetained"] else "A retained resource needs it. To delete it, delete that resource by hand, then start again. To leave it in AWS and end the teardown, name it in retainResources",
-    /// The answer of AWS does not have what the next call needs.
+    /// A retained resource needs this resource.
+    HoldsRetained => "A retained resource needs it. To delete it, delete that resource by hand or with deleteRetained, then start again. To leave it in AWS and finish the teardown, name it in retainResources" if ["deleteRetained"] else "A retained resource needs it. To delete it, delete that resource by hand, then start again. To leave it in AWS and finish the teardown, name it in retainResources",
+    /// The answer of AWS lacks a value that the next call of the delete needs.
     InvalidResponse,
-    /// The recorded physical id cannot be read.
+    /// Ebb cannot read the physical ID that the state records for the resource.
     MalformedPhysicalId => "Delete it by hand if it exists, then name it in retainResources",
-    /// A value that the delete needs is masked or dynamic.
+    /// A value that the delete needs is masked in the state, or is a dynamic reference.
     MaskedAddress => "Delete it, or what its handler created, by hand. Then name it in retainResources",
-    /// A value that the delete needs is not recorded.
+    /// The state does not record a value that the delete needs.
     MissingAddress => "Delete it by hand if it exists, then name it in retainResources",
-    /// AWS did not answer.
+    /// AWS did not answer a call of the delete.
     NoAnswer,
     /// The custom resource has no properties.
     NoProperties => "Delete by hand what its handler created, then name it in retainResources",
@@ -118,49 +118,49 @@ codes! {
     NoProvider => "Delete it by hand, then name it in retainResources. For a type of another vendor, you can set the parameter ExtraDeletePolicyArn",
     /// The custom resource has no `ServiceToken`.
     NoServiceToken => "Delete by hand what its handler created, then name it in retainResources",
-    /// Ebb could not check whether it is protected or holds data.
+    /// Ebb could not check whether the resource is protected or contains data.
     NotChecked => "Fix the error that the reason names",
-    /// AWS does not delete it while something is in it or holds it, and Ebb does not remove that.
+    /// AWS does not delete the resource while something is in it or blocks it, and Ebb does not remove that.
     NotEmpty => "Remove what the reason names. To leave it in AWS, name it in retainResources",
-    /// AWS releases what holds it by itself, but has not done so yet.
+    /// Something blocks the resource. AWS releases that by itself, but has not done so yet.
     NotReleased => "Start again at the time that the reason names, or set resourceTimeout to wait longer",
-    /// The plan that the request names does not allow its delete.
+    /// The teardown is bound to a plan that does not delete this resource.
     NotInPlan => "Make a new plan and read it, then start again with that plan",
-    /// This run itself needs it.
+    /// Ebb itself needs the resource for this teardown.
     OwnResource => "Tear this stack down from another installation: Ebb needs this resource for its own work",
-    /// Its deletion protection is on.
+    /// The resource's deletion protection is on.
     Protected => "Switch its deletion protection off, or set removeProtection" if ["removeProtection"] else "Switch its deletion protection off. To leave it in AWS, name it in retainResources",
-    /// The state does not record it any more.
+    /// The state does not record the resource any more.
     RecordGone,
     /// The request to the custom resource's handler is too large to be sent.
     RequestTooLarge => "Delete by hand what its handler created, then name it in retainResources",
-    /// Its delete took too long.
+    /// The delete of the resource took longer than its timeout.
     ResourceTimeout => "Check in the AWS console whether AWS is still deleting it. If it only needs more time, set resourceTimeout",
-    /// Its `DeletionPolicy` retains it.
+    /// The resource's `DeletionPolicy` retains it.
     Retained,
-    /// `retainResources` names it, or has named it in an earlier run.
+    /// `retainResources` names the resource, or has named it in an earlier run.
     RetainedByRequest,
-    /// Another stack records it, too, or records something in it.
+    /// Another stack also records the resource, or something in it.
     Shared => "Tear down the stack that the reason names, or remove the resource from that stack",
     /// The account's quota has no room for the final snapshots of the run.
     SnapshotQuota => "Delete old snapshots or have AWS raise the quota, then start again. If no one needs the data, set skipFinalSnapshot" if ["skipFinalSnapshot"] else "Delete old snapshots or have AWS raise the quota, then start again",
     /// The stack's state does not exist.
     StateNotFound,
-    /// It is retained, because another stack or the state bucket needs it.
+    /// The resource is retained, because another stack or the state bucket needs it.
     StillNeeded,
-    /// The state, or the role for the delete, could not be used.
+    /// The worker could not read the stack's state, or could not assume the role for the delete.
     Unavailable,
-    /// Its `DeletionPolicy` is not known.
+    /// Ebb does not know the `DeletionPolicy` of the resource.
     UnknownDeletionPolicy => "Deploy the stack with a DeletionPolicy that Ebb knows, or name it in retainResources",
-    /// A failed deployment or a replacement left a resource with its name, but nothing proves that it is still the same one.
+    /// A failed deployment or a replacement left a resource of this name, but nothing proves that the one in AWS is still the same.
     Unproven => "Look at it in AWS. If the stack's deployment created it, or if it is gone, name it in confirmResources. If not, name it in retainResources" if ["confirmResources"] else "Look at it in AWS. If it belongs to the stack, delete it by hand. If not, name it in retainResources",
-    /// The worker crashed.
+    /// Ebb's worker function crashed during the delete.
     WorkerCrashed => "Read the log of the worker function",
     /// Lambda did not start the worker, because the account has reached its limit of concurrent functions.
     WorkerNotStarted,
-    /// It belongs to another account than recorded.
+    /// The resource's ID names another account than the stack's.
     WrongAccount => "Delete it by hand in its account if no one needs it, then name it in retainResources",
-    /// It is in another region than recorded.
+    /// The resource's ID names another region than the stack's.
     WrongRegion => "Delete it by hand in its region if no one needs it, then name it in retainResources",
 }
 
@@ -273,7 +273,7 @@ impl Reason {
         Some(self.choice_of_advice()?.text)
     }
 
-    /// The same, with and without the options that Ebb's owner can forbid.
+    /// The same, with and without the options that Ebb's administrator can forbid.
     pub fn choice_of_advice(&self) -> Option<Advice> {
         match self {
             Reason::Ebb(code) => code.advice(),

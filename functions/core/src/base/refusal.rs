@@ -13,7 +13,7 @@ macro_rules! refusals {
         #[cfg_attr(test, derive(schemars::JsonSchema))]
         pub enum Refusal {
             $($(#[$attribute])* $name,)*
-            /// A cause that only a newer release knows.
+            /// A cause that only a newer version of Ebb knows.
             #[serde(other)]
             Unknown,
         }
@@ -34,49 +34,49 @@ macro_rules! refusals {
 
 refusals! {
     /// The parameter `AllowDeleteRetained` does not match the stack, and the request has `deleteRetained`.
-    AllowDeleteRetained => "take the option out of the input, or let Ebb's owner add the stack to the parameter AllowDeleteRetained",
+    AllowDeleteRetained => "take the option out of the input, or let Ebb's administrator add the stack to the parameter AllowDeleteRetained",
     /// The parameter `AllowStacks` does not match the stack.
-    AllowStacks => "check the stack's name, or let Ebb's owner add it to the parameter AllowStacks",
+    AllowStacks => "check the stack's name, or let Ebb's administrator add it to the parameter AllowStacks",
     /// The parameter `AllowedRegions` does not have the stack's region.
-    AllowedRegions => "check the region, or let Ebb's owner add it to the parameter AllowedRegions",
+    AllowedRegions => "check the region, or let Ebb's administrator add it to the parameter AllowedRegions",
     /// The parameter `AllowedTargetRoles` does not match the request's role.
-    AllowedTargetRoles => "check the role's ARN, or let Ebb's owner add it to the parameter AllowedTargetRoles",
+    AllowedTargetRoles => "check the role's ARN, or let Ebb's administrator add it to the parameter AllowedTargetRoles",
     /// The teardown would delete more than the dry run in its field `plan` shows.
     BeyondPlan => "make a new dry run with the same options and read it, then start again with its plan.id",
     /// The request sets an option that the parameter `DenyOptions` forbids.
     DenyOptions => "take the option that the message names out of the input, then start again",
     /// The parameter `DenyStacks` matches the stack.
-    DenyStacks => "check the stack's name, or let Ebb's owner take it out of the parameter DenyStacks",
+    DenyStacks => "check the stack's name, or let Ebb's administrator take it out of the parameter DenyStacks",
     /// The parameter `DenyTypes` matches a resource of the stack.
-    DenyTypes => "deploy the stack without that resource, or let Ebb's owner take its type out of the parameter DenyTypes",
+    DenyTypes => "deploy the stack without that resource, or let Ebb's administrator take its type out of the parameter DenyTypes",
     /// The stack has changed since it was planned or chosen.
     DeployedAgain => "look at the stack as it is now, then start again",
     /// A delete needs rights that only the parameter `ExtendedRights` grants.
-    ExtendedRights => "let the owner of the role set the parameter ExtendedRights, then start again",
+    ExtendedRights => "let the administrator of the role's account set the parameter ExtendedRights, then start again",
     /// The stack has no state yet, but someone holds its lock.
     FirstDeployment => "wait until the deployment has ended, then start again",
-    /// The preflight checks found resources that are protected, hold data or cannot be deleted.
+    /// The check before the first delete found resources that are protected, contain data or cannot be deleted.
     Guarded => "decide what happens to the resources that stop the teardown",
-    /// Someone keeps the stack.
-    Kept => "wait until the keep ends, or release the stack, then start again",
+    /// Someone has kept the stack with `ebb keep`, and the keep has not expired.
+    Kept => "wait until the keep expires, or release the stack, then start again",
     /// A stopped teardown still holds the lock, while Ebb updates the state.
     LockClosing => "wait a few minutes, or set lockWait, then start again. Do not remove the lock",
-    /// cdkd or another program holds the lock.
-    LockedByOther => "wait for the lock's owner, or set lockWait. Remove the lock only if its owner does not run any more",
-    /// Another teardown holds the lock.
+    /// cdkd or another program holds the stack's lock.
+    LockedByOther => "wait for the lock's holder, or set lockWait. Remove the lock only if its holder does not run any more",
+    /// Another teardown holds the stack's lock.
     LockedByTeardown => "wait until that teardown has ended, or set lockWait",
     /// The stack has more resources than the parameter `MaxResources` allows.
-    MaxResources => "let Ebb's owner raise the parameter MaxResources",
+    MaxResources => "let Ebb's administrator raise the parameter MaxResources",
     /// The sweep has chosen more stacks than the parameter `MaxStacks` allows.
-    MaxStacks => "set totalLimit or choose fewer stacks, or let Ebb's owner raise the parameter MaxStacks",
+    MaxStacks => "set totalLimit or choose fewer stacks, or let Ebb's administrator raise the parameter MaxStacks",
     /// cdkd has begun something that only cdkd can finish.
     NeedsCdkd => "let cdkd finish what the message names, then start again",
-    /// The call does not come from a running teardown of this installation.
+    /// One of Ebb's functions was called by something other than a running teardown of this installation.
     NotAdmitted => "start a teardown with Ebb's state machine",
     /// The stack has a resource that Ebb needs for its own work.
     OwnResource => "tear the stack down with cdkd, or from another installation that does not need this resource",
-    /// Ebb is paused.
-    Paused => "start again when Ebb's owner has set the parameter Paused to false",
+    /// The parameter `Paused` is true, so Ebb refuses every teardown.
+    Paused => "start again when Ebb's administrator has set the parameter Paused to false",
     /// The plan is not ready, is too old, or is no dry run of this stack.
     PlanNotValid => "make a new plan, and wait until it is ready",
     /// A resource of the stack has a tag that protects it.
@@ -85,7 +85,7 @@ refusals! {
     ReadOnlyState => "upgrade Ebb, or destroy the stack with cdkd",
     /// The state has no region, and nothing shows that its resources are in that of the request.
     RegionNotProved => "find out in which region the resources are, and name it in the request",
-    /// The function only shows, and was asked to change something.
+    /// The dashboard for viewers was asked to change something.
     ShowsOnly => "use the dashboard or the role for operators",
     /// An event from another account has no `target`.
     TargetMissing => "add target with the role of the stack's account, then send the event again",
@@ -94,15 +94,15 @@ refusals! {
     /// The states of the stack and its nested stacks are too large together.
     TooLarge => "tear its nested stacks down first, each by its name, or destroy the stack with cdkd",
     /// An event asks for a stack of another account than its sender, whom the parameter `TrustedRequesters` does not name.
-    TrustedRequesters => "send the event from the stack's account, or let Ebb's owner add the sender to the parameter TrustedRequesters",
-    /// Another state has the same name and records the same resources.
+    TrustedRequesters => "send the event from the stack's account, or let Ebb's administrator add the sender to the parameter TrustedRequesters",
+    /// Another state has the same stack name and records the same resources.
     Twin => "find out which of the two states is out of date, and do what the message says with it",
-    /// A role belongs to another account than its ARN says.
+    /// The role of the request belongs to another account than its ARN says.
     WrongAccount => "name a role of the sender's own account",
 }
 
 impl Refusal {
-    /// Whether Ebb's owner or the stack's owner has decided that such a stack stays. `AllowDeleteRetained` and `DenyOptions`
+    /// Whether Ebb's administrator or the stack's owner has decided that such a stack stays. `AllowDeleteRetained` and `DenyOptions`
     /// refuse a request, not a stack.
     pub fn is_guardrail(self) -> bool {
         use Refusal::{AllowStacks, AllowedRegions, DenyStacks, DenyTypes, MaxResources, ProtectTag, TerminationProtection};

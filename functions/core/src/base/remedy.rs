@@ -71,7 +71,7 @@ impl Remedy {
                 );
             }
             Remedy::SkipFinalSnapshot => {
-                let text = "Fix what keeps AWS from taking the snapshot. Or copy its data by hand, then set skipFinalSnapshot";
+                let text = "Fix what prevents AWS from taking the snapshot. Or copy its data by hand, then set skipFinalSnapshot";
                 return Advice::with(&["skipFinalSnapshot"], text, CHANGE);
             }
             Remedy::Wait(_) => "AWS needs more time. Start again later, or set resourceTimeout to wait longer",
@@ -92,7 +92,7 @@ impl Remedy {
             Remedy::Allow(Policy::RoleLacks) => {
                 "Allow the action with the parameter ExtendedRights=true or ExtraDeletePolicyArn, or name the resource in retainResources"
             }
-            Remedy::Retain => "Only its owner can delete it. Name it in retainResources",
+            Remedy::Retain => "Only the account or the service that owns it can delete it. Name it in retainResources",
         })
     }
 }

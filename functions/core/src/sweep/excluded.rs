@@ -41,23 +41,23 @@ pub struct Excluded {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub enum Problem {
-    /// Ebb cannot read or use its state, or the state of a stack that may need it.
+    /// Ebb cannot read or use the stack's state, or the state of another stack that may need it.
     UnreadableState,
-    /// Ebb cannot read its due date, or the time of its deployment.
+    /// Ebb cannot read the stack's due date, or the time of its last deployment.
     UnreadableDate,
-    /// Ebb cannot read its lifetime.
+    /// Ebb cannot read the lifetime in the stack's tag.
     UnreadableLifetime,
-    /// Only some of the resources that need a tag of the sweep have it.
+    /// The sweep chooses by a tag, and only some of the stack's resources have that tag.
     PartlyTagged,
-    /// It meets every condition, but only cdkd can delete it.
+    /// The stack meets every condition, but only cdkd can delete it.
     NeedsCdkd,
-    /// It meets every condition, but waits for a stack that the sweep never chooses.
+    /// The stack meets every condition, but waits for a stack that the sweep never chooses.
     StillNeeded,
-    /// It meets every condition, but is in a cycle of stacks that this sweep can never tear down.
+    /// The stack meets every condition, but is in a cycle of stacks that this sweep can never tear down.
     Cycle,
-    /// It meets the conditions or did so before, but only a teardown that names it can delete it.
+    /// The stack meets the conditions or did so before, but a sweep cannot delete it. A teardown of this one stack can.
     NeedsTeardown,
-    /// It meets every condition, but the sweep has `deleteRetained`, and the parameter `AllowDeleteRetained` does not name it.
+    /// The stack meets every condition, but the sweep has `deleteRetained`, and the parameter `AllowDeleteRetained` does not name it.
     RetainedNotAllowed,
     /// A problem that only a newer release knows.
     #[serde(other)]
@@ -87,7 +87,7 @@ impl Problem {
             Problem::Cycle => "do what the reason says; the next sweep then deletes the rest of the cycle",
             Problem::NeedsTeardown => "tear the stack down by its name; its dry run says which options it needs",
             Problem::RetainedNotAllowed => {
-                "let Ebb's owner add the stack to the parameter AllowDeleteRetained, or sweep it without deleteRetained"
+                "let Ebb's administrator add the stack to the parameter AllowDeleteRetained, or sweep it without deleteRetained"
             }
             Problem::Unknown => "do what the reason says",
         }
@@ -98,21 +98,21 @@ impl Problem {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) enum ExclusionReason {
-    /// Neither `stacks` nor `names` has it.
+    /// Neither `select.stacks` nor `select.names` matches the stack.
     NotNamed,
-    /// `exclude` matches it.
+    /// A pattern in `select.exclude` matches the stack.
     Excluded,
-    /// It is in none of the `regions`.
+    /// The stack is in none of the regions of `select.regions`.
     OtherRegion,
-    /// It lacks one of the `tags`, or has another value.
+    /// The stack lacks one of the tags of `select.tags`, or has another value for it.
     OtherTags,
-    /// It was deployed later than `olderThan` or `deployedBefore` allows.
+    /// The stack was deployed later than `olderThan` or `deployedBefore` allows.
     TooYoung,
-    /// Its date or its lifetime is not over, or it has no such tag.
+    /// The stack's date or its lifetime is not over, or it has no such tag.
     NotDue,
-    /// `limit` or `totalLimit` leaves it for the next sweep.
+    /// The sweep has reached `select.limit` or `totalLimit`, so the stack waits for the next sweep.
     OverLimit,
-    /// The dry run in `plan` did not choose it, or it was deployed since.
+    /// The sweep is bound to a dry run that did not choose the stack, or the stack was deployed since.
     NotInPlan,
 }
 

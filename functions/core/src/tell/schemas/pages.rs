@@ -5,6 +5,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::schema;
+use crate::base::page::sentence;
 use crate::base::reason::Code;
 use crate::sweep::excluded::{ExclusionReason, Problem};
 use crate::{Refusal, RunResult};
@@ -29,7 +30,7 @@ A request is a JSON object. `ebb` makes it from its [flags](flags.md). [events/]
 ## A sweep
 
 {}
-## Both
+## A teardown or a sweep
 
 {}",
         only(&teardown, &sweep, false),
@@ -55,52 +56,65 @@ fn field_rows(schema: &Value, of: &str) -> Vec<Vec<String>> {
 
 pub(super) fn results() -> String {
     let results = RunResult::ALL.iter().map(|result| {
-        vec![format!("`{result}`"), result.exit_code().to_string(), result.meaning().to_owned(), result.next_step().to_owned()]
+        vec![format!("`{result}`"), result.exit_code().to_string(), sentence(result.meaning()), sentence(result.next_step())]
     });
     format!(
         "# Results and codes
 
 {NOTE}
 
-Programs decide by these names, never by the words of a message. A newer release may add names.
+Programs decide by these names, never by the words of a message. A newer version of Ebb may add names.
+
+The tables name the fields of a request, such as `retainResources`. The command `ebb` has a [flag](flags.md) for each, such as `--retain-resource`.
 
 ## Results
 
-`result` in the output of an execution that succeeds, and the error of one that fails. The exit codes are those of cdkd.
+Every teardown ends with a result. It is the field `result` in the output of an execution that succeeds, and the error name of one that fails. The exit codes are those of cdkd.
 
 {}
 ## Causes of a refusal
 
-`refusal`, for a result with several causes.
+A result such as `Refused` has several possible causes. The field `refusal` names the one that applies.
 
 {}
 ## Reason codes
 
-Why a resource has its status. Every other code is one of AWS.
+A reason code says why Ebb has not deleted a resource. A code that is not listed here is an error code of AWS.
 
 {}
 ## Stacks that a sweep does not choose
 
-`code` in `excluded`. It can also be a problem, or the result with which the teardown would end.
+The output of a sweep lists these stacks in `excluded`, each with a `code`. The code is one of these, a [problem](#problems), or the [result](#results) that the stack's teardown would have.
 
 {}
 ## Problems
 
-`problem` of a stack that [needs attention](sweeps.md#stacks-that-need-attention).
+A stack has a `problem` if a sweep cannot delete it, although nobody has decided that it stays. Such a stack [needs attention](sweeps.md#stacks-that-need-attention).
 
 {}",
         table(&["result", "exit code", "meaning", "what to do"], results),
         advised("cause", Refusal::next_step),
-        advised("code", |code: Code| code.advice().map_or("", |advice| advice.text)),
+        advised("code", advice_for),
         table(&["code", "meaning"], variants::<ExclusionReason>().into_iter()),
         advised("problem", Problem::advice),
     )
 }
 
+fn advice_for(code: Code) -> &'static str {
+    match (code.advice(), code.way_out(), code) {
+        (Some(advice), ..) => advice.text,
+        (None, Some(_), _) => "Start the teardown again",
+        (None, None, Code::Blocked | Code::ChildFailed | Code::ChildSkipped) => {
+            "Fix the problem of the other resource, then start again"
+        }
+        (None, None, _) => "Nothing",
+    }
+}
+
 /// The variants of an enum, with what a person does about each.
 fn advised<T: JsonSchema + DeserializeOwned>(title: &str, advice: fn(T) -> &'static str) -> String {
     let rows = variants::<T>().into_iter().map(|mut row| {
-        row.push(advice(serde_json::from_value(json!(row[0].trim_matches('`'))).unwrap()).to_owned());
+        row.push(sentence(advice(serde_json::from_value(json!(row[0].trim_matches('`'))).unwrap())));
         row
     });
     table(&[title, "meaning", "what to do"], rows)
