@@ -10,7 +10,7 @@ use ebb_core::{Code, Millis, Preflight, Reason, ResourceRecord, RunRecord, RunRe
 use ebb_finalizer::report::{Forecast, Report};
 use serde_json::{Value, json};
 
-/// Thu, 17 Dec 2026, 13:31:00 UTC.
+/// Thu, 17 Dec 2026 at 13:31:00 UTC.
 const START: Millis = 1_797_514_260_000;
 
 /// Name, type, physical id, begin and end of its delete in tenths of a second, and what it waited for.

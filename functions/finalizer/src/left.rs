@@ -57,7 +57,7 @@ pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, rec
         let put_back =
             put_back.map_err(|why| format!("retained.json may lack what stays, so the next deployment may not adopt it: {why}"));
         let ended = retained::end_for_leftovers(bucket, record).await;
-        let ended = ended.map_err(|error| format!("marks may still keep keys for data that is deleted: {}", error.message));
+        let ended = ended.map_err(|error| format!("marks may still protect keys for data that is deleted: {}", error.message));
         warnings = put_back.err().into_iter().chain(ended.err()).collect();
         if warnings.is_empty() {
             break;
@@ -76,7 +76,7 @@ pub(crate) fn missing_options(record: &RunRecord) -> Option<String> {
     let options: Vec<&str> =
         stay.filter_map(|(_, entry)| entry.missing_option(run)).filter(|option| run.may_offer(option)).collect();
     let with = if options.contains(&"deleteRetained") { "deleteRetained and deleteData" } else { "deleteData" };
-    (!options.is_empty() && run.may_offer("deleteData")).then(|| format!("{} cannot go without {with}", options.len()))
+    (!options.is_empty() && run.may_offer("deleteData")).then(|| format!("{} can be deleted only with {with}", options.len()))
 }
 
 /// Whether the run deletes the state of its stack.

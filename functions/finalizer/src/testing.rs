@@ -157,7 +157,10 @@ pub(crate) fn dry() -> RunRecord {
         ("S/Table".into(), table),
         (
             "S/Role".into(),
-            ResourceRecord { message: Some("kept by its DeletionPolicy".into()), ..resource("AWS::IAM::Role", Status::Retained) },
+            ResourceRecord {
+                message: Some("retained by its DeletionPolicy".into()),
+                ..resource("AWS::IAM::Role", Status::Retained)
+            },
         ),
     ]);
     record.ended = Some(Ended { result: RunResult::DryRun, at: T + 61_000, message: None });

@@ -92,7 +92,10 @@ fn found(record: &RunRecord) -> String {
     let parts = match (guarded.len(), record.run.options.skip_guarded) {
         (0, _) => [Some(free), named(record, &left, "would be left")],
         (_, true) => [Some(free), named(record, &[guarded, left].concat(), "would be left, with what they need")],
-        (_, false) => [named(record, &guarded, "would stop the teardown"), named(record, &left, "would be left")],
+        (_, false) => {
+            let stop = named(record, &guarded, "would stop the teardown").map(|names| names + &only_cause(&guarded));
+            [stop, named(record, &left, "would be left")]
+        }
     };
     let parts: Vec<String> = parts
         .into_iter()
@@ -102,6 +105,12 @@ fn found(record: &RunRecord) -> String {
         .chain(["nothing was changed".to_owned()])
         .collect();
     parts.join("; ")
+}
+
+/// The message has room for the reason of one resource.
+fn only_cause(guarded: &[Resource<'_>]) -> String {
+    let [(_, row)] = guarded else { return String::new() };
+    row.guard().map_or_else(String::new, |(_, why)| format!(": {}", text::brief(why, 120)))
 }
 
 /// The number of resources by result, with the names of the first that failed or were skipped.
@@ -125,7 +134,7 @@ fn summary(record: &RunRecord) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
 }
 
-/// A run that has deleted nothing says why: `: Orders (kept by its DeletionPolicy)`.
+/// A run that has deleted nothing says why: `: Orders (retained by its DeletionPolicy)`.
 fn why_retained(record: &RunRecord) -> String {
     let name = |(id, row): Resource<'_>| {
         let why = row.message.as_deref().map(|why| format!(" ({})", text::brief(why, 120))).unwrap_or_default();
@@ -232,7 +241,10 @@ mod tests {
     fn a_dry_run_names_what_would_stop_the_teardown() {
         let mut record = crate::testing::dry();
         let message = |record: &RunRecord| verdict(record, None, None).1.unwrap();
-        assert_eq!(message(&record), "1 resource would stop the teardown: Table (Protected); nothing was changed");
+        assert_eq!(
+            message(&record),
+            "1 resource would stop the teardown: Table (Protected): deletion protection is on; nothing was changed"
+        );
         record.run.options.skip_guarded = true;
         assert_eq!(
             message(&record),

@@ -4,6 +4,8 @@ pub mod command;
 mod execution_name;
 mod force_unlock;
 pub(crate) mod input;
+#[doc(hidden)]
+pub mod label;
 mod names;
 mod only_leftovers;
 mod options;
@@ -88,7 +90,7 @@ pub struct Request {
     /// The state bucket. Default: the installation's. With `target`, cdkd's default bucket of that account. Any other one must be
     /// the parameter `StateBucket` of the installation or of the target role.
     pub bucket: Option<String>,
-    /// The prefix of the stack's state in the bucket. Default: the installation's, which is `cdkd` unless Ebb's owner changed it.
+    /// The prefix of the stack's state in the bucket. Default: the installation's, which is `cdkd` unless Ebb's administrator changed it.
     pub prefix: Option<String>,
     /// The role that Ebb assumes, if the stack is in another account.
     pub target: Option<Target>,

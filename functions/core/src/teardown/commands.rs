@@ -116,7 +116,7 @@ impl Ways<'_> {
             // `unlock` refuses the valid lock of a teardown.
             (Some(Refusal::LockedByTeardown), _) => self.watch(locked),
             (Some(Refusal::LockedByOther), _) => {
-                at_home("To remove the lock, if its owner does not run any more", "unlock", locked_stack)
+                at_home("To remove the lock, if its holder does not run any more", "unlock", locked_stack)
             }
             (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => {
                 again("To tear it down as it is now")
@@ -152,7 +152,7 @@ impl Ways<'_> {
             let mut request = self.with("stack", user.stack.as_str());
             request["region"] = user.region.as_str().into();
             user.prefix.iter().for_each(|prefix| request["prefix"] = prefix.as_str().into());
-            self.ebb.next("To see what keeps or protects a stack that uses it", "plan", Vec::new(), &request)
+            self.ebb.next("To see why a stack that uses it is kept or protected", "plan", Vec::new(), &request)
         };
         used_by.stacks.iter().filter(|user| user.is_held).filter_map(plan).collect()
     }

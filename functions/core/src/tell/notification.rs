@@ -205,6 +205,7 @@ impl Detail {
             (RunResult::NothingToDo, _) => "nothing to delete".to_owned(),
             (_, "completed") => "deleted".to_owned(),
             (_, "interrupted") => "stopped".to_owned(),
+            (RunResult::Partial, _) if left.0 == 1 && left.1 == 1 => format!("its only {} is left", left.2.trim_end_matches('s')),
             (RunResult::Partial, _) if left.0 == 1 => format!("1 of {} {} is left", left.1, left.2),
             (RunResult::Partial, _) if left.0 > 1 => format!("{} of {} {} are left", left.0, left.1, left.2),
             (RunResult::Partial, _) => "deleted in part".to_owned(),

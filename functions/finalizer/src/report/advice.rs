@@ -78,7 +78,7 @@ impl Advice {
     /// The preflight checks refuse the teardown.
     fn of_guards(record: &RunRecord, same: &NextRequest<'_>, obstacles: &[Obstacle<'_>]) -> Self {
         let inputs = [
-            same.with(["skipGuarded"]).input("To keep them and delete the rest"),
+            same.with(["skipGuarded"]).input("To leave them in the stack and delete the rest"),
             deleting(record, same, obstacles),
             retaining(record, same, ids(obstacles)),
         ];
@@ -91,8 +91,11 @@ impl Advice {
         let left = || obstacles.iter().filter(|obstacle| obstacle.row.status.is_settled());
         match retaining(record, same, left().map(|obstacle| obstacle.id)) {
             Some(retain) if left().all(|obstacle| obstacle.way_out != WayOut::Retry) => {
-                let step = "decide what happens to the resources that would be left: with them, the stack does not end";
+                let step = "decide what happens to the resources that would be left: while they are in it, the stack stays";
                 Advice::new(step, [Some(retain), same.input("To delete the rest, and leave them in the stack")])
+            }
+            retain if record.resources.values().any(|row| row.guard().is_some()) => {
+                Advice::new("start the teardown", [same.input("To delete the rest, and leave them in the stack"), retain])
             }
             retain => Advice::new("start the teardown", [same.input("To delete the stack"), retain]),
         }
@@ -198,7 +201,8 @@ fn warnings(record: &RunRecord, result: RunResult) -> impl Iterator<Item = Strin
     let needs_handler = |row: &ResourceRecord| {
         row.status == Status::Skipped && is_custom_resource(&row.resource_type) && !row.has_reason(Code::HandlerGone)
     };
-    let handlers = "keep the handlers of skipped custom resources: without its handler a custom resource cannot be deleted";
+    let handlers =
+        "do not delete the handlers of skipped custom resources: without its handler a custom resource cannot be deleted";
     open.into_iter().chain(record.resources.values().any(needs_handler).then(|| handlers.to_owned()))
 }
 
@@ -215,7 +219,7 @@ mod tests {
         let advice = Advice::of(&dry(), RunResult::DryRun);
         let requests: Vec<ebb_core::Request> =
             advice.inputs.iter().map(|next| ebb_core::Request::parse(&next.input.to_string()).unwrap()).collect();
-        assert_eq!(advice.inputs[0].effect, "To keep them and delete the rest");
+        assert_eq!(advice.inputs[0].effect, "To leave them in the stack and delete the rest");
         assert!(requests[0].options.skip_guarded && !requests[0].options.remove_protection);
         assert!(requests[1].options.remove_protection && !requests[1].options.skip_guarded && !requests[1].options.delete_data);
         assert!(requests.iter().all(|request| !request.dry_run && request.stack == "S"));
@@ -230,7 +234,7 @@ mod tests {
         let [skipping, retaining] = &Advice::of(&record, RunResult::DryRun).inputs[..] else { panic!("two inputs") };
         assert_eq!((&skipping.input["skipGuarded"], &retaining.input["retainResources"]), (&json!(true), &json!(["Table"])));
         record.run.options.skip_guarded = true;
-        assert_eq!(Advice::of(&record, RunResult::DryRun).inputs[0].effect, "To delete the stack");
+        assert_eq!(Advice::of(&record, RunResult::DryRun).inputs[0].effect, "To delete the rest, and leave them in the stack");
     }
 
     #[test]

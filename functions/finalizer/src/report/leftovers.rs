@@ -50,13 +50,13 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
             (Status::Retained, _) if row.message.as_ref().is_some_and(|why| *why != Retention::Policy.message()) => {
                 add("retained", format!("{}; {state}", message()), None);
             }
-            (Status::Retained, _) => add("retained", format!("its DeletionPolicy keeps it; {state}"), None),
+            (Status::Retained, _) => add("retained", format!("its DeletionPolicy retains it; {state}"), None),
             (Status::Deleted, name) if ebb_types::is_kms_key(name) => {
-                let what = "AWS deletes the key after a waiting period of 7 to 30 days. Until then you can keep it";
+                let what = "AWS deletes the key after a waiting period of 7 to 30 days. Until then you can cancel that";
                 add("pendingDeletion", what.into(), keep_key(&row.physical_id, &record.run.region));
             }
             (Status::Deleted, "AWS::ECS::TaskDefinition") => {
-                add("deregistered", "it is deregistered; AWS keeps it as INACTIVE".into(), None);
+                add("deregistered", "it is deregistered; AWS still lists it as INACTIVE".into(), None);
             }
             (Status::InFlight | Status::InProgress, _) => {
                 add("underWay", "its delete had not finished when the run ended; AWS may still finish it".into(), None);

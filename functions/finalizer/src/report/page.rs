@@ -5,7 +5,7 @@ use std::iter::successors;
 
 use ebb_core::base::links;
 use ebb_core::base::page::{Tone, bullets, construct_path, count, duration, headline, page as whole_page, period, sentence};
-use ebb_core::request::command::{markup, with_flags};
+use ebb_core::request::command::{markup, option_flags, with_flags};
 use ebb_core::teardown::effects::page as effects_page;
 use ebb_core::{RunResult, Status};
 use maud::{Markup, html};
@@ -27,7 +27,7 @@ pub(super) fn page(report: &Report) -> String {
     let message = match report.result {
         RunResult::Partial => format!("{}. It took {}", left(report, &problems), duration(report.duration_ms)),
         result if run.dry_run || !result.succeeds() => with_flags(&report.message),
-        _ => format!("{}. It took {}", report.message.trim_end_matches('.'), duration(report.duration_ms)),
+        _ => format!("{}. It took {}", with_flags(&report.message).trim_end_matches('.'), duration(report.duration_ms)),
     };
     let location = format!("{}, account {} · {}", run.region, run.account, period(report.started_at, report.ended_at));
     let body = html! {
@@ -39,7 +39,7 @@ pub(super) fn page(report: &Report) -> String {
         (leftovers(report))
         @if !report.warnings.is_empty() {
             h2 { "Warnings" }
-            ul { @for warning in &report.warnings { li { (sentence(warning)) } } }
+            ul { @for warning in &report.warnings { li { (sentence(&with_flags(warning))) } } }
         }
         (plan(report))
         (timeline::timeline(report))
@@ -80,9 +80,14 @@ struct Problem<'a> {
     waiting: Vec<&'a ResourceReport>,
 }
 
+/// A refusal leaves every resource. Only those with a code have caused it.
+fn is_problem(row: &ResourceReport, report: &Report) -> bool {
+    row.is_left() && (row.code.is_some() || report.result.outcome() != "refused")
+}
+
 fn problems(report: &Report) -> Vec<Problem<'_>> {
     let left: BTreeMap<&str, &ResourceReport> =
-        report.resources.iter().filter(|row| row.is_left()).map(|row| (row.id.as_str(), row)).collect();
+        report.resources.iter().filter(|row| is_problem(row, report)).map(|row| (row.id.as_str(), row)).collect();
     // A blocked resource and a nested stack are left because of another resource.
     let cause = |row: &ResourceReport| {
         let follows = row.outcome == Some(Status::Blocked) || row.resource_type == "AWS::CloudFormation::Stack";
@@ -92,7 +97,7 @@ fn problems(report: &Report) -> Vec<Problem<'_>> {
     let mut by_reason: BTreeMap<_, usize> = BTreeMap::new();
     let mut by_id: BTreeMap<&str, usize> = BTreeMap::new();
     let (waiting, causes): (Vec<&ResourceReport>, Vec<&ResourceReport>) =
-        report.resources.iter().filter(|row| row.is_left()).partition(|row| cause(row).is_some());
+        report.resources.iter().filter(|row| is_problem(row, report)).partition(|row| cause(row).is_some());
     for row in causes {
         let n = *by_reason.entry((row.outcome, &row.code, &row.reason)).or_insert_with(|| {
             problems.push(Problem { resources: Vec::new(), waiting: Vec::new() });
@@ -178,7 +183,7 @@ fn leftovers(report: &Report) -> Markup {
                 @else {
                     (bullets(group, MAX_NAMES, |left| named(left)))
                 }
-                p { (sentence(what)) }
+                p { (sentence(&with_flags(what))) }
                 @for command in group.iter().take(MAX_NAMES).filter_map(|left| left.command.as_ref()) { pre { (command) } }
             }
         }
@@ -228,7 +233,7 @@ fn resources(report: &Report) -> Markup {
                             tr {
                                 td { b { (row.name(&report.run.stack)) } (construct_path(row.construct_path.as_deref())) @if !row.physical_id.is_empty() { br; code.soft { (row.physical_id) } } }
                                 td { (row.resource_type) }
-                                td.bad[row.is_left()] { (outcome(row)) @if let Some(code) = row.code.as_ref().filter(|code| !code.eq_ignore_ascii_case(outcome(row))) { " (" (code) ")" } }
+                                td.bad[is_problem(row, report)] { @if row.is_left() && !is_problem(row, report) { "not touched" } @else { (outcome(row)) } @if let Some(code) = row.code.as_ref().filter(|code| !code.eq_ignore_ascii_case(outcome(row))) { " (" (code) ")" } }
                                 td.number { @if let Some(ms) = row.duration_ms { (duration(ms)) } }
                             }
                         }
@@ -277,14 +282,13 @@ fn outcome(row: &ResourceReport) -> &'static str {
 
 fn about(report: &Report) -> Markup {
     let run = &report.run;
-    let set: Vec<String> =
-        run.options.given().map(|(name, value)| if value == true { name } else { format!("{name} {value}") }).collect();
+    let set = option_flags(&serde_json::Value::Object(run.options.given().collect()));
     let states = report
         .states
         .iter()
         .map(|state| format!("{} {}", state.stack, if state.removed { "(deleted)" } else { "(still there)" }));
     let facts = [
-        ("Options", set.join(", ")),
+        ("Options", set.join(" ")),
         ("Role", run.role.clone().unwrap_or_default()),
         ("State", states.collect::<Vec<_>>().join(", ")),
         ("State bucket", format!("{}, prefix {}", run.bucket, run.prefix)),

@@ -64,6 +64,6 @@ pub(super) fn pass_on(chosen: &[Chosen], stacks: &mut [StackReport]) {
     };
     while let Some((n, by)) = next(stacks) {
         stacks[n].plan.outlook = Some(Outlook::Waits);
-        stacks[n].message = Some(format!("it goes after {by}, which would not be deleted"));
+        stacks[n].message = Some(format!("it has to wait for {by}, which would not be deleted"));
     }
 }

@@ -11,6 +11,7 @@ use crate::sweep::commands::Commands;
 
 pub(super) fn page(report: &SweepReport, commands: &Commands) -> String {
     let (done, left): (Vec<&StackReport>, Vec<&StackReport>) = report.stacks.iter().partition(|stack| stack.is_done());
+    let (spared, left): (Vec<&StackReport>, Vec<&StackReport>) = left.into_iter().partition(|stack| stack.is_spared());
     let (problems, excluded): (Vec<&Excluded>, Vec<&Excluded>) =
         report.excluded.iter().partition(|stack| stack.problem.is_some());
     let (waiting, excluded): (Vec<&Excluded>, Vec<&Excluded>) = excluded.into_iter().partition(|stack| stack.waits());
@@ -22,7 +23,7 @@ pub(super) fn page(report: &SweepReport, commands: &Commands) -> String {
     };
     let started = day_and_time(report.sweep.timestamp);
     let body = html! {
-        (headline(&format!("Sweep {}", report.name), &badge, tone, &report.message, &format!("account {} · started {started} UTC", report.account)))
+        (headline(&format!("Sweep {}", report.name), &badge, tone, &with_flags(&report.message), &format!("account {} · started {started} UTC", report.account)))
         @for stack in &problems { (problem_card(stack, tone, commands)) }
         @for stack in &left { (card(stack, tone, commands)) }
         @if report.result == RunResult::Partial || report.dry_run {
@@ -34,13 +35,17 @@ pub(super) fn page(report: &SweepReport, commands: &Commands) -> String {
             h2 { @if report.dry_run { "Would be deleted" } @else { "Deleted" } }
             (deleted(&done, report.dry_run))
         }
+        @if !spared.is_empty() {
+            h2 { "Left on purpose" }
+            @for stack in &spared { (card(stack, Tone::Note, commands)) }
+        }
         @if !waiting.is_empty() {
             h2 { "Wait for other stacks" }
-            ul { @for stack in &waiting { li { b { (stack.stack) } " in " (stack.region) ": " (stack.reason) } } }
+            ul { @for stack in &waiting { li { b { (stack.stack) } " in " (stack.region) ": " (with_flags(&stack.reason)) } } }
         }
         @if !report.warnings.is_empty() {
             h2 { "Warnings" }
-            ul { @for warning in &report.warnings { li { (warning) } } }
+            ul { @for warning in &report.warnings { li { (with_flags(warning)) } } }
         }
         @if !excluded.is_empty() {
             h2 { "Not chosen" }
@@ -50,7 +55,7 @@ pub(super) fn page(report: &SweepReport, commands: &Commands) -> String {
                     thead { tr { th { "Stack" } th { "Region" } th { "Why" } } }
                     tbody {
                         @for stack in &excluded {
-                            tr { td { b { (stack.stack) } } td { (stack.region) } td { (stack.reason) " " span.soft { "(" (stack.code) ")" } } }
+                            tr { td { b { (stack.stack) } } td { (stack.region) } td { (with_flags(&stack.reason)) " " span.soft { "(" (stack.code) ")" } } }
                         }
                     }
                 }

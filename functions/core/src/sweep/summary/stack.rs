@@ -6,6 +6,7 @@ use super::location::LocationOutcome;
 use super::outlook::{self, Outlook};
 use crate::base::refusal::Locked;
 use crate::base::{links, text};
+use crate::sweep::excluded::is_meant_to_stay;
 use crate::sweep::group::{Row, Status, place};
 use crate::sweep::payload::StackResult;
 use crate::sweep::select::Forecast;
@@ -116,6 +117,12 @@ impl StackReport {
         }
     }
 
+    /// Whether it was refused because someone has decided that it stays, for example with a keep.
+    #[doc(hidden)]
+    pub fn is_spared(&self) -> bool {
+        self.refusal.is_some_and(is_meant_to_stay)
+    }
+
     pub(crate) fn all(sweep: &Sweep, location: &LocationOutcome) -> Vec<Self> {
         let Some((selection, groups)) = &location.read else { return Vec::new() };
         let account = location.account(sweep);
@@ -188,7 +195,7 @@ impl StackReport {
                 let verb = match (is_among(&row.needed_by), is_among(&row.after)) {
                     (true, _) => "needs",
                     (false, true) => "imports from",
-                    (false, false) => "can only go together with",
+                    (false, false) => "can only be deleted together with",
                 };
                 without(NoResult::Blocked, format!("{other} {verb} it and is not deleted"))
             }

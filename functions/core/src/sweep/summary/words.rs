@@ -10,7 +10,7 @@ use crate::sweep::select::Problem;
 use crate::sweep::{Sweep, leftovers};
 
 const REST: &str = "a leftover that is needed, adopted or not allowed stays in its list";
-const SPARED: &str = "left for a keep, a guardrail, a new deployment or the plan";
+const SPARED: &str = "left on purpose (kept, protected or changed)";
 
 /// What happened. `unreadable` are the locations that could not be read.
 pub(super) fn message(sweep: &Sweep, counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> String {
@@ -64,7 +64,7 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
         RunResult::NothingToDo if is_whole => return format!("nothing to delete: none of {all} was chosen"),
         RunResult::DryRun => vec![
             (counts.planned.saturating_sub(plans.refused + plans.partly + plans.waiting + plans.idle), "would be deleted"),
-            (plans.idle, "would be checked, with nothing that can go"),
+            (plans.idle, "would be checked, with nothing to delete"),
             (plans.partly, "would be deleted in part"),
             (plans.refused, "would be refused because of protected resources or data"),
             (counts.failed, "would be refused"),
@@ -76,7 +76,7 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
         ],
         RunResult::Partial | RunResult::Deleted | RunResult::NothingToDo => vec![
             (counts.deleted, "deleted"),
-            (counts.unchanged, "checked, with nothing that could go"),
+            (counts.unchanged, "checked, with nothing to delete"),
             (counts.failed, "failed"),
             (counts.spared, SPARED),
             (counts.blocked, "blocked by a stack that is not deleted"),
@@ -130,7 +130,7 @@ fn step_for_chosen(sweep: &Sweep, result: RunResult, unreadable: usize, plans: P
         }
         RunResult::DryRun if plans.refused > 0 => {
             let keep =
-                format!(r#"to keep protected resources and data and to delete the rest, {again} and add "skipGuarded": true"#);
+                format!(r#"to skip protected resources and data and to delete the rest, {again} and add "skipGuarded": true"#);
             let is_allowed = |option: &&str| sweep.denied_options.iter().all(|denied| denied != option);
             let options = ["removeProtection", "deleteData"].into_iter().filter(is_allowed);
             match Vec::from_iter(options.map(|option| format!(r#""{option}": true"#))).join(" and ") {

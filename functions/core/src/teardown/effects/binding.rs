@@ -47,7 +47,7 @@ pub fn read(run: &Run, body: Option<&[u8]>) -> Result<RunRecord> {
         _ if !is_own => refuse("it was made for another stack"),
         _ if !of.dry_run => refuse("it is a teardown, not a dry run"),
         None => refuse("that dry run has not ended"),
-        Some(RunResult::DryRun) if plan.foresight.is_none() => refuse("an older release of Ebb made it"),
+        Some(RunResult::DryRun) if plan.foresight.is_none() => refuse("an older version of Ebb made it"),
         Some(RunResult::DryRun) => match options_beyond(run, of) {
             more if more.is_empty() => Ok(plan),
             more => Err(exceeded(run, &[format!("the plan was made without {}", text::first(&more, MAX_NAMES, ", "))])),

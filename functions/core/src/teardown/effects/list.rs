@@ -58,9 +58,9 @@ fn what(kind: EffectKind, is_plan: bool) -> &'static str {
         EffectKind::DataLost => "These are deleted with their contents",
         EffectKind::Emptied => "These are emptied, and what is in them is lost",
         EffectKind::MayBeEmptied => "These are retained, but a custom resource could empty them",
-        EffectKind::BlockerDataLost => "What holds these is removed, with its data",
-        EffectKind::BlockerRemoved => "What holds these is removed first",
-        EffectKind::Waits => "These wait until AWS releases what holds them",
+        EffectKind::BlockerDataLost => "What blocks these is removed, with its data",
+        EffectKind::BlockerRemoved => "What blocks these is removed first",
+        EffectKind::Waits => "These wait until AWS releases what blocks them",
         EffectKind::LateInterfaces => "Lambda releases the network interfaces of these functions only later",
         EffectKind::LeftBehind => "These leave something behind in AWS",
         EffectKind::SecretLost => "These secrets are deleted at once, and cannot be restored",
@@ -74,7 +74,7 @@ fn what(kind: EffectKind, is_plan: bool) -> &'static str {
         EffectKind::EventsPurged => "The deployment events of this stack are deleted",
         EffectKind::FinalSnapshot if is_plan => "These are deleted after a final snapshot, which stays in AWS",
         EffectKind::FinalSnapshot => "These final snapshots stay in AWS",
-        EffectKind::Backups => "AWS keeps backups of these",
+        EffectKind::Backups => "AWS retains backups of these",
         EffectKind::Retained => "These stay in AWS",
         EffectKind::LogGroupStays => "These log groups stay, if AWS made them",
         EffectKind::Other => "",
@@ -117,8 +117,8 @@ fn of_delete(record: &RunRecord, id: &str, effect: &Effect) -> Entry {
         Effect::MayEmpty(container) => {
             let handler = record.resources.get(id).and_then(|row| row.construct_path.as_deref());
             let handler = handler.unwrap_or(short_id(&record.run.stack, id));
-            let keep = short_id(&record.run.stack, container);
-            let why = format!("Ebb calls the handler of {handler}. To prevent that, name {keep} in retainResources");
+            let emptied = short_id(&record.run.stack, container);
+            let why = format!("Ebb calls the handler of {handler}. To prevent that, name {emptied} in retainResources");
             return (EffectKind::MayBeEmptied, because(affected(record, container), &why));
         }
         Effect::DataLost => EffectKind::DataLost,
@@ -163,7 +163,9 @@ fn retained(record: &RunRecord, id: &str, row: &ResourceRecord) -> Affected {
     let why = row.message.as_deref().unwrap_or("it is retained");
     let (more, option) = match &row.foreseen.offer {
         Some(Offer::Option(option)) => ("", Some(option.clone())),
-        Some(Offer::NotAllowed) => ("; Ebb's owner can let teardowns delete it, with the parameter AllowDeleteRetained", None),
+        Some(Offer::NotAllowed) => {
+            ("; Ebb's administrator can let teardowns delete it, with the parameter AllowDeleteRetained", None)
+        }
         Some(Offer::Spared) => ("; no option deletes it", None),
         None => ("", None),
     };

@@ -61,7 +61,7 @@ pub enum EffectKind {
     EventsPurged,
     /// It is deleted after a final snapshot.
     FinalSnapshot,
-    /// AWS keeps backups of it.
+    /// AWS retains backups of it.
     Backups,
     /// Ebb removes something without data that holds it.
     BlockerRemoved,

@@ -5,7 +5,8 @@ use maud::{Markup, html};
 use super::{Affected, EffectGroup};
 use crate::base::page::{construct_path, sentence};
 use crate::base::text;
-use crate::request::short_id;
+use crate::request::command::with_flags;
+use crate::request::label;
 
 /// How many resources of a harmless effect a page names.
 const MAX_NAMES: usize = 12;
@@ -30,10 +31,10 @@ fn list(group: &EffectGroup, stack: &str) -> Markup {
 
 fn item(affected: &Affected, stack: &str) -> Markup {
     html! {
-        b { (text::display(short_id(stack, &affected.id))) }
+        b { (text::display(label::logical_id(stack, &affected.id))) }
         (construct_path(affected.construct_path.as_deref()))
         @if let Some(name) = &affected.resource_type { " " span.small.soft { (text::display(name.trim_start_matches("AWS::"))) } }
         @if let Some(name) = &affected.name { " " code { (text::display(name)) } }
-        @if let Some(why) = affected.explanation() { ": " (sentence(&text::display(&why))) }
+        @if let Some(why) = affected.explanation() { ": " (sentence(&with_flags(&why))) }
     }
 }

@@ -8,6 +8,7 @@ use super::waiting::Waits;
 use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, last_call, shared, waiting};
 use crate::base::text;
 use crate::record::{Answer, PlanNext};
+use crate::request::label;
 use crate::{Code, DeleteError, Millis, Preflight, Refusal, ResourceRecord, Run, RunRecord, Status};
 
 /// The largest wave: a hundred items and their results fit a state's payload.
@@ -243,14 +244,15 @@ pub(super) fn guard(state: &mut PlanState<'_>, has_begun: bool) {
         }
         return;
     }
-    let name = |(node, _, message): &(usize, Code, String)| format!("{} ({message})", text::display(state.id(*node)));
-    let named = text::cut(&guarded.iter().take(8).map(name).collect::<Vec<_>>().join("; "), 800);
+    let cause = |(node, reason, _): &(usize, Code, String)| {
+        let row = state.row(*node)?;
+        let name = label::resource(&state.record.run.stack, state.id(*node), row.construct_path.as_deref());
+        Some(format!("{name}: {} ({reason})", row.guard()?.1))
+    };
+    let causes = text::cut(&guarded.iter().take(8).filter_map(cause).collect::<Vec<_>>().join("; "), 800);
     let more = if guarded.len() > 8 { format!(" and {} more", guarded.len() - 8) } else { String::new() };
     let reasons: Vec<Code> = guarded.iter().map(|(_, reason, _)| *reason).collect();
-    let message = format!(
-        "nothing was deleted, because the preflight checks found problems: {named}{more}. {}",
-        what_helps(&reasons, &state.record.run)
-    );
+    let message = format!("{causes}{more}. Nothing was deleted. {}", what_helps(&reasons, &state.record.run));
     state.record.run_error = Some(Refusal::Guarded.because(message));
 }
 
@@ -258,9 +260,9 @@ fn what_helps(reasons: &[Code], run: &crate::Run) -> String {
     let options: Vec<Option<&str>> = reasons.iter().map(|code| code.option().filter(|option| run.may_offer(option))).collect();
     let helpful: BTreeSet<&str> = options.iter().copied().flatten().collect();
     match Vec::from_iter(helpful).join(" and ") {
-        none if none.is_empty() => "Set skipGuarded to keep these resources and those that they need".into(),
+        none if none.is_empty() => "Set skipGuarded to leave these resources in the stack, with those that they need".into(),
         _ if options.contains(&None) => "Set skipGuarded or retainResources: no option deletes all of them".into(),
-        helpful => format!("Set {helpful} to delete them, or skipGuarded to keep them"),
+        helpful => format!("Set {helpful} to delete them, or skipGuarded to leave them in the stack"),
     }
 }
 

@@ -70,15 +70,15 @@ fn naming(first: usize, keeps: &[Option<String>], sweep: &Sweep, ebb: &Ebb, unti
     let named = stacks.iter().take(first);
     let more = stacks.len().saturating_sub(first);
     let link = |link: &Option<String>| link.clone().unwrap_or_else(|| sweep.execution.clone());
-    let age = sweep.age_in_words().map(|age| format!(" (`olderThan` is {age})")).unwrap_or_default();
+    let age = sweep.age_in_words().map(|age| format!(" (older than {age})")).unwrap_or_default();
     let to_keep = match sweep.is_of_leftovers() {
         true => format!(
-            "To keep the leftovers of a stack for now, run its command below before {when} UTC. To keep one for good, dismiss it: in \
+            "To keep the leftovers of a stack for now, run its command below before {when} UTC. To retain one for good, dismiss it: in \
              the dashboard, or with `ebb leftovers dismiss`."
         ),
         false => format!(
             "To keep a stack, run its command below or press Keep in the dashboard before {when} UTC, or deploy a change of it. A \
-             deployment that changes nothing does not keep it.{}",
+             deployment that changes nothing does not count.{}",
             elsewhere(sweep, stacks)
         ),
     };
@@ -88,9 +88,9 @@ fn naming(first: usize, keeps: &[Option<String>], sweep: &Sweep, ebb: &Ebb, unti
         format!("Another sweep has announced {some} of this list already, and deletes from {first} UTC. Keep those before their own time.\n\n")
     });
     let mut mail = format!(
-        "{warning}{to_keep}\n\nDashboard: {}\n\nThe sweep {} will then delete {stacks_in_words}{age}:\n",
-        link(&dashboard),
-        sweep.name
+        "The sweep {} will delete {stacks_in_words}{age} on {when} UTC.\n\n{warning}{to_keep}\n\nDashboard: {}\n\nThe stacks:\n",
+        sweep.name,
+        link(&dashboard)
     );
     for (n, Announced { account, chosen, earlier, .. }) in named.clone().enumerate() {
         let (stack, region) = (text::display(&chosen.stack), text::display(&chosen.region));
@@ -109,7 +109,7 @@ fn naming(first: usize, keeps: &[Option<String>], sweep: &Sweep, ebb: &Ebb, unti
     mail += &format!("\nIt chooses {}.\n", choice_in_words(&sweep.options, &sweep.locations));
     mail += &format!(
         "\n{}, stop the execution: {}\n",
-        if warning.is_empty() { "To keep all of them" } else { "To cancel this sweep, but not the other one" },
+        if warning.is_empty() { "To cancel the sweep" } else { "To cancel this sweep, but not the other one" },
         link(&execution)
     );
     mail.extend(ExecutionArn::parse(&sweep.execution).map(|arn| format!("  {}\n", ebb.command(["stop", arn.name]))));

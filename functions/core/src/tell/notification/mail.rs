@@ -1,4 +1,4 @@
-//! The mail: what to do, what happened to which stack or sweep, and where to read more. Long lists are cut, with the number of
+//! The mail: what happened to which stack or sweep, what to do, and where to read more. Long lists are cut, with the number of
 //! missing entries.
 
 use super::Detail;
@@ -14,13 +14,14 @@ pub(super) struct Mail {
 }
 
 impl Mail {
-    /// Begins with what to do, then says what happened. The subject has the name and the result.
+    /// Begins with what happened, and then says what to do. The subject has the name and the result.
     pub(super) fn new(what: &str, detail: &Detail, step: &str, message: &str) -> Self {
         let step = match detail.is_done {
             true => "You have nothing to do.".to_owned(),
             false => format!("What to do: {}", sentence(step)),
         };
-        Mail { lines: vec![step, String::new(), format!("{what}: {}", sentence(message))] }
+        let refused = if detail.outcome == "refused" { "Refused. " } else { "" };
+        Mail { lines: vec![format!("{what}: {refused}{}", sentence(message)), String::new(), step] }
     }
 
     pub(super) fn commands(&mut self, commands: &[NextCommand]) {

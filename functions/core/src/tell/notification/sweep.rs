@@ -96,7 +96,8 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput, commands: Option<&Com
     let with_commands = |line: String, next: Option<Vec<NextCommand>>| {
         next.iter().flatten().fold(line, |line, next| format!("{line}\n{}", lines("    ", next)))
     };
-    let mut mail = Mail::new(what, detail, &step, &detail.message);
+    let message = if commands.is_some() { with_flags(&detail.message) } else { detail.message.clone() };
+    let mut mail = Mail::new(what, detail, &step, &message);
     let problems: Vec<&Excluded> = output.excluded.iter().filter(|stack| stack.problem.is_some()).collect();
     mail.list("Need attention", &problems, counts.problems, |stack| {
         with_commands(problem_line(stack), commands.map(|commands| commands.for_problem(stack)))
@@ -119,7 +120,7 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput, commands: Option<&Com
         format!("{} in {}{}: {}", stack.stack, stack.region, owners::in_brackets(stack.owner.as_ref()), stack.reason)
     });
     mail.list(done_title, &done, (counts.deleted + counts.planned).saturating_sub(not_whole), stack_line);
-    mail.list("Warnings", &output.warnings, output.warnings.len() + more("warnings"), String::clone);
+    mail.list("Warnings", &output.warnings, output.warnings.len() + more("warnings"), |warning| with_flags(warning));
     mail.all("Nothing to do, because they have no state bucket of cdkd", &output.accounts_without_bucket);
     let unread_more = output.unreadable.saturating_sub(unread.len());
     let reports: Vec<&LocationReport> = read.into_iter().filter(|location| location.report.is_some()).collect();
@@ -171,7 +172,7 @@ fn without_output(finished: &Finished, input: &Value) -> SweepOutput {
         true => SweepOutput::new(RunResult::Interrupted, format!("the dry run {how}; nothing was changed")),
         false => {
             let message = format!(
-                "the sweep {how}: it starts no more teardowns. Those that it started may stop, too, or go on. They send their own notifications"
+                "the sweep {how}: it starts no more teardowns. Those that it started may stop, too, or continue. They send their own notifications"
             );
             SweepOutput { next_step, ..SweepOutput::new(RunResult::Interrupted, message) }
         }

@@ -9,6 +9,7 @@ use crate::base::fit::More;
 use crate::base::text;
 use crate::record::Counts;
 use crate::request::command::{Ebb, NextCommand, with_flags};
+use crate::request::label;
 use crate::teardown::commands::{after, for_others};
 use crate::teardown::output::LeftResource;
 use crate::{ReportFiles, Request, RunOutput, RunResult, account_of_role, is_account, is_region, is_stack_name, run_id};
@@ -98,8 +99,9 @@ fn mail(what: &str, detail: &Detail, warnings: &[String], commands: &[NextComman
     let mut mail = Mail::new(what, detail, &said(&detail.next_step), &said(&detail.message));
     if let Subject::Teardown(teardown) = &detail.subject {
         mail.list("Not deleted", &teardown.left, teardown.left.len() + teardown.more.get("left").unwrap_or(&0), |resource| {
-            let name = resource.construct_path.as_ref().map(|path| format!("{} ({path})", resource.id));
-            let parts = [name.as_deref().or(Some(&resource.id)), resource.code.as_deref(), resource.reason.as_deref()];
+            let name =
+                label::resource(teardown.stack.as_deref().unwrap_or_default(), &resource.id, resource.construct_path.as_deref());
+            let parts = [Some(name.as_str()), resource.code.as_deref(), resource.reason.as_deref()];
             let step = resource.next_step.as_ref().map(|step| format!(". {step}"));
             parts.into_iter().flatten().map(said).collect::<Vec<_>>().join(": ") + &said(&step.unwrap_or_default())
         });

@@ -65,7 +65,7 @@ fn a_clean_teardown_is_reported_with_its_counts_and_links() {
     assert_eq!(
         notification.text,
         format!(
-            "You have nothing to do.\n\nOrdersApi in us-west-2: 4 resources deleted.\n\nReport: https://page\nDashboard: {DASHBOARD}\n\
+            "OrdersApi in us-west-2: 4 resources deleted.\n\nYou have nothing to do.\n\nReport: https://page\nDashboard: {DASHBOARD}\n\
              Execution: {CONSOLE}/states/home?region=us-east-1#/v2/executions/details/{TEARDOWN}\nAccount: 210987654321\nRun: r-1"
         )
     );
@@ -82,10 +82,13 @@ fn a_partial_teardown_names_what_is_left() {
     let ended = Finished { cause: Some(cause.to_string()), ..finished("teardown", "FAILED", request()) };
     let Notification { subject, text, .. } = notify(&ended);
     assert_eq!(subject, "ebb: OrdersApi in us-west-2: 7 of 9 resources are left");
-    assert!(text.starts_with("What to do: Fix it.\n\nOrdersApi in us-west-2: 2 of 9 resources deleted; "), "{text}");
+    assert!(
+        text.starts_with("OrdersApi in us-west-2: 2 of 9 resources deleted; ") && text.contains(".\n\nWhat to do: Fix it.\n"),
+        "{text}"
+    );
     let flags = "--stack-region us-west-2 --role-arn arn:aws:iam::210987654321:role/t --external-id \"$EBB_EXTERNAL_ID\" --region us-east-1";
     let rest = format!(
-        "\n\nNot deleted:\n  OrdersApi/Group: DependencyViolation: it has a dependent object\n  and 6 more\n\n\
+        "\n\nNot deleted:\n  Group: DependencyViolation: it has a dependent object\n  and 6 more\n\n\
          To continue:\n  ebb destroy OrdersApi {flags}\n\nTo keep it:\n  ebb destroy Other {flags}\n\nDashboard: "
     );
     assert!(text.contains(&rest) && !text.contains('{'), "{text}");
@@ -182,7 +185,7 @@ fn a_stopped_execution_is_reported_with_what_happens_now() {
     let text = notify(&sweep).text;
     assert!(text.contains("The sweep took longer than its state machine allows: it starts no more teardowns."), "{text}");
     assert!(text.contains("What to do: Wait until its teardowns have ended, then start the sweep again"), "{text}");
-    assert!(text.contains("Those that it started may stop, too, or go on."), "{text}");
+    assert!(text.contains("Those that it started may stop, too, or continue."), "{text}");
 }
 
 /// A dry run has neither a lock nor a keeper.
@@ -242,7 +245,7 @@ fn a_mail_about_a_sweep_begins_with_the_problems() {
     assert_eq!(
         notification.text,
         format!(
-            "What to do: Fix it.\n\nsweep old: 3 stacks: 1 deleted, 2 failed.\n\n\
+            "sweep old: 3 stacks: 1 deleted, 2 failed.\n\nWhat to do: Fix it.\n\n\
              Could not be read:\n  account 210987654321, regions eu-west-1 us-east-1, bucket theirs: AccessDenied - sts:AssumeRole\n\n\
              Not deleted:\n  Web in us-east-1 of account 123456789012: LockHeld - held by jo\n    https://web\n  \
              Late in us-east-1 of account 123456789012: NotStarted - start it again\n\n\
@@ -288,7 +291,7 @@ fn a_dry_run_and_a_refused_sweep_have_lists_of_their_own() {
             {"stack": "B", "region": "r", "result": "DryRun"}]});
     let text = of_sweep(&dry_run).text;
     let lists = "\nWould not be deleted:\n  A in r: Refused - denied\n  G in r: DryRun - 1 guarded\n  L in r: DryRun - 1 left\n\nWould be deleted:\n  B in r: DryRun\n";
-    assert!(text.contains(lists) && text.starts_with("What to do: Confirm it.\n"), "{text}");
+    assert!(text.contains(lists) && text.lines().nth(2) == Some("What to do: Confirm it."), "{text}");
     let refused = json!({"result": "Refused", "message": "MaxStacks: 9 stacks", "nextStep": "t", "selections": ["s3://b/s"], "more": {"selections": 80}});
     let text = of_sweep(&refused).text;
     assert!(text.contains("\nChosen stacks:\n  s3://b/s\n  and 80 more\n"), "{text}");
@@ -320,16 +323,17 @@ fn an_announcement_names_the_stacks_and_says_how_to_keep_them() {
         ("123456789012".to_owned(), serde_json::from_value(row).unwrap())
     };
     let one = announcement(&sweep, "ebb", until, &[chosen("Web\u{202e}\n".into())]);
-    assert_eq!(one["subject"], "ebb: 1 stack will be deleted on Fri, 18 Dec 2026, 13:31 UTC (sweep old)");
+    assert_eq!(one["subject"], "ebb: 1 stack will be deleted on Fri, 18 Dec 2026 at 13:31 UTC (sweep old)");
     assert_eq!(
         one["text"],
         format!(
-            "To keep a stack, run its command below or press Keep in the dashboard before Fri, 18 Dec 2026, 13:31 UTC, or deploy a \
-             change of it. A deployment that changes nothing does not keep it.\n\n\
+            "The sweep old will delete 1 stack on Fri, 18 Dec 2026 at 13:31 UTC.\n\n\
+             To keep a stack, run its command below or press Keep in the dashboard before Fri, 18 Dec 2026 at 13:31 UTC, or deploy a \
+             change of it. A deployment that changes nothing does not count.\n\n\
              Dashboard: {DASHBOARD}\n\n\
-             The sweep old will then delete 1 stack:\n  Web in us-east-1 of account 123456789012: 1 resource\n\n\
+             The stacks:\n  Web in us-east-1 of account 123456789012: 1 resource\n\n\
              It chooses all stacks.\n\n\
-             To keep all of them, stop the execution: {CONSOLE}/states/home?region=us-east-1#/v2/executions/details/{execution}\n  \
+             To cancel the sweep, stop the execution: {CONSOLE}/states/home?region=us-east-1#/v2/executions/details/{execution}\n  \
              ebb stop x --region us-east-1\n"
         )
     );

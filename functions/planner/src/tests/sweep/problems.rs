@@ -114,7 +114,7 @@ impl Case {
 fn assert_green(night: &Night, result: &str) {
     assert_eq!((&night.event["status"], &night.event["result"]), (&json!("SUCCEEDED"), &json!(result)), "{}", night.output);
     assert_eq!(night.event["counts"]["problems"], 0);
-    assert!(night.mail.starts_with("You have nothing to do.") && !night.mail.contains("attention"), "{}", night.mail);
+    assert!(night.mail.lines().nth(2) == Some("You have nothing to do.") && !night.mail.contains("attention"), "{}", night.mail);
 }
 
 #[tokio::test(start_paused = true)]
@@ -138,7 +138,7 @@ async fn a_problem_makes_the_sweep_partial_comes_first_in_the_mail_and_counts_in
 
         assert_eq!(subject, "ebb: sweep old: 1 stack needs attention");
         let paragraphs: Vec<&str> = mail.split("\n\n").collect();
-        assert!(paragraphs[0].starts_with(&format!("What to do: For {}, ", case.problem)), "{mail}");
+        assert!(paragraphs[1].starts_with(&format!("What to do: For {}, ", case.problem)), "{mail}");
         let named = format!("Need attention:\n  Stuck in us-east-1 of account 123456789012: {} - ", case.problem);
         assert!(paragraphs[2].starts_with(&named) && paragraphs[2].contains(case.says), "{mail}");
         assert!(paragraphs[3].starts_with("Deleted:\n  Fine"), "{mail}");

@@ -41,7 +41,13 @@ fn a_run_is_refused_if_a_preflight_check_has_no_result() {
     assert_eq!(bench.record.answer.next, PlanNext::Finish);
     let run_error = bench.record.run_error.clone().unwrap();
     assert_eq!(run_error.run_result, RunResult::Refused);
-    for text in ["S/Table (NotChecked: ", "AccessDeniedException", DENIED, "Set skipGuarded to keep these resources"] {
+    for text in [
+        "Table: ",
+        " (NotChecked). Nothing was deleted. ",
+        "AccessDeniedException",
+        DENIED,
+        "Set skipGuarded to leave these resources",
+    ] {
         assert!(run_error.message.contains(text), "{text}: {run_error}");
     }
     assert!(bench.record.resources.values().all(|row| row.status == Status::Waiting), "nothing was changed");
@@ -82,7 +88,7 @@ fn a_throttled_check_is_repeated_for_fifteen_minutes_also_after_one_fault() {
     }
     assert!((15..19).contains(&((bench.now - begun) / MINUTE)), "{}", bench.now - begun);
     let run_error = bench.record.run_error.clone().unwrap();
-    assert!(run_error.message.contains("S/Api (NotChecked: ") && run_error.message.contains(THROTTLE), "{run_error}");
+    assert!(["Api: ", "(NotChecked)", THROTTLE].iter().all(|text| run_error.message.contains(text)), "{run_error}");
 }
 
 #[test]

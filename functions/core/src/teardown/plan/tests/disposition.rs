@@ -131,7 +131,7 @@ fn later_plans_have_the_fates_of_the_first() {
     let (mut first, mut later) = (nodes(&[("S", &rows)]), nodes(&[("S", &rows)]));
     decide(&mut first, &deleting_retained(), &Marks::from([("S/Marked".to_owned(), "why".to_owned())]));
     let bench = Bench::of(Graph::build(first).unwrap(), deleting_retained());
-    assert_eq!((bench.status("Marked"), bench.message("Marked")), (Status::Retained, "kept in spite of deleteRetained: why"));
+    assert_eq!((bench.status("Marked"), bench.message("Marked")), (Status::Retained, "retained in spite of deleteRetained: why"));
     restore(&mut later, &bench.record);
     assert_eq!([&later[0].fate, &later[1].fate], [&Fate::Retain(Retention::Policy), &Fate::Delete]);
 }

@@ -57,7 +57,8 @@ fn a_guard_refuses_the_run_before_the_first_delete() {
     assert_eq!(bench.plan(&results), PlanNext::Finish);
     let run_error = bench.record.run_error.clone().unwrap();
     assert_eq!(run_error.run_result, RunResult::Refused);
-    for text in ["S/Bucket", "DataGuard: it holds 3 objects", "S/Table", "Protected: deletion protection is on", "skipGuarded"] {
+    assert!(run_error.message.starts_with("Bucket: it holds 3 objects (DataGuard); "), "it begins with the cause: {run_error}");
+    for text in ["Table: deletion protection is on (Protected). Nothing was deleted. ", "skipGuarded"] {
         assert!(run_error.message.contains(text), "{text}: {run_error}");
     }
     assert!(bench.record.resources.values().all(|row| row.status == Status::Waiting), "nothing was changed");
@@ -203,8 +204,11 @@ fn a_type_that_ebb_cannot_delete_refuses_the_run() {
         assert_eq!(bench.plan(&results), PlanNext::Finish);
         let run_error = bench.record.run_error.clone().unwrap();
         assert_eq!(run_error.run_result, RunResult::Refused);
-        assert!(run_error.message.contains("S/Thing (NoProvider: nothing deletes this type)"), "{run_error}");
-        assert!(run_error.message.ends_with("Set skipGuarded to keep these resources and those that they need"), "{run_error}");
+        assert!(run_error.message.contains("Thing: nothing deletes this type (NoProvider)"), "{run_error}");
+        assert!(
+            run_error.message.ends_with("Set skipGuarded to leave these resources in the stack, with those that they need"),
+            "{run_error}"
+        );
         assert!(!run_error.message.contains("Masked") && !run_error.message.contains("Malformed"), "{run_error}");
         assert!(bench.record.resources.values().all(|row| row.status != Status::Deleted));
     }
@@ -239,7 +243,7 @@ fn a_type_that_aws_cannot_delete_refuses_the_run_without_a_check() {
         let mut bench = Bench::new(json!([["Thing", name], ["Queue", QUEUE]]));
         assert_eq!(bench.plan(&[]), PlanNext::Finish, "{name}");
         let run_error = bench.record.run_error.clone().unwrap();
-        assert!(run_error.message.contains("S/Thing (NoProvider: ") && run_error.message.contains(reason), "{run_error}");
+        assert!(["Thing: ", reason, " (NoProvider)"].iter().all(|text| run_error.message.contains(text)), "{run_error}");
         assert!(bench.record.resources.values().all(|row| row.status == Status::Waiting));
     }
 }
@@ -270,19 +274,23 @@ fn with_known_problems(options: serde_json::Value) -> Bench {
 
 #[test]
 fn a_problem_that_the_state_shows_refuses_the_run() {
-    let queue = "S/Queue (FinalSnapshotUnsupported: no final snapshot can be taken of AWS::SQS::Queue";
-    let seed = "S/Seed (NoServiceToken: no ServiceToken in state)";
+    let queue = "Queue: no final snapshot can be taken of AWS::SQS::Queue, although its DeletionPolicy asks for one (FinalSnapshotUnsupported)";
+    let seed = "Seed: no ServiceToken in state (NoServiceToken)";
     for (options, named, helps) in [
         (json!({}), vec![queue, seed], "Set skipGuarded or retainResources: no option deletes all of them"),
         (json!({"deleteData": true, "removeProtection": true}), vec![queue, seed], "no option deletes all of them"),
-        (json!({"skipFinalSnapshot": true}), vec![seed], "Set skipGuarded to keep these resources and those that they need"),
+        (
+            json!({"skipFinalSnapshot": true}),
+            vec![seed],
+            "Set skipGuarded to leave these resources in the stack, with those that they need",
+        ),
     ] {
         let mut bench = with_known_problems(options);
         assert_eq!(bench.plan(&[]), PlanNext::Finish);
         let run_error = bench.record.run_error.clone().unwrap();
         assert_eq!(run_error.run_result, RunResult::Refused);
         assert!(named.iter().all(|text| run_error.message.contains(text)) && run_error.message.ends_with(helps), "{run_error}");
-        assert_eq!(run_error.message.contains("S/Queue"), named.len() == 2, "{run_error}");
+        assert_eq!(run_error.message.contains("Queue: "), named.len() == 2, "{run_error}");
         assert!(!run_error.message.contains("S/Good"), "{run_error}");
         assert!(bench.record.resources.values().all(|row| row.status == Status::Waiting), "nothing was changed");
     }
@@ -314,8 +322,11 @@ fn a_dry_run_reports_known_problems_and_does_not_refuse() {
 #[test]
 fn a_refusal_names_the_options_that_help() {
     for (tables, helps) in [
-        (json!([]), "Set skipFinalSnapshot to delete them, or skipGuarded to keep them"),
-        (json!([["Table", TABLE]]), "Set removeProtection and skipFinalSnapshot to delete them, or skipGuarded to keep them"),
+        (json!([]), "Set skipFinalSnapshot to delete them, or skipGuarded to leave them in the stack"),
+        (
+            json!([["Table", TABLE]]),
+            "Set removeProtection and skipFinalSnapshot to delete them, or skipGuarded to leave them in the stack",
+        ),
     ] {
         let mut nodes = testing::rows(json!([["Queue", QUEUE]]));
         nodes[0].set_policy("Snapshot");
