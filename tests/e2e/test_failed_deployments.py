@@ -252,7 +252,7 @@ def test_a_namespace_of_the_journal_goes_only_if_it_is_older_than_its_entry(app,
     app.put(key(failed.name, "rollback-journal.json"), journal)
     found = app.tear_down(failed.name)
     assert (outcome if expected == DELETED else error)(found) == expected, found
-    assert expected == DELETED or "(CreatedAgain: " in found["cause"]["message"], found
+    assert expected == DELETED or " (CreatedAgain)" in found["cause"]["message"], found
     assert failed.lost.survivors() == ([] if expected == DELETED else ["HttpNamespace"])
 
 

@@ -166,7 +166,7 @@ def test_a_glue_database_with_tables_outside_the_stack_is_not_deleted(app: App, 
     stack.write()
     found = app.tear_down(stack.name)
     assert error(found) == ("FAILED", "Refused"), found
-    assert f"{stack.name}/{database} (DataGuard: it contains tables that do not belong to the stack: orders)" in message(found)
+    assert f"{database}: it contains tables that do not belong to the stack: orders (DataGuard)" in message(found)
     assert app.emulator.direct_client("glue").get_table(DatabaseName=stack.physical(database), Name="orders")
     assert outcome(app.tear_down(stack.name, deleteData=True)) == ("SUCCEEDED", "Deleted")
     assert stack.survivors() == []

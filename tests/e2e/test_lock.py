@@ -102,7 +102,7 @@ def test_a_state_that_was_written_after_the_expected_time_is_refused(fast_app: A
     # A dry run answers why a teardown would be refused. It has not failed.
     assert (outcome(found) == ("SUCCEEDED", "Refused")) if dry_run else (error(found) == ("FAILED", "Refused")), found
     why = found["output"]["message"] if dry_run else message(found)
-    assert why == "the stack was deployed again, or torn down in part, after it was chosen: its state was written at 2026-08-15T09:30:12.123Z"
+    assert why == "the stack was deployed again, or torn down in part, after it was chosen: its state was written on Sat, 15 Aug 2026 at 09:30 UTC"
     assert fast_app.changes(mark) == [] and fast_app.lock(stack.name) is None
 
 
@@ -116,7 +116,7 @@ def test_a_stack_that_is_deployed_while_a_run_waits_for_the_lock_is_kept(fast_ap
     fast_app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=key(stack))
     found = fast_app.emulator.wait(execution)
     assert error(found) == ("FAILED", "Refused"), found
-    assert message(found).startswith("the stack was deployed again, or torn down in part, after it was chosen: its state was written at 2026-08-15T09:43:19")
+    assert message(found).startswith("the stack was deployed again, or torn down in part, after it was chosen: its state was written on Sat, 15 Aug 2026 at 09:43 UTC")
     assert stack.survivors() == list(stack.rows) and fast_app.lock(stack.name) is None
     assert fast_app.read(f"cdkd/{stack.name}/{REGION}/state.json") == state
     assert outcome(fast_app.tear_down(stack.name, expectedLastModified=1_786_786_999_000)) == ("SUCCEEDED", "Deleted")

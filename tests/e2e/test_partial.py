@@ -1,4 +1,4 @@
-"""A resource that cannot be deleted: Ebb keeps the resources on which it depends and deletes the others. A second run deletes the rest."""
+"""A resource that cannot be deleted: Ebb does not delete the resources on which it depends and deletes the others. A second run deletes the rest."""
 
 from __future__ import annotations
 

@@ -209,7 +209,7 @@ def base_and_app(stacks):
 def test_the_command_in_the_refusal_of_a_cycle_ends_it(app, ebb, stacks, first):
     cycle = base_and_app(stacks)
     refused = ebb("destroy", cycle[first].name, "--yes")
-    assert refused.code == 2 and "none can go first" in refused.out + refused.err
+    assert refused.code == 2 and "none can be deleted first" in refused.out + refused.err
     assert "To tear down first" not in refused.out + refused.err
     command = refused.command("To tear all of them down")
     assert command.split()[2:4] == [cycle[1 - first].name, cycle[first].name]
@@ -259,4 +259,4 @@ def test_a_sweep_says_nothing_bad_of_what_its_second_teardown_has_deleted(app, e
     finally:
         app.emulator.remove_faults()
     assert ran.code == 0 and keys.survivors() == store.survivors() == []
-    assert f"held    {keys.name}" in ran.out and "failed" not in ran.out and "Key stays" not in ran.out, ran.out
+    assert f"waits   {keys.name}" in ran.out and "failed" not in ran.out and "Key stays" not in ran.out, ran.out

@@ -130,7 +130,7 @@ def test_a_stack_that_is_deployed_again_while_it_waits_for_its_consumer_is_kept(
     assert outcome(found) == ("SUCCEEDED", "Deleted") and found["output"]["counts"]["spared"] == 1
     rows = {one["stack"]: one for one in found["output"]["stacks"]}
     assert (rows[web.name]["result"], rows[net.name]["result"]) == ("Deleted", "Refused")
-    assert rows[net.name]["message"].startswith("the stack was deployed again, or torn down in part, after it was chosen: its state was written at 20")
+    assert rows[net.name]["message"].startswith("the stack was deployed again, or torn down in part, after it was chosen: its state was written on ")
     assert fleet.deleted([net, web]) == [web.name] and app.read(f"cdkd/{net.name}/{REGION}/state.json") == state
     assert not any(e["name"].endswith(net.name) for e in app.emulator.executions(teardowns))
 

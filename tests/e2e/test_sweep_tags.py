@@ -95,7 +95,7 @@ def test_an_age_takes_words_and_the_answers_repeat_it(app):
     assert fleet.deleted(stacks) == []
     found = app.sweep(asked(stacks, olderThan="3 days"))
     assert fleet.deleted(stacks) == ["Aged"]
-    assert "`olderThan` is 3 days" in app.notification(found["executionArn"])["text"]
+    assert "--older-than is 3 days" in app.notification(found["executionArn"])["text"]
 
 
 def test_a_sweep_sends_one_mail_and_each_mail_has_its_owners(app, topic_app):

@@ -8,11 +8,8 @@ import pytest
 
 from app import ROOT
 
-# The pages that follow the rules. Add a page when it does.
-PAGES = ["README.md", *(f"docs/{name}.md" for name in (
-    "architecture", "cdkd", "cli", "failed-deployments", "glossary", "guardrails", "guide", "installation", "leftovers", "limits", "neighbours",
-    "recipes", "runbook", "schedules", "security", "sweeps", "teardowns", "without-the-command",
-))]
+# The page about upgrades compares releases, and quotes the words of older ones.
+PAGES = ["README.md", *(f"docs/{page.name}" for page in sorted((ROOT / "docs").glob("*.md")) if page.name != "upgrading.md")]
 THING = r"(?:resource|table|bucket|key|database|network|leftover|subnet)s?"
 # Each slip, with a sentence that has it and what to write instead.
 SLIPS = [

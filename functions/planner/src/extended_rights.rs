@@ -20,8 +20,10 @@ pub(crate) async fn check(nodes: &[Node], run: &Run, deps: &Deps) -> Result<()> 
         return Ok(());
     }
     let owner = match run.target {
-        Some(_) => "The owner of the target role grants it with the parameter ExtendedRights=true of that role's template",
-        None => "Ebb's owner grants it with the parameter ExtendedRights=true",
+        Some(_) => {
+            "The administrator of the target account grants it with the parameter ExtendedRights=true of that role's template"
+        }
+        None => "Ebb's administrator grants it with the parameter ExtendedRights=true",
     };
     let (id, resource_type) = (text::brief(&node.id, 255), &node.row.resource_type);
     let mut refusal = Refusal::ExtendedRights.because(format!(

@@ -139,7 +139,7 @@ impl Neighbourhood<'_> {
         if prefix != self.run.prefix && prefix != self.guardrails.default_prefix && why.run_result != RunResult::Error {
             let prefix = shown_prefix(prefix);
             run_error.message +=
-                &format!(". If {prefix} has no deployed stacks, Ebb's owner adds it to the parameter IgnorePrefixes");
+                &format!(". If {prefix} has no deployed stacks, Ebb's administrator adds it to the parameter IgnorePrefixes");
         }
         run_error
     }

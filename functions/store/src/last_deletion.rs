@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ebb_core::base::text;
+use ebb_core::base::{page, text};
 use ebb_core::cdkd::keys::own_folder;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Millis, Run, RunRecord, RunResult};
 
@@ -22,7 +22,7 @@ pub struct Deletion {
 impl fmt::Display for Deletion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (region, run_id) = (text::ascii(&self.region), text::ascii(&self.run_id));
-        write!(f, "Ebb deleted the stack in {region} at {}, in the run {run_id}", text::iso(self.at))
+        write!(f, "Ebb deleted the stack in {region} on {}, in the run {run_id}", page::in_utc(self.at))
     }
 }
 

@@ -116,20 +116,20 @@ pub fn day_and_hour(at: Millis, now: Millis, offset: i32) -> String {
     format!("{} at {:02}:{:02}{zone}", day.unwrap_or_default(), at_there.hour(), at_there.minute())
 }
 
-/// From when to when: `Thu, 17 Dec 2026, 13:31 to 13:38 UTC`.
+/// From when to when: `Thu, 17 Dec 2026 at 13:31 to 13:38 UTC`.
 pub fn period(from: Millis, to: Millis) -> String {
     let (start, end) = (day_and_time(from), day_and_time(to));
     // Do not repeat the day.
-    let end = match (start.rsplit_once(", "), end.rsplit_once(", ")) {
+    let end = match (start.rsplit_once(" at "), end.rsplit_once(" at ")) {
         (Some((day, _)), Some((end_day, time))) if day == end_day => time.to_owned(),
         _ => end,
     };
     format!("{start} to {end} UTC")
 }
 
-/// `Thu, 17 Dec 2026, 13:31`, in UTC.
+/// `Thu, 17 Dec 2026 at 13:31`, in UTC. It is the form of [`day_and_hour`] for a text that is read on another day.
 pub fn day_and_time(at: Millis) -> String {
-    let format = format_description!("[weekday repr:short], [day padding:none] [month repr:short] [year], [hour]:[minute]");
+    let format = format_description!("[weekday repr:short], [day padding:none] [month repr:short] [year] at [hour]:[minute]");
     text::instant(at).and_then(|instant| instant.format(&format).ok()).unwrap_or_else(|| text::iso(at))
 }
 
@@ -205,11 +205,11 @@ mod tests {
             assert_eq!(roughly(ms), words);
         }
         let at = 1_797_514_260_000;
-        assert_eq!(period(at, at + 420_000), "Thu, 17 Dec 2026, 13:31 to 13:38 UTC");
-        assert_eq!(period(at, at + 86_400_000), "Thu, 17 Dec 2026, 13:31 to Fri, 18 Dec 2026, 13:31 UTC");
+        assert_eq!(period(at, at + 420_000), "Thu, 17 Dec 2026 at 13:31 to 13:38 UTC");
+        assert_eq!(period(at, at + 86_400_000), "Thu, 17 Dec 2026 at 13:31 to Fri, 18 Dec 2026 at 13:31 UTC");
     }
 
-    /// Thu, 17 Dec 2026, 13:31 UTC.
+    /// Thu, 17 Dec 2026 at 13:31 UTC.
     #[test]
     fn a_time_is_shown_as_seen_from_now_and_from_the_time_zone() {
         const HOUR: Millis = 3_600_000;

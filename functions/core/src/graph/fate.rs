@@ -79,12 +79,12 @@ impl Retention {
     /// For people.
     pub fn message(&self) -> String {
         match self {
-            Retention::Policy => "kept by its DeletionPolicy".to_owned(),
-            Retention::Request => "kept by retainResources".to_owned(),
-            Retention::Emptier(id) => format!("kept, because its handler could empty {id}, which retainResources keeps"),
-            Retention::With(id) => format!("kept with {id}, which retainResources keeps"),
-            Retention::Marked(why) => format!("kept for {why}"),
-            Retention::Spared(why) => format!("kept in spite of deleteRetained: {why}"),
+            Retention::Policy => "retained by its DeletionPolicy".to_owned(),
+            Retention::Request => "retained by retainResources".to_owned(),
+            Retention::Emptier(id) => format!("retained, because its handler could empty {id}, which retainResources names"),
+            Retention::With(id) => format!("retained with {id}, which retainResources names"),
+            Retention::Marked(why) => format!("retained for {why}"),
+            Retention::Spared(why) => format!("retained in spite of deleteRetained: {why}"),
         }
     }
 }

@@ -332,7 +332,7 @@ mod tests {
         contended_for(vec![Precondition, found("[]", T)], "create get", ContentionReason::NotAnObject);
     }
 
-    /// A lock with our owner and timestamp is ours, even if its lease has ended.
+    /// A lock with our owner and timestamp is ours, even if its lease has expired.
     #[test]
     fn our_own_open_lock_is_renewed_and_held() {
         let held = Held { expires_at: T + TTL, acquired_by: AcquiredBy::Ours };

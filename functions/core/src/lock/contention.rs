@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::{CLOSED, LockInfo};
 use crate::base::refusal::Locked;
-use crate::base::text;
+use crate::base::{page, text};
 use crate::{Millis, Refusal, Run, RunError, StackKey, Target};
 
 /// A longer `owner` is cut in the message, so that the input for force-unlock fits.
@@ -66,7 +66,7 @@ impl Contention {
                 }
                 if let Some(end) = info.expires_at {
                     let minutes = end.saturating_sub(now).div_ceil(60_000);
-                    message += &format!(", until {} ({minutes} min left)", text::iso(end));
+                    message += &format!(", until {} ({minutes} min left)", page::in_utc(end));
                 }
             }
         }
@@ -79,7 +79,7 @@ impl Contention {
         message += match self.reason {
             ContentionReason::Held | ContentionReason::NotAnObject | ContentionReason::KeepsChanging => "",
             ContentionReason::StillWorking => {
-                "; its lease has ended, but its owner still waits for a resource or has just written the state"
+                "; its lease has expired, but its holder still waits for a resource or has just written the state"
             }
             ContentionReason::NoEtag => "; the bucket's answer had no ETag, so Ebb cannot take the lock over",
             ContentionReason::Raced => "; another process took it over first",
@@ -144,7 +144,7 @@ mod tests {
         let lock = held(r#"{"owner":"jo\u001b@host:1","timestamp":1,"expiresAt":1765000090000,"operation":"deploy"}"#);
         assert_eq!(
             lock.message(&unlock("OrdersApi", "cdkd"), T),
-            "the lock of OrdersApi in us-west-2 is held by jo @host:1 (operation: deploy), until 2025-12-06T05:48:10.000Z \
+            "the lock of OrdersApi in us-west-2 is held by jo @host:1 (operation: deploy), until Sat, 6 Dec 2025 at 05:48 UTC \
              (2 min left); its holder is probably still running. If the holder is dead, invoke the lock-keeper with \
              {\"action\":\"force-unlock\",\"stack\":\"OrdersApi\",\"region\":\"us-west-2\",\"bucket\":\"cdkd-state-1\",\"prefix\":\"cdkd\"}"
         );

@@ -101,7 +101,7 @@ struct Version1 {
 /// Why Ebb cannot use a mark. Its resource then stays, and Ebb never rewrites the mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadMark {
-    #[error("a newer release of Ebb has marked it")]
+    #[error("a newer version of Ebb has marked it")]
     Newer,
     #[error("it has a mark that cannot be read")]
     Malformed,

@@ -453,7 +453,7 @@ impl RunRecord {
 pub enum RecordError {
     #[error("the run record cannot be read")]
     Unreadable,
-    #[error("the run record has version {0}, this release knows up to {RECORD_VERSION}")]
+    #[error("the run record has version {0}, this version of Ebb knows up to {RECORD_VERSION}")]
     Newer(u64),
 }
 

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::base::execution::{ExecutionArn, run_id};
+use crate::base::page;
 use crate::base::refusal::Choice;
-use crate::base::text;
 use crate::request::split_id;
 use crate::{Millis, Options, Refusal, Resource, Result, RunError, StackKey};
 
@@ -167,7 +167,7 @@ impl Run {
 /// The error for a stack whose state was written at `last_modified`, after the stack was chosen. Its age, due date and
 /// contents may be different now.
 pub fn deployed_again(last_modified: Option<Millis>) -> RunError {
-    let at = last_modified.map_or_else(String::new, |at| format!(": its state was written at {}", text::iso(at)));
+    let at = last_modified.map_or_else(String::new, |at| format!(": its state was written on {}", page::in_utc(at)));
     Refusal::DeployedAgain.because(format!("the stack was deployed again, or torn down in part, after it was chosen{at}"))
 }
 
@@ -214,7 +214,7 @@ mod tests {
         let undated = run(Some(0));
         assert_eq!((undated.refuse_fresh(None), undated.refuse_fresh(Some(1))), (Ok(()), Err(deployed_again(Some(1)))));
         let run_error = deployed_again(Some(1_786_786_212_124));
-        let expected = "the stack was deployed again, or torn down in part, after it was chosen: its state was written at 2026-08-15T09:30:12.124Z";
+        let expected = "the stack was deployed again, or torn down in part, after it was chosen: its state was written on Sat, 15 Aug 2026 at 09:30 UTC";
         assert_eq!((run_error.run_result, run_error.message.as_str()), (crate::RunResult::Refused, expected));
     }
 

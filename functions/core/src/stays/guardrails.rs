@@ -258,7 +258,7 @@ fn require(holds: bool, parameter: Refusal, what: &str) -> Result<()> {
 
 /// The refusal has the name of its parameter.
 fn refused(parameter: Refusal, what: &str) -> RunError {
-    let message = format!("{parameter}: {what}. Ebb's owner changes this with the parameter {parameter}");
+    let message = format!("{parameter}: {what}. Ebb's administrator changes this with the parameter {parameter}");
     parameter.because(message)
 }
 

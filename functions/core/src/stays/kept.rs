@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::base::date::end_of;
-use crate::base::text;
+use crate::base::duration::DAY;
+use crate::base::{page, text};
 use crate::cdkd::keys::kept_folder;
 use crate::{Millis, Refusal, Result, StackKey, root_of};
 
@@ -58,6 +59,17 @@ impl Kept {
     pub fn holds(&self, now: Millis) -> bool {
         now < self.until
     }
+
+    /// The time that people are shown as its last.
+    #[doc(hidden)]
+    pub fn last_minute(&self) -> Millis {
+        last_minute(self.until)
+    }
+}
+
+/// A keep through 11 January expires at midnight. "Until 12 January" would read as one more day, so it is shown as 23:59.
+fn last_minute(until: Millis) -> Millis {
+    if until.is_multiple_of(DAY) { until.saturating_sub(1) } else { until }
 }
 
 /// An object as a person may have typed it.
@@ -102,7 +114,7 @@ pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Millis) ->
                 format!("the reason: {}", text::brief(&why, 300))
             };
             (
-                format!(" until {}. {who} gave {reason}", text::iso(until)),
+                format!(" until {}. {who} gave {reason}", page::in_utc(last_minute(until))),
                 format!("it, {button}delete {object} from the state bucket"),
             )
         }
@@ -129,7 +141,7 @@ mod tests {
         assert_eq!(check(&body, 20_000 * DAY), Ok(()));
         assert_eq!(
             check(&body, 20_000 * DAY - 1).unwrap_err(),
-            "Kept: Shop~Child is kept until 2024-10-04T00:00:00.000Z. Ana gave the reason: load  test. To release it, run `ebb release`, press Release \
+            "Kept: Shop~Child is kept until Thu, 3 Oct 2024 at 23:59 UTC. Ana gave the reason: load  test. To release it, run `ebb release`, press Release \
              in the dashboard, or delete ebb/kept/cdkd/Shop/us-east-1.json from the state bucket"
         );
     }
@@ -158,7 +170,10 @@ mod tests {
         for body in
             [r#"{"until": "2024-10-03"}"#, "\u{feff}{\r\n\"until\": \" 2024-10-04T02:00:00+02:00\", \"at\": \"today\"}\r\n"]
         {
-            assert!(check(body.as_bytes(), 20_000 * DAY - 1).unwrap_err().contains("until 2024-10-04T00:00:00.000Z"), "{body}");
+            assert!(
+                check(body.as_bytes(), 20_000 * DAY - 1).unwrap_err().contains("until Thu, 3 Oct 2024 at 23:59 UTC"),
+                "{body}"
+            );
             assert_eq!(check(body.as_bytes(), 20_000 * DAY), Ok(()));
         }
     }

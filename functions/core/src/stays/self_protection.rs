@@ -57,18 +57,20 @@ impl SelfProtection<'_> {
                 let is_own = any("Name", &|n| own.is_schedule(last(n))) || property("GroupName") == Some(self.app);
                 (is_own, "it is one of this installation's schedules")
             }
-            "AWS::Scheduler::ScheduleGroup" => (any("Name", &|n| last(n) == self.app), "it holds this installation's schedules"),
+            "AWS::Scheduler::ScheduleGroup" => {
+                (any("Name", &|n| last(n) == self.app), "it contains this installation's schedules")
+            }
             // The bus has the name of the installation.
             "AWS::Events::EventBus" => (any("Name", &|n| last(n) == self.app), "it is this installation's event bus"),
             "AWS::Events::EventBusPolicy" => (
                 property("EventBusName").is_some_and(|n| last(n) == self.app),
                 "it is the policy of this installation's event bus",
             ),
-            "AWS::Logs::LogGroup" => (any("LogGroupName", &|n| self.is_log_group(n)), "it holds this installation's logs"),
-            "AWS::S3::Bucket" if any("BucketName", &|n| own.is_code_bucket(n)) => (true, "it holds this installation's code"),
+            "AWS::Logs::LogGroup" => (any("LogGroupName", &|n| self.is_log_group(n)), "it contains this installation's logs"),
+            "AWS::S3::Bucket" if any("BucketName", &|n| own.is_code_bucket(n)) => (true, "it contains this installation's code"),
             "AWS::S3::Bucket" => (any("BucketName", &|n| n == self.bucket), "it is the state bucket of this run"),
             "AWS::SQS::Queue" => {
-                (any("QueueName", &|n| own.is_queue(last(n))), "it holds what could not be delivered to this installation")
+                (any("QueueName", &|n| own.is_queue(last(n))), "it contains what could not be delivered to this installation")
             }
             "AWS::S3::BucketPolicy" => (any("Bucket", &|n| n == self.bucket), "it is the policy of the state bucket of this run"),
             name if ebb_types::is_kms_key(name) => (any("KeyId", &|n| self.is_state_key(n)), "it encrypts the state of this run"),

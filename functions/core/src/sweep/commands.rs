@@ -50,7 +50,7 @@ impl Commands {
         let commands = match stack.result {
             StackEnd::NoResult(NoResult::NotStarted) => [None, None],
             StackEnd::NoResult(NoResult::Blocked) => {
-                [with_options("To tear it down after the stack that holds it", "destroy"), None]
+                [with_options("To tear it down after the stack that blocks it", "destroy"), None]
             }
             StackEnd::Teardown(RunResult::DryRun) if stack.plan.outlook == Some(Outlook::Waits) => [None, None],
             StackEnd::Teardown(result) if result == RunResult::LockHeld || stack.refusal == Some(Refusal::Kept) => {

@@ -29,7 +29,7 @@ pub(super) fn stuck(trees: &[Tree], imports: &[Edge], needs: &[Edge], limit: Opt
             let dependents = needs.iter().filter(|(_, on)| *on == first).map(|(by, _)| trees[*by].stack.clone());
             let (first, dependents) = (&trees[first].stack, text::first(&Vec::from_iter(dependents), 5, ", "));
             let why = format!(
-                "its cycle has imports that cross, so no stack can go first. Tear {first} down by itself, with {dependents} in goesWith"
+                "its cycle has imports that cross, so no stack can be deleted first. Tear {first} down by itself, with {dependents} in goesWith"
             );
             stuck.extend(all(trees, cycle, RunResult::CircularDependency.name(), &why));
         } else if limit.is_some_and(|limit| cycle.len() > limit) {

@@ -80,7 +80,7 @@ pub fn all_needed(tree: &Tree) -> Excluded {
     Excluded::why(
         tree,
         ExclusionReason::NotDue,
-        "none of its leftovers may go: a state or another leftover needs those that are due",
+        "none of its leftovers may be deleted: a state or another leftover needs those that are due",
     )
 }
 
@@ -116,7 +116,7 @@ impl Sweep {
 /// Why a list is not chosen, if nothing of it may be deleted.
 pub fn nothing_due(tree: &Tree, choice: &Choice) -> Option<Excluded> {
     let first = choice.bars.values().next().map(|bar| format!(", for example because {}", bar.why)).unwrap_or_default();
-    let reason = format!("none of its {} may go{first}", count(choice.bars.len(), "leftover"));
+    let reason = format!("none of its {} may be deleted{first}", count(choice.bars.len(), "leftover"));
     (!choice.has_any()).then(|| Excluded::why(tree, ExclusionReason::NotDue, &reason))
 }
 

@@ -64,7 +64,7 @@ pub(super) fn failed_check(row: &Row, step: u64, found: Option<&StackResult>) ->
     let why = found.and_then(|found| found.message.as_deref()).unwrap_or("its result is unknown");
     let result = found.map_or(RunResult::Error, |found| found.result);
     let result = if result == RunResult::DryRun { RunResult::Refused } else { result };
-    let message = format!("it can only go together with stacks that need it, and its dry run is not clean: {why}");
+    let message = format!("it can only be deleted together with stacks that need it, and its dry run is not clean: {why}");
     let (report, refusal) = (found.and_then(|found| found.report.clone()), found.and_then(|found| found.refusal));
     StackResult { report, refusal, ..StackResult::of(row.n, step, result, &message) }
 }

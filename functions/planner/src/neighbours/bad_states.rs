@@ -43,14 +43,15 @@ impl Neighbourhood<'_> {
         }
         if !self.run.goes_with(key) {
             return match self.run.may_offer("goesWith") {
-                true => refuse(&format!("If {name} needs nothing of this stack, or goes too, name it in goesWith")),
+                true => refuse(&format!("If {name} needs nothing of this stack, or is torn down too, name it in goesWith")),
                 false => Err(why.clone()),
             };
         }
         if self.is_kept(key).await? || self.is_in_protected_stack(key).await? {
             return refuse(&format!("{name} is kept or protected, so goesWith cannot name it"));
         }
-        let warning = format!("Ebb could not read {path} and does not know what it needs. It goes on: goesWith names {name}");
+        let warning =
+            format!("Ebb could not read {path} and does not know what it needs. It continues, because goesWith names {name}");
         Ok(Comparison { warning: Some(text::display(&warning)), ..Comparison::default() })
     }
 

@@ -71,7 +71,7 @@ async fn read<T>(bucket: &dyn Bucket, sweep: &Sweep, key: &str, parse: fn(&[u8])
         return Err(lost("belongs to another execution"));
     }
     if json::member(&object.body, "recordVersion") > Some(RECORD_VERSION) {
-        return Err(lost("was written by a newer release of Ebb"));
+        return Err(lost("was written by a newer version of Ebb"));
     }
     let document = parse(&object.body).ok_or_else(|| lost("cannot be read"))?;
     Ok(Some((document, object.etag)))

@@ -334,7 +334,7 @@ async fn the_check_refuses_a_plan_that_is_missing_foreign_refused_or_unreadable(
         ("/run/dryRun", json!(false), "not a dry run"),
         ("/ended", json!(null), "has not ended"),
         ("/ended/result", json!("ActiveImports"), "ended with ActiveImports"),
-        ("/foresight", json!(null), "older release"),
+        ("/foresight", json!(null), "older version"),
         ("/recordVersion", json!(99), "version 99"),
         ("/resources", json!(7), "cannot be read"),
     ] {

@@ -400,7 +400,7 @@ async fn a_state_with_another_last_modified_than_expected_is_refused() {
             let message = refused(&fixture.check(expecting(other, dry)).await, RunResult::Refused);
             assert!(
                 message.starts_with(
-                    "the stack was deployed again, or torn down in part, after it was chosen: its state was written at 20"
+                    "the stack was deployed again, or torn down in part, after it was chosen: its state was written on "
                 ),
                 "{message}"
             );
@@ -466,7 +466,7 @@ async fn a_stack_that_a_person_keeps_is_refused_until_the_date() {
     keep(T + 1000);
     for request in [teardown("EdgeNetwork", "us-east-1"), json!({"stack": "EdgeNetwork", "dryRun": true})] {
         let message = refused(&fixture.check(request).await, RunResult::Refused);
-        assert!(message.starts_with("Kept: EdgeNetwork is kept until 2025-12-06T05:46:41.000Z. Ana gave"), "{message}");
+        assert!(message.starts_with("Kept: EdgeNetwork is kept until Sat, 6 Dec 2025 at 05:46 UTC. Ana gave"), "{message}");
     }
     Segment::of(&fixture, run.clone()).plan().await;
     let refusal = fixture.record(&run).run_error.unwrap();

@@ -46,7 +46,7 @@ async fn the_answer_says_when_ebb_deleted_the_stack() {
     fixture.put("cdkd/Previews-101/us-east-1/state.json", NETWORK);
     put_record(&fixture, "20251201T000000000Z-0a", RunResult::Deleted);
     put_record(&fixture, "20251202T000000000Z-0b", RunResult::DryRun);
-    let when = "Ebb deleted the stack in us-east-1 at 2025-12-06T05:46:40.000Z, in the run 20251201T000000000Z-0a";
+    let when = "Ebb deleted the stack in us-east-1 on Sat, 6 Dec 2025 at 05:46 UTC, in the run 20251201T000000000Z-0a";
     for more in [json!({}), json!({"region": "us-east-1"}), json!({"ifExists": false})] {
         let (_, message) = end(&fixture.check(request(more)).await);
         assert!(message.ends_with(when), "{message}");

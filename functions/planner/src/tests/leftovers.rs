@@ -80,7 +80,7 @@ async fn a_stack_that_leaves_nothing_and_a_dry_run_make_no_request_for_the_list(
     assert_eq!(tear_down(&fixture, "1", json!({}), &[]).await.output["result"], "Deleted");
     put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Table": row("AWS::DynamoDB::Table", "S-Table", "Retain")}));
     let dry = tear_down(&fixture, "2", json!({"dryRun": true}), &[]).await.output;
-    assert!(dry["warnings"][0].as_str().unwrap().contains("retained resources keep: Table."), "{dry}");
+    assert!(dry["warnings"][0].as_str().unwrap().contains("retained resources still have: Table."), "{dry}");
     assert!(!fixture.calls().iter().any(|call| call.contains("ebb/leftovers/")));
 }
 
@@ -225,7 +225,7 @@ async fn the_state_of_a_nested_stack_waits_for_the_list() {
     assert!(fixture.object("cdkd/S~Child/us-east-1/state.json").is_some());
     assert_eq!(segment.plan().await.tasks[0].id, "S/Queue");
     assert_eq!(fixture.object("cdkd/S~Child/us-east-1/state.json"), None);
-    assert_eq!(listed(&fixture), ["photos: kept by its DeletionPolicy"]);
+    assert_eq!(listed(&fixture), ["photos: retained by its DeletionPolicy"]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -20,7 +20,7 @@ pub fn without_stack(body: &[u8], key: &StackKey, now: Millis) -> Result<Option<
     let version = index.get("indexVersion").and_then(|raw| serde_json::from_str::<Value>(raw.get()).ok());
     match version.as_ref().map(|version| version.as_f64().ok_or(version)) {
         Some(Ok(version)) if version <= INDEX_VERSION => {}
-        Some(Ok(_)) => return Err("its indexVersion is newer than this release of Ebb supports".to_owned()),
+        Some(Ok(_)) => return Err("its indexVersion is newer than this version of Ebb supports".to_owned()),
         Some(Err(other)) => return Err(format!("its indexVersion is {}, not a number", text::kind(&other.to_string()))),
         None => return Err("it has no indexVersion".to_owned()),
     }

@@ -12,8 +12,8 @@ pub(super) fn left_by(record: &RunRecord) -> Vec<Behind> {
     for (id, row) in &record.resources {
         let (is_deleted, why) = match row.status {
             Status::Deleted => (true, "the delete of its resource left it behind"),
-            Status::Failed | Status::Skipped => (false, "it holds a resource that could not be deleted"),
-            Status::Retained if record.is_state_removed(id) => (false, "it holds a resource that the request retained"),
+            Status::Failed | Status::Skipped => (false, "it blocks a resource that could not be deleted"),
+            Status::Retained if record.is_state_removed(id) => (false, "it blocks a resource that the request retained"),
             _ => continue,
         };
         for (identity, _) in row.blockers.staying(is_deleted) {

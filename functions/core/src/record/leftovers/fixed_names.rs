@@ -50,6 +50,6 @@ pub fn name_warning(record: &RunRecord) -> Option<String> {
         ", for example with `ebb leftovers delete`"
     };
     let fix = format!("Before you deploy again, delete them{how}, or import them with `cdkd import`");
-    let why = "the next deployment of the stack will fail if it asks for the names that retained resources keep";
+    let why = "the next deployment of the stack will fail if it asks for the names that retained resources still have";
     (!names.is_empty()).then(|| format!("{why}: {}. {fix}", text::first(&names, MAX_NAMED, ", ")))
 }

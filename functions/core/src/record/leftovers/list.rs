@@ -27,7 +27,7 @@ pub struct List {
 pub enum ListError {
     #[error("it is not a list of leftovers: repair or delete the object")]
     Unreadable,
-    #[error("it has version {0}, and this release knows up to {LIST_VERSION}: upgrade Ebb")]
+    #[error("it has version {0}, and this version of Ebb knows up to {LIST_VERSION}: upgrade Ebb")]
     Newer(u64),
 }
 

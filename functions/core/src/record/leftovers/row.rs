@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 
 use super::entry::is_whole_address;
 use super::{Entry, Kind, LeftBy, Lives, SavedRow};
-use crate::base::text;
+use crate::base::{page, text};
 use crate::cdkd::state::{Proof, Remnant, bare_row};
 use crate::graph::fate::spared_by_type;
 use crate::request::split_id;
@@ -165,7 +165,7 @@ impl Entry {
             Some(LeftBy::SparedLogs) => never(Code::Retained, "deleteLogs spares it"),
             Some(LeftBy::Orphan | LeftBy::LeftBehind) => never(Code::Retained, "it is an orphan, which may be someone else's"),
             Some(LeftBy::WaitingPeriod) => never(Code::Retained, "AWS deletes it after its waiting period"),
-            None | Some(LeftBy::Unknown) => never(Code::Retained, "its entry is from another release, and has no proof"),
+            None | Some(LeftBy::Unknown) => never(Code::Retained, "another version of Ebb wrote its entry, which has no proof"),
             _ if self.saved_row == Some(SavedRow::Missing) => {
                 never(Code::MissingAddress, "it could not save or read its row. Delete it by hand, or dismiss it")
             }
@@ -180,7 +180,7 @@ impl Entry {
     /// Why this request does not delete it, as far as the entry tells. `None` if it may.
     pub fn bar(&self, run: &Run) -> Option<Bar> {
         if self.is_named_by(run) {
-            return Some(Bar::new(Code::RetainedByRequest, "kept by retainResources"));
+            return Some(Bar::new(Code::RetainedByRequest, "retained by retainResources"));
         }
         if self.is_confirmed_by(run) && (self.dismissed || self.cause == Some(LeftBy::RetainResources)) {
             let cause = self.usual_cause().filter(|cause| *cause != LeftBy::RetainResources);
@@ -189,7 +189,7 @@ impl Entry {
         let stays = |why: &str| Some(Bar::new(Code::Retained, why));
         self.never().or_else(|| match self.missing_option(run) {
             _ if run.options.only_leftovers.is_none_or(|only| !only.takes(self.left_at)) => {
-                stays(&format!("it is too young: it was left at {}", text::iso(self.left_at)))
+                stays(&format!("it is too young: it was left on {}", page::in_utc(self.left_at)))
             }
             _ if self.cause == Some(LeftBy::MadeByAws) && !run.may_offer("deleteLogs") => {
                 stays("the parameter DenyOptions does not let Ebb delete the log groups that AWS made")
@@ -198,8 +198,8 @@ impl Entry {
             Some(option) if !run.may_offer(option) => stays(
                 "the parameter AllowDeleteRetained does not name the stack, or DenyOptions forbids deleting what is retained",
             ),
-            Some("deleteData") => stays("it goes with deleteData, once nothing that stays needs it"),
-            Some(_) => stays("it goes with deleteRetained and deleteData, if the parameter AllowDeleteRetained names the stack"),
+            Some("deleteData") => stays("deleteData deletes it, once nothing that stays needs it"),
+            Some(_) => stays("deleteRetained with deleteData deletes it, if the parameter AllowDeleteRetained names the stack"),
             None => None,
         })
     }

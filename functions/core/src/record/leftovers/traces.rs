@@ -144,7 +144,7 @@ impl RunRecord {
                 && row.change(Status::Retained, self.at).is_ok()
             {
                 row.reason = Some(Code::Retained.into());
-                row.message = Some("kept in the state, because Ebb may not note elsewhere that it retains its log group".into());
+                row.message = Some("left in the state, because Ebb may not note elsewhere that it retains its log group".into());
             }
         }
     }

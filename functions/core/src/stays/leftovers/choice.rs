@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ebb_types::is_kms_key;
 
 use super::parts;
-use crate::base::text;
+use crate::base::page;
 use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::keys::needed_key;
 use crate::cdkd::state::RetainedFile;
@@ -149,7 +149,10 @@ impl Choice {
             let is_young =
                 |at: &u64| *at > entry.left_at + SAME_TEARDOWN && run.options.only_leftovers.is_none_or(|only| !only.takes(*at));
             if let Some(at) = kept_at.filter(is_young) {
-                self.keep(&id, Bar::new(Code::Retained, format!("it is too young: cdkd retained it again at {}", text::iso(at))));
+                self.keep(
+                    &id,
+                    Bar::new(Code::Retained, format!("it is too young: cdkd retained it again on {}", page::in_utc(at))),
+                );
             }
             self.listed.adoptable.extend((!found.is_empty()).then_some((id, found)));
         }

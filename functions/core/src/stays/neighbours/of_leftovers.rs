@@ -49,7 +49,7 @@ pub fn judge_leftovers(run: &Run, nodes: &[Node], seen: &[Seen]) -> Verdict {
     }
     let only_named = answers.iter().filter(|found| !verdict.needed.contains_key(found.id)).take(NAMED).map(|found| {
         let (by, id) = (judge.row_of(found.other, &found.found.by), text::display(found.id));
-        format!("{by} watches {id}, or has access to it. That does not keep it: to keep it, name it in retainResources")
+        format!("{by} watches {id}, or has access to it. That does not stop its delete: to retain it, name it in retainResources")
     });
     verdict.warnings = only_named.collect();
     verdict

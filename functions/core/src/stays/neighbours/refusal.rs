@@ -110,7 +110,7 @@ pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, others: Vec<User>) -> 
     let (stack, uses) = (text::display(&run.stack), list(&used_by.uses.iter().cloned().collect(), ROOM_OF_THE_USES, "; "));
     let names = list(&others.iter().map(|other| text::display(&other.stack)).collect(), ROOM_OF_A_LIST, ", ");
     refusal.message = format!(
-        "other stacks use values of {stack}: {uses}. It is in a cycle of stacks that need each other, so none can go first. Tear it \
+        "other stacks use values of {stack}: {uses}. It is in a cycle of stacks that need each other, so none can be deleted first. Tear it \
          down together with {names}, in one sweep or one `ebb destroy`"
     );
     used_by.together = others;

@@ -145,7 +145,9 @@ impl<'a> Judge<'a> {
                 }
                 true => "That is Ebb's own prefix: tear the stack down there, or".to_owned(),
                 false => {
-                    format!("If that state is a backup, Ebb's owner adds {prefix} to the parameter IgnorePrefixes. Otherwise")
+                    format!(
+                        "If that state is a backup, Ebb's administrator adds {prefix} to the parameter IgnorePrefixes. Otherwise"
+                    )
                 }
             };
             let field = if is_ours(&twin.stack) { "name" } else { "stackName" };
@@ -216,13 +218,13 @@ impl<'a> Judge<'a> {
 
     fn warning(&self, JudgedUse { other, id, found, .. }: &JudgedUse<'_>) -> String {
         let (by, id, stack) = (self.row_of(other, &found.by), text::display(id), text::display(&self.run.stack));
-        let keep = "That does not keep it: to keep it, name it in retainResources";
+        let keep = "That does not stop its delete: to retain it, name it in retainResources";
         let uses = || format!("{} uses {id} in {}", self.name(other), text::display(&found.by));
         match (found.how, self.relation(other)) {
             (How::Watches, _) => format!("{by} watches or admits {id}. {keep}"),
             (How::Policy, _) => format!("an IAM policy in {by} names {id}. {keep}"),
             (_, Relation::GoesLater) if self.producers.contains(&other.tree()) => {
-                format!("{}. {stack} imports from that stack, so {stack} goes first", uses())
+                format!("{}. {stack} imports from that stack, so {stack} is deleted first", uses())
             }
             (_, Relation::GoesLater) => format!("{}. {keep}", uses()),
             _ => format!("{}. It is deleted, because confirmResources names it", uses()),

@@ -68,8 +68,8 @@ fn the_longest_lifetime_counts_from_the_last_deployment() {
     assert_eq!(
         left(&selected),
         [
-            ("Longest", "NotDue", "it is due on Tue, 18 Aug 2026, 05:30 UTC, 1 week after its last deployment"),
-            ("Nested", "NotDue", "it is due on Tue, 18 Aug 2026, 08:30 UTC, 3 days after its last deployment"),
+            ("Longest", "NotDue", "it is due on Tue, 18 Aug 2026 at 05:30 UTC, 1 week after its last deployment"),
+            ("Nested", "NotDue", "it is due on Tue, 18 Aug 2026 at 08:30 UTC, 3 days after its last deployment"),
             ("Partly", "PartlyTagged", "a resource with tags or data does not have the tag ttl: Files"),
             ("Plain", "NotDue", "no resource has the tag ttl"),
             ("Timeless", "NotDue", "its state does not say when it was written"),

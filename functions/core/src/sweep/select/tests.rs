@@ -40,7 +40,7 @@ fn the_first_condition_that_is_not_met_is_the_reason() {
             ("Preview-keep", "Excluded"),
         ]
     );
-    assert!(selected.excluded[2].reason.contains("Sat, 15 Aug 2026, 08:30 UTC"), "{}", selected.excluded[2].reason);
+    assert!(selected.excluded[2].reason.contains("Sat, 15 Aug 2026 at 08:30 UTC"), "{}", selected.excluded[2].reason);
 }
 
 #[test]
@@ -80,10 +80,10 @@ fn a_stack_is_due_when_its_day_is_over() {
         |name: &str| selected.excluded.iter().find(|excluded| excluded.stack == name).map(|excluded| excluded.reason.as_str());
     assert_eq!(reason("Plain"), Some("no resource has the tag teardown-after"));
     assert_eq!(reason("Odd"), Some("the tag teardown-after has a value that is not a date such as 2026-11-30"));
-    assert_eq!(reason("Today"), Some("it is due on Sun, 16 Aug 2026, 00:00 UTC"));
-    assert_eq!(reason("TodayInTheEast"), Some("it is due on Sat, 15 Aug 2026, 10:00 UTC"));
-    assert_eq!(reason("YesterdayInHawaii"), Some("it is due on Sat, 15 Aug 2026, 10:00 UTC"));
-    assert_eq!(reason("Twice"), Some("it is due on Wed, 2 Jan 2030, 00:00 UTC"));
+    assert_eq!(reason("Today"), Some("it is due on Sun, 16 Aug 2026 at 00:00 UTC"));
+    assert_eq!(reason("TodayInTheEast"), Some("it is due on Sat, 15 Aug 2026 at 10:00 UTC"));
+    assert_eq!(reason("YesterdayInHawaii"), Some("it is due on Sat, 15 Aug 2026 at 10:00 UTC"));
+    assert_eq!(reason("Twice"), Some("it is due on Wed, 2 Jan 2030 at 00:00 UTC"));
     assert_eq!(chosen(&selection(&stacks, &Select { due_tag: Some("other".into()), ..Select::default() })), [""; 0]);
 }
 
@@ -120,7 +120,7 @@ fn a_stack_is_due_when_all_its_resources_are() {
     assert_eq!(
         reasons,
         [
-            ("Later", "it is due on Wed, 2 Jan 2030, 00:00 UTC"),
+            ("Later", "it is due on Wed, 2 Jan 2030 at 00:00 UTC"),
             ("NoTags", "a resource with tags or data does not have the tag teardown-after: Other"),
             ("OtherTags", "a resource with tags or data does not have the tag teardown-after: Other"),
             ("Parent", "a resource with tags or data does not have the tag teardown-after: Parent~Child/Queue"),

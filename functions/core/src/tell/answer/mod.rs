@@ -40,7 +40,7 @@ pub struct Answer {
 /// Why an object is no [`Answer`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unreadable {
-    #[error("the answer has version {0}, which only a newer release of Ebb reads")]
+    #[error("the answer has version {0}, which only a newer version of Ebb reads")]
     Newer(u64),
     #[error("the object is not an answer of Ebb")]
     Malformed,

@@ -85,9 +85,9 @@ pub struct Released {
 mod tests {
     use super::*;
 
-    /// Thu, 17 Dec 2026, 13:31 UTC.
+    /// Thu, 17 Dec 2026 at 13:31 UTC.
     const NOW: Millis = 1_797_514_260_000;
-    /// Fri, 18 Dec 2026, 00:00 UTC.
+    /// Fri, 18 Dec 2026 at 00:00 UTC.
     const MIDNIGHT: Millis = 1_797_552_000_000;
 
     #[test]

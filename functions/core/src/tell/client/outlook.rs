@@ -4,6 +4,7 @@ use super::{HeldLock, HowFar, LastTeardown, ListedStack, NO_REASON, Next, Standi
 use crate::base::page::{Tone, count, roughly};
 use crate::base::text;
 use crate::lock::CLOSED;
+use crate::request::command::with_flags;
 use crate::stays::kept::Kept;
 use crate::{Millis, RunResult};
 
@@ -109,20 +110,20 @@ impl ListedStack {
         let note = Some(Tone::Note);
         // What has failed can fail again. A stop says nothing about the next try.
         let has_failed = self.last_teardown.as_ref().is_some_and(|last| last.output.result != RunResult::Interrupted);
-        let goes =
-            |first_try: &str, at: Millis| format!("{} {}", if has_failed { "is tried again" } else { first_try }, when(at));
+        let starts =
+            |first_try: &str, at: Millis| format!("{} {}", if has_failed { "will be tried again" } else { first_try }, when(at));
         Some(match next {
             Next::Announced { sweep, at } => {
-                Statement::new(note, goes("is deleted", *at), format!("announced by the sweep {sweep}"))
+                Statement::new(note, starts("will be deleted", *at), format!("announced by the sweep {sweep}"))
             }
             Next::Scheduled { schedule, at, announced_at } => {
                 let notice = announced_at.map_or_else(String::new, |at| format!(", which announces it {}", when(at)));
                 // The forecast has not asked AWS whether the teardown would be refused.
-                Statement::new(note, goes("is chosen to go", *at), format!("by the schedule {schedule}{notice}"))
+                Statement::new(note, starts("teardown starts", *at), format!("by the schedule {schedule}{notice}"))
             }
             Next::Stays { .. } if self.status.iter().any(says_why) => return None,
-            Next::Stays { why, is_problem: true } => Statement::new(Some(Tone::Bad), "cannot be swept", why),
-            Next::Stays { why, .. } => Statement::new(None, "stays", why),
+            Next::Stays { why, is_problem: true } => Statement::new(Some(Tone::Bad), "cannot be swept", with_flags(why)),
+            Next::Stays { why, .. } => Statement::new(None, "stays", with_flags(why)),
             Next::Unknown => Statement::new(None, "is not known", "a schedule may delete it"),
         })
     }
@@ -158,7 +159,7 @@ impl LastTeardown {
         match output.result {
             RunResult::Partial if left > 0 => format!("{are_left} since {at}"),
             RunResult::Interrupted => format!("{are_left} since a stop {at}"),
-            _ => format!("{} ({at})", output.message),
+            _ => format!("{} ({at})", with_flags(&output.message)),
         }
     }
 }
@@ -178,10 +179,10 @@ fn locked(lock: &HeldLock, when: When<'_>) -> Statement {
 }
 
 fn kept_until(kept: Option<&Kept>, when: When<'_>) -> Statement {
-    let Some(Kept { until, who, why, .. }) = kept else {
-        return Statement::new(Some(Tone::Bad), "is kept without an end", "the object that says until when cannot be read");
+    let Some(kept @ Kept { who, why, .. }) = kept else {
+        return Statement::new(Some(Tone::Bad), "is kept without a date", "the object that says until when cannot be read");
     };
     let who = if who.is_empty() { "somebody" } else { who };
     let by = if why.is_empty() || why == NO_REASON { format!("by {who}") } else { format!("by {who}: {why}") };
-    Statement::new(Some(Tone::Good), format!("is kept until {}", when(*until)), by)
+    Statement::new(Some(Tone::Good), format!("is kept until {}", when(kept.last_minute())), by)
 }

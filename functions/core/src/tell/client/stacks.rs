@@ -13,7 +13,7 @@ pub struct Stacks {
     pub prefix: String,
     /// By name and region. A nested stack counts as a part of its root.
     pub stacks: Vec<ListedStack>,
-    /// About guardrails that may not protect what the app's owner thinks.
+    /// About guardrails that may not protect what Ebb's administrator thinks.
     #[serde(default)]
     pub warnings: Vec<String>,
     /// Schedules that delete nothing, and what Ebb could not find out.

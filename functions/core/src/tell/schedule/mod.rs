@@ -1,9 +1,11 @@
 //! Schedules of EventBridge Scheduler that start Ebb, as the app and its clients tell each other about them.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::base::page::{day_and_time, sentence};
+use crate::base::page::{in_utc, sentence};
 use crate::base::text;
 use crate::request::command::Ebb;
 use crate::sweep::Sweep;
@@ -144,7 +146,7 @@ impl RunningSweep {
     pub fn of(sweep: &Sweep, now: Millis) -> RunningSweep {
         let (name, execution) = (sweep.name.clone(), sweep.execution.clone());
         let mut running = RunningSweep { name, execution, until: sweep.notice_until.filter(|at| *at > now), lines: Vec::new() };
-        let what = sentence(&running.in_words(&|at| format!("on {} UTC", day_and_time(at))));
+        let what = sentence(&running.in_words(&|at| format!("on {}", in_utc(at))));
         let stop = running.stop(&Ebb::of_execution(&sweep.execution, None));
         running.lines = vec![format!("{what} To stop it:"), format!("  {stop}")];
         running
@@ -175,13 +177,30 @@ pub struct Preview {
     pub warnings: Vec<String>,
     /// The same for people, so that every client prints the same words.
     pub lines: Vec<String>,
+    /// Which of the lines list `deletes`, beginning with their heading. The command prints a table in their place.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub lines_of_deletes: Option<Range<usize>>,
 }
 
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub struct ChosenStack {
     pub account: String,
     pub stack: String,
     pub region: String,
+    #[doc(hidden)]
+    pub owner: Option<String>,
+    #[doc(hidden)]
+    pub deployed_at: Option<Millis>,
+    /// The first resources whose data would be lost.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[doc(hidden)]
+    pub lost_data: Vec<String>,
+    /// How its last teardown has failed, in a few words, if that still needs a person.
+    #[doc(hidden)]
+    pub last_teardown: Option<String>,
 }
 
 #[cfg(test)]

@@ -175,7 +175,7 @@ async fn when_a_stack_of_a_cycle_fails_those_that_have_not_begun_stay() {
     let fixture = bucket(&Vec::from_iter((0..7).map(|n| stack(&name(n), 9, &[&name(n + 1)]))));
     let night = night(&fixture, 0, all(), failing(&["S0"], json!({"result": "Partial"}))).await;
     assert_eq!((night.result(), night.started()), ("Partial", vec!["S0", "S1", "S2", "S3", "S4"]));
-    assert_eq!(night.of("S5")["message"], "S0 in us-east-1 can only go together with it and is not deleted");
+    assert_eq!(night.of("S5")["message"], "S0 in us-east-1 can only be deleted together with it and is not deleted");
     assert_eq!(night.of("S6")["result"], "Blocked");
 }
 

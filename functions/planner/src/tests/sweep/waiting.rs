@@ -457,7 +457,7 @@ async fn the_refusal_of_a_stack_in_a_cycle_names_all_that_have_to_go_and_none_to
     {
         let asked = json!({"stack": stack, "dryRun": true});
         let output: RunOutput = serde_json::from_value(fixture.check(asked.clone()).await.output.unwrap()).unwrap();
-        assert_eq!(output.message.contains("so none can go first"), stack == "A", "{}", output.message);
+        assert_eq!(output.message.contains("so none can be deleted first"), stack == "A", "{}", output.message);
         let printed = ebb_core::teardown::commands::after(
             &Ebb { name: "ebb".into(), ..Ebb::default() },
             &asked,

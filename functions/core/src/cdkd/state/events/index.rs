@@ -31,7 +31,7 @@ pub struct NewIndex {
 /// The index `old` with `run` at its top. A corrupt one counts as empty. An error says why Ebb must not change it.
 pub fn with_run(old: &[u8], key: &StackKey, run: &RunEvents) -> Result<NewIndex, String> {
     if member(old, "indexVersion") > Some(f64::from(INDEX_VERSION)) {
-        return Err("its indexVersion is newer than this release of Ebb supports".to_owned());
+        return Err("its indexVersion is newer than this version of Ebb supports".to_owned());
     }
     let named = |raw: Box<RawValue>| Some((member::<String>(raw.get().as_bytes(), "runId")?, raw));
     let mut runs: Vec<_> =

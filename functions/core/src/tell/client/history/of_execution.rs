@@ -112,7 +112,7 @@ impl HistoryRun {
         match (output.result, output.refusal) {
             (_, Some(refusal)) if output.result.outcome() == "refused" => self.summary = format!("not deleted ({refusal})"),
             (RunResult::LeftoversDeleted, _) if teardown.counts.is_some() && counts.deleted == 0 => {
-                self.summary = "no leftover could go".to_owned()
+                self.summary = "no leftover could be deleted".to_owned()
             }
             (RunResult::LeftoversDeleted, _) => self.summary = "leftovers deleted".to_owned(),
             (RunResult::Deleted, _) if counts.retained > 0 => {
