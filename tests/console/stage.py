@@ -35,13 +35,14 @@ def stage() -> Iterator[Emulator]:
                 seed.function(made, "Api", seed.role(made, "Role"))
                 seed.key(made, "Key")
             tags |= {"teardown-after": due} if due else {}
+            tags |= {"owner": f"{tags['owner']}@example.com"} if "owner" in tags else {}
             for row in made.rows.values():
                 row["properties"]["Tags"] = [{"Key": key.replace("_", ":"), "Value": value} for key, value in tags.items()]
             made.write(lastModified=int(now - days * DAY))
             return made
 
-        stack("Preview-7", 3, due="2026-01-15", owner="li")
-        stack("Preview-8", 12, due="2026-01-15", owner="sam")
+        stack("Preview-PR-1202-fix-login", 3, due="2026-01-15", owner="maria.gonzalez")
+        stack("Preview-PR-1207-dark-mode", 12, due="2026-01-15", owner="sam")
         stack("OrdersApi", 0.01, due="2999-01-01", guarded=True, owner="orders")
         stack("EdgeNetwork", 120, due="2999-01-01", owner="ana")
         stack("LedgerData", 200, ebb_protect="true", owner="core")

@@ -21,12 +21,12 @@ pub(crate) struct Contents {
     changed: Option<Millis>,
     /// The number of resources of each type, the most first.
     types: Vec<(String, usize)>,
-    with_data: Vec<Named>,
-    retained: Vec<Named>,
+    with_data: Vec<ListedResource>,
+    retained: Vec<ListedResource>,
     /// Why Ebb only reads the stack.
     too_new: Option<String>,
     /// The resources with data that a teardown deletes without looking into them.
-    with_contents: Vec<Named>,
+    with_contents: Vec<ListedResource>,
     /// The stacks that have to be deleted before it.
     used_by: Vec<String>,
     /// The typical time of a teardown.
@@ -34,7 +34,7 @@ pub(crate) struct Contents {
 }
 
 #[derive(Clone, PartialEq)]
-struct Named {
+struct ListedResource {
     name: String,
     construct_path: Option<String>,
     resource_type: String,
@@ -56,7 +56,7 @@ impl Contents {
         let nodes = Node::all(docs.iter().map(|(name, doc)| (name.as_str(), doc)));
         let named = |node: &Node| {
             let name = node.id.strip_prefix(&stack.stack).map_or(&*node.id, |name| name.trim_start_matches(['/', '~']));
-            Named {
+            ListedResource {
                 name: text::display(name),
                 construct_path: node.row.construct_path.clone(),
                 resource_type: short(&node.row.resource_type),
@@ -141,7 +141,7 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
     })
 }
 
-fn list(title: &str, rows: &[Named]) -> Markup {
+fn list(title: &str, rows: &[ListedResource]) -> Markup {
     html! {
         @if !rows.is_empty() {
             h3 { (title) }

@@ -85,12 +85,9 @@ fn name(run: &HistoryRun) -> (String, String) {
 /// The first resources that could not be deleted with their reasons, or the message.
 fn why(run: &HistoryRun) -> Markup {
     html! {
-        @if run.left.is_empty() { div.small.soft { (sentence(run.message.as_deref().unwrap_or_default())) } }
+        @if run.left.is_empty() { div.small.soft { (said(run.message.as_deref().unwrap_or_default())) } }
         @for row in run.left.iter().take(MAX_LEFT) {
-            div.small.soft {
-                b { (text::display(row.id.split_once('/').map_or(&*row.id, |(_, name)| name))) } (construct_path(row.construct_path.as_deref()))
-                @if let Some(reason) = &row.reason { ": " (sentence(&text::display(reason))) }
-            }
+            div.small.soft { (left_resource(row)) }
         }
         @if run.left.len() > MAX_LEFT { div.small.soft { "The report has all of them." } }
     }

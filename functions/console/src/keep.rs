@@ -45,14 +45,14 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     let kept = Kept::new(widget.now + days * DAY, who, why, widget.now);
     let name = &stack.stack;
     Ok(match kept_file::keep(&*location.bucket, &*deps.services.clock, &location.key(stack), kept).await? {
-        Keeping::Kept(kept) => widget.message(Tone::Good, &format!("{name} is kept until {}", widget.when(kept.until))),
+        Keeping::Kept(kept) => widget.message(Tone::Good, &format!("{name} is kept until {}", widget.when(kept.last_minute()))),
         // Another person may have kept the stack since this form was opened.
         Keeping::KeptLonger(longer) => {
-            let (who, until) = (text::display(&longer.who), widget.when(longer.until));
+            let (who, until) = (text::display(&longer.who), widget.when(longer.last_minute()));
             widget.message(Tone::Note, &format!("nothing was changed: {who} already keeps {name} until {until}"))
         }
         Keeping::TooLate(_) => {
-            let message = format!("a teardown of {name} has already begun. To keep what is left, stop it in the dashboard");
+            let message = format!("a teardown of {name} has already begun. To save what is left, stop it in the dashboard");
             widget.message(Tone::Bad, &message)
         }
     })

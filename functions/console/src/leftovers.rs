@@ -99,7 +99,7 @@ pub(crate) async fn dismiss(what: &Dismissal, context: &Context, widget: &Widget
     leftovers(what.show, context, widget, deps).await
 }
 
-/// Shows the plan, with the options that the app's owner allows. It names what stays without the others.
+/// Shows the plan, with the options that Ebb's administrator allows. It names what stays without the others.
 pub(crate) async fn ask_to_delete(Deletion { stack, with_data }: &Deletion, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let plain = Options { only_leftovers: Some(OnlyLeftovers::All), ..Options::default() };
     let data = Options { delete_data: true, ..plain.clone() };
@@ -115,7 +115,7 @@ pub(crate) fn plan(name: &str, stack: &str, output: &RunOutput, plan: &Plan, wro
     html! {
         h2 { "Delete the leftovers of " (stack) "?" }
         @if !wrong.is_empty() { (widget.wrong(wrong)) }
-        p { (sentence(&output.message)) " Ebb deletes nothing that a stack records." }
+        p { (said(&output.message)) " Ebb deletes nothing that a stack records." }
         form {
             @if !plan.left.is_empty() {
                 div.card.bad {
@@ -146,7 +146,7 @@ fn teardowns<'a>(all: &'a [(StackRef, Entry)], show: Tab, find: &str) -> Vec<Tea
     by_run.into_values().filter(|teardown| !teardown.found.is_empty()).collect()
 }
 
-/// Sorts the entries, and keeps [`MAX_ROWS`] of them. Returns how many it has removed.
+/// Sorts the entries, and cuts them to [`MAX_ROWS`]. Returns how many it has removed.
 fn shorten(teardowns: &mut Vec<Teardown<'_>>) -> usize {
     let (mut room, mut hidden) = (MAX_ROWS, 0);
     for teardown in teardowns.iter_mut() {
@@ -211,7 +211,7 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Deps) ->
             @for entry in found {
                 div.entry {
                     div { (name(entry, stack)) div.small.soft { (kind(entry)) " · " (origin(entry, stack)) } }
-                    div.why { (sentence(&text::display(&entry.why))) @if entry.unverified { " " span.soft { "Ebb has not checked that it exists." } } }
+                    div.why { (said(&entry.why)) @if entry.unverified { " " span.soft { "Ebb has not checked that it exists." } } }
                     div.links { (dismiss("Dismiss", Some(entry), shown_name(entry))) }
                 }
             }

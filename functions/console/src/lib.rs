@@ -55,7 +55,7 @@ use widget::Widget;
 /// What CloudWatch shows beside the editor of a widget's parameters.
 const DESCRIPTION: &str = "## Ebb\n\nShows stacks, running teardowns, recent ends or leftovers.\n\n```yaml\naction: stacks  # or running, ended, leftovers\n```\n";
 
-/// The console's dependencies, and what a warm container keeps in memory.
+/// The console's dependencies, and what a warm container has in memory.
 pub struct Deps {
     services: Services,
     guardrails: Guardrails,

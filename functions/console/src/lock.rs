@@ -21,15 +21,15 @@ pub(crate) async fn ask(stack: &StackRef, wrong: &str, widget: &Widget<'_>, deps
         @match Reading::of(&lock.body) {
             Reading::Lock(lock) => {
                 p {
-                    b { @if lock.owner.is_empty() { "An unknown owner" } @else { (text::display(&lock.owner)) } } " holds it"
+                    b { @if lock.owner.is_empty() { "An unknown holder" } @else { (text::display(&lock.owner)) } } " holds it"
                     @if !lock.operation.is_empty() { " for " (text::display(&lock.operation)) }
                     @if let Some(at) = lock.timestamp { ", since " (widget.when(at)) } "."
                 }
-                @if let Some(until) = lock.expires_at { p { "It ends by itself " (widget.when(until)) ", unless the owner renews it." } }
+                @if let Some(until) = lock.expires_at { p { "It expires " (widget.when(until)) ", unless the holder renews it." } }
             }
             _ => { p { "The lock cannot be read." } }
         }
-        div.card.bad { p { b { "First make sure that the owner does not run any more. " } "Two processes that change a stack at the same time can damage it." } }
+        div.card.bad { p { b { "First make sure that the holder does not run any more. " } "Two processes that change a stack at the same time can damage it." } }
         form {
             label { "To remove the lock, type " (stack.stack) input name="confirm" autocomplete="off"; }
             (widget.submit("Unlock", "bad", &Action::Unlock { stack: stack.clone(), seen: lock.etag.clone() }))
@@ -43,9 +43,9 @@ pub(crate) async fn unlock(stack: &StackRef, seen: &str, context: &Context, widg
         return ask(stack, &wrong, widget, deps).await;
     }
     let lock = deps.location().await?.lock(stack).await?;
-    // An owner that still runs renews its lock, and someone else may have taken it in the meantime.
+    // A holder that still runs renews its lock, and someone else may have taken it in the meantime.
     if lock.is_some_and(|lock| lock.etag != seen) {
-        return ask(stack, "the lock has changed since you opened this form, so its owner runs", widget, deps).await;
+        return ask(stack, "the lock has changed since you opened this form, so its holder still runs", widget, deps).await;
     }
     let request = json!({"action": "force-unlock", "stack": stack.stack, "region": stack.region});
     let answer = deps.machines.call_lock_keeper(&request).await?;

@@ -64,7 +64,7 @@ pub struct AwsMachines {
 }
 
 impl AwsMachines {
-    /// `config` must have the app's region.
+    /// `config` must have the installation's region.
     pub fn new(config: &SdkConfig, settings: &Settings) -> Self {
         let (sfn, lambda) = (aws_sdk_sfn::Client::new(config), aws_sdk_lambda::Client::new(config));
         AwsMachines { sfn, lambda, settings: settings.clone() }

@@ -9,4 +9,4 @@ pub(crate) use maud::{Markup, html};
 pub(crate) use crate::Deps;
 pub(crate) use crate::action::{Action, Context};
 pub(crate) use crate::machines::Machine;
-pub(crate) use crate::widget::{Display, Widget};
+pub(crate) use crate::widget::{Display, Widget, left_resource, said};

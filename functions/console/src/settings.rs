@@ -1,4 +1,4 @@
-//! What the template tells the functions about the app.
+//! What the template tells the functions about the installation.
 
 use ebb_core::{Result, RunResult};
 

@@ -1,4 +1,4 @@
-//! A state bucket with a prefix: the app's own, or one that a question names.
+//! A state bucket with a prefix: the installation's own, or one that a question names.
 
 use std::sync::Arc;
 
@@ -14,14 +14,14 @@ pub(crate) struct Site {
     pub(crate) prefix: String,
     /// Whether it is cdkd's default bucket. With a role, Ebb uses that one, and not the bucket of the parameter `StateBucket`.
     is_default: bool,
-    /// Whether it is in the app's account.
+    /// Whether it is in the installation's account.
     is_home: bool,
     /// The parameter `StateBucket`.
     apps_bucket: Option<String>,
 }
 
 impl Site {
-    /// Looks for the app's own bucket. Use [`Deps::location`], which remembers it.
+    /// Looks for the installation's own bucket. Use [`Deps::location`], which remembers it.
     pub(crate) async fn own(deps: &Deps) -> Result<Site> {
         let (accounts, guardrails, account) = (&deps.services.accounts, &deps.guardrails, &deps.settings.account);
         let at = Caller { target: None, run_id: "console", account };

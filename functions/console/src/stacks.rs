@@ -24,7 +24,7 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
     let owners = all.iter().any(|row| row.owner.is_some());
     Ok(html! {
         @if let Err(paused) = deps.guardrails.check_start() { (widget.message(Tone::Note, &paused.message)) }
-        @for note in &notes { (widget.message(Tone::Note, note)) }
+        @for note in &notes { (widget.message(Tone::Note, &said(note))) }
         (tabs(show, &all, context.field("find"), widget))
         @if all.is_empty() { p.soft { "There are no stacks in the state bucket. Stacks appear here after cdkd has deployed them." } }
         @else if rows.is_empty() { p.soft { "No stack matches." } }
@@ -38,10 +38,10 @@ pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, d
                     @for row in rows.iter().take(MAX_ROWS) {
                         tr {
                             td { (name(row, widget)) div.small.soft { (row.region) } }
-                            @if owners { td.fact { (row.owner.as_deref().unwrap_or("–")) } }
+                            @if owners { td.fact { div.owner title=[&row.owner] { (row.owner.as_deref().unwrap_or("–")) } } }
                             td.fact { (row.last_modified.map_or_else(String::new, |at| widget.ago(at))) }
                             td.fact.number { @if let Some(resources) = row.resources { (resources) } @else { "?" } }
-                            td.next { (outlook(row, widget)) }
+                            td.next { (outlook(row, &notes, widget)) }
                             @if widget.settings.operates { td.links { (actions(row, widget)) } }
                         }
                     }
@@ -92,7 +92,9 @@ fn name(row: &ListedStack, widget: &Widget<'_>) -> Markup {
     }
 }
 
-fn outlook(row: &ListedStack, widget: &Widget<'_>) -> Markup {
+/// A reason that is among the `notes` stands above the table, once for all stacks.
+fn outlook(row: &ListedStack, notes: &[String], widget: &Widget<'_>) -> Markup {
+    let is_above = |why: &str| notes.iter().any(|note| said(note) == sentence(why));
     let how_far = row.deleting.as_ref().and_then(|deleting| deleting.progress.as_ref());
     html! {
         @for Statement { what, why, tone, is_of_last_teardown } in row.outlook(&|at| widget.when(at)) {
@@ -100,7 +102,8 @@ fn outlook(row: &ListedStack, widget: &Widget<'_>) -> Markup {
                 @let what = sentence(&what);
                 @if let Some(tone) = tone { b.(tone.class()) { (what.trim_end_matches('.')) } } @else { (what.trim_end_matches('.')) }
                 @if let Some(how_far) = how_far { (bar(how_far)) }
-                @if !why.is_empty() { div.small.soft { (sentence(&why)) } }
+                @if is_above(&why) { div.small.soft { "See the note above." } }
+                @else if !why.is_empty() { div.small.soft { (sentence(&why)) } }
                 @if let Some(last) = row.last_teardown.as_ref().filter(|_| is_of_last_teardown) { (left(last, widget)) }
             }
         }
@@ -112,10 +115,7 @@ fn left(last: &LastTeardown, widget: &Widget<'_>) -> Markup {
     let left = &last.output.left;
     html! {
         @for row in left.iter().take(MAX_LEFT) {
-            div.small.soft {
-                b { (row.id.split_once('/').map_or(&*row.id, |(_, name)| name)) } (construct_path(row.construct_path.as_deref()))
-                @if let Some(reason) = &row.reason { ": " (sentence(reason)) }
-            }
+            div.small.soft { (left_resource(row)) }
         }
         @if left.len() > MAX_LEFT { div.small.soft { "The report has all of them." } }
         div.small { (widget.link("Report", "", &Action::ShowReport { execution: last.execution.clone() }, Display::Popup)) }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use ebb_core::base::links;
 use ebb_core::base::reason::WayOut;
-use ebb_core::request::command::{Ebb, NextCommand, markup};
+use ebb_core::request::command::{Ebb, NextCommand, markup, with_flags};
 use ebb_core::request::{DASHBOARD_PREFIX, PLAN_PREFIX, short_id};
 use ebb_core::teardown::commands::after;
 use ebb_core::teardown::effects;
@@ -118,8 +118,8 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
         return Ok(html! {
             h2 { @if is_of_leftovers { "The leftovers of " (stack) " cannot be deleted now" } @else { (stack) " cannot be torn down now" } }
             div.card.note {
-                p { (sentence(&output.message)) }
-                @if let Some(next) = &output.next_step { p { (sentence(next)) } }
+                p { (said(&output.message)) }
+                @if let Some(next) = &output.next_step { p { (said(next)) } }
                 (markup(&dry_run.commands))
             }
         });
@@ -141,7 +141,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
         h2 { "Tear down " (stack) "?" }
         (contents.subtitle(widget))
         @if !form.wrong.is_empty() { (widget.wrong(form.wrong)) }
-        @if !chosen.is_empty() { div.card.note { p { "Nothing was deleted yet. This is the plan with your choice: " (chosen.join(", ")) "." } } }
+        @if !chosen.is_empty() { div.card.note { p { "Nothing was deleted yet. This is the plan with your choice: " (with_flags(&chosen.join(", "))) "." } } }
         (numbers(&facts.into_iter().flatten().collect::<Vec<_>>()))
         form {
             @if guarded > 0 {
@@ -152,7 +152,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
                         span.hidden { "What to do with them" }
                         select name="guarded" {
                             option value="" { "Choose…" }
-                            option value="keep" selected[form.guarded == "keep"] { "Keep, and delete the rest" }
+                            option value="keep" selected[form.guarded == "keep"] { "Leave in the stack, and delete the rest" }
                             @if !retainable.guarded.is_empty() {
                                 option value="retain" selected[form.guarded == "retain"] { "Leave in AWS for good, and delete the stack" }
                             }
@@ -166,7 +166,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
                         }
                     }
                     @if let Some(options) = allowing(plan, deps) {
-                        p.small.soft { "If you choose to delete, Ebb sets " (Vec::from_iter(options).join(" and ")) " for you, and shows that plan first." }
+                        p.small.soft { "If you choose to delete, Ebb sets " (with_flags(&Vec::from_iter(options).join(" and "))) " for you, and shows that plan first." }
                     }
                     @if let Some(denied) = denied(plan, deps) {
                         p.small.soft { "You cannot choose to delete: the parameter DenyOptions forbids " (denied) "." }
@@ -181,16 +181,16 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
                         label {
                             span.hidden { "What to do with those that cannot be deleted" }
                             select name="left" {
-                                option value="" { "Keep in the stack, and delete the rest" }
+                                option value="" { "Leave in the stack, and delete the rest" }
                                 option value="retain" selected[form.left == "retain"] { "Leave in AWS for good, and delete the stack" }
                             }
                         }
-                        p.small.soft { "If you choose to leave them, Ebb names " (text::first(&retainable.left, MAX_NAMES, ", ")) " in retainResources." }
+                        p.small.soft { "If you choose to leave them, Ebb names " (text::first(&retainable.left, MAX_NAMES, ", ")) " in --retain-resource." }
                     }
                 }
             }
             @if !deps.guardrails.denies_option("confirmResources") && plan.guarded.iter().chain(&plan.left).any(|row| code(row).and_then(Code::way_out) == Some(WayOut::Confirm)) {
-                p.small.soft { "Only a request with confirmResources deletes a resource that is not as the stack recorded it, or, with deleteData, a vault's recovery points. Start that in Step Functions." }
+                p.small.soft { "To delete a resource that is not as the stack recorded it, use ebb destroy with --confirm-resource. For a vault's recovery points, add --delete-data." }
             }
             (effects::page(&output.effects, stack))
             (contents.types())
@@ -209,7 +209,7 @@ fn chosen(request: &Request) -> Vec<String> {
 }
 
 /// The options that let Ebb delete the guarded resources. `None` if one of them cannot be deleted with any option that
-/// the app's owner allows.
+/// Ebb's administrator allows.
 fn allowing(plan: &Plan, deps: &Deps) -> Option<BTreeSet<&'static str>> {
     plan.guarded.iter().map(|row| code(row)?.option().filter(|option| !deps.guardrails.denies_option(option))).collect()
 }
@@ -225,14 +225,14 @@ fn code(row: &LeftResource) -> Option<Code> {
     serde_json::from_value(json!(row.code)).ok()
 }
 
-/// The IDs for `retainResources` with which the stack ends.
+/// The IDs for `retainResources` with which the stack can be deleted.
 struct Retainable {
     guarded: Vec<String>,
     left: Vec<String>,
 }
 
 impl Retainable {
-    /// Takes them from the input of the dry run that retains most: every resource that keeps the stack.
+    /// Takes them from the input of the dry run that retains most: every resource because of which the stack would stay.
     fn of(request: &Request, output: &RunOutput, plan: &Plan) -> Self {
         let offered = output.next_inputs.iter().filter_map(|next| Request::parse(&next.input.to_string()).ok());
         let offered = offered.max_by_key(|next| next.retain_resources.len());
@@ -248,7 +248,7 @@ pub(crate) fn list(rows: &[LeftResource], all: usize) -> Markup {
     html! {
         ul {
             @for row in rows.iter().take(MAX_NAMES) {
-                li { b { (text::display(row.id.split_once('/').map_or(&*row.id, |(_, name)| name))) } (construct_path(row.construct_path.as_deref())) @if let Some(reason) = &row.reason { ": " (sentence(&text::display(reason))) } }
+                li { (left_resource(row)) }
             }
             @if all > MAX_NAMES { li { "and " (all - MAX_NAMES) " more" } }
         }
@@ -270,12 +270,12 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     let mut wrong = context.wrong_name(&request.stack);
     let Retainable { guarded, left } = Retainable::of(request, output, made);
     let mut retained = if context.field("left") == "retain" { left } else { Vec::new() };
-    // What these resources have held goes then.
+    // What these resources have blocked is then deleted.
     let mut deletes_more = !retained.is_empty();
-    let mut keeps = false;
+    let mut skips = false;
     match (context.field("guarded"), allowing(made, deps)) {
         _ if made.guarded.is_empty() => {}
-        ("keep", _) => keeps = true,
+        ("keep", _) => skips = true,
         ("retain", _) if !guarded.is_empty() => retained.extend(guarded),
         ("delete", Some(options)) => {
             options.into_iter().for_each(|option| teardown[option] = true.into());
@@ -292,9 +292,9 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
         teardown["retainResources"] = json!(retained);
     }
     if deletes_more {
-        return make_plan(teardown, &Form { guarded: if keeps { "keep" } else { "" }, ..Form::default() }, widget, deps).await;
+        return make_plan(teardown, &Form { guarded: if skips { "keep" } else { "" }, ..Form::default() }, widget, deps).await;
     }
-    if keeps {
+    if skips {
         teardown["skipGuarded"] = true.into();
     }
     (teardown["confirm"], teardown["plan"]) = (context.field("confirm").into(), json!(made.id));

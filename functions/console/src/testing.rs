@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::{Deps, Found, Listed, Machine, Machines, Scheduler, Settings, Stored, handle};
 
-/// Thu, 17 Dec 2026, 13:31 UTC.
+/// Thu, 17 Dec 2026 at 13:31 UTC.
 pub(crate) const T: Millis = 1_797_514_260_000;
 /// Is in properties, attributes and outputs of every state, and must not be in an answer.
 pub(crate) const SECRET: &str = "hunter2";

@@ -59,8 +59,8 @@ async fn the_list_says_what_happens_next_to_each_stack() {
     let row = |name: &str| page.split("<tr>").find(|row| row.contains(&format!(">{name}</a>"))).unwrap().to_owned();
     for (name, text) in [
         ("Running", "Is being deleted"),
-        ("Due", "Is chosen to go today at 22:00 UTC"),
-        ("NoMore", "Is chosen to go today at 22:00 UTC"),
+        ("Due", "Teardown starts today at 22:00 UTC"),
+        ("NoMore", "Teardown starts today at 22:00 UTC"),
         ("Kept", "Is kept until tomorrow at 13:31 UTC</b><div class=\"small soft\">By Ana: load test."),
         ("Locked", "Is being deployed</b><div class=\"small soft\">sam@build-7:1 holds the lock, since today at 13:31 UTC."),
         ("Protected", "By the tag ebb:protect"),
@@ -92,7 +92,7 @@ async fn a_teardown_in_another_account_is_not_shown_at_a_stack_of_this_one() {
     assert!(page.contains("Shop") && !page.contains("has not deleted anything"), "{page}");
 }
 
-/// A schedule can name the app's own bucket and account like any others.
+/// A schedule can name the installation's own bucket and account like any others.
 #[tokio::test(start_paused = true)]
 async fn the_list_shows_what_the_schedule_does_in_the_apps_own_bucket() {
     let mut fixture = Fixture::new();
@@ -111,7 +111,7 @@ async fn the_list_shows_what_the_schedule_does_in_the_apps_own_bucket() {
         input[field] = value;
         fixture.schedule([nightly(&input)]);
         let page = fixture.call(json!({"action": "stacks"}), json!({})).await;
-        assert_eq!(page.contains("Is chosen to go today at 22:00 UTC"), is_deleted, "{page}");
+        assert_eq!(page.contains("Teardown starts today at 22:00 UTC"), is_deleted, "{page}");
     }
 }
 
@@ -121,7 +121,7 @@ async fn a_stack_with_termination_protection_stays_unless_the_schedule_removes_p
     let state = json!({"version": 16, "stackName": "Shop", "region": "us-east-1", "lastModified": T, "terminationProtection": true,
         "resources": {}});
     fixture.put("cdkd/Shop/us-east-1/state.json", &state);
-    for (remove_protection, text) in [(false, "By terminationProtection"), (true, "Is chosen to go today at 22:00 UTC")] {
+    for (remove_protection, text) in [(false, "By terminationProtection"), (true, "Teardown starts today at 22:00 UTC")] {
         let select = json!({"names": ["*"]});
         let input = json!({"name": "old", "confirm": "old", "select": select, "removeProtection": remove_protection});
         fixture.schedule([nightly(&input)]);
@@ -136,7 +136,7 @@ async fn the_list_says_whose_a_stack_is_and_finds_it_by_owner() {
     fixture.stack("Shop", &json!([{"Key": "Owner", "Value": "ana"}]));
     fixture.stack("Web", &json!([]));
     let page = fixture.call(json!({"action": "stacks"}), json!({"find": "ANA"})).await;
-    assert!(page.contains("<td class=\"fact\">ana</td>") && !page.contains(">Web</a>"), "{page}");
+    assert!(page.contains("<div class=\"owner\" title=\"ana\">ana</div>") && !page.contains(">Web</a>"), "{page}");
     let page = fixture.call(stack("showStack", "Shop"), json!({})).await;
     assert!(page.contains("us-east-1 · owner ana · changed 3 days ago") && page.contains("SQS::Queue"), "{page}");
 }
@@ -210,11 +210,11 @@ async fn a_teardown_needs_a_plan_and_the_typed_name() {
     *fixture.machines.plan.lock().unwrap() = json!({"result": "DryRun", "message": "", "plan": {"id": PLAN, "resources": 3, "longestPathSeconds": 60, "guarded": guarded}});
     let page = fixture.call(stack("askTeardown", "Shop"), json!({})).await;
     for text in
-        ["<b>3</b> <span>resources", "<b>60 s</b> <span>it usually takes", "<b>Photos</b>: It has objects: set deleteData.<"]
+        ["<b>3</b> <span>resources", "<b>60 s</b> <span>it usually takes", "<b>Photos</b>: It has objects: set --delete-data.<"]
     {
         assert!(page.contains(text), "{text}: {page}");
     }
-    assert!(page.contains("Ebb sets deleteData for you"), "{page}");
+    assert!(page.contains("Ebb sets --delete-data for you"), "{page}");
     let [teardown] = &actions(&page)[..] else { panic!("{page}") };
 
     let started = || fixture.machines.calls.lock().unwrap().clone();
@@ -256,7 +256,7 @@ async fn the_plan_offers_to_retain_what_keeps_the_stack() {
         (json!({"id": PLAN, "resources": 3, "guarded": guarded, "left": left}), json!([{"effect": "", "input": input}]));
     *fixture.machines.plan.lock().unwrap() = json!({"result": "DryRun", "plan": plan, "nextInputs": inputs});
     let page = fixture.call(stack("askTeardown", "Shop"), json!({})).await;
-    assert!(page.contains("Ebb names Shop~Child/Seed in retainResources") && page.contains("confirmResources"), "{page}");
+    assert!(page.contains("Ebb names Shop~Child/Seed in --retain-resource") && page.contains("--confirm-resource"), "{page}");
     let [teardown] = &actions(&page)[..] else { panic!("{page}") };
     for (guarded, left, retained) in [
         ("keep", "", json!(null)),
@@ -335,7 +335,7 @@ async fn a_lock_is_removed_after_the_name_was_typed() {
     assert_eq!(*fixture.machines.calls.lock().unwrap(), [request]);
 }
 
-/// The form asks the person to find out whether the owner runs. That takes minutes.
+/// The form asks the person to find out whether the holder runs. That takes minutes.
 #[tokio::test(start_paused = true)]
 async fn a_lock_that_has_changed_since_the_form_was_opened_is_not_removed() {
     let fixture = Fixture::new();

@@ -2,7 +2,11 @@
 //! frames, and binds a `cwdb-action` to the element before it.
 
 use ebb_core::Millis;
-use ebb_core::base::page::{Tone, day_and_hour, nested_style, sentence};
+use ebb_core::base::page::{Tone, ago, construct_path, day_and_hour, nested_style, sentence};
+use ebb_core::base::text;
+use ebb_core::request::command::with_flags;
+use ebb_core::request::label;
+use ebb_core::teardown::output::LeftResource;
 use maud::{Markup, PreEscaped, html};
 
 use crate::Settings;
@@ -41,15 +45,7 @@ impl Widget<'_> {
 
     /// `4 min ago`, `3 days ago`.
     pub(crate) fn ago(&self, at: Millis) -> String {
-        let minutes = self.now.saturating_sub(at) / 60_000;
-        let (n, unit) = match minutes {
-            0 => return "just now".to_owned(),
-            1..60 => return format!("{minutes} min ago"),
-            60..2_880 => return format!("{} h ago", minutes / 60),
-            2_880..86_400 => (minutes / 1_440, "days"),
-            _ => (minutes / 43_200, "months"),
-        };
-        format!("{n} {unit} ago")
+        ago(at, self.now)
     }
 
     /// A link that calls this function.
@@ -73,7 +69,7 @@ impl Widget<'_> {
 
     fn action(&self, label: &str, class: &str, action: &Action, display: Display, question: Option<&str>) -> Markup {
         let display = if display == Display::Popup { "popup" } else { "widget" };
-        // An action holds texts only, so it can always be written as JSON.
+        // An action has only texts, so it can always be written as JSON.
         let json = serde_json::to_string(action).unwrap_or_default();
         html! {
             a class=(class) { (label) }
@@ -92,4 +88,20 @@ impl Widget<'_> {
 
 pub(crate) fn numbers(numbers: &[(String, &str)]) -> Markup {
     html! { div.numbers { @for (number, what) in numbers { div { b { (number) } " " span { (what) } } } } }
+}
+
+/// A message of a run as a sentence, with the flags of `ebb` in place of the fields of a request.
+pub(crate) fn said(message: &str) -> String {
+    sentence(&with_flags(message))
+}
+
+/// A resource that was not deleted, and why.
+pub(crate) fn left_resource(row: &LeftResource) -> Markup {
+    let (stack, name) = label::without_digits(&row.id).split_once('/').unwrap_or(("", &row.id));
+    let path =
+        row.construct_path.as_deref().map(|path| label::short_path(ebb_core::root_of(stack), path)).filter(|path| *path != name);
+    html! {
+        b { (text::display(name)) } (construct_path(path))
+        @if let Some(reason) = &row.reason { ": " (said(reason)) }
+    }
 }

@@ -73,7 +73,7 @@ async fn own_site<'a>(place: &Place, deps: &'a Deps) -> Option<&'a Site> {
     deps.location().await.ok().filter(|own| own.lists(place.target.as_ref(), place.bucket.as_deref(), prefix))
 }
 
-/// `None` for the app's own site, and for a place that is out of reach.
+/// `None` for the installation's own site, and for a place that is out of reach.
 async fn other_site(place: &Place, reach: Reach, deps: &Deps) -> Option<Site> {
     match (own_site(place, deps).await, reach) {
         (None, Reach::AllAccounts) => Site::open(place, deps).await.ok(),

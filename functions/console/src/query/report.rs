@@ -83,7 +83,7 @@ async fn latest_teardown<'a>(pages: &'a [String], stack: &str, place: &OpenPlace
     Ok(None)
 }
 
-/// What the run record of every release says.
+/// What the run record of every version says.
 #[derive(Deserialize)]
 struct Record {
     run: RunOfRecord,

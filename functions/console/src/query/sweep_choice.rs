@@ -20,7 +20,7 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
     let sweep = Sweep::begin(SweepRequest::parse(&found.input)?, execution, found.started_at, &deps.guardrails.default_prefix)?;
     let others = earlier_sweeps(&sweep, &deps.services, &deps.guardrails).await;
     let reads: Vec<_> = (0..sweep.locations.len()).map(|n| read(&sweep, n, &others, deps)).collect();
-    let found: Vec<Option<Found>> = at_once(reads).await;
+    let found: Vec<Option<LocationChoice>> = at_once(reads).await;
     // The sweep may not have cut its selections to `totalLimit` yet.
     let demands = found.iter().map(|one| one.as_ref().map(|one| sweep.demand(&one.selection)).unwrap_or_default());
     let shares = sweep.shares_within(&Vec::from_iter(demands), deps.guardrails.max_stacks);
@@ -29,7 +29,7 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
     }
     let mut choice = SweepChoice::default();
     for (location, (found, share)) in found.into_iter().zip(shares).enumerate() {
-        let Some(Found { mut selection, earlier }) = found else {
+        let Some(LocationChoice { mut selection, earlier }) = found else {
             choice.unread += 1;
             continue;
         };
@@ -47,20 +47,20 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
 }
 
 #[derive(Default)]
-struct Found {
+struct LocationChoice {
     selection: Selection,
     /// What other sweeps have announced in its location.
     earlier: Vec<Announcement>,
 }
 
 /// `None` if it is not written yet, or cannot be read. The end of the sweep says why.
-async fn read(sweep: &Sweep, n: usize, others: &[Sweep], deps: &Deps) -> Option<Found> {
+async fn read(sweep: &Sweep, n: usize, others: &[Sweep], deps: &Deps) -> Option<LocationChoice> {
     let location = sweep.locations.get(n)?;
     let place = match open_location(location, deps).await {
         Ok(place) => place,
-        Err(error) => return sweep.has_nothing_to_do(location, &error).then(Found::default),
+        Err(error) => return sweep.has_nothing_to_do(location, &error).then(LocationChoice::default),
     };
     let object = place.bucket.get(&sweep.selection_key(n)).await.ok()??;
     let earlier = Announcement::all(others, &place.account, &*place.bucket, &place.prefix).await.ok()?;
-    Some(Found { selection: compat::selection(&object.body)?, earlier })
+    Some(LocationChoice { selection: compat::selection(&object.body)?, earlier })
 }

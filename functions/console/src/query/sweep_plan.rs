@@ -20,8 +20,10 @@ pub(super) async fn stacks(input: &str, sweep_id: &str, deps: &Deps) -> Result<P
     if !is_run_id(sweep_id) {
         return Err(RunResult::InvalidRequest.because("`sweepId` is not the ID of a sweep"));
     }
-    let locations = SweepRequest::parse(input)?.locations(&deps.guardrails.default_prefix)?;
-    let sweep = Sweep { sweep_id: sweep_id.to_owned(), locations, ..Sweep::default() };
+    // The roles of the locations depend on the installation's partition and account, which the ARN of any execution has.
+    let execution = format!("{}:plan", deps.settings.sweep_machine.replacen(":stateMachine:", ":execution:", 1));
+    let sweep = Sweep::begin(SweepRequest::parse(input)?, &execution, 0, &deps.guardrails.default_prefix)?;
+    let sweep = Sweep { sweep_id: sweep_id.to_owned(), ..sweep };
     let reads: Vec<_> = sweep.locations.iter().enumerate().map(|(n, location)| read(&sweep, n, location, deps)).collect();
     let mut all = PlannedStacks::default();
     for one in at_once(reads).await.into_iter().flatten() {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::base::page::sentence;
 use ebb_core::base::text;
+use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::{Location, Selection};
 use ebb_core::tell::client::Next;
 use ebb_core::{Millis, Refusal, Result, StackRef};
@@ -49,14 +50,20 @@ impl Fates {
                 Forecast::Unknown(why) => {
                     fates = fates.uncertain(format!("Ebb cannot tell what the schedule {name} deletes: {why}"))
                 }
-                // A sweep that it has started goes on.
+                // A sweep that it has started continues.
                 Forecast::NoStart(why) => fates.notes.push(format!("the schedule {name} starts nothing new: {why}")),
                 Forecast::Nothing(why) => {
                     fates.notes.push(format!("the next start of the schedule {name} deletes nothing: {why}"))
                 }
-                Forecast::TooMany(why, chosen) => {
-                    let why = format!("the next start of the schedule {name} deletes nothing: {why}");
-                    chosen.into_iter().for_each(|stack| fates.stays(stack, why.clone(), true));
+                Forecast::TooMany(why, selections) => {
+                    let fix = format!("`ebb schedule show {name}` prints the command that replaces the schedule");
+                    let why = format!("the next start of the schedule {name} deletes nothing: {why}. {fix}");
+                    for Selection { chosen, excluded, .. } in selections {
+                        for one in chosen {
+                            fates.stays(StackRef { stack: one.stack, region: one.region }, why.clone(), true);
+                        }
+                        fates.add_excluded(&name, excluded);
+                    }
                     fates.notes.push(why);
                 }
                 Forecast::Selections(deletion, selections) => selections.into_iter().for_each(|one| fates.add(&deletion, one)),
@@ -88,9 +95,13 @@ impl Fates {
                 self.of.insert(stack, Next::Scheduled { schedule, at, announced_at });
             }
         }
-        for excluded in selection.excluded.into_iter().filter(|excluded| excluded.code != "NotNamed") {
+        self.add_excluded(&deletion.schedule, selection.excluded);
+    }
+
+    fn add_excluded(&mut self, schedule: &str, all: Vec<Excluded>) {
+        for excluded in all.into_iter().filter(|excluded| excluded.code != "NotNamed") {
             let advice = excluded.problem.map_or_else(String::new, |problem| format!(". {}", sentence(problem.advice())));
-            let why = format!("the schedule {} leaves it, because {}{advice}", deletion.schedule, excluded.reason);
+            let why = format!("the schedule {schedule} leaves it, because {}{advice}", excluded.reason);
             self.stays(StackRef { stack: excluded.stack, region: excluded.region }, why, excluded.problem.is_some());
         }
     }
@@ -106,8 +117,8 @@ enum Forecast {
     Unknown(String),
     NoStart(&'static str),
     Nothing(String),
-    /// `MaxStacks` refuses the sweep, so these stacks would stay for ever.
-    TooMany(String, Vec<StackRef>),
+    /// `MaxStacks` refuses the sweep, so the stacks that it would choose stay for ever.
+    TooMany(String, Vec<Selection>),
     Selections(Deletion, Vec<Selection>),
 }
 
@@ -133,11 +144,7 @@ async fn forecast(stored: &Stored, site: &Site, deps: &Deps) -> Forecast {
             // A dry run has no such limit.
             start.sweep.dry_run = true;
             let choices = start.choices(is_here, deps).await.unwrap_or_default();
-            let chosen = choices.into_iter().flat_map(|choice| choice.selection).flat_map(|selection| selection.chosen);
-            return Forecast::TooMany(
-                refusal.message,
-                chosen.map(|one| StackRef { stack: one.stack, region: one.region }).collect(),
-            );
+            return Forecast::TooMany(refusal.message, choices.into_iter().flat_map(|choice| choice.selection).collect());
         }
         Err(refusal) => return Forecast::Nothing(refusal.message),
     };

@@ -1,4 +1,4 @@
-//! The schedules that start the app, and what they will delete.
+//! The schedules that start the installation, and what they will delete.
 
 mod fates;
 mod preview;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::base::page::count;
+use ebb_core::base::page::{age, count};
 use ebb_core::base::text;
 use ebb_core::sweep::leftovers::{self, choice_in_words};
 use ebb_core::sweep::terms::unmatched_everywhere;
@@ -49,17 +49,20 @@ fn checked(definition: &Definition, deps: &Deps) -> Result<Checked> {
 
 pub(crate) async fn preview(definition: &Definition, installation: &Installation, deps: &Deps) -> Result<Preview> {
     let Checked { when, at, start } = checked(definition, deps)?;
-    let mut preview =
-        Preview { starts: start.starts, next_start: at, deletes: Vec::new(), warnings: Vec::new(), lines: Vec::new() };
-    let (now, mut stacks) = (deps.services.clock.now(), Lines::default());
+    let mut preview = Preview {
+        starts: start.starts,
+        next_start: at,
+        deletes: Vec::new(),
+        warnings: Vec::new(),
+        lines: Vec::new(),
+        lines_of_deletes: None,
+    };
+    let mut staying = Vec::new();
     match start.choices(|_| !start.is_of_nested_stack(), deps).await {
         Ok(choices) => {
             preview.warnings.extend(unmatched(&start.sweep, &choices).into_iter().filter(|_| start.starts == Starts::Sweep));
             let failures = open_failures(&start.sweep, &choices, deps).await;
-            choices
-                .into_iter()
-                .zip(failures)
-                .for_each(|(choice, failures)| add(&mut preview, &mut stacks, choice, &failures, now));
+            choices.into_iter().zip(failures).for_each(|(choice, failures)| add(&mut preview, &mut staying, choice, &failures));
         }
         Err(refusal) => preview.warnings.push(format!("the {} would be refused: {}", start.starts, refusal.message)),
     }
@@ -82,24 +85,20 @@ pub(crate) async fn preview(definition: &Definition, installation: &Installation
     } else if preview.deletes.is_empty() {
         lines.push(format!("If nothing changes until then, it chooses {of}no stack."));
     } else {
+        let heading = lines.len();
         lines.push(format!("If nothing changes until then, it chooses {of}{}:", count(preview.deletes.len(), "stack")));
-        lines.extend(stacks.going.into_iter().take(MAX_LINES));
+        let width = preview.deletes.iter().map(|one| one.stack.chars().count()).max().unwrap_or(0);
+        lines.extend(preview.deletes.iter().take(MAX_LINES).map(|one| line(one, width, at)));
         lines.extend((preview.deletes.len() > MAX_LINES).then(|| format!("  and {} more", preview.deletes.len() - MAX_LINES)));
+        preview.lines_of_deletes = Some(heading..lines.len());
         lines.push("AWS was not asked. A dry run shows which of them would be refused, as for a bucket with objects.".to_owned());
     }
-    if !stacks.staying.is_empty() {
+    if !staying.is_empty() {
         lines.push("These meet the conditions, but stay:".to_owned());
-        lines.extend(stacks.staying.into_iter().take(MAX_LINES));
+        lines.extend(staying.into_iter().take(MAX_LINES));
     }
     lines.extend(preview.warnings.iter().take(MAX_LINES).map(|warning| format!("Warning: {warning}")));
     Ok(Preview { lines, ..preview })
-}
-
-/// A line for each stack that meets the conditions.
-#[derive(Default)]
-struct Lines {
-    going: Vec<String>,
-    staying: Vec<String>,
 }
 
 fn unmatched(sweep: &Sweep, choices: &[Choice]) -> Vec<String> {
@@ -133,38 +132,37 @@ async fn failures_in(location: &Location, choice: &Choice, runs: &[HistoryRun], 
     Some(failures.filter_map(|(stack, last)| Some((stack, last?))).collect())
 }
 
-fn age(ms: Millis) -> String {
-    match usize::try_from(ms / 60_000).unwrap_or(usize::MAX) {
-        minutes @ 0..60 => count(minutes, "minute"),
-        minutes @ 60..2880 => count(minutes / 60, "hour"),
-        minutes => count(minutes / 1440, "day"),
-    }
-}
-
-fn line(one: &Chosen, account: &str, failures: &Failures, now: Millis) -> String {
-    let failure = failures.get(&StackRef { stack: one.stack.clone(), region: one.region.clone() });
+/// `width` is that of the longest name, and `start` the time of the schedule's next start.
+fn line(one: &ChosenStack, width: usize, start: Millis) -> String {
     let owner = one.owner.as_ref().map(|owner| format!("owner {owner}"));
-    let old = one.deployed_at.map(|at| format!("{} old", age(now.saturating_sub(at))));
+    let old = one.deployed_at.map(|at| format!("{} old by then", age(start.saturating_sub(at))));
     let lost = (!one.lost_data.is_empty()).then(|| format!("loses the data of {}", one.lost_data.join(", ")));
-    let facts: Vec<String> = [owner, old, lost, failure.map(|last| last.in_short().to_owned())].into_iter().flatten().collect();
-    format!("  {}", text::display(format!("{}  {}  {account}  {}", one.stack, one.region, facts.join("; ")).trim_end()))
+    let facts: Vec<String> = [owner, old, lost, one.last_teardown.clone()].into_iter().flatten().collect();
+    format!("  {}", text::display(&format!("{:width$}  {}  {}  {}", one.stack, one.region, one.account, facts.join("; "))))
 }
 
-fn add(preview: &mut Preview, lines: &mut Lines, Choice { account, selection }: Choice, failures: &Failures, now: Millis) {
+/// `staying` gets a line for each stack that meets the conditions, but is not chosen.
+fn add(preview: &mut Preview, staying: &mut Vec<String>, Choice { account, selection }: Choice, failures: &Failures) {
     let selection = match selection {
         Ok(selection) => selection,
         Err(error) => return preview.warnings.push(format!("the stacks of account {account} cannot be read: {}", error.message)),
     };
-    lines.going.extend(selection.chosen.iter().map(|chosen| line(chosen, &account, failures, now)));
-    let held =
+    let spared =
         selection.excluded.iter().filter(|one| preview.starts == Starts::Sweep && one.is_notable() && one.problem.is_none());
-    lines.staying.extend(held.map(|one| format!("  {}  {}  {account}  {}", one.stack, one.region, one.reason)));
-    let chosen = selection.chosen.into_iter();
-    preview.deletes.extend(chosen.map(|chosen| ChosenStack {
-        account: account.clone(),
-        stack: chosen.stack,
-        region: chosen.region,
-    }));
+    staying.extend(spared.map(|one| format!("  {} in {} of account {account}: {}", one.stack, one.region, one.reason)));
+    for Chosen { stack, region, owner, deployed_at, lost_data, .. } in selection.chosen {
+        let failure = failures.get(&StackRef { stack: stack.clone(), region: region.clone() });
+        let last_teardown = failure.map(|last| last.in_short().to_owned());
+        preview.deletes.push(ChosenStack {
+            account: account.clone(),
+            stack,
+            region,
+            owner,
+            deployed_at,
+            lost_data,
+            last_teardown,
+        });
+    }
     // A teardown means one stack, so every reason why that one stays is news.
     let is_meant = |code: &str| preview.starts == Starts::Teardown && !["NotNamed", "OtherRegion"].contains(&code);
     let notable = selection.excluded.iter().filter(|excluded| excluded.problem.is_some() || is_meant(&excluded.code));

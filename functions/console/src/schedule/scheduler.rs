@@ -1,4 +1,4 @@
-//! Finds the schedules that start the app's state machines, whoever made them.
+//! Finds the schedules that start the installation's state machines, whoever made them.
 
 use std::collections::BTreeMap;
 
@@ -54,12 +54,12 @@ struct Name {
 }
 
 impl AwsScheduler {
-    /// `config` must have the app's region.
+    /// `config` must have the installation's region.
     pub fn new(config: &SdkConfig, app: &str, settings: &Settings) -> Self {
         AwsScheduler { client: aws_sdk_scheduler::Client::new(config), app: app.to_owned(), settings: settings.clone() }
     }
 
-    /// Adds the app's schedules of a listing to `found`. Answers whether the listing has ended.
+    /// Adds the installation's schedules of a listing to `found`. Answers whether the listing has ended.
     async fn list(&self, call: ListSchedulesFluentBuilder, found: &mut BTreeMap<Name, Starts>) -> Result<bool> {
         let mut token = None;
         for _ in 0..MAX_PAGES {

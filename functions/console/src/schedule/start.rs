@@ -19,7 +19,7 @@ pub(super) struct Start {
 }
 
 impl Start {
-    /// Reads the input. Ages and dates are judged at the latest moment of the start, so that no stack goes that was said to stay.
+    /// Reads the input. Ages and dates are judged at the latest moment of the start, so that no stack is deleted that was said to stay.
     pub(super) fn at(at: Millis, definition: &Definition, deps: &Deps) -> Result<Start> {
         let starts = definition.starts.unwrap_or_else(|| Starts::of(&definition.input));
         let latest = at + definition.window_minutes.min(1_440) * 60_000 + PRECISION;

@@ -2,6 +2,7 @@
 
 use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
+use ebb_core::base::page::in_utc;
 use ebb_core::base::text;
 use ebb_core::{Millis, Result, RunError, RunResult};
 use jiff::Timestamp;
@@ -57,10 +58,13 @@ impl When {
         }
     }
 
-    /// `2027-01-31 22:00 Europe/Berlin`.
+    /// `Sun, 31 Jan 2027 at 21:00 UTC (22:00 in Europe/Berlin)`.
     pub(super) fn show(&self, at: Millis) -> String {
-        let at = i64::try_from(at).ok().and_then(|at| Timestamp::from_millisecond(at).ok()).unwrap_or(Timestamp::MAX);
-        format!("{} {}", self.zone.to_datetime(at).strftime("%a %Y-%m-%d %H:%M"), self.zone.iana_name().unwrap_or("UTC"))
+        let instant = i64::try_from(at).ok().and_then(|at| Timestamp::from_millisecond(at).ok()).unwrap_or(Timestamp::MAX);
+        match self.zone.iana_name().filter(|zone| *zone != "UTC") {
+            Some(zone) => format!("{} ({} in {zone})", in_utc(at), self.zone.to_datetime(instant).strftime("%H:%M")),
+            None => in_utc(at),
+        }
     }
 
     /// Scheduler skips a time that the clocks skip, and starts once at a time that they repeat.

@@ -11,7 +11,7 @@ use crate::schedule::{check, list, preview};
 use crate::testing::{Fixture, T, nightly};
 
 const HOUR: u64 = 3_600_000;
-const TONIGHT: &str = "Is chosen to go today at 22:00 UTC";
+const TONIGHT: &str = "Teardown starts today at 22:00 UTC";
 
 fn sweep(select: Value) -> Value {
     json!({"name": "old", "confirm": "old", "select": select})
@@ -57,7 +57,7 @@ async fn the_earliest_of_all_schedules_counts() {
     fixture.schedule([nightly(&late), early]);
     assert!(row(&fixture, "Both").await.contains("today at 15:00 UTC</b><div class=\"small soft\">By the schedule early."));
     let late = row(&fixture, "Late").await;
-    assert!(late.contains("Is chosen to go today at 23:00") && late.contains("announces it today at 22:00"), "{late}");
+    assert!(late.contains("Teardown starts today at 23:00") && late.contains("announces it today at 22:00"), "{late}");
     assert!(row(&fixture, "None").await.contains("No schedule deletes it"));
 }
 
@@ -93,10 +93,25 @@ async fn the_stacks_of_a_sweep_that_chooses_too_many_need_attention() {
     assert_eq!(crate::schedule::list(&fixture.deps).await.unwrap().schedules[0].problem, None);
     set(&mut fixture, "EBB_MAX_STACKS", "1");
     let (shop, web) = (row(&fixture, "Shop").await, row(&fixture, "Web").await);
-    assert!(shop.contains("Cannot be swept") && shop.contains("MaxStacks"), "{shop}");
+    assert!(shop.contains("Cannot be swept") && shop.contains("See the note above"), "{shop}");
+    let all = page(&fixture).await;
+    assert!(all.matches("at most 1 are allowed").count() == 1 && all.contains("set --total-limit"), "{all}");
     assert!(web.contains("No schedule deletes it"), "{web}");
     let listed = crate::schedule::list(&fixture.deps).await.unwrap();
     assert!(listed.schedules[0].problem.as_ref().is_some_and(|problem| problem.contains("MaxStacks")), "{listed:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_date_that_cannot_be_read_needs_attention_also_while_the_sweep_chooses_too_many() {
+    let mut fixture = Fixture::new();
+    for (name, due) in [("Shop", "2020-01-01"), ("Shed", "2020-01-01"), ("Web", "never")] {
+        fixture.stack(name, &json!([{"Key": "teardown-after", "Value": due}]));
+    }
+    fixture.schedule([nightly(&sweep(json!({"dueTag": "teardown-after"})))]);
+    set(&mut fixture, "EBB_MAX_STACKS", "1");
+    let (shop, web) = (row(&fixture, "Shop").await, row(&fixture, "Web").await);
+    assert!(shop.contains("See the note above"), "{shop}");
+    assert!(web.contains("Cannot be swept") && !web.contains("See the note above"), "{web}");
 }
 
 #[tokio::test(start_paused = true)]
@@ -134,12 +149,13 @@ async fn a_preview_names_the_next_start_and_the_stacks_and_stores_no_selection()
     let definition = Definition { timezone: "Europe/Berlin".into(), ..nightly(&sweep(json!({"names": ["S*"]}))).definition };
     let preview = preview(&definition, &Installation::default(), &fixture.deps).await.unwrap();
     let lines = [
-        "Next start: Thu 2026-12-17 22:00 Europe/Berlin",
+        "Next start: Thu, 17 Dec 2026 at 21:00 UTC (22:00 in Europe/Berlin)",
         "It chooses the stacks named S*.",
         "If nothing changes until then, it chooses 1 stack:",
-        "  Shop  us-east-1  123456789012  3 days old",
+        "  Shop  us-east-1  123456789012  3 days old by then",
         "AWS was not asked. A dry run shows which of them would be refused, as for a bucket with objects.",
     ];
+    assert_eq!(preview.lines_of_deletes, Some(2..4));
     assert_eq!((preview.starts, preview.lines), (Starts::Sweep, lines.map(str::to_owned).to_vec()));
     assert!(fixture.requests().iter().all(|request| !request.contains("ebb/sweeps")));
 }

@@ -98,7 +98,7 @@ async fn the_list_says_that_a_schedule_deletes_what_a_stopped_teardown_has_left(
     sweep_all(&fixture);
     let page = tab(&fixture, "next").await;
     assert!(
-        page.contains("1 resource is left since a stop today") && page.contains("Is chosen to go today at 22:00 UTC"),
+        page.contains("1 resource is left since a stop today") && page.contains("Teardown starts today at 22:00 UTC"),
         "{page}"
     );
 }

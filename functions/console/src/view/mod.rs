@@ -96,7 +96,7 @@ fn next(tree: &Tree, stored: &Stored, announced: &[Announcement], fates: &Fates)
     }
 }
 
-/// Whether a keep or a guardrail that came after a notice holds at its end. A sweep that has chosen a stack with
+/// Whether a keep or a guardrail that came after a notice applies when the notice ends. A sweep that has chosen a stack with
 /// `terminationProtection` removes it.
 fn is_spared(stack: &StackRef, stored: &Stored, at: Millis) -> bool {
     stored.keep(stack).is_some_and(|kept| kept.as_ref().is_none_or(|kept| kept.holds(at)))

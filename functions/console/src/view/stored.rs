@@ -18,12 +18,12 @@ use crate::site::Site;
 pub(super) struct Stored {
     /// By name and region.
     pub(super) trees: Vec<Tree>,
-    /// About guardrails that may not protect what the app's owner thinks.
+    /// About guardrails that may not protect what Ebb's administrator thinks.
     pub(super) warnings: Vec<String>,
     protections: BTreeMap<StackRef, Protection>,
     /// Without the expired ones.
     locks: BTreeMap<StackRef, HeldLock>,
-    /// Those that hold now. `None` for an object that cannot be read, which keeps its stack, too.
+    /// Those that have not expired. `None` for an object that cannot be read, which keeps its stack, too.
     keeps: BTreeMap<StackRef, Option<Kept>>,
     runs: BTreeMap<StackRef, Vec<String>>,
 }
