@@ -1,11 +1,11 @@
-//! The commands that the command prints. They find the app with the flags that the person has typed.
+//! The commands that the command prints. They find the installation with the flags that the person has typed.
 
-use ebb_core::RunOutput;
-use ebb_core::request::command::Ebb;
+use std::collections::BTreeSet;
+
+use ebb_core::request::command::{Ebb, InTerminal};
 pub(crate) use ebb_core::request::command::{NextCommand, with_flags};
-use ebb_core::teardown::commands::after;
-use ebb_core::tell::client::Place;
-use serde_json::{Value, json};
+use ebb_core::{Refusal, RunOutput, RunResult, StackRef};
+use serde_json::Value;
 
 use crate::args::Global;
 
@@ -14,34 +14,61 @@ pub(crate) fn ebb(global: &Global) -> Ebb {
     Ebb { name: app_name, region, profile, app_account, ..Ebb::default() }
 }
 
-/// `ebb` with `words` and the flags that find the same app.
+/// `ebb` with `words` and the flags that find the same installation.
 pub(crate) fn command(global: &Global, words: impl IntoIterator<Item = impl Into<String>>) -> String {
     ebb(global).command(words)
 }
 
-/// A command about one stack.
-pub(crate) fn about(global: &Global, verb: &str, stack: &str, region: Option<&str>, place: &Place, more: Vec<String>) -> String {
-    let mut request = json!(place);
-    request["region"] = region.into();
-    ebb(global).about([verb.to_owned(), stack.to_owned()].into_iter().chain(more), &request)
+/// The same for the terminal, where a command has only the flags that it needs. `home` is the account of the installation. The
+/// stacks `in_one_region` have no namesake in another region.
+pub(crate) fn brief(global: &Global, home: &str, in_one_region: impl IntoIterator<Item = StackRef>) -> Ebb {
+    Ebb {
+        home: home.to_owned(),
+        in_terminal: Some(InTerminal { in_one_region: in_one_region.into_iter().collect() }),
+        ..ebb(global)
+    }
 }
 
-pub(crate) fn place_flags(place: &Place) -> Vec<String> {
-    Ebb::default().place_flags(&json!(place))
+/// Of all stacks with their regions, those whose name occurs in only one region.
+pub(crate) fn in_one_region<'a>(stacks: impl Iterator<Item = (&'a String, &'a String)>) -> Vec<StackRef> {
+    let all = Vec::from_iter(BTreeSet::from_iter(stacks));
+    let alone = all.chunk_by(|one, other| one.0 == other.0).filter(|namesakes| namesakes.len() == 1).flatten();
+    alone.map(|(stack, region)| StackRef { stack: (*stack).clone(), region: (*region).clone() }).collect()
 }
 
-/// What can follow a teardown or a dry run that had this `request`.
-pub(crate) fn next_commands(global: &Global, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
-    after(&ebb(global), request, output)
+/// The stack of a teardown, if Ebb has found its region without being told. It does that only if there is no other.
+pub(crate) fn found_region(request: &Value, region: Option<&str>) -> Option<StackRef> {
+    let region = region.filter(|_| request["region"].is_null())?;
+    Some(StackRef { stack: request["stack"].as_str()?.to_owned(), region: region.to_owned() })
+}
+
+/// The next step of a teardown that has failed, unless it only puts `commands` into words.
+pub(crate) fn next_step<'a>(output: &'a RunOutput, commands: &[NextCommand]) -> Option<&'a str> {
+    let is_repeated = match (output.result, output.refusal) {
+        // With counts, the step can also warn of deletes that AWS has not finished.
+        (RunResult::Interrupted, _) => output.counts.is_none(),
+        (RunResult::LockHeld, refusal) => refusal != Some(Refusal::FirstDeployment),
+        (_, refusal) => {
+            matches!(refusal, Some(Refusal::Kept | Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid))
+        }
+    };
+    output.next_step.as_deref().filter(|_| commands.is_empty() || !is_repeated)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::args::{Args, Command, DEFAULT_APP};
+    use crate::args::DEFAULT_APP;
+    use crate::commands::{Args, Command};
     use clap::Parser;
+    use ebb_core::Options;
+    use ebb_core::teardown::commands::after;
     use ebb_core::teardown::output::NextInput;
-    use ebb_core::{Options, RunResult};
+    use serde_json::json;
+
+    fn next_commands(global: &Global, request: &Value, output: &RunOutput) -> Vec<NextCommand> {
+        after(&ebb(global), request, output)
+    }
 
     /// A new option of the request needs a flag, or the advice would drop it.
     #[test]

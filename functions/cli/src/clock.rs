@@ -4,9 +4,19 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use ebb_core::Millis;
-use ebb_core::base::page::day_and_hour;
+use ebb_core::base::page::{self, day_and_hour};
+
+#[cfg(test)]
+thread_local! {
+    /// A test of a screen sets the time.
+    pub(crate) static FROZEN: std::cell::Cell<Option<Millis>> = const { std::cell::Cell::new(None) };
+}
 
 pub(crate) fn now() -> Millis {
+    #[cfg(test)]
+    if let Some(now) = FROZEN.get() {
+        return now;
+    }
     Millis::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()).unwrap_or(Millis::MAX)
 }
 
@@ -30,10 +40,5 @@ pub(crate) fn when(at: Millis) -> String {
 
 /// `5 min ago`, `3 days ago`.
 pub(crate) fn ago(at: Millis) -> String {
-    match since(at) / 60_000 {
-        0 => "just now".to_owned(),
-        minutes @ 1..60 => format!("{minutes} min ago"),
-        minutes @ 60..2880 => format!("{} h ago", minutes / 60),
-        minutes => format!("{} days ago", minutes / 1440),
-    }
+    page::ago(at, now())
 }

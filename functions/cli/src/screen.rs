@@ -1,11 +1,12 @@
 //! Everything that the command prints or asks. A terminal gets colours, wrapped text and live progress; a pipe gets plain lines. With
-//! `--json`, standard output has only JSON, and the lines for people go to standard error.
+//! `--json`, standard output has only JSON, and the lines for people are written to standard error.
 
 use std::cell::{Cell, RefCell};
+use std::collections::HashSet;
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
-use console::{Alignment, Style, Term, measure_text_width, pad_str};
+use console::{Style, Term, measure_text_width};
 use ebb_core::base::page::{duration, sentence};
 use ebb_core::{Millis, RunResult};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -31,16 +32,26 @@ pub(crate) enum Tone {
 pub(crate) struct Screen {
     pub(crate) is_json: bool,
     pub(crate) is_verbose: bool,
-    /// Where the lines for people go.
+    /// Where the lines for people are written.
     lines: Term,
     /// The lines at the bottom of a terminal that are drawn again and again.
     live: RefCell<Option<ProgressBar>>,
-    /// What goes on in AWS after Ctrl-C, and how to stop it.
+    /// What continues in AWS after Ctrl-C, and how to stop it.
     goes_on: RefCell<Option<GoesOn>>,
     /// The same for the other teardowns of a cycle.
     also_go_on: RefCell<Vec<GoesOn>>,
     waiting: RefCell<Option<Waiting>>,
     spoke_at: Cell<Millis>,
+    warned: RefCell<HashSet<String>>,
+    #[cfg(test)]
+    recording: Option<Recording>,
+}
+
+/// Stands in for a terminal.
+#[cfg(test)]
+struct Recording {
+    width: usize,
+    text: RefCell<String>,
 }
 
 /// What the command waits for.
@@ -68,7 +79,18 @@ impl Screen {
             also_go_on: RefCell::default(),
             waiting: RefCell::default(),
             spoke_at: Cell::new(clock::now()),
+            warned: RefCell::default(),
+            #[cfg(test)]
+            recording: None,
         }
+    }
+
+    /// What `print` shows on a terminal of this width, without colours.
+    #[cfg(test)]
+    pub(crate) fn record(width: usize, print: impl FnOnce(&Screen)) -> String {
+        let screen = Screen { recording: Some(Recording { width, text: RefCell::default() }), ..Screen::new(false, false) };
+        print(&screen);
+        console::strip_ansi_codes(&screen.recording.unwrap().text.into_inner()).into_owned()
     }
 
     pub(crate) fn paint(&self, tone: Tone, text: impl AsRef<str>) -> String {
@@ -78,6 +100,10 @@ impl Screen {
 
     /// A reader that has gone, such as `head`, must not end a teardown's watch with a panic.
     pub(crate) fn line(&self, line: impl AsRef<str>) {
+        #[cfg(test)]
+        if let Some(recording) = &self.recording {
+            return recording.text.borrow_mut().extend([line.as_ref(), "\n"]);
+        }
         self.above_live(|| drop(self.lines.write_line(line.as_ref())));
         self.spoke_at.set(clock::now());
     }
@@ -112,6 +138,10 @@ impl Screen {
 
     /// The columns that a line may fill.
     pub(crate) fn width(&self) -> usize {
+        #[cfg(test)]
+        if let Some(recording) = &self.recording {
+            return recording.width;
+        }
         self.lines
             .size_checked()
             .filter(|_| self.lines.is_term())
@@ -123,30 +153,27 @@ impl Screen {
         self.line(self.paint(tone, heading));
     }
 
-    /// Aligns the columns. The last one may be long, and is wrapped.
-    pub(crate) fn table(&self, indent: &str, rows: &[Vec<String>]) {
-        let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| measure_text_width(cell)).max();
-        let widths: Vec<usize> = (0..).map_while(width).collect();
-        for row in rows {
-            let Some((last, cells)) = row.split_last() else { continue };
-            let padded =
-                cells.iter().zip(&widths).map(|(cell, width)| format!("{}  ", pad_str(cell, *width, Alignment::Left, None)));
-            self.text(&format!("{indent}{}", padded.collect::<String>()), last);
+    /// A command to copy. It has a line of its own, and is never wrapped.
+    pub(crate) fn command(&self, effect: &str, command: &str) {
+        self.commands(effect, [command]);
+    }
+
+    /// Commands with the same effect, such as one for each stack.
+    pub(crate) fn commands<'a>(&self, effect: &str, commands: impl IntoIterator<Item = &'a str>) {
+        self.text("", format!("{effect}:"));
+        commands.into_iter().for_each(|command| self.line(format!("  {}", self.paint(Tone::Strong, command))));
+    }
+
+    /// Prints a warning only once: a teardown repeats the warnings of its plan.
+    pub(crate) fn warn(&self, warning: impl AsRef<str>) {
+        if self.warned.borrow_mut().insert(warning.as_ref().to_owned()) {
+            self.text(&self.paint(Tone::Note, "Warning: "), sentence(warning.as_ref()));
         }
     }
 
-    pub(crate) fn head(&self, names: &[&str]) -> Vec<String> {
-        names.iter().map(|name| self.paint(Tone::Soft, name)).collect()
-    }
-
-    /// A command to copy. It has a line of its own, and is never wrapped.
-    pub(crate) fn command(&self, effect: &str, command: &str) {
-        self.text("", format!("{effect}:"));
-        self.line(format!("  {}", self.paint(Tone::Strong, command)));
-    }
-
-    pub(crate) fn warn(&self, warning: impl AsRef<str>) {
-        self.text(&self.paint(Tone::Note, "Warning: "), sentence(warning.as_ref()));
+    /// What follows is about another stack, for which the same warning is news.
+    pub(crate) fn forget_warnings(&self) {
+        self.warned.borrow_mut().clear();
     }
 
     /// With `--json`, prints a result as one line.

@@ -1,0 +1,242 @@
+//! The one table layout of all commands. A row takes one line:
+//!
+//! ```text
+//! 2 stacks (region us-east-1)
+//! STACK                      OWNER        WHAT HAPPENS NEXT
+//! Preview-PR-1202-fix-login  maria.gonz…  teardown starts today at 22:00 UTC
+//! Staging                    li@example…  stays
+//! ```
+//!
+//! The crate `console` measures, pads and cuts the cells. The crates for tables wrap or cut a cell that is too long, or widen its
+//! column for all rows. Here a long name has to make only its own line longer, because people copy names.
+
+use console::{measure_text_width, truncate_str};
+use ebb_core::base::text;
+
+use crate::screen::{Screen, Tone};
+
+const GAP: usize = 2;
+/// The column of the names is as wide as the longest name that fits, within these bounds.
+const NAME_WIDTHS: [usize; 2] = [28, 48];
+/// Owners are cut to this width before a [`Kind::Extra`] is dropped.
+const USUAL_OWNER: usize = 20;
+/// A shorter piece of an owner says nothing.
+const SHORTEST_OWNER: usize = 8;
+/// No other column gives way to a status that is longer than this.
+const LONGEST_STATUS: usize = 40;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Kind {
+    /// What the row is about. It is never cut, and never moves into the heading.
+    Name,
+    Fact,
+    /// A fact that does not apply to every row, such as the region of a run: a sweep has none.
+    Place,
+    /// A narrow terminal cuts it.
+    Owner,
+    /// A narrow terminal drops these, the last one first.
+    Extra,
+}
+
+/// The last cell of a row.
+pub(crate) struct Status {
+    /// A few words, which may be painted.
+    pub(crate) short: String,
+    /// Shown in parentheses if there is room in every row. It can be empty.
+    pub(crate) reason: String,
+}
+
+impl Status {
+    pub(crate) fn new(short: impl Into<String>) -> Status {
+        Status { short: short.into(), reason: String::new() }
+    }
+
+    fn with_reason(&self, screen: &Screen) -> String {
+        match self.reason.as_str() {
+            "" => self.short.clone(),
+            reason => format!("{} {}", self.short, screen.paint(Tone::Soft, format!("({reason})"))),
+        }
+    }
+}
+
+struct Column {
+    kind: Kind,
+    head: &'static str,
+    cells: Vec<Option<String>>,
+    width: usize,
+}
+
+impl Column {
+    /// The value that all rows have.
+    fn only_value(&self) -> Option<&String> {
+        let first = self.cells.iter().flatten().next().filter(|_| self.kind != Kind::Name)?;
+        self.cells.iter().all(|cell| cell.as_ref().map_or(self.kind == Kind::Place, |cell| cell == first)).then_some(first)
+    }
+
+    /// The width of the longest cell that has at most `limit` columns.
+    fn width_within(&self, limit: usize) -> usize {
+        let widths = self.cells.iter().flatten().map(|cell| measure_text_width(cell));
+        widths.filter(|width| *width <= limit).fold(self.head.len(), usize::max)
+    }
+
+    fn cell(&self, row: usize) -> String {
+        let cell = self.cells[row].as_deref().unwrap_or("-");
+        let is_cut = self.kind == Kind::Owner && measure_text_width(cell) > self.width;
+        if is_cut { truncate_str(cell, self.width, "…").into_owned() } else { cell.to_owned() }
+    }
+}
+
+pub(crate) struct Table<'a, T> {
+    rows: &'a [T],
+    columns: Vec<Column>,
+}
+
+impl<'a, T> Table<'a, T> {
+    pub(crate) fn new(rows: &'a [T]) -> Self {
+        Table { rows, columns: Vec::new() }
+    }
+
+    /// Adds a column, unless no row has a value for it.
+    pub(crate) fn column(mut self, kind: Kind, head: &'static str, cell: impl Fn(&T) -> Option<String>) -> Self {
+        let shown = |row| cell(row).filter(|cell| !cell.is_empty()).map(|cell| text::display(&cell));
+        let mut column = Column { kind, head, cells: self.rows.iter().map(shown).collect(), width: 0 };
+        column.width = column.width_within(usize::MAX);
+        if column.cells.iter().any(Option::is_some) {
+            self.columns.push(column);
+        }
+        self
+    }
+
+    /// Prints the table under `heading`, with the status of each row under `head`.
+    pub(crate) fn print(self, heading: &str, head: &str, status: impl Fn(&T) -> Status, screen: &Screen) {
+        let (equal, mut columns): (Vec<Column>, Vec<Column>) =
+            self.columns.into_iter().partition(|column| column.only_value().is_some());
+        let fact = |column: &Column| Some(format!("{} {}", column.head.to_lowercase(), column.only_value()?));
+        let facts = Status {
+            short: screen.paint(Tone::Strong, heading),
+            reason: Vec::from_iter(equal.iter().filter_map(fact)).join(", "),
+        };
+        screen.text("", facts.with_reason(screen));
+
+        let statuses = Vec::from_iter(self.rows.iter().map(status));
+        let status_width = statuses.iter().map(|status| measure_text_width(&status.short)).fold(head.len(), usize::max);
+        fit(&mut columns, screen.width().saturating_sub(status_width.min(LONGEST_STATUS)));
+        let widths = Vec::from_iter(columns.iter().map(|column| column.width));
+        let room = screen.width().saturating_sub(used(&columns));
+        let reasons_fit =
+            statuses.iter().all(|one| one.reason.is_empty() || measure_text_width(&one.with_reason(screen)) <= room);
+        let has_lines_for_reasons = !reasons_fit && (screen.is_verbose || statuses.len() == 1);
+
+        let heads = lead(columns.iter().map(|column| column.head.to_owned()), &widths) + head;
+        screen.line(screen.paint(Tone::Soft, heads.trim_end()));
+        for (row, status) in statuses.iter().enumerate() {
+            let last = if reasons_fit { status.with_reason(screen) } else { status.short.clone() };
+            screen.line((lead(columns.iter().map(|column| column.cell(row)), &widths) + &last).trim_end());
+            if has_lines_for_reasons && !status.reason.is_empty() {
+                screen.text("  ", screen.paint(Tone::Soft, format!("({})", status.reason)));
+            }
+        }
+        if !reasons_fit && !has_lines_for_reasons {
+            screen.line(screen.paint(Tone::Soft, "Add --verbose to see the reasons."));
+        }
+    }
+}
+
+fn used(columns: &[Column]) -> usize {
+    columns.iter().map(|column| column.width + GAP).sum()
+}
+
+/// Narrows and drops columns until they take at most `room`, or until only those are left that a row cannot do without.
+fn fit(columns: &mut Vec<Column>, room: usize) {
+    let needed = |column: &Column| match column.kind {
+        Kind::Name | Kind::Extra => 0,
+        Kind::Owner => column.width.min(SHORTEST_OWNER) + GAP,
+        Kind::Fact | Kind::Place => column.width + GAP,
+    };
+    let for_names = room.saturating_sub(columns.iter().map(needed).sum::<usize>() + GAP).clamp(NAME_WIDTHS[0], NAME_WIDTHS[1]);
+    for column in columns.iter_mut().filter(|column| column.kind == Kind::Name) {
+        column.width = column.width_within(for_names);
+    }
+    let owner = |columns: &[Column]| columns.iter().position(|column| column.kind == Kind::Owner);
+    let can_be_cut = owner(columns).map_or(0, |n| columns[n].width.saturating_sub(USUAL_OWNER));
+    while used(columns) - can_be_cut > room
+        && let Some(last) = columns.iter().rposition(|column| column.kind == Kind::Extra)
+    {
+        columns.remove(last);
+    }
+    let excess = used(columns).saturating_sub(room);
+    if let Some(n) = owner(columns).filter(|_| excess > 0) {
+        columns[n].width = columns[n].width.saturating_sub(excess);
+        if columns[n].width < SHORTEST_OWNER {
+            columns.remove(n);
+        }
+    }
+}
+
+/// The cells before the last one. After a cell that is too long, the next ones return to their columns as soon as they can.
+fn lead(cells: impl Iterator<Item = String>, widths: &[usize]) -> String {
+    let (mut line, mut next_column) = (String::new(), 0);
+    for (cell, width) in cells.zip(widths) {
+        line += &cell;
+        next_column += width + GAP;
+        line += &" ".repeat(next_column.saturating_sub(measure_text_width(&line)).max(GAP));
+    }
+    line
+}
+
+/// The same alignment for what is no list of stacks or runs, such as the settings of a schedule. The last cell is wrapped.
+pub(crate) fn aligned(indent: &str, rows: &[Vec<String>], screen: &Screen) {
+    let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| measure_text_width(cell)).max();
+    let widths: Vec<usize> = (0..).map_while(width).collect();
+    for (last, cells) in rows.iter().filter_map(|row| row.split_last()) {
+        screen.text(&format!("{indent}{}", lead(cells.iter().cloned(), &widths)), last);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn printed(width: usize, rows: &[[&str; 4]]) -> String {
+        Screen::record(width, |screen| {
+            Table::new(rows)
+                .column(Kind::Name, "STACK", |row| Some(row[0].into()))
+                .column(Kind::Fact, "REGION", |row| Some(row[1].into()))
+                .column(Kind::Owner, "OWNER", |row| Some(row[2].into()))
+                .print("Stacks", "NEXT", |row| Status { short: "stays".into(), reason: row[3].into() }, screen);
+        })
+    }
+
+    #[test]
+    fn a_column_moves_into_the_heading_only_if_every_row_has_the_value() {
+        let table = printed(80, &[["A", "eu-west-1", "ana", "it is young"], ["B", "eu-west-1", "", ""]]);
+        assert_eq!(
+            table,
+            "Stacks (region eu-west-1)\nSTACK  OWNER  NEXT\nA      ana    stays (it is young)\nB      -      stays\n"
+        );
+    }
+
+    #[test]
+    fn a_long_name_is_whole_and_makes_only_its_own_line_longer() {
+        let long = "L".repeat(90);
+        let table = printed(80, &[["A", "r", "ana", ""], [&long, "r", "li", ""]]);
+        assert!(table.ends_with(&format!("STACK  OWNER  NEXT\nA      ana    stays\n{long}  li  stays\n")), "{table}");
+    }
+
+    #[test]
+    fn an_owner_is_cut_by_the_columns_that_it_takes() {
+        let wide = "山田".repeat(20);
+        let table = printed(40, &[["A", "r", &wide, ""], ["B", "r", "maria.gonzalez@subsidiary.example.com", ""]]);
+        assert_eq!(Vec::from_iter(table.lines().skip(2).map(measure_text_width)), [40, 40], "{table}");
+        assert!(table.contains("B      maria.gonzalez@subsidiary…  stays"), "{table}");
+    }
+
+    #[test]
+    fn a_reason_without_room_is_offered_and_the_only_row_has_it_below() {
+        let reason = "the schedule previews leaves it, because it is young";
+        let two = printed(40, &[["A", "r", "", reason], ["B", "r", "", ""]]);
+        assert!(two.ends_with("A      stays\nB      stays\nAdd --verbose to see the reasons.\n"), "{two}");
+        let one = printed(40, &[["A", "r", "", reason]]);
+        assert!(one.ends_with("A      stays\n  (the schedule previews leaves it,\n  because it is young)\n"), "{one}");
+    }
+}
