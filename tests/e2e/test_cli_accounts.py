@@ -97,7 +97,7 @@ def test_an_account_that_refuses_hides_no_other_and_is_named(app, tmp_path):
     assert admin("schedule", "add", "far", theirs.name, "--account", OTHER, "--when", when, "--yes").code == 0
     listed = operator("list", theirs.name, *both)
     (row,) = [line for line in listed.out.splitlines() if line.startswith(theirs.name)]
-    assert listed.code == 1 and OTHER in row and "(by the schedule far)" in row and f"Account {closed} is missing here" in listed.out
+    assert listed.code == 1 and f"account {OTHER}" in listed.out.splitlines()[0] and "(by the schedule far)" in row and f"Account {closed} is missing here" in listed.out
     assert "Ebb cannot tell" not in listed.out, "the function may read what runs"
     (ours,) = operator("list", theirs.name, "--json").json["stacks"]
     assert ours["next"]["is"] == "stays", "the schedule means the other account's stack of this name"
@@ -112,6 +112,35 @@ def test_an_account_that_refuses_hides_no_other_and_is_named(app, tmp_path):
     assert unasked.code == 0 and unasked.out.endswith("With these options, nothing can be deleted.\n"), "it does not ask, and offers no start"
     assert operator("leftovers", "dismiss", theirs.name, "--account", OTHER, "--yes", "--json").json["dismissed"] == 1
     assert theirs.parameters() == ["Retained"] and operator("leftovers", theirs.name, "--account", OTHER, "--json").json["leftovers"] == []
+
+
+def test_every_command_takes_the_id_of_an_account_and_ebbs_own_needs_no_role(app, tmp_path):
+    theirs, ours = twins(app, "ById")
+    ebb = signed_in(app, tmp_path, ACCOUNT, f"ebb-{REGION}-pipeline", f"ebb-{REGION}-operator")
+    there, here = ("--account", OTHER), ("--account", ACCOUNT)
+    listed = ebb("list", "ById", "--account", f"{ACCOUNT},{OTHER}", "--json")
+    found = [(place["account"], place["stacks"][0]["resources"]) for place in map(json.loads, listed.out.splitlines())]
+    assert (listed.code, found) == (0, [(ACCOUNT, 1), (OTHER, 2)])
+    assert [ebb("plan", "ById", *where, "--json").json["account"] for where in (there, here)] == [OTHER, ACCOUNT]
+    assert "12 digits" in ebb("destroy", "ById", "--account", f"{ACCOUNT},{OTHER}", "--yes").err
+    assert ebb("keep", "ById", "--for", "1d", *there).code == 0 and ebb("plan", "ById", *here).code == 0
+    release = ebb("destroy", "ById", "--yes", *there).command("To release it")
+    assert release.startswith(f"ebb release ById --account {OTHER} ") and ebb.shell(release).code == 0
+    assert ebb("unlock", "ById", *there, "--json").json["result"] == "NothingToDo"
+    assert (ebb("destroy", "ById", "--yes", *there).code, theirs.parameters(), ours.survivors()) == (0, ["Retained"], ["Home"])
+    assert ebb("report", "ById", *there, "--json").json["object"].startswith(f"s3://{STATE}/")
+    assert "Plan for the leftovers of ById" in ebb("leftovers", "delete", "ById", "--dry-run", *there).out
+
+    sender = signed_in(app, tmp_path, OTHER, "ebb-target-sender").having(EBB_APP_ACCOUNT=ACCOUNT)
+    theirs, ours = twins(app, "Both")
+    assert "must be in your own account" in sender("destroy", "Both", "--yes", *here).err
+    assert (theirs.parameters(), ours.survivors()) == (["Retained", "Setting"], ["Home"])
+    swept = ebb("sweep", "Both", "--account", f"{ACCOUNT},{OTHER}", "--yes")
+    assert (swept.code, theirs.parameters(), ours.survivors()) == (0, ["Retained"], [])
+    several = ebb.shell(swept.command("To save the report"))
+    for account in (ACCOUNT, OTHER):
+        saved = ebb.shell(several.command(f"To save that of account {account}") + " --json")
+        assert saved.json["object"].startswith(f"s3://cdkd-state-{account}/")
 
 
 def test_a_viewer_gains_nothing(app, tmp_path):

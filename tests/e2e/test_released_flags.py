@@ -22,6 +22,17 @@ HELP = {
     for words, text in re.findall(r"^\$ ebb (.*)--help\n((?:(?!\$ ).*\n)*)", path.read_text(), re.M)
 }
 ACTIONS = {release: offered["action"] for release, offered in RELEASES.items() if "action" in offered}
+# What the help no longer offers, because it cannot apply to the command, and how a script still passes it.
+HIDDEN = {
+    "leftovers delete ": {
+        "--only-leftovers": "--only-leftovers", "--only-leftovers: takes a value after =": "--only-leftovers=2026-11-30T18:00Z",
+        "--goes-with VALUE": "--goes-with Api", "--skip-final-snapshot": "--skip-final-snapshot", "--purge-events": "--purge-events",
+    },
+    "history ": {
+        "--role-name VALUE": "--role-name r", "--role-name: default ebb-target": "",
+        "--external-id VALUE": "--external-id id", "--external-id: env EBB_EXTERNAL_ID": "",
+    },
+}
 # Nothing listens there, and help needs no call.
 NOWHERE = "http://127.0.0.1:1"
 
@@ -49,9 +60,15 @@ def usage(text):
 
 @pytest.mark.parametrize(("release", "words"), HELP)
 def test_a_command_takes_what_it_took(release, words, tmp_path):
-    ran = Command(ARTIFACTS / "ebb", NOWHERE, tmp_path)(*words.split(), "--help")
+    ebb = Command(ARTIFACTS / "ebb", NOWHERE, tmp_path)
+    ran = ebb(*words.split(), "--help")
     assert ran.code == 0
-    assert offers(HELP[release, words]) - offers(ran.out) == set()
+    hidden = HIDDEN.get(words, {})
+    assert offers(HELP[release, words]) - offers(ran.out) - set(hidden) == set()
+    # The help is printed only if every word before it is accepted.
+    for typed in hidden.values():
+        assert ebb(*words.split(), *typed.split(), "--help").code == 0, typed
+    assert ebb(*words.split(), "--no-such-flag", "--help").code == 1
     (flags_then, then), (flags_now, now) = usage(HELP[release, words]), usage(ran.out)
     assert flags_now <= flags_then and len(now) >= len(then)
     for (was_required, repeated), (is_required, repeats) in zip(then + [(False, False)] * len(now), now, strict=False):

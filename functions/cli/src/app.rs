@@ -1,4 +1,4 @@
-//! Finds the installed app, and asks its functions. It asks no CloudFormation stack, because cdkd can deploy the app, too.
+//! Finds the installation, and asks its functions. It asks no CloudFormation stack, because cdkd can deploy the installation, too.
 
 use aws_config::SdkConfig;
 use aws_sdk_lambda::primitives::Blob;
@@ -10,7 +10,7 @@ use ebb_core::{RunResult, StackRef};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::args::{Global, OneStack};
+use crate::args::{Global, Home, OneStack};
 use crate::aws::{self, Caller};
 use crate::error::{Error, Result};
 
@@ -22,7 +22,7 @@ pub(crate) struct App {
     pub(crate) region: String,
     pub(crate) installation: Installation,
     pub(crate) config: SdkConfig,
-    /// The flags with which a printed command finds this app again.
+    /// The flags with which a printed command finds this installation again.
     pub(crate) global: Global,
     pub(crate) sfn: aws_sdk_sfn::Client,
     pub(crate) lambda: aws_sdk_lambda::Client,
@@ -44,7 +44,7 @@ impl Machine {
 }
 
 impl App {
-    /// The app in the caller's own account.
+    /// The installation in the caller's own account.
     pub(crate) async fn find(global: &Global) -> Result<App> {
         let config = aws::config(global).await?;
         if global.app_account.is_some() {
@@ -53,14 +53,18 @@ impl App {
         App::with(config, global).await
     }
 
-    /// The same app, found without a call of a function. Its `installation` has only the partition and the account.
+    /// The same installation, found without a call of a function. Its `installation` has only the partition and the account.
     pub(crate) async fn without_functions(global: &Global) -> Result<App> {
         let config = aws::config(global).await?;
         let caller = aws::caller(&config).await?;
         refuse_other_account(&caller, global)?;
-        let app = App::new(config, global).in_account_of(caller);
+        Ok(App::new(config, global).in_account_of(caller))
+    }
+
+    /// For an installation that was found [`App::without_functions`].
+    pub(crate) async fn check_installed(&self) -> Result<()> {
         // Another error may not matter: who has the ARN of an execution needs no right to list them.
-        if app.has_machine().await == Some(false) { Err(app.not_installed()) } else { Ok(app) }
+        if self.has_machine().await == Some(false) { Err(self.not_installed()) } else { Ok(()) }
     }
 
     pub(crate) async fn with(config: SdkConfig, global: &Global) -> Result<App> {
@@ -88,7 +92,7 @@ impl App {
         App { installation: Installation { partition, account, ..Installation::default() }, ..self }
     }
 
-    /// Every release has the state machine for teardowns. `None` if Step Functions does not say.
+    /// Every version has the state machine for teardowns. `None` if Step Functions does not say.
     async fn has_machine(&self) -> Option<bool> {
         let listed = self.sfn.list_executions().state_machine_arn(self.machine(Machine::Teardown)).max_results(1).send().await;
         match listed {
@@ -97,7 +101,7 @@ impl App {
         }
     }
 
-    /// Why the app has no function for questions.
+    /// Why the installation has no function for questions.
     async fn missing(self) -> Result<Error> {
         let caller = aws::caller(&self.config).await?;
         let app = self.in_account_of(caller);
@@ -132,7 +136,11 @@ impl App {
         format!("account {} and region {}", self.installation.account, self.region)
     }
 
-    /// The ARN of something in the app's account and region.
+    pub(crate) fn home(&self) -> Home<'_> {
+        Home { partition: &self.installation.partition, account: Some(&self.installation.account) }
+    }
+
+    /// The ARN of something in the installation's account and region.
     pub(crate) fn arn(&self, service: &str, resource: &str) -> String {
         let Installation { partition, account, .. } = &self.installation;
         format!("arn:{partition}:{service}:{}:{account}:{resource}", self.region)
@@ -183,15 +191,16 @@ impl App {
         match serde_json::from_slice(body) {
             Ok(Reply::Answer(answer)) => Ok(answer),
             Ok(Reply::Error(error)) => Err(error.into()),
-            Err(_) => {
-                Err(Error::new(format!("the answer of {function} cannot be read: install Ebb and this command from one release")))
-            }
+            Err(_) => Err(Error::new(format!(
+                "the answer of {function} cannot be read: install Ebb and this command of the same version"
+            ))),
         }
     }
 
     /// The one stack that the arguments name.
     pub(crate) async fn one_stack(&self, OneStack { stack, at }: &OneStack) -> Result<(StackRef, FoundStack)> {
-        let question = Question::Stack { place: at.place.place(), stack: stack.clone(), region: at.stack_region.clone() };
+        let question =
+            Question::Stack { place: at.place.place(self.home())?, stack: stack.clone(), region: at.stack_region.clone() };
         let mut found: Vec<FoundStack> = self.ask(&question).await?;
         if found.len() > 1 {
             let regions: Vec<&str> = found.iter().map(|found| found.region.as_str()).collect();
@@ -207,5 +216,5 @@ impl App {
 fn refuse_other_account(caller: &Caller, global: &Global) -> Result<()> {
     let Some(account) = global.app_account.as_ref().filter(|account| **account != caller.account) else { return Ok(()) };
     let only = "from another account than Ebb's, only plan, destroy and doctor work";
-    Err(Error::invalid(format!("{only}: sign in to account {account}, and name your stacks' account with --role-arn")))
+    Err(Error::invalid(format!("{only}: sign in to account {account}, and name your stacks' account with --account")))
 }

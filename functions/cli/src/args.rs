@@ -1,69 +1,13 @@
-//! The commands, and the flags that several of them share. A flag has cdkd's name where cdkd has one.
+//! The flags that several commands share. A flag has cdkd's name where cdkd has one.
 
-use clap::{Parser, Subcommand};
+use clap::{Arg, ArgAction};
 pub(crate) use ebb_core::request::command::DEFAULT_APP;
+use ebb_core::request::command::DEFAULT_ROLE;
 use ebb_core::tell::client::Place;
 use ebb_core::{Target, is_account, is_region};
 
+use crate::error::{Error, Result};
 use crate::lists::BareWord;
-use crate::{doctor, history, keep, leftovers, list, report, schedule, stop, sweep, teardown, unlock, watch};
-
-const AFTER_HELP: &str = "\
-Examples:
-  ebb doctor --teardown                       check the installation with a stack of its own
-  ebb destroy OrdersApi                       show the plan, ask, and tear the stack down
-  ebb destroy Preview-42 --yes --if-exists    the same in a pipeline
-  ebb keep OrdersApi --for 7d
-
-A flag that can be repeated also takes commas, except --tag. A time is a number and a unit: 90s, 45min, 1.5h, 7d, 2w.
-Exit codes: 0 done, 1 refused or failed, 2 a part of the stack is left, 130 interrupted.";
-
-/// Tears down stacks that cdkd deployed, through the Ebb that is installed in your AWS account
-#[derive(Parser)]
-// The file of a release has the name of its processor.
-#[command(name = "ebb", bin_name = "ebb", version, max_term_width = 110, after_help = AFTER_HELP)]
-pub(crate) struct Args {
-    #[command(subcommand)]
-    pub(crate) command: Command,
-    #[command(flatten)]
-    pub(crate) global: Global,
-}
-
-#[derive(Subcommand)]
-pub(crate) enum Command {
-    /// List the stacks, and what happens next to each
-    List(list::Args),
-    /// Show what a teardown would delete, and change nothing
-    Plan(teardown::PlanArgs),
-    /// Show the plan, ask, and tear stacks down
-    Destroy(teardown::DestroyArgs),
-    /// Follow a teardown or a sweep until it ends
-    Watch(watch::WatchArgs),
-    /// Stop a teardown or a sweep
-    Stop(stop::Args),
-    /// Keep stacks from every teardown and sweep for some time
-    Keep(keep::KeepArgs),
-    /// End the keep of stacks
-    Release(keep::Named),
-    /// Remove the lock of a process that does not run any more
-    #[command(alias = "force-unlock")]
-    Unlock(unlock::Args),
-    /// Choose stacks by name, age or tag, and tear them down
-    Sweep(sweep::Args),
-    /// Add, list and remove schedules
-    #[command(subcommand)]
-    Schedule(schedule::Command),
-    /// List, delete or dismiss what teardowns have left in AWS
-    Leftovers(leftovers::Args),
-    /// List the teardowns and sweeps that have run, and what needs attention
-    History(history::Args),
-    /// Save the report of a teardown or a sweep as a page
-    Report(report::Args),
-    /// Check the installation
-    Doctor(doctor::Args),
-    /// Print the script with which a shell completes commands and flags
-    Completions { shell: clap_complete::Shell },
-}
 
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(next_help_heading = "Installation")]
@@ -80,10 +24,10 @@ pub(crate) struct Global {
     /// The account in which Ebb is installed, if you are signed in to another one
     #[arg(long, global = true, value_name = "ID", env = "EBB_APP_ACCOUNT", value_parser = account)]
     pub(crate) app_account: Option<String>,
-    /// Print the result as JSON, and everything else to standard error
+    /// Print the result as JSON. Everything else is printed to standard error
     #[arg(long, global = true, help_heading = "Output")]
     pub(crate) json: bool,
-    /// Print a line for each resource or stack
+    /// Show more: reasons, IDs, and every resource
     #[arg(long, global = true, help_heading = "Output")]
     pub(crate) verbose: bool,
     #[arg(skip)]
@@ -94,26 +38,74 @@ const EXTERNAL_ID: &str = "EBB_EXTERNAL_ID";
 
 #[derive(Clone, Default, clap::Args)]
 pub(crate) struct PlaceFlags {
-    /// The state bucket [default: the one that Ebb is installed with; with a role, cdkd's default]
-    #[arg(long, value_name = "NAME", help_heading = WHERE)]
-    state_bucket: Option<String>,
-    /// The prefix of the states in the bucket [default: the one that Ebb is installed with]
-    #[arg(long, value_name = "PREFIX", help_heading = WHERE)]
-    state_prefix: Option<String>,
-    /// The role through which Ebb reaches the stacks of another account
+    /// The account of the stack. Ebb's own is the default, and needs no role
+    #[arg(long, value_name = "ID", value_parser = account, action = ArgAction::Set, conflicts_with = "role_arn", help_heading = WHERE)]
+    account: Vec<String>,
+    /// The name of the role through which Ebb reaches another --account [default: ebb-target]
+    #[arg(long, value_name = "NAME", requires = "account", help_heading = WHERE)]
+    pub(crate) role_name: Option<String>,
+    /// The role through which Ebb reaches another account, in place of --account
     #[arg(long, value_name = "ARN", help_heading = WHERE)]
     role_arn: Option<String>,
     /// The external ID that the role asks for
     #[arg(long, value_name = "ID", env = EXTERNAL_ID, hide_env_values = true, help_heading = WHERE)]
     external_id: Option<String>,
+    /// The state bucket [default: the one that Ebb is installed with; in another account, cdkd's default]
+    #[arg(long, value_name = "NAME", help_heading = WHERE)]
+    state_bucket: Option<String>,
+    /// The prefix of the states in the bucket [default: the one that Ebb is installed with]
+    #[arg(long, value_name = "PREFIX", help_heading = WHERE)]
+    state_prefix: Option<String>,
 }
 
 pub(crate) const WHERE: &str = "Where the stacks are";
 
+/// Lets the `--account` of a command take a list.
+pub(crate) fn several_accounts(flag: Arg) -> Arg {
+    let help = "The accounts of the stacks, with commas. Ebb's own is the default, and needs no role";
+    flag.action(ArgAction::Append).value_delimiter(',').help(help)
+}
+
+/// What turns the ID of an account into a role.
+#[derive(Clone, Copy)]
+pub(crate) struct Home<'a> {
+    pub(crate) partition: &'a str,
+    /// The account that needs no role. `None` for a request by event, which always needs one.
+    pub(crate) account: Option<&'a str>,
+}
+
 impl PlaceFlags {
-    pub(crate) fn place(&self) -> Place {
+    /// The place for a command that takes one account.
+    pub(crate) fn place(&self, home: Home<'_>) -> Result<Place> {
+        match self.account.first() {
+            Some(account) => self.place_in(account, home),
+            None => Ok(self.without_account()),
+        }
+    }
+
+    /// The place in one of the [`Self::accounts`].
+    pub(crate) fn place_in(&self, account: &str, home: Home<'_>) -> Result<Place> {
+        let mut place = self.without_account();
+        place.check()?;
+        if home.account != Some(account) {
+            let name = self.role_name.as_deref().unwrap_or(DEFAULT_ROLE);
+            place.target = Some(self.target(&format!("arn:{}:iam::{account}:role/{name}", home.partition)));
+            let wrong = |error: Error| Error::invalid(format!("{error}: check --role-name and --external-id"));
+            place.check().map_err(|error| wrong(error.into()))?;
+        }
+        Ok(place)
+    }
+
+    /// What all flags but `--account` say. It can be checked before any call to AWS.
+    pub(crate) fn without_account(&self) -> Place {
         let target = self.role_arn.as_deref().map(|role| self.target(role));
         Place { bucket: self.state_bucket.clone(), prefix: self.state_prefix.clone(), target }
+    }
+
+    /// The accounts of `--account`, each once.
+    pub(crate) fn accounts(&self) -> Vec<&str> {
+        let first = self.account.iter().enumerate().filter(|(n, id)| !self.account[..*n].contains(id));
+        first.map(|(_, id)| id.as_str()).collect()
     }
 
     /// A role with the external ID of the flags.
@@ -159,16 +151,19 @@ fn app_name(text: &str) -> Result<String, &'static str> {
 }
 
 #[cfg(test)]
-mod page;
-
-#[cfg(test)]
 mod tests {
-    use clap::CommandFactory;
-
     use super::*;
 
+    fn role(account: &str, home: Option<&str>) -> Option<String> {
+        let flags = PlaceFlags { account: vec![account.to_owned()], ..PlaceFlags::default() };
+        flags.place(Home { partition: "aws-cn", account: home }).unwrap().target.map(|target| target.role_arn)
+    }
+
     #[test]
-    fn clap_accepts_the_definition() {
-        Args::command().debug_assert();
+    fn only_the_installations_own_account_needs_no_role_and_never_by_event() {
+        let (own, other) = ("123456789012", "210987654321");
+        assert_eq!(role(own, Some(own)), None);
+        assert_eq!(role(other, Some(own)).as_deref(), Some("arn:aws-cn:iam::210987654321:role/ebb-target"));
+        assert_eq!(role(own, None).as_deref(), Some("arn:aws-cn:iam::123456789012:role/ebb-target"));
     }
 }

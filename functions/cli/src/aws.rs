@@ -22,7 +22,7 @@ use crate::error::{Error, Result};
 
 /// A credential process may wait for a person to touch a key or to type a code.
 const SIGN_IN: Duration = Duration::from_secs(120);
-/// A function of the app can take a minute.
+/// A function of the installation can take a minute.
 const READ: Duration = Duration::from_secs(70);
 const SIGN_IN_AGAIN: &str = "sign in (`aws login` or `aws sso login`), or name a profile with --profile";
 

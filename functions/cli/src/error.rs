@@ -1,10 +1,9 @@
 //! Why a command ends early. Each message is one sentence that names the fix.
 
 use ebb_core::base::text;
+use ebb_core::request::command::with_flags;
 use ebb_core::{RunError, RunResult};
 use serde_json::{Value, json};
-
-use crate::advice;
 
 /// cdkd's: 0 done, 1 refused or failed, 2 something is left, 130 interrupted.
 pub(crate) type ExitCode = u8;
@@ -45,7 +44,7 @@ impl Error {
 
 impl From<RunError> for Error {
     fn from(error: RunError) -> Error {
-        Error::of(error.run_result, advice::with_flags(&error.message))
+        Error::of(error.run_result, with_flags(&error.message))
     }
 }
 

@@ -1,5 +1,5 @@
-//! The command `ebb`: a client of the installed app. It starts and follows executions, and asks the app's functions about stacks.
-//! It deletes nothing of a user's itself, so the app's guardrails always hold.
+//! The command `ebb`: a client of the installation. It starts and follows executions, and asks the installation's functions about stacks.
+//! It deletes nothing of a user's itself, so the guardrails always apply.
 
 mod accounts;
 mod advice;
@@ -8,25 +8,31 @@ mod args;
 mod aws;
 mod bucket;
 mod clock;
+mod commands;
 mod doctor;
 mod ended;
 mod error;
 mod executions;
 mod file;
 mod find;
+mod help;
 mod history;
 mod keep;
 mod leftovers;
 mod list;
 mod lists;
 mod pace;
+mod problems;
 mod report;
 mod request;
 mod schedule;
 mod screen;
 mod stop;
 mod sweep;
+mod table;
 mod teardown;
+#[cfg(test)]
+mod testing;
 mod times;
 mod unlock;
 mod usage;
@@ -36,13 +42,13 @@ mod watch;
 use clap::{CommandFactory, FromArgMatches};
 
 use crate::app::App;
-use crate::args::{Args, Command};
+use crate::commands::{Args, Command};
 use crate::error::{ExitCode, Result};
 use crate::screen::Screen;
 
 /// Does what the arguments of the process say. Returns the exit code.
 pub async fn run() -> u8 {
-    let definition = lists::with_commas(Args::command());
+    let definition = help::with_examples(lists::with_commas(Args::command()), "");
     let parsed = definition.clone().try_get_matches().and_then(|matches| Ok((Args::from_arg_matches(&matches)?, matches)));
     let (mut args, matches) = match parsed {
         Ok(parsed) => parsed,
@@ -65,7 +71,7 @@ async fn command(Args { global, command }: &Args, screen: &Screen) -> Result<Exi
     let app = async || App::find(global).await;
     match command {
         Command::List(args) => list::list(args, &app().await?, screen).await,
-        Command::Plan(args) => teardown::plan(args, global, screen).await,
+        Command::Plan(args) => teardown::plan(std::slice::from_ref(&args.stack), &args.flags, global, screen).await,
         Command::Destroy(args) => teardown::destroy(args, global, screen).await,
         Command::Watch(args) => watch::watch(args, &App::without_functions(global).await?, screen).await,
         Command::Stop(args) => stop::stop(args, global, screen).await,

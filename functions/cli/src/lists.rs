@@ -133,7 +133,7 @@ mod tests {
     use clap::CommandFactory;
 
     use super::*;
-    use crate::args::Args;
+    use crate::commands::Args;
 
     fn bare(line: &str) -> Result<Vec<String>> {
         let command = with_commas(Args::command());

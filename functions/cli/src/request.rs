@@ -12,13 +12,13 @@ pub(crate) const ALLOWS: &str = "What Ebb may do";
 /// The options that teardowns and sweeps share.
 #[derive(Clone, Default, clap::Args)]
 pub(crate) struct OptionFlags {
-    /// Switch deletion protection off right before a delete
+    /// Switch deletion protection off. Ebb does that right before each delete
     #[arg(long, help_heading = ALLOWS)]
     remove_protection: bool,
-    /// Also delete what is in a resource, such as the objects in a bucket
+    /// Also delete contents, such as a bucket's objects. Tables and databases are deleted with their contents even without it
     #[arg(long, help_heading = ALLOWS)]
     delete_data: bool,
-    /// Also delete what a DeletionPolicy retains, if the parameter AllowDeleteRetained names the stack
+    /// Also delete what a DeletionPolicy retains. It needs --delete-data, and the parameter AllowDeleteRetained must name the stack
     #[arg(long, requires = "delete_data", help_heading = ALLOWS)]
     delete_retained: bool,
     /// Also delete the log groups that AWS made for the deleted resources
@@ -28,7 +28,7 @@ pub(crate) struct OptionFlags {
     #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     #[arg(value_parser = only_leftovers, help_heading = ALLOWS)]
     pub(crate) only_leftovers: Option<OnlyLeftovers>,
-    /// Leave resources that are protected or have data in the stack, and delete the rest
+    /// Skip resources that are protected or not empty. They stay in the stack, and Ebb deletes the rest
     #[arg(long, help_heading = ALLOWS)]
     skip_guarded: bool,
     /// Take no final snapshots
@@ -40,7 +40,7 @@ pub(crate) struct OptionFlags {
     /// Use --stack-region even if the state does not say where the resources are
     #[arg(long, help_heading = ALLOWS)]
     trust_region: bool,
-    /// Wait so long while someone else holds the stack's lock: seconds, or a time such as 10m
+    /// How long to wait while someone else holds the stack's lock: seconds, or a time such as 10m
     #[arg(long, value_name = "TIME", value_parser = times::seconds, help_heading = ALLOWS)]
     pub(crate) lock_wait: Option<u64>,
     /// How long the delete of one resource may take: 45m, or AWS::RDS::DBCluster=3h for one type

@@ -7,6 +7,7 @@ use ebb_core::base::nearest::nearest;
 use ebb_core::base::text;
 
 use crate::error::{Error, ExitCode};
+use crate::help;
 use crate::screen::Screen;
 
 /// Verbs that other tools use for the same thing. A wrong one points to the verb of its group that the command has.
@@ -34,6 +35,13 @@ const FLAGS: [(&str, &str, &str); 3] = [
 pub(crate) fn usage(definition: &Command, error: &clap::Error) -> ExitCode {
     let words = Vec::from_iter(std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()));
     let is_json = words.iter().any(|word| word == "--json");
+    if error.kind() == ErrorKind::DisplayHelp
+        && words.iter().any(|word| word == "-h")
+        && let Some(mut short) = help::short(definition, &words)
+    {
+        short.print_help().ok();
+        return 0;
+    }
     if let Some(message) = right_way(definition, &words, error) {
         return Screen::new(is_json, false).fail(&Error::invalid(message));
     }
@@ -64,7 +72,7 @@ impl<'a> Verb<'a> {
     }
 
     fn flags(&self) -> impl Iterator<Item = &'a str> + use<'a> {
-        self.command.get_arguments().filter_map(clap::Arg::get_long)
+        self.command.get_arguments().filter(|arg| !arg.is_hide_set()).filter_map(clap::Arg::get_long)
     }
 }
 
@@ -121,9 +129,6 @@ fn right_flag(root: &Verb<'_>, at: &Verb<'_>, wrong: &str) -> String {
     let own = at.flags().chain(root.flags()).filter(|flag| flag.len().abs_diff(wrong.len()) <= 2);
     let way = match (known, nearest(wrong, own).first()) {
         (Some((_, _, way)), _) => way.to_owned(),
-        _ if wrong == "account" && at.flags().any(|flag| flag == "role-arn") => {
-            "name that account's role: --role-arn arn:aws:iam::ID:role/ebb-target".to_owned()
-        }
         _ if at.command.get_positionals().any(is_named_so) => {
             format!("write the value without a flag, right after `{}`", at.path)
         }
@@ -142,7 +147,7 @@ mod tests {
     use clap::CommandFactory;
 
     use super::*;
-    use crate::args::Args;
+    use crate::commands::Args;
 
     fn said(line: &str) -> Option<String> {
         let words = Vec::from_iter(line.split(' ').map(str::to_owned));
@@ -176,7 +181,6 @@ mod tests {
             ("ebb destroy --stack X", "write the value without a flag, right after `ebb destroy`"),
             ("ebb destroy X --retain-resources A", "did you mean --retain-resource?"),
             ("ebb sweep --stack X", "write the value without a flag, right after `ebb sweep`"),
-            ("ebb plan X --account 210987654321", "--role-arn arn:aws:iam::ID:role/ebb-target"),
             ("ebb destroy X -n", "ebb destroy has no -n: `ebb destroy --help`"),
             ("ebb destroy X --prefix a", "did you mean --state-prefix?"),
             ("ebb list --regoin x", "did you mean --region?"),

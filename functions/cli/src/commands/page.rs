@@ -29,16 +29,16 @@ struct Flag {
 }
 
 #[derive(Default)]
-struct Found {
+struct Reference {
     commands: String,
     flags: Vec<Flag>,
 }
 
-impl Found {
+impl Reference {
     fn add(&mut self, command: &Command, name: &str) {
         for arg in command.get_arguments().filter(|arg| !arg.is_positional() && !arg.is_hide_set()) {
             let (written, meaning) = (written(arg), meaning(arg));
-            let of = if arg.is_global_set() { "all" } else { name }.to_owned();
+            let of = if arg.is_global_set() { "all commands" } else { name }.to_owned();
             match self.flags.iter_mut().find(|flag| flag.written == written && flag.meaning == meaning) {
                 Some(flag) => flag.commands.push(of),
                 None => {
@@ -59,14 +59,14 @@ impl Found {
 }
 
 fn page() -> String {
-    let mut found = Found::default();
+    let mut found = Reference::default();
     found.add(&Args::command(), "");
     let mut page = format!(
         "# Commands and flags
 
 <!-- `make schemas` writes this page. Do not edit it. -->
 
-`ebb COMMAND --help` says the same. [cli.md](cli.md) has the rules for values, and the output.
+`ebb COMMAND -h` shows the common flags of a command and two examples, and `ebb COMMAND --help` shows all of its flags. [cli.md](cli.md) explains how to write values, and what the commands print.
 
 | command | what it does |
 | --- | --- |
@@ -81,7 +81,7 @@ fn page() -> String {
     }
     headings.sort_by_key(|heading| *heading == OTHERS);
     for heading in headings {
-        page += &format!("\n## {heading}\n\n| flag | of | meaning |\n| --- | --- | --- |\n");
+        page += &format!("\n## {heading}\n\n| flag | commands | what it does |\n| --- | --- | --- |\n");
         for flag in found.flags.iter().filter(|flag| flag.heading == heading) {
             page += &format!("| `{}` | {} | {} |\n", flag.written, flag.commands.join(", "), cell(&flag.meaning));
         }
