@@ -16,12 +16,14 @@ from emulator.command import Command
 sys.path.append(str(ROOT / "tests/console"))
 from cloudwatch import Dashboard
 
-OWNERS = ("ana", "li", "sam", "maria")
+OWNERS = ("ana.lindqvist@example.com", "li.wei@example.com", "sam@example.com", "maria.gonzalez@platform.example.com")
+BRANCHES = ("fix-login", "new-checkout", "bump-deps", "dark-mode", "retry-webhooks")
 DUE = "2020-01-01"
 # The stacks that go wrong, each in its own way.
-HALF, FULL, MISDATED, STOPPED, DENIED = "Preview-mailer", "Preview-photos", "Preview-search", "Demo", "Preview-billing"
+HALF, FULL, MISDATED = "Preview-PR-1187-mailer", "Preview-PR-1190-photos", "Preview-PR-1193-search"
+STOPPED, DENIED = "Demo", "Preview-PR-1196-billing"
 NEED_A_PERSON = {HALF, FULL, MISDATED, STOPPED, DENIED}
-KEPT = "Preview-loadtest"
+KEPT = "Preview-PR-1199-load-test"
 
 
 @dataclass
@@ -42,7 +44,7 @@ class Nights:
 
     def deploy_previews(self, many: int, due: str = DUE) -> list[str]:
         first, self.previews = self.previews, self.previews + many
-        return [self.deploy(f"Preview-{101 + n}", due).name for n in range(first, self.previews)]
+        return [self.deploy(f"Preview-PR-{1202 + n}-{BRANCHES[n % len(BRANCHES)]}", due).name for n in range(first, self.previews)]
 
     def deny(self, service: str, action: str, stack: str) -> None:
         self.app.emulator.add_faults({"service": service, "action": action, "match": stack, "agent": "rust", "forever": True,

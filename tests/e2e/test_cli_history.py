@@ -96,8 +96,10 @@ def test_after_two_nights_the_history_tells_what_needs_attention(app: App, ebb: 
     assert [one["id"] for one in still["Pr-Broken"]["left"]] == ["Pr-Broken/First"]
 
     said = ebb("history", "--since", "1d", "--failed").out
-    assert "3 runs need attention." in said and f"Pr-Net in {REGION}: Blocked" in said and "Pr-Kept" not in said
-    assert all(f"Run {run['runId']}, execution {run['executionName']}" in said for run in still.values())
+    assert "3 runs need attention." in said and "Left by the sweep nightly\n  Pr-Net\n" in said and "Pr-Kept" not in said
+    assert "ebb destroy" not in said and "  ebb destroy Pr-Broken " in ebb("history", "Pr-Broken").out
+    verbose = ebb("history", "--since", "1d", "--failed", "--verbose").out
+    assert all(run["runId"] in verbose and run["runId"] not in said for run in still.values())
     with ebb.on_terminal("history", "--since", "1d", "--failed") as terminal:
         assert "3 runs need attention." in terminal.end().out
 
@@ -192,7 +194,7 @@ def test_a_run_in_another_account_is_found_there_and_keeps_its_external_id(app: 
     (run,) = listed.json["runs"]
     assert (run["account"], run["result"], run["attention"]) == (OTHER, "LockHeld", {"is": "open"}) and EXTERNAL_ID not in listed.out
     assert [one["result"] for one in ebb("history", "Far", "--account", ACCOUNT, "--json").json["runs"]] == ["StackNotFound"]
-    assert OTHER in ebb("history", "Far").out.splitlines()[2]
+    assert OTHER in ebb("history", "Far").out.splitlines()[3]
     theirs = ebb.having(EBB_EXTERNAL_ID=EXTERNAL_ID)
     assert theirs.shell(command_of(run, "unlock") + " --yes").code == 0
     deleted = theirs.shell(command_of(run, "destroy") + " --yes --json").json

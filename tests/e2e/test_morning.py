@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from app import ARTIFACTS, App
+from app import ARTIFACTS, REGION, App
 from emulator import Emulator
 from emulator.command import Command
 from nights import DENIED, FULL, HALF, KEPT, MISDATED, STOPPED, Nights
@@ -23,12 +23,12 @@ def nights(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nights]:
 
 
 def test_the_list_takes_patterns_and_says_which_match_nothing(nights: Nights) -> None:
-    ran = nights.ebb("list", "Preview-?o*", "stagi", "Preveiw-*", "--json")
+    ran = nights.ebb("list", "Preview-*-?oad-*", "stagi", "Preveiw-*", "--json")
     assert (ran.code, [one["stack"] for one in ran.json["stacks"]]) == (0, [KEPT, "Staging"])
     assert "No stack matches Preveiw-*." in ran.err and "stagi" not in ran.err
     assert "No stack under cdkd/ in bucket cdkd-state-000000000000 matches." in nights.ebb("list", "preview-*").out
     row = next(line for line in nights.ebb("list", KEPT).out.splitlines() if line.startswith(KEPT))
-    assert "is kept until" in row and "(by Ana: load test)" in row and "is deleted" not in row
+    assert "is kept until" in row and "(by Ana: load test)" in row and "will be deleted" not in row and "teardown starts" not in row
 
 
 def test_stacks_are_kept_together_or_not_at_all(nights: Nights) -> None:
@@ -43,7 +43,7 @@ def test_stacks_are_kept_together_or_not_at_all(nights: Nights) -> None:
         ran = ebb("keep", *names, *words)
         assert (ran.code, app.keys("ebb/kept/")) == (1, before) and fix in ran.err
     kept = ebb("keep", *names, "--until", f"{day:%Y-%m-%d}")
-    assert kept.code == 0 and kept.out.count(" at 00:00 UTC.\n") == len(names)
+    assert kept.code == 0 and kept.out.count(" at 23:59 UTC.\n") == len(names)
     end = (day + timedelta(days=1)).timestamp() * 1000
     assert [one["status"][0]["kept"]["until"] for one in ebb("list", *names, "--json").json["stacks"]] == [end] * len(names)
     assert ebb("release", *names, "Dmeo").code == 1 and len(app.keys("ebb/kept/")) == len(before) + len(names)
@@ -57,6 +57,8 @@ def test_history_and_list_name_all_that_needs_a_person_and_their_commands_end_it
     commands = {one["stack"]: [command["command"] for command in one["nextCommands"]] for one in nights.ebb("list", "--json").json["stacks"]}
     for name in (HALF, DENIED, STOPPED, FULL):
         command = next(one for one in commands[name] if "--retain-resource" not in one and "--skip-guarded" not in one)
-        assert f"    {command}\n" in shown
-        assert (nights.ebb.shell(f"{command} --yes").code, nights.stacks[name].survivors()) == (0, [])
+        # The terminal leaves out the region, because the stack has no namesake.
+        brief = command.removesuffix(f" --stack-region {REGION}")
+        assert brief != command and f"\n  {brief}\n" in shown
+        assert (nights.ebb.shell(f"{brief} --yes").code, nights.stacks[name].survivors()) == (0, [])
     assert nights.tab("attention") == {MISDATED}

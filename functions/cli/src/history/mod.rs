@@ -1,22 +1,25 @@
 //! `ebb history`.
 
 mod show;
+#[cfg(test)]
+mod tests;
 
 use ebb_core::base::execution::is_run_id;
 use ebb_core::request::command::{Defaults, Ebb};
 use ebb_core::tell::client::{History, HistoryFilter, LATEST_RUNS, Question};
 use ebb_core::{Millis, RunResult, account_of_role};
 
-use crate::accounts::AccountFlags;
 use crate::app::App;
-use crate::args::StackFlags;
+use crate::args::{StackFlags, several_accounts};
 use crate::error::{Error, ExitCode, Result};
 use crate::pace::Pace;
 use crate::screen::Screen;
 use crate::{advice, clock, find, times};
 
 #[derive(clap::Args)]
-#[command(mut_arg("account", |flag| flag.help("Only runs in these accounts, separated by commas [default: all]")))]
+#[command(mut_arg("account", |flag| several_accounts(flag).help("Only runs in these accounts, with commas [default: all]")))]
+// The history is read in Ebb's own account, so it needs no role.
+#[command(mut_arg("role_name", |flag| flag.hide(true)), mut_arg("external_id", |flag| flag.hide(true)))]
 #[command(mut_arg("stack_region", |flag| flag.help("Only stacks in this region")))]
 pub(crate) struct Args {
     /// A stack or a pattern of stacks, a sweep, the ID of a run, or the name or ARN of an execution [default: all]
@@ -28,13 +31,11 @@ pub(crate) struct Args {
     /// Only runs that have failed, were refused or were stopped
     #[arg(long)]
     failed: bool,
-    /// Plans, too
+    /// Also show plans and dry runs
     #[arg(long)]
     plans: bool,
     #[command(flatten)]
     at: StackFlags,
-    #[command(flatten)]
-    accounts: AccountFlags,
 }
 
 /// Exits with 0 also if runs have failed.
@@ -58,7 +59,7 @@ pub(crate) async fn history(args: &Args, app: &App, screen: &Screen) -> Result<E
 }
 
 async fn filter(args: &Args, app: &App) -> Result<HistoryFilter> {
-    let place = args.at.place.place();
+    let place = args.at.place.without_account();
     place.check()?;
     let role = place.target.as_ref().map(|target| account_of_role(&target.role_arn));
     let filter = HistoryFilter {
@@ -66,7 +67,7 @@ async fn filter(args: &Args, app: &App) -> Result<HistoryFilter> {
         most: args.since.is_none().then_some(LATEST_RUNS),
         name: args.name.clone(),
         run_id: None,
-        accounts: args.accounts.ids().into_iter().chain(role).map(str::to_owned).collect(),
+        accounts: args.at.place.accounts().into_iter().chain(role).map(str::to_owned).collect(),
         region: args.at.stack_region.clone(),
         bucket: place.bucket.clone(),
         prefix: place.prefix.clone(),

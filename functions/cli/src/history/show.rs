@@ -1,25 +1,24 @@
-//! Prints the history: a line for each run, then each failure that needs attention.
+//! Prints the history: a line for each run, then the causes of the failures that need attention.
 
-use console::measure_text_width;
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
-use ebb_core::request::command::{Ebb, NextCommand, flag, option_flags, with_flags};
+use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, option_flags, with_flags};
 use ebb_core::sweep::commands::Commands;
 use ebb_core::teardown::commands::{after, for_others};
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
 use ebb_core::{Millis, RunResult};
 use serde_json::{Value, json};
 
+use crate::problems::{self, Places, Problem};
 use crate::screen::{Screen, Tone};
 use crate::sweep::SweepInput;
-use crate::teardown::show::name_in;
-use crate::{clock, schedule};
+use crate::table::{Kind, Status, Table};
+use crate::teardown::show::{outcome, why_left};
+use crate::{advice, clock, schedule};
 
-/// Step Functions keeps an execution so many days after its end.
-const KEPT_DAYS: Millis = 90;
+/// Step Functions stores an execution so many days after its end.
+const STORED_DAYS: Millis = 90;
 const DAY: Millis = 86_400_000;
-/// The last column needs about so much of a line.
-const RESULT_WIDTH: usize = 30;
 
 pub(super) fn history(shown: &Shown, filter: &HistoryFilter, ebb: &Ebb, screen: &Screen) {
     let runs = &shown.runs[..];
@@ -30,31 +29,17 @@ pub(super) fn history(shown: &Shown, filter: &HistoryFilter, ebb: &Ebb, screen: 
     if runs.is_empty() {
         screen.text("", nothing(shown, filter));
     } else {
-        table(runs, ebb, screen);
+        table(runs, screen);
     }
-    let (mut open, asked): (Vec<&HistoryRun>, Vec<&HistoryRun>) =
-        runs.iter().filter(|run| run.is_open() || filter.run_id.as_ref() == Some(&run.run_id)).partition(|run| run.is_open());
-    // A stack that a sweep has not started waits for one whose teardown has failed.
-    open.sort_by_key(|run| run.kind == RunKind::Sweep);
-    for run in asked.iter().chain(&open) {
-        details(run, runs, ebb, screen);
-    }
-    if runs.iter().any(|run| run.attention.is_some()) {
-        screen.line("");
-        match open.len() {
-            0 => screen.line(screen.paint(Tone::Good, "None of these needs attention.")),
-            1 => screen.line(screen.paint(Tone::Bad, "1 run needs attention.")),
-            open => screen.line(screen.paint(Tone::Bad, format!("{open} runs need attention."))),
-        }
-    }
+    failures(runs, filter, ebb, screen);
     if let Some(until) = shown.more_until {
         // Twice as far, and at least a week.
-        let days = (2 * clock::since(until) / DAY).clamp(7, KEPT_DAYS);
+        let days = (2 * clock::since(until) / DAY).clamp(7, STORED_DAYS);
         screen.line("");
         let until = clock::when(until.min(clock::now()));
         screen.text("", format!("Runs that ended {until} or before can be missing. For more, add --since {days}d."));
-    } else if filter.most.is_none() && clock::since(filter.since) > (KEPT_DAYS + 1) * DAY {
-        screen.text("", format!("Step Functions keeps only the runs of the last {KEPT_DAYS} days."));
+    } else if filter.most.is_none() && clock::since(filter.since) > (STORED_DAYS + 1) * DAY {
+        screen.text("", format!("Step Functions stores only the runs of the last {STORED_DAYS} days."));
     }
 }
 
@@ -63,7 +48,7 @@ fn nothing(shown: &Shown, filter: &HistoryFilter) -> String {
     let what = if filter.failed { "failed" } else { "run" };
     let when = match (shown.more_until, filter.since) {
         (Some(_), _) => "as far as the command has looked back".to_owned(),
-        (None, since) if clock::since(since) > KEPT_DAYS * DAY => format!("in the last {KEPT_DAYS} days"),
+        (None, since) if clock::since(since) > STORED_DAYS * DAY => format!("in the last {STORED_DAYS} days"),
         (None, since) => format!("since {}", clock::when(since)),
     };
     let is_narrow =
@@ -73,36 +58,19 @@ fn nothing(shown: &Shown, filter: &HistoryFilter) -> String {
     format!("No teardown or sweep{of} has {what}{} {when}.{earlier}", if is_narrow { " there" } else { "" })
 }
 
-/// Region and account have a column only if they differ, and the ID only if there is room.
-fn table(runs: &[HistoryRun], ebb: &Ebb, screen: &Screen) {
-    let region = |run: &HistoryRun| run.stack.as_ref().and_then(|stack| stack.region.clone());
-    let first_region = runs.iter().find_map(region);
-    let has_regions = runs.iter().filter_map(region).any(|region| Some(region) != first_region);
-    let has_accounts = runs.iter().flat_map(|run| &run.accounts).any(|account| *account != ebb.home);
-    let row = |run: &HistoryRun| {
-        let accounts = match &run.accounts[..] {
-            [one] => one.clone(),
-            several => count(several.len(), "account"),
-        };
-        vec![
-            run.ended_at
-                .map_or_else(|| "-".to_owned(), |at| text::iso(at).chars().take(16).collect::<String>().replace('T', " ")),
-            name(run),
-            region(run).unwrap_or_else(|| "-".to_owned()),
-            accounts,
-            run.started_by.as_ref().map_or_else(|| "-".to_owned(), |by| text::display(&by.to_string())),
-            screen.paint(Tone::Soft, &run.run_id),
-            result(run, screen),
-        ]
+fn table(runs: &[HistoryRun], screen: &Screen) {
+    let accounts = |run: &HistoryRun| match &run.accounts[..] {
+        [one] => one.clone(),
+        several => count(several.len(), "account"),
     };
-    let mut rows = vec![screen.head(&["ENDED (UTC)", "STACK", "REGION", "ACCOUNT", "STARTED BY", "RUN", "RESULT"])];
-    rows.extend(runs.iter().map(row));
-    let mut has = [true, true, has_regions, has_accounts, true, true, true];
-    let width = |column: usize| rows.iter().map(|row| measure_text_width(&row[column]) + 2).max().unwrap_or(0);
-    let needed: usize = (0..has.len() - 1).filter(|column| has[*column]).map(width).sum();
-    has[5] = screen.is_verbose || needed + RESULT_WIDTH <= screen.width();
-    let chosen = |row: Vec<String>| Vec::from_iter(row.into_iter().zip(has).filter_map(|(cell, has)| has.then_some(cell)));
-    screen.table("", &Vec::from_iter(rows.into_iter().map(chosen)));
+    Table::new(runs)
+        .column(Kind::Name, "STACK", |run| Some(name(run)))
+        .column(Kind::Place, "REGION", |run| run.stack.as_ref()?.region.clone())
+        .column(Kind::Fact, "ACCOUNT", |run| Some(accounts(run)))
+        .column(Kind::Fact, "ENDED", |run| run.ended_at.map(clock::when))
+        .column(Kind::Extra, "STARTED BY", |run| run.started_by.as_ref().map(ToString::to_string))
+        .column(Kind::Fact, "RUN", |run| screen.is_verbose.then(|| run.run_id.clone()))
+        .print(&count(runs.len(), "run"), "RESULT", |run| result(run, screen), screen);
 }
 
 fn name(run: &HistoryRun) -> String {
@@ -113,40 +81,88 @@ fn name(run: &HistoryRun) -> String {
     })
 }
 
-fn result(run: &HistoryRun, screen: &Screen) -> String {
-    let summary = text::display(&run.in_short());
+fn result(run: &HistoryRun, screen: &Screen) -> Status {
+    let summary = text::display(&run.summary);
     match (&run.attention, run.result) {
-        (Some(Attention::Open), _) => screen.paint(Tone::Bad, summary),
-        (Some(_), _) => summary,
-        (None, None) => screen.paint(Tone::Note, format!("running, started {}", clock::ago(run.started_at))),
-        (None, Some(_)) if run.dry_run => summary,
-        (None, Some(_)) => screen.paint(Tone::Good, summary),
+        (Some(Attention::Open), _) => Status::new(screen.paint(Tone::Bad, summary)),
+        (Some(settled), _) => Status { short: summary, reason: settled.in_words().to_owned() },
+        (None, None) => Status::new(screen.paint(Tone::Note, format!("running, started {}", clock::ago(run.started_at)))),
+        (None, Some(_)) if run.dry_run => Status::new(summary),
+        (None, Some(_)) => Status::new(screen.paint(Tone::Good, summary)),
     }
 }
 
-fn details(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb, screen: &Screen) {
-    let what = run.stack.as_ref().map_or_else(|| name(run), |stack| stack_in_words(stack, run.owner.as_deref(), ebb));
-    let result = run.result.map_or("running", RunResult::name);
-    screen.heading(if run.is_open() { Tone::Bad } else { Tone::Strong }, format!("{what}: {result}"));
-    screen.line(screen.paint(Tone::Soft, text::display(&format!("Run {}, execution {}", run.run_id, run.execution_name()))));
-    run.message.iter().for_each(|message| screen.text("", sentence(&with_flags(message))));
-    let stack = run.stack.as_ref().map_or("", |stack| stack.stack.as_str());
-    for resource in &run.left {
-        let why = resource.reason.as_deref().or(resource.code.as_deref()).unwrap_or_default();
-        screen.text("  ", format!("{}: {}", name_in(stack, &resource.id), with_flags(why)));
+/// The runs that need attention, and the one whose ID was asked for. The commands of a whole night would fill many screens, so only
+/// a history of one name has them.
+fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Screen) {
+    let mut told = Vec::from_iter(runs.iter().filter(|run| run.is_open() || filter.run_id.as_ref() == Some(&run.run_id)));
+    // A stack that a sweep has not started waits for one whose teardown has failed.
+    told.sort_by_key(|run| (run.is_open(), run.kind == RunKind::Sweep));
+    let stacks = runs.iter().flat_map(|run| run.stack.iter().chain(run.stacks.iter().map(|left| &left.stack)));
+    let places = Places::among(stacks.map(place));
+    let has_commands = filter.name.is_some() || filter.run_id.is_some() || screen.is_verbose;
+    let mut all = Vec::from_iter(told.iter().flat_map(|run| problems_of(run, runs, places, has_commands, ebb)));
+    all.iter_mut().filter(|_| !has_commands).for_each(|problem| problem.commands.clear());
+    problems::print(&all, screen);
+    let open = Vec::from_iter(told.into_iter().filter(|run| run.is_open()));
+    match open.len() {
+        0 if runs.iter().all(|run| run.attention.is_none()) => {}
+        0 => screen.heading(Tone::Good, "None of these needs attention."),
+        1 => screen.heading(Tone::Bad, "1 run needs attention."),
+        open => screen.heading(Tone::Bad, format!("{open} runs need attention.")),
     }
-    for left in untold(run, runs) {
-        let why = left.message.as_deref().map_or_else(String::new, |message| format!(": {}", with_flags(message)));
-        screen.text(
-            "  ",
-            format!("{}: {}{why}", stack_in_words(&left.stack, left.owner.as_deref(), ebb), text::display(&left.code)),
-        );
+    let example = open.iter().find_map(|run| run.stack.as_ref().map(|at| &at.stack).or(run.sweep.as_ref()));
+    if let Some(example) = example.filter(|_| !has_commands) {
+        screen.command("To see the commands that help, name a stack or a sweep", &ebb.command(["history", example]));
     }
-    if run.more > 0 {
-        screen.line(format!("  and {} more, which the report lists", run.more));
+}
+
+fn place(stack: &StackAt) -> [&str; 2] {
+    [&stack.region, &stack.account].map(|name| name.as_deref().unwrap_or_default())
+}
+
+/// What is the matter with a run. A sweep also has the stacks that it has left without a teardown of their own.
+fn problems_of(run: &HistoryRun, runs: &[HistoryRun], places: Places, has_commands: bool, ebb: &Ebb) -> Vec<Problem> {
+    let found = advice::found_region(&run.request, run.stack.as_ref().and_then(|stack| stack.region.as_deref()));
+    let ebb = &Ebb { in_terminal: Some(InTerminal { in_one_region: found.into_iter().collect() }), ..ebb.clone() };
+    let place_of = |stack: &StackAt| {
+        let [region, account] = place(stack);
+        places.of(region, account)
+    };
+    let said = |words: &str| sentence(&with_flags(words));
+    let of_stack = |left: &LeftStack| Problem {
+        title: format!("left by the {}", name(run)),
+        tone: Tone::Note,
+        name: left.stack.stack.clone(),
+        place: place_of(&left.stack),
+        owner: left.owner.clone(),
+        details: vec![said(left.message.as_deref().unwrap_or(&left.code))],
+        commands: commands_for_stack(left, run, ebb),
+    };
+    let ways = ways_out(run, ebb);
+    let mut details = Vec::from_iter(run.left.iter().map(|left| why_left(left, &name(run))));
+    if details.is_empty() {
+        details.extend(run.message.as_deref().map(said));
     }
-    run.next_step.iter().filter(|_| run.is_open()).for_each(|step| screen.text("", sentence(&with_flags(step))));
-    commands(run, runs, ebb).iter().for_each(|next| screen.command(&next.effect, &next.command));
+    details.extend((run.more > 0).then(|| format!("The report lists {} more.", run.more)));
+    let step = run.output.as_deref().map_or(run.next_step.as_deref(), |output| advice::next_step(output, &ways));
+    // The step of a teardown introduces its commands.
+    details.extend(step.filter(|_| run.is_open() && (has_commands || run.kind == RunKind::Sweep)).map(said));
+    let title = match (run.kind, run.result) {
+        (_, None) => "running",
+        (RunKind::Sweep, Some(RunResult::Partial)) => "not finished",
+        (_, Some(result)) => outcome(result),
+    };
+    let own = Problem {
+        title: if run.kind == RunKind::Sweep { format!("the {}: {title}", name(run)) } else { title.to_owned() },
+        tone: if run.is_open() { Tone::Note } else { Tone::Strong },
+        name: run.sweep.clone().unwrap_or_else(|| name(run)),
+        place: run.stack.as_ref().map_or_else(String::new, place_of),
+        owner: run.owner.clone(),
+        details,
+        commands: [ways, commands_for_run(run, ebb)].concat(),
+    };
+    untold(run, runs).into_iter().map(of_stack).chain([own]).collect()
 }
 
 /// The stacks of a sweep that need attention, without those whose teardown is among `runs`.
@@ -155,34 +171,38 @@ fn untold<'a>(sweep: &'a HistoryRun, runs: &[HistoryRun]) -> Vec<&'a LeftStack> 
     sweep.stacks.iter().filter(|left| sweep.is_open() && left.attention == Attention::Open && !is_told(left)).collect()
 }
 
-fn stack_in_words(stack: &StackAt, owner: Option<&str>, ebb: &Ebb) -> String {
-    let part = |before: &str, name: Option<&str>| name.map_or_else(String::new, |name| format!("{before}{name}"));
-    let account = stack.account.as_deref().filter(|account| *account != ebb.home);
-    let (region, account, owner) =
-        (part(" in ", stack.region.as_deref()), part(" of account ", account), part(", owner ", owner));
-    text::display(&format!("{}{region}{account}{owner}", stack.stack))
+/// All commands of a run, for its JSON.
+fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand> {
+    let mut commands = ways_out(run, ebb);
+    for left in untold(run, runs) {
+        let named =
+            |next: NextCommand| NextCommand { effect: format!("{} ({})", next.effect, text::display(&left.stack.stack)), ..next };
+        commands.extend(commands_for_stack(left, run, ebb).into_iter().map(named));
+    }
+    [commands, commands_for_run(run, ebb)].concat()
 }
 
-/// A failure that a later run has overtaken has only its report: its ways on may not fit the stack any more.
-fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand> {
-    let (mut commands, request) = (Vec::new(), for_others(&run.request));
-    if let Some(output) = run.output.as_deref().filter(|_| run.is_open() && run.request.is_object()) {
-        commands = after(ebb, &request, output);
-        if commands.is_empty() {
-            commands.extend(ebb.next("To see what stops it", "plan", option_flags(&request), &request));
-        }
+/// None for a failure that a later run has overtaken, because they may not fit the stack any more.
+fn ways_out(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
+    let Some(output) = run.output.as_deref().filter(|_| run.is_open() && run.request.is_object()) else { return Vec::new() };
+    let request = for_others(&run.request);
+    let mut commands = after(ebb, &request, output);
+    if commands.is_empty() {
+        commands.extend(ebb.next("To see what stops it", "plan", option_flags(&request), &request));
     }
-    let sweep = Commands::of_input(ebb.clone(), &run.request.to_string(), &run.execution, run.started_at);
-    for left in untold(run, runs) {
-        let own = match (&sweep, &left.entry) {
-            (Some(sweep), Some(SweepEntry::Chosen(stack))) => sweep.for_stack(stack),
-            (Some(sweep), Some(SweepEntry::Problem(stack))) => sweep.for_problem(stack),
-            _ => Vec::new(),
-        };
-        let effect = |effect: &str| format!("{effect} ({})", text::display(&left.stack.stack));
-        commands.extend(own.into_iter().map(|next| NextCommand { effect: effect(&next.effect), ..next }));
+    commands
+}
+
+fn commands_for_stack(left: &LeftStack, sweep: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
+    match (Commands::of_input(ebb.clone(), &sweep.request.to_string(), &sweep.execution, sweep.started_at), &left.entry) {
+        (Some(commands), Some(SweepEntry::Chosen(stack))) => commands.for_stack(stack),
+        (Some(commands), Some(SweepEntry::Problem(stack))) => commands.for_problem(stack),
+        _ => Vec::new(),
     }
-    commands.extend(sweep_again(run, ebb));
+}
+
+fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
+    let mut commands = Vec::from_iter(sweep_again(run, ebb));
     let of_run =
         |effect: &str, verb: &str| NextCommand { effect: effect.to_owned(), command: ebb.command([verb, run.run_id.as_str()]) };
     commands.extend(run.ended_at.is_none().then(|| of_run("To follow it", "watch")));

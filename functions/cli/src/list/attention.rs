@@ -1,60 +1,76 @@
-//! The stacks that stay as they are until a person acts, each with the reason and the command that goes on.
+//! The stacks that stay as they are until a person acts, with the reasons and the commands that help.
 
 use ebb_core::base::page::sentence;
-use ebb_core::base::text;
 use ebb_core::base::warning::WarningKind;
+use ebb_core::request::command::Ebb;
+use ebb_core::teardown::commands::after;
 use ebb_core::teardown::output::NextInput;
-use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing};
+use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing, Statement};
 use ebb_core::{RunOutput, RunResult};
 use serde_json::json;
 
 use super::Row;
-use crate::advice::{self, NextCommand, with_flags};
-use crate::args::Global;
+use crate::advice::{NextCommand, with_flags};
 use crate::clock;
+use crate::problems::{self, Places, Problem};
 use crate::request::set_place;
 use crate::screen::{Screen, Tone};
-use crate::teardown::show::name_in;
+use crate::teardown::show::why_left;
 
-pub(super) fn show(rows: &[Row<'_>], global: &Global, screen: &Screen) {
-    let rows: Vec<&Row<'_>> = rows.iter().filter(|row| row.stack.needs_attention()).collect();
-    match rows.len() {
+pub(super) fn show(rows: &[Row<'_>], ebb: &Ebb, screen: &Screen) {
+    let places = Places::among(rows.iter().map(|row| [row.stack.region.as_str(), row.account.unwrap_or_default()]));
+    match rows.iter().filter(|row| row.stack.needs_attention()).count() {
         0 => {}
-        1 => screen.heading(Tone::Bad, "1 stack needs attention"),
-        many => screen.heading(Tone::Bad, format!("{many} stacks need attention")),
+        1 => screen.heading(Tone::Bad, "1 stack needs attention."),
+        many => screen.heading(Tone::Bad, format!("{many} stacks need attention.")),
     }
-    for Row { stack, account, place } in rows {
-        let facts: Vec<&str> = [Some(stack.region.as_str()), *account, stack.owner.as_deref()].into_iter().flatten().collect();
-        let facts = screen.paint(Tone::Soft, text::display(&format!("({})", facts.join(", "))));
-        screen.line("");
-        screen.line(format!("{} {facts}", screen.paint(Tone::Strong, text::display(&stack.stack))));
-        for statement in stack.outlook(&clock::when).iter().filter(|statement| statement.needs_attention()) {
-            let colon = if statement.why.is_empty() { "" } else { ": " };
-            screen.text("  ", sentence(&with_flags(&format!("{}{colon}{}", statement.what, statement.why))));
+    problems::print(&Vec::from_iter(rows.iter().flat_map(|row| problems_of(row, places, ebb))), screen);
+}
+
+/// A stack can have several problems, and share each with other stacks. The first one has its commands, and what happens next.
+fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Ebb) -> Vec<Problem> {
+    let (bad, others): (Vec<Statement>, Vec<Statement>) =
+        stack.outlook(&clock::when).into_iter().partition(Statement::needs_attention);
+    let problem = |statement: &Statement| Problem {
+        title: statement.what.trim_start_matches("its ").to_owned(),
+        tone: Tone::Note,
+        name: stack.stack.clone(),
+        place: places.of(&stack.region, account.unwrap_or_default()),
+        owner: stack.owner.clone(),
+        details: causes(statement, stack),
+        commands: Vec::new(),
+    };
+    let mut all = Vec::from_iter(bad.iter().map(problem));
+    if let Some(first) = all.first_mut() {
+        first.commands = commands(stack, place, ebb);
+        // Those without a tone only say that nothing is going to happen.
+        for Statement { what, why, .. } in others.iter().filter(|statement| statement.tone.is_some()) {
+            first.details.push(sentence(&if why.is_empty() { what.clone() } else { format!("{what} ({why})") }));
         }
-        for left in stack.last_teardown.iter().flat_map(|last| &last.output.left) {
-            let reason = left.reason.as_deref().map_or_else(String::new, |reason| format!(": {}", sentence(&with_flags(reason))));
-            screen.text("    ", format!("{}{reason}", screen.paint(Tone::Strong, name_in(&stack.stack, &left.id))));
-        }
-        for NextCommand { effect, command } in commands(stack, place, global) {
-            screen.text("  ", format!("{effect}:"));
-            screen.line(format!("    {}", screen.paint(Tone::Strong, command)));
-        }
+    }
+    all
+}
+
+fn causes(statement: &Statement, stack: &ListedStack) -> Vec<String> {
+    match stack.last_teardown.as_ref().filter(|_| statement.is_of_last_teardown).map(|last| &last.output) {
+        Some(last) if !last.left.is_empty() => last.left.iter().map(|left| why_left(left, &stack.stack)).collect(),
+        // Without the time of the refusal, stacks with the same cause have the same words.
+        Some(last) if last.result.outcome() == "refused" => vec![sentence(&with_flags(&last.message))],
+        _ => vec![sentence(&statement.why)],
     }
 }
 
-pub(super) fn commands(stack: &ListedStack, place: &Place, global: &Global) -> Vec<NextCommand> {
+pub(super) fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<NextCommand> {
     if !stack.needs_attention() {
         return Vec::new();
     }
-    let region = Some(stack.region.as_str()).filter(|region| !region.is_empty());
-    let next = |effect: &str, verb: &str| NextCommand {
-        effect: effect.to_owned(),
-        command: advice::about(global, verb, &stack.stack, region, place, Vec::new()),
-    };
+    let mut request = json!({"stack": stack.stack, "region": Some(&stack.region).filter(|region| !region.is_empty())});
+    set_place(&mut request, place);
+    let next =
+        |effect: &str, verb: &str| NextCommand { effect: effect.to_owned(), command: ebb.about([verb, &stack.stack], &request) };
     let mut commands = Vec::new();
     if stack.lock().is_some_and(HeldLock::never_expires) {
-        commands.push(next("To remove the lock, if its owner does not run any more", "unlock"));
+        commands.push(next("To remove the lock, if its holder does not run any more", "unlock"));
     }
     let is_unfinished = stack.is_deleted_in_part() || stack.last_teardown.is_some();
     if stack.status.contains(&Standing::Kept { kept: None }) {
@@ -63,9 +79,7 @@ pub(super) fn commands(stack: &ListedStack, place: &Place, global: &Global) -> V
         commands.push(next("To release it, which a teardown needs first", "release"));
     }
     if is_unfinished {
-        let mut request = json!({"stack": stack.stack, "region": region});
-        set_place(&mut request, place);
-        let mut offered = advice::next_commands(global, &request, &ways_on(stack));
+        let mut offered = after(ebb, &request, &ways_on(stack));
         if offered.is_empty() {
             offered.push(next("To see what stops it, and the ways out", "plan"));
         }
@@ -82,7 +96,7 @@ fn ways_on(stack: &ListedStack) -> RunOutput {
     let is_refused_again = last.is_some_and(|last| last.result.outcome() == "refused" && last.result != RunResult::LockHeld);
     if next_inputs.is_empty() && !is_refused_again {
         let input = json!({"stack": last.and_then(|last| last.stack.as_ref()).unwrap_or(&stack.stack)});
-        next_inputs.push(NextInput { effect: "To see the plan for what is left, and to go on".to_owned(), input });
+        next_inputs.push(NextInput { effect: "To see the plan for what is left, and to continue".to_owned(), input });
     }
     next_inputs.retain(|next| !stack.is_protected() || next.input["removeProtection"] == true);
     let is_locked = stack.lock().is_some_and(|lock| !lock.never_expires());

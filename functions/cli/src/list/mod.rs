@@ -1,19 +1,23 @@
-//! `ebb list`: renders the app's view of the stacks, as the dashboard does.
+//! `ebb list`: renders the installation's view of the stacks, as the dashboard does.
 
 mod attention;
 mod table;
+#[cfg(test)]
+mod tests;
 
 use ebb_core::base::{glob, text};
-use ebb_core::tell::client::{ListedStack, Place, Question, Stacks};
+use ebb_core::tell::client::{ListedStack, Next, Place, Question, Stacks};
 use serde_json::json;
 
-use crate::accounts::{AccountFlags, Answers, OfPlace};
+use crate::accounts::{self, Answers, OfPlace};
+use crate::advice::{self, with_flags};
 use crate::app::{App, INSTALLER};
-use crate::args::{PlaceFlags, WHERE, region};
+use crate::args::{PlaceFlags, WHERE, region, several_accounts};
 use crate::error::{Error, ExitCode, Result};
 use crate::screen::Screen;
 
 #[derive(clap::Args)]
+#[command(mut_arg("account", several_accounts))]
 pub(crate) struct Args {
     /// Only these stacks: a pattern with * and ?, as in a sweep, or a text that the name or the owner contains
     #[arg(value_name = "PATTERN")]
@@ -21,8 +25,6 @@ pub(crate) struct Args {
     /// Only stacks in this region
     #[arg(long, value_name = "REGION", value_parser = region, help_heading = WHERE)]
     stack_region: Option<String>,
-    #[command(flatten)]
-    accounts: AccountFlags,
     #[command(flatten)]
     place: PlaceFlags,
 }
@@ -54,9 +56,11 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     let matchers: Vec<Matcher> = args.patterns.iter().map(matcher).collect::<Result<_>>()?;
     let busy = screen.busy("Reading the states");
     let ask = async |place: Place| app.ask::<Stacks>(&Question::Stacks { place }).await;
-    let mut answers = args.accounts.ask(&args.place, app, ask).await?;
+    let mut answers = accounts::ask(&args.place, app, ask).await?;
     drop(busy);
     let has_stacks = answers.found.iter().any(|of| !of.answer.stacks.is_empty());
+    let all = answers.found.iter().flat_map(|of| &of.answer.stacks).map(|one| (&one.stack, &one.region));
+    let ebb = advice::brief(&app.global, &app.installation.account, advice::in_one_region(all));
     for of in &mut answers.found {
         of.answer.stacks.retain(|stack| {
             (matchers.is_empty() || matchers.iter().any(|matches| matches(stack)))
@@ -68,7 +72,7 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
         answers.found.iter().for_each(|of| print_json(of, app, screen));
     } else if !rows.is_empty() {
         table::show(&rows, screen);
-        attention::show(&rows, &app.global, screen);
+        attention::show(&rows, &ebb, screen);
     } else if !answers.found.is_empty() {
         let place = searched(&answers);
         screen.text("", if has_stacks { format!("No stack {place} matches.") } else { format!("There are no stacks {place}.") });
@@ -77,7 +81,12 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     // Without any row, the line above has said it.
     let unmatched = unmatched.filter(|_| screen.is_json || !rows.is_empty());
     let mut warnings: Vec<String> = unmatched.map(|(word, _)| format!("no stack matches {}", text::escaped(word))).collect();
-    warnings.extend(notes(&answers, &rows, app));
+    // A schedule's problem is also that of its stacks.
+    let is_told = |note: &String| {
+        let has_it = |row: &Row<'_>| matches!(&row.stack.next, Some(Next::Stays { why, is_problem: true }) if why == note);
+        !screen.is_json && rows.iter().any(|row| row.stack.needs_attention() && has_it(row))
+    };
+    warnings.extend(notes(&answers, &rows, app).iter().filter(|note| !is_told(note)).map(|note| with_flags(note)));
     if !warnings.is_empty() && !rows.is_empty() && !screen.is_json {
         screen.line("");
     }
@@ -123,7 +132,7 @@ fn print_json(of: &OfPlace<Stacks>, app: &App, screen: &Screen) {
     let mut all = json!(of.answer);
     for (n, stack) in of.answer.stacks.iter().enumerate() {
         all["stacks"][n]["needsAttention"] = stack.needs_attention().into();
-        all["stacks"][n]["nextCommands"] = json!(attention::commands(stack, &of.place, &app.global));
+        all["stacks"][n]["nextCommands"] = json!(attention::commands(stack, &of.place, &advice::ebb(&app.global)));
     }
     screen.json(&all);
 }

@@ -1,0 +1,43 @@
+use ebb_core::tell::client::{HistoryRun, Shown};
+use serde_json::{Value, json};
+
+use super::*;
+use crate::testing::{ACCOUNT, HOUR, NOW, REGION, global, on_terminals, owner, preview};
+
+fn teardown(n: usize, more: Value) -> HistoryRun {
+    let mut run = json!({
+        "kind": "teardown", "runId": format!("20261216T220000000Z-1a2b3c4{n}"), "execution": "e", "stack": preview(n), "region": REGION,
+        "accounts": [ACCOUNT], "owner": owner(n), "startedBy": {"is": "sweep", "sweepId": "s", "name": "previews"},
+        "startedAt": NOW - 16 * HOUR, "endedAt": NOW - 15 * HOUR - n as u64 * 60_000, "result": "Deleted", "summary": "deleted",
+        "request": {"stack": preview(n)},
+    });
+    more.as_object().unwrap().iter().for_each(|(name, value)| run[name] = value.clone());
+    serde_json::from_value(run).unwrap()
+}
+
+fn denied(n: usize) -> HistoryRun {
+    let reason = format!("a service control policy denies sqs:DeleteQueue on preview-{n}-jobs");
+    let left = json!([{"id": format!("{}/Jobs", preview(n)), "code": "AccessDenied", "reason": reason}]);
+    let output = json!({
+        "result": "Partial", "nextStep": "fix the problems that the report lists, then start again", "region": REGION,
+        "nextInputs": [{"effect": "To continue", "input": {"stack": preview(n)}}],
+    });
+    let summary = "1 of 2 resources is left";
+    teardown(n, json!({"result": "Partial", "summary": summary, "attention": {"is": "open"}, "left": left, "output": output}))
+}
+
+fn shown(runs: Vec<HistoryRun>, name: Option<String>) -> String {
+    let filter = HistoryFilter { name, most: Some(LATEST_RUNS), ..HistoryFilter::default() };
+    let (shown, ebb) = (Shown { runs, more_until: None }, advice::ebb(&global()));
+    on_terminals(|screen| show::history(&shown, &filter, &ebb, screen))
+}
+
+#[test]
+fn a_night_has_its_causes_once_and_no_commands() {
+    insta::assert_snapshot!(shown(vec![teardown(0, json!({})), denied(1), denied(2), teardown(3, json!({}))], None));
+}
+
+#[test]
+fn a_named_stack_has_its_commands() {
+    assert!(shown(vec![denied(1)], Some(preview(1))).contains(&format!("To continue:\n  ebb destroy {}\n", preview(1))));
+}

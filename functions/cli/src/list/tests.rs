@@ -1,0 +1,74 @@
+use serde_json::Value;
+
+use super::*;
+use crate::testing::{ACCOUNT, HOUR, NOW, REGION, global, on_terminals, owner, preview};
+
+fn stack(n: usize, more: Value) -> ListedStack {
+    let mut stack = json!({
+        "stack": preview(n), "region": REGION, "owner": owner(n), "resources": 4 + n, "lastModified": NOW - (30 + 9 * n as u64) * HOUR,
+        "status": [], "next": {"is": "scheduled", "schedule": "previews", "at": NOW + 8 * HOUR + 29 * 60_000},
+    });
+    more.as_object().unwrap().iter().for_each(|(name, value)| stack[name] = value.clone());
+    serde_json::from_value(stack).unwrap()
+}
+
+fn shown(stacks: &[ListedStack]) -> String {
+    let place = Place::default();
+    let ebb = advice::brief(&global(), ACCOUNT, advice::in_one_region(stacks.iter().map(|one| (&one.stack, &one.region))));
+    let rows = Vec::from_iter(stacks.iter().map(|stack| Row { stack, account: None, place: &place }));
+    on_terminals(|screen| {
+        table::show(&rows, screen);
+        attention::show(&rows, &ebb, screen);
+    })
+}
+
+fn refused(n: usize) -> ListedStack {
+    let input = |option: &str| json!({"stack": preview(n), option: true});
+    let output = json!({
+        "result": "Refused", "refusal": "Guarded", "exitCode": 1,
+        "message": "Gallery/Photos (Photos4F2A): the bucket is not empty (DataGuard). Nothing was deleted",
+        "nextInputs": [
+            {"effect": "To leave them in the stack and delete the rest", "input": input("skipGuarded")},
+            {"effect": "To delete them too, with their data", "input": input("deleteData")},
+        ],
+    });
+    stack(n, json!({"lastTeardown": {"execution": "e", "endedAt": NOW - n as u64 * HOUR, "hasBegun": false, "output": output}}))
+}
+
+#[test]
+fn the_morning_after_a_sweep() {
+    let kept = json!({"version": 1, "until": 1_798_156_800_000_u64, "who": "Ana", "why": "load test", "at": NOW});
+    let stays = json!({"is": "stays", "why": "no schedule deletes it", "isProblem": false});
+    let mut stacks = vec![refused(0), refused(1)];
+    stacks.extend((2..6).map(|n| stack(n, json!({}))));
+    stacks.push(stack(6, json!({"status": [{"is": "kept", "kept": kept}], "next": stays})));
+    stacks.push(stack(7, json!({"stack": "Staging", "next": stays})));
+    insta::assert_snapshot!(shown(&stacks));
+}
+
+#[test]
+fn fifty_stacks_with_one_problem_have_a_line_each_and_the_problem_once() {
+    let next = json!({"is": "stays", "isProblem": true, "why": "MaxStacks allows 40. Set `totalLimit`"});
+    let text = shown(&Vec::from_iter((0..50).map(|n| stack(n, json!({ "next": next })))));
+    let narrow = text.split(" 100 columns ").next().unwrap();
+    assert_eq!(narrow.lines().filter(|line| line.ends_with("  cannot be swept")).count(), 50);
+    assert_eq!(narrow.matches("MaxStacks allows 40. Set --total-limit.").count(), 1, "{narrow}");
+    assert!((0..50).all(|n| narrow.matches(&preview(n)).count() == 2), "{narrow}");
+}
+
+#[test]
+fn the_problem_of_a_schedule_is_printed_once_also_if_a_stack_has_another_one() {
+    let next = json!({"is": "stays", "isProblem": true, "why": "too many"});
+    let twice = ListedStack { next: serde_json::from_value(next.clone()).unwrap(), ..refused(0) };
+    let text = shown(&[twice, stack(1, json!({ "next": next }))]);
+    let group = format!("Cannot be swept: 2 stacks\n  {}, {}\n  Too many.\n", preview(0), preview(1));
+    assert!(text.contains("2 stacks need attention.") && text.contains(&group), "{text}");
+}
+
+#[test]
+fn a_stack_with_a_namesake_is_named_with_its_region_also_in_its_commands() {
+    let text = shown(&[refused(0), stack(0, json!({"region": "eu-west-1"})), refused(1)]);
+    assert!(text.contains(&format!("{} in {REGION}", preview(0))), "{text}");
+    assert!(text.contains(&format!("  ebb destroy {} --delete-data --stack-region {REGION}\n", preview(0))), "{text}");
+    assert!(text.contains(&format!("  ebb destroy {} --delete-data\n", preview(1))), "{text}");
+}
