@@ -66,7 +66,7 @@ def test_two_schedules_delete_what_the_forecast_has_said(app, ebb, tmp_path):
     when = at(hours=1)
     old = ebb("schedule", "add", "old", "--when", when, "--older-than", "72h", "--yes")
     demo = ebb("schedule", "add", "demo", "--when", when, "--input", str(tmp_path / "demo.json"), "--yes", "--json")
-    assert old.code == 0 and "Next start: " in old.out and f"it chooses 1 stack:\n  Old  {REGION}" in old.out, old
+    assert old.code == 0 and "Next start: " in old.out and f"it chooses 1 stack (region {REGION}, account 000000000000, age then 3 days)\nSTACK\nOld\n" in old.out, old
     assert (demo.json["starts"], [one["stack"] for one in demo.json["deletes"]]) == ("teardown", ["Demo"])
     said = forecast(app)
     assert [stack.name for stack in stacks if f"{stack.name} {REGION}" in " ".join(said.split())] == ["Old", "Demo"], said
@@ -147,7 +147,7 @@ def test_a_schedule_is_read_back_disabled_and_made_again(app, ebb, tmp_path):
     assert "Pr-1" in forecast(app)
     assert ebb("schedule", "disable", "old").code == 0 and stored() == enabled | {"State": "DISABLED"}
     assert "Pr-1" not in forecast(app) and "disabled already" in ebb("schedule", "disable", "old").out
-    assert "it chooses 1 stack:\n  Pr-1" in ebb("schedule", "enable", "old").out and stored() == enabled
+    assert ")\nSTACK\nPr-1\n" in ebb("schedule", "enable", "old").out and stored() == enabled
     assert scheduler.get_schedule(Name="old", GroupName="ebb")["StartDate"] == first, "a rate keeps its time"
     assert ebb("schedule", "disable", "old").code == 0 and is_made_again("old")
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
@@ -56,8 +57,8 @@ def test_the_question_says_what_is_lost_and_counts_only_what_goes(app, ebb):
         terminal.type("2 stacks\n")
         ended = terminal.end()
     said = " ".join(ended.out.split())
-    for words in ("more than 3 minutes ago", "The exclusion Aks-Demo matches no stack", " ana 4 days ago",
-                  f"Data that is lost Ask-Data in {REGION}: Ask-Data/Orders/Resource", "ebb plan Ask-Locked"):
+    for words in ("more than 3 minutes ago", "The exclusion Aks-Demo matches no stack", "deployed 4 days ago", "Ask-Data ana ",
+                  "Data that is lost Ask-Data (ana) Resources: Orders", "ebb plan Ask-Locked"):
         assert words in said, said
     assert ended.code == 2 and fleet.deleted([data, web, locked, odd]) == [data.name, web.name]
 
@@ -76,7 +77,7 @@ def test_a_yes_ends_as_the_flag_does_and_each_stack_that_stays_has_a_command(app
     # Nothing goes, so nothing is asked.
     assert [ebb("sweep", "Flag-*", *flags).code for flags in ((), ("--yes",))] == [2, 2]
     shown = ebb("sweep", "Flag-*", "--remove-protection", "--dry-run")
-    assert f"Deletion protection that is switched off\n  Flag-Guarded in {REGION}: Flag-Guarded/Orders/Resource" in shown.out, shown
+    assert "Deletion protection that is switched off\n  Flag-Guarded\n    Resources: Orders\n" in shown.out, shown
 
 
 def test_a_failed_sweep_has_commands_for_the_stacks_for_which_its_output_has_no_room(app, ebb):
@@ -85,7 +86,7 @@ def test_a_failed_sweep_has_commands_for_the_stacks_for_which_its_output_has_no_
     app.put(f"cdkd/{max(names)}/{REGION}/lock.json", {"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": 32503680000000})
     ended = ebb("sweep", "Held-*", "--yes", "--json")
     assert ended.code == 2 and ended.json["more"]["stacks"] > 0 and "(cut)" not in ended.err
-    assert [name for name in names if f"  ebb destroy {name} " not in ended.err] == []
+    assert [name for name in names if not re.search(rf"^  ebb destroy {name}\b", ended.err, re.M)] == []
 
 
 def test_a_dry_run_needs_a_segment_only_if_its_first_wave_does_not_end_it(app):
@@ -127,9 +128,10 @@ def test_the_plan_shows_the_stacks_for_which_its_output_has_no_room(app, ebb):
 def test_a_schedule_says_its_selection_and_takes_no_plan(app, ebb, tmp_path):
     with_table(app, "Night-Data", tags={"owner": "ana"})
     shown = ebb("schedule", "add", "Staging", "--older-than", "3d", "--exclude", "Nihgt", "--when", "rate(1 day)", "--dry-run")
-    for words in ("It chooses all stacks that were last deployed more than 3 days ago", "owner ana; 4 days old; loses the data of",
-                  "the exclusion Nihgt matches no stack"):
+    for words in ("It chooses all stacks that were last deployed more than 3 days ago", "the exclusion Nihgt matches no stack"):
         assert words in shown.out, shown
+    (row,) = (line for line in shown.out.splitlines() if line.startswith("Night-Data "))
+    assert row.endswith("loses data (Orders)") and "ana" in shown.out and "5 days" in shown.out, shown
     request = {"name": "night", "confirm": "night", "select": {"names": ["Night-*"]}, "plan": "20260815T093012123Z-1a2b3c4d"}
     (tmp_path / "bound.json").write_text(json.dumps(request))
     refused = ebb("schedule", "add", "night", "--input", str(tmp_path / "bound.json"), "--when", "rate(1 day)", "--yes")

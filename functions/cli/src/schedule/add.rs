@@ -15,26 +15,26 @@ use crate::app::{App, Machine};
 use crate::error::{Error, Result};
 use crate::screen::{Screen, Tone};
 use crate::sweep::Choice;
-use crate::{advice, file, times};
+use crate::{advice, file, table, times};
 
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// The name of the schedule and of its sweeps
     #[arg(value_parser = name)]
     name: String,
-    /// When it starts: 'cron(0 22 ? * MON-FRI *)', 'rate(1 day)' or 'at(2027-01-31T18:00:00)'
+    /// When it starts: cron(…), rate(…) or at(…). For example 'cron(0 22 ? * MON-FRI *)', 'rate(1 day)' or 'at(2027-01-31T18:00:00)'
     #[arg(long, value_name = "EXPRESSION")]
     when: String,
-    /// The time zone of --when, such as Europe/Berlin
+    /// The time zone of --when. Write a name such as Europe/Berlin
     #[arg(long, value_name = "ZONE", default_value = "UTC")]
     timezone: String,
     /// How late a start may be: minutes, or a time such as 2h
     #[arg(long, value_name = "MINUTES", value_parser = times::window_minutes)]
     window_minutes: Option<u16>,
-    /// Replace the schedule of that name, and show the difference; a disabled one stays disabled
+    /// Replace the schedule of that name. The command shows the difference, and a disabled schedule stays disabled
     #[arg(long)]
     replace: bool,
-    /// Check it and show what it would delete, but do not add it
+    /// Check the schedule and show what it would choose, but do not add it
     #[arg(long)]
     dry_run: bool,
     /// Do not ask
@@ -45,7 +45,7 @@ pub(crate) struct Args {
 }
 
 impl Args {
-    /// The input of its executions. A file can also hold the request of a teardown.
+    /// The input of its executions. A file can also contain the request of a teardown.
     fn input(&self) -> Result<String> {
         if let Some(path) = self.choice.only_file() {
             let text = file::read(path)?;
@@ -84,11 +84,8 @@ pub(super) async fn add(args: &Args, app: &App, screen: &Screen) -> Result<()> {
     if !enabled {
         screen.text("", format!("The schedule {name} is disabled, and stays so. Once it is enabled:"));
     }
-    match args.choice.only_file() {
-        // The warnings name the fields of the file.
-        Some(_) => preview.lines.iter().for_each(|line| screen.line(line)),
-        None => print_preview(&preview, screen),
-    }
+    // With a file, the warnings name its fields.
+    print_preview(&preview, if args.choice.only_file().is_some() { str::to_owned } else { advice::with_flags }, screen);
     super::again::show_dry_run(&preview, &definition.input, app, screen);
     if !args.dry_run {
         if !args.yes {
@@ -120,8 +117,8 @@ async fn changes(old: &Listed, new: &Definition, app: &App, screen: &Screen) -> 
     if changes.is_empty() {
         screen.line("The settings stay the same.");
     } else {
-        let head = screen.head(&["SETTING", "BEFORE", "AFTER"]);
-        screen.table("", &Vec::from_iter([head].into_iter().chain(changes.iter().map(Change::row))));
+        let head = ["SETTING", "BEFORE", "AFTER"].map(|name| screen.paint(Tone::Soft, name)).to_vec();
+        table::aligned("", &Vec::from_iter([head].into_iter().chain(changes.iter().map(Change::row))), screen);
     }
     screen.line("");
     Some(changes)

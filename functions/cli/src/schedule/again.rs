@@ -48,7 +48,7 @@ pub(super) fn show_dry_run(preview: &Preview, input: &str, app: &App, screen: &S
     screen.command("To check those that it would choose now", &advice::command(&app.global, words));
 }
 
-/// The command that sets parameters of the app.
+/// The command that sets parameters of the installation.
 pub(super) fn configure(settings: &[String], app: &App) -> String {
     let global = &app.global;
     let name = Some(&global.app_name).filter(|name| *name != crate::args::DEFAULT_APP);

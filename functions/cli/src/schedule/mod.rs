@@ -1,4 +1,4 @@
-//! `ebb schedule`. The app checks a schedule and says what it would delete. The caller's own rights create, change and remove it.
+//! `ebb schedule`. The installation checks a schedule and says what it would delete. The caller's own rights create, change and remove it.
 
 mod add;
 pub(crate) mod again;
@@ -8,37 +8,41 @@ mod show;
 mod switch;
 
 use aws_sdk_scheduler::types::ScheduleState;
+use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
+use ebb_core::request::label;
 use ebb_core::tell::client::Question;
-use ebb_core::tell::schedule::{Listed, Preview, Schedules};
+use ebb_core::tell::schedule::{ChosenStack, Listed, Preview, Schedules};
 use serde_json::json;
 
 use crate::app::App;
 use crate::error::{Error, ExitCode, Result};
-use crate::screen::Screen;
+use crate::screen::{Screen, Tone};
+use crate::table::{Kind, Status, Table};
 use crate::{advice, clock};
 
 #[derive(clap::Subcommand)]
 pub(crate) enum Command {
-    /// Check a schedule, show what its first start would delete, ask, and add it
+    /// Show what a schedule would choose at its first start, ask, and add it
     Add(Box<add::Args>),
     /// List the schedules that start Ebb
     List,
     /// Show what a schedule sets, and the command that makes it again
-    Show(Named),
+    Show(OneSchedule),
     /// Let a schedule start nothing until it is enabled
-    Disable(Named),
-    /// Let a disabled schedule start again, and show what its next start would delete
-    Enable(Named),
+    Disable(OneSchedule),
+    /// Let a disabled schedule start again, and show what it would choose
+    Enable(OneSchedule),
     /// Remove a schedule that `ebb schedule add` made
     Remove {
+        /// The schedule's name, as `ebb schedule list` shows it
         #[arg(value_parser = name)]
         name: String,
     },
 }
 
 #[derive(clap::Args)]
-pub(crate) struct Named {
+pub(crate) struct OneSchedule {
     /// The schedule's name, as `ebb schedule list` shows it
     name: String,
 }
@@ -75,9 +79,9 @@ pub(crate) async fn schedule(command: &Command, app: &App, screen: &Screen) -> R
     match command {
         Command::Add(args) => add::add(args, app, screen).await,
         Command::List => list(app, screen).await,
-        Command::Show(Named { name }) => show::show(&find(name, app).await?, app, screen).await,
-        Command::Disable(Named { name }) => switch::to(ScheduleState::Disabled, &find(name, app).await?, app, screen).await,
-        Command::Enable(Named { name }) => switch::to(ScheduleState::Enabled, &find(name, app).await?, app, screen).await,
+        Command::Show(OneSchedule { name }) => show::show(&find(name, app).await?, app, screen).await,
+        Command::Disable(OneSchedule { name }) => switch::to(ScheduleState::Disabled, &find(name, app).await?, app, screen).await,
+        Command::Enable(OneSchedule { name }) => switch::to(ScheduleState::Enabled, &find(name, app).await?, app, screen).await,
         Command::Remove { name } => remove(name, app, screen).await,
     }
     .map(|()| 0)
@@ -114,28 +118,58 @@ pub(crate) fn next_start(schedule: &Listed) -> String {
     schedule.next_start.map_or_else(|| if schedule.enabled { "never" } else { "disabled" }.to_owned(), clock::when)
 }
 
-fn print_preview(preview: &Preview, screen: &Screen) {
-    // The indented lines name stacks, and have no field that is a flag here.
-    for line in &preview.lines {
-        screen.line(if line.starts_with(' ') { line.clone() } else { advice::with_flags(line) });
+/// Prints the lines of a preview, with a table in place of those that name the chosen stacks. `said` rewrites the other lines.
+fn print_preview(preview: &Preview, said: fn(&str) -> String, screen: &Screen) {
+    let stacks = preview.lines_of_deletes.clone().unwrap_or_default();
+    for (n, line) in preview.lines.iter().enumerate() {
+        if n == stacks.start && !stacks.is_empty() {
+            print_chosen(preview, line.trim_end_matches(':'), screen);
+        } else if !stacks.contains(&n) {
+            let words = line.trim_start();
+            screen.text(&line[..line.len() - words.len()], said(words));
+        }
     }
+}
+
+fn print_chosen(preview: &Preview, heading: &str, screen: &Screen) {
+    let status = |one: &ChosenStack| {
+        let lost = Vec::from_iter(one.lost_data.iter().map(|path| label::short_path(&one.stack, path))).join(", ");
+        let reason = text::display(&lost);
+        let notes = [one.last_teardown.as_deref(), (!reason.is_empty()).then_some("loses data")];
+        Status { short: screen.paint(Tone::Note, text::display(&Vec::from_iter(notes.into_iter().flatten()).join("; "))), reason }
+    };
+    let has_notes = preview.deletes.iter().any(|one| one.last_teardown.is_some() || !one.lost_data.is_empty());
+    Table::new(&preview.deletes)
+        .column(Kind::Name, "STACK", |one| Some(one.stack.clone()))
+        .column(Kind::Fact, "REGION", |one| Some(one.region.clone()))
+        .column(Kind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
+        .column(Kind::Owner, "OWNER", |one| one.owner.clone())
+        .column(Kind::Extra, "AGE THEN", |one| one.deployed_at.map(|at| page::age(preview.next_start.saturating_sub(at))))
+        .print(heading, if has_notes { "NOTE" } else { "" }, status, screen);
 }
 
 async fn list(app: &App, screen: &Screen) -> Result<()> {
     let listed = all(app).await?;
-    let row = |one: &Listed| {
-        let when = text::display(&format!("{} {}", one.expression, one.timezone));
-        vec![shown(one, app), one.starts.to_string(), when, next_start(one)]
+    let starts = |one: &Listed| {
+        let input = one.settings.as_ref().map(|settings| settings.input.get("request").unwrap_or(&settings.input));
+        format!(
+            "{}{}",
+            if input.is_some_and(|input| input["dryRun"] == true) { "only a dry run of a " } else { "a " },
+            one.starts
+        )
     };
     match &listed.schedules[..] {
-        [] => screen.line("No schedule starts Ebb. `ebb schedule add --help` says how to add one."),
-        schedules => {
-            let head = screen.head(&["SCHEDULE", "STARTS", "WHEN", "NEXT START"]);
-            screen.table("", &[head].into_iter().chain(schedules.iter().map(row)).collect::<Vec<_>>());
-        }
+        [] => screen.line("No schedule starts Ebb. `ebb schedule add -h` says how to add one."),
+        schedules => Table::new(schedules)
+            .column(Kind::Name, "SCHEDULE", |one| Some(shown(one, app)))
+            .column(Kind::Fact, "STARTS", |one| Some(starts(one)))
+            .column(Kind::Fact, "WHEN", |one| Some(format!("{} {}", one.expression, one.timezone)))
+            .print(&count(schedules.len(), "schedule"), "NEXT START", |one| Status::new(next_start(one)), screen),
     }
     for one in &listed.schedules {
         if let Some(problem) = &one.problem {
+            // Whoever has made a schedule in another way has written its fields.
+            let problem = if Maker::of(one, app) == Maker::Command { advice::with_flags(problem) } else { problem.clone() };
             screen.warn(format!("the schedule {} will be refused: {problem}", shown(one, app)));
         }
     }
@@ -148,7 +182,7 @@ async fn list(app: &App, screen: &Screen) -> Result<()> {
 }
 
 async fn remove(name: &str, app: &App, screen: &Screen) -> Result<()> {
-    // A schedule can be removed also while the app does not answer.
+    // A schedule can be removed also while the installation does not answer.
     let listed = find(&format!("{}/{name}", app.name), app).await.ok();
     let call = aws_sdk_scheduler::Client::new(&app.config).delete_schedule().group_name(&app.name).name(name);
     match call.send().await.map_err(|error| app.failed("scheduler:DeleteSchedule", &error)) {

@@ -1,4 +1,4 @@
-//! The sweeps that go on although their schedule is disabled or removed.
+//! The sweeps that continue although their schedule is disabled or removed.
 
 use ebb_core::base::page::sentence;
 use ebb_core::tell::schedule::{Listed, RunningSweep, Schedules};
@@ -10,7 +10,7 @@ use crate::app::App;
 use crate::clock;
 use crate::screen::Screen;
 
-/// The name of the sweeps that a schedule starts. An app of 0.1.0 does not say its input.
+/// The name of the sweeps that a schedule starts. An installation of 0.1.0 does not say its input.
 pub(super) fn sweep_name(schedule: &Listed) -> &str {
     let request = schedule.settings.as_ref().map(|settings| settings.input.get("request").unwrap_or(&settings.input));
     request.and_then(|request| request["name"].as_str()).unwrap_or(&schedule.name)
@@ -19,7 +19,7 @@ pub(super) fn sweep_name(schedule: &Listed) -> &str {
 /// Asks after the change, so that a sweep counts that has started just before it. Adds the sweeps of this `name` to `json`.
 pub(super) async fn show_after_change(name: &str, json: &mut Value, app: &App, screen: &Screen) {
     let Ok(Schedules { sweeps: Some(mut sweeps), .. }) = all(app).await else {
-        screen.warn("Ebb cannot tell whether a sweep of it still runs: `ebb history` shows that, and `ebb stop` ends one");
+        screen.warn("Ebb cannot tell whether a sweep of it still runs: `ebb history` shows that, and `ebb stop` stops one");
         return;
     };
     sweeps.retain(|sweep| sweep.name == name);

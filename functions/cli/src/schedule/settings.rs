@@ -42,7 +42,7 @@ impl Schedule {
         }
     }
 
-    /// An older app does not list the settings. Then the caller's own rights read them.
+    /// An older installation does not list the settings. Then the caller's own rights read them.
     pub(super) async fn read(listed: &Listed, app: &App) -> Result<Schedule> {
         let Listed { expression, timezone, starts, settings, .. } = listed.clone();
         match settings {

@@ -10,6 +10,7 @@ use super::{again, next_start, shown};
 use crate::app::App;
 use crate::error::Result;
 use crate::screen::{Screen, Tone};
+use crate::table;
 
 pub(super) async fn show(listed: &Listed, app: &App, screen: &Screen) -> Result<()> {
     let schedule = Schedule::read(listed, app).await?;
@@ -24,7 +25,11 @@ pub(super) async fn show(listed: &Listed, app: &App, screen: &Screen) -> Result<
         screen.text("", format!("It chooses {}.", choice_in_words(&sweep.options, &locations)));
     }
     screen.line("");
-    screen.table("  ", &Vec::from_iter(schedule.all().iter().map(|setting| vec![setting.name(starts), setting.shown()])));
+    table::aligned(
+        "  ",
+        &Vec::from_iter(schedule.all().iter().map(|setting| vec![setting.name(starts), setting.shown()])),
+        screen,
+    );
     screen.line("");
     let has_notice = sweep.is_some_and(|sweep| sweep.notice_hours > 0 && !sweep.dry_run);
     let warnings = [

@@ -47,7 +47,7 @@ pub(super) async fn to(state: ScheduleState, listed: &Listed, app: &App, screen:
         drop(busy);
         update(stored, state, Some(preview.next_start), app).await?;
         screen.line(format!("The schedule {name} is enabled."));
-        print_preview(&preview, screen);
+        print_preview(&preview, advice::with_flags, screen);
         again::show_dry_run(&preview, &definition.input, app, screen);
         (json["nextStart"], json["deletes"]) = (preview.next_start.into(), json!(preview.deletes));
         json["warnings"] = json!(preview.warnings);
@@ -64,7 +64,7 @@ pub(super) async fn to(state: ScheduleState, listed: &Listed, app: &App, screen:
 pub(super) async fn get(listed: &Listed, app: &App) -> Result<GetScheduleOutput> {
     let call = aws_sdk_scheduler::Client::new(&app.config).get_schedule().group_name(&listed.group).name(&listed.name);
     call.send().await.map_err(|error| match app.failed("scheduler:GetSchedule", &error) {
-        // The policy of an older app lacks this right.
+        // The policy of an older installation lacks this right.
         denied if denied.result == RunResult::AccessDenied && listed.settings.is_none() => {
             Error { message: format!("{denied}, and update Ebb with {INSTALLER}"), ..denied }
         }

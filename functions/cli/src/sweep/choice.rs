@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use ebb_core::sweep::SweepRequest;
 use serde_json::{Map, Value, json};
 
-use crate::args::{PlaceFlags, WHERE, account, region};
+use crate::args::{PlaceFlags, region, several_accounts};
 use crate::error::{Error, Result};
 use crate::request::{OptionFlags, set, set_place};
 use crate::{file, times};
@@ -13,35 +13,36 @@ use crate::{file, times};
 const WHICH: &str = "Which stacks (a stack must meet every condition)";
 
 #[derive(Clone, Default, clap::Args)]
+#[command(mut_arg("account", several_accounts))]
 pub(crate) struct Choice {
     /// Names of stacks; * stands for any characters, ? for one
     #[arg(value_name = "PATTERN")]
     patterns: Vec<String>,
-    /// Last deployed longer ago than this: 72h, 3 days
+    /// Only stacks last deployed longer ago: 72h, 3d
     #[arg(long, value_name = "AGE", value_parser = times::older_than, help_heading = WHICH)]
     older_than: Option<String>,
-    /// The date in this tag is over
+    /// Only stacks whose date in this tag is over
     #[arg(long, value_name = "KEY", help_heading = WHICH)]
     due_tag: Option<String>,
-    /// The lifetime in this tag, such as 3d, is over since the last deployment
+    /// Only stacks older than the time in this tag. The tag has a value such as 3d, which counts from the last deployment
     #[arg(long, value_name = "KEY", help_heading = WHICH)]
     lifetime_tag: Option<String>,
-    /// The stack has this tag; without a value, any value counts
+    /// Only stacks with this tag. Without a value, any value counts
     #[arg(long, value_name = "KEY[=VALUE]", help_heading = WHICH)]
     tag: Vec<String>,
-    /// The stack is in this region
+    /// Only stacks in this region
     #[arg(long, value_name = "REGION", value_parser = region, help_heading = WHICH)]
     stack_region: Vec<String>,
-    /// Never a stack that matches this
+    /// Never choose a stack that matches this pattern
     #[arg(long, value_name = "PATTERN", help_heading = WHICH)]
     exclude: Vec<String>,
-    /// At most so many stacks of each account
+    /// Choose at most this many stacks in each account
     #[arg(long, value_name = "N", help_heading = WHICH)]
     limit: Option<usize>,
-    /// At most so many stacks in all
+    /// Choose at most this many stacks in all accounts together
     #[arg(long, value_name = "N", help_heading = WHICH)]
     total_limit: Option<usize>,
-    /// Announce the stacks, and wait so long before the first delete: hours, or a time such as 2d
+    /// Announce the stacks this long before deleting. Write hours, or a time such as 2d
     #[arg(long, value_name = "HOURS", value_parser = times::hours)]
     notice_hours: Option<u64>,
     /// Take the whole request from a file, as in the Step Functions console
@@ -49,12 +50,6 @@ pub(crate) struct Choice {
     input: Option<PathBuf>,
     #[command(flatten)]
     options: OptionFlags,
-    /// Sweep these accounts, separated by commas
-    #[arg(long, value_name = "ID", value_parser = account, value_delimiter = ',', conflicts_with = "role_arn", help_heading = WHERE)]
-    account: Vec<String>,
-    /// The name of Ebb's role in each of them [default: ebb-target]
-    #[arg(long, value_name = "NAME", requires = "account", help_heading = WHERE)]
-    role_name: Option<String>,
     #[command(flatten)]
     place: PlaceFlags,
 }
@@ -78,7 +73,7 @@ impl SweepInput {
 }
 
 impl Choice {
-    /// The input for a sweep of that name, checked as the app will check it. A file names its sweep itself.
+    /// The input for a sweep of that name, checked as the installation will check it. A file names its sweep itself.
     pub(crate) fn input(&self, name: &str) -> Result<SweepInput> {
         if self.input.is_some() {
             let mixed = || Error::invalid("--input has the whole request: write the other conditions and options into the file");
@@ -108,10 +103,11 @@ impl Choice {
 
     fn fields(&self) -> Value {
         let mut request = json!({});
-        set_place(&mut request, &self.place.place());
-        set(&mut request, "accountIds", &self.account);
-        set(&mut request, "roleName", &self.role_name);
-        set(&mut request, "externalId", self.place.external_id().filter(|_| !self.account.is_empty()));
+        set_place(&mut request, &self.place.without_account());
+        let accounts = self.place.accounts();
+        set(&mut request, "accountIds", &accounts);
+        set(&mut request, "roleName", &self.place.role_name);
+        set(&mut request, "externalId", self.place.external_id().filter(|_| !accounts.is_empty()));
         set(&mut request, "totalLimit", self.total_limit);
         self.options.add_to(&mut request);
         request

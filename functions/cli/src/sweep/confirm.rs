@@ -13,7 +13,7 @@ use crate::error::{Error, Result};
 /// The most names in `select.stacks`.
 const MAX_NAMES: usize = 100;
 
-/// Adds the stacks for which the output of a dry run or of a failed sweep has no room. An older app does not answer with them.
+/// Adds the stacks for which the output of a dry run or of a failed sweep has no room. An older installation does not answer with them.
 pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &App) -> Result<()> {
     let is_cut = ["stacks", "excluded"].iter().any(|list| output.more.contains_key(*list));
     let of_failed = output.sweep_id.clone().filter(|_| output.result == RunResult::Partial);
@@ -34,8 +34,8 @@ pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &Ap
     Ok(())
 }
 
-/// How many stacks the sweep tears down after a yes. An older app also tries those that its dry run found refused.
-pub(super) fn going(plan: &SweepOutput) -> Result<usize> {
+/// How many stacks the sweep tears down after a yes. An older installation also tries those that its dry run found refused.
+pub(super) fn to_delete(plan: &SweepOutput) -> Result<usize> {
     if plan.plan.is_none() {
         return Ok(plan.counts.chosen);
     }
@@ -59,7 +59,7 @@ pub(super) fn bind(request: &mut Value, plan: &SweepOutput, planned_at: Millis) 
     }
 }
 
-/// For an app without the field `plan`: the request names the stacks, and the time of the plan.
+/// For an installation without the field `plan`: the request names the stacks, and the time of the plan.
 fn narrow(request: &mut Value, plan: &SweepOutput, planned_at: Millis) -> bool {
     let names: BTreeSet<&str> = plan.stacks.iter().map(|stack| stack.stack.as_str()).collect();
     let has_own_select = request["accounts"].as_array().into_iter().flatten().any(|account| account.get("select").is_some());
@@ -84,11 +84,11 @@ mod tests {
     }
 
     #[test]
-    fn the_question_counts_what_goes_and_needs_the_whole_plan() {
+    fn the_question_counts_what_is_deleted_and_needs_the_whole_plan() {
         let outlooks = ["Goes", "Partly", "Refused", "Waits"];
-        assert_eq!(going(&plan(Some("id"), 4, &outlooks)), Ok(2));
-        assert!(going(&plan(Some("id"), 5, &outlooks)).is_err());
-        assert_eq!(going(&plan(None, 5, &outlooks)), Ok(5));
+        assert_eq!(to_delete(&plan(Some("id"), 4, &outlooks)), Ok(2));
+        assert!(to_delete(&plan(Some("id"), 5, &outlooks)).is_err());
+        assert_eq!(to_delete(&plan(None, 5, &outlooks)), Ok(5));
     }
 
     #[test]

@@ -5,6 +5,8 @@ mod confirm;
 mod notice;
 mod progress;
 pub(crate) mod show;
+#[cfg(test)]
+mod tests;
 
 pub(crate) use choice::{Choice, SweepInput};
 use ebb_core::RunResult;
@@ -35,7 +37,7 @@ pub(crate) struct Args {
     /// Do not make a plan first, and do not ask
     #[arg(long, short)]
     yes: bool,
-    /// Start the sweep, and do not wait for its end
+    /// Start the sweep, and do not wait for it
     #[arg(long)]
     no_wait: bool,
     #[command(flatten)]
@@ -55,20 +57,20 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         let mut ended = plan(&input.request, app, screen).await?;
         let mut output: SweepOutput = ended.read();
         confirm::complete(&mut output, &input.request, app).await?;
-        let can_go_on = !only_plans && output.result == RunResult::DryRun && output.over_max_stacks.is_none();
-        let going = if can_go_on { confirm::going(&output)? } else { 0 };
-        if going == 0 {
+        let can_continue = !only_plans && output.result == RunResult::DryRun && output.over_max_stacks.is_none();
+        let to_delete = if can_continue { confirm::to_delete(&output)? } else { 0 };
+        if to_delete == 0 {
             ended.json["exitCode"] = foreseen(&output).into();
-            return Ok(show::end_with(&output, &ended, &input.request, app, screen));
+            return Ok(show::end_with(&output, &ended, &input.request, global, screen));
         }
-        show::stacks(&output, &input.request, screen);
+        show::stacks(&output, &input.request, None, screen);
         if !confirm::bind(&mut input.request, &output, planned_at) {
             screen.warn("the sweep chooses again when it starts, so it also deletes a stack that meets the conditions by then");
         } else if output.plan.is_none() {
-            // The request now names the chosen stacks, so the sweep of an older app no longer sees the others.
+            // The request now names the chosen stacks, so the sweep of an older installation no longer sees the others.
             unseen_problems = output.counts.problems;
         }
-        let stacks = count(going, "stack");
+        let stacks = count(to_delete, "stack");
         let of = ebb_core::sweep::leftovers::of(&show::options(&input.request));
         screen.confirm(&format!("tear down {of}{stacks}"), &stacks).await?;
         screen.line("");
@@ -84,7 +86,7 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         screen.warn(format!("the plan has named {} to look after", count(unseen_problems, "stack")));
         end.ended.json["exitCode"] = RunResult::Partial.exit_code().into();
     }
-    Ok(show::end(end, &input.request, app, screen))
+    Ok(show::end(end, &input.request, global, screen))
 }
 
 /// Makes a dry run of a sweep.

@@ -12,17 +12,15 @@ use ebb_core::{Millis, RunResult, run_id};
 use futures::future::join_all;
 
 use super::notice;
-use crate::advice::with_flags;
 use crate::app::{App, Machine};
 use crate::executions::{self, Execution};
+use crate::problems::Places;
 use crate::screen::{Live, Screen, Tone};
 use crate::{clock, waits};
 
 /// How many stacks a line names, and how many ends a terminal shows.
 const MAX_NAMES: usize = 5;
-/// How many ends one look reads. DescribeExecution has a low quota, which the teardowns need more.
-const MAX_READS: usize = 10;
-/// How long the choice is held back for an account that has not made its own.
+/// How long the choice is delayed for an account that has not made its own.
 const PATIENCE: Millis = 20_000;
 
 pub(super) struct Progress<'a> {
@@ -51,7 +49,7 @@ struct Started {
 enum Choice {
     Open,
     Made(Vec<ChosenBySweep>),
-    /// The app is older than the question.
+    /// The installation is older than the question.
     Unknown,
 }
 
@@ -154,7 +152,7 @@ impl<'a> Progress<'a> {
             Some(until) if !has_begun => notice::show(&stacks, until, self.execution, self.app, self.screen),
             _ if self.is_plan() => {
                 let lead = format!("Checking {}: ", count(stacks.len(), "stack"));
-                self.screen.text(&lead, names(&stacks).join(", "));
+                self.screen.text(&lead, text::first(&names(&stacks), MAX_NAMES, ", "));
             }
             _ => {}
         }
@@ -165,8 +163,7 @@ impl<'a> Progress<'a> {
     }
 
     async fn show_ends(&mut self, ended: &[Teardown]) {
-        let most = if self.is_plan() { MAX_READS } else { usize::MAX };
-        let new: Vec<&Teardown> = ended.iter().filter(|one| !self.ended.contains(&one.arn)).take(most).collect();
+        let new: Vec<&Teardown> = ended.iter().filter(|one| !self.ended.contains(&one.arn)).collect();
         let lines = join_all(new.iter().map(|one| self.end(one))).await;
         for (teardown, line) in new.into_iter().zip(lines) {
             let Some(line) = line else { continue };
@@ -178,26 +175,23 @@ impl<'a> Progress<'a> {
         }
     }
 
-    /// `None` if Step Functions does not say yet what a dry run has found, or why a teardown has failed.
+    /// `None` if Step Functions does not say yet why a teardown has failed.
     async fn end(&self, teardown: &Teardown) -> Option<String> {
         let line = |tone: Tone, word: &str, rest: &str| format!("  {}  {}{rest}", self.screen.paint(tone, word), teardown.stack);
-        if !self.is_plan() && teardown.status == ExecutionStatus::Succeeded {
+        if self.is_plan() {
+            // What the check has found follows in the plan, once for all stacks.
+            return Some(line(Tone::Soft, "checked", ""));
+        }
+        if teardown.status == ExecutionStatus::Succeeded {
             return Some(line(Tone::Good, "ended ", ""));
         }
         let Execution { end, request, .. } = executions::describe(self.app, &teardown.arn).await.ok()??;
         let end = end?;
         let output = end.output.and_then(|output| serde_json::from_str(&output).ok());
         let found = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: end.error, cause: end.cause });
-        if !self.is_plan() {
-            return Some(match found.is_held() && request["goesWith"].is_array() {
-                true => line(Tone::Note, "held  ", ": other stacks of its cycle still use a part of it"),
-                false => line(Tone::Bad, "failed", ""),
-            });
-        }
-        // Only the sweep knows whether the stacks that import from it go first.
-        Some(match found.message.filter(|_| found.result != RunResult::ActiveImports) {
-            Some(message) => line(Tone::Note, "checked", &format!(": {}", with_flags(&message))),
-            None => line(Tone::Good, "checked", ""),
+        Some(match found.is_held() && request["goesWith"].is_array() {
+            true => line(Tone::Note, "waits ", ": other stacks of its cycle still use a part of it"),
+            false => line(Tone::Bad, "failed", ""),
         })
     }
 
@@ -235,12 +229,6 @@ impl<'a> Progress<'a> {
 
 /// With the region and the account only where stacks differ in them.
 fn names(stacks: &[ChosenBySweep]) -> Vec<String> {
-    let differ = |of: fn(&ChosenBySweep) -> &String| stacks.windows(2).any(|pair| of(&pair[0]) != of(&pair[1]));
-    let (regions, accounts) = (differ(|one| &one.region), differ(|one| &one.account));
-    let name = |one: &ChosenBySweep| {
-        let place = [regions.then_some(one.region.as_str()), accounts.then_some(one.account.as_str())];
-        let place = Vec::from_iter(place.into_iter().flatten()).join(" ");
-        text::display(&if place.is_empty() { one.stack.clone() } else { format!("{} ({place})", one.stack) })
-    };
-    stacks.iter().map(name).collect()
+    let places = Places::among(stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]));
+    stacks.iter().map(|one| text::display(&format!("{}{}", one.stack, places.of(&one.region, &one.account)))).collect()
 }

@@ -1,0 +1,25 @@
+use serde_json::json;
+
+use super::*;
+use crate::testing::{ACCOUNT, HOUR, NOW, REGION, global, on_terminals, owner, preview};
+
+#[test]
+fn the_plan_that_people_approve() {
+    let stack = |n: usize| {
+        let is_full = n < 2;
+        json!({
+            "stack": preview(n), "region": REGION, "account": ACCOUNT, "owner": owner(n), "deployedAt": NOW - (80 + 9 * n as u64) * HOUR,
+            "result": "DryRun", "lostData": Vec::from_iter(n.is_multiple_of(2).then(|| format!("{}/Orders/Resource", preview(n)))),
+            "message": is_full.then_some("1 resource would stop the teardown: Photos (DataGuard): the bucket is not empty"),
+            "plan": {"resources": 4 + n, "waves": 2, "seconds": 9, "guarded": u8::from(is_full), "outlook": if is_full { "Refused" } else { "Goes" }},
+        })
+    };
+    let output = json!({
+        "result": "DryRun", "exitCode": 2, "dryRun": true, "counts": {"chosen": 7}, "stacks": Vec::from_iter((0..7).map(stack)),
+        "message": "7 stacks: 5 would be deleted, 2 would be refused because of protected resources or data; `olderThan` is 3 days",
+    });
+    let request = json!({"name": "manual", "confirm": "manual", "select": {"names": ["Preview-*"], "olderThan": "3d"}});
+    let ended = Ended::new(output.clone(), &format!("arn:aws:states:{REGION}:{ACCOUNT}:execution:ebb-sweep:manual"));
+    let output: SweepOutput = serde_json::from_value(output).unwrap();
+    insta::assert_snapshot!(on_terminals(|screen| assert_eq!(show::end_with(&output, &ended, &request, &global(), screen), 2)));
+}
