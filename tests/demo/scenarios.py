@@ -36,7 +36,7 @@ def teardown(stage: Stage) -> Proof:
 
 
 def stuck(stage: Stage) -> Proof:
-    """One resource cannot be deleted. Ebb keeps the resources on which it depends, and deletes the others."""
+    """One resource cannot be deleted. Ebb does not delete the resources on which it depends, and deletes the others."""
     stage.screen.headline("One resource cannot be deleted: EventBridge reports that a service manages the rule Nightly")
     rule = stage.stack.physical("Nightly").rpartition("/")[2]
     stage.emulator.add_faults({"service": "events", "action": "RemoveTargets", "match": rule, "agent": "rust", "forever": True,

@@ -69,7 +69,7 @@ def test_a_held_lock_needs_a_person_and_the_commands_wait_for_it(app, ebb):
     stack.write()
     assert needs_a_person(app, ebb, stack.name)
     (command,) = listed_commands(ebb, stack.name)
-    assert ebb("plan", stack.name).command("To delete the stack") == command
+    assert ebb("plan", stack.name).command("To delete the stack") + f" --stack-region {REGION}" == command
     execution = ebb.shell(f"{command} --yes --no-wait --json").json["execution"]
     until(lambda: app.emulator.invoke("ebb-query", {"question": "wait", "execution": execution})["answer"])
     unlock(app, stack.name)
@@ -159,7 +159,7 @@ def test_an_announced_sweep_is_named_with_its_time_until_the_printed_command_sto
         second = emulator.fire_schedule("previews", "ebb")
         told = announcement(app, second)
         assert {one["stack"]: one.get("until") for one in told["detail"]["stacks"]} == {old.name: deadline, new.name: None}
-        assert told["text"].startswith("Another sweep has announced 1 stack of this list already")
+        assert told["text"].splitlines()[2].startswith("Another sweep has announced 1 stack of this list already")
 
         assert {one["execution"] for one in ebb("schedule", "disable", "previews", "--json").json["sweeps"]} == {first, second}
         assert "deletes nothing" not in ebb("list").err and "still deletes what it has announced" in ebb("schedule", "list").out

@@ -89,7 +89,10 @@ def test_a_refusal_exits_with_1_and_its_printed_command_ends_the_stack(app, ebb)
     refused = ebb("destroy", stack.name, "--yes")
     assert refused.code == 1 and "Filled: Refused." in refused.out and is_whole(stack)
     command = refused.command("To delete them too")
-    assert command == f"ebb destroy Filled --delete-data --stack-region {REGION}"
+    assert command == "ebb destroy Filled --delete-data" and f"{command} --stack-region {REGION}" in [one["command"] for one in planned.json["nextCommands"]]
+    assert refused.out.startswith("Ebb refuses to tear down Filled because of Uploads: the bucket is not empty")
+    page = app.read(ebb("destroy", stack.name, "--yes", "--json").json["report"]["html"].split("/", 3)[3]).decode()
+    assert page.count('<div class="card bad">') == 1 and "had not started" not in page, "only the bucket is a problem"
     assert ebb.shell(f"{command} --yes").code == 0 and stack.survivors() == []
 
 
@@ -143,7 +146,7 @@ def test_ctrl_c_stops_watching_and_says_how_to_stop_the_teardown(app, ebb):
         ended = terminal.end()
     execution = app.emulator.executions(app.outputs["TeardownStateMachineArn"])
     (running,) = (one["executionArn"] for one in execution if one["status"] == "RUNNING")
-    assert ended.code == 130 and "The teardown of Slow goes on in AWS." in ended.out
+    assert ended.code == 130 and "The teardown of Slow continues in AWS." in ended.out
     assert "being deleted" in ebb("list", "Slow").out
     assert "ebb stop" in ebb("unlock", stack.name, "--yes").err and app.lock(stack.name)
     assert ebb.shell(ended.command("To stop it")).code == 0 and app.emulator.wait(running)["status"] == "ABORTED"
@@ -181,6 +184,9 @@ def test_a_lock_is_removed_only_if_it_is_the_one_that_was_shown(app, ebb):
     foreign_lock(app, stack)
     (listed,) = ebb("list", stack.name, "--json").json["stacks"]
     assert (listed["resources"], listed["status"][0]["lock"]["owner"]) == (2, "jo@build:7")
+    with ebb.on_terminal("destroy", stack.name) as terminal:
+        unasked = terminal.end()
+    assert unasked.code == 1 and "Refused (LockHeld). The stack is locked by jo@build:7" in unasked.out and "type Locked" not in unasked.out
     held = ebb("destroy", stack.name, "--yes")
     assert held.code == 1 and "LockHeld" in held.out and is_whole(stack)
     assert ebb("unlock", stack.name).code == 1 and app.lock(stack.name)
@@ -188,7 +194,7 @@ def test_a_lock_is_removed_only_if_it_is_the_one_that_was_shown(app, ebb):
         terminal.shows("type Locked: ")
         foreign_lock(app, stack)
         terminal.type("Locked\n")
-        assert "its owner runs" in terminal.end().out and app.lock(stack.name)
+        assert "its holder still runs" in terminal.end().out and app.lock(stack.name)
     assert ebb.shell(held.command("To remove the lock") + " --yes").code == 0 and app.lock(stack.name) is None
 
 
@@ -200,7 +206,7 @@ def test_a_sweep_leaves_a_stack_that_is_deployed_while_it_asks(app, ebb):
         changed.write(lastModified=int(time.time() * 1000))
         terminal.type("2 stacks\n")
         ended = terminal.end()
-    assert same.survivors() == [] and is_whole(changed) and "Asked-2 in us-east-1 stays: it was deployed on" in ended.out
+    assert same.survivors() == [] and is_whole(changed) and "Not chosen\n  Asked-2\n    It was deployed on" in ended.out
 
 
 def test_a_sweep_deletes_only_the_stacks_that_it_has_shown(app, ebb):

@@ -85,6 +85,12 @@ def of_stack(text: str, verb: str, stack: seed.StackBuilder) -> str:
     return command
 
 
+def with_region(command: str) -> str:
+    """The terminal leaves out the region of a stack that has no namesake."""
+    assert "--stack-region" not in command
+    return command.replace(" --state-prefix ", f" --stack-region {REGION} --state-prefix ")
+
+
 def test_mail_and_report_of_a_partial_teardown_have_the_same_commands_and_no_json(scene, reader):
     stack = scene.stack("Half")
     scene.deny_delete(stack)
@@ -129,7 +135,7 @@ def test_the_lock_of_a_nested_stack_is_removed_by_the_mail_of_its_parent(scene, 
     assert scene.app.tear_down(parent.name, prefix=PREFIX)["error"] == "LockHeld"
     mail = scene.mail("Outer in")
     assert "lock-keeper" not in mail
-    assert reader.shell(commands(mail)["To remove the lock, if its owner does not run any more"] + " --yes").code == 0
+    assert reader.shell(commands(mail)["To remove the lock, if its holder does not run any more"] + " --yes").code == 0
     assert scene.app.read(f"{PREFIX}/Outer~Child/{REGION}/lock.json") is None
     assert reader.shell(commands(mail)["To wait for the lock"] + " --yes").code == 0
     assert scene.is_gone(parent) and child.survivors() == []
@@ -190,7 +196,7 @@ def test_a_notice_and_the_end_of_its_sweep_have_a_command_for_each_stack(scene, 
         assert not re.search(r"\(cut\)|delete-?data|allow-?nested|force-unlock", text, re.IGNORECASE), text
         assert "ebb plan 'Night-gone~Child' " in html.unescape(text)
     for verb, stack in [("release", kept), ("unlock", locked), ("destroy", locked), ("destroy", failing), ("report", failing), ("plan", guarded)]:
-        assert of_stack(mail, verb, stack) == of_stack(page, verb, stack) == of_stack(watched, verb, stack)
+        assert of_stack(mail, verb, stack) == of_stack(page, verb, stack) == with_region(of_stack(watched, verb, stack))
 
     assert reader.shell(of_stack(mail, "report", failing) + " -o it.html").code == 0 and "Jobs" in (reader.home / "it.html").read_text()
     for verb, stack in [("unlock", locked), ("destroy", locked), ("destroy", failing)]:

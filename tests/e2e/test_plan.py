@@ -54,11 +54,11 @@ def test_the_terminal_shows_what_each_dangerous_flag_does(app, ebb):
     assert shown.code == 0 and is_whole(stack)
     assert "Gallery/Photos" in section(shown.out, "Delete 4 resources")
     assert section(shown.out, "These are deleted with their contents") == "Cache Ledger"
-    assert section(shown.out, "These are emptied") == "Photos4F2A (Preview-1/Gallery/Photos/Resource)"
+    assert section(shown.out, "These are emptied") == "Gallery/Photos (Photos4F2A)"
     assert section(shown.out, "The protection of these is switched off") == "Ledger"
     assert section(shown.out, "cannot be restored") == "Token"
     assert section(shown.out, "Leave 1 retained resource in AWS") == (
-        "Archive Kept by its DeletionPolicy; --delete-retained with --delete-data would delete it.")
+        "Archive Retained by its DeletionPolicy; --delete-retained with --delete-data would delete it.")
 
     output = ebb("plan", stack.name, "--delete-data", "--remove-protection", "--json").json
     kinds = {group["kind"]: [one["id"].split("/")[1] for one in group["resources"]] for group in output["effects"]}

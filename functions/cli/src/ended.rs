@@ -1,9 +1,9 @@
-//! How an execution ended. The command passes the app's JSON on as it is, so that members of a newer app reach a program.
+//! How an execution ended. The command passes the installation's JSON on as it is, so that members of a newer installation reach a program.
 
 use ebb_core::base::text;
 use ebb_core::compat::{self, words};
 use ebb_core::tell::notification::{Finished, notification};
-use ebb_core::{RunOutput, RunResult};
+use ebb_core::{ExecutionArn, RunOutput, RunResult};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -30,6 +30,11 @@ impl Ended {
         Ended { json }
     }
 
+    /// The account of the installation. Empty if no execution has run.
+    pub(crate) fn home(&self) -> &str {
+        self.json["execution"].as_str().and_then(ExecutionArn::parse).map_or("", |arn| arn.account)
+    }
+
     pub(crate) fn exit_code(&self) -> ExitCode {
         self.json["exitCode"].as_u64().and_then(|code| code.try_into().ok()).unwrap_or(1)
     }
@@ -42,16 +47,16 @@ impl Ended {
         self.json["result"] == result.name()
     }
 
-    /// The end of a dry run, unless it has succeeded with a plan that this release cannot read. That would look like a plan with
+    /// The end of a dry run, unless it has succeeded with a plan that this version cannot read. That would look like a plan with
     /// nothing to do.
     pub(crate) fn into_plan<T: DeserializeOwned>(self) -> Result<Ended> {
         if self.exit_code() != 0 || RunResult::from_name(&self.result()).is_some() && self.whole::<T>().is_some() {
             return Ok(self);
         }
-        Err(Error::new("nothing was changed: the plan cannot be read, so install Ebb and this command from one release"))
+        Err(Error::new("nothing was changed: the plan cannot be read, so install Ebb and this command of the same version"))
     }
 
-    /// The members that this release knows. A result that it does not know reads as `Error`.
+    /// The members that this version knows. A result that it does not know reads as `Error`.
     pub(crate) fn read<T: DeserializeOwned + Default>(&self) -> T {
         let json = &self.json;
         let in_short = || json!({"result": json["result"], "exitCode": json["exitCode"], "message": json["message"]});
@@ -60,7 +65,7 @@ impl Ended {
 
     fn whole<T: DeserializeOwned>(&self) -> Option<T> {
         let mut json = self.json.clone();
-        // An older app has its causes only in words.
+        // An older installation has its causes only in words.
         if let Ok(mut output) = serde_json::from_value::<RunOutput>(json.clone()) {
             words::complete_output(&mut output);
             json["refusal"] = json!(output.refusal);

@@ -88,7 +88,7 @@ impl Execution {
     pub(crate) fn goes_on(&self, app: &App) -> GoesOn {
         let command = |verb| crate::advice::command(&app.global, [verb, self.name()]);
         let commands = vec![("To follow it", command("watch")), ("To stop it", command("stop"))];
-        GoesOn { what: format!("{} goes on in AWS", self.title()), commands }
+        GoesOn { what: format!("{} continues in AWS", self.title()), commands }
     }
 
     pub(crate) async fn start(&self, app: &App) -> Result<()> {

@@ -14,7 +14,7 @@ use crate::screen::{Screen, Tone};
 use crate::{advice, aws, clock, times};
 
 #[derive(clap::Args)]
-pub(crate) struct Named {
+pub(crate) struct NamedStacks {
     /// The names of the stacks, as cdkd shows them
     #[arg(value_name = "STACK", required = true)]
     stacks: Vec<String>,
@@ -25,11 +25,11 @@ pub(crate) struct Named {
 #[derive(clap::Args)]
 pub(crate) struct KeepArgs {
     #[command(flatten)]
-    named: Named,
+    named: NamedStacks,
     /// For how long: 36h, 7d, 2w
     #[arg(long = "for", value_name = "TIME", value_parser = keep_time, conflicts_with = "until")]
     ms: Option<Millis>,
-    /// Until the end of this day in UTC, or until a time with its zone: 2026-11-30, 2026-11-30T18:00+01:00
+    /// Through this day in UTC, such as 2026-11-30. It can also be a time with its zone: 2026-11-30T18:00+01:00
     #[arg(long, value_name = "DATE", value_parser = keep_date)]
     until: Option<Millis>,
     /// The reason, which others see when Ebb refuses their teardown
@@ -49,7 +49,7 @@ fn keep_date(text: &str) -> Result<Millis, String> {
     end_of_keep(text, clock::now())
 }
 
-impl Named {
+impl NamedStacks {
     /// Every stack once. One wrong name stops the command before it has changed anything, and the error names all of them.
     async fn find(&self, app: &App) -> Result<Vec<StackRef>> {
         let (mut found, mut errors): (Vec<StackRef>, Vec<Error>) = (Vec::new(), Vec::new());
@@ -57,7 +57,7 @@ impl Named {
             let one = OneStack { stack: stack.clone(), at: self.at.clone() };
             let stack = match app.one_stack(&one).await {
                 Ok((stack, _)) => Ok(stack),
-                // A keep also holds what a stack has left.
+                // A keep also protects the leftovers of a stack.
                 Err(error) => crate::leftovers::only_list(&one, app).await.ok_or(error),
             };
             match stack {
@@ -92,8 +92,8 @@ pub(crate) async fn keep(KeepArgs { named, ms, until, why, who }: &KeepArgs, app
         Some(who) => who.clone(),
         None => aws::caller(&app.config).await?.name,
     };
-    let request =
-        |stack| KeepRequest { place: named.at.place.place(), stack, ms, until: *until, who: who.clone(), why: why.clone() };
+    let place = named.at.place.place(app.home())?;
+    let request = |stack| KeepRequest { place: place.clone(), stack, ms, until: *until, who: who.clone(), why: why.clone() };
     let requests: Vec<KeepRequest> = stacks.into_iter().map(request).collect();
     requests.iter().try_for_each(KeepRequest::check)?;
     let mut code = 0;
@@ -110,13 +110,17 @@ pub(crate) async fn keep(KeepArgs { named, ms, until, why, who }: &KeepArgs, app
 fn tell(keeping: &Keeping, stack: &StackRef, app: &App, screen: &Screen) -> ExitCode {
     let name = format!("{} in {}", stack.stack, stack.region);
     let (code, message) = match keeping {
-        Keeping::Kept(kept) => (0, format!("{name} is kept until {}", clock::when(kept.until))),
+        Keeping::Kept(kept) => (0, format!("{name} is kept until {}", clock::when(kept.last_minute()))),
         Keeping::KeptLonger(kept) => (
             0,
-            format!("nothing was changed: {} already keeps {name} until {}", text::display(&kept.who), clock::when(kept.until)),
+            format!(
+                "nothing was changed: {} already keeps {name} until {}",
+                text::display(&kept.who),
+                clock::when(kept.last_minute())
+            ),
         ),
         Keeping::TooLate(kept) => {
-            let until = clock::when(kept.until);
+            let until = clock::when(kept.last_minute());
             (
                 1,
                 format!(
@@ -127,14 +131,14 @@ fn tell(keeping: &Keeping, stack: &StackRef, app: &App, screen: &Screen) -> Exit
     };
     screen.text("", screen.paint(Tone::of(code), said(&message, stack)));
     if code != 0 {
-        screen.command("To keep what is left", &advice::command(&app.global, ["stop", &stack.stack]));
+        screen.command("To stop the teardown", &advice::command(&app.global, ["stop", &stack.stack]));
     }
     screen.json(&with_stack(json!(keeping), stack, code, &message));
     code
 }
 
-pub(crate) async fn release(named: &Named, app: &App, screen: &Screen) -> Result<ExitCode> {
-    let place = named.at.place.place();
+pub(crate) async fn release(named: &NamedStacks, app: &App, screen: &Screen) -> Result<ExitCode> {
+    let place = named.at.place.place(app.home())?;
     // A keep outlives a stack that cdkd has destroyed.
     let stacks: Vec<StackRef> = match &named.at.stack_region {
         Some(region) => named.stacks.iter().map(|stack| StackRef { stack: stack.clone(), region: region.clone() }).collect(),

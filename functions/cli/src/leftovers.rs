@@ -12,10 +12,11 @@ use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::{Millis, StackRef};
 use serde_json::json;
 
-use crate::accounts::{AccountFlags, Answers, OfPlace};
+use crate::accounts::{self, Answers, OfPlace};
 use crate::app::App;
-use crate::args::{Global, OneStack, StackFlags};
+use crate::args::{Global, OneStack, StackFlags, several_accounts};
 use crate::error::{Error, ExitCode, Result};
+use crate::request::set_place;
 use crate::screen::{Screen, Tone};
 use crate::teardown::show::{name_in, short_type};
 use crate::teardown::{self, DestroyArgs};
@@ -34,15 +35,9 @@ pub(crate) struct Args {
 
 #[derive(clap::Subcommand)]
 enum Command {
-    /// Show the plan, ask, and delete the leftovers of stacks. Nothing that a state records is deleted
-    Delete {
-        /// Only those that were left longer ago: 36h, 14d, 2w
-        #[arg(long, value_name = "TIME", value_parser = times::long, conflicts_with = "only_leftovers")]
-        older_than: Option<Millis>,
-        #[command(flatten)]
-        destroy: DestroyArgs,
-    },
-    /// Take entries off the list. They stay in AWS, and Ebb never deletes them
+    /// Show the plan, ask, and delete the leftovers of stacks
+    Delete(Box<DeleteArgs>),
+    /// Take entries off the list, so that they stay in AWS for good
     Dismiss {
         /// The stack's name, or a pattern with * and ?
         stack: String,
@@ -53,11 +48,29 @@ enum Command {
         #[arg(long, short)]
         yes: bool,
         #[command(flatten)]
-        filter: Filter,
+        filter: Box<Filter>,
     },
 }
 
+/// Flags of `ebb destroy` that mean nothing here. They are hidden, but scripts may pass them.
+const NOT_FOR_LEFTOVERS: [&str; 4] = ["only_leftovers", "goes_with", "skip_final_snapshot", "purge_events"];
+
 #[derive(clap::Args)]
+#[command(mut_args(|flag| if NOT_FOR_LEFTOVERS.contains(&flag.get_id().as_str()) { flag.hide(true) } else { flag }))]
+#[command(mut_arg("stacks", |names| names.help("The names of the stacks that have left them")))]
+struct DeleteArgs {
+    /// Only those that were left longer ago: 36h, 14d, 2w
+    #[arg(long, value_name = "TIME", value_parser = times::long, conflicts_with = "only_leftovers")]
+    older_than: Option<Millis>,
+    /// Show the plan, and change nothing
+    #[arg(long, conflicts_with = "no_wait")]
+    dry_run: bool,
+    #[command(flatten)]
+    destroy: DestroyArgs,
+}
+
+#[derive(clap::Args)]
+#[command(mut_arg("account", several_accounts))]
 struct Filter {
     /// Only those that were left longer ago: 36h, 14d, 2w
     #[arg(long, value_name = "TIME", value_parser = times::long)]
@@ -65,8 +78,6 @@ struct Filter {
     /// Only entries of this kind
     #[arg(long, value_enum)]
     kind: Vec<KindFlag>,
-    #[command(flatten)]
-    accounts: AccountFlags,
     #[command(flatten)]
     at: StackFlags,
 }
@@ -101,12 +112,15 @@ impl KindFlag {
 pub(crate) async fn leftovers(args: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
     match &args.command {
         None => list(args, &App::find(global).await?, screen).await,
-        Some(Command::Delete { older_than, destroy }) => {
-            let mut destroy = destroy.clone();
-            let before = older_than.map(|age| OnlyLeftovers::Before(clock::now().saturating_sub(age)));
+        Some(Command::Delete(delete)) => {
+            let mut destroy = delete.destroy.clone();
+            let before = delete.older_than.map(|age| OnlyLeftovers::Before(clock::now().saturating_sub(age)));
             let only = &mut destroy.flags.options.only_leftovers;
             *only = before.or(*only).or(Some(OnlyLeftovers::All));
-            teardown::destroy(&destroy, global, screen).await
+            match delete.dry_run {
+                true => teardown::plan(&destroy.stacks, &destroy.flags, global, screen).await,
+                false => teardown::destroy(&destroy, global, screen).await,
+            }
         }
         Some(Command::Dismiss { stack, name, yes, filter }) => {
             let app = App::find(global).await?;
@@ -131,23 +145,23 @@ pub(crate) async fn leftovers(args: &Args, global: &Global, screen: &Screen) -> 
     }
 }
 
-/// The leftovers of one place.
-struct Found {
+/// The leftovers of one place that the arguments ask for.
+struct Matching {
     list: Leftovers,
     /// How many entries of the stacks `--older-than` and `--kind` leave out.
     hidden: usize,
 }
 
-fn entries(answers: &Answers<Found>) -> impl Iterator<Item = &Leftover> {
+fn entries(answers: &Answers<Matching>) -> impl Iterator<Item = &Leftover> {
     answers.found.iter().flat_map(|of| &of.answer.list.leftovers)
 }
 
-/// The command filters, so that an older app answers, too.
-async fn find(pattern: Option<&String>, Filter { older_than, kind, accounts, at }: &Filter, app: &App) -> Result<Answers<Found>> {
+/// The command filters, so that an older installation answers, too.
+async fn find(pattern: Option<&String>, Filter { older_than, kind, at }: &Filter, app: &App) -> Result<Answers<Matching>> {
     let stacks = pattern.map(|pattern| glob::exact(std::slice::from_ref(pattern))).transpose();
     let stacks = stacks.map_err(|_| Error::invalid("STACK must be a name, or a pattern with * and ?"))?;
     let stack = pattern.filter(|pattern| !pattern.contains(['*', '?']));
-    let ask = async |place: Place| -> Result<Found> {
+    let ask = async |place: Place| -> Result<Matching> {
         let mut list: Leftovers =
             app.ask(&Question::Leftovers { place, stack: stack.cloned(), region: at.stack_region.clone() }).await?;
         list.leftovers.retain(|left| stacks.as_ref().is_none_or(|stacks| stacks.is_match(&left.stack.stack)));
@@ -156,14 +170,14 @@ async fn find(pattern: Option<&String>, Filter { older_than, kind, accounts, at 
             older_than.is_none_or(|age| clock::since(entry.left_at) >= age)
                 && (kind.is_empty() || kind.iter().any(|kind| kind.has(entry)))
         });
-        Ok(Found { hidden: all - list.leftovers.len(), list })
+        Ok(Matching { hidden: all - list.leftovers.len(), list })
     };
-    accounts.ask(&at.place, app, ask).await
+    accounts::ask(&at.place, app, ask).await
 }
 
 /// The stack, if it has no state, and leftovers in one region.
 pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> Option<StackRef> {
-    let (place, region) = (at.place.place(), at.stack_region.clone());
+    let (place, region) = (at.place.place(app.home()).ok()?, at.stack_region.clone());
     let states = Question::Stack { place: place.clone(), stack: stack.clone(), region: region.clone() };
     app.ask::<Vec<FoundStack>>(&states).await.ok().filter(Vec::is_empty)?;
     let found: Leftovers = app.ask(&Question::Leftovers { place, stack: Some(stack.clone()), region }).await.ok()?;
@@ -180,20 +194,24 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         screen.json(&json);
     }
     let code = show(&answers, stack.as_ref(), screen);
-    let may_go = answers.found.iter().find_map(|of| {
+    let deletable = answers.found.iter().find_map(|of| {
         let left = of.answer.list.leftovers.iter().find(|left| left.entry.never().is_none())?;
-        Some((&left.stack, &of.place))
+        Some((&left.stack, of))
     });
-    if let Some((stack, place)) = may_go.filter(|_| !screen.is_json) {
-        let words = ["leftovers", "delete", &stack.stack, "--stack-region", &stack.region].map(str::to_owned);
+    if let Some((stack, of)) = deletable.filter(|_| !screen.is_json) {
+        let mut request = json!({"stack": stack.stack, "region": stack.region});
+        set_place(&mut request, &of.place);
+        let is_whole = filter.at.stack_region.is_none() && of.answer.hidden + of.answer.list.more == 0;
+        let has_namesake = entries(&answers).any(|left| left.stack.stack == stack.stack && left.stack != *stack);
+        let ebb = advice::brief(&app.global, &app.installation.account, (is_whole && !has_namesake).then(|| stack.clone()));
         screen.line("");
-        let command = advice::command(&app.global, words.into_iter().chain(advice::place_flags(place)));
+        let command = ebb.about(["leftovers", "delete", &stack.stack], &request);
         screen.command("To see what can be deleted of one stack, and to delete it", &command);
     }
     Ok(code)
 }
 
-async fn dismiss(answers: &Answers<Found>, code: ExitCode, app: &App, screen: &Screen) -> Result<ExitCode> {
+async fn dismiss(answers: &Answers<Matching>, code: ExitCode, app: &App, screen: &Screen) -> Result<ExitCode> {
     let mut all = 0;
     for OfPlace { place, answer, .. } in &answers.found {
         for (stack, leftovers) in by_stack(&answer.list) {
@@ -219,7 +237,7 @@ fn by_stack(list: &Leftovers) -> Vec<(&StackRef, Vec<&Leftover>)> {
 }
 
 /// The exit code is 1 if a list or an account is missing, because the answer is then not complete.
-fn show(answers: &Answers<Found>, pattern: Option<&String>, screen: &Screen) -> ExitCode {
+fn show(answers: &Answers<Matching>, pattern: Option<&String>, screen: &Screen) -> ExitCode {
     let mut is_first = true;
     for OfPlace { account, answer, .. } in answers.found.iter().filter(|_| !screen.is_json) {
         for (_, leftovers) in by_stack(&answer.list) {
@@ -262,7 +280,10 @@ fn of_stack(leftovers: &[&Leftover], account: Option<&str>, screen: &Screen) {
     let latest = clock::when(entry.left_at);
     let facts = text::display(&format!("({}{account}{owner}, torn down {latest})", stack.region));
     screen.line(format!("{} {}", screen.paint(Tone::Strong, text::display(&stack.stack)), screen.paint(Tone::Soft, facts)));
-    for Leftover { entry, .. } in leftovers {
+    // Entries with the same reason stand together, and the reason is printed below the last of them.
+    let mut entries = Vec::from_iter(leftovers.iter().map(|left| &left.entry));
+    entries.sort_by_key(|entry| (entry.kind, &entry.why, entry.unverified));
+    for (n, entry) in entries.iter().enumerate() {
         let origin = name_in(&stack.stack, &entry.id);
         let kind = match entry.kind {
             Kind::FinalSnapshot => "final snapshot of ",
@@ -276,8 +297,10 @@ fn of_stack(leftovers: &[&Leftover], account: Option<&str>, screen: &Screen) {
             "  {name} {}",
             screen.paint(Tone::Soft, format!("({kind}{}, {origin}{earlier})", short_type(&entry.resource_type)))
         ));
-        let unverified = if entry.unverified { " Ebb has not checked that it exists." } else { "" };
-        screen.text("    ", sentence(&text::display(&entry.why)) + unverified);
         entry.link.iter().filter(|_| screen.is_verbose).for_each(|link| screen.line(format!("    {}", text::display(link))));
+        if entries.get(n + 1).is_none_or(|next| (&next.why, next.unverified) != (&entry.why, entry.unverified)) {
+            let unverified = if entry.unverified { " Ebb has not checked that it exists." } else { "" };
+            screen.text("    ", sentence(&advice::with_flags(&entry.why)) + unverified);
+        }
     }
 }

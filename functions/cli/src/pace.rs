@@ -1,4 +1,4 @@
-//! Keeps a search of the executions from using up a quota that running teardowns need.
+//! Paces a search of the executions, so that it does not use up a quota that running teardowns need.
 
 use ebb_core::Millis;
 use ebb_core::tell::client::{DESCRIBES_A_SECOND, DESCRIBES_AT_ONCE};

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use ebb_core::base::execution::is_run_id;
 use ebb_core::base::text;
+use ebb_core::request::command::flag;
 use ebb_core::sweep::summary::SweepOutput;
 use ebb_core::sweep::{Location, Sweep, SweepRequest};
 use ebb_core::tell::client::{Page, Place, Question, ReportOf};
@@ -78,8 +79,8 @@ async fn read(args: &Args, app: &App, screen: &Screen) -> Result<(ReportOf, Page
         }
         (None, None) => None,
     };
-    let mut missing = None;
-    if let Some(wanted) = of.map(|of| Wanted { place: args.at.place.place(), of }) {
+    let (place, mut missing) = (args.at.place.place(app.home())?, None);
+    if let Some(wanted) = of.map(|of| Wanted { place, of }) {
         match wanted.ask(app).await {
             Ok(page) => return Ok((wanted.of, page)),
             Err(error) if error.result.outcome() == "refused" => missing = Some(error),
@@ -111,14 +112,19 @@ fn of_execution(execution: &Execution, args: &Args, app: &App, screen: &Screen) 
     let none = |why: &str| Error::of(RunResult::StackNotFound, format!("{title} has no report{why}: `{watch}` shows its result"));
     let ended = Ended::of(execution.end.as_ref().ok_or_else(|| none(" yet"))?, &app.name);
     if execution.machine == Machine::Sweep {
-        let places = places_of_sweep(execution, &ended.read(), &args.at.place.place());
+        let mut places = places_of_sweep(execution, &ended.read(), &args.at.place.place(app.home())?);
         let sweep_id = execution.run_id();
+        // Ebb's own account has no role by which the flags could single it out.
+        let accounts = args.at.place.accounts();
+        places.retain(|place| accounts.is_empty() || accounts.contains(&account_of(place, app)));
         if let [place] = &places[..] {
             return Ok(Wanted { place: place.clone(), of: ReportOf::Sweep { sweep_id } });
         }
         for place in &places {
-            let words = ["report", "--sweep", &sweep_id].map(str::to_owned).into_iter().chain(advice::place_flags(place));
-            screen.command(&format!("To save that of account {}", account_of(place, app)), &advice::command(&app.global, words));
+            let (ebb, account) = (advice::brief(&app.global, &app.installation.account, []), account_of(place, app));
+            let own = flag("--account", place.target.is_none().then_some(account));
+            let words = ["report".to_owned(), sweep_id.clone()].into_iter().chain(own);
+            screen.command(&format!("To save that of account {account}"), &ebb.about(words, &json!(place)));
         }
         let several = Error::invalid(format!("{title} has {} reports: choose one of them", places.len()));
         return Err(if places.is_empty() { none("") } else { several });
@@ -134,7 +140,7 @@ fn of_execution(execution: &Execution, args: &Args, app: &App, screen: &Screen) 
 
 /// The places that have a report of the sweep, and agree with the flags.
 fn places_of_sweep(execution: &Execution, output: &SweepOutput, flags: &Place) -> Vec<Place> {
-    // Only the output knows the app's default prefix.
+    // Only the output knows the installation's default prefix.
     let request = SweepRequest::parse(&execution.request.to_string());
     let sweep =
         request.and_then(|request| Sweep::begin(request, &execution.arn, execution.started_at, "cdkd")).unwrap_or_default();

@@ -18,8 +18,12 @@ pub(crate) struct Args {
 
 pub(crate) async fn stop(Args { name }: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let app = &App::without_functions(global).await?;
-    let found = find(Some(name), "stop", app, screen).await.map_err(with_other_way)?;
-    let found = found.filter(|execution| execution.end.is_none());
+    let found = find(Some(name), "stop", app, screen).await;
+    // Not before the search: while Step Functions throttles, each call delays the stop.
+    if !matches!(found, Ok(Some(_))) {
+        app.check_installed().await?;
+    }
+    let found = found.map_err(with_other_way)?.filter(|execution| execution.end.is_none());
     let not_running = || {
         Error::of(RunResult::StackNotFound, format!("nothing was stopped: no teardown or sweep with the name {name} is running"))
     };

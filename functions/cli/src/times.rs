@@ -1,5 +1,5 @@
-//! The value of every flag that takes a length of time. All have the grammar of [`ebb_core::base::duration`]. What goes into a
-//! request gets a form that every release of the app reads.
+//! The value of every flag that takes a length of time. All have the grammar of [`ebb_core::base::duration`]. A value in a
+//! request gets a form that every version of Ebb reads.
 
 use ebb_core::Millis;
 use ebb_core::base::age;
@@ -37,7 +37,7 @@ pub(crate) fn hours(text: &str) -> Result<u64, String> {
     count_of(HOUR, "hours", text)
 }
 
-/// The `olderThan` of a sweep. What the app reads stays as it is, so `90m` means minutes here.
+/// The `olderThan` of a sweep. What the installation reads stays as it is, so `90m` means minutes here.
 pub(crate) fn older_than(text: &str) -> Result<String, String> {
     match duration::parse(text, Reading::LONG) {
         Ok(written) if written.has_fraction || written.unit == SECOND => match written.millis.is_multiple_of(MINUTE) {

@@ -38,16 +38,18 @@ pub(crate) async fn unlock(Args { one, yes }: &Args, app: &App, screen: &Screen)
     }
     screen.text("", held(&lock, &stack));
     if !yes {
-        screen.warn("first make sure that the owner does not run any more. Two processes that change a stack at the same time can damage it");
+        screen.warn("first make sure that the holder does not run any more. Two processes that change a stack at the same time can damage it");
         screen.confirm("remove the lock", &stack.stack).await?;
         match app.one_stack(one).await?.1.lock {
             None => return done("NothingToDo", "is not locked any more"),
-            Some(now) if now.etag != lock.etag => return refuse("the lock has changed since you saw it, so its owner runs"),
+            Some(now) if now.etag != lock.etag => {
+                return refuse("the lock has changed since you saw it, so its holder still runs");
+            }
             Some(_) => {}
         }
     }
     let mut request = json!({"action": "force-unlock", "stack": stack.stack, "region": stack.region});
-    set_place(&mut request, &one.at.place.place());
+    set_place(&mut request, &one.at.place.place(app.home())?);
     let answer: Value = app.change(request).await?;
     if answer["exitCode"] != 0 {
         let why = answer["failed"][0]["message"].as_str().unwrap_or("the lock-keeper did not say why");
@@ -61,7 +63,7 @@ fn held(lock: &HeldLock, stack: &StackRef) -> String {
         |before: &str, value: Option<String>| value.filter(|value| !value.is_empty()).map(|value| format!("{before}{value}"));
     let parts = [
         Some(format!("The lock of {} in {} is held by ", stack.stack, stack.region)),
-        Some(if lock.owner.is_empty() { "an unknown owner" } else { &lock.owner }.to_owned()),
+        Some(if lock.owner.is_empty() { "an unknown holder" } else { &lock.owner }.to_owned()),
         part(" for ", Some(lock.operation.clone())),
         part(", since ", lock.since.map(clock::when)),
         part(

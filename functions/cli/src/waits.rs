@@ -10,7 +10,7 @@ use crate::clock;
 /// How often the command asks about a teardown that is not known to wait. Each question starts a function.
 pub(crate) const ASK_EVERY: Millis = 15_000;
 
-/// What the teardown waits for. `None` also if the app cannot say it: that only hides the reason.
+/// What the teardown waits for. `None` also if the installation cannot say it: that only hides the reason.
 pub(crate) async fn of(execution: &str, app: &App) -> Option<String> {
     let wait: Option<Wait> = app.ask(&Question::Wait { execution: execution.to_owned() }).await.ok()?;
     wait.map(|wait| in_words(&wait))

@@ -18,6 +18,7 @@ pub(crate) struct WatchArgs {
 
 /// Exits as the execution does. If it has ended, says how.
 pub(crate) async fn watch(WatchArgs { name }: &WatchArgs, app: &App, screen: &Screen) -> Result<ExitCode> {
+    app.check_installed().await?;
     let missing = |what: &str| {
         let history = advice::command(&app.global, ["history"]);
         Error::of(RunResult::StackNotFound, format!("{what}: `{history}` shows those that have ended"))
@@ -34,7 +35,9 @@ pub(crate) async fn watch(WatchArgs { name }: &WatchArgs, app: &App, screen: &Sc
     };
     screen.text("", sentence(&described(&execution)));
     Ok(match execution.machine {
-        Machine::Sweep => sweep::show::end(sweep::follow(&execution, app, screen).await?, &execution.request, app, screen),
+        Machine::Sweep => {
+            sweep::show::end(sweep::follow(&execution, app, screen).await?, &execution.request, &app.global, screen)
+        }
         Machine::Teardown => {
             let ended = teardown::route::follow(&execution, app, screen).await?;
             teardown::show::end(ended, &execution.request, &app.global, screen)

@@ -18,7 +18,7 @@ use crate::{advice, aws, schedule};
 const MAX_NAMED: usize = 5;
 
 /// Returns where the states are, unless the bucket does not work.
-pub(super) async fn check(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>) -> Option<States> {
+pub(super) async fn check(app: &App, place: &Place, flags: &PlaceFlags, findings: &mut Findings<'_>) -> Option<States> {
     let _busy = findings.screen.busy("Checking");
     let found = format!("{} in account {} and region {}", app.name, app.installation.account, app.region);
     match app.installation.paused {
@@ -29,10 +29,9 @@ pub(super) async fn check(app: &App, flags: &PlaceFlags, findings: &mut Findings
             format!("{found} is paused, and refuses every teardown: run `infra/configure Paused=false`"),
         ),
     }
-    let place = flags.place();
-    let bucket = bucket(app, &place, findings).await;
+    let bucket = bucket(app, place, findings).await;
     if bucket.is_some() {
-        states(app, &place, findings).await;
+        states(app, place, findings).await;
     }
     if place.target.is_none() {
         target_roles(app, flags, findings).await;

@@ -106,16 +106,17 @@ impl Findings<'_> {
 /// Exits with 1 if a check fails. Warnings do not count.
 pub(crate) async fn doctor(args: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let mut findings = Findings { screen, all: Vec::new() };
-    args.place.place().check()?;
+    args.place.without_account().check()?;
     let route = until_ctrl_c(Route::find(global, args.answer_timeout)).await?;
-    if args.teardown && !route.is_by_event() && args.place.place().target.is_some() {
+    let place = args.place.place(route.home())?;
+    if args.teardown && !route.is_by_event() && place.target.is_some() {
         let fix = "sign in to the role's account, and name Ebb's with --app-account";
         return Err(Error::invalid(format!("--teardown makes its resources in the account in which you are signed in: {fix}")));
     }
     let checks = async {
         Ok(match &route {
-            Route::Direct(app) => installation::check(app, &args.place, &mut findings).await,
-            Route::ByEvent(_) => check_answer(args, &route, &mut findings).await,
+            Route::Direct(app) => installation::check(app, &place, &args.place, &mut findings).await,
+            Route::ByEvent(_) => check_answer(args, &route, &mut findings).await?,
         })
     };
     match (until_ctrl_c(checks).await?, args.teardown) {
@@ -149,10 +150,10 @@ enum States {
 }
 
 /// From another account, one dry run proves the bus, the role, the bucket and the way back.
-async fn check_answer(args: &Args, route: &Route, findings: &mut Findings<'_>) -> Option<States> {
+async fn check_answer(args: &Args, route: &Route, findings: &mut Findings<'_>) -> Result<Option<States>> {
     let mut request = json!({"stack": trial::new_name(&args.stack_prefix), "ifExists": true});
-    set_place(&mut request, &args.place.place());
-    route.complete(&mut request, &args.place);
+    set_place(&mut request, &args.place.without_account());
+    route.complete(&mut request, &args.place)?;
     let role = request["target"]["roleArn"].as_str().unwrap_or_default();
     let (status, message) = match route.plan(&request, findings.screen).await.map(|plan| plan.ended.read::<RunOutput>()) {
         Ok(RunOutput { result: RunResult::NothingToDo, .. }) => {
@@ -168,5 +169,5 @@ async fn check_answer(args: &Args, route: &Route, findings: &mut Findings<'_>) -
         Err(error) => (Health::Failed, error.message),
     };
     findings.add("requests by event", status, message);
-    (status != Health::Failed).then_some(States::OfSender)
+    Ok((status != Health::Failed).then_some(States::OfSender))
 }

@@ -61,7 +61,7 @@ impl<'a> Trial<'a> {
             Route::Direct(app) => (&app.config, &app.installation.account),
             Route::ByEvent(sender) => (&sender.config, &sender.caller.account),
         };
-        let (stack, region, mut place) = (new_name(&args.stack_prefix), aws::region(config), args.place.place());
+        let (stack, region, mut place) = (new_name(&args.stack_prefix), aws::region(config), args.place.without_account());
         let (bucket, prefix) = match states {
             States::Known { bucket, region, prefix } => (OwnBucket::new(config, bucket, region, account, GRANT), prefix.clone()),
             States::OfSender => {
@@ -72,7 +72,7 @@ impl<'a> Trial<'a> {
         (place.bucket, place.prefix) = (Some(bucket.name.clone()), Some(prefix.clone()));
         let mut request = json!({"stack": stack, "confirm": stack, "region": region, "purgeEvents": true});
         set_place(&mut request, &place);
-        route.complete(&mut request, &args.place);
+        route.complete(&mut request, &args.place)?;
         let (key, samples) = (StackKey::new(&prefix, &stack, region), Samples::new(&stack, config));
         Ok(Trial { route, request, key, bucket, samples, made: Vec::new(), may_have_state: false, is_interrupted })
     }

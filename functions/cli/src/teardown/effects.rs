@@ -2,9 +2,9 @@
 
 use ebb_core::base::page::sentence;
 use ebb_core::base::text;
+use ebb_core::request::{label, short_id};
 use ebb_core::teardown::effects::{Affected, EffectGroup};
 
-use super::show::name_in;
 use crate::advice::with_flags;
 use crate::screen::{Screen, Tone};
 
@@ -41,9 +41,9 @@ fn by_explanation(resources: &[Affected]) -> Vec<(Option<String>, Vec<&Affected>
 }
 
 fn named(affected: &Affected, stack: &str, screen: &Screen) -> String {
-    // A path that only repeats the ID says nothing.
-    let path = affected.construct_path.iter().filter(|path| **path != format!("{}/Resource", affected.id));
-    let path = path.map(|path| screen.paint(Tone::Soft, format!(" ({})", text::display(path))));
-    let name = affected.name.iter().map(|name| format!(": {}", text::display(name)));
-    [name_in(stack, &affected.id)].into_iter().chain(path).chain(name).collect()
+    let name = affected.name.iter().map(|name| screen.paint(Tone::Soft, format!(": {}", text::display(name))));
+    // `--confirm-resource` takes the whole ID of a leftover.
+    let id = (screen.is_verbose && label::is_leftover(&affected.id))
+        .then(|| format!(" (ID {})", text::display(short_id(stack, &affected.id))));
+    [label::resource(stack, &affected.id, affected.construct_path.as_deref())].into_iter().chain(name).chain(id).collect()
 }

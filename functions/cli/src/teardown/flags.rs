@@ -1,11 +1,11 @@
 //! The arguments of `ebb plan` and `ebb destroy`, and the request that they make.
 
 use ebb_core::Request;
-use ebb_core::request::command::option_flags;
+use ebb_core::request::command::{flag, option_flags};
 use serde_json::{Value, json};
 
 use crate::advice;
-use crate::args::{Global, StackFlags};
+use crate::args::{Global, PlaceFlags, StackFlags};
 use crate::error::{Error, Result};
 use crate::request::{ALLOWS, OptionFlags, set, set_place};
 use crate::times;
@@ -20,13 +20,13 @@ pub(crate) struct PlanArgs {
 
 #[derive(Clone, clap::Args)]
 pub(crate) struct DestroyArgs {
-    /// The stacks' names, as cdkd shows them. A stack goes before those that it imports from or needs
+    /// The stacks' names, as cdkd shows them. Ebb deletes a stack before those that it imports from or needs
     #[arg(required = true, value_name = "STACK")]
     pub(crate) stacks: Vec<String>,
     /// Do not ask. As in cdkd, --force means the same
     #[arg(long, short, alias = "force", short_alias = 'f')]
     pub(crate) yes: bool,
-    /// Start the teardown, and do not wait for its end
+    /// Start the teardown, and do not wait for it
     #[arg(long)]
     pub(crate) no_wait: bool,
     #[command(flatten)]
@@ -43,13 +43,13 @@ pub(crate) struct TeardownFlags {
     pub(crate) answer_timeout: u64,
     #[command(flatten)]
     pub(crate) options: OptionFlags,
-    /// Leave this resource in AWS: a logical ID, or Stack~Child/LogicalId
+    /// Retain the resource with this logical ID. In a nested stack, write Stack~Child/LogicalId
     #[arg(long, value_name = "ID", help_heading = ALLOWS)]
     retain_resource: Vec<String>,
     /// Delete this resource although it was created again or changed since the deployment
     #[arg(long, value_name = "ID", help_heading = ALLOWS)]
     confirm_resource: Vec<String>,
-    /// Delete what this other stack names, because you tear it down next: Stack, or region/Stack
+    /// Also delete what this other stack uses, because you tear that one down next. Write Stack, or region/Stack
     #[arg(long, value_name = "STACK", help_heading = ALLOWS)]
     goes_with: Vec<String>,
     /// Tear down a nested stack without its parent
@@ -60,11 +60,12 @@ pub(crate) struct TeardownFlags {
 }
 
 impl TeardownFlags {
-    /// The request for a teardown. It is checked as the app will check it, so that a typing error starts nothing.
+    /// The request for a teardown. It is checked as the installation will check it, so that a typing error starts nothing.
+    /// [`super::route::Route::complete`] adds the role of `--account`.
     pub(crate) fn request(&self, stack: &str, global: &Global) -> Result<Value> {
         let mut request = json!({"stack": stack, "confirm": stack});
         set(&mut request, "region", &self.at.stack_region);
-        set_place(&mut request, &self.at.place.place());
+        set_place(&mut request, &self.at.place.without_account());
         self.options.add_to(&mut request);
         set(&mut request, "ifExists", self.if_exists);
         set(&mut request, "allowNestedChild", self.allow_nested_child);
@@ -72,18 +73,19 @@ impl TeardownFlags {
         set(&mut request, "confirmResources", &self.confirm_resource);
         set(&mut request, "goesWith", &self.goes_with);
         if stack.contains(['*', '?']) {
-            return Err(refuse_pattern(stack, &request, global));
+            return Err(refuse_pattern(stack, &request, &self.at.place, global));
         }
         Request::parse(&request.to_string())?;
         Ok(request)
     }
 }
 
-/// The advice keeps all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
-fn refuse_pattern(pattern: &str, request: &Value, global: &Global) -> Error {
+/// The advice repeats all that narrows the request: without `--only-leftovers`, the sweep would tear down stacks that are in use.
+fn refuse_pattern(pattern: &str, request: &Value, at: &PlaceFlags, global: &Global) -> Error {
     let narrowing = option_flags(&json!({"onlyLeftovers": request["onlyLeftovers"]}));
     let of = if narrowing.is_empty() { "" } else { "the leftovers of " };
     let words = ["sweep".to_owned(), pattern.to_owned()].into_iter().chain(narrowing);
+    let words = words.chain(flag("--account", at.accounts().first())).chain(flag("--role-name", at.role_name.as_ref()));
     let sweep = advice::ebb(global).about(words, request);
     Error::invalid(format!("STACK is one name, not a pattern: `{sweep}` chooses {of}several stacks"))
 }

@@ -8,11 +8,14 @@ mod sender;
 mod several;
 pub(crate) mod show;
 mod slips;
+#[cfg(test)]
+mod tests;
 
 use std::collections::VecDeque;
 
+use ebb_core::base::warning::WarningKind;
 use ebb_core::{RunOutput, RunResult};
-pub(crate) use flags::{DestroyArgs, PlanArgs};
+pub(crate) use flags::{DestroyArgs, PlanArgs, TeardownFlags};
 use route::{Plan, Route, Wait};
 use serde_json::Value;
 use several::Several;
@@ -22,24 +25,30 @@ use crate::ended::Ended;
 use crate::error::{Error, ExitCode, Result, worse};
 use crate::screen::Screen;
 
-/// Exits as the teardown would.
-pub(crate) async fn plan(args: &PlanArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
-    let mut request = args.flags.request(&args.stack, global)?;
-    let route = Route::find(global, args.flags.answer_timeout).await?;
-    route.complete(&mut request, &args.flags.at.place);
-    let plan = route.plan(&request, screen).await?;
-    show::plan(&plan, &request, global, screen);
-    let mut ended = plan.ended;
-    ended.json["exitCode"] = foreseen(&ended, &request).into();
-    Ok(show::end(ended, &request, global, screen))
+/// Shows a plan for each stack. Exits as their teardowns would.
+pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Global, screen: &Screen) -> Result<ExitCode> {
+    let requests = stacks.iter().map(|stack| flags.request(stack, global)).collect::<Result<Vec<Value>>>()?;
+    let (route, mut code) = (Route::find(global, flags.answer_timeout).await?, 0);
+    for (n, mut request) in requests.into_iter().enumerate() {
+        if n > 0 {
+            screen.line("");
+        }
+        route.complete(&mut request, &flags.at.place)?;
+        let plan = route.plan(&request, screen).await?;
+        show::plan(&plan, &request, global, screen);
+        let mut ended = plan.ended;
+        ended.json["exitCode"] = foreseen(&ended, &request).into();
+        code = worse(code, show::end(ended, &request, global, screen));
+    }
+    Ok(code)
 }
 
-/// Tears the stacks down one after the other. One that fails keeps only those that it needs.
+/// Tears the stacks down one after the other. If one fails, only those stay that it needs.
 pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let named = args.stacks.iter().enumerate().filter(|(n, stack)| !args.stacks[..*n].contains(stack));
     let mut requests = named.map(|(_, stack)| args.flags.request(stack, global)).collect::<Result<VecDeque<Value>>>()?;
     let route = Route::find(global, args.flags.answer_timeout).await?;
-    requests.iter_mut().for_each(|request| route.complete(request, &args.flags.at.place));
+    requests.iter_mut().try_for_each(|request| route.complete(request, &args.flags.at.place))?;
     let destroy = Destroy { args, route, global, screen };
     destroy.refuse_slips(requests.make_contiguous()).await?;
     // Leftovers import nothing from each other.
@@ -48,10 +57,10 @@ pub(crate) async fn destroy(args: &DestroyArgs, global: &Global, screen: &Screen
     {
         return several.tear_down().await;
     }
-    // An older app does not say which stacks need each other, and only its refusals give an order.
+    // An older installation does not say which stacks need each other, and only its refusals give an order.
     let (mut code, mut put_off) = (0, 0);
     while let Some(request) = requests.pop_front() {
-        // It may go after each of the others that has not been put off since the last teardown.
+        // It may wait for each of the others that has not been put off since the last teardown.
         let plan = if put_off < requests.len() { Some(destroy.route.plan(&request, screen).await?) } else { None };
         if plan.as_ref().is_some_and(|plan| plan.ended.is(RunResult::ActiveImports)) {
             put_off += 1;
@@ -92,18 +101,22 @@ impl Destroy<'_> {
     /// The same with a `plan` that is already made.
     async fn prepare_with(&self, mut request: Value, plan: Option<Plan>) -> Result<Prepared> {
         let Destroy { args, route, global, screen } = self;
-        // Whoever waits for a lock expects the state to change. By event, each plan would be a mail to the app's owner.
+        // Whoever waits for a lock expects the state to change. By event, each plan would be a mail to Ebb's administrator.
         let is_blind = args.yes && (args.flags.options.lock_wait.is_some_and(|wait| wait > 0) || route.is_by_event());
         if !is_blind {
             let plan = match plan {
                 Some(plan) => plan,
                 None => route.plan(&request, screen).await?,
             };
+            // Nobody should type the name for a teardown that the lock will refuse.
+            if let Some(refusal) = refused_by_lock(&plan.ended, &request).filter(|_| !args.yes) {
+                return Ok(Prepared::Ended(refusal));
+            }
             show::plan(&plan, &request, global, screen);
             if !plan.ended.is(RunResult::DryRun) {
                 return Ok(Prepared::Ended(plan.ended));
             }
-            // With --yes the teardown itself refuses, so that the app's owner hears of it.
+            // With --yes the teardown itself refuses, so that Ebb's administrator hears of it.
             if !args.yes && foreseen(&plan.ended, &request) == 1 {
                 return Ok(Prepared::Ended(refused(plan.ended)));
             }
@@ -165,6 +178,14 @@ fn without_a_start(mut dry_run: Ended, request: &Value) -> Ended {
         inputs.retain(|next| next["input"].as_object().into_iter().flatten().any(is_new));
     }
     dry_run
+}
+
+/// How the teardown would end, if its dry run has found the stack locked and the request does not wait.
+fn refused_by_lock(dry_run: &Ended, request: &Value) -> Option<Ended> {
+    let RunOutput { stack, region, account, mut warning_kinds, .. } = dry_run.read();
+    let holder = warning_kinds.remove(&WarningKind::Locked).filter(|_| request["lockWait"].is_null())?;
+    let output = RunOutput { stack, region, account, ..RunOutput::new(RunResult::LockHeld, holder) };
+    Some(Ended::new(serde_json::json!(output), dry_run.json["execution"].as_str().unwrap_or_default()))
 }
 
 fn refused(mut dry_run: Ended) -> Ended {

@@ -47,7 +47,7 @@ impl<'a> Progress<'a> {
         }
     }
 
-    /// Asks the app how far the teardown is, and what it waits for.
+    /// Asks the installation how far the teardown is, and what it waits for.
     pub(crate) async fn look(&mut self, execution: &str, app: &App) {
         let progress = app.ask::<Option<RunProgress>>(&Question::Progress { execution: execution.to_owned() }).await;
         let may_wait = self.wait.is_some() || self.lock_until.is_some() && matches!(progress, Ok(None));

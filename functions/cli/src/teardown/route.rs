@@ -1,4 +1,4 @@
-//! The two ways of a request to the app: an execution in the caller's own account, or an event from another one.
+//! The two ways of a request to the installation: an execution in the caller's own account, or an event from another one.
 
 use ebb_core::base::page::sentence;
 use ebb_core::teardown::effects::EffectGroup;
@@ -9,12 +9,12 @@ use serde_json::{Value, json};
 use super::progress::Progress;
 use super::sender::{Sender, Sent};
 use crate::app::{App, INSTALLER, Machine};
-use crate::args::{Global, PlaceFlags};
+use crate::args::{Global, Home, PlaceFlags};
 use crate::aws;
 use crate::ended::Ended;
 use crate::error::{Error, Result};
 use crate::executions::Execution;
-use crate::request::{dry_run, place_of};
+use crate::request::{dry_run, place_of, set};
 use crate::screen::{GoesOn, Screen};
 
 pub(crate) enum Route {
@@ -52,11 +52,21 @@ impl Route {
         matches!(self, Route::ByEvent(_))
     }
 
-    /// A sender means a stack of its own account, never one of the same name in the app's.
-    pub(crate) fn complete(&self, request: &mut Value, flags: &PlaceFlags) {
-        if let (Route::ByEvent(sender), None) = (self, request.get("target")) {
-            request["target"] = json!(flags.target(&sender.usual_role()));
+    pub(crate) fn home(&self) -> Home<'_> {
+        match self {
+            Route::Direct(app) => app.home(),
+            Route::ByEvent(sender) => Home { partition: &sender.caller.partition, account: None },
         }
+    }
+
+    /// Adds the role. A sender means a stack of its own account, never one of the same name in Ebb's.
+    pub(crate) fn complete(&self, request: &mut Value, flags: &PlaceFlags) -> Result<()> {
+        let target = match (flags.place(self.home())?.target, self) {
+            (None, Route::ByEvent(sender)) => flags.place_in(&sender.caller.account, self.home())?.target,
+            (target, _) => target,
+        };
+        set(request, "target", target);
+        Ok(())
     }
 
     pub(crate) async fn plan(&self, request: &Value, screen: &Screen) -> Result<Plan> {
@@ -132,7 +142,7 @@ impl Started<'_> {
 }
 
 impl Plan {
-    /// Makes the teardown refuse if the stack is deployed after this plan, or if it would delete more. An older app gives its plans
+    /// Makes the teardown refuse if the stack is deployed after this plan, or if it would delete more. An older installation gives its plans
     /// no ID, and knows only the first.
     pub(super) fn bind(&self, request: &mut Value) -> Result<()> {
         let RunOutput { region, plan, .. } = self.ended.read();
@@ -148,7 +158,7 @@ impl Plan {
             )));
         };
         (request["region"], request["expectedLastModified"]) = (region.into(), at.into());
-        crate::request::set(request, "plan", plan.and_then(|plan| plan.id));
+        set(request, "plan", plan.and_then(|plan| plan.id));
         Ok(())
     }
 }
@@ -167,7 +177,14 @@ pub(crate) async fn start(execution: &Execution, wait: Wait, app: &App, screen: 
         screen.goes_on(None);
     }
     started?;
-    screen.text("", sentence(&format!("started {} as {}", execution.title(), execution.name())));
+    let what = match execution.machine {
+        Machine::Teardown if super::is_of_leftovers(&execution.request) => {
+            format!("to delete the leftovers of {}", execution.subject())
+        }
+        _ => execution.title(),
+    };
+    let name = if screen.is_verbose { format!(" as {}", execution.name()) } else { String::new() };
+    screen.text("", sentence(&format!("started {what}{name}")));
     if wait == Wait::UntilStarted {
         execution.goes_on(app).commands.iter().for_each(|(effect, command)| screen.command(effect, command));
         screen.json(&started_json(&execution.arn, &execution.request));
@@ -177,7 +194,7 @@ pub(crate) async fn start(execution: &Execution, wait: Wait, app: &App, screen: 
 
 pub(super) fn started_json(execution: &str, request: &Value) -> Value {
     let mut json = json!({"result": "Started", "exitCode": 0, "message": "it runs in AWS", "execution": execution});
-    ["stack", "region", "name"].into_iter().for_each(|field| crate::request::set(&mut json, field, &request[field]));
+    ["stack", "region", "name"].into_iter().for_each(|field| set(&mut json, field, &request[field]));
     json
 }
 
@@ -206,7 +223,7 @@ mod tests {
         request
     }
 
-    /// An older app refuses a request with a field that it does not know.
+    /// An older installation refuses a request with a field that it does not know.
     #[test]
     fn only_an_app_whose_plans_have_an_id_gets_the_field_plan() {
         let mut expected = json!({"stack": "S", "region": "us-east-1", "expectedLastModified": 7});

@@ -1,4 +1,4 @@
-//! Asks the app from another account. The request is an event on the app's bus, and the app writes its answer through the sender's
+//! Asks the installation from another account. The request is an event on the installation's bus, and the installation writes its answer through the sender's
 //! target role into the sender's state bucket.
 
 use aws_config::SdkConfig;
@@ -52,10 +52,6 @@ impl Sender {
     pub(super) fn new(config: SdkConfig, caller: Caller, app_name: &str, app_account: &str, answer_seconds: u64) -> Sender {
         let answer_timeout = answer_seconds.saturating_mul(1000);
         Sender { config, caller, app_name: app_name.to_owned(), app_account: app_account.to_owned(), answer_timeout }
-    }
-
-    pub(super) fn usual_role(&self) -> String {
-        format!("arn:{}:iam::{}:role/ebb-target", self.caller.partition, self.caller.account)
     }
 
     fn bus(&self) -> String {
@@ -121,17 +117,17 @@ impl Sender {
     fn goes_on(&self, stack: &str, which: &str) -> GoesOn {
         let (app_name, region) = (self.app_name.clone(), Some(aws::region(&self.config).to_owned()));
         let stop = crate::advice::command(&crate::args::Global { app_name, region, ..Default::default() }, ["stop", which]);
-        let what = format!("if Ebb has taken the request, the teardown of {stack} goes on in account {}", self.app_account);
+        let what = format!("if Ebb has taken the request, the teardown of {stack} continues in account {}", self.app_account);
         GoesOn { what, commands: vec![("To stop it, signed in to that account", stop)] }
     }
 
-    /// Sends the request, and waits for the first answer. With a `screen`, an early end says that the teardown may go on.
+    /// Sends the request, and waits for the first answer. With a `screen`, an early end says that the teardown may continue.
     async fn ask(&self, request: &Value, screen: Option<&Screen>) -> Result<Asked> {
         let role = request["target"]["roleArn"].as_str().unwrap_or_default();
         if account_of_role(role) != self.caller.account {
             let account = &self.caller.account;
             return Err(Error::invalid(format!(
-                "--role-arn must be a role of your account {account}, because Ebb answers through it"
+                "with --app-account, the stack must be in your own account {account}: check --account or --role-arn"
             )));
         }
         let id = answer::new_id(&fastrand::u128(..).to_string(), clock::now());
@@ -167,7 +163,7 @@ impl Sender {
         let (bus, account) = (self.bus(), &self.caller.account);
         let entry = PutEventsRequestEntry::builder().event_bus_name(&bus).source("ebb.cli").detail_type("Ebb Teardown Requested");
         let call = aws_sdk_eventbridge::Client::new(&self.config).put_events().entries(entry.detail(detail.to_string()).build());
-        let grant = format!("let Ebb's owner name your account {account} in the parameter EventAccounts, and {GRANT}");
+        let grant = format!("let Ebb's administrator name your account {account} in the parameter EventAccounts, and {GRANT}");
         let sent = call.send().await.map_err(|error| aws::failed(&format!("events:PutEvents on {bus}"), &grant, &error))?;
         let Some(code) = sent.entries().iter().find_map(|entry| entry.error_code()) else { return Ok(()) };
         let fix = format!("check --region, --app-name and --app-account, and that Ebb's parameter EventAccounts names {account}");
@@ -200,11 +196,13 @@ impl Asked {
                 return Ok(Ended::new(json!(output), &answer.execution));
             }
             if clock::since(began) > LONGEST {
-                return Err(Error::new(format!("Ebb has not said how {} ended: ask Ebb's owner", answer.execution)));
+                return Err(Error::new(format!("Ebb has not said how {} ended: ask Ebb's administrator", answer.execution)));
             }
             meanwhile(&self.bucket).await;
             clock::pause(began).await;
-            let gone = || Error::new(format!("someone has deleted {}: ask Ebb's owner how {} ended", self.key, answer.execution));
+            let gone = || {
+                Error::new(format!("someone has deleted {}: ask Ebb's administrator how {} ended", self.key, answer.execution))
+            };
             match find(std::slice::from_ref(&self.bucket), &self.key).await.and_then(|found| found.ok_or_else(gone)) {
                 Ok((_, newer)) => (answer, answered) = (newer, clock::now()),
                 Err(error) if clock::since(answered) > PATIENCE => return Err(error),

@@ -15,7 +15,7 @@ use crate::ended::Ended;
 use crate::error::{ExitCode, Result, worse};
 use crate::request::set;
 
-const NOT_CLEAN: &str = "it can only go together with stacks that need it, and its plan is not clean";
+const NOT_CLEAN: &str = "it can only be deleted together with stacks that need it, and its plan is not clean";
 
 struct Stack<'a> {
     request: &'a Value,
@@ -38,7 +38,7 @@ pub(super) struct Several<'a> {
 }
 
 impl<'a> Several<'a> {
-    /// Asks the app which of the stacks need each other. `None` if it names none.
+    /// Asks the installation which of the stacks need each other. `None` if it names none.
     pub(super) async fn of(destroy: &'a Destroy<'a>, requests: &'a [Value]) -> Result<Option<Several<'a>>> {
         let mut stacks = Vec::new();
         for request in requests.iter().filter(|_| requests.len() > 1) {
@@ -162,7 +162,7 @@ impl<'a> Several<'a> {
         self.stacks[n].ended = Some(ended);
     }
 
-    /// Shows a plan with which a cycle cannot go, and returns the end of its stack.
+    /// Shows a plan with which a cycle cannot be deleted, and returns the end of its stack.
     fn not_clean(&self, n: usize, plan: Plan, request: &Value) -> Ended {
         show::plan(&plan, request, self.destroy.global, self.destroy.screen);
         if plan.ended.is(RunResult::DryRun) { self.not_started(n, RunResult::Refused, NOT_CLEAN) } else { plan.ended }
@@ -214,13 +214,16 @@ impl<'a> Several<'a> {
         let name = |other: &usize| &self.stacks[*other].named.stack;
         let why = match (in_cycle, needing) {
             (Some(other), _) => {
-                format!("it can only go together with {}, which is not deleted, so nothing of it was changed", name(other))
+                format!(
+                    "it can only be deleted together with {}, which is not deleted, so nothing of it was changed",
+                    name(other)
+                )
             }
             (None, Some(other)) if n < self.group.stacks.len() => {
                 let other = name(other);
                 format!("{other} needs it and is not deleted, so nothing of it was changed. Tear down {other} first")
             }
-            // The app's own refusal names the imports and the ways out.
+            // The installation's own refusal names the imports and the ways out.
             (None, _) => {
                 let plan = route.plan(request, screen).await?;
                 if !plan.ended.is(RunResult::DryRun) {
@@ -229,7 +232,7 @@ impl<'a> Several<'a> {
                 }
                 let other = needing.or_else(|| staying.iter().find(|other| is_tied(other, true)));
                 let other = other.map_or("another stack", |other| name(other).as_str());
-                format!("it goes after {other}, which is not deleted, so nothing of it was changed")
+                format!("it has to wait for {other}, which is not deleted, so nothing of it was changed")
             }
         };
         Ok(self.not_started(n, RunResult::ActiveImports, &why))

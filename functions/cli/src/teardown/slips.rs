@@ -1,5 +1,5 @@
-//! What `ebb destroy` of several stacks checks before its first delete. Only the app knows the logical IDs of a stack, and every
-//! release refuses a dry run that names another one.
+//! What `ebb destroy` of several stacks checks before its first delete. Only the installation knows the logical IDs of a stack, and every
+//! version refuses a dry run that names another one.
 
 use ebb_core::request::is_resource_id;
 use ebb_core::{RunOutput, RunResult};

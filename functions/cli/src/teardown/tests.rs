@@ -1,0 +1,46 @@
+use serde_json::json;
+
+use super::*;
+use crate::testing::{ACCOUNT, REGION, global, on_terminals, preview};
+
+fn dry_run(more: &Value) -> Ended {
+    let mut output = json!({
+        "result": "DryRun", "exitCode": 1, "stack": preview(0), "region": REGION, "account": ACCOUNT, "plan": {"id": "p", "resources": 3},
+    });
+    more.as_object().unwrap().iter().for_each(|(name, value)| output[name] = value.clone());
+    Ended::new(output, &format!("arn:aws:states:{REGION}:{ACCOUNT}:execution:ebb-teardown:plan"))
+}
+
+#[test]
+fn a_plan_that_would_be_refused_begins_with_the_cause() {
+    let stack = preview(0);
+    let guarded = json!({
+        "id": format!("{stack}/Photos4F2A"), "constructPath": format!("{stack}/Gallery/Photos/Resource"), "code": "DataGuard",
+        "reason": "the bucket is not empty", "nextStep": "Save its data. Then empty it, or set deleteData",
+    });
+    let ended = dry_run(&json!({
+        "plan": {"id": "p", "resources": 3, "longestPathSeconds": 10, "guarded": [guarded]},
+        "nextInputs": [{"effect": "To delete them too, with their data", "input": {"stack": stack, "deleteData": true}}],
+    }));
+    let resource =
+        |name: &str| json!({"id": format!("{stack}/{name}"), "type": "AWS::SQS::Queue", "status": ebb_core::Status::Waiting});
+    let resources = serde_json::from_value(json!([resource("Jobs"), resource("Mails")])).unwrap();
+    let (plan, request) = (Plan { ended: ended.clone(), resources, effects: Vec::new() }, json!({ "stack": stack }));
+    insta::assert_snapshot!(on_terminals(|screen| {
+        show::plan(&plan, &request, &global(), screen);
+        show::end(ended.clone(), &request, &global(), screen);
+    }));
+}
+
+#[test]
+fn a_lock_refuses_before_the_question_unless_the_request_waits() {
+    let locked = dry_run(
+        &json!({"warningKinds": ebb_core::base::warning::WarningKinds::from([(WarningKind::Locked, "by jo".to_owned())])}),
+    );
+    let refusal = refused_by_lock(&locked, &json!({})).unwrap();
+    assert_eq!((refusal.result().as_str(), refusal.exit_code()), ("LockHeld", 1));
+    assert!(
+        refused_by_lock(&locked, &json!({"lockWait": 60})).is_none()
+            && refused_by_lock(&dry_run(&json!({})), &json!({})).is_none()
+    );
+}
