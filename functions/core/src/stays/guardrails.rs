@@ -189,8 +189,8 @@ impl Guardrails {
 
     /// Checks whether a stack of that name may be torn down. To allow or deny a stack is to allow or deny its nested stacks, too.
     pub fn check_stack(&self, stack: &str) -> Result<()> {
-        if names(&self.deny, stack) {
-            return Err(denied_stack(stack));
+        if let Some(denied) = matching(&self.deny, stack) {
+            return Err(denied_stack(stack, denied));
         }
         if names(&self.allow, stack) { Ok(()) } else { Err(stack_not_allowed(stack)) }
     }
@@ -249,7 +249,12 @@ type ReadGlobs = fn(&[String]) -> Result<GlobSet, globset::Error>;
 
 /// Whether a pattern matches the stack, or one in which it is nested.
 fn names(patterns: &GlobSet, stack: &str) -> bool {
-    stack.match_indices('~').map(|(at, _)| &stack[..at]).chain([stack]).any(|name| patterns.is_match(name))
+    matching(patterns, stack).is_some()
+}
+
+/// The outermost of the stack and its parents that a pattern matches.
+fn matching<'a>(patterns: &GlobSet, stack: &'a str) -> Option<&'a str> {
+    stack.match_indices('~').map(|(at, _)| &stack[..at]).chain([stack]).find(|name| patterns.is_match(name))
 }
 
 fn require(holds: bool, parameter: Refusal, what: &str) -> Result<()> {
@@ -262,8 +267,9 @@ fn refused(parameter: Refusal, what: &str) -> RunError {
     parameter.because(message)
 }
 
-fn denied_stack(stack: &str) -> RunError {
-    refused(Refusal::DenyStacks, &format!("{} is never torn down", shown(stack)))
+fn denied_stack(stack: &str, denied: &str) -> RunError {
+    let parent = if stack == denied { String::new() } else { format!(" is nested in {}, which", shown(denied)) };
+    refused(Refusal::DenyStacks, &format!("{}{parent} is never torn down", shown(stack)))
 }
 
 fn stack_not_allowed(stack: &str) -> RunError {
@@ -341,6 +347,18 @@ mod tests {
             guardrails.check_request(&request("Any", Some("arn:aws:iam::123456789012:role/ebb-target")), HOME),
             "AllowedTargetRoles",
         );
+    }
+
+    #[test]
+    fn the_refusal_of_a_nested_stack_names_the_parent_that_is_denied() {
+        let guardrails = guardrails(&[("EBB_DENY_STACKS", "Prod,Shop~Db")]).unwrap();
+        for (stack, start) in [
+            ("Prod~Db", "DenyStacks: Prod~Db is nested in Prod, which is never torn down."),
+            ("Shop~Db", "DenyStacks: Shop~Db is never torn down."),
+        ] {
+            let message = guardrails.check_stack(stack).unwrap_err().message;
+            assert!(message.starts_with(start), "{message}");
+        }
     }
 
     #[test]

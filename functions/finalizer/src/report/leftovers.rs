@@ -71,7 +71,7 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
             add("note", text::display(note), None);
         }
     }
-    let what = format!("an earlier rollback left it in AWS, and this run did not delete it; {state}");
+    let what = format!("an earlier deployment or rollback left it in AWS, and this run did not delete it; {state}");
     let orphan = Leftover { kind: "orphan", what, ..Leftover::default() };
     left.extend(record.orphans.iter().map(|id| Leftover { id: text::display(id), ..orphan.clone() }));
     left.extend(made_by_aws(record));

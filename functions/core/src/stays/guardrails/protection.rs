@@ -4,7 +4,7 @@
 //! For example, `Shop` has a retained nested stack with a table, and `DenyTypes` is `AWS::DynamoDB::*`. The teardown would not
 //! delete that table, but `Shop` is protected all the same.
 
-use super::{Guardrails, denied_stack, denied_type, names, shown, stack_not_allowed, tagged, too_many};
+use super::{Guardrails, denied_stack, denied_type, matching, names, shown, stack_not_allowed, tagged, too_many};
 use crate::base::glob;
 use crate::cdkd::state::termination_protected;
 use crate::{Result, RunError, StackRef, StateDoc, StateSummary};
@@ -93,8 +93,8 @@ impl Guardrails {
 
     fn by_name_or_tag(&self, stack: &str, tree: &[Facts<'_>]) -> Option<Finding> {
         let mut stacks = [stack].into_iter().chain(tree.iter().map(|state| state.stack));
-        if let Some(denied) = stacks.find(|name| names(&self.deny, name)) {
-            return Some(Finding { protection: Protection::DenyStacks, refusal: denied_stack(denied) });
+        if let Some((name, denied)) = stacks.find_map(|name| Some((name, matching(&self.deny, name)?))) {
+            return Some(Finding { protection: Protection::DenyStacks, refusal: denied_stack(name, denied) });
         }
         let (state, tag) = tree.iter().find_map(|state| Some((state, state.protect_tag.as_ref()?)))?;
         Some(Finding { protection: Protection::Tag(shown(&tag.name)), refusal: tagged(&state.resource(tag, stack), &tag.name) })
