@@ -66,7 +66,7 @@ def read(path: Path) -> list[Mutant]:
     names = [mutant.name for mutant in mutants]
     if twice := {name for name in names if names.count(name) > 1}:
         sys.exit(f"{path.name}: named twice: {', '.join(sorted(twice))}")
-    return sorted(mutants, key=lambda m: (PACKAGES.index(m.package), m.command))
+    return sorted(mutants, key=lambda m: (PACKAGES.index(m.package), m.file))
 
 
 def main() -> int:
