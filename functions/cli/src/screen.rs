@@ -184,6 +184,10 @@ impl Screen {
     }
 
     pub(crate) fn is_live(&self) -> bool {
+        #[cfg(test)]
+        if self.recording.is_some() {
+            return false;
+        }
         self.lines.is_term() && Term::stderr().is_term() && !console::is_dumb()
     }
 

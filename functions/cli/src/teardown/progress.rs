@@ -1,7 +1,7 @@
 //! The progress of a teardown: a bar and the slowest deletes on a terminal, a line for each resource in a pipe.
 
 use std::cmp::Reverse;
-use std::collections::HashSet;
+use std::collections::HashMap;
 
 use ebb_core::base::page::{duration, roughly, sentence};
 use ebb_core::base::text;
@@ -25,7 +25,9 @@ pub(crate) struct Progress<'a> {
     lock_until: Option<Millis>,
     screen: &'a Screen,
     live: Live<'a>,
-    settled: HashSet<String>,
+    /// The status that each resource had in its last line. It can still change: a run deletes a retained key when it learns that
+    /// the key's data is gone, and it calls a failed delete once more.
+    settled: HashMap<String, Status>,
     has_warned: bool,
     /// What the teardown waits for, other than AWS.
     wait: Option<String>,
@@ -40,7 +42,7 @@ impl<'a> Progress<'a> {
             lock_until: lock_wait.map(|seconds| started_at.saturating_add(seconds.saturating_mul(1000))),
             screen,
             live: screen.busy(BEFORE_THE_LOCK),
-            settled: HashSet::new(),
+            settled: HashMap::new(),
             has_warned: false,
             wait: None,
             asked_at: clock::now(),
@@ -85,7 +87,7 @@ impl<'a> Progress<'a> {
         let screen = self.screen;
         for resource in resources.iter().filter(|resource| resource.status.is_settled()) {
             let is_shown = !screen.is_live() || screen.is_verbose || resource.status == Status::Failed;
-            if self.settled.insert(resource.id.clone()) && is_shown {
+            if self.settled.insert(resource.id.clone(), resource.status) != Some(resource.status) && is_shown {
                 screen.line(self.line(resource));
             }
         }

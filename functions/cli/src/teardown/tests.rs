@@ -1,3 +1,4 @@
+use ebb_core::Status;
 use serde_json::json;
 
 use super::*;
@@ -43,4 +44,16 @@ fn a_lock_refuses_before_the_question_unless_the_request_waits() {
         refused_by_lock(&locked, &json!({"lockWait": 60})).is_none()
             && refused_by_lock(&dry_run(&json!({})), &json!({})).is_none()
     );
+}
+
+#[test]
+fn the_progress_has_a_new_line_for_a_retained_key_that_is_deleted_after_all() {
+    let shown = Screen::record(80, |screen| {
+        let mut progress = progress::Progress::new(&json!({"stack": "Keys"}), 0, screen);
+        for status in [Status::Retained, Status::Retained, Status::Waiting, Status::Deleted, Status::Deleted] {
+            let key = json!({"id": "Keys/Key", "type": "AWS::KMS::Key", "status": status});
+            progress.update(Ok(serde_json::from_value(json!({"resources": [key]})).unwrap()));
+        }
+    });
+    assert_eq!(shown, "  retained  Key (KMS::Key)\n  deleted   Key (KMS::Key)\n");
 }
