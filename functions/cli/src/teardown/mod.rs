@@ -37,6 +37,10 @@ pub(crate) async fn plan(stacks: &[String], flags: &TeardownFlags, global: &Glob
         let plan = route.plan(&request, screen).await?;
         show::plan(&plan, &request, global, screen);
         let mut ended = plan.ended;
+        // A program may follow the first of `nextInputs` whatever the plan says.
+        if !screen.is_json && is_of_leftovers(&request) && deletes_nothing(&ended) {
+            ended = without_a_start(ended, &request, screen);
+        }
         ended.json["exitCode"] = foreseen(&ended, &request).into();
         code = worse(code, show::end(ended, &request, global, screen));
     }
@@ -121,8 +125,7 @@ impl Destroy<'_> {
                 return Ok(Prepared::Ended(refused(plan.ended)));
             }
             if !args.yes && is_of_leftovers(&request) && deletes_nothing(&plan.ended) {
-                screen.text("", "With these options, nothing can be deleted.");
-                return Ok(Prepared::Ended(without_a_start(plan.ended, &request)));
+                return Ok(Prepared::Ended(without_a_start(plan.ended, &request, screen)));
             }
             plan.bind(&mut request)?;
         }
@@ -171,7 +174,8 @@ fn deletes_nothing(dry_run: &Ended) -> bool {
 }
 
 /// The end of a plan that deletes nothing. It offers only the inputs that have another option.
-fn without_a_start(mut dry_run: Ended, request: &Value) -> Ended {
+fn without_a_start(mut dry_run: Ended, request: &Value, screen: &Screen) -> Ended {
+    screen.text("", "With these options, nothing can be deleted.");
     dry_run.json["exitCode"] = foreseen(&dry_run, request).into();
     let is_new = |(name, value): (&String, &Value)| *value == true && request[name].is_null();
     if let Some(Value::Array(inputs)) = dry_run.json.get_mut("nextInputs") {

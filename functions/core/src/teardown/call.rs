@@ -282,7 +282,7 @@ pub(super) fn not_checked(reason: &Reason, message: &str) -> Preflight {
 }
 
 fn protected(ctx: &Context<'_>) -> String {
-    let offer = ctx.run.offer("removeProtection", ", or set removeProtection in the request");
+    let offer = ctx.run.offer("removeProtection", ", or set removeProtection");
     format!("deletion protection is on: switch it off{offer}")
 }
 
