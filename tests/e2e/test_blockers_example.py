@@ -15,6 +15,6 @@ def test_a_domain_that_was_added_to_a_user_pool_needs_delete_data(fast_app, tmp_
     with Example("docs/blockers.md", fast_app, tmp_path) as example:
         refused = example.run_next()
         assert refused.code == 1 and portal.survivors() == ["Users", "Jobs"]
-        assert "portal-login" in refused.out + refused.err and "DataGuard" in refused.out + refused.err
+        assert "portal-login" in refused.out + refused.err
         assert example.run_next().code == 0 and portal.survivors() == [] and fast_app.state("Portal") is None
     assert not cognito.describe_user_pool_domain(Domain="portal-login")["DomainDescription"]

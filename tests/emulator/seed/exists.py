@@ -129,6 +129,7 @@ def _alarm(kind: str) -> Check:
 CHECKS: dict[str, tuple[str, Check]] = {
     "AWS::CloudWatch::Alarm": ("cloudwatch", _alarm("MetricAlarm")),
     "AWS::CloudWatch::CompositeAlarm": ("cloudwatch", _alarm("CompositeAlarm")),
+    "AWS::Cognito::UserPool": ("cognito-idp", read("describe_user_pool", "UserPoolId")),
     "AWS::DynamoDB::Table": ("dynamodb", read("describe_table", "TableName")),
     "AWS::EC2::EIP": ("ec2", _address),
     "AWS::EC2::FlowLog": ("ec2", listed("describe_flow_logs", "FlowLogs", "FlowLogId")),
