@@ -121,8 +121,9 @@ fn refuse_unknown_names(choice: &Choice, run: &Run) -> Result<()> {
     let Some((field, id)) = unknown.or(run.confirm_resources.iter().find(confirmed).map(|id| ("confirmResources", id))) else {
         return Ok(());
     };
-    Err(RunResult::InvalidRequest
-        .because(format!("`{field}` has {id}, which is no leftover of the stack: take the ID from a dry run")))
+    Err(RunResult::InvalidRequest.because(format!(
+        "`{field}` has {id}, which is no leftover of the stack: take the ID from a dry run. `ebb` shows it with --verbose"
+    )))
 }
 
 /// The marks that can make an entry stay.

@@ -153,8 +153,13 @@ fn problems_of(run: &HistoryRun, runs: &[HistoryRun], places: Places, has_comman
         (RunKind::Sweep, Some(RunResult::Partial)) => "not finished",
         (_, Some(result)) => outcome(result),
     };
+    // The time tells two runs of a sweep apart, which would otherwise count as two stacks with the same problem.
     let own = Problem {
-        title: if run.kind == RunKind::Sweep { format!("the {}: {title}", name(run)) } else { title.to_owned() },
+        title: if run.kind == RunKind::Sweep {
+            format!("the {}, started {}: {title}", name(run), clock::when(run.started_at))
+        } else {
+            title.to_owned()
+        },
         tone: if run.is_open() { Tone::Note } else { Tone::Strong },
         name: run.sweep.clone().unwrap_or_else(|| name(run)),
         place: run.stack.as_ref().map_or_else(String::new, place_of),

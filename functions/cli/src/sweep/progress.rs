@@ -191,6 +191,7 @@ impl<'a> Progress<'a> {
         let found = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: end.error, cause: end.cause });
         Some(match found.is_held() && request["goesWith"].is_array() {
             true => line(Tone::Note, "waits ", ": other stacks of its cycle still use a part of it"),
+            false if found.result.outcome() == "refused" => line(Tone::Bad, "refused", ""),
             false => line(Tone::Bad, "failed", ""),
         })
     }
