@@ -89,7 +89,8 @@ def test_a_refusal_exits_with_1_and_its_printed_command_ends_the_stack(app, ebb)
     refused = ebb("destroy", stack.name, "--yes")
     assert refused.code == 1 and "Filled: Refused." in refused.out and is_whole(stack)
     command = refused.command("To delete them too")
-    assert command == "ebb destroy Filled --delete-data" and f"{command} --stack-region {REGION}" in [one["command"] for one in planned.json["nextCommands"]]
+    assert command == "ebb destroy Filled --delete-data"
+    assert f"{command} --stack-region {REGION}" in [one["command"] for one in planned.json["nextCommands"]]
     assert refused.out.startswith("Ebb refuses to tear down Filled because of Uploads: the bucket is not empty")
     page = app.read(ebb("destroy", stack.name, "--yes", "--json").json["report"]["html"].split("/", 3)[3]).decode()
     assert page.count('<div class="card bad">') == 1 and "had not started" not in page, "only the bucket is a problem"

@@ -97,7 +97,8 @@ def test_an_account_that_refuses_hides_no_other_and_is_named(app, tmp_path):
     assert admin("schedule", "add", "far", theirs.name, "--account", OTHER, "--when", when, "--yes").code == 0
     listed = operator("list", theirs.name, *both)
     (row,) = [line for line in listed.out.splitlines() if line.startswith(theirs.name)]
-    assert listed.code == 1 and f"account {OTHER}" in listed.out.splitlines()[0] and "(by the schedule far)" in row and f"Account {closed} is missing here" in listed.out
+    assert listed.code == 1 and f"account {OTHER}" in listed.out.splitlines()[0] and "(by the schedule far)" in row
+    assert f"Account {closed} is missing here" in listed.out
     assert "Ebb cannot tell" not in listed.out, "the function may read what runs"
     (ours,) = operator("list", theirs.name, "--json").json["stacks"]
     assert ours["next"]["is"] == "stays", "the schedule means the other account's stack of this name"

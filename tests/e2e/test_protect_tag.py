@@ -63,7 +63,7 @@ def test_a_bucket_with_the_tag_refuses_its_stack_until_the_tag_is_gone(app: App,
     stack.write()
     tag_bucket(stack, "Photos", "prod")
     found = app.tear_down(stack.name, **options)
-    assert error(found) == REFUSED and "/Photos (it has the tag env=prod in AWS" in message(found), found
+    assert error(found) == REFUSED and "Photos: it has the tag env=prod in AWS" in message(found), found
     assert objects(stack, "Photos") == 2 and sorted(stack.survivors()) == ["Photos", "Setting"]
 
     tag_bucket(stack, "Photos", "dev")
@@ -86,7 +86,7 @@ def test_the_check_names_every_container_with_the_tag_whatever_the_request_allow
     stack.write()
     mark = app.emulator.mark()
     found = app.tear_down(stack.name, deleteData=True, removeProtection=True, confirmResources=["Vault"])
-    tagged = re.findall(r"/(\w+) \((?:it|what it would empty) has the tag", message(found))
+    tagged = re.findall(r"(\w+): (?:it|what it would empty) has the tag", message(found))
     assert error(found) == REFUSED and set(tagged) == set(stack.rows), found
     assert outcome(app.tear_down(stack.name, deleteData=True, retainResources=list(stack.rows))) == DELETED
     assert [one for one in app.changes(mark) if one["action"].startswith(("Delete", "Change"))] == []

@@ -184,7 +184,7 @@ def test_the_action_fails_with_the_reason_and_takes_its_inputs_as_data(narrow, t
     seed.bucket(stack, "Photos", objects=1)
     stack.write()
     code, outputs, summary = action(narrow, tmp_path, stack=stack.name)
-    assert (code, outputs["result"]) == (1, "Refused") and "Preview-8/Photos (DataGuard" in summary and "--delete-data" in summary
+    assert (code, outputs["result"]) == (1, "Refused") and "Photos: the bucket is not empty" in summary and "--delete-data" in summary
     for wrong in ({"stack": "--delete-data"}, {"stack": "<b>$(true)"}, {"stack": " "}, {"stack": stack.name, "delete_data": "yes"}):
         code, _, summary = action(narrow, tmp_path, **wrong)
         assert code == 1 and "<b>" not in summary, wrong

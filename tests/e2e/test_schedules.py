@@ -66,7 +66,8 @@ def test_two_schedules_delete_what_the_forecast_has_said(app, ebb, tmp_path):
     when = at(hours=1)
     old = ebb("schedule", "add", "old", "--when", when, "--older-than", "72h", "--yes")
     demo = ebb("schedule", "add", "demo", "--when", when, "--input", str(tmp_path / "demo.json"), "--yes", "--json")
-    assert old.code == 0 and "Next start: " in old.out and f"it chooses 1 stack (region {REGION}, account 000000000000, age then 3 days)\nSTACK\nOld\n" in old.out, old
+    assert old.code == 0 and "Next start: " in old.out
+    assert f"it chooses 1 stack (region {REGION}, account 000000000000, age then 3 days)\nSTACK\nOld\n" in old.out, old
     assert (demo.json["starts"], [one["stack"] for one in demo.json["deletes"]]) == ("teardown", ["Demo"])
     said = forecast(app)
     assert [stack.name for stack in stacks if f"{stack.name} {REGION}" in " ".join(said.split())] == ["Old", "Demo"], said
