@@ -21,7 +21,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from . import schedules
+from . import running, schedules
 from .clients import ON_STRICT, make_client
 from .concurrency import DEFAULT_LIMIT
 from .deploy import deploy
@@ -95,6 +95,7 @@ class Emulator:
         """Delete everything: the account's resources with the deployed app, the executions, the journal and the injected faults."""
         _http("POST", f"{self.ministack}/_ministack/reset")
         if self.strict_endpoint:
+            running.stop_all(self.direct_client("stepfunctions"))
             _http("POST", f"{self.strict_endpoint}/moto-api/reset")
         _http("POST", f"{self.endpoint}/_emulator/reset")
 
