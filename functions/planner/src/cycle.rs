@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::base::refusal::User;
-use ebb_core::stays::neighbours::{TieKind, refusal_of_cycle};
+use ebb_core::stays::neighbours::{TieKind, refusal_of_cycle, refusal_of_stuck_cycle};
 use ebb_core::sweep::named::{self, NamedStack};
 use ebb_core::teardown::output::NeededBy;
 use ebb_core::{Options, Result, Run, RunError, StackRef};
@@ -25,6 +25,9 @@ pub(crate) async fn advise(at: Neighbourhood<'_>, refusal: RunError) -> RunError
         return refusal;
     }
     let stacks = users_of_users(at).await.unwrap_or_default();
+    if let Some(why) = named::stuck_cycle(&stacks) {
+        return refusal_of_stuck_cycle(refusal, at.run, &why);
+    }
     let is_own = |stack: &str, region: &str| stack == at.run.stack && region == at.run.region;
     let group = named::group(&stacks).into_iter().flat_map(|group| group.stacks);
     if !group.into_iter().any(|row| is_own(&row.stack, &row.region) && !row.goes_with.is_empty()) {

@@ -166,7 +166,10 @@ pub struct Locked {
 pub struct UsedBy {
     /// The stacks to tear down first.
     pub stacks: Vec<User>,
-    /// If the stack is in a cycle, so that none can go first: all other stacks that have to go with it.
+    /// Their imports form a cycle, so that no order tears them down. The message has the way out.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_stuck: bool,
+    /// If the stack is in a cycle, so that none can be deleted first: all other stacks that have to be deleted with it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub together: Vec<User>,
     /// Who uses what, for people.

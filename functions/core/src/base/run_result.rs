@@ -163,6 +163,9 @@ impl RunError {
 
     /// What a person does next.
     pub fn next_step(&self) -> &'static str {
+        if self.used_by.as_ref().is_some_and(|used_by| used_by.is_stuck || !used_by.together.is_empty()) {
+            return "resolve the cycle as the message says";
+        }
         self.refusal.map_or(self.run_result.next_step(), Refusal::next_step)
     }
 

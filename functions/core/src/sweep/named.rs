@@ -1,9 +1,9 @@
 //! The order of stacks that a person names, as in `ebb destroy A B`. A sweep of the same stacks has the same one, because both
 //! get it from the same selection and use the same [`Group`].
 
-use super::select::{Earlier, Forecast, Judged, settle_links};
+use super::select::{Earlier, Forecast, Judged, Problem, settle_links};
 use super::waiting::{self, Claim, Hold, Link, Prospect};
-use super::{Group, Select, Sweep, Tree};
+use super::{Group, Select, Selection, Sweep, Tree};
 use crate::stays::neighbours::{Tie, TieKind};
 use crate::teardown::output::NeededBy;
 
@@ -25,6 +25,17 @@ impl NamedStack {
 /// The stacks in their order, which is the given one wherever they are not tied. Stacks of which none can be torn down first are
 /// left out, with all that wait for them. `None` if no stack needs another.
 pub fn group(stacks: &[NamedStack]) -> Option<Group> {
+    let mut selection = selection(stacks)?;
+    selection.chosen.iter_mut().for_each(|chosen| chosen.group = 0);
+    Some(Group::begin(&selection, 0))
+}
+
+/// What a sweep would say about a cycle among the stacks that it can never tear down, with the way out.
+pub fn stuck_cycle(stacks: &[NamedStack]) -> Option<String> {
+    selection(stacks)?.excluded.into_iter().find(|stack| stack.problem == Some(Problem::Cycle)).map(|stack| stack.reason)
+}
+
+fn selection(stacks: &[NamedStack]) -> Option<Selection> {
     let (mut imports, mut claims) = (Vec::new(), Vec::new());
     for (on, other) in stacks.iter().enumerate().flat_map(|(on, stack)| stack.needed_by.iter().map(move |other| (on, other))) {
         let Some(by) = stacks.iter().position(|stack| stack.is(other)) else { continue };
@@ -42,7 +53,5 @@ pub fn group(stacks: &[NamedStack]) -> Option<Group> {
     let trees = Vec::from_iter(stacks.iter().map(|stack| Tree::named(&stack.stack, &stack.region)));
     let judged = Judged { verdicts: (0..trees.len()).map(|n| (n, Ok(Forecast::default()))).collect(), excluded: Vec::new() };
     let links = waiting::with_claims(imports, claims);
-    let mut selection = settle_links(&Sweep::default(), &Select::default(), &trees, judged, &links, &Earlier::default());
-    selection.chosen.iter_mut().for_each(|chosen| chosen.group = 0);
-    Some(Group::begin(&selection, 0))
+    Some(settle_links(&Sweep::default(), &Select::default(), &trees, judged, &links, &Earlier::default()))
 }

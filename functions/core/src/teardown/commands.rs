@@ -143,7 +143,7 @@ impl Ways<'_> {
         if used_by.stacks.iter().any(|user| user.is_held) {
             return self.for_held_users(used_by);
         }
-        self.for_free_users(used_by)
+        if used_by.is_stuck { Vec::new() } else { self.for_free_users(used_by) }
     }
 
     /// While one of them stays, the teardown of the others would not free this stack.

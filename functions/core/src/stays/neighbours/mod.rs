@@ -23,7 +23,7 @@ pub use claims::{Claims, Overlap, reads_by_use};
 pub use needs::{How, Needable, Use, Uses, Word};
 pub use of_leftovers::judge_leftovers;
 pub use outside::Outside;
-pub use refusal::refusal_of_cycle;
+pub use refusal::{refusal_of_cycle, refusal_of_stuck_cycle};
 pub use search::Search;
 pub use ties::{Tie, TieKind, ties};
 pub use verdict::{Need, Neighbour, Seen, Verdict, judge, shown_prefix};

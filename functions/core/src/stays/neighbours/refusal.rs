@@ -107,14 +107,28 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
 #[doc(hidden)]
 pub fn refusal_of_cycle(mut refusal: RunError, run: &Run, others: Vec<User>) -> RunError {
     let Some(used_by) = &mut refusal.used_by else { return refusal };
-    let (stack, uses) = (text::display(&run.stack), list(&used_by.uses.iter().cloned().collect(), ROOM_OF_THE_USES, "; "));
+    let uses = uses_in_words(run, used_by);
     let names = list(&others.iter().map(|other| text::display(&other.stack)).collect(), ROOM_OF_A_LIST, ", ");
     refusal.message = format!(
-        "other stacks use values of {stack}: {uses}. It is in a cycle of stacks that need each other, so none can be deleted first. Tear it \
+        "{uses}. It is in a cycle of stacks that need each other, so none can be deleted first. Tear it \
          down together with {names}, in one sweep or one `ebb destroy`"
     );
     used_by.together = others;
     refusal
+}
+
+/// The `refusal` of a stack that waits for a cycle which no order tears down. `why` ends with the way out.
+#[doc(hidden)]
+pub fn refusal_of_stuck_cycle(mut refusal: RunError, run: &Run, why: &str) -> RunError {
+    let Some(used_by) = &mut refusal.used_by else { return refusal };
+    refusal.message = format!("{}. No order deletes these stacks, because {why}", uses_in_words(run, used_by));
+    used_by.is_stuck = true;
+    refusal
+}
+
+fn uses_in_words(run: &Run, used_by: &UsedBy) -> String {
+    let uses = list(&used_by.uses.iter().cloned().collect(), ROOM_OF_THE_USES, "; ");
+    format!("other stacks use values of {}: {uses}", text::display(&run.stack))
 }
 
 fn used_by(stacks: BTreeSet<User>, uses: BTreeSet<String>) -> UsedBy {

@@ -468,6 +468,20 @@ async fn the_refusal_of_a_stack_in_a_cycle_names_all_that_have_to_go_and_none_to
 }
 
 #[tokio::test(start_paused = true)]
+async fn stacks_that_import_from_each_other_are_advised_a_deployment_and_no_teardown() {
+    let exporting = |stack| with(with(naming(stack, "y"), "outputs", json!({"Url": "x"})), "exportNames", json!(["Url"]));
+    for (b, is_stuck) in [(importing(exporting("B"), "A"), true), (exporting("B"), false)] {
+        let fixture = bucket(&[], &[("A", importing(exporting("A"), "B")), ("B", b)]);
+        let asked = json!({"stack": "B", "dryRun": true});
+        let output: RunOutput = serde_json::from_value(fixture.check(asked.clone()).await.output.unwrap()).unwrap();
+        assert_eq!(output.message.ends_with("Deploy one of them without its import"), is_stuck, "{}", output.message);
+        assert_eq!(output.next_step.as_ref().unwrap().contains("down first"), !is_stuck);
+        let printed = ebb_core::teardown::commands::after(&Ebb::default(), &asked, &output);
+        assert_eq!(printed.is_empty(), is_stuck);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_plan_is_not_clean_if_what_stays_needs_a_stack_of_its_cycle() {
     const TRIGGER: &str = "arn:aws:lambda:us-east-1:123456789012:function:trigger";
     for is_used in [true, false] {
