@@ -50,6 +50,23 @@ fn a_table_stays_for_the_trigger_of_a_pool_that_production_uses() {
 }
 
 #[test]
+fn the_key_and_the_password_of_an_orphan_in_another_state_stay() {
+    let (mut story, key, password, control) = (Story::default(), key("Key"), secret("Password"), key("Control"));
+    let orphan = database("Db").encrypted(&key).password(&password).retained();
+    story.deploy("Base", &[&key, &password, &control]);
+    story.deploy_with_orphans("team/Store", &[&topic("News")], &[&orphan]);
+    story.tear_down("Base", json!({}));
+    story.delete_leftovers("Base", all());
+    story.stays(&[&key, &password]);
+    story.is_gone(&[&control]);
+
+    story.delete_by_hand(&orphan);
+    story.deploy("team/Store", &[&topic("News")]);
+    story.delete_leftovers("Base", data());
+    story.is_gone(&[&key, &password]);
+}
+
+#[test]
 fn an_orphan_keeps_its_key() {
     for policy in ["Retain", "Delete"] {
         let (mut story, key, control) = (Story::default(), key("Key").policy(policy), key("Control").retained());

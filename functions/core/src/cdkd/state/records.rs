@@ -1,5 +1,6 @@
 //! Resources in the form in which cdkd records them. Ebb saves these for its leftovers, and reads them with the parser of states.
 
+use ebb_types::parts::is_store;
 use serde_json::{Map, Value, json};
 
 use super::remnants::value_of;
@@ -29,6 +30,12 @@ impl StateDoc {
         let orphans = self.member("orphans").unwrap_or_default();
         let orphans = json::items(&orphans).iter().filter_map(read);
         orphans.chain(self.doubtful().map(|doubtful| doubtful.row.clone())).filter(|row| !row.properties.is_empty()).collect()
+    }
+
+    /// Those of them that hold data. They stay in AWS whatever a request says, and need their keys and passwords.
+    pub(crate) fn orphaned_data(&self) -> Vec<Row> {
+        let has_data = |row: &Row| is_store(&row.resource_type) && !row.resource_type.starts_with("AWS::KMS::");
+        self.recorded_orphans().into_iter().filter(has_data).collect()
     }
 }
 

@@ -158,6 +158,13 @@ impl Needable {
             let word = if let Shown::OnlyBy(word) = shown { Some(word) } else { None };
             add(&mut uses, &self.resources[target].id, Use { how, by: rows[by].logical_id.clone(), word });
         }
+        // An orphan does not have to work, but its data has to stay readable.
+        let orphans = neighbour.orphaned_data();
+        for Naming { by, target, how, .. } in self.named_by(&Vec::from_iter(&orphans), region, &[]) {
+            if how == How::DataKey {
+                add(&mut uses, &self.resources[target].id, Use { how, by: orphans[by].logical_id.clone(), word: None });
+            }
+        }
         for row in &rows {
             let removed =
                 Entries::of(row).into_iter().flat_map(|own| self.notifications.iter().filter(move |(_, of)| of.include(&own)));

@@ -121,7 +121,8 @@ impl StateSummary {
         recorded.extend(orphans.iter().flat_map(|orphan| identities(orphan, region)).map(|identity| identity.hash()));
         summary.identities = recorded.into_iter().collect();
         summary.identities.sort_unstable();
-        let uses: BTreeSet<Hash> = doc.rows().flat_map(|row| identifiers.foreign_words(&row, region)).chain(entries).collect();
+        let users = doc.rows().chain(doc.orphaned_data());
+        let uses: BTreeSet<Hash> = users.flat_map(|row| identifiers.foreign_words(&row, region)).chain(entries).collect();
         summary.uses = uses.into_iter().collect();
         summary.needable = stores.into_iter().flat_map(|store| identifiers.hashes(store)).collect();
         let own =

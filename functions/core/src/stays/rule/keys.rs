@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_types::is_kms_key;
-use ebb_types::parts::is_store;
 use serde_json::Value;
 
 use super::links::ALIAS;
@@ -77,10 +76,8 @@ pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Ve
 /// The keys that the orphans of these states name, by ID or alias. An orphan stays in AWS whatever the request says.
 pub fn orphan_key_holders<'a>(run: &Run, states: impl Iterator<Item = (&'a str, &'a StateDoc)>) -> BTreeMap<String, Vec<Holder>> {
     let mut needed: BTreeMap<String, Vec<Holder>> = BTreeMap::new();
-    let orphans = states.flat_map(|(stack, state)| state.recorded_orphans().into_iter().map(move |row| Node::new(stack, row)));
-    for orphan in
-        orphans.filter(|orphan| is_store(&orphan.row.resource_type) && !orphan.row.resource_type.starts_with("AWS::KMS::"))
-    {
+    let orphans = states.flat_map(|(stack, state)| state.orphaned_data().into_iter().map(move |row| Node::new(stack, row)));
+    for orphan in orphans {
         let holder = Holder::of(HolderKind::Resource, run, &orphan, &format!("is used by the orphan {}", orphan.id));
         for id in keys_named_by(&orphan.row, &BTreeMap::new()) {
             needed.entry(id.to_owned()).or_default().push(holder.clone());
