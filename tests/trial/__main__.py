@@ -1,7 +1,7 @@
 """Tries a release on the emulator: `python tests/trial FOLDER [OLDER]`. `make release` ends with it.
 
 In a copy of the folder, without cargo and checkout, it runs the commands of the README, the guide and the recipes, and asks AWS what they
-did. With the folder of an older release, that one is installed first, and makes a schedule and leftovers. The installer then upgrades it.
+did. With the folder of an older release, that one is installed and used first (`upgrade.py`). The installer then upgrades it.
 """
 
 from __future__ import annotations
@@ -10,16 +10,15 @@ import platform
 import shutil
 import sys
 import tempfile
-from collections.abc import Callable
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "e2e")]
 
 from reader import Reader, expect  # noqa: E402
-from story import Story, wait_until_idle, with_leftovers  # noqa: E402
+from story import Story, wait_until_idle  # noqa: E402
+from upgrade import PARAMETERS, Upgrade  # noqa: E402
 
-import fleet  # noqa: E402
 from aws_cli import aws_cli  # noqa: E402
 from emulator import Emulator, seed  # noqa: E402
 from pages import commands_in  # noqa: E402
@@ -42,11 +41,13 @@ def main(release: Path, older: Path | None = None) -> None:
         recipes = commands_in((folder / "docs/recipes.md").read_text())
 
         seed.state_bucket(emulator)
-        after_upgrade = use(reader, older) if older else None
+        if older:
+            reader.runs(older, f"infra/deploy Architecture={ARCHITECTURE} {PARAMETERS}")
+        upgrade = Upgrade(reader, older) if older else None
         # The emulator runs the functions on this machine.
         reader.runs(folder, f"{install} Architecture={ARCHITECTURE}")
-        if after_upgrade:
-            after_upgrade(folder)
+        if upgrade:
+            upgrade.check(folder)
         story = Story(reader, folder)
         story.follow([link, *readme, *guide, *recipes])
         story.end()
@@ -61,28 +62,6 @@ def main(release: Path, older: Path | None = None) -> None:
         expect(not emulator.client("cloudformation").describe_stacks()["Stacks"], "Ebb was not removed")
     begins = f"upgrades {older.name}" if older else "installs Ebb"
     print(f"\nThe release in {release} {begins}, follows the guide, tears down {len(shop.rows)} resources on {ARCHITECTURE}, and removes Ebb.")
-
-
-def use(reader: Reader, older: Path) -> Callable[[Path], None]:
-    """Installs an older release, and lets it make a schedule and leftovers. Returns what checks them with the new release."""
-    emulator = reader.emulator
-    reader.runs(older, f"infra/deploy Architecture={ARCHITECTURE}")
-    earlier, has_logs = with_leftovers(emulator, "Earlier")
-    due, spared = fleet.stack(emulator, "Dev-1"), fleet.stack(emulator, "Dev-2")
-    reader.runs(older, "./ebb destroy Earlier --yes")
-    reader.runs(older, "./ebb schedule add older 'Dev-*' --exclude Dev-2 --older-than 3d --when 'cron(0 1 * * ? *)' --yes")
-    wait_until_idle(emulator)
-
-    def check(folder: Path) -> None:
-        expect("--exclude Dev-2" in reader.runs(folder, "./ebb schedule show older"), "the older schedule is not shown whole")
-        expect("Earlier" in reader.runs(folder, "./ebb history"), "the older teardown is not in the history")
-        expect(earlier.physical("Orders") in reader.runs(folder, "./ebb leftovers"), "the older leftovers are not listed")
-        reader.runs(folder, "./ebb leftovers delete Earlier")
-        expect(not has_logs() and earlier.survivors() == ["Orders"], "other leftovers than the log group were deleted")
-        emulator.wait(emulator.fire_schedule("older", "ebb"))
-        expect((due.survivors(), spared.survivors()) == ([], ["Jobs", "First"]), "the older schedule deletes other stacks")
-
-    return check
 
 
 main(*(Path(argument).resolve() for argument in sys.argv[1:]))

@@ -1,0 +1,80 @@
+"""What an older version of Ebb has stored and begun, and what the new one has to do with it after the upgrade."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from reader import Reader, expect
+from story import wait_until_idle, with_leftovers
+
+import fleet
+from emulator import seed
+
+# The installer of the new version must not lose this parameter.
+PARAMETERS = "'AllowDeleteRetained=Earlier*'"
+WITH_DATA = "--delete-retained --delete-data --yes"
+
+
+class Upgrade:
+    """Lets the installed older version make leftovers, a dismissal, marks, a schedule and an announced sweep."""
+
+    def __init__(self, reader: Reader, older: Path) -> None:
+        self.reader, self.emulator = reader, reader.emulator
+        self._leave_data(older)
+        self._announce(older)
+
+    def _leave_data(self, older: Path) -> None:
+        self.keys = seed.StackBuilder(self.emulator, "EarlierKeys")
+        seed.key(self.keys, "Key", deletionPolicy="Delete")
+        seed.queue(self.keys, "Jobs")
+        self.keys.write()
+        self.data, self.has_logs = with_leftovers(self.emulator, "Earlier")
+        self.data.rows["Orders"]["properties"]["SSESpecification"] = {"SSEEnabled": True, "KMSMasterKeyId": self.keys.arn("Key")}
+        seed.table(self.data, "Dismissed", deletionPolicy="Retain")
+        seed.table(self.data, "Named")
+        self.data.write()
+        self.reader.runs(older, "./ebb destroy Earlier --retain-resource Named --yes")
+        self.reader.runs(older, f"./ebb leftovers dismiss Earlier --name {self.data.physical('Dismissed')} --yes")
+        wait_until_idle(self.emulator)
+
+    def _announce(self, older: Path) -> None:
+        self.scheduled = [fleet.stack(self.emulator, name) for name in ("Dev-1", "Dev-2")]
+        self.announced = [fleet.stack(self.emulator, name) for name in ("Test-1", "Test-2")]
+        self.reader.runs(older, "./ebb schedule add older 'Dev-*' --exclude Dev-2 --older-than 3d --when 'cron(0 1 * * ? *)' --yes")
+        self.reader.runs(older, "./ebb schedule add announced 'Test-*' --older-than 3d --notice-hours 24 --when 'cron(0 2 * * ? *)' --yes")
+        self.notice = self.emulator.hold_wait("Wait for the end of the notice")
+        self.sweep = self.emulator.fire_schedule("announced", "ebb")
+        self.notice.wait()
+        self.reader.runs(older, "./ebb keep Test-2 --for 3d --why demo")
+
+    def check(self, folder: Path) -> None:
+        """Runs after the upgrade, with the folder of the new version."""
+        self._check_sweeps(folder)
+        self._check_leftovers(folder)
+        wait_until_idle(self.emulator)
+
+    def _check_sweeps(self, folder: Path) -> None:
+        expect("will be deleted" in self.reader.runs(folder, "./ebb list Test-1"), "the list does not know the announced sweep")
+        late = fleet.stack(self.emulator, "Test-3")
+        self.notice.release()
+        expect(self.emulator.wait(self.sweep)["status"] == "SUCCEEDED", "the announced sweep fails")
+        survivors = [stack.survivors() for stack in (*self.announced, late)]
+        expect(survivors == [[], ["Jobs", "First"], ["Jobs", "First"]], "the announced sweep deletes other stacks")
+
+        expect("--exclude Dev-2" in self.reader.runs(folder, "./ebb schedule show older"), "the older schedule is not shown whole")
+        self.emulator.wait(self.emulator.fire_schedule("older", "ebb"))
+        expect([stack.survivors() for stack in self.scheduled] == [[], ["Jobs", "First"]], "the older schedule deletes other stacks")
+
+    def _check_leftovers(self, folder: Path) -> None:
+        expect("Earlier" in self.reader.runs(folder, "./ebb history"), "the older teardown is not in the history")
+        listed = self.reader.runs(folder, "./ebb leftovers")
+        expect(self.data.physical("Orders") in listed and self.data.physical("Dismissed") not in listed, "other leftovers are listed")
+
+        self.reader.runs(folder, "./ebb destroy EarlierKeys --yes")
+        expect(self.keys.survivors() == ["Key"], "the older mark does not retain the table's key")
+        self.reader.runs(folder, "./ebb leftovers delete Earlier")
+        expect(not self.has_logs() and len(self.data.survivors()) == 3, "other leftovers than the log group were deleted")
+        self.reader.runs(folder, f"./ebb leftovers delete Earlier {WITH_DATA}")
+        expect(self.data.survivors() == ["Dismissed", "Named"], "other tables than the dismissed and the named one are left")
+        self.reader.runs(folder, f"./ebb leftovers delete EarlierKeys {WITH_DATA}")
+        expect(self.keys.survivors() == [], "the key outlives its table")
