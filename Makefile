@@ -128,12 +128,13 @@ model: ## model-check the lock: every order of what two runs, a keeper, cdkd and
 PROFILE ?= dev
 BUILT = $(CARGO_TARGET_DIR)/$(if $(filter dev,$(PROFILE)),debug,$(PROFILE))
 .PHONY: bench
-bench: setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale or accounts>
+bench: setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale, accounts or night>
 	@cargo build --quiet --profile $(PROFILE) $(addprefix --bin ,$(FUNCTIONS) bench bare)
-	@"$(BUILT)/bench" $(ONLY)
+	@$(if $(filter-out night,$(or $(ONLY),all)),"$(BUILT)/bench" $(filter-out night,$(ONLY)))
 	@$(if $(ONLY),,$(PYTHON) tests/start "$(BUILT)")
 	@$(if $(ONLY),,$(PYTHON) tests/overhead "$(BUILT)")
 	@$(if $(ONLY),,$(if $(CDKD),CDKD="$(CDKD)" $(PYTHON) tests/overhead/beside_cdkd.py "$(BUILT)"))
+	@$(if $(filter night,$(or $(ONLY),night)),CDKD="$(CDKD)" $(PYTHON) tests/overhead/night.py "$(BUILT)")
 
 RELEASED = $(CARGO_TARGET_DIR)/unchanged/$(shell uname -m)-unknown-linux-gnu/dist
 .PHONY: bench-release
