@@ -50,6 +50,12 @@ def errors(rig: Rig, checks: Checks) -> None:
 def killed(rig: Rig, checks: Checks) -> None:
     """Processes are killed while they work: the planner and a worker in the middle of their first write and delete, then workers all the
     time, and the planner from the fourth wave of the first run on and at the end of a run."""
+    # A worker can be killed after it has noted a handler's request, and before it has sent it. Ebb never sends a request twice, so it
+    # would wait an hour for the answer. With this limit the run is Partial, and the next one calls the handler.
+    for row in rig.stack.rows.values():
+        if row["resourceType"].startswith("Custom::"):
+            row["properties"]["ServiceTimeout"] = 10
+    rig.stack.write()
     kills: Counter[str] = Counter()
     first_calls = {
         "ebb-planner": rig.emulator.hold(service="s3", action="PutObject", agent="rust", match="ebb/runs/"),
