@@ -36,7 +36,7 @@ pub(crate) fn in_one_region<'a>(stacks: impl Iterator<Item = (&'a String, &'a St
     alone.map(|(stack, region)| StackRef { stack: (*stack).clone(), region: (*region).clone() }).collect()
 }
 
-/// The stack of a teardown, if Ebb has found its region without being told. It does that only if there is no other.
+/// The stack of a teardown, if the request names no region. Ebb then finds it only if it has a state in just one region.
 pub(crate) fn found_region(request: &Value, region: Option<&str>) -> Option<StackRef> {
     let region = region.filter(|_| request["region"].is_null())?;
     Some(StackRef { stack: request["stack"].as_str()?.to_owned(), region: region.to_owned() })

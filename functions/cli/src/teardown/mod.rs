@@ -105,7 +105,7 @@ impl Destroy<'_> {
     /// The same with a `plan` that is already made.
     async fn prepare_with(&self, mut request: Value, plan: Option<Plan>) -> Result<Prepared> {
         let Destroy { args, route, global, screen } = self;
-        // Whoever waits for a lock expects the state to change. By event, each plan would be a mail to Ebb's administrator.
+        // The holder of a lock may change the state, which would outdate a plan. A plan that is requested by event sends a mail.
         let is_blind = args.yes && (args.flags.options.lock_wait.is_some_and(|wait| wait > 0) || route.is_by_event());
         if !is_blind {
             let plan = match plan {

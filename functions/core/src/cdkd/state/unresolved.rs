@@ -114,7 +114,7 @@ mod tests {
         let expected = json!({"Objects": "arn:aws:s3:::data/*", "Roles": ["app"], "ServiceToken": "seed"});
         assert_eq!(json!(row.properties), expected);
         assert_eq!(row.dependencies, ["Bucket", "Role", "Handler"]);
-        // Whoever reads only this resource cannot resolve anything.
+        // A worker that reads only the text of this resource could not resolve its references.
         assert_eq!((state.span("It"), &state.record_of(&row)["properties"]), (None, &expected));
         assert!(state.span("Role").is_some());
     }
