@@ -5,7 +5,7 @@ use super::due::StackTags;
 use super::select::{Excluded, Problem, pick};
 use super::tree::Facts;
 use super::{Select, Tree};
-use crate::{Millis, StateDoc};
+use crate::{Millis, RunRecord, RunResult, StateDoc, StateSummary};
 
 /// A stack that meets every condition, except that none of its resources has some of the tags.
 pub struct Untagged<'a> {
@@ -39,9 +39,30 @@ impl<'a> Untagged<'a> {
 
     /// `docs` are its states with their journals.
     pub fn is_due_by_remnants(&self, docs: &[StateDoc]) -> bool {
-        let tags = StackTags::of_remnants(docs);
+        self.is_due_with(StackTags::of_remnants(docs), self.facts.deployed_at)
+    }
+
+    /// Whether it is due by the tags that it had before a teardown deleted a part of it. A write of cdkd removes them from the
+    /// state's metadata, but the run record still has them. `records` are those of the stack, the newest first.
+    #[doc(hidden)]
+    pub fn is_due_by_records(&self, records: &[RunRecord]) -> bool {
+        let is_of_this_life = |record: &&RunRecord| {
+            !record.ended.as_ref().is_some_and(|ended| matches!(ended.result, RunResult::Deleted | RunResult::Empty))
+        };
+        // A deployment brings the deleted resources back, and then the state has the tags that count.
+        let is_not_deployed_since =
+            |record: &&RunRecord| self.facts.resources <= record.resources.len() - record.counts().deleted;
+        let trims = records.iter().take_while(is_of_this_life).filter(|record| record.counts().deleted > 0);
+        trims.filter(is_not_deployed_since).filter_map(|record| record.deployment.clone()).any(|deployment| {
+            let at = deployment.at;
+            let before = StateSummary { before_teardown: Some(deployment), ..StateSummary::default() };
+            self.is_due_with(StackTags::of(&before, ""), Some(at))
+        })
+    }
+
+    fn is_due_with(&self, tags: StackTags, deployed_at: Option<Millis>) -> bool {
         let due = self.missing.due_tag.as_ref().map(|tag| tags.get(tag)).unwrap_or_default();
-        let facts = Facts { tags, due, ..self.facts.clone() };
+        let facts = Facts { tags, due, deployed_at, ..self.facts.clone() };
         is_picked(&Tree { facts: Ok(facts), ..self.tree.clone() }, &self.missing, self.now)
     }
 
@@ -52,10 +73,17 @@ impl<'a> Untagged<'a> {
         format!("{place} has only what a failed first deployment has left, and no tag chooses that. Tear it down by its name")
     }
 
+    /// For a stack whose run records cannot be read.
+    #[doc(hidden)]
+    pub fn warning_of_records(&self) -> String {
+        let place = super::group::place(&self.tree.stack, &self.tree.region);
+        format!("Ebb cannot read the run records of {place}, so it does not know whether a teardown has deleted its tags")
+    }
+
     /// Lets the stack need attention.
     pub fn report(&self, why: LostTags, excluded: &mut [Excluded]) {
         let why = match why {
-            LostTags::Trimmed => "an earlier sweep has deleted a part of it, and no resource that is left has",
+            LostTags::Trimmed => "an earlier teardown has deleted a part of it, and no resource that is left has",
             LostTags::OnlyRemnants => "only what a failed deployment has left has",
         };
         let Select { tags, due_tag, lifetime_tag, .. } = &self.missing;

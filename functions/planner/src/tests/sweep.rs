@@ -2,6 +2,7 @@
 
 mod explained;
 mod leftovers;
+mod lost_tags;
 mod night;
 mod plan;
 mod problems;
