@@ -28,7 +28,8 @@ pub enum Term {
 }
 
 impl Term {
-    fn matches(&self, trees: &[Tree]) -> bool {
+    #[doc(hidden)]
+    pub fn matches(&self, trees: &[Tree]) -> bool {
         let mut names = trees.iter().flat_map(|tree| [tree.stack.as_str(), root_of(&tree.stack)]);
         let mut any = |set: Result<globset::GlobSet, _>| set.is_ok_and(|set| names.any(|name| set.is_match(name)));
         match self {

@@ -8,6 +8,7 @@ use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::Choice;
 use ebb_core::sweep::leftovers::{all_needed, is_time_to_ask, nothing_due, pick_lists, tree, with_data};
 use ebb_core::sweep::select::{Earlier, Forecast, Judged, settle_claims};
+use ebb_core::sweep::terms::Term;
 use ebb_core::sweep::{BucketLocation, Selection, Sweep, Tree};
 use ebb_core::teardown::plan::leftovers_that_may_go;
 use ebb_core::{Bucket, CriticalPath, Graph, Result, Run, RunError, RunRecord, StackRef};
@@ -85,8 +86,7 @@ pub(super) async fn select(
         }
     }
     let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded }, Vec::new(), earlier);
-    // A name without leftovers is the aim, not a slip.
-    selection.unmatched.clear();
+    selection.unmatched = lists.slips(selection.unmatched).await?;
     for chosen in &mut selection.chosen {
         let stack = StackRef { stack: chosen.stack.clone(), region: chosen.region.clone() };
         (chosen.lost_data, chosen.deployed_at) = (lost.remove(&stack).unwrap_or_default(), None);
@@ -156,6 +156,18 @@ impl Lists<'_> {
             Ok(listed.collect())
         };
         retry_transient(&*deps.services.clock, read).await
+    }
+
+    /// Those of the terms that match no list and may be misspelt. A name without leftovers is the aim of the sweep, and an
+    /// exclusion may be meant for a deployed stack that has left nothing yet.
+    async fn slips(&self, mut unmatched: Vec<Term>) -> Result<Vec<Term>> {
+        unmatched.retain(|term| matches!(term, Term::Exclusion(_)));
+        if !unmatched.is_empty() {
+            let states = self.deps.index.stacks(self.bucket, &location_of(self.sweep, self.n)?.prefix).await?;
+            let deployed: Vec<Tree> = states.iter().map(|state| Tree::named(&state.listed.stack, "")).collect();
+            unmatched.retain(|term| !term.matches(&deployed));
+        }
+        Ok(unmatched)
     }
 
     fn run(&self, stack: &StackRef) -> Result<Run> {

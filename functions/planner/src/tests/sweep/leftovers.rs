@@ -54,6 +54,17 @@ async fn it_chooses_old_lists_and_never_a_stack() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn it_warns_of_an_exclusion_that_matches_neither_a_list_nor_a_stack() {
+    let fixture = Fixture::new();
+    left(&fixture, "Pr-demo", 20);
+    left(&fixture, "Pr-gone", 20);
+    put(&fixture, &key("Pr-live"), &stack("Pr-live", 30, &[]));
+    let select = json!({"names": ["Pr-*", "Tidy-*"], "exclude": ["Pr-dmeo", "Pr-gone", "Pr-live"]});
+    let ended = night(&fixture, 0, tidy(select), |_| deleting(1)).await;
+    assert_eq!(ended.output["warnings"], json!(["the exclusion Pr-dmeo matches no stack"]));
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_list_of_which_aws_keeps_everything_does_not_use_up_the_limit() {
     let fixture = Fixture::new();
     left(&fixture, "Pr-held", 20);
