@@ -196,6 +196,7 @@ def test_configure_checks_the_schedule_and_says_what_it_would_delete(app, ebb, m
         before, again = described(app.emulator), ebb("schedule", "show", "ebb-nightly").command("To make it again")
         assert "run `infra/configure ScheduleState=DISABLED`" in ebb("schedule", "disable", "ebb-nightly").err
         succeeded(configure("ScheduleNoticeHours=0", "ScheduleTimezone=Asia/Tokyo", 'ScheduleInput={"stack": "Old", "dryRun": true}'))
+        assert "only a dry run of a teardown" in " ".join(ebb("schedule", "list").out.split())
         succeeded(on(app.emulator)(*shlex.split(again)))
         after = described(app.emulator)
         assert json.loads(after.pop("ScheduleInput")) == json.loads(before.pop("ScheduleInput")) and after == before

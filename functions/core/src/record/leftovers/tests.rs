@@ -105,6 +105,15 @@ fn the_snapshot_of_a_delete_that_has_not_ended_is_listed_as_unverified() {
 }
 
 #[test]
+fn a_snapshot_that_is_taken_before_the_delete_is_listed_although_aws_refuses_the_delete() {
+    let mut record = ended(run("1"), &json!({"resources": {"Disk": row("AWS::EC2::Volume", "vol-1", "Snapshot", json!({}))}}));
+    let disk = record.resources.get_mut("Shop/Disk").unwrap();
+    (disk.status, disk.callback_context.final_snapshot) = (Status::Failed, Some("snap-1".into()));
+    let left = Vec::from_iter(Update::of(&record).left.into_iter().map(|entry| (entry.kind, entry.physical_id)));
+    assert_eq!(left, [(Kind::FinalSnapshot, "snap-1".to_owned())]);
+}
+
+#[test]
 fn a_dismissed_entry_stays_hidden_in_every_life_until_its_resource_is_gone() {
     let (mut list, first) = (List::default(), table("1", "Retain", json!({"owner": "ana"})));
     list.apply(&first, DAY);
