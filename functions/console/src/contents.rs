@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::request::label;
 use ebb_core::stays::neighbours::read::Read;
 use ebb_core::sweep::{Tree, trees};
 use ebb_core::{CriticalPath, Graph, Node, StateDoc};
@@ -169,5 +170,5 @@ fn types(nodes: &[Node]) -> Vec<(String, usize)> {
 }
 
 fn short(resource_type: &str) -> String {
-    text::display(resource_type.strip_prefix("AWS::").unwrap_or(resource_type))
+    text::display(label::short_type(resource_type))
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::RunOutput;
 use ebb_core::record::leftovers::{Entry, Kind, is_console_link};
-use ebb_core::request::OnlyLeftovers;
+use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::Plan;
 use ebb_core::{Options, is_region, is_stack_name};
@@ -234,7 +234,7 @@ fn name(entry: &Entry, stack: &StackRef) -> Markup {
 }
 
 fn kind(entry: &Entry) -> String {
-    let short_type = text::display(entry.resource_type.strip_prefix("AWS::").unwrap_or(&entry.resource_type));
+    let short_type = text::display(label::short_type(&entry.resource_type));
     match entry.kind {
         Kind::FinalSnapshot => format!("Final snapshot, {short_type}"),
         Kind::Backups => format!("Backups, {short_type}"),

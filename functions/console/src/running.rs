@@ -1,6 +1,7 @@
 //! The widget with sweeps that have announced what they will delete, and with running teardowns.
 
 use ebb_core::base::links;
+use ebb_core::request::label;
 use ebb_planner::Announcement;
 
 use crate::prelude::*;
@@ -66,7 +67,7 @@ fn active(progress: &Progress) -> Markup {
             div.rows {
                 @for row in progress.active.iter().take(MAX_ACTIVE) {
                     div {
-                        span { (row.name) (construct_path(row.construct_path.as_deref())) " " span.small.soft { (row.resource_type.trim_start_matches("AWS::")) } }
+                        span { (row.name) (construct_path(row.construct_path.as_deref())) " " span.small.soft { (label::short_type(&row.resource_type)) } }
                         span.number.note[row.usual.is_some()] { (duration(row.ms)) }
                     }
                     @if let Some(usual) = row.usual { p.small.note { "Slower than usual: most take less than " (duration(usual)) "." } }

@@ -260,5 +260,5 @@ pub(crate) fn name_in(stack: &str, id: &str) -> String {
 }
 
 pub(crate) fn short_type(resource_type: &str) -> String {
-    text::display(resource_type.strip_prefix("AWS::").unwrap_or(resource_type))
+    text::display(label::short_type(resource_type))
 }

@@ -26,6 +26,12 @@ pub fn short_path<'a>(stack: &str, path: &'a str) -> &'a str {
     path.strip_suffix("/Resource").unwrap_or(path)
 }
 
+/// `SQS::Queue` for `AWS::SQS::Queue`. Snapshots and backups have types of Ebb's own, which people need not tell from AWS's.
+#[doc(hidden)]
+pub fn short_type(resource_type: &str) -> &str {
+    ["AWS::", "Ebb::"].iter().find_map(|vendor| resource_type.strip_prefix(vendor)).unwrap_or(resource_type)
+}
+
 /// `Api/Jobs (ApiJobs4F2A)`, or only the logical ID if the path says nothing else. It is safe to display.
 pub fn resource(stack: &str, id: &str, construct_path: Option<&str>) -> String {
     let id = logical_id(stack, id);
@@ -38,6 +44,12 @@ pub fn resource(stack: &str, id: &str, construct_path: Option<&str>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_short_type_names_neither_aws_nor_ebb() {
+        let types = ["AWS::SQS::Queue", "Ebb::RDS::DBSnapshot", "Custom::Seed"];
+        assert_eq!(types.map(short_type), ["SQS::Queue", "RDS::DBSnapshot", "Custom::Seed"]);
+    }
 
     #[test]
     fn a_resource_has_its_path_and_the_id_that_a_flag_takes() {

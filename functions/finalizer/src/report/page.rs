@@ -6,11 +6,11 @@ use std::iter::successors;
 use ebb_core::base::links;
 use ebb_core::base::page::{Tone, bullets, construct_path, count, duration, headline, page as whole_page, period, sentence};
 use ebb_core::request::command::{markup, option_flags, with_flags};
+use ebb_core::request::label::short_type;
 use ebb_core::teardown::effects::page as effects_page;
 use ebb_core::{RunResult, Status};
 use maud::{Markup, html};
 
-use super::resource::short_type;
 use super::{Leftover, Report, ResourceReport, timeline};
 use crate::reason::name_in;
 

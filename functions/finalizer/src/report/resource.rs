@@ -94,10 +94,6 @@ impl ResourceReport {
     }
 }
 
-pub(super) fn short_type(resource_type: &str) -> &str {
-    resource_type.strip_prefix("AWS::").unwrap_or(resource_type)
-}
-
 fn iso<S: Serializer>(at: &Option<Millis>, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_str(&at.map(text::iso).unwrap_or_default())
 }

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::Millis;
 use ebb_core::base::page::{count, duration};
+use ebb_core::request::label::short_type;
 use maud::{Markup, html};
 
-use super::resource::short_type;
 use super::{Report, ResourceReport};
 
 const MAX_BARS: usize = 40;

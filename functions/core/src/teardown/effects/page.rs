@@ -33,7 +33,7 @@ fn item(affected: &Affected, stack: &str) -> Markup {
     html! {
         b { (text::display(label::logical_id(stack, &affected.id))) }
         (construct_path(affected.construct_path.as_deref()))
-        @if let Some(name) = &affected.resource_type { " " span.small.soft { (text::display(name.trim_start_matches("AWS::"))) } }
+        @if let Some(name) = &affected.resource_type { " " span.small.soft { (text::display(label::short_type(name))) } }
         @if let Some(name) = &affected.name { " " code { (text::display(name)) } }
         @if let Some(why) = affected.explanation() { ": " (sentence(&with_flags(&why))) }
     }
