@@ -59,12 +59,20 @@ def test_a_new_deployment_ends_the_old_age_and_date(fast_app, name):
     stale = fast_app.tear_down(stack.name, expectedLastModified=before["lastModified"])
     assert error(stale) == ("FAILED", "Refused"), "the state counts as changed"
 
-    # cdkd keeps the members of a state that it does not know, and writes no metadata.
-    fast_app.put(f"cdkd/{stack.name}/{REGION}/state.json", fast_app.state(stack.name) | {"lastModified": int(time.time() * 1000)})
+    # cdkd keeps the members of a state that it does not know, and writes no metadata. A failed `cdkd destroy` brings nothing back.
+    key, state = f"cdkd/{stack.name}/{REGION}/state.json", fast_app.state(stack.name) | {"lastModified": int(time.time() * 1000)}
+    fast_app.put(key, state)
+    found = fast_app.sweep(asked([stack.name], **CONDITIONS["NotDue"]))
+    assert error(found) == ("FAILED", "Partial")
+    assert [one["problem"] for one in found["output"]["excluded"] if one["stack"] == stack.name] == ["NeedsTeardown"]
+
+    # A deployment brings the third resource back, now without the tag.
+    seed.queue(stack, "NewJobs", needs=["First"])
+    fast_app.put(key, state | {"resources": state["resources"] | {"NewJobs": stack.rows["NewJobs"]}})
     for reason, condition in CONDITIONS.items():
         found = fast_app.sweep(asked([stack.name], **condition))
         assert (outcome(found), fleet.left(found)) == (("SUCCEEDED", "NothingToDo"), {stack.name: reason})
-    assert stack.survivors() == ["Last", "First"]
+    assert stack.survivors() == ["Last", "First", "NewJobs"]
 
 
 def test_stacks_that_need_attention_fail_the_sweep_and_are_first_in_the_mail(fast_app, name):
