@@ -65,6 +65,24 @@ fn a_cluster_that_stays_keeps_its_writer_whatever_the_cause() {
 }
 
 #[test]
+fn a_cluster_keeps_a_writer_that_the_request_could_delete_by_itself() {
+    for (policy, named) in [("Retain", false), ("Snapshot", true)] {
+        let cluster = cluster("Db").policy(policy);
+        let writer = writer(&cluster).policy("Delete");
+        let mut story = left_for_prod(&[&cluster, &writer]);
+        story.tear_down("Prod", json!({}));
+        let options = if named { and(data(), "retainResources", json!([cluster.logical_id])) } else { data() };
+        story.delete_leftovers("Preview1", options);
+        story.stays(&[&cluster, &writer]);
+
+        if !named {
+            story.delete_leftovers("Preview1", all());
+            story.is_gone(&[&cluster, &writer]);
+        }
+    }
+}
+
+#[test]
 fn a_secret_that_a_neighbour_uses_keeps_its_database() {
     let (mut story, secret) = (Story::default(), secret("Password").retained());
     let database = database("Db").password(&secret).retained();
