@@ -162,6 +162,12 @@ mod tests {
     }
 
     #[test]
+    fn the_doctor_takes_no_stack_so_its_account_is_that_of_a_state_bucket() {
+        let help = short_help("doctor");
+        assert!(help.contains("--account <ID>  The account whose state bucket to check\n"), "{help}");
+    }
+
+    #[test]
     fn every_example_is_a_command_line_of_its_command() {
         for Page { command, examples, .. } in PAGES {
             for example in examples {

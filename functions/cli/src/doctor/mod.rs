@@ -21,8 +21,10 @@ use crate::teardown::route::Route;
 
 /// The column in which the message of a finding begins.
 const INDENT: usize = 29;
+const ACCOUNT_HELP: &str = "The account whose state bucket to check. Ebb's own is the default, and needs no role";
 
 #[derive(clap::Args)]
+#[command(mut_arg("account", |flag| flag.help(ACCOUNT_HELP)))]
 pub(crate) struct Args {
     /// Also make a stack of four free resources, let Ebb tear it down, and check that they are gone
     #[arg(long)]
