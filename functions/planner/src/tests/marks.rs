@@ -196,7 +196,7 @@ fn a_stored_mark_of_version_2_opens_whole() {
 
 #[test]
 fn a_stored_mark_of_version_3_opens_whole() {
-    let body = include_str!("../../../../tests/released/next/marks/mark-3.json");
+    let body = include_str!("../../../../tests/released/dc5b215/marks/mark-3.json");
     let mark = Mark::parse("mark.json", body.as_bytes()).unwrap();
     assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
     assert!(mark.holders[0].kind.is_choice() && mark.holders[1].is_inside && mark.holders[1].can_be_asked(REGION));
