@@ -20,11 +20,15 @@ from __future__ import annotations
 
 import json
 import re
+import sys
 from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
 REGISTRY = Path(__file__).resolve().parent / "registry.json"
+# See tests/requirements.txt.
+HAS_THE_SOURCE = sys.version_info < (3, 15)
+OTHER_SOURCE = "Python 3.15 and newer have another cfn-lint than the one that registry.json is made from"
 
 # Wrong names and wildcards in the schemas, and what is meant. An empty list: AWS uses the name internally, or another name of the same
 # list does it already.
@@ -229,4 +233,6 @@ def rendered() -> str:
 
 
 if __name__ == "__main__":
+    if not HAS_THE_SOURCE:
+        sys.exit(f"{OTHER_SOURCE}. Use an older one: make registry PYTHON=python3.13 EBB_VENV=<a new folder>")
     REGISTRY.write_text(rendered())
