@@ -7,6 +7,7 @@ does not compile, the whole client is compiled.
 
 from __future__ import annotations
 
+import hashlib
 import os
 import re
 import shutil
@@ -17,6 +18,9 @@ from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
+TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
+# The copies are in TARGET/clients. Up to 0.3.0, they lay between Cargo's files, where the clients of such a build still have their sources.
+PLACES = ("clients", "*/clients", "*/*/clients", "*/build/aws-sdk-*/*/clients", "*/*/build/aws-sdk-*/*/clients")
 # An item in one of these files is left out if it needs a module that is left out. All other modules are kept or left out whole.
 LISTS = ("client", "error_meta", "lens", "operation", "protocol_serde", "serde_util", "type_registry", "types", "types::builders", "types::error",
          "types::error::builders", "waiters")
@@ -39,6 +43,7 @@ def called() -> set[str]:
     return names(r"\.(\w+)\(", sources())
 
 
+@cache
 def used(client: str) -> set[str]:
     """The names that may be operations or types of a client, such as `aws-sdk-ec2-1.274.0`."""
     crate = client.rpartition("-")[0].replace("-", "_")
@@ -112,21 +117,23 @@ def copy_used(source: Path, copy: Path, wanted: set[str]) -> None:
 
 
 def forget_outdated() -> None:
-    """Make cargo compile those clients again of which this repository now uses more."""
-    target = Path(os.environ["CARGO_TARGET_DIR"])
-    for file in [*target.glob("*/clients/*/left-out"), *target.glob("*/*/clients/*/left-out")]:
-        client = file.parent.name
-        if used(client).intersection(file.read_text().split()):
-            for compiled in file.parents[2].glob(f".fingerprint/{client.rpartition('-')[0]}-*"):
-                shutil.rmtree(compiled)
+    """Make cargo compile those clients again of which this repository now uses more. It does so when a source file is missing."""
+    for file in [file for place in PLACES for file in TARGET.glob(f"{place}/*/left-out")]:
+        copy = file.parent
+        if used(copy.name.partition("@")[0]).intersection(file.read_text().split()):
+            # First, or an interruption could leave the sources without their list.
+            (copy / "lib.rs").unlink(missing_ok=True)
+            shutil.rmtree(copy)
 
 
 def main(rustc: list[str]) -> int:
     """Compile the copy of a client. Cargo reads what rustc says, and starts with other crates as soon as the client's metadata exists."""
     (library,) = (argument for argument in rustc if argument.endswith("/src/lib.rs"))
     source = Path(library).parent
-    copy = Path(rustc[rustc.index("--out-dir") + 1]).parent / "clients" / source.parent.name
-    copy_used(source, copy, used(copy.name))
+    # Each compilation has its own copy. If clippy made a shared one again, cargo would take the outdated client of the tests for fresh.
+    compilation = hashlib.sha256(os.fsencode("\0".join(rustc))).hexdigest()[:16]
+    copy = TARGET / "clients" / f"{source.parent.name}@{compilation}"
+    copy_used(source, copy, used(source.parent.name))
     command = [str(copy / "lib.rs") if argument == library else argument for argument in rustc]
     # A client only sends requests. Without optimisation it compiles in a third of the time, also for `make deploy`.
     command += ["-C", "opt-level=0", "-C", "debug-assertions=off"]
@@ -140,7 +147,7 @@ def main(rustc: list[str]) -> int:
                 sys.stderr.flush()
                 output = b""
     if compiler.returncode:
-        copy.with_suffix(".log").write_bytes(output)
+        copy.with_name(f"{source.parent.name}.log").write_bytes(output)
         shutil.rmtree(copy)
         return subprocess.run(rustc, close_fds=False).returncode
     sys.stderr.buffer.write(output)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import argparse
 import fcntl
 import os
+import subprocess
 import sys
 import time
 import tomllib
@@ -92,7 +93,9 @@ def main() -> int:
         fcntl.flock(lock, fcntl.LOCK_EX)
         copy_tree(ROOT, place / "tree", arguments.revision)
         link_dependencies(target, place / "target")
-        return run(mutants, Bench(place / "tree", place / "target"))
+        bench = Bench(place / "tree", place / "target")
+        subprocess.run([sys.executable, "-B", ROOT / ".ci/aws_client.py"], env=bench.environment, check=True)
+        return run(mutants, bench)
 
 
 def run(mutants: list[Mutant], bench: Bench) -> int:

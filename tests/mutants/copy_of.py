@@ -37,31 +37,28 @@ def _of_commit(root: Path, revision: str) -> dict[str, bytes]:
 
 
 def link_dependencies(target: Path, mutants: Path) -> None:
-    """Reuses the dependencies that the checkout's builds have compiled. Libraries are hard links, because Cargo and rustc replace them and
-    do not write into them. Other files are copied. Ebb's crates have another path here, so Cargo compiles them again."""
-    source, place = target / "debug", mutants / "debug"
-    for part in ("deps", ".fingerprint", "build"):
-        (place / part).mkdir(parents=True, exist_ok=True)
-    if not (source / "deps").is_dir():
-        return
-    for entry in os.scandir(source / "deps"):
-        to = place / "deps" / entry.name
-        if to.exists() or entry.name.removeprefix("lib").startswith("ebb_"):
-            continue
-        if to.suffix in (".a", ".rlib", ".rmeta", ".so", ".dylib"):
-            _link(entry.path, to)
-        elif to.suffix == ".d":
-            shutil.copy2(entry.path, to)
-    for part in (".fingerprint", "build"):
-        if not (source / part).is_dir():
-            continue
-        for entry in os.scandir(source / part):
-            to = place / part / entry.name
-            if not to.exists() and not entry.name.startswith("ebb-"):
-                shutil.copytree(entry.path, to)
+    """Reuses the dependencies that the checkout's builds have compiled, wherever Cargo has put them. Libraries are hard links, because Cargo
+    and rustc replace them and do not write into them. Other files are copied. Ebb's crates and programs are compiled again."""
+    for folder, folders, names in os.walk(target / "debug"):
+        folders[:] = [name for name in folders if not _is_ebbs(name) and name != "incremental"]
+        place = mutants / Path(folder).relative_to(target)
+        place.mkdir(parents=True, exist_ok=True)
+        for name in names:
+            source, to = os.path.join(folder, name), place / name
+            if to.exists() or _is_ebbs(name):
+                continue
+            if to.suffix in (".a", ".rlib", ".rmeta", ".so", ".dylib"):
+                _link(source, to)
+            elif name.startswith("build") or not os.access(source, os.X_OK):  # the only programs of dependencies are build scripts
+                shutil.copy2(source, to)
     for name in (".rustc_info.json", "CACHEDIR.TAG"):
         if (target / name).is_file() and not (mutants / name).exists():
+            mutants.mkdir(exist_ok=True)
             shutil.copy2(target / name, mutants / name)
+
+
+def _is_ebbs(name: str) -> bool:
+    return name.removeprefix("lib").startswith(("ebb-", "ebb_"))
 
 
 def _link(source: str, to: Path) -> None:
