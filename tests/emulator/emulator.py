@@ -11,17 +11,18 @@ from __future__ import annotations
 
 import json
 import os
+import signal
 import subprocess
 import sys
 import urllib.parse
 import urllib.request
 import uuid
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from . import running, schedules
+from . import open_files, running, schedules
 from .clients import ON_STRICT, make_client
 from .concurrency import DEFAULT_LIMIT
 from .deploy import deploy
@@ -61,6 +62,7 @@ class Emulator:
 
     def up(self) -> None:
         """Start the emulator; returns once every part answers."""
+        open_files.raise_limit()
         command = [sys.executable, "-P", "-m", "emulator.supervisor", *(["--strict"] * self.strict), *(["--iam"] * self.iam),
                    "--wait-scale", str(self.wait_scale)]
         self._process = subprocess.Popen(
@@ -90,6 +92,10 @@ class Emulator:
         except subprocess.TimeoutExpired:
             process.kill()
             process.wait()
+        # Only on Linux does the supervisor find the processes of the functions. They are in its group.
+        if sys.platform != "linux":
+            with suppress(ProcessLookupError, PermissionError):
+                os.killpg(process.pid, signal.SIGKILL)
 
     def reset(self) -> None:
         """Delete everything: the account's resources with the deployed app, the executions, the journal and the injected faults."""
