@@ -11,9 +11,10 @@ export CARGO_TARGET_DIR EBB_VENV
 # Compiles only the used part of the AWS clients, so a cold build takes a quarter of the time. `make release` does without it.
 export RUSTC_WRAPPER ?= $(CURDIR)/.ci/rustc
 
-PYTHON := $(EBB_VENV)/bin/python -B
+# Not PYTHON, with which a user chooses the Python that .ci/setup makes the environment from.
+PY := $(EBB_VENV)/bin/python -B
 # The limit ends a test that hangs. It is long, because a busy machine can need ten times as long.
-PYTEST := $(PYTHON) -m pytest -p no:cacheprovider --timeout 900
+PYTEST := $(PY) -m pytest -p no:cacheprovider --timeout 900
 # Most tests of a file share an emulator, so a file runs in one process.
 SIDE_BY_SIDE := -n 5 --dist loadfile --no-loadscope-reorder
 FUNCTIONS := planner worker lock-keeper finalizer console
@@ -24,7 +25,7 @@ EMULATOR := infra/requirements.txt tests/emulator/requirements.txt
 REQUIREMENTS := $(EMULATOR) tests/requirements.txt
 CHECKERS := .ci/requirements.txt
 UNTAGGABLE := (cd infra/cdk && JSII_DEPRECATED=quiet node --require ts-node/register/transpile-only untaggable.ts)
-COMPILE := $(PYTHON) .ci/compile.py
+COMPILE := $(PY) .ci/compile.py
 
 SCENARIO ?=
 FLAGS ?=
@@ -59,25 +60,25 @@ demo: ## watch the command ebb tear a stack down on an emulated AWS; SCENARIO=st
 	@# The scenario defaults has a database, so it gets the whole worker. With ebb-providers, that is the very one that the tests use.
 	@# With ebb-testing, the tests use the other crates that this compiles.
 	@.ci/setup $(EMULATOR) -- $(COMPILE) $(addprefix --package=ebb-,$(FUNCTIONS) cli testing) --bins $(if $(filter defaults,$(SCENARIO)),--package=ebb-providers,--no-default-features) $(NOT_OPTIMISED)
-	@$(PYTHON) tests/demo $(SCENARIO)
+	@$(PY) tests/demo $(SCENARIO)
 
 .PHONY: console
 console: binaries ## use the dashboards in a browser, on an emulated AWS; FLAGS=--test lets a headless Chromium do it
-	@$(PYTHON) tests/console $(FLAGS)
+	@$(PY) tests/console $(FLAGS)
 
 .PHONY: nights
 nights: binaries ## two nights of 50 stacks on an emulated AWS, then ebb history and ebb list; FLAGS=--stay leaves it running
-	@$(PYTHON) tests/nights $(FLAGS)
+	@$(PY) tests/nights $(FLAGS)
 
 .PHONY: test
 test: compiled ## all tests that a change must pass: cargo test, the emulator's tests, end-to-end tests
-	@$(PYTHON) .ci/test.py $(PYTEST) -q --durations=10 $(SIDE_BY_SIDE) tests/emulator/tests tests/e2e
+	@$(PY) .ci/test.py $(PYTEST) -q --durations=10 $(SIDE_BY_SIDE) tests/emulator/tests tests/e2e
 
 CRATE ?= core
 TEST ?=
 .PHONY: unit
 unit: setup ## the unit tests of one crate, or some of them: CRATE=core TEST=plan::
-	@$(PYTHON) .ci/aws_client.py
+	@$(PY) .ci/aws_client.py
 	cargo test $(NOT_OPTIMISED) --package ebb-$(CRATE) --lib -- $(TEST)
 
 .PHONY: e2e
@@ -86,23 +87,23 @@ e2e: binaries ## end-to-end tests only; SUITE=stop runs tests/e2e/test_stop.py
 
 .PHONY: chaos
 chaos: binaries ## teardowns with faults: throttling, killed functions, stops, failed lock renewals, lost replies; ROUNDS=2 SEED=<a seed to replay>
-	@$(PYTHON) tests/chaos --rounds $(ROUNDS) $(if $(SEED),--seed $(SEED)) $(SCENARIO)
+	@$(PY) tests/chaos --rounds $(ROUNDS) $(if $(SEED),--seed $(SEED)) $(SCENARIO)
 
 CDKD ?=
 .PHONY: interop
 interop: binaries tests/interop/node_modules ## let a real cdkd deploy small CDK apps on the emulator, and tear them down: CDKD=<command>, default the newest npm package; ONLY=<apps> (needs Node)
-	@CDKD="$(CDKD)" $(PYTHON) tests/interop $(ONLY)
+	@CDKD="$(CDKD)" $(PY) tests/interop $(ONLY)
 
 .PHONY: conformance
 conformance: binaries tests/interop/node_modules ## try Ebb in a sandbox account, which costs money, and write evidence.json: ACCOUNT=<id, or emulator> [SLOW=1] [CDKD=<command>] (needs Node)
 	$(call only,ACCOUNT SLOW CONFIRM CDKD FAULTS,tests/conformance/README.md describes them)
 	@# make gives the variables of its command line to the program. With exec, the program gets the signals of make.
-	@exec $(PYTHON) tests/conformance
+	@exec $(PY) tests/conformance
 
 .PHONY: replay
 replay: setup ## name where Ebb's rules for errors and the emulator's refusals differ from an evidence.json: EVIDENCE=<file>
 	@test -f "$(EVIDENCE)" || { echo "make replay EVIDENCE=<an evidence.json of make conformance>" >&2; exit 2; }
-	@$(PYTHON) .ci/aws_client.py
+	@$(PY) .ci/aws_client.py
 	@export EVIDENCE="$$(realpath "$(EVIDENCE)")"; \
 		cargo test --quiet $(NOT_OPTIMISED) --package ebb-providers --lib -- --nocapture the_rules_agree_with_the_evidence; rules=$$?; \
 		$(PYTEST) -q tests/e2e/test_conformance_replay.py -k the_emulator_agrees && exit $$rules
@@ -113,7 +114,7 @@ tests/interop/node_modules: tests/interop/package.json tests/interop/package-loc
 .PHONY: screenshots
 screenshots: binaries ## make the pictures for the README, docs/images/*.png; needs Chromium
 	@python3 -B tests/screenshots
-	@$(PYTHON) tests/console --pictures
+	@$(PY) tests/console --pictures
 
 SEEDS ?= 20000
 .PHONY: soak
@@ -131,37 +132,37 @@ BUILT = $(CARGO_TARGET_DIR)/$(if $(filter dev,$(PROFILE)),debug,$(PROFILE))
 bench: setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale, accounts or night>
 	@cargo build --quiet --profile $(PROFILE) $(addprefix --bin ,$(FUNCTIONS) bench bare)
 	@$(if $(filter-out night,$(or $(ONLY),all)),"$(BUILT)/bench" $(filter-out night,$(ONLY)))
-	@$(if $(ONLY),,$(PYTHON) tests/start "$(BUILT)")
-	@$(if $(ONLY),,$(PYTHON) tests/overhead "$(BUILT)")
-	@$(if $(ONLY),,$(if $(CDKD),CDKD="$(CDKD)" $(PYTHON) tests/overhead/beside_cdkd.py "$(BUILT)"))
-	@$(if $(filter night,$(or $(ONLY),night)),CDKD="$(CDKD)" $(PYTHON) tests/overhead/night.py "$(BUILT)")
+	@$(if $(ONLY),,$(PY) tests/start "$(BUILT)")
+	@$(if $(ONLY),,$(PY) tests/overhead "$(BUILT)")
+	@$(if $(ONLY),,$(if $(CDKD),CDKD="$(CDKD)" $(PY) tests/overhead/beside_cdkd.py "$(BUILT)"))
+	@$(if $(filter night,$(or $(ONLY),night)),CDKD="$(CDKD)" $(PY) tests/overhead/night.py "$(BUILT)")
 
 RELEASED = $(CARGO_TARGET_DIR)/unchanged/$(shell uname -m)-unknown-linux-gnu/dist
 .PHONY: bench-release
 bench-release: setup ## measure size, start, memory and overhead of the functions that `make release` has built for this machine; CDKD=<command> also times cdkd
 	@test -x "$(RELEASED)/worker" || { echo "There is no release for this machine. On Linux, build one with: make release" >&2; exit 2; }
-	@$(PYTHON) tests/start "$(RELEASED)"
-	@$(PYTHON) tests/overhead "$(RELEASED)"
-	@$(if $(CDKD),CDKD="$(CDKD)" $(PYTHON) tests/overhead/beside_cdkd.py "$(RELEASED)")
+	@$(PY) tests/start "$(RELEASED)"
+	@$(PY) tests/overhead "$(RELEASED)"
+	@$(if $(CDKD),CDKD="$(CDKD)" $(PY) tests/overhead/beside_cdkd.py "$(RELEASED)")
 
 .PHONY: mutants
 mutants: setup ## break rules of a teardown on purpose, one by one, and check that a test fails; ONLY=<names from tests/mutants/mutants.toml>
-	@$(PYTHON) tests/mutants $(ONLY)
+	@$(PY) tests/mutants $(ONLY)
 
 .PHONY: lint
 lint: setup python ## check formatting, clippy, Python, state machines, templates, policies, events
 	cargo fmt --all --check
 	@# cargo fmt does not find the files that a macro includes.
 	rustfmt --edition 2024 --check functions/types/src/services/*.rs
-	@$(PYTHON) .ci/aws_client.py
+	@$(PY) .ci/aws_client.py
 	cargo clippy --quiet --locked --workspace --all-targets -- --deny warnings
-	$(PYTHON) infra/check.py
-	@$(PYTHON) tests/mutants --check
+	$(PY) infra/check.py
+	@$(PY) tests/mutants --check
 
 .PHONY: python
 python: ## check the Python files with ruff and mypy, in seconds; FLAGS=--fix lets ruff correct what it can
 	@.ci/setup $(REQUIREMENTS) $(CHECKERS)
-	$(PYTHON) .ci/check_python.py $(FLAGS)
+	$(PY) .ci/check_python.py $(FLAGS)
 
 .PHONY: compiled
 compiled: # all programs and Rust tests
@@ -183,7 +184,7 @@ build: ## build the functions for arm64 Lambda and the templates, ready to deplo
 
 # make ignores a variable that no command reads, takes the last of two values, and takes a stray word for the next command. A
 # guardrail or a region that is given so would have no effect. `only` stops at these; its argument names the variables of a command.
-OF_TOOLS := AWS_% CARGO% EBB_% RUST% PIP_% SSL_% %_PROXY %_proxy PATH HOME TMPDIR SHELL LANG LC_% CC CFLAGS
+OF_TOOLS := AWS_% CARGO% EBB_% RUST% PYTHON PIP_% SSL_% %_PROXY %_proxy PATH HOME TMPDIR SHELL LANG LC_% CC CFLAGS
 unused = $(filter-out $1 $(OF_TOOLS),$(foreach name,$(.VARIABLES),$(if $(filter command,$(origin $(name))),$(name))))
 twice = $(foreach name,$1,$(if $(word 2,$(filter $(name)=%,$(shell ps -ww -o args= -p $$PPID 2>/dev/null))),$(name)))
 stray = $(filter-out $(shell sed -n 's/^\.PHONY: //p' Makefile),$(MAKECMDGOALS))
@@ -208,7 +209,7 @@ ARCHITECTURES ?= arm64 x86_64
 .PHONY: release
 release: setup ## build the folder to publish from unchanged crates, and follow its guide on the emulator: [ARCHITECTURES="arm64 x86_64"]
 	@ARCHITECTURES="$(ARCHITECTURES)" infra/build release
-	@$(PYTHON) tests/trial "$(CARGO_TARGET_DIR)/dist/ebb-$$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)$(if $(filter dev,$(EBB_PROFILE)),-dev)"
+	@$(PY) tests/trial "$(CARGO_TARGET_DIR)/dist/ebb-$$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)$(if $(filter dev,$(EBB_PROFILE)),-dev)"
 
 .PHONY: cdk
 cdk: ## test the CDK construct of infra/cdk and synthesize its example (needs Node 20)
@@ -236,11 +237,11 @@ machines: .ci/node/node_modules ## check the state machines with AWS's language 
 
 .PHONY: type
 type: setup ## write the first version of a native delete, with its test: NAME=AWS::Service::Type [CLIENT=aws-sdk-…]
-	@$(PYTHON) functions/providers/new_type.py "$(NAME)" "$(CLIENT)"
+	@$(PY) functions/providers/new_type.py "$(NAME)" "$(CLIENT)"
 
 .PHONY: registry
 registry: setup ## update functions/types/registry.json from the CloudFormation schemas of the pinned cfn-lint
-	@$(PYTHON) functions/types/registry.py
+	@$(PY) functions/types/registry.py
 
 .PHONY: untaggable
 untaggable: ## update functions/types/untaggable.txt: the types that Tags.of of the pinned aws-cdk-lib does not reach (needs Node 20)
@@ -263,8 +264,8 @@ policies: types
 
 .PHONY: templates
 templates: setup ## update infra/template.yaml, infra/target-role.yaml and docs/parameters.md from infra/*.source.yaml and the delete policies
-	@$(PYTHON) infra/render.py
-	@$(PYTHON) .ci/parameters_page.py
+	@$(PY) infra/render.py
+	@$(PY) .ci/parameters_page.py
 
 .PHONY: selftest
 selftest: ## check that a bucket supports what the lock needs (writes and deletes objects under ebb/selftest/): BUCKET=… [REGION=…]

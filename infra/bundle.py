@@ -1,6 +1,6 @@
 """Adds to a packed folder what installs and uses Ebb without a checkout: `bundle.py FOLDER COMMAND…`
 
-The installer gets the same place as in a checkout, so every command of the docs works in both. Each COMMAND is `ebb`, built for Linux.
+The installer gets the same place as in a checkout, so every command of the docs works in both. Each COMMAND is a build of `ebb`.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from package import ARCHITECTURES
+from package import built_for
 
 HERE = Path(__file__).resolve().parent
 # What only a build needs.
@@ -49,9 +49,8 @@ def main(folder: Path, commands: list[Path]) -> None:
         shutil.copy(HERE.parent / name, folder)
     (folder / "bin").mkdir()
     for command in commands:
-        with command.open("rb") as program:
-            architecture = ARCHITECTURES[int.from_bytes(program.read(20)[18:], "little")]
-        shutil.copy(command, folder / f"bin/ebb-linux-{architecture}")
+        system, architecture = built_for(command.name, command.read_bytes())
+        shutil.copy(command, folder / f"bin/ebb-{system}-{architecture}")
     (folder / "ebb").write_text(LAUNCHER)
     (folder / "ebb").chmod(0o755)
     for page in [*folder.glob("*/**/*.md"), *(folder / name for name in DOCUMENTS)]:

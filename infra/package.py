@@ -9,6 +9,7 @@ docs/upgrading.md, and SHA256SUMS over all of them. The names have the architect
 import hashlib
 import os
 import pathlib
+import platform
 import re
 import shutil
 import sys
@@ -25,15 +26,25 @@ ARCHITECTURES = {62: "x86_64", 183: "arm64"}  # e_machine of an ELF header
 GLIBC = 34  # provided.al2023 has glibc 2.34
 
 
+def built_for(name, program):
+    """The system and the architecture of a program, as the names of a release have them."""
+    if os.environ.get("EBB_PROFILE") == "dev":  # These are built for this machine, which may be a Mac.
+        return "macos" if sys.platform == "darwin" else "linux", "arm64" if platform.machine() in ("arm64", "aarch64") else "x86_64"
+    if program[:4] != b"\x7fELF":
+        sys.exit(f"{name} is not a Linux executable: build it with `make build`")
+    return "linux", ARCHITECTURES[int.from_bytes(program[18:20], "little")]
+
+
 def pack(folder, pattern):
     for function in FUNCTIONS:
         program = pathlib.Path(pattern.replace("{}", function)).read_bytes()
-        if program[:4] != b"\x7fELF":
-            sys.exit(f"{function} is not a Linux executable: build it with `make build`")
+        system, architecture = built_for(function, program)
+        if system != "linux":
+            print(f"warning: {function} runs only on this machine's emulator. `make build` makes one that runs on Lambda.")
         newest = max((int(minor) for minor in re.findall(rb"\0GLIBC_2\.(\d+)\0", program)), default=0)
         if newest > GLIBC:
             print(f"warning: {function} needs glibc 2.{newest}, Lambda has 2.{GLIBC}. It may not start there; `make build` makes one that does.")
-        path = folder / f"{function}-{ARCHITECTURES[int.from_bytes(program[18:20], 'little')]}.zip"
+        path = folder / f"{function}-{architecture}.zip"
         write_zip(path, program)
         print(f"  {path.name:24} {path.stat().st_size / 1e6:5.1f} MB")
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import re
 import shutil
@@ -53,9 +54,9 @@ def test_a_release_has_its_licence_and_the_pages_that_its_installer_names(releas
 
 
 def test_links_and_checksums_cover_the_folder(release: Path) -> None:
-    checked = subprocess.run(["sha256sum", "--check", "SHA256SUMS-all"], cwd=release, capture_output=True, text=True, check=False)
-    files = {str(path.relative_to(release)) for path in release.rglob("*") if path.is_file()}
-    assert files - {line.removesuffix(": OK") for line in succeeded(checked).splitlines()} == {"SHA256SUMS-all"}
+    files = [path for path in release.rglob("*") if path.is_file() and path != release / "SHA256SUMS-all"]
+    sums = {f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.relative_to(release)}" for path in files}
+    assert set((release / "SHA256SUMS-all").read_text().splitlines()) == sums
     # The installer reads the copy of upgrading.md that is beside the README.
     pages = [page for page in release.rglob("*.md") if page != release / "upgrading.md"]
     links = [page.parent / link for page in pages for link in re.findall(r"\]\((?!https?:)([^)#]+)", page.read_text())]
@@ -83,10 +84,13 @@ def test_a_release_is_compiled_without_a_wrapper_from_the_lock_file(tmp_path: Pa
     cargo.write_text(f'#!/bin/sh\n[ "$1" = --version ] && echo cargo 9.0.0 && exit\n'
                      f'echo "wrapper=${{RUSTC_WRAPPER-unset}} bootstrap=$RUSTC_BOOTSTRAP $*" >> {calls}; exit 1\n')
     cargo.chmod(0o755)
+    # On a Mac, the real one would download the standard library for Linux.
+    (tmp_path / "rustup").symlink_to(shutil.which("true"))
     # An environment of its own, in which the cross compiler counts as installed.
     venv, real = tmp_path / "venv", Path(os.environ["EBB_VENV"])
     (venv / "installed/infra").mkdir(parents=True)
-    (venv / "bin").symlink_to(real / "bin")
+    for name in ("bin", "lib", "pyvenv.cfg"):
+        (venv / name).symlink_to(real / name)
     for name in ("requirements.txt", "cross-compiler.txt"):
         (venv / "installed/infra" / name).write_bytes((ROOT / "infra" / name).read_bytes())
     host = "arm64" if os.uname().machine in ("arm64", "aarch64") else "x86_64"

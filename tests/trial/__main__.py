@@ -28,7 +28,8 @@ RESOURCES = 84
 
 
 def main(release: Path, older: Path | None = None) -> None:
-    if sys.platform != "linux" or not (release / f"worker-{ARCHITECTURE}.zip").exists():
+    # EBB_PROFILE=dev packs programs that are built for this machine.
+    if not (sys.platform == "linux" or release.name.endswith("-dev")) or not (release / f"worker-{ARCHITECTURE}.zip").exists():
         print(f"The release was NOT tried: this machine cannot run its functions. That needs Linux, and {ARCHITECTURE} in ARCHITECTURES.")
         return
     with tempfile.TemporaryDirectory() as empty, aws_cli() as tools, Emulator(wait_scale=0.05) as emulator:

@@ -1,0 +1,76 @@
+"""The README's commands on a computer that is not like that of CI: another Python, another Rust, programs that are not for Linux."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+# The first bytes of a program for Apple silicon.
+MACH_O = bytes.fromhex("cffaedfe0c000001") + bytes(24)
+PACK_ON_A_MAC = """
+import pathlib, platform, sys
+import bundle, package
+sys.platform, platform.machine = "darwin", lambda: "arm64"
+folder = pathlib.Path(sys.argv[1])
+(folder / "packed").mkdir()
+package.pack(folder / "packed", f"{folder}/{{}}")
+bundle.main(folder / "packed", [folder / "ebb"])
+"""
+# It notes that it has made an environment, whose Python does nothing.
+PYTHON = """[ "$1 $2" = "-m venv" ] || exit 0
+mkdir -p "$3/bin" && cp "$0" "$3/bin/python" && echo "$0" > "$3/made-by"
+"""
+
+
+def script(path: Path, text: str) -> Path:
+    path.write_text(f"#!/bin/sh\n{text}\n")
+    path.chmod(0o755)
+    return path
+
+
+def run(*command: str | Path, **variables: str) -> subprocess.CompletedProcess[str]:
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith("MAKE") and name != "PYTHON"}
+    return subprocess.run(command, cwd=ROOT, env=inherited | variables, capture_output=True, text=True, check=False)
+
+
+def pack_on_a_mac(folder: Path, profile: str) -> subprocess.CompletedProcess[str]:
+    for name in ("planner", "worker", "lock-keeper", "finalizer", "console", "ebb"):
+        (folder / name).write_bytes(MACH_O)
+    return run(sys.executable, "-B", "-c", PACK_ON_A_MAC, folder, PYTHONPATH=str(ROOT / "infra"), EBB_PROFILE=profile)
+
+
+def test_the_programs_of_a_mac_are_packed_for_the_emulator(tmp_path: Path) -> None:
+    done = pack_on_a_mac(tmp_path, "dev")
+    assert "warning: worker runs only on this machine's emulator" in done.stdout, done.stderr
+    assert (tmp_path / "packed/worker-arm64.zip").exists() and (tmp_path / "packed/bin/ebb-macos-arm64").read_bytes() == MACH_O
+
+
+def test_the_programs_of_a_mac_are_not_packed_for_lambda(tmp_path: Path) -> None:
+    assert "planner is not a Linux executable" in pack_on_a_mac(tmp_path, "release").stderr
+    assert list((tmp_path / "packed").iterdir()) == []
+
+
+@pytest.mark.parametrize("as_argument", [False, True])
+def test_the_variable_python_chooses_the_python_of_a_new_environment(tmp_path: Path, as_argument: bool) -> None:
+    python, venv = script(tmp_path / "chosen", PYTHON), tmp_path / "venv"
+    arguments, variables = ([f"PYTHON={python}"], {}) if as_argument else ([], {"PYTHON": str(python)})
+    done = run("make", "setup", *arguments, EBB_VENV=str(venv), **variables)
+    assert (done.returncode, (venv / "made-by").read_text()) == (0, f"{python}\n"), done.stderr
+    assert f"{venv}/bin/python -B infra/render.py" in run("make", "--dry-run", "templates", *arguments, EBB_VENV=str(venv), **variables).stdout
+
+
+def test_a_chosen_python_that_does_not_work_is_not_replaced_by_another(tmp_path: Path) -> None:
+    done = run("make", "setup", EBB_VENV=str(tmp_path / "venv"), PYTHON="python2.1")
+    assert done.returncode and "PYTHON=python2.1 is not" in done.stderr and not (tmp_path / "venv").exists()
+
+
+@pytest.mark.parametrize(("version", "is_too_old"), [("1.9.0", True), ("1.94.1", True), ("1.100.0", False), ("1.101.0-nightly", False)])
+def test_versions_of_rust_are_compared_as_numbers(tmp_path: Path, version: str, is_too_old: bool) -> None:
+    script(tmp_path / "cargo", f"echo cargo {version}")
+    done = run(".ci/setup", EBB_VENV=str(tmp_path / "venv"), PYTHON=sys.executable, PATH=f"{tmp_path}:{os.environ['PATH']}")
+    assert (done.returncode, "rustup update" in done.stderr) == (int(is_too_old), is_too_old), done.stderr
