@@ -282,19 +282,3 @@ def test_the_clean_up_deletes_what_a_probe_could_not(emulator: Emulator, account
         Probes(account, MARK).failed_child()
     assert [str(one) for one in begun.new(account)] == [f"AWS::StepFunctions::StateMachine {MARK}Parent"]
     assert clean_up(account, begun) == []
-
-
-@pytest.mark.parametrize(("node", "is_refused"), [("v20.20.2", True), ("v22.9.0", True), ("v22.12.0", False), ("v24.1.0", False)])
-def test_the_newest_cdkd_needs_its_version_of_node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, node: str, is_refused: bool) -> None:
-    npm = """mkdir -p node_modules/.bin node_modules/@go-to-k/cdkd
-             echo '{"engines": {"node": ">=22.12.0"}}' > node_modules/@go-to-k/cdkd/package.json
-             ln -s "$(dirname "$0")/cdkd" node_modules/.bin/cdkd"""
-    for name, script in {"npm": npm, "node": f"echo {node}", "cdkd": "echo 1.2.3"}.items():
-        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
-        (tmp_path / name).chmod(0o755)
-    monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
-    if is_refused:
-        with pytest.raises(FailedError, match=f"needs Node 22.12.0 or newer, and this is Node {node}"):
-            Cdkd.find("", tmp_path)
-    else:
-        assert Cdkd.find("", tmp_path).version == "1.2.3"

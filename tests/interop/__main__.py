@@ -2,7 +2,8 @@
 
     CDKD=<command> python tests/interop [app…]
 
-Without CDKD, it installs the newest cdkd from npm. `make interop` also builds the functions and installs the packages of package.json.
+Without CDKD, it installs the newest cdkd from npm, and also fails if that reads a schema that Ebb does not know.
+`make interop` also builds the functions and installs the packages of package.json.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ sys.path[:1] = [str(HERE.parent), str(HERE.parent / "e2e")]
 
 from app import ACCOUNT, ARTIFACTS, REGION, ROOT, App  # noqa: E402
 from emulator import Emulator  # noqa: E402
+from interop import schemas  # noqa: E402
 from interop.account import Account  # noqa: E402
 from interop.cdkd import Cdkd, FailedError, environment  # noqa: E402
 from interop.deployment import APPS, Deployment, synthesize  # noqa: E402
@@ -26,15 +28,19 @@ from interop.lives import Lives  # noqa: E402
 
 
 def main(chosen: list[str], folder: Path) -> int:
-    """Returns how many apps have failed."""
+    """Returns how many checks have failed."""
     if unknown := set(chosen) - set(APPS):
         raise FailedError(f"there is no app {', '.join(sorted(unknown))}. The apps are {', '.join(APPS)}")
     cdkd = Cdkd.find(os.environ.get("CDKD", ""), folder)
     print(f"cdkd {cdkd.version}", flush=True)
+    failed = 0
+    # The apps still run, because they show what else has changed.
+    if cdkd.package and (problem := schemas.problem(cdkd.package)):
+        print(f"FAILED  schemas: {problem}", flush=True)
+        failed += 1
     synthesize(chosen, folder / "out")
     # The emulator passes it on to functions. CDK's handlers expect the AWS clients in their runtime.
     os.environ["NODE_PATH"] = str(HERE / "node_modules")
-    failed = 0
     with Emulator(wait_scale=0.1) as emulator:
         account = Account(ACCOUNT, REGION, boto3.Session("test", "test"), environment(emulator.environment()), lag=0)
         cdkd(account.variables, "bootstrap", "--yes")

@@ -13,7 +13,7 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-PACKAGE = "@go-to-k/cdkd"
+PACKAGE = "@cdkd/cli"
 HOW_TO_GET = f"""To get a cdkd, run `npm install --global {PACKAGE}`, and add CDKD=cdkd to the command.
 For a build of https://github.com/go-to-k/cdkd, add CDKD="node <its folder>/dist/cli.js" instead."""
 # Nothing listens there. It is the endpoint of commands that need no AWS.
@@ -68,6 +68,8 @@ class Cdkd:
     version: str
     # Empty, so that cdkd finds no cdk.json.
     folder: Path
+    # The folder of the npm package, if `find` has installed it.
+    package: Path | None = None
 
     @staticmethod
     def find(command: str, folder: Path) -> Cdkd:
@@ -75,8 +77,9 @@ class Cdkd:
         try:
             # It runs in another folder than the caller.
             words = [str(Path(word).absolute()) if "/" in word and Path(word).exists() else word for word in shlex.split(command)]
-            words = words or [_install(folder / "package")]
-            return Cdkd(words, run([*words, "--version"], environment(NOWHERE), folder).strip(), folder)
+            package = None if words else _install(folder / "package")
+            words = words or [str(folder / "package/node_modules/.bin/cdkd")]
+            return Cdkd(words, run([*words, "--version"], environment(NOWHERE), folder).strip(), folder, package)
         except (FailedError, ValueError) as error:
             raise FailedError(f"there is no cdkd. {error}\n{HOW_TO_GET}") from error
 
@@ -84,12 +87,27 @@ class Cdkd:
         return run([*self.command, *arguments], variables, self.folder)
 
 
-def _install(folder: Path) -> str:
+def _install(folder: Path) -> Path:
     folder.mkdir()
     npm = shutil.which("npm") or "npm"
-    run([npm, "install", "--prefix", str(folder), "--ignore-scripts", "--no-audit", "--no-fund", f"{PACKAGE}@latest"], dict(os.environ), folder)
-    _check_node(folder / "node_modules" / PACKAGE)
-    return str(folder / "node_modules/.bin/cdkd")
+    version = _newest_version(npm, folder)
+    run([npm, "install", "--prefix", str(folder), "--ignore-scripts", "--no-audit", "--no-fund", f"{PACKAGE}@{version}"], dict(os.environ), folder)
+    package = folder / "node_modules" / PACKAGE
+    _check_node(package)
+    return package
+
+
+def _newest_version(npm: str, folder: Path) -> str:
+    """cdkd has changed the name of its package before. A deprecated one gets no new schemas, so tests with it would pass for ever."""
+    # The whole description, because npm prints nothing both for a missing field and for a missing version.
+    answer = run([npm, "view", "--json", f"{PACKAGE}@latest"], dict(os.environ), folder)
+    with contextlib.suppress(json.JSONDecodeError):
+        match json.loads(answer):
+            case {"deprecated": why} | [{"deprecated": why}] if why:
+                raise FailedError(f"{PACKAGE} is deprecated: {why}\nName its successor in tests/interop/cdkd.py.")
+            case {"version": str(version)} | [{"version": str(version)}]:
+                return version
+    raise FailedError(f"It is unknown whether {PACKAGE} is deprecated, because `npm view` has not described one version of it.")
 
 
 def _check_node(package: Path) -> None:

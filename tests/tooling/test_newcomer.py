@@ -8,8 +8,8 @@ import sys
 from pathlib import Path
 
 import pytest
+from scripts import ROOT, run, script
 
-ROOT = Path(__file__).resolve().parents[2]
 # The first bytes of a program for Apple silicon.
 MACH_O = bytes.fromhex("cffaedfe0c000001") + bytes(24)
 PACK_ON_A_MAC = """
@@ -25,17 +25,6 @@ bundle.main(folder / "packed", [folder / "ebb"])
 PYTHON = """[ "$1 $2" = "-m venv" ] || exit 0
 mkdir -p "$3/bin" && cp "$0" "$3/bin/python" && echo "$0" > "$3/made-by"
 """
-
-
-def script(path: Path, text: str) -> Path:
-    path.write_text(f"#!/bin/sh\n{text}\n")
-    path.chmod(0o755)
-    return path
-
-
-def run(*command: str | Path, **variables: str) -> subprocess.CompletedProcess[str]:
-    inherited = {name: value for name, value in os.environ.items() if not name.startswith("MAKE") and name != "PYTHON"}
-    return subprocess.run(command, cwd=ROOT, env=inherited | variables, capture_output=True, text=True, check=False)
 
 
 def pack_on_a_mac(folder: Path, profile: str) -> subprocess.CompletedProcess[str]:

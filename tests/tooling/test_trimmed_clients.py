@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+from scripts import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 # Now, because the end-to-end tests put a cargo that refuses to build into the PATH of this process.
 CARGO = shutil.which("cargo") or "cargo"
 CLIENT = "aws-sdk-tiny-1.0.0"
