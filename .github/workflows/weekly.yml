@@ -1,0 +1,50 @@
+# Finds what breaks without a commit: a new Rust, Python or macOS, and new advisories.
+name: Newest tools and advisories
+on:
+  schedule:
+    - cron: "43 5 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+env:
+  RUSTUP_TOOLCHAIN: stable
+
+concurrency:
+  group: weekly
+
+jobs:
+  # The README's first commands, as a newcomer runs them: without a cache, and with the limit of open files that a shell of macOS has.
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-latest, ubuntu-latest]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 180
+    env:
+      PYTHON: python3
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
+        with:
+          python-version: 3.x
+          check-latest: true
+      - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
+      - run: ulimit -Sn 256 && make demo
+      - run: ulimit -Sn 256 && make test
+
+  dependencies:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
+      # The newest one, because an older one may not read the newest advisories.
+      - run: cargo install --locked cargo-deny
+      - run: cargo deny --locked check advisories licenses sources
