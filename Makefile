@@ -15,8 +15,8 @@ export RUSTC_WRAPPER ?= $(CURDIR)/.ci/rustc
 PY := $(EBB_VENV)/bin/python -B
 # The limit ends a test that hangs. It is long, because a busy machine can need ten times as long.
 PYTEST := $(PY) -m pytest -p no:cacheprovider --timeout 900
-# Most tests of a file share an emulator, so a file runs in one process.
-SIDE_BY_SIDE := -n 5 --dist loadfile --no-loadscope-reorder
+# Most tests of a file share an emulator, so a file runs in one process. tests/conftest.py says how many there are.
+SIDE_BY_SIDE := -n auto --dist loadfile --no-loadscope-reorder
 FUNCTIONS := planner worker lock-keeper finalizer console
 # Options with which Ebb's own crates compile faster and run slower.
 NOT_OPTIMISED := $(foreach crate,core finalizer planner store testing types worker,--config=profile.dev.package.ebb-$(crate).opt-level=0)
@@ -70,9 +70,11 @@ console: binaries ## use the dashboards in a browser, on an emulated AWS; FLAGS=
 nights: binaries ## two nights of 50 stacks on an emulated AWS, then ebb history and ebb list; FLAGS=--stay leaves it running
 	@$(PY) tests/nights $(FLAGS)
 
+PART ?=
 .PHONY: test
-test: compiled ## all tests that a change must pass: cargo test, the emulator's tests, end-to-end tests
-	@$(PY) .ci/test.py $(PYTEST) -q --durations=10 $(SIDE_BY_SIDE) tests/emulator/tests tests/e2e
+test: compiled ## all tests that a change must pass: cargo test, the emulator's tests, end-to-end tests; PART=2/3 runs the second third
+	@# Some tests run make, which must not inherit the variables of this command line.
+	@unset MAKEFLAGS MAKELEVEL; $(PY) .ci/test.py "$(PART)" $(PYTEST) -q --durations=10 $(SIDE_BY_SIDE)
 
 CRATE ?= core
 TEST ?=

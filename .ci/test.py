@@ -1,6 +1,6 @@
-"""Runs a test command while `cargo test` runs: `test.py COMMAND…`. Prints the output of `cargo test` first, then that of the command.
+"""Runs a test command while `cargo test` runs: `test.py PART COMMAND…`. Prints the output of `cargo test` first, then that of the command.
 
-The simulation uses the processor while end-to-end tests wait.
+The command gets the paths of the part (parts.py). The simulation uses the processor while end-to-end tests wait.
 """
 
 from __future__ import annotations
@@ -10,13 +10,15 @@ import signal
 import subprocess
 import sys
 
+import parts
+
 CARGO_TEST = ("nice", os.environ.get("CARGO", "cargo"), "test", "--workspace", "--no-fail-fast", "--quiet")
 
 
-def main(command: list[str]) -> int:
+def main(part: parts.Part, command: list[str]) -> int:
     unbuffered = {**os.environ, "PYTHONUNBUFFERED": "1"}
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0, env=unbuffered) as tests:
-        if failed := subprocess.run(CARGO_TEST).returncode:
+    with subprocess.Popen([*command, *part.paths], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0, env=unbuffered) as tests:
+        if part.has_cargo_test and (failed := subprocess.run(CARGO_TEST).returncode):
             tests.send_signal(signal.SIGINT)
             return failed
         while output := tests.stdout.read(4096) if tests.stdout else b"":
@@ -27,6 +29,6 @@ def main(command: list[str]) -> int:
 
 if __name__ == "__main__":
     try:
-        sys.exit(main(sys.argv[1:]))
+        sys.exit(main(parts.chosen(sys.argv[1]), sys.argv[2:]))
     except KeyboardInterrupt:
         sys.exit(130)

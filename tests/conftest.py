@@ -2,11 +2,22 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 
 import pytest
 
 from emulator import Emulator
+
+# Each process has emulators of its own, which need memory. With more of them, a run would only wait for its longest file.
+MOST_PROCESSES = 16
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_auto_num_workers() -> int:
+    """The number of processes for `-n auto`. It is higher than that of the cores, because tests wait much of their time."""
+    cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    return min(2 * cores + 1, MOST_PROCESSES)
 
 
 @pytest.fixture(scope="session")

@@ -17,6 +17,9 @@ on:
 
 permissions: {}
 
+env:
+  RUSTUP_TOOLCHAIN: "1.95.0"
+
 # A run is never cancelled for a newer one, because it has to clean up.
 concurrency:
   group: conformance
@@ -24,7 +27,7 @@ concurrency:
 jobs:
   conformance:
     if: vars.SANDBOX_ROLE != ''
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 360
     permissions:
       contents: read
@@ -41,12 +44,12 @@ jobs:
       - uses: actions/cache/restore@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
         with:
           path: ~/.cache/ebb
-          key: ebb-${{ hashFiles('Cargo.lock', '**/requirements.txt') }}
+          key: ebb-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock', '**/requirements.txt') }}
       # cdkd needs Node 22.12 or newer.
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 24
-      - run: rustup update --no-self-update stable
+      - run: rustup toolchain install --no-self-update --profile minimal "$RUSTUP_TOOLCHAIN"
       # Before the credentials, so that a failed build costs nothing.
       - run: make binaries build tests/interop/node_modules
       - uses: aws-actions/configure-aws-credentials@7474bc4690e29a8392af63c5b98e7449536d5c3a # v4.3.1
