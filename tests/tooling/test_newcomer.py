@@ -53,9 +53,10 @@ def test_the_variable_python_chooses_the_python_of_a_new_environment(tmp_path: P
     assert f"{venv}/bin/python -B infra/render.py" in run("make", "--dry-run", "templates", *arguments, EBB_VENV=str(venv), **variables).stdout
 
 
-def test_a_chosen_python_that_does_not_work_is_not_replaced_by_another(tmp_path: Path) -> None:
-    done = run("make", "setup", EBB_VENV=str(tmp_path / "venv"), PYTHON="python2.1")
-    assert done.returncode and "PYTHON=python2.1 is not" in done.stderr and not (tmp_path / "venv").exists()
+def test_a_chosen_python_that_does_not_work_is_named(tmp_path: Path) -> None:
+    script(tmp_path / "python3.11", PYTHON)
+    done = run("make", "setup", EBB_VENV=str(tmp_path / "venv"), PYTHON="python2.1", PATH=f"{tmp_path}:{os.environ['PATH']}")
+    assert (done.returncode, done.stderr) == (0, "warning: PYTHON=python2.1 is not Python 3.11 or newer with venv, so python3.11 is used\n")
 
 
 @pytest.mark.parametrize(("version", "is_too_old"), [("1.9.0", True), ("1.94.1", True), ("1.100.0", False), ("1.101.0-nightly", False)])
