@@ -26,7 +26,8 @@ fn left_by_0_2_0() -> Story {
     let mut story = Story::default();
     story.deploy("Base", &[&key("BaseKey")]);
     for (stack, parts) in stacks() {
-        story.deploy(stack, &Vec::from_iter(&parts));
+        let left: Vec<Part> = parts.iter().map(Part::retained).collect();
+        story.deploy(stack, &Vec::from_iter(&left));
         story.destroy_with_cdkd(stack);
     }
     story.pass_days(1);

@@ -11,7 +11,10 @@ use super::Part;
 
 pub(super) const ACCOUNT_SETTING: &str = "AWS::ApiGateway::Account";
 pub(super) const FUNCTION: &str = "AWS::Lambda::Function";
+pub(super) const GLOBAL_TABLE: &str = "AWS::DynamoDB::GlobalTable";
+pub(super) const KEY: &str = "AWS::KMS::Key";
 pub(super) const LOG_GROUP: &str = "AWS::Logs::LogGroup";
+pub(super) const TABLE: &str = "AWS::DynamoDB::Table";
 
 /// Types whose IDs are unique only beside this property. The account has its log role, so that a setting that another one has
 /// replaced does not exist any more.
@@ -24,9 +27,8 @@ const SCOPES: [(&str, &str); 5] = [
 ];
 
 /// The attributes with IDs that AWS never uses again.
-const UNIQUE_IDS: [(&str, &str); 6] = [
-    ("AWS::DynamoDB::GlobalTable", "TableId"),
-    ("AWS::DynamoDB::Table", "TableId"),
+const UNIQUE_IDS: [(&str, &str); 5] = [
+    (TABLE, "TableId"),
     ("AWS::IAM::ManagedPolicy", "PolicyId"),
     ("AWS::IAM::Role", "RoleId"),
     ("AWS::RDS::DBCluster", "DBClusterResourceId"),
@@ -54,12 +56,17 @@ impl Id {
     }
 
     pub(super) fn plain(resource_type: &str, physical_id: &str) -> Id {
-        Id { resource_type: resource_type.to_owned(), physical_id: physical_id.to_owned(), scope: String::new() }
+        Id { resource_type: type_in_aws(resource_type).to_owned(), physical_id: physical_id.to_owned(), scope: String::new() }
     }
 
     pub fn is(&self, resource_type: &str) -> bool {
-        self.resource_type == resource_type
+        self.resource_type == type_in_aws(resource_type)
     }
+}
+
+/// CloudFormation has two types for a table, and DynamoDB does not know which of them a template has used.
+fn type_in_aws(resource_type: &str) -> &str {
+    if resource_type == GLOBAL_TABLE { TABLE } else { resource_type }
 }
 
 impl fmt::Debug for Id {
@@ -79,6 +86,10 @@ pub struct Thing {
     pub is_protected: bool,
     /// For a snapshot: its database.
     pub copy_of: Option<Id>,
+    /// For a snapshot: the unique ID of its database, which tells that from a later one with the same name.
+    pub source_id: Option<String>,
+    /// The CloudFormation stack that has imported it.
+    pub cloudformation_stack: Option<String>,
 }
 
 impl Thing {
@@ -178,6 +189,15 @@ impl Contents {
     pub(super) fn log(&mut self, function: &Part, now: Millis) {
         let group = function.log_group();
         self.things.entry(group.id()).or_insert_with(|| Thing::of(&group, now));
+    }
+
+    /// Takes a snapshot of a database that exists. `None` if its type has no snapshots.
+    pub(super) fn take_snapshot(&mut self, database: &Id, name: &str, now: Millis) -> Option<Id> {
+        let snapshot = Id::plain(ebb_types::copies::snapshot_of(&database.resource_type)?, name);
+        let source_id = self.things[database].unique_id.clone().map(|(_, id)| id);
+        self.things
+            .insert(snapshot.clone(), Thing { created_at: now, copy_of: Some(database.clone()), source_id, ..Thing::default() });
+        Some(snapshot)
     }
 
     pub(super) fn inside(&self, outer: &Id, how: Inside) -> Vec<Id> {

@@ -8,6 +8,7 @@ pub mod generator;
 mod oracle;
 pub mod parts;
 mod provider;
+mod steps;
 mod story;
 
 pub use account::{Account, Deletion, Denies, Id, Thing};

@@ -4,7 +4,7 @@
 use ebb_core::base::text;
 use serde_json::{Map, Value, json};
 
-use super::account::{ACCOUNT_SETTING, FUNCTION, Id, LOG_GROUP};
+use super::account::{ACCOUNT_SETTING, FUNCTION, GLOBAL_TABLE, Id, KEY, LOG_GROUP, Thing};
 use crate::sim::executions::ACCOUNT;
 use crate::sim::neighbours::HOME;
 use crate::sim::world::SECRET;
@@ -16,12 +16,14 @@ pub struct Part {
     pub row: Value,
     /// What its properties name. In one stack, these are its `dependencies`.
     pub names: Vec<Id>,
+    /// The key that it has from a snapshot. Its template does not name that, so it is no dependency.
+    pub inherited_key: Option<Id>,
 }
 
 impl Part {
     /// A row of a real state.
     pub fn recorded(logical_id: &str, row: &Value) -> Part {
-        Part { logical_id: logical_id.to_owned(), row: row.clone(), names: Vec::new() }
+        Part { logical_id: logical_id.to_owned(), row: row.clone(), names: Vec::new(), inherited_key: None }
     }
 
     fn new(resource_type: &str, name: &str, physical_id: &str) -> Part {
@@ -83,22 +85,43 @@ impl Part {
         self
     }
 
-    /// Another table with the same name.
+    /// Another table or database with the same name.
     pub fn namesake(&self) -> Part {
-        self.clone().attribute("TableId", uuid(&self.row["attributes"].to_string()))
+        let (attribute, _) = Thing::of(self, 0).unique_id.expect("a type with a unique ID");
+        self.clone().attribute(attribute, uuid(&self.row["attributes"].to_string()))
     }
 
+    /// The same table, as CDK's `TableV2` records it.
+    pub fn as_global_table(&self) -> Part {
+        let mut part = self.with("Replicas", json!([{"Region": HOME}]));
+        part.row["resourceType"] = GLOBAL_TABLE.into();
+        part
+    }
+
+    /// What it names, and the key that it has inherited.
+    pub fn needs(&self) -> Vec<Id> {
+        self.names.iter().chain(&self.inherited_key).cloned().collect()
+    }
+
+    /// The key that encrypts what it stores today.
+    pub fn key(&self) -> Option<&Id> {
+        self.names.iter().find(|id| id.is(KEY)).or(self.inherited_key.as_ref())
+    }
+
+    /// With this key, instead of any earlier one.
     pub fn encrypted(&self, key: &Part) -> Part {
-        match self.id().resource_type.as_str() {
+        let mut part = self.clone();
+        part.names.retain(|id| !id.is(KEY));
+        match part.id().resource_type.as_str() {
             "AWS::S3::Bucket" => {
                 let default = json!({"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key.arn()});
                 let rules = json!({"ServerSideEncryptionConfiguration": [{"ServerSideEncryptionByDefault": default}]});
-                self.naming(key, "BucketEncryption", rules)
+                part.naming(key, "BucketEncryption", rules)
             }
             "AWS::DynamoDB::Table" => {
-                self.naming(key, "SSESpecification", json!({"SSEEnabled": true, "SSEType": "KMS", "KMSMasterKeyId": key.arn()}))
+                part.naming(key, "SSESpecification", json!({"SSEEnabled": true, "SSEType": "KMS", "KMSMasterKeyId": key.arn()}))
             }
-            _ => self.naming(key, "KmsKeyId", key.arn()),
+            _ => part.naming(key, "KmsKeyId", key.arn()),
         }
     }
 
@@ -222,6 +245,22 @@ pub fn cluster(name: &str) -> Part {
         .policy("Snapshot")
         .attribute("DBClusterArn", arn("rds", &format!("cluster:{id}")))
         .attribute("DBClusterResourceId", format!("cluster-{}", hex(name, 26).to_uppercase()))
+}
+
+/// A database or a cluster from a snapshot of `source`. AWS gives it the snapshot's key, so cdkd records that only in
+/// `observedProperties`.
+pub fn restored(name: &str, source: &Part, snapshot: &str) -> Part {
+    let mut part = if source.id().is("AWS::RDS::DBCluster") {
+        cluster(name).with("SnapshotIdentifier", snapshot)
+    } else {
+        database(name).with("DBSnapshotIdentifier", snapshot)
+    };
+    if let Some(key) = source.key() {
+        part.row["observedProperties"] =
+            json!({"StorageEncrypted": true, "KmsKeyId": arn("kms", &format!("key/{}", key.physical_id))});
+        part.inherited_key = Some(key.clone());
+    }
+    part
 }
 
 /// As in CDK, its logical ID sorts after that of the cluster, and it is retained with it.

@@ -73,16 +73,14 @@ impl Provider for AccountProvider {
         self.fails(sim.scenario.rates.aws_busy, "AWS: internal error")?;
         ctx.fence.check().await?;
         self.refuses(&id, &thing, ctx)?;
-        let snapshot = name.zip(ebb_types::copies::snapshot_of(&id.resource_type)).map(|(name, kind)| Id::plain(kind, name));
         {
             let mut contents = self.account().contents();
             // Another invocation may have been faster.
             if !contents.things.contains_key(&id) {
                 return Ok(Progress::AlreadyGone);
             }
+            let snapshot = name.and_then(|name| contents.take_snapshot(&id, name, sim.now()));
             contents.remove(&id);
-            let copy = Thing { created_at: sim.now(), copy_of: Some(id.clone()), ..Thing::default() };
-            contents.things.extend(snapshot.clone().map(|snapshot| (snapshot, copy)));
             let (execution, properties) = (ctx.run.execution.clone(), resource.properties.clone());
             contents.deletions.push(Deletion { id, execution, snapshot, properties });
         }
@@ -118,7 +116,10 @@ impl Provider for AccountProvider {
     }
 
     async fn standing(&self, resource: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
-        let (id, _) = self.read(resource).await?;
+        let (id, thing) = self.read(resource).await?;
+        if let Some(stack) = thing.cloudformation_stack {
+            return Ok(Standing { claim: Some(format!("the CloudFormation stack {stack} has it")), ..Standing::default() });
+        }
         let function = id.physical_id.strip_prefix("/aws/lambda/").filter(|_| id.is(LOG_GROUP));
         let has_owner = function.is_some_and(|name| self.account().contents().things.contains_key(&Id::plain(FUNCTION, name)));
         Ok(Standing { claim: has_owner.then(|| "its function exists".to_owned()), ..Standing::default() })

@@ -14,6 +14,7 @@ use serde_json::{Map, Value, json};
 use tokio::runtime::{Builder, Runtime};
 
 use super::account::{Account, Deletion, Denies, FUNCTION, Id, Thing};
+use super::steps::Template;
 use super::{Part, has_rows};
 use crate::sim::executions::{ExecutionStatus, Kind};
 use crate::sim::functions::ask_lock_keeper;
@@ -34,6 +35,8 @@ pub struct Story {
     runtime: Runtime,
     pub(super) sim: Arc<Sim>,
     steps: Vec<String>,
+    /// The last deployment of each stack, by the key of its state.
+    pub(super) templates: BTreeMap<String, Template>,
     runs: usize,
     /// Someone stops the next execution after this time.
     pub(super) stop_after: Option<Duration>,
@@ -74,7 +77,7 @@ impl Story {
         let runtime = Builder::new_current_thread().enable_time().start_paused(true).build().expect("a runtime");
         let sim = runtime.block_on(async { Sim::new(scenario, Trace::Off) });
         assert!(sim.account.set(Account::default()).is_ok(), "the account is set once");
-        Story { runtime, sim, steps: Vec::new(), runs: 0, stop_after: None }
+        Story { runtime, sim, steps: Vec::new(), templates: BTreeMap::new(), runs: 0, stop_after: None }
     }
 
     /// Writes a stack's state with these resources. It adopts those that exist, and lets go of those that it recorded before.
@@ -90,6 +93,8 @@ impl Story {
             row
         };
         let key = key_of(stack);
+        let owned = |parts: &[&Part]| parts.iter().copied().cloned().collect();
+        self.templates.insert(key.state(), Template { parts: owned(parts), orphans: owned(orphans) });
         let resources: Map<String, Value> = parts.iter().map(|part| (part.logical_id.clone(), row(part))).collect();
         let mut state = json!({"version": 9, "stackName": key.stack, "region": HOME, "resources": resources, "outputs": {}});
         if let Some((parent, logical_id)) = key.stack.rsplit_once('~') {
@@ -100,7 +105,7 @@ impl Story {
             let orphan = |part: &&Part| json!({"logicalId": part.logical_id, "orphanedAt": self.now(), "state": row(part)});
             state["orphans"] = orphans.iter().map(orphan).collect();
         }
-        let shown = |part: &&Part| format!("\n      {:?} ({}) {:?}", part.id(), part.deletion_policy(), part.names);
+        let shown = |part: &&Part| format!("\n      {:?} ({}) {:?}", part.id(), part.deletion_policy(), part.needs());
         let orphans: String = orphans.iter().map(|part| shown(part) + " as an orphan").collect();
         self.tell(format!("deploy {stack}:{}{orphans}", parts.iter().map(shown).collect::<String>()));
         self.put_state(&key, state);
@@ -129,15 +134,8 @@ impl Story {
         self.wait(Duration::from_secs(600));
     }
 
-    /// `cdkd destroy` of a stack that retains all its resources.
-    pub fn destroy_with_cdkd(&mut self, stack: &str) {
-        self.tell(format!("cdkd destroys {stack}"));
-        self.sim.bucket.raw_delete(&key_of(stack).state());
-    }
-
     pub fn delete_by_hand(&mut self, part: &Part) {
-        self.tell(format!("someone deletes {:?}", part.id()));
-        self.account().contents().remove(&part.id());
+        self.delete_id_by_hand(&part.id());
     }
 
     /// Switches its deletion protection on.
@@ -179,7 +177,11 @@ impl Story {
 
     /// `ebb leftovers dismiss` of a resource that the list of this stack has.
     pub fn dismiss(&mut self, stack: &str, part: &Part) {
-        assert!(self.try_dismiss(stack, &part.id()), "{stack} does not list {:?}\n{self}", part.id());
+        self.dismiss_id(stack, &part.id());
+    }
+
+    pub fn dismiss_id(&mut self, stack: &str, id: &Id) {
+        assert!(self.try_dismiss(stack, id), "{stack} does not list {id:?}\n{self}");
     }
 
     /// Returns whether the list had it.
@@ -287,7 +289,7 @@ impl Story {
 
 /// What is true.
 impl Story {
-    fn account(&self) -> &Account {
+    pub(super) fn account(&self) -> &Account {
         self.sim.account.get().expect("set by Story::of")
     }
 
@@ -310,7 +312,15 @@ impl Story {
     }
 
     pub fn snapshots_of(&self, database: &Part) -> usize {
-        self.things().values().filter(|thing| thing.copy_of == Some(database.id())).count()
+        self.snapshots(database).len()
+    }
+
+    /// The snapshots of all databases with this name, oldest first.
+    pub fn snapshots(&self, database: &Part) -> Vec<Id> {
+        let mut found: Vec<(Id, Thing)> =
+            self.things().into_iter().filter(|(_, thing)| thing.copy_of == Some(database.id())).collect();
+        found.sort_by_key(|(_, thing)| thing.created_at);
+        found.into_iter().map(|(id, _)| id).collect()
     }
 
     pub fn has_state(&self, stack: &str) -> bool {
@@ -330,6 +340,21 @@ impl Story {
         let versions = self.runtime.block_on(ebb_core::Bucket::versions_under(&self.sim.bucket, "ebb/")).expect("a listing");
         let old = versions.into_iter().filter(|version| !version.latest).map(|version| version.key);
         old.chain(self.sim.bucket.snapshot().into_keys()).filter(|key| has_rows(key)).collect()
+    }
+
+    /// The keys of all lists of leftovers, saved rows and marks.
+    pub fn stored(&self) -> BTreeSet<String> {
+        let is_list_or_mark =
+            |key: &String| ["ebb/leftovers/", "ebb/needed-keys/", "ebb/retained/"].iter().any(|of| key.starts_with(of));
+        self.sim.bucket.snapshot().into_keys().filter(is_list_or_mark).chain(self.saved_rows()).collect()
+    }
+
+    /// The objects of [`Story::stored`] with their contents, for the message of a test.
+    pub fn text_of_stored(&self) -> String {
+        let objects = self.sim.bucket.snapshot();
+        let text_of =
+            |key: &String| objects.get(key).filter(|_| !has_rows(key)).map(|body| String::from_utf8_lossy(body).into_owned());
+        self.stored().iter().map(|key| format!("\n{key} {}", text_of(key).unwrap_or_default())).collect()
     }
 
     /// All rows that Ebb has saved.
@@ -376,6 +401,11 @@ impl Story {
         for part in parts {
             self.check(self.exists(part), &format!("{:?} stays", part.id()));
         }
+    }
+
+    #[track_caller]
+    pub fn stores_nothing(&self) {
+        self.check(self.stored().is_empty(), &format!("no list, row or mark remains, but these do:{}", self.text_of_stored()));
     }
 
     #[track_caller]
