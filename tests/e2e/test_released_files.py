@@ -10,6 +10,7 @@ DIGESTS = {
     "d5b45fc": "b3d18976dbef1676424747a073fc66bb",
     "1f67e34": "a26c98a4f493c7ec0f2d8be538754e50",
     "2b5cde8": "78cc19a70603799365c4923353d45a22",
+    "dc5b215": "dcca61e77a82bf35d8134798a56e53fc",
 }
 
 

@@ -78,6 +78,7 @@ def test_a_command_takes_what_it_took(release, words, tmp_path):
 def test_no_command_or_flag_of_the_help_is_overlooked():
     assert len([key for key in HELP if key[0] == "1f67e34"]) == 18
     assert len([key for key in HELP if key[0] == "2b5cde8"]) == 24 and "--only-leftovers" in offers(HELP["2b5cde8", "sweep "])
+    assert len([key for key in HELP if key[0] == "dc5b215"]) == 24 and "--account VALUE" in offers(HELP["dc5b215", "plan "])
     for text in HELP.values():
         assert {one.split()[0].rstrip(":") for one in offers(text)} >= set(re.findall(r"^ {2,6}(?:-\w, )?(--[a-z-]+)", text, re.M))
     some = {"--exclude VALUE", "--replace", "--yes: -y", "--timezone: default UTC", "--app-name: env EBB_APP="}

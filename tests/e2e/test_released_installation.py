@@ -7,6 +7,7 @@ import os
 import re
 import subprocess
 import sys
+import tomllib
 from typing import Any
 
 import pytest
@@ -14,11 +15,12 @@ import yaml
 
 import render
 from app import ROOT
-from compat.installer import AS_FIRST
+from compat.installer import AS_FIRST, VERSION_OUTPUT
 from settings import is_allowed, read_parameters
 from templates import Evaluated
 
 RELEASES = {path.parent.name: json.loads(path.read_text()) for path in sorted(ROOT.glob("tests/released/*/installation.json"))}
+VERSION = tomllib.loads((ROOT / "Cargo.toml").read_text())["workspace"]["package"]["version"]
 FILES = {"app": "template.yaml", "targetRole": "target-role.yaml"}
 TEMPLATES = {part: render.render(file) for part, file in FILES.items()}
 # The machines that cfb42a1 called otherwise. Their old outputs name today's machines.
@@ -88,6 +90,8 @@ def test_the_limits_of_a_parameter(name: str, allowed: list[str], refused: list[
 def test_every_output_names_what_it_named(release: str, part: str) -> None:
     then, now = RELEASES[release][part]["outputs"], updated(release, part).outputs()
     today = RENAMED | {"ebb.Arn": "arn:aws:events:us-east-1:000000000000:event-bus/ebb"}
+    if VERSION_OUTPUT in then:
+        today[then[VERSION_OUTPUT]] = VERSION
     assert {name: now.get(name) for name in then} == {name: today.get(value, value) for name, value in then.items()}
 
 

@@ -35,6 +35,11 @@ def test_the_installer_tells_the_releases_apart_that_call_themselves_0_1_0() -> 
     assert installed_release({}) is None
 
 
+def test_the_installer_reads_the_version_of_0_3_0() -> None:
+    outputs = json.loads((ROOT / "tests/released/dc5b215/installation.json").read_text())["app"]["outputs"]
+    assert installed_release({"Outputs": [{"OutputKey": name, "OutputValue": value} for name, value in outputs.items()]}) == "0.3.0"
+
+
 def test_an_installation_says_its_version() -> None:
     outputs = Evaluated(render.render("template.yaml")).outputs()
     assert installed_release({"Outputs": [{"OutputKey": name, "OutputValue": value} for name, value in outputs.items()]}) == NEWEST

@@ -14,6 +14,11 @@ mod release_2b5cde8 {
     include!("../released/2b5cde8/api.rs.in");
 }
 
+#[allow(warnings, clippy::all, reason = "generated")]
+mod release_dc5b215 {
+    include!("../released/dc5b215/api.rs.in");
+}
+
 #[test]
 fn the_api_of_every_release_is_included() -> std::io::Result<()> {
     let mut recorded = 0;

@@ -123,8 +123,9 @@ fn the_codes_and_outcomes_of_resources_have_the_chosen_values() {
 #[test]
 fn an_execution_of_any_release_gives_the_event_that_the_release_sent() {
     let notifications = released("notifications");
-    // Since 0.2.0, the function adds what it finds in the bucket. `test_released_2b5cde8.py` compares these events.
-    for (file, body) in released("executions").into_iter().filter(|(file, _)| !file.starts_with("2b5cde8/")) {
+    // Since 0.2.0, the function adds what it finds in the bucket. So end-to-end tests compare the events of later releases.
+    let is_older = |file: &str| ["cfb42a1/", "d5b45fc/", "1f67e34/"].iter().any(|release| file.starts_with(release));
+    for (file, body) in released("executions").into_iter().filter(|(file, _)| is_older(file)) {
         let compatibility = if file.starts_with("cfb42a1/") { Cfb42a1 } else { Current };
         let sent = parsed(&notifications[&file.replace("/executions/", "/notifications/")]);
         let today = compatibility.answer(json!(notification(&finished(&parsed(&body)), "ebb").unwrap()));

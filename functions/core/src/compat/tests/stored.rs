@@ -1,18 +1,21 @@
 //! Every stored object opens, and loses no field.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
 use super::{at, leaves, parsed, released};
 use crate::compat::{group, selection};
 use crate::ports::progress::Protection;
 use crate::record::RECORD_VERSION;
-use crate::record::leftovers::List;
+use crate::record::leftovers::{Life, List};
+use crate::record::mark::Mark;
 use crate::stays::kept::Kept;
 use crate::sweep::failures::Failures;
 use crate::sweep::group::Status as GroupStatus;
 use crate::sweep::plan::SweepPlan;
 use crate::tell::answer::Answer;
-use crate::{Code, Preflight, Reason, RunRecord, RunResult, Status};
+use crate::{Code, Preflight, Reason, RunRecord, RunResult, Status, TaskResult};
 
 /// Where today's form has a field of cfb42a1. `None` for `attempt`, which the start time implies.
 fn todays_path(path: &[String]) -> Option<Vec<String>> {
@@ -31,17 +34,19 @@ fn todays_path(path: &[String]) -> Option<Vec<String>> {
 #[test]
 fn every_stored_object_of_every_release_opens_whole() {
     let mut opened = 0;
-    for (file, body) in released("bucket/ebb").into_iter().chain(released("unfinished/bucket/ebb/runs")) {
+    for (file, body) in released("bucket/ebb").into_iter().chain(released("unfinished/bucket/ebb")) {
         let today = match file.rsplit('/').next().unwrap() {
-            "failures.json" => json!(Failures::parse(&body).unwrap()),
+            "failures.json" | "failures-of-leftovers.json" => json!(Failures::parse(&body).unwrap()),
             "plan.json" => json!(SweepPlan::parse(&file, Some(&body)).unwrap()),
-            // Ebb reads no report, and of a mark it needs only that it exists. The store's tests open the index.
+            // Ebb reads no report. The next test opens the marks, and the store's tests open the index.
             name if name.contains("report.") || file.contains("/retained/") || file.contains("/index/") => continue,
             "selection.json" => json!(selection(&body).unwrap()),
             name if name.starts_with("group-") => json!(group(&body).unwrap()),
             _ if file.contains("/ebb/runs/") => json!(RunRecord::parse(&body).unwrap()),
             _ if file.contains("/ebb/kept/") => json!(Kept::parse(&body).unwrap()),
             _ if file.contains("/ebb/leftovers/") => json!(List::parse(&body).unwrap()),
+            _ if file.contains("/ebb/rows/") => parsed(Life::parse(&body).unwrap().to_json().as_bytes()),
+            _ if file.contains("/ebb/results/") => json!(serde_json::from_slice::<TaskResult>(&body).unwrap()),
             _ if file.contains("/ebb/answers/") => json!(Answer::parse(&body).unwrap()),
             _ => panic!("this test does not open {file}"),
         };
@@ -54,6 +59,26 @@ fn every_stored_object_of_every_release_opens_whole() {
         opened += 1;
     }
     assert!(opened >= 40, "{opened}");
+}
+
+#[test]
+fn every_mark_of_every_release_opens_with_its_holders() {
+    let mut marks = released("bucket/ebb/retained");
+    for texts in released("text-objects.json").values() {
+        let texts: BTreeMap<String, String> = serde_json::from_slice(texts).unwrap();
+        marks.extend(texts.into_iter().map(|(key, text)| (key, text.into_bytes())));
+    }
+    for (file, body) in marks {
+        let today = json!(Mark::parse(&file, &body).unwrap());
+        // A mark of version 1 is one holder, in another form.
+        let Some(then) = serde_json::from_slice::<Value>(&body).ok().filter(|then| then["holders"].is_array()) else {
+            assert_eq!(today["holders"].as_array().unwrap().len(), 1, "{file}");
+            continue;
+        };
+        for (path, value) in leaves(&then["holders"]) {
+            assert_eq!(at(&today["holders"], &path), Some(value), "{file}: {path:?}");
+        }
+    }
 }
 
 /// The record of cfb42a1's partial teardown, with other resources.
