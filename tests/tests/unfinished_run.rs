@@ -1,4 +1,4 @@
-//! Today's functions finish a run that d5b45fc began. `tests/released/d5b45fc/unfinished` has the bucket in the middle of the third
+//! Today's functions finish a run that a release began. `tests/released/*/unfinished` has the bucket in the middle of the third
 //! wave, and what the state machine had sent by then. An execution keeps the definition with which it started.
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
@@ -12,6 +12,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use ebb_core::ports::Services;
 use ebb_core::record::RECORD_VERSION;
+use ebb_core::record::leftovers::{List, SavedRow};
 use ebb_core::{
     Bucket, Context, Current, DeleteError, Guardrails, Preflight, Progress, Provider, Put, Resource, Run, RunError, RunRecord,
     RunResult, When,
@@ -20,56 +21,63 @@ use ebb_testing::{MemoryBucket, SingleAccount, VirtualClock};
 use ebb_worker::ProviderFactory;
 use serde_json::{Value, from_value, json};
 
-const STATE: &str = "cdkd/Shop/us-east-1/state.json";
-const LOCK: &str = "cdkd/Shop/us-east-1/lock.json";
+const LIST: &str = "ebb/leftovers/cdkd/OldUnfinished/us-east-1.json";
+const ROWS: &str = "ebb/rows/cdkd/OldUnfinished/us-east-1/20261228T132307275Z-f5bab62a.json";
 
 #[tokio::test(start_paused = true)]
-async fn the_segment_goes_on_to_the_end() {
-    let app = Upgraded::new().await;
-    let planner = ebb_planner::Deps::new(app.services.clone(), guardrails());
-    let mut request = app.machine["lastPlanRequest"].clone();
-    let mut workers = app.machine["workerRequests"].as_array().unwrap().clone();
-    request["step"] = workers[0]["task"]["step"].clone();
-    let mut plan = Value::Null;
-    for _ in 0..10 {
-        let mut results = Vec::new();
-        for worker in workers {
-            results.push(app.worker(worker).await);
-        }
-        request["results"] = results.into();
-        plan = Box::pin(ebb_planner::handle(from_value(request.clone()).unwrap(), &planner)).await.unwrap();
-        if plan["next"] == "finish" {
-            break;
-        }
-        app.services.clock.sleep(Duration::from_secs(plan["seconds"].as_u64().unwrap_or(0))).await;
-        request["step"] = plan["step"].clone();
-        let tasks = plan["tasks"].as_array().into_iter().flatten();
-        workers = tasks.map(|task| json!({"action": "delete", "run": request["run"], "task": task, "retry": 0})).collect();
-    }
-    assert_eq!(plan["output"]["result"], "Deleted", "{plan}");
-    assert_eq!(plan["output"]["counts"], json!({"deleted": 5, "retained": 1, "skipped": 0, "failed": 0, "blocked": 0}));
+async fn the_segment_of_d5b45fc_goes_on_to_the_end() {
+    let app = Upgraded::new("d5b45fc").await;
+    let output = app.finish().await;
+    assert_eq!(output["result"], "Deleted", "{output}");
+    assert_eq!(output["counts"], json!({"deleted": 5, "retained": 1, "skipped": 0, "failed": 0, "blocked": 0}));
     assert_eq!(*app.aws.deleted.lock().unwrap(), ["Carts", "Jobs", "Quick", "Slow"].map(str::to_owned).into());
-    assert_eq!((app.object(STATE), app.object(LOCK)), (None, None));
+    assert_eq!((app.state(), app.lock()), (None, None));
     assert_eq!(app.record()["recordVersion"], RECORD_VERSION);
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_keeper_settles_it_after_a_stop() {
-    let app = Upgraded::new().await;
-    let deps = ebb_finalizer::Deps { services: app.services.clone(), app: "ebb".into(), history_days: 365, guardrails: None };
-    let finalizer = async |request: Value| ebb_finalizer::handle(from_value(request).unwrap(), &deps).await.unwrap();
-    let run = &app.machine["lastPlanRequest"]["run"];
-    finalizer(json!({"action": "close", "run": run})).await;
-    app.services.clock.sleep(Duration::from_secs(75)).await;
-    finalizer(json!({"action": "finish", "run": run, "last": true})).await;
+async fn the_keeper_settles_the_run_of_d5b45fc_after_a_stop() {
+    let app = Upgraded::new("d5b45fc").await;
+    app.settle().await;
 
     // A worker of d5b45fc has deleted `Quick`, and only its result in the bucket says so.
-    let state = app.object(STATE).unwrap();
-    let left: BTreeSet<&str> = state["resources"].as_object().unwrap().keys().map(String::as_str).collect();
-    assert_eq!(left, ["Archive", "Carts", "Jobs", "Slow"].into());
-    assert_eq!(app.object(LOCK), None);
+    assert_eq!(app.recorded_resources(), ["Archive", "Carts", "Jobs", "Slow"].map(str::to_owned).into());
+    assert_eq!(app.lock(), None);
     let record = RunRecord::parse(app.record().to_string().as_bytes()).unwrap();
     assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::Interrupted, 2));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_table_whose_row_dc5b215_has_saved_is_listed_with_that_row() {
+    let app = Upgraded::new("dc5b215").await;
+    let saved = app.object(ROWS).unwrap();
+    assert_eq!(app.object(LIST), None);
+
+    let output = app.finish().await;
+    assert_eq!(output["result"], "Deleted", "{output}");
+    assert_eq!(output["counts"], json!({"deleted": 3, "retained": 1, "skipped": 0, "failed": 0, "blocked": 0}));
+    assert_eq!(*app.aws.deleted.lock().unwrap(), ["Carts", "Slow"].map(str::to_owned).into());
+    assert_eq!((app.state(), app.lock()), (None, None));
+    assert_eq!(app.record()["recordVersion"], RECORD_VERSION);
+
+    let list = List::parse(app.object(LIST).unwrap().to_string().as_bytes()).unwrap();
+    let [entry] = &list.entries[..] else { panic!("{list:?}") };
+    assert_eq!((&*entry.physical_id, &*entry.run_id), ("OldUnfinished-Archive", "20261228T132307275Z-f5bab62a"));
+    assert_eq!(entry.saved_row, Some(SavedRow::Under("OldUnfinished/Archive".into())));
+    assert_eq!(app.object(ROWS).unwrap()["resources"], saved["resources"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_keeper_settles_the_run_of_dc5b215_and_the_state_still_has_the_table() {
+    let app = Upgraded::new("dc5b215").await;
+    let before = app.state().unwrap();
+    app.settle().await;
+
+    assert_eq!(app.recorded_resources(), ["Archive", "Carts", "Slow"].map(str::to_owned).into());
+    assert_eq!(app.state().unwrap()["resources"]["Archive"], before["resources"]["Archive"]);
+    assert_eq!(app.lock(), None);
+    let record = RunRecord::parse(app.record().to_string().as_bytes()).unwrap();
+    assert_eq!((record.ended.as_ref().unwrap().result, record.counts().deleted), (RunResult::Interrupted, 1));
 }
 
 /// Today's functions on the bucket of the unfinished run, at the time at which it was copied.
@@ -81,8 +89,8 @@ struct Upgraded {
 }
 
 impl Upgraded {
-    async fn new() -> Self {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("released/d5b45fc/unfinished");
+    async fn new(release: &str) -> Self {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("released/{release}/unfinished"));
         let machine: Value = serde_json::from_slice(&fs::read(folder.join("machine.json")).unwrap()).unwrap();
         let clock = Arc::new(VirtualClock::starting_at(machine["now"].as_u64().unwrap()));
         let bucket = Arc::new(MemoryBucket::versioned("cdkd-state-000000000000", clock.clone()));
@@ -95,6 +103,41 @@ impl Upgraded {
         Upgraded { machine, bucket, services, aws: Aws::default() }
     }
 
+    /// Does what the segment does from the recorded wave on, and returns the output.
+    async fn finish(&self) -> Value {
+        let planner = ebb_planner::Deps::new(self.services.clone(), guardrails());
+        let mut request = self.machine["lastPlanRequest"].clone();
+        let mut workers = self.machine["workerRequests"].as_array().unwrap().clone();
+        request["step"] = workers[0]["task"]["step"].clone();
+        for _ in 0..10 {
+            let mut results = Vec::new();
+            for worker in workers {
+                results.push(self.worker(worker).await);
+            }
+            request["results"] = results.into();
+            let mut plan = Box::pin(ebb_planner::handle(from_value(request.clone()).unwrap(), &planner)).await.unwrap();
+            if plan["next"] == "finish" {
+                return plan["output"].take();
+            }
+            self.services.clock.sleep(Duration::from_secs(plan["seconds"].as_u64().unwrap_or(0))).await;
+            request["step"] = plan["step"].clone();
+            let tasks = plan["tasks"].as_array().into_iter().flatten();
+            workers = tasks.map(|task| json!({"action": "delete", "run": request["run"], "task": task, "retry": 0})).collect();
+        }
+        panic!("the run does not end: {}", self.record());
+    }
+
+    /// Does what the keeper does after a stop.
+    async fn settle(&self) {
+        let deps =
+            ebb_finalizer::Deps { services: self.services.clone(), app: "ebb".into(), history_days: 365, guardrails: None };
+        let finalizer = async |request: Value| ebb_finalizer::handle(from_value(request).unwrap(), &deps).await.unwrap();
+        let run = &self.machine["lastPlanRequest"]["run"];
+        finalizer(json!({"action": "close", "run": run})).await;
+        self.services.clock.sleep(Duration::from_secs(75)).await;
+        finalizer(json!({"action": "finish", "run": run, "last": true})).await;
+    }
+
     async fn worker(&self, request: Value) -> Value {
         let deps =
             ebb_worker::Deps { services: self.services.clone(), providers: Arc::new(self.aws.clone()), guardrails: guardrails() };
@@ -105,8 +148,24 @@ impl Upgraded {
         self.bucket.snapshot().get(key).map(|body| serde_json::from_slice(body).unwrap())
     }
 
+    fn run(&self) -> Run {
+        from_value(self.machine["lastPlanRequest"]["run"].clone()).unwrap()
+    }
+
+    fn state(&self) -> Option<Value> {
+        self.object(&format!("cdkd/{}/us-east-1/state.json", self.run().stack))
+    }
+
+    fn lock(&self) -> Option<Value> {
+        self.object(&format!("cdkd/{}/us-east-1/lock.json", self.run().stack))
+    }
+
+    fn recorded_resources(&self) -> BTreeSet<String> {
+        self.state().unwrap()["resources"].as_object().unwrap().keys().cloned().collect()
+    }
+
     fn record(&self) -> Value {
-        let run: Run = from_value(self.machine["lastPlanRequest"]["run"].clone()).unwrap();
+        let run = self.run();
         self.object(&run.key().run_record(&run.run_id)).unwrap()
     }
 }
