@@ -216,6 +216,7 @@ x-function: &function
       EBB_ALLOWED_REGIONS: !Join [",", !Ref AllowedRegions]
       EBB_MAX_RESOURCES: !Ref MaxResources
       EBB_MAX_STACKS: !Ref MaxStacks
+      EBB_ACCEPT_SCHEMA_UP_TO: !Ref AcceptSchemaUpTo
       EBB_HISTORY_DAYS: !Ref HistoryDays
       EBB_ALLOWED_TARGET_ROLES: !Join [",", !Ref AllowedTargetRoles]
       EBB_TRUSTED_REQUESTERS: !Join [",", !Ref TrustedRequesters]

@@ -13,7 +13,7 @@ Metadata:
       - Label: {default: Guardrails - no request can override them}
         Parameters:
           [Paused, AllowStacks, DenyStacks, AllowDeleteRetained, DenyTypes, DenyOptions, ProtectTag, AllowedRegions, MaxResources, MaxStacks,
-           AllowedTargetRoles, TrustedRequesters]
+           AcceptSchemaUpTo, AllowedTargetRoles, TrustedRequesters]
       - Label: {default: Schedule}
         Parameters: [ScheduleExpression, ScheduleTimezone, ScheduleState, ScheduleStarts, ScheduleInput, ScheduleNoticeHours, ScheduleWindowMinutes]
       - Label: {default: Requests by event - off until an account or an organization is named}
@@ -119,6 +119,14 @@ Parameters:
     Default: 50
     MinValue: 1
     MaxValue: 500
+  AcceptSchemaUpTo:
+    Type: String
+    Description: >-
+      The highest schema of cdkd whose stacks Ebb may delete although it does not know that schema. Read what cdkd has changed before you set it,
+      because Ebb ignores the new fields. If this is empty, Ebb deletes only stacks whose schema it knows.
+    Default: ""
+    AllowedPattern: ^([1-9][0-9]{0,3})?$
+    ConstraintDescription: the number in the field version of a state, or nothing
   AllowedTargetRoles:
     Type: CommaDelimitedList
     Description: >-

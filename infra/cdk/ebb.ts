@@ -32,6 +32,8 @@ export interface Guardrails {
   readonly maxResources?: number;
   /** How many stacks one sweep may tear down. Default: 50. */
   readonly maxStacks?: number;
+  /** The highest schema of cdkd whose stacks may be torn down although Ebb does not know it. Default: none. */
+  readonly acceptSchemaUpTo?: number;
   /** ARNs of the roles that Ebb may use in other accounts. Default: none. */
   readonly allowedTargetRoles?: string[];
 }

@@ -28,6 +28,12 @@ test("denyOptions reaches the functions, and takes only options", () => {
   assert.throws(() => stack({ guardrails: { denyOptions: ["delete-data"] } }), /DenyOptions: "delete-data" is not allowed/);
 });
 
+test("acceptSchemaUpTo reaches the functions, and takes only a whole number", () => {
+  const Variables = Match.objectLike({ EBB_ACCEPT_SCHEMA_UP_TO: "19" });
+  Template.fromStack(stack({ guardrails: { acceptSchemaUpTo: 19 } })).hasResourceProperties("AWS::Lambda::Function", { Environment: { Variables } });
+  assert.throws(() => stack({ guardrails: { acceptSchemaUpTo: 19.5 } }), /AcceptSchemaUpTo: .* is not allowed/);
+});
+
 test("a pattern that matches no type gets a warning", () => {
   const { valid, wrong } = JSON.parse(readFileSync(join(__dirname, "../../tests/deny-types.json"), "utf8"));
   const warned = warnings(stack({ guardrails: { denyTypes: [...valid, ...wrong] } }));

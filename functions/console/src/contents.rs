@@ -7,7 +7,7 @@ use ebb_core::request::label;
 use ebb_core::stays::neighbours::read::Read;
 use ebb_core::sweep::{Tree, trees};
 use ebb_core::{CriticalPath, Graph, Node, StateDoc};
-use ebb_store::index::listed_states;
+use ebb_store::index::listed_states_accepting;
 use ebb_store::state_file;
 
 use crate::prelude::*;
@@ -65,7 +65,7 @@ impl Contents {
         };
         let (retained, deleted): (Vec<&Node>, Vec<&Node>) = nodes.iter().partition(|node| node.fate.is_retained());
         let can_have_data = |node: &&Node| ebb_types::can_hold_data(&node.row.resource_type);
-        let trees = trees(listed_states(states, None));
+        let trees = trees(listed_states_accepting(states, None, deps.guardrails.schemas));
         Ok(Contents {
             stack: stack.clone(),
             owner: trees.iter().find(|tree| tree.stack == stack.stack && tree.region == stack.region).and_then(Tree::owner),
@@ -79,7 +79,7 @@ impl Contents {
                 .collect(),
             with_data: deleted.into_iter().filter(can_have_data).map(named).collect(),
             retained: retained.into_iter().map(named).collect(),
-            too_new: docs.iter().find_map(|(_, doc)| doc.too_new()),
+            too_new: docs.iter().find_map(|(_, doc)| deps.guardrails.schemas.why_not("its state", doc.newer_schema())),
             used_by: used_by(stack, &trees),
             time: Graph::build(nodes).map(|graph| (CriticalPath::of(&graph).longest() * 1000.0) as Millis),
         })

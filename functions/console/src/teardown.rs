@@ -28,7 +28,7 @@ const MAX_NAMES: usize = 10;
 
 pub(crate) async fn ask(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let location = deps.location().await?;
-    let state = state_file::read(&*location.bucket, &location.key(stack)).await?;
+    let state = state_file::read_accepting(&*location.bucket, &location.key(stack), deps.guardrails.schemas).await?;
     let state = state.ok_or_else(|| RunResult::StackNotFound.because(format!("{} does not exist any more", stack.stack)))?;
     let last_modified = state.doc.last_modified().unwrap_or(0);
     let request = json!({"stack": stack.stack, "region": stack.region, "expectedLastModified": last_modified});

@@ -77,7 +77,8 @@ async fn check_state(run: &Run, deps: &Deps) -> Result<()> {
     if run.options.only_leftovers.is_some() {
         return ebb_store::leftovers::check_stack(&*bucket, &*deps.services.clock, run, &deps.guardrails).await.map(drop);
     }
-    let (state, kept) = tokio::join!(state_file::read(&*bucket, &key), check_kept(&*bucket, &*deps.services.clock, &key));
+    let state = state_file::read_accepting(&*bucket, &key, deps.guardrails.schemas);
+    let (state, kept) = tokio::join!(state, check_kept(&*bucket, &*deps.services.clock, &key));
     let Some(state) = state? else { return Ok(()) };
     kept?;
     deps.guardrails.check_tree(&key.stack_ref(), &[(&run.stack, &state.doc)], run.options.remove_protection)

@@ -114,7 +114,8 @@ fn of_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun 
     // The newest one: a deployment that was killed may have written only the state of a nested stack.
     let deployed_at = survey.files.values().filter_map(|file| file.deployed_at).max().unwrap_or_default();
     let deployment = Deployment::of(survey.files.values().map(|file| (&file.doc, file.before_teardown.as_ref())));
-    let unknown_fields = warn_of_unknown_fields(survey.files.values().map(|file| &file.doc));
+    let states = survey.files.values().map(|file| &file.doc);
+    let unknown_fields = warn_of_unknown_fields(states.chain(survey.lives.of_accepted_schemas(at.guardrails.schemas)));
     let root = survey.files.get(&at.run.stack).filter(|_| at.run.dry_run);
     let planned_state = root.map(|file| file.doc.last_modified().unwrap_or(0));
     let mut digests = BTreeMap::new();

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use ebb_core::base::nearest::nearest;
 use ebb_core::base::text;
+use ebb_core::cdkd::state::Schemas;
 use ebb_core::request::{short_id, split_id};
 use ebb_core::{Bucket, Node, Result, Run, RunError, RunRecord, RunResult};
 use ebb_store::{keys_under, state_file};
@@ -63,7 +64,7 @@ async fn is_in_unread_stack(bucket: &dyn Bucket, run: &Run, nodes: &[Node], name
     if nodes.iter().any(|node| node.stack == named.stack) || !nodes.iter().any(|node| node.encloses(named.stack)) {
         return Ok(false);
     }
-    match state_file::read(bucket, &run.key().sibling(named.stack)).await {
+    match state_file::read_accepting(bucket, &run.key().sibling(named.stack), Schemas::ALL).await {
         Ok(file) => Ok(file.is_some_and(|file| file.doc.contains(named.logical_id))),
         Err(run_error) if is_invalid_state(run_error.run_result) => Ok(true),
         Err(run_error) => Err(run_error),

@@ -197,7 +197,7 @@ impl Neighbourhood<'_> {
         let summary = match &state.content {
             Content::Withheld(why) => return self.withheld(key, &state.listed.key, why).await,
             Content::Streamed(outline) => return self.streamed(claims, &state.listed.key, outline).await,
-            Content::Unparsed(body) => return unparsed(claims, &state.listed.key, body),
+            Content::Unparsed(body) => return unparsed(claims, &state.listed.key, body, &key.region),
             Content::Summary(entry) => &entry.summary,
         };
         let imports = summary.imports.clone();
@@ -215,7 +215,7 @@ impl Neighbourhood<'_> {
         };
         let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };
         let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else {
-            return unparsed(claims, &state.listed.key, &object.body);
+            return unparsed(claims, &state.listed.key, &object.body, &key.region);
         };
         let mut overlap = claims.overlap(&doc, &key.region);
         if is_torn_down {
@@ -238,12 +238,12 @@ impl Neighbourhood<'_> {
     }
 }
 
-/// Searches the text of a state that is malformed or has a newer version.
-fn unparsed(claims: &Claims, key: &str, body: &[u8]) -> Result<Comparison> {
+/// Searches a state that fails a check of structure.
+fn unparsed(claims: &Claims, key: &str, body: &[u8], region: &str) -> Result<Comparison> {
     let imports = imports_of_unparsed(body).map_err(|why| why.run_result.because(format!("{key}: {}", why.message)))?;
     let warning = imports.as_ref().err().map(|why| {
         text::display(&format!("Ebb could not parse {key}, so it only searched the text for shared resources: {why}"))
     });
-    let overlap = claims.search(&String::from_utf8_lossy(body));
+    let overlap = claims.search_body(body, region);
     Ok(Comparison { overlap, imports: imports.unwrap_or_else(|_| imports_in_text(body)), warning, ..Comparison::default() })
 }

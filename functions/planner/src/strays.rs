@@ -51,7 +51,8 @@ pub(crate) async fn read(at: Neighbourhood<'_>, keys: Vec<StackKey>) -> Result<S
 
 async fn judge(at: Neighbourhood<'_>, key: &StackKey) -> Result<Stray> {
     let read = async {
-        let (file, unfinished) = tokio::join!(state_file::read(at.bucket, key), Unfinished::read(at.bucket, key));
+        let file = state_file::read_accepting(at.bucket, key, at.guardrails.schemas);
+        let (file, unfinished) = tokio::join!(file, Unfinished::read(at.bucket, key));
         let (Some(file), unfinished) = (file?, unfinished?) else { return Ok(Stray::Gone) };
         file.doc.check_region(&key.region)?;
         unfinished.refuse(key, &file.doc)?;

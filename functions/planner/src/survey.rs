@@ -110,7 +110,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let Neighbourhood { bucket, clock, run, .. } = at;
     let key = run.key();
     let (root, kept, unfinished, listed, marks) = tokio::join!(
-        state_file::read(bucket, &key),
+        state_file::read_accepting(bucket, &key, guardrails.schemas),
         check_kept(bucket, clock, &key),
         Unfinished::read(bucket, &key),
         whole_tree::keys(bucket, run),
@@ -128,7 +128,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     // An outermost stack that cannot be read may be protected, and has no parent whose request could retain it.
     let outermost = key.sibling(root_of(&key.stack));
     if outermost != key {
-        state_file::read(bucket, &outermost).await?;
+        state_file::read_accepting(bucket, &outermost, guardrails.schemas).await?;
     }
     let spared = Box::pin(left_on_purpose(at, &root)).await;
     let mut files = BTreeMap::from([(run.stack.clone(), root)]);
@@ -242,7 +242,8 @@ async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, 
         for (parent, logical_id) in rows {
             let child = format!("{parent}~{logical_id}");
             let key = run.key().sibling(&child);
-            let (file, unfinished) = tokio::join!(state_file::read(bucket, &key), Unfinished::read(bucket, &key));
+            let file = state_file::read_accepting(bucket, &key, at.guardrails.schemas);
+            let (file, unfinished) = tokio::join!(file, Unfinished::read(bucket, &key));
             let Some(file) = file.transpose() else { continue };
             match file.and_then(|file| file.doc.check_region(&run.region).map(|_| file)) {
                 Ok(file) => {

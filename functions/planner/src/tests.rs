@@ -11,6 +11,7 @@ mod leftovers;
 mod marks;
 mod needed;
 mod neighbours;
+mod newer_schemas;
 mod only_leftovers;
 mod outside_needs;
 mod plan;

@@ -11,7 +11,7 @@ use ebb_core::cdkd::deployment::Deployment;
 use ebb_core::cdkd::encoding::Encoding;
 use ebb_core::cdkd::identity::Hash;
 use ebb_core::cdkd::keys::{StateKey, parse_state_key, states_index};
-use ebb_core::cdkd::state::peek_region;
+use ebb_core::cdkd::state::{Schemas, peek_region};
 use ebb_core::stays::neighbours::reads_by_use;
 use ebb_core::stays::neighbours::state_summary::RULES;
 use ebb_core::sweep::tree::ListedState;
@@ -25,7 +25,7 @@ use crate::state_file::of_journal;
 use crate::{ListedStack, at_once, objects_under};
 
 /// The version of the format. Ebb neither reads nor replaces an index with a newer one.
-const INDEX_VERSION: u64 = 2;
+const INDEX_VERSION: u64 = 3;
 /// A hash of the source, from `build.rs`.
 const SOURCE: &str = env!("EBB_SOURCE_HASH");
 /// Up to this number of states, reading them one by one is faster than reading or writing the index.
@@ -40,7 +40,7 @@ pub struct IndexedState {
 #[derive(Clone, derive_more::Debug)]
 pub enum Content {
     Summary(#[debug(skip)] Arc<Entry>),
-    /// The body of a state that is malformed or has a newer version.
+    /// The body of a state that fails a check of structure.
     Unparsed(#[debug(skip)] Bytes),
     /// The state is too large, or in another encoding. Its text is searched in [`pieces`].
     Streamed(Arc<Outline>),
@@ -216,13 +216,19 @@ fn stack_of(state: StateKey, key: String, content: &Content) -> ListedStack {
 
 /// The states as a sweep sees them. `due_tag` is the key of the tag with the due date.
 pub fn listed_states(states: Vec<IndexedState>, due_tag: Option<&str>) -> Vec<ListedState> {
+    listed_states_accepting(states, due_tag, Schemas::KNOWN)
+}
+
+/// Like [`listed_states`] in an installation that accepts these schemas.
+#[doc(hidden)]
+pub fn listed_states_accepting(states: Vec<IndexedState>, due_tag: Option<&str>, schemas: Schemas) -> Vec<ListedState> {
     let summaries = states.iter().map(|state| match &state.content {
         Content::Summary(entry) => Some((state.listed.stack.as_str(), state.listed.region.as_deref()?, &entry.summary)),
         _ => None,
     });
     let uses = reads_by_use(&summaries.collect::<Vec<_>>());
     let listed = states.into_iter().zip(uses).map(|(state, uses)| {
-        let mut state = listed_state(state, due_tag);
+        let mut state = listed_state_accepting(state, due_tag, schemas);
         state.reads.known.extend(uses);
         state
     });
@@ -230,10 +236,20 @@ pub fn listed_states(states: Vec<IndexedState>, due_tag: Option<&str>) -> Vec<Li
 }
 
 /// One state, without the weak reads that the hashes of the others suggest.
-pub fn listed_state(IndexedState { listed, content }: IndexedState, due_tag: Option<&str>) -> ListedState {
+pub fn listed_state(state: IndexedState, due_tag: Option<&str>) -> ListedState {
+    listed_state_accepting(state, due_tag, Schemas::KNOWN)
+}
+
+/// Like [`listed_state`] in an installation that accepts these schemas.
+#[doc(hidden)]
+pub fn listed_state_accepting(
+    IndexedState { listed, content }: IndexedState,
+    due_tag: Option<&str>,
+    schemas: Schemas,
+) -> ListedState {
     let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
     match content {
-        Content::Summary(entry) => ListedState::new(listed.stack, listed.region, &entry.summary, due_tag),
+        Content::Summary(entry) => ListedState::accepting(schemas, listed.stack, listed.region, &entry.summary, due_tag),
         Content::Unparsed(body) => ListedState::of(listed.stack, listed.region, &body, layout, due_tag),
         Content::Streamed(state) => ListedState::searched(listed.stack, listed.region, &state.imports, &state.why),
         Content::Withheld(why) => ListedState::unreadable(listed.stack, listed.region, why),

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use ebb_core::base::text::digest;
+use ebb_core::cdkd::state::Schemas;
 use ebb_core::record::StateDigests;
 use ebb_core::record::leftovers::Lives;
 use ebb_core::{Bucket, Clock, Fate, Layout, Result, RunError, RunRecord, RunResult, StackKey, StateDoc};
@@ -113,7 +114,7 @@ impl OneState<'_> {
         let is_of_step = |(digest, _): &(String, StateFile)| *digest == self.digests.after || *digest == self.digests.before;
         if !files.known.get(stack).is_some_and(is_of_step) {
             files.known.remove(stack);
-            if let Some(file) = state_file::read(self.bucket, &self.key).await? {
+            if let Some(file) = state_file::read_accepting(self.bucket, &self.key, Schemas::ALL).await? {
                 files.remember(stack, file);
             }
         }
@@ -131,7 +132,7 @@ impl OneState<'_> {
         let file = StateFile { before_teardown, ..file.clone() };
         let written = state_file::write_trimmed(self.bucket, self.clock, &file, body.clone()).await;
         let written = written.map_err(|error| error.run_error(&self.key.state()))?;
-        let doc = StateDoc::parse(&body, Layout::Regional)?;
+        let doc = StateDoc::parse_to_read(&body, Layout::Regional)?;
         let file = StateFile { layout: Layout::Regional, etag: written.etag, body, doc, ..file };
         files.remember(stack, file);
         Ok(written.warnings)

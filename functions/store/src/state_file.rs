@@ -14,7 +14,7 @@ pub use after_end::{delete_marker, write_retained};
 use bytes::Bytes;
 use ebb_core::base::text;
 use ebb_core::cdkd::deployment::{DEPLOYED_AT, Deployment};
-use ebb_core::cdkd::state::{Belonging, peek_region};
+use ebb_core::cdkd::state::{Belonging, Schemas, peek_region};
 use ebb_core::{
     Bucket, BucketError, BucketErrorKind, Clock, Graph, Layout, Millis, Node, Object, Put, Result, RunError, RunRecord,
     RunResult, Span, StackKey, StateDoc,
@@ -56,9 +56,14 @@ impl StateFile {
         }
     }
 
-    /// The position of a resource in a large state. `None` for a legacy state, because the first write moves it to another key.
+    /// The position of a resource in a large state. `None` for a legacy state, because the first write moves it to another key. `None`,
+    /// too, for a newer schema: only the whole state shows the worker whether Ebb still accepts it.
     pub fn span(&self, logical_id: &str) -> Option<Span> {
-        if self.body.len() < LARGE || self.layout == Layout::Legacy || self.etag.len() > Span::LONGEST_ETAG {
+        if self.body.len() < LARGE
+            || self.layout == Layout::Legacy
+            || self.etag.len() > Span::LONGEST_ETAG
+            || self.doc.newer_schema().is_some()
+        {
             return None;
         }
         let range = self.doc.span(logical_id)?;
@@ -78,16 +83,22 @@ pub struct Written {
 /// only a journal has an [empty one](of_journal). `None` if there is no stack. The caller of a regional state still has to call
 /// `StateDoc::check_region`.
 pub async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
-    if let Some(file) = read_stored(bucket, key).await? {
+    read_accepting(bucket, key, Schemas::KNOWN).await
+}
+
+/// Like [`read`], for a state of one of these schemas.
+#[doc(hidden)]
+pub async fn read_accepting(bucket: &dyn Bucket, key: &StackKey, schemas: Schemas) -> Result<Option<StateFile>> {
+    if let Some(file) = read_stored(bucket, key, schemas).await? {
         return Ok(Some(file));
     }
     let made = of_journal::read(bucket, key).await.map_err(|error| run_error(bucket.name(), &error))?;
     Ok(made.map(|(file, _)| file))
 }
 
-async fn read_stored(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
+async fn read_stored(bucket: &dyn Bucket, key: &StackKey, schemas: Schemas) -> Result<Option<StateFile>> {
     match get(bucket, &key.state()).await? {
-        Some(object) => parsed(key, Layout::Regional, object).map(Some),
+        Some(object) => parsed(key, Layout::Regional, object, schemas).map(Some),
         None => read_legacy(bucket, key).await,
     }
 }
@@ -113,9 +124,9 @@ async fn read_legacy(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<State
     // The region is read before the rest, because a state of another region may have any format.
     match peek_region(&object.body)?.belongs_to(&key.region) {
         Belonging::Elsewhere => Ok(None),
-        // For an unclear region, `check_region` returns the error that explains it.
+        // For an unclear region, `check_region` returns the error that explains it. No newer cdkd writes this layout.
         Belonging::Ours | Belonging::Unclear => {
-            let file = parsed(key, Layout::Legacy, object)?;
+            let file = parsed(key, Layout::Legacy, object, Schemas::KNOWN)?;
             file.doc.check_region(&key.region)?;
             Ok(Some(file))
         }
@@ -126,7 +137,8 @@ async fn read_legacy(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<State
 pub async fn graph(bucket: &dyn Bucket, record: &RunRecord) -> Option<Graph> {
     let mut nodes = record.traces.listed.nodes(&record.run.stack);
     for (stack, _) in record.stacks.iter().filter(|(_, state)| !state.removed) {
-        let StateFile { key, mut doc, .. } = read(bucket, &record.run.key().sibling(stack)).await.ok()??;
+        let StateFile { key, mut doc, .. } =
+            read_accepting(bucket, &record.run.key().sibling(stack), Schemas::ALL).await.ok()??;
         if record.remains.journals.contains(stack) {
             doc = crate::journal::add_to(bucket, &key, doc).await.ok()?;
         }
@@ -163,8 +175,8 @@ pub async fn write_trimmed(
     Ok(Written { etag, warnings })
 }
 
-fn parsed(key: &StackKey, layout: Layout, object: Object) -> Result<StateFile> {
-    let doc = StateDoc::parse(&object.body, layout)?;
+fn parsed(key: &StackKey, layout: Layout, object: Object, schemas: Schemas) -> Result<StateFile> {
+    let doc = StateDoc::parse_accepting(&object.body, layout, schemas)?;
     let deployed_at = deployed_at(&object);
     let before_teardown = Deployment::from_metadata(&object.metadata);
     let legacy_etag = match layout {

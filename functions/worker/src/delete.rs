@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use ebb_core::cdkd::state::Origin;
+use ebb_core::cdkd::state::Schemas;
 use ebb_core::ports::blockers::Checked;
 use ebb_core::teardown::{call, effects};
 use ebb_core::tell::payload::DeleteRequest;
@@ -101,9 +102,11 @@ impl Job<'_> {
     /// Reads both at the same time, because most tasks are only these two short reads and one call.
     async fn read_lock_and_row(&self, bucket: &dyn Bucket, fence: &dyn Fence) -> Step<Row> {
         let blank = self.blank();
+        // After a stop, Ebb still has to find out which deletes have ended, whatever the parameter says by now.
+        let schemas = if self.is_read_only() { Schemas::ALL } else { self.deps.guardrails.schemas };
         let (open, row) = tokio::join!(
             async { if self.is_read_only() { Ok(()) } else { fence.check().await } },
-            row::read(&blank, bucket, self.key, self.logical_id, self.task, self.run)
+            row::read(&blank, bucket, self.key, self.logical_id, self.task, self.run, schemas)
         );
         open.map_err(|closed| Box::new(after(blank, 5_000).because(closed.reason, &closed.message)))?;
         row

@@ -1,7 +1,7 @@
 //! The worker's part of a teardown with `onlyLeftovers`: it takes its resource from the list and the saved rows, and asks AWS who
 //! else has it.
 
-use ebb_core::cdkd::state::Proof;
+use ebb_core::cdkd::state::{Proof, Schemas};
 use ebb_core::record::leftovers::{Bar, Entry, List, Lives};
 use ebb_core::stays::leftovers::whole_of;
 use ebb_core::{
@@ -17,6 +17,8 @@ struct Leftover {
     row: Row,
     /// The leftover that it is a part of.
     whole: Option<Row>,
+    /// The life that has its row.
+    lives: Lives,
 }
 
 /// `None` if the list has no entry with this name in a run.
@@ -26,7 +28,7 @@ async fn find(bucket: &dyn Bucket, run: &Run, name: &str) -> Result<Option<Lefto
     let Some(entry) = list.entries.iter().find(|entry| entry.name_in_run() == name) else { return Ok(None) };
     saved_rows::read(bucket, &key, [entry], &mut lives).await?;
     let whole = whole_of(entry, &list, &lives, run).map(|whole| whole.row_in(&lives));
-    Ok(Some(Leftover { entry: lives.checked(entry), row: entry.row_in(&lives), whole }))
+    Ok(Some(Leftover { entry: lives.checked(entry), row: entry.row_in(&lives), whole, lives }))
 }
 
 /// The list is read again, because someone may have dismissed the entry, and because the worker can be invoked without the planner.
@@ -36,6 +38,7 @@ pub(crate) async fn read(
     name: &str,
     task: &Task,
     run: &Run,
+    schemas: Schemas,
 ) -> Result<Row, Box<TaskResult>> {
     let found = find(bucket, run, name).await.map_err(|run_error| Box::new(unavailable(blank.clone(), &run_error)))?;
     let is_of_stack = task.id.split_once('/').is_some_and(|(stack, _)| stack == run.stack);
@@ -46,14 +49,16 @@ pub(crate) async fn read(
         Some(Leftover { entry, .. }) if !may_change && !entry.can_be_asked() => {
             Bar::new(Code::MissingAddress, "its row cannot be read")
         }
-        Some(Leftover { entry, mut row, whole }) => match entry.bar(run).filter(|_| may_change) {
-            Some(bar) => bar,
-            None => {
-                // `check` asks for the proof of a part, which may be that of its whole.
-                row.remnant.iter_mut().filter(|_| whole.is_some()).for_each(|remnant| remnant.proof = Proof::NotNeeded);
-                return Ok(row);
+        Some(Leftover { entry, mut row, whole, lives }) => {
+            match entry.bar(run).or_else(|| lives.schema_bar(&entry, schemas)).filter(|_| may_change) {
+                Some(bar) => bar,
+                None => {
+                    // `check` asks for the proof of a part, which may be that of its whole.
+                    row.remnant.iter_mut().filter(|_| whole.is_some()).for_each(|remnant| remnant.proof = Proof::NotNeeded);
+                    return Ok(row);
+                }
             }
-        },
+        }
     };
     Err(Box::new(match may_change {
         true => TaskResult { outcome: TaskOutcome::Checked(stays(bar)), ..blank.clone() },

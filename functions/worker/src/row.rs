@@ -1,7 +1,7 @@
 //! Reads a task's resource from the current state. If a large state has not changed since the plan, only the part with the
 //! resource is read.
 
-use ebb_core::cdkd::state::is_journal_id;
+use ebb_core::cdkd::state::{Schemas, is_journal_id};
 use ebb_core::record::leftovers::LogGroup;
 use ebb_core::{Bucket, Code, Fate, Resource, Result, Row, Run, RunError, StackKey, Task, TaskOutcome, TaskResult};
 use ebb_store::state_file::StateFile;
@@ -18,11 +18,12 @@ pub(crate) async fn read(
     logical_id: &str,
     task: &Task,
     run: &Run,
+    schemas: Schemas,
 ) -> Result<Row, Box<TaskResult>> {
     if run.options.only_leftovers.is_some() {
         return match LogGroup::row(run, logical_id) {
             Some(of_deleted_leftover) => Ok(of_deleted_leftover),
-            None => crate::leftover::read(blank, bucket, logical_id, task, run).await,
+            None => crate::leftover::read(blank, bucket, logical_id, task, run, schemas).await,
         };
     }
     let unread = |run_error: RunError| Box::new(unavailable(blank.clone(), &run_error));
@@ -32,10 +33,15 @@ pub(crate) async fn read(
     // A journal does not stand in for a state that someone has deleted during the run.
     let can_have_it =
         |file: &StateFile| !file.is_of_journal() || is_journal_id(logical_id) || LogGroup::row(run, logical_id).is_some();
-    let file = state_file::read(bucket, key).await.map_err(unread)?.filter(can_have_it).ok_or_else(|| {
-        // The resource does not count as deleted. The planner finds out that the state is missing, and stops the run.
-        after(blank.clone(), 5_000).because(Code::StateNotFound, "the stack's state does not exist, so Ebb deletes nothing")
-    })?;
+    let file =
+        state_file::read_accepting(bucket, key, Schemas::ALL).await.map_err(unread)?.filter(can_have_it).ok_or_else(|| {
+            // The resource does not count as deleted. The planner finds out that the state is missing, and stops the run.
+            after(blank.clone(), 5_000).because(Code::StateNotFound, "the stack's state does not exist, so Ebb deletes nothing")
+        })?;
+    // Ebb's administrator may have withdrawn the schema since the run began.
+    if let Some(why) = schemas.why_not("the state", file.doc.newer_schema()) {
+        return Err(Box::new(TaskResult { outcome: TaskOutcome::Failed, ..blank.clone() }.because(Code::Guardrail, &why)));
+    }
     file.doc.check_region(&key.region).map_err(unread)?;
     let doc = if is_journal_id(logical_id) { journal::add_to(bucket, key, file.doc).await.map_err(unread)? } else { file.doc };
     // No state records a log group that `deleteLogs` deletes.

@@ -6,7 +6,7 @@ use ebb_core::sweep::trees;
 use ebb_core::tell::client::{Page, Place, ReportOf};
 use ebb_core::{Bucket, Result, RunResult, run_id};
 use ebb_runtime::places::OpenPlace;
-use ebb_store::index::listed_states;
+use ebb_store::index::listed_states_accepting;
 use ebb_store::{keys_under, try_at_once};
 use serde::Deserialize;
 
@@ -64,7 +64,8 @@ async fn latest_first(bucket: &dyn Bucket, folder: &str, file: &str) -> Result<V
 /// The first of `pages` that is of a real teardown, unless the stack was deployed after it. A plan must not hide a failure.
 async fn latest_teardown<'a>(pages: &'a [String], stack: &str, place: &OpenPlace, deps: &Deps) -> Result<Option<&'a String>> {
     let bucket = &*place.bucket;
-    let trees = trees(listed_states(deps.index.states(bucket, &place.prefix, |_| false).await?, None));
+    let states = deps.index.states(bucket, &place.prefix, |_| false).await?;
+    let trees = trees(listed_states_accepting(states, None, deps.guardrails.schemas));
     let is_current = |page: &&String| {
         let mut parts = page.rsplit('/');
         let (file, region) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());

@@ -9,7 +9,7 @@ use ebb_core::stays::kept::{Kept, is_meant_for};
 use ebb_core::sweep::{Tree, trees};
 use ebb_core::tell::client::HeldLock;
 use ebb_core::{Object, StateSummary, root_of};
-use ebb_store::index::listed_states;
+use ebb_store::index::listed_states_accepting;
 use ebb_store::{Content, IndexedState, keys_under, objects_under};
 
 use crate::prelude::*;
@@ -41,7 +41,7 @@ impl Stored {
         let mut stored = Stored {
             warnings: deps.guardrails.warnings(&Vec::from_iter(states.iter().map(|state| state.listed.stack.as_str()))),
             protections: protections(&states, deps),
-            trees: trees(listed_states(states, None)),
+            trees: trees(listed_states_accepting(states, None, deps.guardrails.schemas)),
             locks: BTreeMap::new(),
             keeps: BTreeMap::new(),
             runs,

@@ -82,7 +82,7 @@ refusals! {
     /// A resource of the stack has a tag that protects it.
     ProtectTag => "deploy the stack without the tag, then start again",
     /// A newer cdkd wrote the state. Ebb can read it, but does not change it.
-    ReadOnlyState => "upgrade Ebb, or destroy the stack with cdkd",
+    ReadOnlyState => "update Ebb, pin cdkd, or read what cdkd has changed and let Ebb's administrator accept it with the parameter AcceptSchemaUpTo",
     /// The state has no region, and nothing shows that its resources are in that of the request.
     RegionNotProved => "find out in which region the resources are, and name it in the request",
     /// The dashboard for viewers was asked to change something.

@@ -67,7 +67,7 @@ results! {
     BucketNotFound, 1, "refused", "the state bucket does not exist", "name the bucket, or run `cdkd bootstrap`";
     AccessDenied, 1, "refused", "a call that the check needs was denied", "grant the action that the message names";
     MalformedState, 1, "refused", "the state cannot be read as cdkd writes it", "restore the last version of the state that cdkd wrote; nothing was changed";
-    UnsupportedVersion, 1, "refused", "the state has a schema version this version of Ebb does not know", "upgrade Ebb";
+    UnsupportedVersion, 1, "refused", "the state has a schema version this version of Ebb does not know", "update Ebb, pin cdkd, or read what cdkd has changed and let Ebb's administrator accept it with the parameter AcceptSchemaUpTo";
     RegionMismatch, 1, "refused", "the state names another region than its key", "restore the last version that cdkd wrote under this key; deleting elsewhere would lose resources";
     CircularDependency, 1, "refused", "the recorded dependencies form a cycle", "remove a dependency that the message names and deploy, or name one of these resources in retainResources";
     NestedChild, 1, "refused", "the stack is nested in another one", "tear the parent down";

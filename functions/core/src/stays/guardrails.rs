@@ -18,6 +18,7 @@ pub use protection::Protection;
 
 use crate::base::names::{check_prefix, is_bucket_name};
 use crate::base::{glob, text};
+use crate::cdkd::state::Schemas;
 use crate::request::MAX_STACKS;
 use crate::stays::neighbours::prefixes::IgnoredPrefixes;
 use crate::stays::self_protection::SelfProtection;
@@ -48,6 +49,8 @@ pub struct Guardrails {
     pub ignored_prefixes: IgnoredPrefixes,
     /// Whether the roles of the installation's own account may delete the types that govern an account.
     pub extended_rights: bool,
+    /// The schemas of cdkd whose stacks Ebb may delete.
+    pub schemas: Schemas,
     allow: GlobSet,
     deny: GlobSet,
     /// The patterns of `deny`, for warnings.
@@ -99,6 +102,7 @@ impl Guardrails {
             default_prefix: default_prefix.clone(),
             paused,
             extended_rights: text("EBB_EXTENDED_RIGHTS").is_none_or(|granted| granted != "false"),
+            schemas: Schemas::up_to(limit("EBB_ACCEPT_SCHEMA_UP_TO", "AcceptSchemaUpTo", 0)? as u64),
             max_resources: limit("EBB_MAX_RESOURCES", "MaxResources", 1000)?,
             max_stacks: limit("EBB_MAX_STACKS", "MaxStacks", 50)?.min(MAX_STACKS),
             protect_tags: ProtectTags::of(&protect_tag),

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::due::{Due, StackTags};
 use crate::base::text;
 use crate::cdkd::owner::only_owner;
-use crate::cdkd::state::imports_of;
+use crate::cdkd::state::{Schemas, imports_of};
 use crate::cdkd::unfinished;
 pub use crate::old_paths::of_tree::*;
 use crate::stays::neighbours::importers::imports_in_text;
@@ -76,6 +76,19 @@ impl ListedState {
     }
 
     pub fn new(stack: String, region: Option<String>, summary: &StateSummary, due_tag: Option<&str>) -> ListedState {
+        ListedState::accepting(Schemas::KNOWN, stack, region, summary, due_tag)
+    }
+
+    /// Like [`Self::new`] in an installation that accepts these schemas.
+    #[doc(hidden)]
+    pub fn accepting(
+        schemas: Schemas,
+        stack: String,
+        region: Option<String>,
+        summary: &StateSummary,
+        due_tag: Option<&str>,
+    ) -> ListedState {
+        let too_new = schemas.why_not("its state", summary.newer_schema);
         let strong = Read::all(summary.imports.iter().cloned(), true);
         let known = strong.chain(Read::all(summary.output_reads.iter().cloned(), false)).collect();
         let prefix = if stack.contains('~') { format!("{}/", text::brief(&stack, 255)) } else { String::new() };
@@ -91,11 +104,12 @@ impl ListedState {
             tags,
             owners: summary.owner.iter().cloned().collect(),
             unreadable_nested: None,
-            needs_cdkd: summary.needs_cdkd.as_ref().map(|why| unfinished::refusal(&stack, why)),
+            needs_cdkd: too_new.as_ref().or(summary.needs_cdkd.as_ref()).map(|why| unfinished::refusal(&stack, why)),
             exports: summary.has_outputs,
             resources: summary.resources,
         };
-        ListedState { stack, region, facts: Ok(facts), reads: Reads { known, ..Reads::default() } }
+        let facts = schemas.check(summary.newer_schema.filter(|schema| !schema.is_for_older_readers)).map(|()| facts);
+        ListedState { stack, region, facts, reads: Reads { known, ..Reads::default() } }
     }
 
     fn last_modified(&self) -> Option<Millis> {

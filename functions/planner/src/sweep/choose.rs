@@ -10,7 +10,7 @@ use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, Tree, trees};
 use ebb_core::{Bucket, Caller, Result, RunResult, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
-use ebb_store::index::listed_state;
+use ebb_store::index::listed_state_accepting;
 use ebb_store::{Content, IndexedState, objects_under};
 
 use super::claims::{Candidates, Compared};
@@ -97,7 +97,8 @@ pub(super) async fn select(
         return Box::pin(super::leftovers::select(sweep, n, found, &earlier, bucket, deps)).await;
     }
     let Listing { keys, states } = listing(bucket, &location.prefix, deps).await?;
-    let mut trees = trees(states.into_iter().map(|state| listed_state(state, location.select.due_tag.as_deref())).collect());
+    let listed = |state| listed_state_accepting(state, location.select.due_tag.as_deref(), deps.guardrails.schemas);
+    let mut trees = trees(states.into_iter().map(listed).collect());
     let (picked, mut excluded) = pick(&trees, &location.select, sweep.timestamp);
     let candidates = Candidates { sweep, location, found, trees: &trees, bucket, deps };
     let warnings = candidates.report_lost_tags(&keys, &earlier.failures, &mut excluded).await;

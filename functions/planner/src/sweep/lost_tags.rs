@@ -84,7 +84,8 @@ impl Candidates<'_> {
     }
 
     async fn with_journal(self, key: &StackKey) -> Result<Option<StateDoc>> {
-        let (file, unfinished) = tokio::try_join!(state_file::read(self.bucket, key), Unfinished::read(self.bucket, key))?;
+        let file = state_file::read_accepting(self.bucket, key, self.deps.guardrails.schemas);
+        let (file, unfinished) = tokio::try_join!(file, Unfinished::read(self.bucket, key))?;
         Ok(file.map(|file| unfinished.add_journal(file).doc))
     }
 }

@@ -6,7 +6,7 @@ use ebb_core::sweep::select::Excluded;
 use ebb_core::sweep::waiting::TiesNow;
 use ebb_core::sweep::{Group, Location, Sweep, Tree, trees};
 use ebb_core::{Bucket, Result, RunResult, StackKey};
-use ebb_store::index::listed_state;
+use ebb_store::index::listed_state_accepting;
 
 use super::claims::{Candidates, Compared, all_states};
 use super::read_once::ReadOnce;
@@ -28,7 +28,8 @@ pub(super) async fn ask(
         Err(run_error) => return vec![Err(run_error); rows.len()],
     };
     let own = states.iter().filter(|(prefix, _)| *prefix == location.prefix);
-    let mut trees = trees(own.map(|(_, state)| listed_state(state.clone(), location.select.due_tag.as_deref())).collect());
+    let listed = |state| listed_state_accepting(state, location.select.due_tag.as_deref(), deps.guardrails.schemas);
+    let mut trees = trees(own.map(|(_, state)| listed(state.clone())).collect());
     let picked: Vec<usize> = rows.iter().map(|row| place_of(row, &mut trees)).collect();
     let candidates = Candidates { sweep, location, found, trees: &trees, bucket: &ReadOnce::of(bucket), deps };
     let Compared { verdicts, claims, .. } = candidates.compare(&picked, &states).await;

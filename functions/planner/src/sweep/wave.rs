@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use ebb_core::sweep::group::Row;
 use ebb_core::sweep::payload::{WaveAnswer, WaveNext, WaveRequest};
 use ebb_core::sweep::{Group, Location, Sweep};
-use ebb_core::{Bucket, Clock, Millis, Result, RunResult, StackKey, compat};
+use ebb_core::{Bucket, Millis, Result, RunResult, StackKey, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::kept_file::check_kept;
@@ -68,8 +68,7 @@ async fn start_unchanged(mut group: Group, sweep: &Sweep, location: &Location, b
         if rows.is_empty() {
             return group;
         }
-        let checks: Vec<_> =
-            rows.iter().map(|row| check_unchanged(row, sweep, &location.prefix, bucket, &*deps.services.clock)).collect();
+        let checks: Vec<_> = rows.iter().map(|row| check_unchanged(row, sweep, &location.prefix, bucket, deps)).collect();
         let mut checks: BTreeMap<usize, _> = rows.iter().map(|row| row.n).zip(at_once(checks).await).collect();
         // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
         let may_wait = |row: &&Row| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
@@ -105,14 +104,15 @@ async fn check_unchanged(
     sweep: &Sweep,
     prefix: &str,
     bucket: &dyn Bucket,
-    clock: &dyn Clock,
+    deps: &Deps,
 ) -> Result<BTreeMap<String, Option<Millis>>> {
+    let clock = &*deps.services.clock;
     let mut trimmed = BTreeMap::new();
     let root = StackKey::new(prefix, &row.stack, &row.region);
     retry_transient(clock, || check_kept(bucket, clock, &root)).await?;
     for (state, then) in &row.written {
         let key = StackKey::new(prefix, state, &row.region);
-        match retry_transient(clock, || state_file::read(bucket, &key)).await {
+        match retry_transient(clock, || state_file::read_accepting(bucket, &key, deps.guardrails.schemas)).await {
             Ok(None) => {}
             Ok(Some(file)) if row.is_trimmed_by(sweep, file.before_teardown.as_ref().map(|deployment| deployment.at)) => {
                 trimmed.insert(state.clone(), file.doc.last_modified());

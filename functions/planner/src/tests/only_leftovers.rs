@@ -445,7 +445,7 @@ async fn a_row_is_saved_whole_and_goes_with_its_entry() {
 #[tokio::test(start_paused = true)]
 async fn a_stored_life_of_version_1_opens_and_a_newer_one_keeps_its_leftovers() {
     let stored = include_str!("../../../../tests/released/dc5b215/rows/life-1.json");
-    for (body, expected) in [(stored.to_owned(), 4), (stored.replace(r#""ebbRowsVersion": 1"#, r#""ebbRowsVersion": 2"#), 1)] {
+    for (body, expected) in [(stored.to_owned(), 4), (stored.replace(r#""ebbRowsVersion": 1"#, r#""ebbRowsVersion": 3"#), 1)] {
         let fixture = fixture();
         live_once(&fixture, life(KEYS[0])).await;
         fixture.put(&rows(&fixture)[0], &body);

@@ -3,6 +3,7 @@
 mod explained;
 mod leftovers;
 mod lost_tags;
+mod newer_schemas;
 mod night;
 mod plan;
 mod problems;

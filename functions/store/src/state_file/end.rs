@@ -1,7 +1,7 @@
 //! Deletes the files of a stack without resources: the ledgers, then the state, then the rollback journal.
 
 use ebb_core::base::text;
-use ebb_core::cdkd::state::{Belonging, Journal, peek_region};
+use ebb_core::cdkd::state::{Belonging, Journal, Schemas, peek_region};
 use ebb_core::{Bucket, BucketErrorKind, Clock, Layout, Put, Result, RunError, RunRecord, RunResult, StackKey, When};
 use futures::future::join;
 
@@ -50,7 +50,7 @@ pub async fn delete_state(bucket: &dyn Bucket, clock: &dyn Clock, file: &StateFi
 
 /// The state at the end of a run. If the run has deleted it already, a legacy state that cannot be read is no error: it stays.
 pub(crate) async fn read_at_end(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<StateFile>> {
-    match super::read_stored(bucket, key).await {
+    match super::read_stored(bucket, key, Schemas::ALL).await {
         Err(error) if is_invalid_state(error.run_result) && matches!(bucket.get(&key.state()).await, Ok(None)) => Ok(None),
         read => read,
     }

@@ -1,5 +1,6 @@
 //! Right before it deletes a leftover, the worker reads the list again and asks AWS who else has it.
 
+use ebb_core::cdkd::state::Schemas;
 use ebb_core::ports::standing::Standing;
 use ebb_core::record::leftovers::Entry;
 use ebb_core::request::OnlyLeftovers;
@@ -39,5 +40,30 @@ async fn a_leftover_goes_only_if_aws_says_that_no_one_else_has_it() {
         let (outcome, deletes) = delete(standing, dismissed).await;
         assert!(matches!(outcome, TaskOutcome::Checked(Preflight::Refuses { reason, .. }) if reason == code), "{outcome:?}");
         assert_eq!(deletes, 0);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leftover_whose_row_has_a_newer_schema_goes_only_while_that_is_accepted() {
+    for (schemas, deletes) in [(Schemas::KNOWN, 0), (Schemas::up_to(19), 1)] {
+        let mut fixture = fixture();
+        let (key, id) = (fixture.request.run.key(), "11111111-1111-1111-1111-111111111111");
+        let entry = json!({
+            "kind": "retained", "cause": "neededByData", "id": "Orders/Key", "type": "AWS::KMS::Key", "identifier": {},
+            "physicalId": id, "why": "", "leftAt": T - 1, "runId": "r", "savedRow": {"under": "Orders/Key"},
+        });
+        let name = serde_json::from_value::<Entry>(entry.clone()).unwrap().name_in_run();
+        let row = json!({"resourceType": "AWS::KMS::Key", "physicalId": id, "properties": {}});
+        let life = json!({"ebbRowsVersion": 2, "version": 19, "resources": {"Orders/Key": row}});
+        fixture.store.memory.raw_put(&key.leftovers(), json!({"version": 3, "entries": [entry]}).to_string());
+        fixture.store.memory.raw_put(&key.saved_rows("r"), life.to_string());
+        (fixture.request.task.id, fixture.request.task.resource_type) = (format!("Orders/{name}"), "AWS::KMS::Key".into());
+        fixture.request.run.options.only_leftovers = Some(OnlyLeftovers::All);
+        fixture.request.run.options.delete_data = true;
+        fixture.deps.guardrails.schemas = schemas;
+        *fixture.provider.standing.lock().unwrap() = Some(Ok(Standing::default()));
+        fixture.will_return(Ok(Progress::DELETED));
+        fixture.delete().await;
+        assert_eq!(fixture.call_count(), deletes);
     }
 }

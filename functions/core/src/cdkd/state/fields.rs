@@ -32,36 +32,82 @@ const OF_SUPERSEDED: &[&str] = &[
     "ebbDoubtful", "finalSnapshotIdentifier", "forceDataDelete", "heldForConsumers", "identity", "logicalId", "skipFinalSnapshot",
     "state", "supersededAt", "updateReplacePolicy",
 ];
+const OF_ORPHAN: &[&str] = &["logicalId", "orphanedAt", "state"];
 /// The fields that Ebb itself writes begin with this.
 const OWN: &str = "ebb";
 const MAX_NAMED: usize = 20;
 
-/// The warning for the states of one run, if they have fields that Ebb does not know. It has their names, and no values.
+/// A field that Ebb does not know.
+pub(super) struct UnknownField<'a> {
+    /// Where it stands, such as `resources.*.`. Empty for a field of the stack.
+    place: &'static str,
+    pub(super) name: String,
+    pub(super) value: &'a RawValue,
+    /// The resource that has it.
+    pub(super) resource: Option<Recorded>,
+}
+
+#[derive(Clone)]
+pub(super) struct Recorded {
+    pub(super) logical_id: String,
+    pub(super) resource_type: String,
+}
+
+/// The warning for the states of one run, if they have a schema or fields that Ebb does not know. It has the names of the fields, and
+/// no values.
 pub fn warn_of_unknown_fields<'a>(states: impl IntoIterator<Item = &'a StateDoc>) -> Option<String> {
-    let unknown: BTreeSet<String> = states.into_iter().flat_map(StateDoc::unknown_fields).collect();
+    let (mut unknown, mut newest) = (BTreeSet::new(), None);
+    for state in states {
+        unknown.extend(state.unknown_fields().into_iter().map(|field| format!("{}{}", field.place, field.name)));
+        newest = newest.max(state.newer_schema().map(|schema| schema.version));
+    }
     let names: Vec<String> = unknown.iter().map(|field| name(field)).collect();
-    let advice = "If a newer cdkd wrote them, upgrade Ebb: they may ask for something that Ebb does not do";
-    (!names.is_empty())
-        .then(|| format!("the state has fields that Ebb does not know: {}. {advice}", text::first(&names, MAX_NAMED, ", ")))
+    let names = (!names.is_empty()).then(|| text::first(&names, MAX_NAMED, ", "));
+    let Some(version) = newest else {
+        let advice = "If a newer cdkd wrote them, upgrade Ebb: they may ask for something that Ebb does not do";
+        return names.map(|names| format!("the state has fields that Ebb does not know: {names}. {advice}"));
+    };
+    let fields =
+        names.map_or_else(|| "It knows all fields of the state".to_owned(), |names| format!("It ignores these fields: {names}"));
+    Some(format!(
+        "Ebb does not know cdkd's schema {version}, and continues because the parameter AcceptSchemaUpTo accepts it. {fields}"
+    ))
 }
 
 impl StateDoc {
-    fn unknown_fields(&self) -> BTreeSet<String> {
-        let mut unknown: BTreeSet<String> = self.top.keys().filter(|field| !is_known(field, OF_STACK)).cloned().collect();
-        let mut add = |path: &str, object: &RawValue, known: &[&str]| {
-            let Ok(Pairs(fields)) = serde_json::from_str(object.get()) else { return };
-            unknown
-                .extend(fields.iter().filter(|(field, _)| !is_known(field, known)).map(|(field, _)| format!("{path}.{field}")));
-        };
-        self.resources.values().for_each(|row| add("resources.*", row, OF_RESOURCE));
-        for entry in self.top.get("supersededResources").into_iter().flat_map(|entries| elements(entries)) {
-            add("supersededResources.*", entry, OF_SUPERSEDED);
-            if let Some(row) = Members::parse(entry.get()).ok().and_then(|entry| entry.get("state")) {
-                add("supersededResources.*.state", row, OF_RESOURCE);
+    pub(super) fn unknown_fields(&self) -> Vec<UnknownField<'_>> {
+        let of_stack = self.top.iter().filter(|(name, _)| !is_known(name, OF_STACK));
+        let mut unknown: Vec<UnknownField<'_>> =
+            of_stack.map(|(name, value)| UnknownField { place: "", name: name.clone(), value, resource: None }).collect();
+        for (logical_id, row) in &self.resources {
+            unknown.extend(unknown_in(row, "resources.*.", OF_RESOURCE, logical_id));
+        }
+        for (list, known, in_entry, in_row) in [
+            ("supersededResources", OF_SUPERSEDED, "supersededResources.*.", "supersededResources.*.state."),
+            ("orphans", OF_ORPHAN, "orphans.*.", "orphans.*.state."),
+        ] {
+            for entry in self.top.get(list).into_iter().flat_map(|entries| elements(entries)) {
+                let Ok(members) = Members::parse(entry.get()) else { continue };
+                let logical_id = members.string("logicalId").unwrap_or_default();
+                unknown.extend(unknown_in(entry, in_entry, known, &logical_id));
+                if let Some(row) = members.get("state") {
+                    unknown.extend(unknown_in(row, in_row, OF_RESOURCE, &logical_id));
+                }
             }
         }
         unknown
     }
+}
+
+fn unknown_in<'a>(object: &'a RawValue, place: &'static str, known: &[&str], logical_id: &str) -> Vec<UnknownField<'a>> {
+    let Ok(Pairs(fields)) = serde_json::from_str(object.get()) else { return Vec::new() };
+    let resource = || {
+        let resource_type = fields.iter().find(|(name, _)| name == "resourceType");
+        let resource_type = resource_type.and_then(|(_, raw)| serde_json::from_str(raw.get()).ok()).unwrap_or_default();
+        Some(Recorded { logical_id: logical_id.to_owned(), resource_type })
+    };
+    let unknown = fields.iter().filter(|(name, _)| !is_known(name, known));
+    unknown.map(|(name, value)| UnknownField { place, name: name.to_string(), value, resource: resource() }).collect()
 }
 
 fn is_known(field: &str, known: &[&str]) -> bool {

@@ -17,6 +17,7 @@ mod row;
 pub mod size;
 mod trim;
 mod typed_leaves;
+mod unknown_parts;
 mod unparsed;
 mod unresolved;
 mod version;
@@ -52,7 +53,9 @@ use serde_json::value::RawValue;
 pub use size::MAX_BYTES;
 pub use typed_leaves::{Step, TypedLeaves};
 pub use unparsed::imports_of_unparsed;
-pub use version::{NEWEST_VERSION, is_read_only};
+#[doc(hidden)]
+pub use version::NewerSchema;
+pub use version::{NEWEST_VERSION, Schemas, is_read_only};
 
 use crate::base::members::Members;
 use crate::base::refusal::Choice;
@@ -71,7 +74,7 @@ pub enum Layout {
     Legacy,
 }
 
-/// A valid state: its version is known or says that Ebb can read it, and every resource can be read.
+/// A valid state: it has the structure that Ebb knows, and every resource can be read.
 #[derive(Clone, derive_more::Debug)]
 #[debug("StateDoc({layout:?}, version {version:?}, {} resources)", resources.len())]
 pub struct StateDoc {

@@ -10,7 +10,7 @@ use serde_json::value::RawValue;
 
 use super::defects::{name, unreadable};
 use super::size::{self, MAX_BYTES};
-use super::version::{self, Purpose};
+use super::version::{self, Schemas};
 use super::{BodyRegion, Import, Layout, StateDoc, row};
 use crate::Result;
 use crate::base::json_indent::measure;
@@ -23,37 +23,44 @@ pub const MAX_INDENTED: usize = MAX_BYTES;
 pub const MAX_DEPTH: usize = 120;
 
 impl StateDoc {
-    /// A state that a teardown may change.
+    /// A state of a schema that Ebb knows, which a teardown may change.
     pub fn parse(body: &[u8], layout: Layout) -> Result<Self> {
-        Self::parse_for(Purpose::Change, body, layout)
+        Self::parse_accepting(body, layout, Schemas::KNOWN)
+    }
+
+    /// A state of one of these schemas, which a teardown may change.
+    #[doc(hidden)]
+    pub fn parse_accepting(body: &[u8], layout: Layout, schemas: Schemas) -> Result<Self> {
+        let doc = Self::parse_to_read(body, layout)?;
+        schemas.check(doc.newer_schema()).map(|()| doc)
     }
 
     /// A state that is only compared or shown. It can be [too new](Self::too_new) for a change.
     pub fn parse_to_read(body: &[u8], layout: Layout) -> Result<Self> {
-        Self::parse_for(Purpose::Read, body, layout)
-    }
-
-    fn parse_for(purpose: Purpose, body: &[u8], layout: Layout) -> Result<Self> {
         size::check_one(body)?;
         let root = root(body)?;
-        let version = version::check(&root, purpose)?;
+        let version = version::read(&root)?;
+        Self::of_members(body, &root, layout, version).map_err(|defect| version::explain_defect(version, defect))
+    }
+
+    fn of_members(body: &[u8], root: &Members<'_>, layout: Layout, version: Option<u64>) -> Result<Self> {
         if let Some(twice) = &root.duplicate {
             return Err(unreadable(format!("the state names its field {} twice", name(twice))));
         }
         let mut defects = Vec::from_iter(root.get("resources").is_none().then(|| "`resources` is missing".to_owned()));
-        let resources = object(&root, "resources", &mut defects);
+        let resources = object(root, "resources", &mut defects);
         if let Some(rows) = &resources {
             defects.extend(
                 rows.entries.iter().filter_map(|(id, raw)| row::check(id, raw).err().map(|what| format!("{}: {what}", name(id)))),
             );
             defects.extend(rows.duplicate.iter().map(|twice| format!("{}: is recorded twice", name(twice))));
         }
-        object(&root, "outputs", &mut defects);
+        object(root, "outputs", &mut defects);
         let orphans = orphans(root.get("orphans"), &mut defects);
         super::defects::refuse(&defects)?;
 
         let spans = root.get("resources").zip(resources.as_ref()).map(|(raw, rows)| spans(body, raw, rows)).unwrap_or_default();
-        let mut top = root.to_owned();
+        let mut top = Members::to_owned(root);
         top.insert("resources".to_owned(), Box::default());
         let resources = resources.map(|rows| rows.to_owned()).unwrap_or_default();
         let (region, remnants) = (BodyRegion::read(root.get("region")), Default::default());
@@ -70,7 +77,7 @@ pub fn peek_region(body: &[u8]) -> Result<BodyRegion> {
 /// The imports of a state that may have defects. Its resources are not checked, so that no import is missed.
 pub fn imports_of(body: &[u8]) -> Result<Vec<Import>> {
     let root = root(body)?;
-    version::check(&root, Purpose::Read)?;
+    version::read(&root)?;
     Ok(reads(root.get("imports"), "exportName"))
 }
 

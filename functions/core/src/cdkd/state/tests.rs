@@ -43,7 +43,6 @@ fn only_known_schema_versions_are_accepted() {
     }
     assert_eq!(changed(samples::NETWORK, |s| remove(s, "", "version")).version, None);
     for (version, shown) in [
-        (json!(19), "19"),
         (json!(0), "0"),
         (json!(-1), "-1"),
         (json!(8.5), "8.5"),
@@ -277,7 +276,7 @@ fn outputs_imports_and_orphans_are_read() {
     // An invalid resource does not hide an import.
     let broken = edit(samples::IMPORTER, |s| s["resources"] = json!(null));
     assert_eq!(imports_of(broken.as_bytes()).unwrap(), importer.imports());
-    assert_eq!(imports_of(br#"{"version": 19}"#).unwrap_err().run_result, RunResult::UnsupportedVersion);
+    assert_eq!(imports_of(br#"{"version": "19"}"#).unwrap_err().run_result, RunResult::UnsupportedVersion);
 
     assert_eq!(doc(samples::LATEST, Layout::Regional).orphans, ["OldBucketF9"]);
     let orphans_only = changed(samples::LATEST, |s| s["resources"] = json!({}));

@@ -9,11 +9,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 
-use super::Entry;
-use crate::{Layout, Row, StateDoc};
+use super::{Bar, Entry};
+use crate::cdkd::state::Schemas;
+use crate::{Code, Layout, Row, StateDoc};
 
-/// The format of the object. A newer one is neither read nor changed.
-const ROWS_VERSION: u64 = 1;
+/// The format of an object whose rows have a schema that Ebb knows.
+const WITHOUT_SCHEMA: u64 = 1;
+/// The format of an object with the schema of its rows. An older Ebb cannot read it, and so deletes none of them. A newer format is
+/// neither read nor changed.
+const ROWS_VERSION: u64 = 2;
 
 /// Where the row of an entry is.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,20 +36,23 @@ pub enum SavedRow {
 #[serde(rename_all = "camelCase")]
 pub struct Life {
     ebb_rows_version: u64,
+    /// The newest schema among the states that had the rows, if Ebb did not know it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    version: Option<u64>,
     /// As texts, because the parsed rows of a large state would take many times their size.
     resources: IndexMap<String, Box<RawValue>>,
 }
 
 impl Default for Life {
     fn default() -> Self {
-        Life { ebb_rows_version: ROWS_VERSION, resources: IndexMap::new() }
+        Life { ebb_rows_version: WITHOUT_SCHEMA, version: None, resources: IndexMap::new() }
     }
 }
 
 impl Life {
     /// `None` for an object that Ebb must leave as it is.
     pub fn parse(body: &[u8]) -> Option<Life> {
-        serde_json::from_slice::<Life>(body).ok().filter(|life| life.ebb_rows_version == ROWS_VERSION)
+        serde_json::from_slice::<Life>(body).ok().filter(|life| (WITHOUT_SCHEMA..=ROWS_VERSION).contains(&life.ebb_rows_version))
     }
 
     pub fn to_json(&self) -> String {
@@ -68,8 +75,16 @@ impl Life {
         }
     }
 
+    /// Notes that rows come from a state of this newer schema.
+    pub(crate) fn note_schema(&mut self, version: Option<u64>) {
+        if version > self.version {
+            (self.ebb_rows_version, self.version) = (ROWS_VERSION, version);
+        }
+    }
+
     /// Returns whether one of them is new.
     pub fn add_all(&mut self, more: &Life) -> bool {
+        self.note_schema(more.version);
         let before = self.resources.len();
         for (name, text) in &more.resources {
             self.resources.entry(name.clone()).or_insert_with(|| text.clone());
@@ -92,7 +107,8 @@ pub struct Lives(BTreeMap<String, Option<StateDoc>>);
 impl Lives {
     /// `body` is `None` if the bucket does not give the object out.
     pub fn add(&mut self, run_id: &str, body: Option<&[u8]>) {
-        let is_known = |body: &&[u8]| crate::base::json::member(body, "ebbRowsVersion") == Some(ROWS_VERSION);
+        let is_known =
+            |body: &&[u8]| matches!(crate::base::json::member(body, "ebbRowsVersion"), Some(WITHOUT_SCHEMA..=ROWS_VERSION));
         let doc = body.filter(is_known).and_then(|body| StateDoc::parse_to_read(body, Layout::Regional).ok());
         self.0.insert(run_id.to_owned(), doc);
     }
@@ -105,6 +121,21 @@ impl Lives {
     pub(crate) fn saved_row(&self, entry: &Entry) -> Option<Row> {
         let row = self.0.get(&entry.run_id)?.as_ref()?.row(entry.row_name()?)?;
         (row.shown_type() == entry.resource_type).then_some(row)
+    }
+
+    /// Why the entry stays, if its row has a schema that is not among these.
+    #[doc(hidden)]
+    pub fn schema_bar(&self, entry: &Entry, schemas: Schemas) -> Option<Bar> {
+        let life = entry.row_name().and(self.0.get(&entry.run_id)?.as_ref())?;
+        let version = life.newer_schema().filter(|schema| schemas.check(Some(*schema)).is_err())?.version;
+        let fix = format!("Update Ebb, or let its administrator set AcceptSchemaUpTo={version}");
+        Some(Bar::new(Code::Guardrail, format!("cdkd recorded it with the schema {version}, which Ebb does not know. {fix}")))
+    }
+
+    /// The lives of a newer schema that Ebb may delete from.
+    #[doc(hidden)]
+    pub fn of_accepted_schemas(&self, schemas: Schemas) -> impl Iterator<Item = &StateDoc> {
+        self.0.values().flatten().filter(move |life| life.newer_schema().is_some() && schemas.check(life.newer_schema()).is_ok())
     }
 
     /// The entry, which says so if its row cannot be read.

@@ -72,7 +72,7 @@ impl Choice {
             let protected = || guardrails.check_tags(&row).err().map(|refusal| Bar::new(Code::Guardrail, refusal.message));
             let is_own = || own.reason(&row).map(|why| Bar::new(Code::OwnResource, why));
             // A protected leftover keeps more than one that only lacks an option.
-            match protected().or_else(is_own) {
+            match protected().or_else(is_own).or_else(|| lives.schema_bar(entry, guardrails.schemas)) {
                 Some(guard) => drop(self.bars.insert(id.clone(), guard)),
                 None => self.bars.extend(entry.bar(run).map(|bar| (id.clone(), bar))),
             }

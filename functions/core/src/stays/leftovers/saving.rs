@@ -36,6 +36,7 @@ pub fn rows_to_save(record: &RunRecord, graph: &Graph, states: &BTreeMap<&str, &
             }
         }
     }
+    life.note_schema(states.values().filter_map(|state| Some(state.newer_schema()?.version)).max());
     life
 }
 

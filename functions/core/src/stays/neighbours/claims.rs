@@ -101,6 +101,19 @@ impl Claims {
         )
     }
 
+    /// Compares a state that cannot be parsed. What can be recognised of a newer schema counts as in a parsed state. In the text alone,
+    /// a use of a resource looks like a record of it, which spares only that resource and not the rest of the stack.
+    #[doc(hidden)]
+    pub fn search_body(&self, body: &[u8], region: &str) -> Overlap {
+        let in_text = self.search(&String::from_utf8_lossy(body));
+        let Some(recognised) = StateDoc::recognised_in(body) else { return in_text };
+        let mut overlap = self.overlap(&recognised, region);
+        for (id, unknown) in in_text.shared.into_iter().filter(|(id, _)| !overlap.needs.contains_key(id)) {
+            overlap.shared.entry(id).or_insert(unknown);
+        }
+        overlap
+    }
+
     /// The words in `text` that [`Claims::search`] counts only together with others.
     pub(super) fn words_in(&self, text: &str) -> Vec<&str> {
         self.resources.keys().flat_map(|identity| identity.names_in(text)).chain(self.needable.words_in(text)).collect()

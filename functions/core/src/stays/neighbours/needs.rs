@@ -150,12 +150,16 @@ impl Needable {
     }
 
     pub(super) fn used_by(&self, neighbour: &StateDoc, region: &str) -> Uses {
-        let rows: Vec<Row> = neighbour.rows().collect();
+        let mut rows: Vec<Row> = neighbour.rows().collect();
+        let recorded = rows.len();
+        rows.extend(neighbour.unknown_parts());
         let mut uses = Uses::new();
         let mut namings = self.named_by(&Vec::from_iter(&rows), region, &neighbour.output_reads());
         namings.sort_by(|one, other| other.shown.cmp(&one.shown));
         for Naming { by, target, how, shown } in namings {
             let word = if let Shown::OnlyBy(word) = shown { Some(word) } else { None };
+            // Ebb cannot tell that a field which it does not know only watches the resource, or gives access to it.
+            let how = if by < recorded { how } else { how.max(How::Property) };
             add(&mut uses, &self.resources[target].id, Use { how, by: rows[by].logical_id.clone(), word });
         }
         // An orphan does not have to work, but its data has to stay readable.
@@ -165,7 +169,7 @@ impl Needable {
                 add(&mut uses, &self.resources[target].id, Use { how, by: orphans[by].logical_id.clone(), word: None });
             }
         }
-        for row in &rows {
+        for row in &rows[..recorded] {
             let removed =
                 Entries::of(row).into_iter().flat_map(|own| self.notifications.iter().filter(move |(_, of)| of.include(&own)));
             removed

@@ -14,7 +14,7 @@ use crate::base::text;
 use crate::cdkd::deployment::Deployment;
 use crate::cdkd::identity::{Hash, hash, identities};
 use crate::cdkd::owner::{only_owner, owners_of};
-use crate::cdkd::state::Import;
+use crate::cdkd::state::{Import, NewerSchema};
 use crate::cdkd::tag_values::TagValues;
 use crate::cdkd::unfinished;
 use crate::record::leftovers::log_hashes;
@@ -40,7 +40,10 @@ pub struct StateSummary {
     pub before_teardown: Option<Deployment>,
     pub nested: bool,
     pub termination_protection: bool,
-    /// Why only cdkd can delete it, as far as the state itself says so.
+    /// The index has the schema, and not whether Ebb accepts it, because the parameter can change while the state does not.
+    #[doc(hidden)]
+    pub newer_schema: Option<NewerSchema>,
+    /// What cdkd has not finished, as far as the state itself says so.
     pub needs_cdkd: Option<String>,
     /// Whether it has outputs, which other stacks may import.
     pub has_outputs: bool,
@@ -106,7 +109,8 @@ impl StateSummary {
             region: doc.region.text().map(str::to_owned),
             nested: doc.parent().is_some(),
             termination_protection: doc.has_termination_protection(),
-            needs_cdkd: doc.too_new().or_else(|| unfinished::in_state(doc).map(str::to_owned)),
+            newer_schema: doc.newer_schema(),
+            needs_cdkd: unfinished::in_state(doc).map(str::to_owned),
             has_outputs: !doc.output_names().is_empty(),
             resources: doc.resource_count(),
             types,
@@ -115,13 +119,14 @@ impl StateSummary {
             ..tags
         };
         summary.log_groups.extend(log_groups);
-        summary.log_groups.extend(doc.orphan_rows().iter().flat_map(|orphan| log_hashes(orphan, region)));
+        let unknown_parts = doc.unknown_parts();
+        summary.log_groups.extend(doc.orphan_rows().iter().chain(&unknown_parts).flat_map(|row| log_hashes(row, region)));
         summary.owner = only_owner(owners);
         let orphans = [doc.orphan_rows(), doc.recorded_orphans()].concat();
         recorded.extend(orphans.iter().flat_map(|orphan| identities(orphan, region)).map(|identity| identity.hash()));
         summary.identities = recorded.into_iter().collect();
         summary.identities.sort_unstable();
-        let users = doc.rows().chain(doc.orphaned_data());
+        let users = doc.rows().chain(doc.orphaned_data()).chain(unknown_parts);
         let uses: BTreeSet<Hash> = users.flat_map(|row| identifiers.foreign_words(&row, region)).chain(entries).collect();
         summary.uses = uses.into_iter().collect();
         summary.needable = stores.into_iter().flat_map(|store| identifiers.hashes(store)).collect();

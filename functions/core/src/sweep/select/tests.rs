@@ -208,7 +208,7 @@ fn an_invalid_state_still_keeps_the_stacks_that_it_imports_from() {
         stack("Net"),
         stack("Broken").imports(&["Net"]).with("resources", json!(7)),
         stack("Free"),
-        stack("New").with("version", json!(99)),
+        stack("New").with("version", json!("99")),
     ];
     let selected = selection(&stacks, &everything());
     assert_eq!(chosen(&selected), ["Free"]);
@@ -255,7 +255,7 @@ fn a_state_that_cannot_be_read_keeps_all_stacks() {
 /// The imports in the other states of the tree are known.
 #[test]
 fn one_unreadable_state_does_not_hide_the_imports_of_its_tree() {
-    let odd = || stack("Web~Odd").with("version", json!(99)).with("parentStack", json!("Web"));
+    let odd = || stack("Web~Odd").with("version", json!("99")).with("parentStack", json!("Web"));
     let selected = selection(&[stack("Net").exports(), stack("Web").imports(&["Net"]), odd()], &everything());
     assert_eq!((chosen(&selected), selected.warnings.len()), (vec!["Web", "Net"], 0));
     let selected = selection(&[stack("Net").exports(), stack("Web").imports(&["Net"]), odd()], &select(&["Net"]));
