@@ -14,6 +14,7 @@ use ebb_core::{
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
 use ebb_store::lock::{locks, purge_locks, read_fence, release_all, release_listed};
+use ebb_store::patient::Patient;
 use ebb_store::reconcile::{Files, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
 use ebb_store::{results, state_file};
@@ -86,8 +87,8 @@ pub(crate) async fn nothing_left(run: &Run, deps: &Deps) -> Result<(), Failure> 
         }
     }
     if let Some(Recorded { record, .. }) = record_file::read(bucket.as_ref(), run).await? {
-        let (responses, results) =
-            tokio::join!(remove_responses(bucket.as_ref(), &record), results::remove(bucket.as_ref(), run));
+        let patient = Patient::with(bucket.as_ref(), clock);
+        let (responses, results) = tokio::join!(remove_responses(&patient, &record), results::remove(&patient, run));
         for warning in responses.into_iter().chain(results) {
             tracing::warn!(run = %run.run_id, warning, "after the last finish");
         }
@@ -215,9 +216,10 @@ impl<'a> Finisher<'a> {
                     None => self.settled(&record, reported, files).await,
                 }
             };
+            let patient = self.patient();
             // At the same time, because no other run uses these objects.
             let (settled, responses, results) =
-                tokio::join!(settled, remove_responses(self.bucket, &record), results::remove(self.bucket, self.run));
+                tokio::join!(settled, remove_responses(&patient, &record), results::remove(&patient, self.run));
             let settled = settled?;
             if let Some(digests) = record.stacks.get_mut(&self.run.stack).filter(|_| settled.is_kept) {
                 digests.removed = false;
@@ -229,7 +231,7 @@ impl<'a> Finisher<'a> {
                 true => left::write_list(self.bucket, self.clock, &record).await,
                 false => Vec::new(),
             };
-            let rows = left::prune_rows(self.bucket, &record).await;
+            let rows = left::prune_rows(&patient, &record).await;
             let warnings = settled
                 .warnings
                 .into_iter()
@@ -326,7 +328,8 @@ impl<'a> Finisher<'a> {
             }
             files = report::write(self.bucket, &record, forecast.as_ref(), self.settings).await;
         } else {
-            let events = events::publish(self.bucket, self.clock, &record, repeated);
+            let patient = self.patient();
+            let events = events::publish(&patient, self.clock, &record, repeated);
             let release = self.release_and_report(record.clone(), &etag, repeated);
             // While the lock is held, no other deployment writes events that a purge would delete.
             let (warnings, released) =
@@ -356,13 +359,18 @@ impl<'a> Finisher<'a> {
             // deleted here, because the keeper cannot list a nested stack whose state is gone.
             released.retain(|key| *key != self.run.key());
         }
-        purge_locks(self.bucket, &released).await;
+        purge_locks(&self.patient(), &released).await;
         (record, files)
     }
 
     async fn release_and_purge(&self) {
         let (released, _) = self.release().await;
-        purge_locks(self.bucket, &released).await;
+        purge_locks(&self.patient(), &released).await;
+    }
+
+    /// The bucket for the files whose failed delete is only a warning, so that no repeated finish comes back for them.
+    fn patient(&self) -> Patient<'_> {
+        Patient::with(self.bucket, self.clock)
     }
 
     /// Releases the locks. Returns the stacks whose locks are gone, and warnings.

@@ -171,6 +171,9 @@ pub(crate) fn dry() -> RunRecord {
 #[derive(Default)]
 pub(crate) struct Faults {
     denied: Mutex<HashSet<(&'static str, String)>>,
+    /// How many more times each call is answered with a fault of S3.
+    unavailable: Mutex<BTreeMap<(&'static str, String), usize>>,
+    log: Mutex<Vec<(&'static str, String)>>,
     types: Mutex<BTreeMap<String, &'static str>>,
     calls: Mutex<usize>,
     call_limit: Mutex<Option<usize>>,
@@ -179,6 +182,15 @@ pub(crate) struct Faults {
 impl Faults {
     pub(crate) fn deny(&self, operation: &'static str, key: &str) {
         self.denied.lock().unwrap().insert((operation, key.to_owned()));
+    }
+
+    pub(crate) fn fail(&self, operation: &'static str, key: &str, times: usize) {
+        self.unavailable.lock().unwrap().insert((operation, key.to_owned()), times);
+    }
+
+    /// The operation and the key of each call so far.
+    pub(crate) fn log(&self) -> Vec<(&'static str, String)> {
+        self.log.lock().unwrap().clone()
     }
 
     /// Answers the next `calls` calls, and no others. With `None`, answers all.
@@ -213,6 +225,11 @@ impl FaultRules for Faults {
         *self.calls.lock().unwrap() += 1;
         if self.denied.lock().unwrap().contains(&(call.operation, call.key.to_owned())) {
             return Err(call.fails(BucketErrorKind::Denied));
+        }
+        self.log.lock().unwrap().push((call.operation, call.key.to_owned()));
+        if let Some(left @ 1..) = self.unavailable.lock().unwrap().get_mut(&(call.operation, call.key.to_owned())) {
+            *left -= 1;
+            return Err(call.fails(BucketErrorKind::Unavailable));
         }
         // Only events and the answers of custom resources are written and deleted without a condition.
         let free = call.key.contains("/deployments/")

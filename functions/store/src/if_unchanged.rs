@@ -7,7 +7,7 @@ use ebb_core::{Bucket, BucketError, BucketErrorKind, Clock, Put, RunError, RunRe
 use serde::Serialize;
 
 /// The waits between tries. They are few, because a function ends after a minute.
-const WAITS: [Duration; 4] =
+pub(crate) const WAITS: [Duration; 4] =
     [Duration::from_millis(200), Duration::from_millis(400), Duration::from_millis(800), Duration::from_millis(1600)];
 
 /// Why an object was not written or deleted.

@@ -15,6 +15,8 @@ pub mod last_deletion;
 pub mod leftovers;
 pub mod lock;
 pub mod marks;
+#[doc(hidden)]
+pub mod patient;
 pub mod pieces;
 pub mod prefixes;
 pub mod reconcile;

@@ -12,6 +12,7 @@ use ebb_core::{Bucket, Clock, Fate, Layout, Result, RunError, RunRecord, RunResu
 use futures::future::{join, join3, join4};
 
 use crate::exports::Indexes;
+use crate::patient::Patient;
 use crate::state_file::StateFile;
 use crate::{at_once, journal, leftovers, state_file};
 
@@ -92,7 +93,7 @@ pub async fn reconcile(bucket: &dyn Bucket, clock: &dyn Clock, record: &RunRecor
             warnings.extend(one.write(files).await?);
             one.write_journal(files).await?;
         } else if !files.removed.contains(stack) {
-            warnings.extend(one.remove(files).await?);
+            warnings.extend(OneState { bucket: &Patient::with(bucket, clock), ..one }.remove(files).await?);
             files.removed.insert(stack.clone());
         }
     }
@@ -200,7 +201,7 @@ impl OneState<'_> {
             let Some(etag) = etag.transpose() else { continue };
             match async { state_file::delete_ledger(bucket, clock, ledger, &etag?).await }.await {
                 // A ledger protects a state. If there is none, the other files are deleted, too.
-                Err(run_error) if run_error.run_result == RunResult::LedgerNotDeletable && file.is_none() => {
+                Err(run_error) if run_error.run_result != RunResult::StateConflict && file.is_none() => {
                     warnings.push(run_error.message);
                 }
                 deleted => deleted?,

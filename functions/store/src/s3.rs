@@ -110,6 +110,11 @@ impl S3Bucket {
         let answer = call.send().await.map_err(|error| error_of(OPERATION, first, &error))?;
         // The call answers 200 even when every key was refused.
         let refused = answer.errors();
+        // The caller would take a version that is left for a missing right.
+        if let Some(passing) = refused.iter().find(|error| errors::may_pass(error.code().unwrap_or_default())) {
+            let code = passing.code().unwrap_or_default();
+            return Err(BucketErrorKind::Unavailable.of(OPERATION, first, code, "S3 could not delete a version for the moment"));
+        }
         let is_refused = |version: &&Version| {
             refused.iter().any(|e| e.key() == Some(&version.key) && e.version_id().is_none_or(|id| id == version.id))
         };

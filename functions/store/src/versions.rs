@@ -68,6 +68,14 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn a_fault_of_s3_for_one_version_is_no_missing_permission() {
+        const FAILED: &str =
+            "<DeleteResult><Error><Key>k</Key><VersionId>v2</VersionId><Code>InternalError</Code></Error></DeleteResult>";
+        let warning = purged([answer(200, ROWS), answer(200, FAILED)]).await.0.unwrap();
+        assert!(warning.contains("InternalError") && !warning.contains("Grant"), "{warning}");
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn missing_permissions_give_one_warning_that_names_the_key() {
         const REFUSED: &str =
             "<DeleteResult><Error><Key>k</Key><VersionId>v2</VersionId><Code>AccessDenied</Code></Error></DeleteResult>";

@@ -2,6 +2,7 @@
 
 mod killed;
 mod leftovers;
+mod passing_errors;
 
 use std::collections::BTreeMap;
 

@@ -41,6 +41,11 @@ pub fn code_and_message(error: &(impl ProvideErrorMetadata + std::error::Error))
     error.code().map_or_else(|| text_of(error), |code| text::display(&format!("{code} {}", error.message().unwrap_or_default())))
 }
 
+/// Whether the error of one key in the answer of DeleteObjects is a fault of S3. Such an error has no status of its own.
+pub(super) fn may_pass(code: &str) -> bool {
+    ["InternalError", "ServiceUnavailable", "SlowDown"].contains(&code)
+}
+
 /// The kind of an error. A 404 without a code is `Other`: it does not say whether the key or the bucket is missing.
 fn kind_of(status: u16, code: &str) -> BucketErrorKind {
     match (status, code) {

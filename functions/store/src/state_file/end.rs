@@ -25,19 +25,20 @@ pub async fn read_ledger(bucket: &dyn Bucket, ledger: &str) -> Result<Option<Str
         Err(error) if error.kind == BucketErrorKind::Denied => {
             Err(not_deletable(ledger, "s3:GetObject was denied. Without s3:ListBucket, S3 denies it even if there is no ledger"))
         }
-        Err(error) => Err(not_deletable(ledger, &error.to_string())),
+        Err(error) => Err(error.into()),
     }
 }
 
 /// Deletes the ledger that was read. If this fails, the state must stay, too.
 pub async fn delete_ledger(bucket: &dyn Bucket, clock: &dyn Clock, ledger: &str, etag: &str) -> Result<()> {
     if_unchanged::delete(bucket, clock, ledger, etag).await.map_err(|error| match error {
-        // Someone writes here without holding the lock, so nothing more is deleted.
-        ChangeError::Changed => error.run_error(ledger),
-        ChangeError::Failed(error) => not_deletable(ledger, &error.to_string()),
+        ChangeError::Failed(error) if error.kind == BucketErrorKind::Denied => not_deletable(ledger, &error.to_string()),
+        // After a change by someone who does not hold the lock, nothing more is deleted. Another error may pass.
+        other => other.run_error(ledger),
     })
 }
 
+/// Only for a denial, because the next step of this result is to grant a right.
 fn not_deletable(ledger: &str, why: &str) -> RunError {
     RunResult::LedgerNotDeletable.because(format!("{ledger} could not be deleted: {why}"))
 }

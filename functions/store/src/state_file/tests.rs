@@ -333,7 +333,8 @@ async fn a_ledger_that_cannot_be_deleted_has_its_own_error() {
     }
     for (fault, run_result) in [
         (Refused(BucketErrorKind::Denied), RunResult::LedgerNotDeletable),
-        (Refused(BucketErrorKind::Unavailable), RunResult::LedgerNotDeletable),
+        // No right is missing, and the caller tries again.
+        (Refused(BucketErrorKind::Unavailable), RunResult::Error),
         // Another writer changed the ledger: a conflict, not a missing permission.
         (Overtaken, RunResult::StateConflict),
     ] {
