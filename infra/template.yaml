@@ -24,6 +24,7 @@ Metadata:
       - AllowedRegions
       - MaxResources
       - MaxStacks
+      - AcceptSchemaUpTo
       - AllowedTargetRoles
       - TrustedRequesters
     - Label:
@@ -157,6 +158,13 @@ Parameters:
     Default: 50
     MinValue: 1
     MaxValue: 500
+  AcceptSchemaUpTo:
+    Type: String
+    Description: The highest schema of cdkd whose stacks Ebb may delete although it does not know that schema. Read what cdkd has changed before you set it, because
+      Ebb ignores the new fields. If this is empty, Ebb deletes only stacks whose schema it knows.
+    Default: ''
+    AllowedPattern: ^([1-9][0-9]{0,3})?$
+    ConstraintDescription: the number in the field version of a state, or nothing
   AllowedTargetRoles:
     Type: CommaDelimitedList
     Description: The ARNs of the roles that Ebb may assume to delete stacks in other accounts, separated by commas. About 60 fit; for more, use * and ?, as in arn:aws:iam::*:role/ebb-target.
@@ -628,6 +636,8 @@ Resources:
             Ref: MaxResources
           EBB_MAX_STACKS:
             Ref: MaxStacks
+          EBB_ACCEPT_SCHEMA_UP_TO:
+            Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
             Ref: HistoryDays
           EBB_ALLOWED_TARGET_ROLES:
@@ -827,6 +837,8 @@ Resources:
             Ref: MaxResources
           EBB_MAX_STACKS:
             Ref: MaxStacks
+          EBB_ACCEPT_SCHEMA_UP_TO:
+            Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
             Ref: HistoryDays
           EBB_ALLOWED_TARGET_ROLES:
@@ -1082,6 +1094,8 @@ Resources:
             Ref: MaxResources
           EBB_MAX_STACKS:
             Ref: MaxStacks
+          EBB_ACCEPT_SCHEMA_UP_TO:
+            Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
             Ref: HistoryDays
           EBB_ALLOWED_TARGET_ROLES:
@@ -1278,6 +1292,8 @@ Resources:
             Ref: MaxResources
           EBB_MAX_STACKS:
             Ref: MaxStacks
+          EBB_ACCEPT_SCHEMA_UP_TO:
+            Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
             Ref: HistoryDays
           EBB_ALLOWED_TARGET_ROLES:
@@ -1472,6 +1488,8 @@ Resources:
             Ref: MaxResources
           EBB_MAX_STACKS:
             Ref: MaxStacks
+          EBB_ACCEPT_SCHEMA_UP_TO:
+            Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
             Ref: HistoryDays
           EBB_ALLOWED_TARGET_ROLES:
@@ -1851,6 +1869,8 @@ Resources:
             Ref: MaxResources
           EBB_MAX_STACKS:
             Ref: MaxStacks
+          EBB_ACCEPT_SCHEMA_UP_TO:
+            Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
             Ref: HistoryDays
           EBB_ALLOWED_TARGET_ROLES:
@@ -2056,6 +2076,8 @@ Resources:
             Ref: MaxResources
           EBB_MAX_STACKS:
             Ref: MaxStacks
+          EBB_ACCEPT_SCHEMA_UP_TO:
+            Ref: AcceptSchemaUpTo
           EBB_HISTORY_DAYS:
             Ref: HistoryDays
           EBB_ALLOWED_TARGET_ROLES:
