@@ -6,7 +6,6 @@ Every field of a recording must be there with the same value. Only IDs, times an
 from __future__ import annotations
 
 import json
-import re
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -16,72 +15,17 @@ from app import ARTIFACTS, REGION, App
 from emulator import Emulator, seed, until
 from emulator.command import Command
 from emulator.seed.defaults import database_instance
+from released_replay import Recordings, Replay, missed
 from released_stacks import LONG_AGO
-from test_released import RELEASED, UNIQUE, differences, ending, load
-from test_released_command import steady, without_one_field
+from test_released import load
+from test_released_command import without_one_field
 
 RELEASE = "2b5cde8"
-OUTPUTS, CALLS = (load(RELEASE, f"command/{name}.json") for name in ("outputs", "calls"))
-EXECUTIONS, NOTIFICATIONS = (
-    {path.stem: json.loads(path.read_text()) for path in (RELEASED / RELEASE / folder).iterdir()} for folder in ("executions", "notifications"))
-RECORDED = (
-    {f"command {name}": {"exitCode": one["exitCode"], "json": one["lines"]} for name, one in OUTPUTS.items()}
-    | {f"call {name}": one["reply"] for name, one in CALLS.items()}
-    | {f"execution {name}": ending(one) for name, one in EXECUTIONS.items()}
-    | {f"notification {name}": one for name, one in NOTIFICATIONS.items()}
-)
+RECORDED = Recordings(RELEASE)
 # Wrong results of that release: a refusal by a keep and a stop before the first delete need no one.
-for run in CALLS["history"]["reply"]["answer"]["runs"]:
+for run in RECORDED.calls["history"]["reply"]["answer"]["runs"]:
     if corrected := {"not deleted (Kept)": "spared", "stopped": "settled"}.get(run["summary"]):
         run["attention"]["is"] = corrected
-# Parts of names that come from chance or from the clock.
-RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z")
-TIMES = {"createdBefore", "endedAt", "expectedLastModified"}
-
-
-def comparable(value, name=""):
-    if isinstance(value, dict):
-        return {key: comparable(member, key) for key, member in value.items()}
-    if isinstance(value, list):
-        items = [comparable(item) for item in value]
-        # The teardowns of a sweep end in any order.
-        return sorted(items, key=lambda run: (run.get("stack", ""), run.get("sweep", ""))) if name == "runs" else items
-    if name in TIMES | {"described"}:
-        return type(value).__name__
-    return RANDOM.sub("", value) if isinstance(value, str) else value
-
-
-def missed(then, now):
-    return list(differences(comparable(steady(then)), comparable(steady(now))))
-
-
-class Replay:
-    """`found` has today's answer for each recording, and `ids` today's ID for each recorded one."""
-
-    def __init__(self, app, ebb):
-        self.app, self.ebb, self.ids, self.found = app, ebb, {}, {}
-
-    def todays(self, recorded):
-        return json.loads(UNIQUE.sub(lambda found: self.ids.get(found[0], found[0]), json.dumps(recorded)))
-
-    def executions(self, *names):
-        for name in names:
-            then = EXECUTIONS[name]
-            machine = "SweepStateMachineArn" if ":ebb-sweep:" in then["executionArn"] else "TeardownStateMachineArn"
-            now = self.app.emulator.wait(self.app.emulator.start(self.app.outputs[machine], self.todays(then["input"]), name))
-            self.found[f"execution {name}"] = now
-            self.ids |= {then["output"][key]: now["output"][key] for key in ("runId", "sweepId") if key in then.get("output", {})}
-            if name in NOTIFICATIONS:
-                self.found[f"notification {name}"] = self.app.notification(now["executionArn"])
-
-    def commands(self, *names):
-        for name in names:
-            ran = self.ebb(*OUTPUTS[name]["arguments"])
-            self.found[f"command {name}"] = {"exitCode": ran.code, "json": [json.loads(line) for line in ran.out.splitlines()]}
-
-    def call(self, name, **payload):
-        self.found[f"call {name}"] = self.app.emulator.invoke(CALLS[name]["function"], self.todays(CALLS[name]["payload"]) | payload)
-        return self.found[f"call {name}"].get("answer")
 
 
 def needed(app, name, user, **fields):
@@ -124,7 +68,7 @@ def refusals(app, replay):
     replay.executions("needed")
     replay.commands("plan-goes-with", "destroy-needed", "destroy-slip", "destroy-several")
     # The recorded date does not stay in the future.
-    arguments = OUTPUTS["keep-several"]["arguments"]
+    arguments = RECORDED.outputs["keep-several"]["arguments"]
     arguments[arguments.index("--until") + 1] = (datetime.now(UTC) + timedelta(days=30)).strftime("%Y-%m-%d")
     replay.commands("keep-several")
     replay.executions("kept")
@@ -193,15 +137,14 @@ def replay(tmp_path_factory):
     with Emulator(wait_scale=0.02) as emulator:
         app = App.deployed(emulator, **stacks.PARAMETERS | {"AllowDeleteRetained": "OldLeft*"})
         stacks.other_bucket(app)
-        replay = Replay(app, Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path_factory.mktemp("home")))
+        replay = Replay(RECORDED, app, Command(ARTIFACTS / "ebb", emulator.endpoint, tmp_path_factory.mktemp("home")))
         for scene in (plans, refusals, leftovers, sweeps, morning):
             scene(app, replay)
         yield replay
 
 
 def test_every_recording_is_answered_as_it_was(replay):
-    assert replay.found.keys() == RECORDED.keys()
-    assert [f"{name}: {one}" for name, then in RECORDED.items() for one in missed(then, replay.found[name])] == []
+    assert replay.differences() == []
 
 
 def test_the_stored_schedule_is_what_the_same_command_writes(replay):
@@ -211,5 +154,5 @@ def test_the_stored_schedule_is_what_the_same_command_writes(replay):
 
 
 def test_the_comparison_notices_the_loss_of_any_field_of_a_command():
-    for then in (RECORDED[f"command {name}"] for name in OUTPUTS):
+    for then in (RECORDED.answers[f"command {name}"] for name in RECORDED.outputs):
         assert missed(then, then) == [] and [less for less in without_one_field(then) if not missed(then, less)] == []

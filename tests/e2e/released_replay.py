@@ -1,0 +1,81 @@
+"""Repeats the executions, commands and calls of a release by their names, and compares today's answers with the recordings."""
+
+from __future__ import annotations
+
+import json
+import re
+
+from test_released import RELEASED, UNIQUE, differences, ending, load
+from test_released_command import steady
+
+# Parts of names that come from chance or from the clock.
+RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z")
+TIMES = {"createdBefore", "endedAt", "expectedLastModified"}
+
+
+def comparable(value, name=""):
+    if isinstance(value, dict):
+        return {key: comparable(member, key) for key, member in value.items()}
+    if isinstance(value, list):
+        items = [comparable(item) for item in value]
+        # The teardowns of a sweep end in any order.
+        return sorted(items, key=lambda run: (run.get("stack", ""), run.get("sweep", ""))) if name == "runs" else items
+    if name in TIMES | {"described"}:
+        return type(value).__name__
+    return RANDOM.sub("", value) if isinstance(value, str) else value
+
+
+def missed(then, now):
+    return list(differences(comparable(steady(then)), comparable(steady(now))))
+
+
+class Recordings:
+    """What a release has answered. `answers` has all that is compared, under names such as "command history"."""
+
+    def __init__(self, release):
+        folder = RELEASED / release
+        self.outputs = load(release, "command/outputs.json")
+        self.calls = load(release, "command/calls.json") if (folder / "command/calls.json").exists() else {}
+        self.executions, self.notifications = (
+            {path.stem: json.loads(path.read_text()) for path in (folder / kind).iterdir()} for kind in ("executions", "notifications"))
+        self.answers = (
+            {f"command {name}": {"exitCode": one["exitCode"], "json": one["lines"]} for name, one in self.outputs.items()}
+            | {f"call {name}": one["reply"] for name, one in self.calls.items()}
+            | {f"execution {name}": ending(one) for name, one in self.executions.items()}
+            | {f"notification {name}": one for name, one in self.notifications.items()}
+        )
+
+
+class Replay:
+    """`found` has today's answer for each recording, and `ids` today's ID for each recorded one."""
+
+    def __init__(self, recorded, app, ebb):
+        self.recorded, self.app, self.ebb, self.ids, self.found = recorded, app, ebb, {}, {}
+
+    def todays(self, recorded):
+        return json.loads(UNIQUE.sub(lambda found: self.ids.get(found[0], found[0]), json.dumps(recorded)))
+
+    def executions(self, *names):
+        for name in names:
+            then = self.recorded.executions[name]
+            machine = "SweepStateMachineArn" if ":ebb-sweep:" in then["executionArn"] else "TeardownStateMachineArn"
+            now = self.app.emulator.wait(self.app.emulator.start(self.app.outputs[machine], self.todays(then["input"]), name))
+            self.found[f"execution {name}"] = now
+            self.ids |= {then["output"][key]: now["output"][key] for key in ("runId", "sweepId") if key in then.get("output", {})}
+            if name in self.recorded.notifications:
+                self.found[f"notification {name}"] = self.app.notification(now["executionArn"])
+
+    def commands(self, *names):
+        for name in names:
+            ran = self.ebb(*self.recorded.outputs[name]["arguments"])
+            self.found[f"command {name}"] = {"exitCode": ran.code, "json": [json.loads(line) for line in ran.out.splitlines()]}
+
+    def call(self, name, **payload):
+        then = self.recorded.calls[name]
+        self.found[f"call {name}"] = self.app.emulator.invoke(then["function"], self.todays(then["payload"]) | payload)
+        return self.found[f"call {name}"].get("answer")
+
+    def differences(self):
+        """What a program for the release would miss today. Every recording must have been repeated."""
+        assert self.found.keys() == self.recorded.answers.keys()
+        return [f"{name}: {one}" for name, then in self.recorded.answers.items() for one in missed(then, self.found[name])]
