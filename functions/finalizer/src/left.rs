@@ -70,7 +70,7 @@ pub(crate) async fn settle_leftovers(bucket: &dyn Bucket, clock: &dyn Clock, rec
 pub(crate) fn missing_options(record: &RunRecord) -> Option<String> {
     let run = &record.run;
     let stay = record.traces.listed.entries.iter().filter(|(id, entry)| {
-        let is_due = run.options.only_leftovers.is_some_and(|only| only.takes(entry.left_at)) && entry.never().is_none();
+        let is_due = entry.too_young(run).is_none() && entry.never().is_none();
         is_due && record.resources.get(*id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained))
     });
     let options: Vec<&str> =

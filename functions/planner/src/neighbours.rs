@@ -93,6 +93,7 @@ impl Neighbourhood<'_> {
         inside: &Inside,
     ) -> Result<NeighbourFindings> {
         let (run, AllStates { mut states, journals, mut warnings }) = (self.run, all);
+        let has_all_states = warnings.is_empty();
         let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
@@ -125,6 +126,7 @@ impl Neighbourhood<'_> {
             },
             Source::Leftovers => {
                 let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
+                verdict.users = Some(neighbours::Users::among(&seen, &run.prefix, has_all_states));
                 only_leftovers::keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
                 only_leftovers::keep_for_journals(self, &mut verdict, claims, &journals).await?;
                 verdict

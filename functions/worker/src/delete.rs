@@ -153,7 +153,9 @@ impl Job<'_> {
         let Subject { provider, resource, ctx } = subject;
         let check = leftover::Check { provider, bucket, ctx: &ctx, guardrails: &self.deps.guardrails };
         match with_fence(Arc::new(ReadOnly), Box::pin(check.of(resource))).await {
-            Some(stays) => Err(Box::new(of_preflight(self.blank(), resource, stays))),
+            Some(leftover::Stop { preflight, is_adopted }) => {
+                Err(Box::new(TaskResult { is_adopted, ..of_preflight(self.blank(), resource, preflight) }))
+            }
             None => Ok(()),
         }
     }

@@ -1,6 +1,8 @@
 //! The worker's part of a teardown with `onlyLeftovers`: it takes its resource from the list and the saved rows, and asks AWS who
 //! else has it.
 
+use std::sync::Arc;
+
 use ebb_core::cdkd::state::{Proof, Schemas};
 use ebb_core::record::leftovers::{Bar, Entry, List, Lives};
 use ebb_core::stays::leftovers::whole_of;
@@ -8,8 +10,10 @@ use ebb_core::{
     Bucket, Code, Context, DeleteError, ErrorKind, Guardrails, Preflight, Provider, Resource, Row, Run, RunError, Task, TaskMode,
     TaskOutcome, TaskResult,
 };
+use ebb_providers::with_fence;
 use ebb_store::{leftovers, saved_rows};
 
+use crate::fence::ReadOnly;
 use crate::outcome::unavailable;
 
 struct Leftover {
@@ -75,31 +79,47 @@ pub(crate) struct Check<'a> {
     pub(crate) guardrails: &'a Guardrails,
 }
 
+/// Why a leftover must not be deleted, or need not.
+pub(crate) struct Stop {
+    pub(crate) preflight: Preflight,
+    /// Whether CloudFormation has it, so that it is no leftover any more.
+    pub(crate) is_adopted: bool,
+}
+
+impl From<Preflight> for Stop {
+    fn from(preflight: Preflight) -> Stop {
+        Stop { preflight, is_adopted: false }
+    }
+}
+
 impl Check<'_> {
-    /// Why the leftover must not be deleted, or need not. `None` if it is still left over.
-    pub(crate) async fn of(self, resource: &Resource) -> Option<Preflight> {
+    /// `None` if it is still left over.
+    pub(crate) async fn of(self, resource: &Resource) -> Option<Stop> {
         let run = self.ctx.run;
         if let Err(refusal) = self.guardrails.check_options(&run.stack, &run.options) {
-            return Some(stays(Bar::new(Code::Guardrail, refusal.message)));
+            return Some(stays(Bar::new(Code::Guardrail, refusal.message)).into());
         }
         let found = match find(self.bucket, run, &resource.logical_id).await {
             Ok(found) => found,
-            Err(run_error) => return Some(Preflight::Unknown { reason: Code::Unavailable.into(), message: run_error.message }),
+            Err(run_error) => {
+                return Some(Preflight::Unknown { reason: Code::Unavailable.into(), message: run_error.message }.into());
+            }
         };
         let resource_of = |row: &Row| row.to_resource(&run.key(), true).ok();
         let part = found.and_then(|found| Some((resource_of(&found.row)?, resource_of(found.whole.as_ref()?)?)));
         match (self.standing(resource).await, part) {
             // A part often has no ARN, and so no tags of its own.
-            (None | Some(Preflight::Refuses { reason: Code::MissingAddress, .. }), Some((part, whole))) => {
-                self.of_part(&part, &whole).await
-            }
+            (
+                None | Some(Stop { preflight: Preflight::Refuses { reason: Code::MissingAddress, .. }, .. }),
+                Some((part, whole)),
+            ) => self.of_part(&part, &whole).await.map(Stop::from),
             (standing, _) => standing,
         }
     }
 
     /// A part stays with a whole that someone else has. It needs a proof of its own only if its whole has none.
     async fn of_part(self, part: &Resource, whole: &Resource) -> Option<Preflight> {
-        let has_proof = match self.standing(whole).await {
+        let has_proof = match self.standing(whole).await.map(|stop| stop.preflight) {
             None => self.prove(whole).await.is_ok(),
             Some(Preflight::Refuses { reason: Code::RecordGone, .. }) => false,
             Some(Preflight::Refuses { reason, message }) => {
@@ -124,22 +144,29 @@ impl Check<'_> {
     }
 
     /// Whether it is gone, or someone else has it.
-    async fn standing(self, resource: &Resource) -> Option<Preflight> {
+    async fn standing(self, resource: &Resource) -> Option<Stop> {
         // If AWS does not say, the next questions do.
         if self.provider.exists(resource, self.ctx).await == Ok(false) {
-            return Some(gone());
+            return Some(gone().into());
         }
         let standing = match self.provider.standing(resource, self.ctx).await {
             Ok(standing) => standing,
-            Err(error) if error.kind == ErrorKind::AlreadyGone => return Some(gone()),
-            Err(error) => return Some(unasked(error)),
+            Err(error) if error.kind == ErrorKind::AlreadyGone => return Some(gone().into()),
+            Err(error) => return Some(unasked(error).into()),
         };
         if let Some(claim) = standing.claim {
-            return Some(stays(Bar::new(Code::Shared, claim)));
+            return Some(Stop { preflight: stays(Bar::new(Code::Shared, claim)), is_adopted: standing.is_in_cloudformation });
         }
         let tag = self.guardrails.protect_tags.in_aws(&standing.tags)?;
-        Some(stays(Bar::new(Code::Guardrail, format!("it has the tag {tag} in AWS, which protects it"))))
+        Some(stays(Bar::new(Code::Guardrail, format!("it has the tag {tag} in AWS, which protects it"))).into())
     }
+}
+
+/// For a leftover that stays anyway. If CloudFormation lets it go later, its entry must not count as old. No stack can have a copy.
+pub(crate) async fn is_in_cloudformation(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> bool {
+    ctx.run.options.only_leftovers.is_some()
+        && !ebb_types::copies::is_copy(&resource.resource_type)
+        && with_fence(Arc::new(ReadOnly), provider.standing(resource, ctx)).await.is_ok_and(|found| found.is_in_cloudformation)
 }
 
 fn gone() -> Preflight {

@@ -56,7 +56,8 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
     match with_fence(Arc::new(ReadOnly), provider.exists(&resource, &ctx)).await {
         Ok(exists) => {
             let blockers = if exists { staying(&*provider, &resource, &ctx).await } else { None };
-            TaskResult { already: !exists, blockers, ..of_preflight(blank, &resource, Preflight::Clear) }
+            let is_adopted = exists && crate::leftover::is_in_cloudformation(&*provider, &resource, &ctx).await;
+            TaskResult { already: !exists, is_adopted, blockers, ..of_preflight(blank, &resource, Preflight::Clear) }
         }
         Err(error) => of_preflight(blank, &resource, Preflight::Unknown { reason: error.reason, message: error.message }),
     }

@@ -1,5 +1,6 @@
 //! Reads a list of leftovers of any release. An entry of version 1 has no cause. Only for snapshots and log groups does it
 //! tell enough to get one. An entry of version 2 has no row, so it gets the few properties that follow from its `needs`.
+//! Version 4 has only added to version 3.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +27,7 @@ impl List {
         for entry in &mut list.entries {
             entry.cause = entry.cause.or_else(|| cause_of_version_1(entry));
         }
-        if json::member(body, "version") < Some(LIST_VERSION) {
+        if json::member(body, "version") < Some(3) {
             tie_orphans_to_keys(&mut list.entries);
             tie_databases_to_secrets(&mut list.entries);
         }

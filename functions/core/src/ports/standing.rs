@@ -9,6 +9,8 @@ pub type Tags = BTreeMap<String, String>;
 pub struct Standing {
     /// Why it is not left over, for people: CloudFormation has it, it is shared, or it is the log group of something that exists.
     pub claim: Option<String>,
+    /// Whether CloudFormation says that one of its stacks has this very resource. A claim alone can also mean that it may.
+    pub is_in_cloudformation: bool,
     /// Its tags in AWS. With a claim, they may be missing.
     #[debug(skip)]
     pub tags: Tags,

@@ -105,6 +105,9 @@ pub struct TaskResult {
     /// Whether it did not exist any more before this run deleted it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub already: bool,
+    /// For a leftover: whether CloudFormation says that one of its stacks has it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_adopted: bool,
     /// Why. For a delete in progress: the error after which Ebb has to try again.
     pub reason: Option<Reason>,
     /// For people; sanitized.

@@ -83,6 +83,12 @@ impl Run {
         let name = ExecutionArn::parse(&self.execution).map_or("", |arn| arn.name);
         NameInSweep::parse(name).is_some()
     }
+
+    /// Whether it belongs to a sweep that started at this time. A sweep's ID begins with that time.
+    pub(crate) fn is_in_sweep_started_at(&self, time: crate::Millis) -> bool {
+        let (name, id) = (ExecutionArn::parse(&self.execution).map_or("", |arn| arn.name), crate::run_id("", time));
+        NameInSweep::parse(name).is_some_and(|name| name.sweep_id.split('-').next() == id.split('-').next())
+    }
 }
 
 #[cfg(test)]

@@ -9,7 +9,33 @@ use ebb_core::cdkd::id_case::folded;
 use ebb_core::ports::standing::Tags;
 use ebb_types::registry;
 
+use super::leftovers::is_leftover;
 use crate::prelude::*;
+
+const NO_ARN: &str = "no ARN of it is recorded, so Ebb cannot read its tags";
+
+/// cdkd records no ARN for these types of EC2. Their ARNs have this word before the ID:
+/// <https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html#amazonec2-resources-for-iam-policies>
+const OF_EC2: [(&str, &str); 18] = [
+    ("CustomerGateway", "customer-gateway"),
+    ("DHCPOptions", "dhcp-options"),
+    ("EgressOnlyInternetGateway", "egress-only-internet-gateway"),
+    ("FlowLog", "vpc-flow-log"),
+    ("Instance", "instance"),
+    ("InternetGateway", "internet-gateway"),
+    ("LaunchTemplate", "launch-template"),
+    ("NatGateway", "natgateway"),
+    ("NetworkAcl", "network-acl"),
+    ("NetworkInterface", "network-interface"),
+    ("RouteTable", "route-table"),
+    ("SecurityGroup", "security-group"),
+    ("Subnet", "subnet"),
+    ("VPC", "vpc"),
+    ("VPCEndpoint", "vpc-endpoint"),
+    ("VPCPeeringConnection", "vpc-peering-connection"),
+    ("VPNGateway", "vpn-gateway"),
+    ("Volume", "volume"),
+];
 
 pub(crate) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
     let id = unmasked_id(r)?;
@@ -49,7 +75,13 @@ pub(crate) async fn of(r: &Resource, cx: &Cx<'_>) -> Result<Tags> {
         name if registry::is_untaggable(name) && name != "AWS::DynamoDB::GlobalTable" => Ok(Tags::new()),
         _ => match arn_of(r, cx) {
             Some(arn) => by_arn(&arn, cx).await,
-            None => Err(ProviderError::refuse(Code::MissingAddress, "no ARN of it is recorded, so Ebb cannot read its tags")),
+            // Without this, nothing could ever delete such a leftover.
+            None if is_leftover(r) && cx.run.confirms(r) => Ok(Tags::new()),
+            None if is_leftover(r) => {
+                let offer = cx.run.offer("confirmResources", ". If it has no protect tag in AWS, name it in confirmResources");
+                Err(ProviderError::refuse(Code::MissingAddress, format!("{NO_ARN}{offer}")))
+            }
+            None => Err(ProviderError::refuse(Code::MissingAddress, NO_ARN)),
         },
     }
 }
@@ -65,13 +97,20 @@ pub(super) async fn by_arn(arn: &str, cx: &Cx<'_>) -> Result<Tags> {
 pub(super) fn arn_of(r: &Resource, cx: &Cx<'_>) -> Option<String> {
     let id = r.physical_id.trim_end_matches(":*");
     let made = |service: &str, kind: &str| Some(arn_in(cx, service, &format!("{kind}{}", folded(&r.resource_type, id))));
+    if Arn::parse(id).is_some() {
+        return Some(id.to_owned());
+    }
+    // The ID of a security group can also be its name.
+    let of_ec2 = OF_EC2.iter().find(|(name, _)| r.resource_type.strip_prefix("AWS::EC2::") == Some(name));
+    if let Some((_, kind)) = of_ec2.filter(|(name, _)| *name != "SecurityGroup" || id.starts_with("sg-")) {
+        return made("ec2", &format!("{kind}/"));
+    }
     match r.resource_type.as_str() {
-        _ if Arn::parse(id).is_some() => Some(id.to_owned()),
         "AWS::Cognito::UserPool" => made("cognito-idp", "userpool/"),
         "AWS::DocDB::DBCluster" | "AWS::Neptune::DBCluster" | "AWS::RDS::DBCluster" => made("rds", "cluster:"),
         "AWS::DocDB::DBInstance" | "AWS::Neptune::DBInstance" | "AWS::RDS::DBInstance" => made("rds", "db:"),
+        "AWS::DocDB::DBSubnetGroup" | "AWS::Neptune::DBSubnetGroup" | "AWS::RDS::DBSubnetGroup" => made("rds", "subgrp:"),
         "AWS::DynamoDB::GlobalTable" | "AWS::DynamoDB::Table" => made("dynamodb", "table/"),
-        "AWS::EC2::Volume" => made("ec2", "volume/"),
         "AWS::ECS::Cluster" => made("ecs", "cluster/"),
         "AWS::EFS::FileSystem" => made("elasticfilesystem", "file-system/"),
         "AWS::KMS::Key" | "AWS::KMS::ReplicaKey" => made("kms", "key/"),

@@ -118,7 +118,8 @@ impl Provider for AccountProvider {
     async fn standing(&self, resource: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
         let (id, thing) = self.read(resource).await?;
         if let Some(stack) = thing.cloudformation_stack {
-            return Ok(Standing { claim: Some(format!("the CloudFormation stack {stack} has it")), ..Standing::default() });
+            let claim = Some(format!("the CloudFormation stack {stack} has it"));
+            return Ok(Standing { claim, is_in_cloudformation: true, ..Standing::default() });
         }
         let function = id.physical_id.strip_prefix("/aws/lambda/").filter(|_| id.is(LOG_GROUP));
         let has_owner = function.is_some_and(|name| self.account().contents().things.contains_key(&Id::plain(FUNCTION, name)));

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Facts, LeftBy, SavedRow};
+use super::{Facts, LeftBy, Notes, SavedRow};
 use crate::Millis;
 use crate::base::text;
 use crate::cdkd::id_case::is_same_id;
@@ -68,6 +68,8 @@ pub struct Entry {
     pub has_dismissal_mark: bool,
     /// Where its row is. `None` if no state had one, or if an earlier release has listed it.
     pub saved_row: Option<SavedRow>,
+    #[serde(flatten)]
+    pub notes: Notes,
 }
 
 impl Entry {
@@ -128,6 +130,7 @@ impl Entry {
         new.facts.needs.extend(self.facts.needs.iter().cloned());
         new.facts.aliases.extend(self.facts.aliases.iter().cloned());
         new.facts.marks.extend(self.facts.marks.iter().cloned());
+        new.notes.used_by.clone_from(&self.notes.used_by);
         (new.dismissed, new.has_dismissal_mark) = (self.dismissed, self.has_dismissal_mark);
         let is_stricter = match self.cause {
             Some(LeftBy::RetainResources) => true,
@@ -172,7 +175,7 @@ impl Entry {
 }
 
 /// Whether a physical ID alone names a resource of the type. It does not for a stage: every API can have a `prod`.
-pub(super) fn is_whole_address(resource_type: &str) -> bool {
+pub fn is_whole_address(resource_type: &str) -> bool {
     ebb_types::find(resource_type).physical_id == ebb_types::PhysicalId::Unique
         && ebb_types::registry::find(resource_type).is_some_and(|registered| registered.identifier.len() == 1)
 }

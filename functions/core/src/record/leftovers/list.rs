@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::{Entry, Kind, LeftBy, Update};
 use crate::Millis;
 
-pub const LIST_VERSION: u64 = 3;
+pub const LIST_VERSION: u64 = 4;
 /// After this time no call of an entry's run can come any more, which would add it again.
 const RUN_IS_OVER: Millis = 7 * 86_400_000;
 
@@ -64,6 +64,12 @@ impl List {
                 entry.note_request();
             }
             entry.facts.marks.extend(update.marks.get(&key).into_iter().flatten().cloned());
+            if let Some(change) = update.uses.get(&key) {
+                change.apply(&mut entry.notes, now);
+            }
+            if let Some(outcome) = update.outcomes.get(&key) {
+                outcome.apply(&mut entry.notes);
+            }
         }
         for new in &update.left {
             let mut new = Entry { owner: new.owner.clone().or_else(|| last_owner.clone()), ..new.clone() };
@@ -93,8 +99,19 @@ impl List {
         self.drop_closed(now);
     }
 
-    fn drop_closed(&mut self, now: Millis) {
-        let is_needed = |entry: &Entry| entry.kind != Kind::PendingDeletion || now < entry.left_at.saturating_add(RUN_IS_OVER);
-        self.entries.retain(|entry| entry.is_open(now) || is_needed(entry));
+    /// Removes the entries of keys that AWS has deleted by now.
+    #[doc(hidden)]
+    pub fn drop_closed(&mut self, now: Millis) {
+        self.entries.retain(|entry| !is_closed(entry, now));
     }
+
+    /// Whether it has such an entry.
+    #[doc(hidden)]
+    pub fn has_closed(&self, now: Millis) -> bool {
+        self.entries.iter().any(|entry| is_closed(entry, now))
+    }
+}
+
+fn is_closed(entry: &Entry, now: Millis) -> bool {
+    entry.kind == Kind::PendingDeletion && !entry.is_open(now) && now >= entry.left_at.saturating_add(RUN_IS_OVER)
 }

@@ -29,6 +29,10 @@ pub struct Listed {
     pub deferred: BTreeSet<String>,
     /// Entries whose resources a later deployment records, and their parts. That state is their trace, so they leave the list.
     pub adopted: BTreeSet<String>,
+    /// The states that need each entry now. It lacks the entries that no state needs or needed.
+    pub users: BTreeMap<String, BTreeSet<String>>,
+    /// Entries that a mark lets stay for data about which Ebb cannot ask AWS.
+    pub unasked: BTreeSet<String>,
     /// The keys of the marks that can name entries of this list.
     pub marks: BTreeSet<String>,
     /// What `retained.json` has of the entries. The record stores it, so that any call can put it back.

@@ -12,6 +12,8 @@ mod list;
 mod listed;
 mod lives;
 mod log_groups;
+mod notes;
+mod outcome;
 mod row;
 mod service_logs;
 pub mod snapshot_note;
@@ -22,6 +24,8 @@ mod update;
 mod tests;
 
 pub use default_logs::{LOG_GROUP, LogOwner, NamedLogs, log_hashes};
+#[doc(hidden)]
+pub use entry::is_whole_address;
 pub use entry::{Entry, Kind};
 pub use facts::{Facts, Identifier, LeftBy, UniqueId};
 pub use fixed_names::name_warning;
@@ -34,6 +38,8 @@ pub(crate) use lives::orphan_key;
 #[doc(hidden)]
 pub use lives::{Life, Lives, SavedRow};
 pub use log_groups::{Keep, LogFate, LogGroup};
+#[doc(hidden)]
+pub use notes::{KeptByAws, Notes, Stuck};
 pub use row::Bar;
 pub(crate) use row::ONLY_IF_CONFIRMED;
 pub use traces::{Address, Behind, Traces};

@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 
 use super::entry::is_whole_address;
 use super::{Entry, Kind, LeftBy, Lives, SavedRow};
-use crate::base::{page, text};
+use crate::base::text;
 use crate::cdkd::state::{Proof, Remnant, bare_row};
 use crate::graph::fate::spared_by_type;
 use crate::request::split_id;
@@ -187,10 +187,7 @@ impl Entry {
             return Entry { dismissed: false, cause, ..self.clone() }.bar(run);
         }
         let stays = |why: &str| Some(Bar::new(Code::Retained, why));
-        self.never().or_else(|| match self.missing_option(run) {
-            _ if run.options.only_leftovers.is_none_or(|only| !only.takes(self.left_at)) => {
-                stays(&format!("it is too young: it was left on {}", page::in_utc(self.left_at)))
-            }
+        self.never().or_else(|| stays(&self.too_young(run)?)).or_else(|| match self.missing_option(run) {
             _ if self.cause == Some(LeftBy::MadeByAws) && !run.may_offer("deleteLogs") => {
                 stays("the parameter DenyOptions does not let Ebb delete the log groups that AWS made")
             }

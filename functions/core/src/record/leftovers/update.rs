@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::default_logs::may_come_back;
 use super::link::{resource_link, snapshot_link};
+use super::notes::UseChange;
+use super::outcome::Outcome;
 use super::traces::Address;
 use super::{Behind, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, LogFate, LogGroup, SavedRow, blockers, orphan_key};
 use crate::base::text;
@@ -21,6 +23,9 @@ pub struct Update {
     pub(super) requested: BTreeSet<String>,
     /// The marks that such a run has written for its entries, by their keys.
     pub(super) marks: BTreeMap<String, BTreeSet<String>>,
+    /// What such a run has learnt about its entries, by their keys.
+    pub(super) uses: BTreeMap<String, UseChange>,
+    pub(super) outcomes: BTreeMap<String, Outcome>,
     pub(super) retained_logs: BTreeSet<String>,
     /// Whether the stack's state is deleted.
     pub(super) ends_stack: bool,
@@ -73,13 +78,34 @@ impl Update {
         let waiting = deleted.filter_map(|(id, row)| itself(record, id, row));
         let copies = record.resources.iter().filter_map(|(id, row)| copy(record, id, row));
         let behind = blockers::left_by(record).into_iter().map(|it| unrecorded(record, &it, LeftBy::LeftBehind));
-        let marks = record.traces.marks.iter().filter_map(|(id, paths)| Some((listed.entries.get(id)?.key(), paths.clone())));
+        let outcomes = listed.entries.iter().filter_map(|(id, entry)| Some((entry.key(), Outcome::of(record, id, entry)?)));
         Update {
-            run_id: record.run.run_id.clone(),
             left: waiting.chain(copies).chain(behind).chain(log_groups(record)).collect(),
             ended: listed.entries.iter().filter(has_ended).map(|(_, entry)| entry.key()).collect(),
             requested: listed.entries.values().filter(|entry| entry.is_named_by(&record.run)).map(Entry::key).collect(),
-            marks: marks.collect(),
+            outcomes: outcomes.collect(),
+            ..Update::of_look(record)
+        }
+    }
+
+    /// What the bucket alone tells of a list: its adoptions, its uses and its new marks. A sweep writes that without a run, and
+    /// without a lock. It adds no entry.
+    #[doc(hidden)]
+    pub fn of_look(record: &RunRecord) -> Update {
+        let listed = &record.traces.listed;
+        let new_marks = |(id, paths): (&String, &BTreeSet<String>)| {
+            let entry = listed.entries.get(id).filter(|entry| !entry.facts.marks.is_superset(paths))?;
+            Some((entry.key(), paths.clone()))
+        };
+        let change = |(id, users): (&String, &BTreeSet<String>)| {
+            let entry = listed.entries.get(id)?;
+            Some((entry.key(), UseChange::of(&entry.notes, users)?))
+        };
+        Update {
+            run_id: record.run.run_id.clone(),
+            ended: listed.adopted.iter().filter_map(|id| listed.entries.get(id)).map(Entry::key).collect(),
+            marks: record.traces.marks.iter().filter_map(new_marks).collect(),
+            uses: listed.users.iter().filter_map(change).collect(),
             ..Update::default()
         }
     }
@@ -99,6 +125,8 @@ impl Update {
         let sets = [&self.retained_logs, &self.ended, &self.requested];
         !self.left.is_empty()
             || !self.marks.is_empty()
+            || !self.uses.is_empty()
+            || !self.outcomes.is_empty()
             || sets.iter().any(|set| !set.is_empty())
             || self.cleans_up && !self.deleted.is_empty()
     }
@@ -110,7 +138,8 @@ impl Update {
     }
 
     /// Whether the run has deleted what an entry names. A deleted key has an entry for its waiting period.
-    pub(super) fn removes(&self, entry: &Entry) -> bool {
+    #[doc(hidden)]
+    pub fn removes(&self, entry: &Entry) -> bool {
         let is_deleted = self.deleted.iter().any(|gone| entry.is_of(&gone.id, &gone.resource_type, &gone.physical_id));
         is_deleted && !self.left.iter().any(|left| left.is_same(entry))
             || !self.ended.is_empty() && self.ended.contains(&entry.key())
@@ -159,6 +188,7 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         run_id: record.run.run_id.clone(),
         dismissed: false,
         has_dismissal_mark: false,
+        notes: Default::default(),
         saved_row: matches!(kind, Kind::Retained | Kind::FinalSnapshot | Kind::Backups).then(|| saved_row(record, id)).flatten(),
     }
 }

@@ -17,6 +17,7 @@ mod refusal;
 mod search;
 pub mod state_summary;
 mod ties;
+mod users;
 mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
@@ -26,4 +27,6 @@ pub use outside::Outside;
 pub use refusal::{refusal_of_cycle, refusal_of_stuck_cycle};
 pub use search::Search;
 pub use ties::{Tie, TieKind, ties};
+#[doc(hidden)]
+pub use users::Users;
 pub use verdict::{Need, Neighbour, Seen, Verdict, judge, shown_prefix};

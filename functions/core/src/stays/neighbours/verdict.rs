@@ -52,6 +52,8 @@ pub struct Verdict {
     pub needed: BTreeMap<String, Need>,
     /// For leftovers: when cdkd last wrote a state that records each of `shared`.
     pub recorded_at: BTreeMap<String, crate::Millis>,
+    /// For leftovers: the states that use each.
+    pub users: Option<super::Users>,
     pub warnings: Vec<String>,
 }
 

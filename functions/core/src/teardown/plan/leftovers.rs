@@ -12,26 +12,60 @@ use crate::record::Existence;
 use crate::record::leftovers::Entry;
 use crate::stays::neighbours::{Need, Verdict};
 use crate::stays::rule::{Cause, Link, Survivor, follows, steps, why_copy_stays};
-use crate::{Code, Millis, Preflight, Reason, ResourceRecord, RunRecord, Status};
+use crate::{Code, Millis, Preflight, Reason, ResourceRecord, RunRecord, Status, TaskResult};
 
 /// S3 dates an object in whole seconds.
 const S3_ROUNDING: Millis = 1_000;
 
 /// Retains what the states of the bucket record or need. A delete that has begun does not change.
 pub fn keep_leftovers(record: &mut RunRecord, verdict: &Verdict) {
+    note_users(record, verdict);
     for (id, need) in &verdict.needed {
         let Need::Retain(why) = need else { continue };
         let recorded_at = verdict.recorded_at.get(id).copied().unwrap_or_default();
         let listed = &record.traces.listed;
         let is_adopted = listed.entries.get(id).is_some_and(|entry| recorded_at > 0 && recorded_at + S3_ROUNDING > entry.left_at);
         let parts = if is_adopted { Vec::from_iter(listed.with_parts(id).into_iter().map(str::to_owned)) } else { Vec::new() };
-        keep_for_state(record, id, why, verdict.shared.contains_key(id));
+        // A use that continues says more than that it is too young.
+        let is_young_by_use = listed.entries.get(id).is_some_and(|entry| entry.was_used_lately(&record.run))
+            && record.resources.get(id).is_some_and(|row| row.has_reason(Code::Retained));
+        keep_for_state(record, id, why, verdict.shared.contains_key(id) || is_young_by_use);
         for part in parts.iter().filter(|part| !verdict.needed.contains_key(*part)) {
             keep_for_state(record, part, &format!("it belongs to a resource that is in use again: {why}"), true);
         }
         let is_retained = |id: &String| record.resources.get(id).is_some_and(ResourceRecord::is_retained);
         let adopted: Vec<String> = parts.into_iter().filter(is_retained).collect();
         record.traces.listed.adopted.extend(adopted);
+    }
+}
+
+fn note_users(record: &mut RunRecord, verdict: &Verdict) {
+    let (Some(users), listed) = (&verdict.users, &mut record.traces.listed) else { return };
+    for (id, entry) in &listed.entries {
+        // A use that an earlier look of this run has seen counts, even if it has ended since.
+        let seen = listed.users.remove(id).unwrap_or_default();
+        let now = &users.of(id, &entry.notes.used_by) | &seen;
+        if !now.is_empty() || !entry.notes.used_by.is_empty() {
+            listed.users.insert(id.clone(), now);
+        }
+    }
+}
+
+/// Ends the entries of which CloudFormation has told a worker of the wave `asked` that it has them, as if a state recorded them.
+pub(super) fn adopt(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) {
+    for result in results.iter().filter(|result| result.step == asked && result.is_adopted) {
+        settle_guarded(state);
+        let parts: BTreeSet<String> = state.record.traces.listed.with_parts(&result.id).into_iter().map(str::to_owned).collect();
+        for node in 0..state.graph.nodes().len() {
+            let id = state.id(node);
+            if parts.contains(id) && state.status(node) == Some(Status::Waiting) {
+                state.settle(node, Status::Retained, Code::Shared, "it belongs to a resource that CloudFormation has");
+            }
+            if let Some(row) = state.row_mut(node).filter(|row| parts.contains(id) && row.is_retained()) {
+                row.needs_outside = true;
+                state.record.traces.listed.adopted.insert(id.to_owned());
+            }
+        }
     }
 }
 
@@ -89,17 +123,71 @@ fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
     let own: &[Cause] = match row.reason.as_ref().and_then(Reason::code) {
         // It stays only with another leftover, which gives it a cause.
         _ if row.waited_for.is_some() && row.started_at == 0 => &[],
-        Some(Code::StillNeeded | Code::Shared) => &[Cause::Neighbour],
-        Some(Code::Protected | Code::Guarded | Code::Guardrail | Code::OwnResource | Code::NotChecked) => &[Cause::Guard],
-        Some(Code::DataGuard | Code::NotEmpty | Code::HasGrants | Code::HasRecoveryPoints | Code::SnapshotQuota) => {
-            &[Cause::Guard]
-        }
-        // As in a teardown, `deleteRetained` leaves what these would stop working without.
-        Some(Code::RetainedByRequest) => &[Cause::Request, Cause::Spared],
-        Some(Code::Retained) => &[Cause::Spared],
-        _ => &[],
+        Some(code) => causes_of(code),
+        None => &[],
     };
-    own.iter().copied().chain(row.needs_outside.then_some(Cause::Neighbour)).chain([Cause::Policy]).collect()
+    // During the time to undo, a leftover keeps all that it kept while a state used it.
+    let is_used = row.needs_outside || entry(state, node).is_some_and(|entry| entry.was_used_lately(&state.record.run));
+    own.iter().copied().chain(is_used.then_some(Cause::Neighbour)).chain([Cause::Policy]).collect()
+}
+
+/// The causes that a leftover has for its reason, besides that of a `DeletionPolicy`. A new code has to get its place here.
+fn causes_of(code: Code) -> &'static [Cause] {
+    match code {
+        Code::StillNeeded | Code::Shared => &[Cause::Neighbour],
+        Code::DataGuard
+        | Code::Guarded
+        | Code::Guardrail
+        | Code::HasGrants
+        | Code::HasRecoveryPoints
+        | Code::NotChecked
+        | Code::NotEmpty
+        | Code::OwnResource
+        | Code::Protected
+        | Code::SnapshotQuota => &[Cause::Guard],
+        // As in a teardown, `deleteRetained` leaves what these would stop working without.
+        Code::RetainedByRequest => &[Cause::Request, Cause::Spared],
+        Code::Retained => &[Cause::Spared],
+        // Its delete was wanted, and has failed or is not possible. Only what its data needs stays with it.
+        Code::BadServiceToken
+        | Code::Blocked
+        | Code::CallbackContextTooLarge
+        | Code::Changed
+        | Code::ChildFailed
+        | Code::ChildSkipped
+        | Code::CreatedAgain
+        | Code::DeleteOptionUnsupported
+        | Code::Denied
+        | Code::FenceClosed
+        | Code::FinalSnapshotFailed
+        | Code::FinalSnapshotTimeout
+        | Code::FinalSnapshotUnsupported
+        | Code::HandlerDidNotComplete
+        | Code::HandlerFailed
+        | Code::HandlerGone
+        | Code::HoldsRetained
+        | Code::InvalidResponse
+        | Code::MalformedPhysicalId
+        | Code::MaskedAddress
+        | Code::MissingAddress
+        | Code::NoAnswer
+        | Code::NoProperties
+        | Code::NoProvider
+        | Code::NoServiceToken
+        | Code::NotReleased
+        | Code::NotInPlan
+        | Code::RecordGone
+        | Code::RequestTooLarge
+        | Code::ResourceTimeout
+        | Code::StateNotFound
+        | Code::Unavailable
+        | Code::UnknownDeletionPolicy
+        | Code::Unproven
+        | Code::WorkerCrashed
+        | Code::WorkerNotStarted
+        | Code::WrongAccount
+        | Code::WrongRegion => &[],
+    }
 }
 
 /// What stays directly with a survivor, each with the cause that it gets from it.
@@ -190,4 +278,19 @@ pub fn leftovers_that_may_go(mut record: RunRecord, graph: &crate::Graph) -> Vec
     settle_guarded(&mut state);
     keep_with_survivors(&mut state);
     state.with_status(Status::Waiting).filter_map(|(node, _)| entry(&state, node).cloned()).collect()
+}
+
+/// Lets the checks of a first record get the answers that they got from AWS last time, so that a forecast counts with them. Returns
+/// whether there are any.
+#[doc(hidden)]
+pub fn expect_last_answers(record: &mut RunRecord) -> bool {
+    let mut has_any = false;
+    for (id, entry) in &record.traces.listed.entries {
+        let reason = entry.kept_by_aws(&record.run).and_then(|kept| kept.reason.code());
+        if let Some((row, reason)) = record.resources.get_mut(id).zip(reason) {
+            row.preflight_result = Some(Preflight::Refuses { reason, message: String::new() });
+            has_any = true;
+        }
+    }
+    has_any
 }

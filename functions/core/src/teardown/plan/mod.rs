@@ -47,6 +47,8 @@ pub use begin::begin;
 pub use contents::count_within;
 pub use critical_path::CriticalPath;
 pub use frontier::MAX_TASKS;
+#[doc(hidden)]
+pub use leftovers::expect_last_answers;
 pub use leftovers::keep_leftovers;
 #[doc(hidden)]
 pub use leftovers::leftovers_that_may_go;
@@ -102,6 +104,7 @@ pub fn advance(
     let in_progress = results::apply(&mut state, asked, results);
     blocked::deadlines(&mut state, in_progress);
     existence::apply(&mut state, asked, results);
+    leftovers::adopt(&mut state, asked, results);
     let answer = existence::ask(&mut state, context).unwrap_or_else(|| {
         leftovers::settle(&mut state);
         blocked::settle(&mut state, false);

@@ -50,7 +50,9 @@ pub(super) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     let DescribedSnapshot { status, mut tags, arn, mut accounts, .. } = find(r, cx).await?;
     let (id, rds) = (&r.physical_id, cx.aws.rds());
     match r.resource_type.as_str() {
-        BACKUPS if status == "active" => return Ok(Standing { claim: Some("their database exists".into()), tags }),
+        BACKUPS if status == "active" => {
+            return Ok(Standing { claim: Some("their database exists".into()), tags, ..Standing::default() });
+        }
         DATABASE => {
             let found = rds.describe_db_snapshot_attributes().db_snapshot_identifier(id).send().await?;
             let all = found.db_snapshot_attributes_result().into_iter().flat_map(|all| all.db_snapshot_attributes());
@@ -67,7 +69,7 @@ pub(super) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
         }
         _ => {}
     }
-    Ok(Standing { claim: shared_with(&accounts), tags })
+    Ok(Standing { claim: shared_with(&accounts), tags, ..Standing::default() })
 }
 
 /// The ID of automated backups is the resource ID of their database.

@@ -4,16 +4,19 @@
 #[cfg(feature = "all-services")]
 pub(crate) mod copies;
 mod log_owner;
+#[cfg(test)]
+mod owner_tests;
 mod sharing;
 #[cfg(test)]
 mod tests;
 pub(crate) mod volume_snapshot;
 
-use aws_sdk_cloudformation::types::ResourceStatus;
+use aws_sdk_cloudformation::types::{ResourceStatus, StackResource};
 use ebb_core::base::text;
 use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::state::Origin;
 use ebb_core::ports::standing::{Standing, Tags};
+use ebb_core::record::leftovers::is_whole_address;
 use ebb_types::copies::VOLUME;
 
 use super::tags::{self, tag};
@@ -30,13 +33,15 @@ pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
         name if ebb_types::copies::is_copy(name) => return copies::standing(r, cx).await,
         _ => {}
     }
-    let claim = match in_cloudformation(r, cx).await.map_err(ProviderError::of_another_resource)? {
-        None if r.resource_type == "AWS::Logs::LogGroup" => log_owner::existing(r, cx).await?,
-        None => shared_with(&sharing::other_accounts(r, cx).await?),
-        claim => claim,
+    if let Some(standing) = in_cloudformation(r, cx).await.map_err(ProviderError::of_another_resource)? {
+        return Ok(standing);
+    }
+    let claim = match r.resource_type.as_str() {
+        "AWS::Logs::LogGroup" => log_owner::existing(r, cx).await?,
+        _ => shared_with(&sharing::other_accounts(r, cx).await?),
     };
     let tags = if claim.is_some() { Tags::new() } else { tags::of(r, cx).await? };
-    Ok(Standing { claim, tags })
+    Ok(Standing { claim, tags, ..Standing::default() })
 }
 
 fn shared_with(accounts: &[String]) -> Option<String> {
@@ -45,17 +50,17 @@ fn shared_with(accounts: &[String]) -> Option<String> {
 
 /// `cdk import` and `cdkd export` give a resource to CloudFormation. The answer has the first 100 resources of the stack, also of
 /// a deleted one: https://docs.aws.amazon.com/sdk-for-python/v4/reference/clients/cloudformation/operations/describe_stack_resources/
-async fn in_cloudformation(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
+async fn in_cloudformation(r: &Resource, cx: &Cx<'_>) -> Result<Option<Standing>> {
     let id = unmasked_id(r)?;
     // CloudFormation may have the ID as the service stores it.
     let stored = folded(&r.resource_type, id);
-    match stack_with(id, cx).await? {
-        None if stored != id => stack_with(&stored, cx).await,
+    match stack_with(r, id, cx).await? {
+        None if stored != id => stack_with(r, &stored, cx).await,
         found => Ok(found),
     }
 }
 
-async fn stack_with(id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
+async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Option<Standing>> {
     let found = match cx.aws.cloudformation().describe_stack_resources().physical_resource_id(id).send().await {
         Ok(found) => found,
         Err(error) => {
@@ -69,7 +74,30 @@ async fn stack_with(id: &str, cx: &Cx<'_>) -> Result<Option<String>> {
     let status = own.and_then(|own| own.resource_status());
     let has_let_go = matches!(status, Some(ResourceStatus::DeleteComplete | ResourceStatus::DeleteSkipped));
     let stack = resources.first().filter(|_| !has_let_go).map(|any| any.stack_name().unwrap_or("without a name"));
-    Ok(stack.map(|stack| format!("the CloudFormation stack {stack} has it")))
+    Ok(stack.map(|stack| Standing {
+        claim: Some(format!("the CloudFormation stack {stack} has it")),
+        is_in_cloudformation: own.is_some_and(|own| is_owned(r, own)),
+        ..Standing::default()
+    }))
+}
+
+/// CloudFormation looks an ID up without its type, so a queue and a table with one name find the same stack. A resource that it is
+/// creating, importing or deleting may still drop out of the stack.
+fn is_owned(r: &Resource, found: &StackResource) -> bool {
+    use ResourceStatus::{
+        CreateComplete, ImportComplete, UpdateComplete, UpdateFailed, UpdateInProgress, UpdateRollbackComplete,
+    };
+    let is_settled = matches!(
+        found.resource_status(),
+        Some(CreateComplete | ImportComplete | UpdateComplete | UpdateFailed | UpdateInProgress | UpdateRollbackComplete)
+    );
+    let is_same_type = found.resource_type().is_some_and(|name| usual_name(name) == usual_name(&r.resource_type));
+    is_settled && is_same_type && is_whole_address(&r.resource_type)
+}
+
+/// `Table` and `GlobalTable` name one thing.
+fn usual_name(resource_type: &str) -> &str {
+    ebb_types::find(resource_type).same_as.unwrap_or(resource_type)
 }
 
 /// An alias has no ID of its own. The key that it names shows whether it is still the same one.

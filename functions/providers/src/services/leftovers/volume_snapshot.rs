@@ -23,7 +23,7 @@ pub(super) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     let found = read.attribute(SnapshotAttributeName::CreateVolumePermission).send().await?;
     let accounts: Vec<String> =
         found.create_volume_permissions().iter().map(|to| to.user_id().unwrap_or("all").to_owned()).collect();
-    Ok(Standing { claim: shared_with(&accounts), tags })
+    Ok(Standing { claim: shared_with(&accounts), tags, ..Standing::default() })
 }
 
 async fn find(r: &Resource, cx: &Cx<'_>) -> Result<Snapshot> {

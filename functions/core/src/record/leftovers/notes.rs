@@ -1,0 +1,119 @@
+//! What runs and sweeps of leftovers have learnt about an entry since it was left.
+//!
+//! For example, `Staging` uses a table that a preview left 90 days ago, and the nightly sweep notes that. Someone tears `Staging`
+//! down. The next sweep notes that the use has ended, and its `olderThan` of 14 days counts from then.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::{Entry, LeftBy};
+use crate::base::json::is_default;
+use crate::base::{page, text};
+use crate::request::OnlyLeftovers;
+use crate::{Millis, Options, Reason, Run};
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct Notes {
+    /// The states (`prefix/stack/region`) that needed it when a run or a sweep last looked.
+    pub used_by: BTreeSet<String>,
+    /// When a run or a sweep first found that the last of those states does not need it any more.
+    pub unused_since: Option<Millis>,
+    /// Set if it stayed for an answer of AWS when a run last checked it.
+    pub kept_by_aws: Option<KeptByAws>,
+    /// Set if it stayed when it was last due, although no one has chosen that.
+    pub stuck: Option<Stuck>,
+}
+
+/// A check has refused the delete, for example for deletion protection. An error is not such an answer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct KeptByAws {
+    pub reason: Reason,
+    /// A digest of the run's options. With others, the check may pass.
+    pub options: String,
+    /// When a run first got this answer.
+    pub since: Millis,
+}
+
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Stuck {
+    /// For people.
+    pub why: String,
+    /// The field of a request that deletes it, such as `confirmResources`. `None` if only a person can.
+    pub way_out: Option<String>,
+}
+
+/// How the users of an entry differ from those in its list. As a difference, it does not undo what another writer has seen.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct UseChange {
+    begun: BTreeSet<String>,
+    ended: BTreeSet<String>,
+}
+
+impl UseChange {
+    /// `None` if nothing has changed.
+    pub(super) fn of(noted: &Notes, users: &BTreeSet<String>) -> Option<UseChange> {
+        (noted.used_by != *users).then(|| UseChange { begun: users - &noted.used_by, ended: &noted.used_by - users })
+    }
+
+    pub(super) fn apply(&self, notes: &mut Notes, now: Millis) {
+        let was_used = !notes.used_by.is_empty();
+        notes.used_by = &(&notes.used_by - &self.ended) | &self.begun;
+        if !notes.used_by.is_empty() {
+            notes.unused_since = None;
+        } else if was_used {
+            notes.unused_since = Some(now);
+        }
+    }
+}
+
+impl KeptByAws {
+    /// Which entries are due, and how long a run waits, changes no answer of AWS.
+    pub(super) fn digest_of(options: &Options) -> String {
+        let options = Options { only_leftovers: None, lock_wait: 0, resource_timeout: Default::default(), ..options.clone() };
+        text::digest(json!(Vec::from_iter(options.given())).to_string().as_bytes()).chars().take(16).collect()
+    }
+}
+
+impl Entry {
+    /// Why it is too young for the request, for people. `None` if it is old enough.
+    #[doc(hidden)]
+    pub fn too_young(&self, run: &Run) -> Option<String> {
+        if run.options.only_leftovers.is_none_or(|only| !only.takes(self.left_at)) {
+            return Some(format!("it is too young: it was left on {}", page::in_utc(self.left_at)));
+        }
+        self.was_used_lately(run).then(|| match self.notes.unused_since {
+            Some(at) => format!("it is too young: Ebb first found it unused on {}", page::in_utc(at)),
+            None => "it is too young: a stack was using it when Ebb last looked".to_owned(),
+        })
+    }
+
+    /// Whether the request asks for an age, and a state has needed it within that time.
+    pub(crate) fn was_used_lately(&self, run: &Run) -> bool {
+        let Some(OnlyLeftovers::Before(time)) = run.options.only_leftovers else { return false };
+        let is_recent = !self.notes.used_by.is_empty() || self.notes.unused_since.is_some_and(|at| at >= time);
+        // A sweep without `olderThan` passes the time of its own start.
+        is_recent && time < run.timestamp && !run.is_in_sweep_started_at(time)
+    }
+
+    /// The last answer of AWS that has let it stay, if this request would get the same.
+    pub(crate) fn kept_by_aws(&self, run: &Run) -> Option<&KeptByAws> {
+        self.notes.kept_by_aws.as_ref().filter(|kept| kept.options == KeptByAws::digest_of(&run.options))
+    }
+
+    /// Why it needs attention. A choice or a use that came after the note ends that.
+    #[doc(hidden)]
+    pub fn stuck(&self) -> Option<&Stuck> {
+        let is_chosen = self.dismissed || self.cause == Some(LeftBy::RetainResources);
+        self.notes.stuck.as_ref().filter(|_| !is_chosen && self.notes.used_by.is_empty())
+    }
+}

@@ -1,0 +1,81 @@
+//! What a run with `onlyLeftovers` has found about a due entry that stays: whether AWS has kept it, and whether it needs attention.
+//!
+//! For example, a list has a topic of which AWS does not say when it was created, and a bucket that someone has dismissed. Both
+//! stay. The topic needs attention, because no one has chosen to keep it.
+
+use super::{Entry, KeptByAws, LeftBy, Notes, Stuck};
+use crate::base::reason::WayOut;
+use crate::base::text;
+use crate::record::Existence;
+use crate::{Code, Preflight, ResourceRecord, RunRecord};
+
+const CONFIRM: &str = "confirmResources";
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Outcome {
+    kept_by_aws: Option<KeptByAws>,
+    stuck: Option<Stuck>,
+}
+
+impl Outcome {
+    /// `None` if the run has learnt nothing new about the entry `id`.
+    pub(super) fn of(record: &RunRecord, id: &str, entry: &Entry) -> Option<Outcome> {
+        let (run, row) = (&record.run, record.resources.get(id)?);
+        // What no option deletes is due only for a request that wants everything gone.
+        let has_options = entry.missing_option(run).is_none() && (entry.never().is_none() || run.options.delete_retained);
+        let is_due = has_options && entry.too_young(run).is_none() && !record.traces.listed.deferred.contains(id);
+        if !is_due || !row.status.is_settled() || record.is_leftover_gone(id) {
+            return None;
+        }
+        let outcome = match row.is_retained() {
+            true => Outcome { kept_by_aws: kept_by_aws(record, row, entry), stuck: stuck(record, id, row, entry) },
+            false => Outcome::default(),
+        };
+        ((&outcome.kept_by_aws, &outcome.stuck) != (&entry.notes.kept_by_aws, &entry.notes.stuck)).then_some(outcome)
+    }
+
+    pub(super) fn apply(&self, notes: &mut Notes) {
+        (notes.kept_by_aws, notes.stuck) = (self.kept_by_aws.clone(), self.stuck.clone());
+    }
+}
+
+/// The code with which its check has refused the delete. The worker also refuses what has changed in the list during the run.
+fn refusal(row: &ResourceRecord) -> Option<Code> {
+    let Some(Preflight::Refuses { reason, .. }) = row.preflight_result else { return None };
+    (row.has_reason(reason) && !matches!(reason, Code::Retained | Code::RetainedByRequest)).then_some(reason)
+}
+
+fn kept_by_aws(record: &RunRecord, row: &ResourceRecord, entry: &Entry) -> Option<KeptByAws> {
+    let reason = refusal(row)?;
+    let known = entry.kept_by_aws(&record.run).filter(|known| known.reason == reason).cloned();
+    let options = KeptByAws::digest_of(&record.run.options);
+    Some(known.unwrap_or(KeptByAws { reason: reason.into(), options, since: record.at }))
+}
+
+fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> Option<Stuck> {
+    let listed = &record.traces.listed;
+    // A part stays with its whole, which needs attention in its place.
+    let has_whole = listed.wholes.get(id).is_some_and(|whole| !record.is_leftover_gone(&whole.id));
+    if row.needs_outside || has_whole || entry.dismissed {
+        return None;
+    }
+    let way_out = match (refusal(row), row.reason.as_ref()?.code()?) {
+        // Someone uses it, has chosen that it stays, or has tagged it.
+        (_, Code::RetainedByRequest | Code::Shared | Code::Guardrail | Code::Guarded | Code::OwnResource) => return None,
+        // What AWS has under its name is not the leftover, so Ebb does not offer to delete that.
+        (Some(Code::CreatedAgain | Code::Changed), _) => None,
+        (Some(Code::MissingAddress), _) => Some(CONFIRM),
+        (Some(code), _) if code.way_out() == Some(WayOut::Confirm) => Some(CONFIRM),
+        (Some(code), _) => code.option(),
+        (None, Code::StillNeeded) if listed.unasked.contains(id) => Some(CONFIRM),
+        (None, Code::NotChecked) => None,
+        // A template retains such a log group, or others write to it.
+        (None, _) if entry.cause == Some(LeftBy::SparedLogs) => return None,
+        // Ebb only expects it to exist, and the next run asks AWS again.
+        (None, _) if entry.unverified && row.existence == Some(Existence::Unknown) => return None,
+        (None, _) if entry.never().is_some() => None,
+        (None, _) => return None,
+    };
+    let why = text::brief(row.message.as_deref().unwrap_or_default(), 400);
+    Some(Stuck { why, way_out: way_out.filter(|field| record.run.may_offer(field)).map(str::to_owned) })
+}

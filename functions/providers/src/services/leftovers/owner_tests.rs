@@ -1,0 +1,66 @@
+//! When CloudFormation owns a leftover, and how Ebb reads the tags of one without a recorded ARN.
+
+use ebb_core::Code;
+use ebb_core::record::leftovers::Entry;
+use serde_json::json;
+
+use crate::testing::{Bench, Script};
+
+const STACK: &[&str] = &["DescribeStackResources", "PhysicalResourceId="];
+
+fn in_no_stack() -> Script {
+    Script::new().query_error(STACK, "ValidationError", "Stack for it does not exist")
+}
+
+#[tokio::test]
+async fn only_a_settled_resource_of_the_same_type_belongs_to_cloudformation() {
+    let (table, stage) = ("AWS::DynamoDB::Table", "AWS::ApiGateway::Stage");
+    for (own, found, id, status, is_owned) in [
+        (table, table, "orders", "IMPORT_COMPLETE", true),
+        (table, "AWS::DynamoDB::GlobalTable", "orders", "UPDATE_COMPLETE", true),
+        (table, table, "orders", "IMPORT_IN_PROGRESS", false),
+        (table, table, "orders", "CREATE_FAILED", false),
+        (table, "AWS::ECR::Repository", "orders", "CREATE_COMPLETE", false),
+        // The answer has only the first 100 resources of the stack.
+        (table, table, "another", "CREATE_COMPLETE", false),
+        // Every API can have a stage of this name.
+        (stage, stage, "orders", "CREATE_COMPLETE", false),
+    ] {
+        let answer = format!(
+            "<StackResources><member><StackName>Prod</StackName><ResourceType>{found}</ResourceType>\
+             <PhysicalResourceId>{id}</PhysicalResourceId><ResourceStatus>{status}</ResourceStatus></member></StackResources>"
+        );
+        let script = Script::new().query(STACK, "DescribeStackResources", &answer);
+        let standing = Bench::new(own, "orders", json!({})).standing(&script).await.unwrap();
+        assert_eq!((standing.claim.is_some(), standing.is_in_cloudformation), (true, is_owned), "{found} {id} {status}");
+    }
+}
+
+/// The forms of the ARNs are those of AWS's Service Authorization Reference.
+#[tokio::test]
+async fn the_tags_of_a_network_are_read_by_the_arn_that_its_id_gives() {
+    for (resource_type, id, arn) in [
+        ("AWS::EC2::VPC", "vpc-1", "ec2:us-east-1:123456789012:vpc/vpc-1"),
+        ("AWS::EC2::Subnet", "subnet-1", "ec2:us-east-1:123456789012:subnet/subnet-1"),
+        ("AWS::EC2::SecurityGroup", "sg-1", "ec2:us-east-1:123456789012:security-group/sg-1"),
+        ("AWS::EC2::RouteTable", "rtb-1", "ec2:us-east-1:123456789012:route-table/rtb-1"),
+        ("AWS::RDS::DBSubnetGroup", "db-subnets", "rds:us-east-1:123456789012:subgrp:db-subnets"),
+    ] {
+        let tags = json!({"ResourceTagMappingList": [{"Tags": [{"Key": "ebb:protect", "Value": "true"}]}]});
+        let script = in_no_stack().json(&["GetResources", &format!("\"arn:aws:{arn}\"")], 200, tags);
+        let standing = Bench::new(resource_type, id, json!({})).standing(&script).await.unwrap();
+        assert!(standing.tags.contains_key("ebb:protect"), "{resource_type}");
+    }
+}
+
+#[tokio::test]
+async fn a_leftover_whose_tags_cannot_be_read_stays_until_it_is_confirmed() {
+    let resource_type = "AWS::ElastiCache::SubnetGroup";
+    let entry = json!({"kind": "retained", "id": "S/R", "type": resource_type, "physicalId": "cache", "why": "", "leftAt": 1, "runId": "r"});
+    let mut bench = Bench::new(resource_type, "cache", json!({}));
+    bench.resource.remnant = serde_json::from_value::<Entry>(entry).unwrap().row().remnant;
+    let refusal = bench.standing(&in_no_stack()).await.unwrap_err();
+    assert!(refusal.reason == Code::MissingAddress && refusal.message.contains("name it in confirmResources"), "{refusal}");
+    bench.run.confirm_resources = vec![format!("{}/{}", bench.resource.stack, bench.resource.logical_id)];
+    assert_eq!(bench.standing(&in_no_stack()).await.unwrap().claim, None);
+}
