@@ -28,7 +28,7 @@ pub(crate) async fn write(at: Neighbourhood<'_>, record: &RunRecord, graph: &Gra
     let others = states.iter().filter(|(_, state)| may_be_needed(state));
     let in_states =
         try_at_once(Vec::from_iter(others.map(|(prefix, state)| in_state(at, record, &outside, prefix, state)))).await?;
-    let mut lists = at.index.leftovers.everywhere(at.bucket).await?;
+    let mut lists = if outside.may_need_a_leftover() { at.index.leftovers.everywhere(at.bucket).await? } else { Vec::new() };
     // Inside the run's own list, the table decides.
     lists.retain(|(key, _)| Source::of(at.run) == Source::States || *key != at.run.key());
     let in_lists = try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list)))).await?;

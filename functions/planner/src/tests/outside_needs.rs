@@ -102,3 +102,20 @@ async fn a_table_that_a_live_stack_needs_says_why_confirm_resources_has_no_effec
     assert_eq!(deleted(&record), ["Jobs"]);
     assert!(record.warnings[0].contains("confirmResources does not delete a key or a data store"), "{:?}", record.warnings);
 }
+
+#[tokio::test(start_paused = true)]
+async fn only_what_can_name_a_leftover_makes_a_teardown_read_the_lists_of_other_stacks() {
+    let real: Value = serde_json::from_str(include_str!("../../../../tests/states/real/own-defaults/OwnDefaults.json")).unwrap();
+    let table = real["resources"]["TD925BC7E"].clone();
+    let mut global = retained(row("AWS::DynamoDB::GlobalTable", "carts", table["properties"].clone(), &[]));
+    global["properties"]["BillingMode"] = "PAY_PER_REQUEST".into();
+    global["properties"]["Replicas"] = json!([{"Region": "us-east-1"}]);
+    let database = retained(row("AWS::RDS::DBInstance", "db", json!({"DBSubnetGroupName": "shared"}), &[]));
+    for (resource, reads_it) in [(table, false), (global, false), (database, true)] {
+        let (fixture, other) = (Fixture::new(), "ebb/leftovers/cdkd/Other/us-east-1.json");
+        fixture.put(other, r#"{"version": 3, "entries": []}"#);
+        deploy(&fixture, "Data", json!({ "Store": resource }));
+        tear_down(&fixture, run_of("Data"), &[]).await;
+        assert_eq!(fixture.calls().contains(&format!("GET {other}")), reads_it, "{resource}");
+    }
+}

@@ -50,6 +50,13 @@ impl<'a> Outside<'a> {
         other.types.iter().any(|name| (may_name_a_store || !is_store(name)) && self.may_need_type(name))
     }
 
+    /// Whether the lists of other stacks have to be read. No index tells what they have.
+    #[doc(hidden)]
+    pub fn may_need_a_leftover(&self) -> bool {
+        let links = Links::among(self.nodes, &self.record.run.region);
+        self.survivors.iter().any(|survivor| links.may_need_outside(survivor.node, |name| self.may_need_type(name)))
+    }
+
     /// Keys have marks of their own.
     fn may_need_type(&self, name: &str) -> bool {
         let may_need = |Survivor { node, cause }: &Survivor| {

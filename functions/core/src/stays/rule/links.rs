@@ -221,6 +221,11 @@ impl<'a> Links<'a> {
         self.identifiers().foreign_needs(self.row(node), &self.region)
     }
 
+    /// Whether it may need a resource that the run does not record, of a type that `is_wanted` takes.
+    pub(crate) fn may_need_outside(&self, node: usize, is_wanted: impl Fn(&str) -> bool) -> bool {
+        self.identifiers().may_need_foreign(self.row(node), &self.region, is_wanted)
+    }
+
     /// What it needs in any way, as opposed to what it only watches, admits or has access to.
     pub(crate) fn all_needed(&self, node: usize) -> Vec<usize> {
         self.needed(node, |_, _| true)

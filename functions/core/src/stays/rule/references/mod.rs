@@ -181,6 +181,18 @@ impl IdentifierIndex {
         self.foreign(row, region, |found| found.at.sense == Sense::Needs)
     }
 
+    /// Whether one of those words can mean a resource of a type that `is_wanted` takes. A plain word means only what its property
+    /// says: `HASH` in the `KeyType` of a table may be a key, but no secret.
+    pub(crate) fn may_need_foreign(&self, row: &Row, region: &str, is_wanted: impl Fn(&str) -> bool) -> bool {
+        let counts = |PlacedMention { mention, at }: &PlacedMention<'_>| {
+            let may_be_generated = mention.word.contains(['-', '/']) && !crate::is_region(mention.word);
+            let is_plain = mention.form == Form::Name { said: "" } && !may_be_generated;
+            let mut types = ebb_types::registry::names().chain(ebb_types::all().map(|known| known.name));
+            at.sense == Sense::Needs && (!is_plain || types.any(|name| nouns::means(at.key, name) && is_wanted(name)))
+        };
+        !self.foreign(row, region, counts).is_empty()
+    }
+
     fn foreign(&self, row: &Row, region: &str, counts: impl Fn(&PlacedMention<'_>) -> bool) -> Vec<Hash> {
         let texts = texts::of(row);
         let mut found = in_texts(&texts);
