@@ -82,13 +82,8 @@ pub(crate) async fn survey_of(
     state_key: Option<&str>,
     gone: &Gone,
 ) -> Result<Survey> {
-    let Neighbourhood { bucket, run, guardrails, .. } = at;
-    let (key, role) = (run.key(), run.target.as_ref().map(|target| target.role_arn.as_str()));
-    let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };
-    let (mut choice, mut lives) = (Choice::of(list, run, guardrails, &own), Lives::default());
-    refuse_unknown_names(&choice, run)?;
-    saved_rows::read(bucket, &key, &list.entries, &mut lives).await?;
-    choice.add_rows(run, &lives, guardrails, &own);
+    let (Neighbourhood { bucket, run, guardrails, .. }, key) = (at, at.run.key());
+    let (mut choice, lives) = choice_with_rows(at, list, state_key).await?;
     add_marks(bucket, run, &mut choice, &around.marks, gone).await?;
     for (other, list) in around.lists.iter().filter(|(other, _)| *other != key) {
         choice.add_list(run, &other.stack_ref(), list);
@@ -98,8 +93,29 @@ pub(crate) async fn survey_of(
         choice.add_retained_file(run, &stack, adoptable::read(bucket, &key.sibling(&stack)).await?.as_ref());
     }
     choice.limit(guardrails.max_resources);
-    let graph = graph(&choice.listed, &lives, run)?;
-    let found = at.judge(around.states.clone(), graph.nodes(), &Default::default(), &Inside::new()).await?;
+    judged(at, choice, lives, &around.states).await
+}
+
+/// What the entries, their rows and the states say. It costs one request for each life. [`survey_of`] can only let more stay.
+pub(crate) async fn survey_of_states(at: Neighbourhood<'_>, list: &List, states: &AllStates) -> Result<Survey> {
+    let (choice, lives) = choice_with_rows(at, list, None).await?;
+    judged(at, choice, lives, states).await
+}
+
+async fn choice_with_rows(at: Neighbourhood<'_>, list: &List, state_key: Option<&str>) -> Result<(Choice, Lives)> {
+    let Neighbourhood { bucket, run, guardrails, .. } = at;
+    let (key, role) = (run.key(), run.target.as_ref().map(|target| target.role_arn.as_str()));
+    let own = SelfProtection { state_key, ..guardrails.self_protection(&run.bucket, role) };
+    let (mut choice, mut lives) = (Choice::of(list, run, guardrails, &own), Lives::default());
+    refuse_unknown_names(&choice, run)?;
+    saved_rows::read(bucket, &key, &list.entries, &mut lives).await?;
+    choice.add_rows(run, &lives, guardrails, &own);
+    Ok((choice, lives))
+}
+
+async fn judged(at: Neighbourhood<'_>, choice: Choice, lives: Lives, states: &AllStates) -> Result<Survey> {
+    let graph = graph(&choice.listed, &lives, at.run)?;
+    let found = at.judge(states.clone(), graph.nodes(), &Default::default(), &Inside::new()).await?;
     Ok(Survey { found, choice: Some(choice), lives, ..Survey::of(graph) })
 }
 

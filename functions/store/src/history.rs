@@ -1,5 +1,6 @@
 //! Deletes history that is older than the installation's parameter allows: run records, reports, answers, the objects of sweeps,
-//! and the deployment events of stacks that do not exist any more. Once a day for each bucket and prefix.
+//! and the deployment events of stacks that do not exist any more. It also drops the leftovers that have expired. Once a day for
+//! each bucket and prefix.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -8,9 +9,10 @@ use ebb_core::base::execution::is_run_id;
 use ebb_core::cdkd::keys::{history_cleaned, own_folder};
 use ebb_core::tell::answer;
 use ebb_core::{Bucket, BucketError, Clock, Millis, Put, StackKey, Version, When, run_id};
+use futures::future::join;
 use serde_json::json;
 
-use crate::{at_once, objects_under, purge, try_at_once};
+use crate::{at_once, leftovers, objects_under, purge, try_at_once};
 
 const DAY: Millis = 24 * 3_600_000;
 /// A function ends after a minute. What is left is deleted on the next day.
@@ -19,29 +21,40 @@ const PAGE: usize = 1000;
 /// The length of the time in a run's ID, such as `20260815T093012123Z`.
 const INSTANT: usize = 19;
 
-/// Deletes what is older than `days`, unless another call has done so today. 0 days means never. A failure is only logged.
+/// Deletes what is older than `days`, unless another call has done so today. With 0 days, it only drops expired leftovers. A failure
+/// is only logged.
 pub async fn delete_old(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, days: u32) {
-    if days == 0 {
-        return;
-    }
     let work = async {
-        if claim_day(bucket, clock, prefix).await? {
-            let oldest = run_id("", clock.now().saturating_sub(Millis::from(days) * DAY));
-            let old = Old { bucket, oldest: &oldest[..INSTANT] };
-            // `runs/{prefix}/{stack}/{region}/{run}.json` and `sweeps/{prefix}/{sweep}.0/report.json`, for example.
-            for (folder, depth) in [("runs", 2), ("results", 2), ("sweeps", 0)] {
-                old.delete_runs(&own_folder(folder, prefix), depth).await?;
-            }
-            old.delete_runs(answer::FOLDER, 0).await?;
-            old.delete_events(prefix).await?;
+        if !claim_day(bucket, clock, prefix).await? {
+            return Ok(());
         }
-        Ok::<_, BucketError>(())
+        // At the same time, so that neither uses up the time of the other.
+        let (history, lists) =
+            join(delete_history(bucket, clock, prefix, days), leftovers::drop_expired(bucket, clock, prefix)).await;
+        if let Err(error) = lists {
+            tracing::warn!(%error, "expired leftovers stay listed");
+        }
+        history
     };
     match tokio::time::timeout(LONGEST, work).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => tracing::warn!(%error, "old history was not deleted"),
         Err(_) => tracing::info!("some old history is left for the next day"),
     }
+}
+
+async fn delete_history(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str, days: u32) -> Result<(), BucketError> {
+    if days == 0 {
+        return Ok(());
+    }
+    let oldest = run_id("", clock.now().saturating_sub(Millis::from(days) * DAY));
+    let old = Old { bucket, oldest: &oldest[..INSTANT] };
+    // `runs/{prefix}/{stack}/{region}/{run}.json` and `sweeps/{prefix}/{sweep}.0/report.json`, for example.
+    for (folder, depth) in [("runs", 2), ("results", 2), ("sweeps", 0)] {
+        old.delete_runs(&own_folder(folder, prefix), depth).await?;
+    }
+    old.delete_runs(answer::FOLDER, 0).await?;
+    old.delete_events(prefix).await
 }
 
 /// Whether this call is the first one of the day.

@@ -137,12 +137,32 @@ pub async fn dismiss(
     change(bucket, clock, &key.leftovers(), edit).await
 }
 
-/// Removes the entries with these keys, and their rows. Returns warnings.
+/// Writes what a sweep has seen of the list `seen`, without a lock, and removes the rows of the entries that end. Returns warnings.
 #[doc(hidden)]
-pub async fn end(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, ended: &[&Entry]) -> Result<Vec<String>> {
-    let keys: BTreeSet<String> = ended.iter().map(|entry| entry.key()).collect();
-    change(bucket, clock, &key.leftovers(), |list| list.entries.retain(|entry| !keys.contains(&entry.key()))).await?;
-    saved_rows::prune(bucket, key, |run_id| ended.iter().any(|entry| entry.run_id == run_id)).await
+pub async fn note(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, seen: &List, update: &Update) -> Result<Vec<String>> {
+    if !update.is_needed() && !seen.has_closed(clock.now()) {
+        return Ok(Vec::new());
+    }
+    match change(bucket, clock, &key.leftovers(), |list| list.apply(update, clock.now())).await {
+        Ok(()) if update.may_end_entries() => {}
+        Ok(()) => return Ok(Vec::new()),
+        Err(error) if error.can_pass() => return Err(error.into()),
+        Err(error) => return Ok(vec![text::display(&format!("the list does not show what the sweep has seen: {error}"))]),
+    }
+    // A run that is not over may have saved rows that it has not listed yet.
+    saved_rows::prune(bucket, key, |run_id| seen.entries.iter().any(|entry| entry.run_id == run_id && update.removes(entry)))
+        .await
+}
+
+/// Drops the entries of keys whose waiting period is over from the lists under `prefix`, and deletes a list that is then empty.
+/// No other write may ever come to such a list.
+pub(crate) async fn drop_expired(bucket: &dyn Bucket, clock: &dyn Clock, prefix: &str) -> Result<(), LeftoversError> {
+    let folder = leftovers_folder(prefix);
+    let mut keys = keys_under(bucket, &folder).await?;
+    // A deeper key belongs to a longer prefix.
+    keys.retain(|key| key.strip_prefix(&folder).is_some_and(|name| name.matches('/').count() == 1));
+    let changes: Vec<_> = keys.iter().map(|key| change(bucket, clock, key, |list| list.drop_closed(clock.now()))).collect();
+    try_at_once(changes).await.map(drop)
 }
 
 async fn apply(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, update: &Update) -> Result<Vec<String>> {
@@ -202,14 +222,27 @@ pub struct Lists {
 impl Lists {
     /// The lists of the stacks under `prefix`, sorted by their keys.
     pub async fn all(&self, bucket: &dyn Bucket, prefix: &str) -> Result<Vec<StackList>, BucketError> {
+        self.among(bucket, prefix, "", |_| true).await
+    }
+
+    /// The same for the stacks that `is_meant` takes, whose names all begin with `start`. It reads no other list.
+    #[doc(hidden)]
+    pub async fn among(
+        &self,
+        bucket: &dyn Bucket,
+        prefix: &str,
+        start: &str,
+        is_meant: impl Fn(&StackRef) -> bool,
+    ) -> Result<Vec<StackList>, BucketError> {
         let folder = leftovers_folder(prefix);
-        let objects = objects_under(bucket, &folder).await?;
+        let objects = objects_under(bucket, &format!("{folder}{start}")).await?;
         let listed = objects.iter().filter_map(|(key, etag)| {
             let (stack, region) = key.strip_prefix(&folder)?.strip_suffix(".json")?.split_once('/')?;
             // A deeper key belongs to a longer prefix.
             (!region.contains('/')).then(|| (StackRef { stack: stack.into(), region: region.into() }, key, etag))
         });
         let reads: Vec<_> = listed
+            .filter(|(stack, ..)| is_meant(stack))
             .map(|(stack, key, etag)| async move { StackList { stack, list: self.one(bucket, key, etag).await } })
             .collect();
         Ok(at_once(reads).await)

@@ -12,6 +12,7 @@ mod order;
 mod progress;
 mod rows;
 mod survivors;
+mod tidying;
 
 use ebb_tests::sim::lives::{Part, Story};
 use serde_json::{Value, json};

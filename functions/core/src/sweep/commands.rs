@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::select::Excluded;
+use super::stuck::StuckLeftover;
 use super::summary::{NoResult, Outlook, StackEnd, StackReport};
 use super::{Sweep, SweepRequest};
 use crate::base::duration::DAY;
@@ -74,6 +75,11 @@ impl Commands {
         let Some(request) = self.request(which).filter(|_| stack.problem.is_some()) else { return Vec::new() };
         let leftovers = option_flags(&json!({"onlyLeftovers": request["onlyLeftovers"]}));
         Vec::from_iter(self.ebb.next("To see what its teardown would do", "plan", leftovers, &request))
+    }
+
+    pub(crate) fn for_stuck(&self, left: &StuckLeftover) -> Vec<NextCommand> {
+        let which = Which { stack: &left.stack, region: &left.region, account: &left.account, location: left.location };
+        self.request(which).map(|request| left.commands(&self.ebb, &request)).unwrap_or_default()
     }
 
     /// The keep outlasts the notice, which ends at `until`.

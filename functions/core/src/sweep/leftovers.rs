@@ -69,7 +69,9 @@ pub fn pick_lists(trees: &[Tree], select: &Select, now: Millis) -> (Vec<usize>, 
 #[doc(hidden)]
 pub fn is_time_to_ask(run: &Run, tree: &Tree, choice: &Choice, failures: &Failures) -> bool {
     let Some(left_at) = choice.listed.entries.values().map(|entry| entry.left_at).min() else { return false };
-    let last = failures.last(tree).max((!choice.has_any()).then_some(left_at));
+    // A run that has deleted the rest of the list is not among the failures.
+    let kept = choice.listed.entries.values().filter_map(|entry| entry.kept_by_aws(run)).map(|kept| kept.since).max();
+    let last = failures.last(tree).max(kept).max((!choice.has_any()).then_some(left_at));
     run.options.only_leftovers.is_some_and(|only| only.takes(left_at))
         && last.is_none_or(|at| run.timestamp.saturating_sub(at) >= ASK_AGAIN)
 }
@@ -82,6 +84,14 @@ pub fn all_needed(tree: &Tree) -> Excluded {
         ExclusionReason::NotDue,
         "none of its leftovers may be deleted: a state or another leftover needs those that are due",
     )
+}
+
+/// Why a list is not chosen whose due entries stayed for an answer of AWS.
+#[doc(hidden)]
+pub fn kept_by_aws(tree: &Tree) -> Excluded {
+    let reason = "a check in AWS has refused the delete of its due leftovers, and a sweep tries again about once a week. \
+                  `ebb leftovers delete` tries at once";
+    Excluded::why(tree, ExclusionReason::NotDue, reason)
 }
 
 /// What a sweep has chosen in one location.

@@ -16,6 +16,7 @@ pub use super::excluded::{Excluded, Problem};
 use super::failures::Failures;
 use super::order::{self, Edge};
 use super::plan::{Binding, SweepPlan};
+use super::stuck::StuckLeftover;
 use super::terms::Term;
 use super::tree::Tree;
 use super::waiting::{self, Claim, Hold, Link};
@@ -52,6 +53,9 @@ pub struct Selection {
     /// The names, patterns, exclusions and tags of `select` that match no stack here.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unmatched: Vec<Term>,
+    /// The leftovers that needed attention when the sweep began.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stuck: Vec<StuckLeftover>,
 }
 
 /// What earlier sweeps have stored for a location.
@@ -60,6 +64,20 @@ pub struct Earlier {
     pub failures: Failures,
     /// The dry run that the request names.
     pub plan: Option<SweepPlan>,
+}
+
+impl Earlier {
+    /// Among stacks that do not wait for each other, the lowest comes first: those that no sweep has tried, then the longest untried.
+    #[doc(hidden)]
+    pub fn rank(&self, tree: &Tree) -> (Option<Millis>, Option<Millis>) {
+        (self.failures.last(tree), tree.deployed_at())
+    }
+
+    /// Whether the request's plan lets the sweep choose the stack.
+    #[doc(hidden)]
+    pub fn allows(&self, tree: &Tree) -> bool {
+        self.plan.as_ref().is_none_or(|plan| plan.binding(tree).is_ok())
+    }
 }
 
 /// What is known of the picked trees and of the others.
@@ -255,7 +273,7 @@ pub(super) fn settle_links(
     let nodes: Vec<usize> = forecasts.keys().copied().collect();
     // Lists that are only asked about take the room that is left.
     let is_idle = |n: usize| sweep.is_of_leftovers() && forecasts.get(&n).is_some_and(|forecast| forecast.resources == 0);
-    let in_order = order::sorted(&nodes, &kept, |n| (is_idle(n), earlier.failures.last(&trees[n]), trees[n].deployed_at(), n));
+    let in_order = order::sorted(&nodes, &kept, |n| (is_idle(n), earlier.rank(&trees[n]), n));
     let position: BTreeMap<usize, usize> = in_order.iter().enumerate().map(|(at, n)| (*n, at)).collect();
     let after = |n: usize| {
         let consumers = kept.iter().filter(move |(_, b)| *b == n).filter_map(|(a, _)| position.get(a).copied());
@@ -284,7 +302,8 @@ pub(super) fn settle_links(
         }
     });
     let (chosen, execution, unmatched) = (chosen.collect(), sweep.execution.clone(), select.unmatched(trees));
-    let mut selection = Selection { record_version: RECORD_VERSION, execution, chosen, excluded, warnings, unmatched };
+    let mut selection =
+        Selection { record_version: RECORD_VERSION, execution, chosen, excluded, warnings, unmatched, stuck: Vec::new() };
     selection.limit(select.limit.unwrap_or(usize::MAX), "the limit of the sweep is reached");
     selection
 }

@@ -9,6 +9,7 @@ use super::commands::Commands;
 use super::group::Status;
 use super::payload::Selected;
 use super::select::Excluded;
+use super::stuck::StuckLeftover;
 use crate::RunResult;
 use crate::base::fit::{More, fit, limit, shorten_longest};
 use crate::request::command::{Defaults, Ebb};
@@ -100,6 +101,9 @@ pub struct SweepOutput {
     /// The stacks that were not chosen, those that need attention first.
     #[serde(default)]
     pub excluded: Vec<Excluded>,
+    /// The due leftovers that stay although no one has chosen that. They need attention, and do not change the result.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stuck: Vec<StuckLeftover>,
     /// The first warnings: what of `select` matches no stack, and those of the teardowns.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
@@ -140,6 +144,9 @@ pub struct Counts {
     pub excluded: usize,
     /// Those of the stacks that were not chosen that need attention.
     pub problems: usize,
+    /// Leftovers, not stacks: those that are due and stay although no one has chosen that.
+    #[serde(skip_serializing_if = "crate::base::json::is_default")]
+    pub stuck: usize,
 }
 
 /// Typical times in seconds.
@@ -171,6 +178,8 @@ pub struct SweepReport {
     /// The chosen stacks, in the order of their teardowns.
     pub stacks: Vec<StackReport>,
     pub excluded: Vec<Excluded>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub stuck: Vec<StuckLeftover>,
     pub warnings: Vec<String>,
     #[serde(skip)]
     sweep: Sweep,
@@ -196,7 +205,7 @@ impl SweepOutput {
             _ if unreadable == locations.len() && unreadable > 0 && counts.chosen == 0 => first_error(locations),
             dry_run => result(dry_run, &counts, unreadable),
         };
-        let excluded = excluded(sweep, locations);
+        let (excluded, stuck) = (excluded(sweep, locations), stuck(sweep, locations));
         let mut output = SweepOutput {
             sweep_id: Some(sweep.sweep_id.clone()),
             name: Some(sweep.name.clone()),
@@ -215,8 +224,9 @@ impl SweepOutput {
             older_than: sweep.age_in_words(),
             accounts_without_bucket,
             unreadable_accounts,
-            owners: owners(&stacks, &excluded),
+            owners: owners(&stacks, &excluded, &stuck),
             excluded,
+            stuck,
             ..SweepOutput::new(named(sweep, result), words::message(sweep, &counts, result, plans, &reports[..unreadable]))
         };
         output.message += &words::waiting(output.waiting_for_others);
@@ -229,6 +239,7 @@ impl SweepOutput {
                 ("locations", &mut o.locations),
                 ("stacks", &mut o.stacks),
                 ("excluded", &mut o.excluded),
+                ("stuck", &mut o.stuck),
                 ("warnings", &mut o.warnings),
             ];
             shorten_longest(lists, &mut o.more)
@@ -262,6 +273,7 @@ impl SweepReport {
             counts,
             stacks,
             excluded,
+            stuck: stuck(sweep, std::slice::from_ref(location)),
             warnings: warnings::of(sweep, std::slice::from_ref(location)),
             sweep: sweep.clone(),
         })
@@ -282,7 +294,8 @@ impl Counts {
         let Selected { chosen, excluded, .. } = location.selected;
         let not_chosen = location.read.iter().flat_map(|(selection, _)| &selection.excluded);
         let problems = not_chosen.filter(|stack| stack.problem.is_some()).count();
-        let mut counts = Counts { chosen, excluded, problems, ..Counts::default() };
+        let stuck = location.read.as_ref().map_or(0, |(selection, _)| selection.stuck.len());
+        let mut counts = Counts { chosen, excluded, problems, stuck, ..Counts::default() };
         let rows = location.read.iter().flat_map(|(_, groups)| groups).flat_map(|group| &group.stacks);
         for row in rows {
             match (&row.status, &row.result) {
@@ -303,7 +316,7 @@ impl Counts {
 
     /// Low for a location in which something is wrong, high for one in which nothing was chosen.
     fn urgency(&self) -> (bool, bool) {
-        (self.undone() + self.problems == 0, self.chosen == 0)
+        (self.undone() + self.problems + self.stuck == 0, self.chosen == 0)
     }
 
     /// How many of the chosen stacks are not deleted.
@@ -387,12 +400,26 @@ fn excluded(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<Excluded> {
     list
 }
 
+fn stuck(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<StuckLeftover> {
+    let mut list = Vec::new();
+    for location in locations {
+        let with_account = |left: &StuckLeftover| StuckLeftover {
+            account: location.account(sweep),
+            location: location.number(sweep),
+            ..left.clone()
+        };
+        list.extend(location.read.iter().flat_map(|(selection, _)| &selection.stuck).map(with_account));
+    }
+    list
+}
+
 fn accounts(sweep: &Sweep, locations: &[&LocationOutcome]) -> Vec<String> {
     locations.iter().map(|location| location.account(sweep)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-fn owners(stacks: &[StackReport], excluded: &[Excluded]) -> Vec<String> {
+fn owners(stacks: &[StackReport], excluded: &[Excluded], stuck: &[StuckLeftover]) -> Vec<String> {
     let of_problems = excluded.iter().filter(|stack| stack.problem.is_some()).map(|stack| &stack.owner);
+    let of_problems = of_problems.chain(stuck.iter().map(|left| &left.owner));
     stacks.iter().map(|stack| &stack.owner).chain(of_problems).flatten().cloned().collect::<BTreeSet<_>>().into_iter().collect()
 }
 

@@ -178,7 +178,7 @@ impl Detail {
             refusal: end.refusal,
             is_done: result.succeeds()
                 && result != RunResult::DryRun
-                && (end.next_step.is_none() || matches!(subject, Subject::Sweep(_))),
+                && (end.next_step.is_none() || matches!(&subject, Subject::Sweep(sweep) if sweep.counts.stuck == 0)),
             next_step: end.next_step.map_or_else(|| result.next_step().to_owned(), |step| text::shorten(&step, text::MAX_TEXT)),
             next_inputs: end.next_inputs,
             started_at: text::iso(finished.started_at),
@@ -199,7 +199,9 @@ impl Detail {
             }
         };
         let problems = if let Subject::Sweep(sweep) = &self.subject { sweep.counts.problems } else { 0 };
+        let stuck = if let Subject::Sweep(sweep) = &self.subject { sweep.counts.stuck } else { 0 };
         match (self.result, self.result.outcome()) {
+            (RunResult::NothingToDo | RunResult::LeftoversDeleted, _) if stuck > 0 => crate::sweep::stuck::need_attention(stuck),
             (RunResult::Partial, _) if problems > 0 && left.0 == 0 => crate::sweep::summary::need_attention(problems),
             (RunResult::DryRun, _) => "dry run, nothing was changed".to_owned(),
             (RunResult::NothingToDo, _) => "nothing to delete".to_owned(),

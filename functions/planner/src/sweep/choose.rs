@@ -60,10 +60,7 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation,
     if let Some((selection, _)) = within(FIRST_CALLS, read(&*bucket, sweep, &key, compat::selection)).await? {
         return Ok((bucket_location, selection));
     }
-    if sweep.is_of_leftovers() && !sweep.dry_run {
-        Box::pin(super::leftovers::end_adopted(sweep, n, &bucket_location, &*bucket, deps)).await?;
-    }
-    let selection = select(sweep, n, &bucket_location, &*bucket, deps).await?;
+    let selection = select(sweep, n, &bucket_location, &*bucket, Purpose::Sweep, deps).await?;
     match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &selection, None).await {
         Ok(_) => Ok((bucket_location, selection)),
         // Another call has written its selection first. Use that one, because the stacks may have changed in between.
@@ -84,17 +81,26 @@ pub(super) async fn find(sweep: &Sweep, location: &Location, deps: &Deps) -> Res
     Ok(BucketLocation { account, bucket: bucket.name, bucket_region: bucket.region })
 }
 
+/// For what the stacks are chosen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Sweep,
+    /// To show what a later sweep would choose. That changes nothing.
+    Preview,
+}
+
 pub(super) async fn select(
     sweep: &Sweep,
     n: usize,
     found: &BucketLocation,
     bucket: &dyn Bucket,
+    purpose: Purpose,
     deps: &Deps,
 ) -> Result<Selection> {
     let location = location_of(sweep, n)?;
     let earlier = earlier::read(sweep, n, bucket, &*deps.services.clock).await?;
     if sweep.is_of_leftovers() {
-        return Box::pin(super::leftovers::select(sweep, n, found, &earlier, bucket, deps)).await;
+        return Box::pin(super::leftovers::select(sweep, n, found, &earlier, bucket, purpose, deps)).await;
     }
     let Listing { keys, states } = listing(bucket, &location.prefix, deps).await?;
     let listed = |state| listed_state_accepting(state, location.select.due_tag.as_deref(), deps.guardrails.schemas);

@@ -11,7 +11,7 @@ use ebb_core::{Clock, Guardrails, Millis, Result};
 use ebb_store::{StateIndex, at_once};
 
 use super::authorize::check_sweep;
-use super::choose::{find, select};
+use super::choose::{Purpose, find, select};
 use super::open;
 use crate::Deps;
 
@@ -55,7 +55,7 @@ async fn choice(sweep: &Sweep, n: usize, location: &Location, deps: &Deps) -> Ch
     let selection = async {
         let found = find(sweep, location, deps).await?;
         let bucket = open(deps, sweep, location, &found).await?;
-        select(sweep, n, &found, &*bucket, deps).await
+        select(sweep, n, &found, &*bucket, Purpose::Preview, deps).await
     };
     let selection = match selection.await {
         Err(run_error) if sweep.has_nothing_to_do(location, &run_error) => Ok(Selection::default()),

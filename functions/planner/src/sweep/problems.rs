@@ -37,6 +37,11 @@ impl Problems<'_> {
         }
     }
 
+    /// Whether a guardrail or a keep is known to protect the stack.
+    pub(super) async fn is_held(&self, tree: &Tree) -> bool {
+        self.check_guardrails(tree).await.is_err_and(|run_error| run_error.run_result == RunResult::Refused)
+    }
+
     async fn check_guardrails(&self, tree: &Tree) -> Result<()> {
         let (guardrails, clock) = (&self.deps.guardrails, &*self.deps.services.clock);
         guardrails.check_stack(&tree.stack)?;

@@ -105,5 +105,37 @@ async fn with_zero_days_the_history_stays_for_ever() {
     bucket.raw_put(&format!("ebb/runs/cdkd/S/us-east-1/{}.json", run(4000)), "{}");
     let before = bucket.snapshot();
     delete_old(&bucket, &clock, "cdkd", 0).await;
+    bucket.raw_delete(&history_cleaned("cdkd"));
     assert_eq!(bucket.snapshot(), before);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_key_leaves_its_list_after_its_waiting_period_and_an_empty_list_is_deleted() {
+    let entry = |kind: &str, days_ago: u64| {
+        json!({"kind": kind, "id": "S/Key", "type": "AWS::KMS::Key", "physicalId": kind, "why": "", "leftAt": NOW - days_ago * DAY,
+            "runId": run(days_ago)})
+    };
+    let path = |stack: &str| format!("ebb/leftovers/cdkd/{stack}/us-east-1.json");
+    for history_days in [0, 90] {
+        let clock = VirtualClock::starting_at(NOW);
+        let bucket = MemoryBucket::versioned("b", Arc::new(clock));
+        for (stack, version, entries) in [
+            ("Expired", 3, vec![entry("pendingDeletion", 31)]),
+            ("Mixed", 3, vec![entry("pendingDeletion", 31), entry("retained", 400)]),
+            ("Newer", 99, vec![entry("pendingDeletion", 31)]),
+            ("Waiting", 3, vec![entry("pendingDeletion", 29)]),
+            ("team/Other", 3, vec![entry("pendingDeletion", 31)]),
+        ] {
+            bucket.raw_put(&path(stack), json!({"version": version, "entries": entries}).to_string());
+        }
+        let before = bucket.snapshot();
+        delete_old(&bucket, &clock, "cdkd", history_days).await;
+        let after = bucket.snapshot();
+        assert!(!after.contains_key(&path("Expired")));
+        let mixed: serde_json::Value = serde_json::from_slice(&after[&path("Mixed")]).unwrap();
+        assert_eq!(json!([mixed["entries"][0]["kind"], mixed["entries"][1]]), json!(["retained", null]));
+        for stack in ["Newer", "Waiting", "team/Other"] {
+            assert_eq!(after[&path(stack)], before[&path(stack)], "{stack}");
+        }
+    }
 }

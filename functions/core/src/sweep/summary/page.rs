@@ -31,6 +31,16 @@ pub(super) fn page(report: &SweepReport, commands: &Commands) -> String {
             @if report.dry_run || !problems.is_empty() { p { (sentence(&with_flags(&report.next_step))) } }
             @else { p { "Fix what is listed above. Then start the sweep again with the same input." } }
         }
+        @if !report.stuck.is_empty() {
+            h2 { "Leftovers that need attention" }
+            @for left in &report.stuck {
+                div.card.(Tone::Note.class()) {
+                    h3 { (left.name) " " span.soft { (left.stack) " · " (left.region) } }
+                    p { (sentence(&with_flags(&left.reason))) }
+                    (markup(&commands.for_stuck(left)))
+                }
+            }
+        }
         @if !done.is_empty() {
             h2 { @if report.dry_run { "Would be deleted" } @else { "Deleted" } }
             (deleted(&done, report.dry_run))

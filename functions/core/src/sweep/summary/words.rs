@@ -7,7 +7,7 @@ use crate::RunResult;
 use crate::base::page::count;
 use crate::base::text;
 use crate::sweep::select::Problem;
-use crate::sweep::{Sweep, leftovers};
+use crate::sweep::{Sweep, leftovers, stuck};
 
 const REST: &str = "a leftover that is needed, adopted or not allowed stays in its list";
 const SPARED: &str = "left on purpose (kept, protected or changed)";
@@ -21,7 +21,8 @@ pub(super) fn message(sweep: &Sweep, counts: &Counts, result: RunResult, plans: 
     let chosen = if counts.chosen > 0 { [leftovers::of(&sweep.options), &chosen].concat() } else { chosen };
     let age = sweep.age_in_words().map(|age| format!("`olderThan` is {age}"));
     let rest = (sweep.is_of_leftovers() && counts.chosen > 0).then(|| REST.to_owned());
-    problems.into_iter().chain(too_many).chain([chosen]).chain(rest).chain(age).collect::<Vec<_>>().join("; ")
+    let stuck = (counts.stuck > 0).then(|| stuck::need_attention(counts.stuck));
+    problems.into_iter().chain(too_many).chain([chosen]).chain(stuck).chain(rest).chain(age).collect::<Vec<_>>().join("; ")
 }
 
 /// Continues the message if some stacks wait.
@@ -108,6 +109,11 @@ pub(super) fn next_step(
         let names = BTreeSet::from_iter(excluded.iter().filter(|stack| stack.problem.is_some()).map(|stack| stack.stack.clone()));
         let names = text::first(&Vec::from_iter(names), 3, " or ");
         steps.push(format!("if {names} is to stay, keep it or name it in `select.exclude`"));
+    }
+    if counts.stuck > 0 {
+        steps.push(
+            "delete or dismiss the leftovers that need attention: `ebb leftovers` shows them with their commands".to_owned(),
+        );
     }
     if let Some(max) = sweep.over_max_stacks {
         steps.push(format!("set `totalLimit` or choose fewer stacks, so that there are at most {max}"));

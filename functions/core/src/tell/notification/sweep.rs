@@ -102,6 +102,11 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput, commands: Option<&Com
     mail.list("Need attention", &problems, counts.problems, |stack| {
         with_commands(problem_line(stack), commands.map(|commands| commands.for_problem(stack)))
     });
+    mail.list("Leftovers that need attention", &output.stuck, counts.stuck, |left| {
+        let owner = owners::in_brackets(left.owner.as_ref());
+        let place = format!("{} in {} of account {}{owner}", left.stack, left.region, left.account);
+        with_commands(with_reason(place, &left.name, Some(&left.reason)), commands.map(|commands| commands.for_stuck(left)))
+    });
     mail.list("Could not be read", &unread, output.unreadable, |location| {
         with_reason(location.place(), location.error.as_deref().unwrap_or_default(), location.message.as_deref())
     });

@@ -369,3 +369,21 @@ fn a_mail_offers_no_command_for_a_stack_that_the_sender_may_not_mean() {
     assert!(of("123456789012").contains("\n  ebb destroy S --region us-east-1\n"));
     assert!(!of("210987654321").contains("ebb destroy"));
 }
+
+#[test]
+fn the_mail_of_a_sweep_has_the_commands_for_a_leftover_that_needs_attention() {
+    let left = json!({"stack": "Pr-1", "region": "us-west-2", "account": "123456789012", "name": "alerts", "id": "Topic@left-1a",
+        "reason": "nothing proves it", "deletedWith": ["deleteData", "deleteRetained", "confirmResources"]});
+    let output = json!({"result": "NothingToDo", "counts": {"chosen": 0, "stuck": 1}, "stuck": [left], "nextStep": "look"});
+    let input = json!({"name": "tidy", "confirm": "tidy", "onlyLeftovers": true, "select": {"names": ["Pr-*"]}});
+    let mail = notify(&Finished { output: Some(output.to_string()), ..finished("sweep", "SUCCEEDED", input) });
+    assert_eq!((mail.subject.as_str(), mail.detail.exit_code), ("ebb: sweep tidy: 1 leftover needs attention", 0));
+    for line in [
+        "What to do: Look.",
+        "Pr-1 in us-west-2 of account 123456789012: alerts - nothing proves it",
+        "ebb leftovers delete Pr-1 --delete-data --delete-retained --confirm-resource Topic@left-1a --stack-region us-west-2",
+        "ebb leftovers dismiss Pr-1 --name alerts --stack-region us-west-2",
+    ] {
+        assert!(mail.text.contains(line), "{line}: {}", mail.text);
+    }
+}

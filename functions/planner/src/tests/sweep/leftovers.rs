@@ -116,3 +116,68 @@ async fn lists_of_which_nothing_can_go_take_only_spare_room_and_are_asked_about_
     let message = plan.output["message"].as_str().unwrap();
     assert!(message.contains("1 would be deleted") && message.contains("1 would be checked"), "{message}");
 }
+
+/// Returns the requests that the choice of the sweep's lists makes, and how many lists it has chosen.
+async fn choice(fixture: &Fixture, input: &Value) -> (Vec<String>, usize) {
+    let input = input.to_string();
+    fixture.executes(Ok(Some(ebb_core::Execution { input, started_at: T, running: true, redriven: false, end: None })));
+    let sweep =
+        serde_json::from_value(check(fixture, json!({"action": "sweep", "execution": ARN})).await["sweep"].take()).unwrap();
+    fixture.calls();
+    let selected = super::select(fixture, &sweep, 0).await;
+    (fixture.calls(), selected.chosen)
+}
+
+#[tokio::test(start_paused = true)]
+async fn each_list_is_read_once_and_only_the_forecast_stops_at_the_limits() {
+    for (more, limit, forecasts, chosen) in [
+        (json!({}), json!(2), 2, 2),
+        (json!({"totalLimit": 2}), Value::Null, 2, 9),
+        // The fourth shows that the sweep is refused.
+        (json!({}), Value::Null, 4, 9),
+        (json!({"dryRun": true}), json!(1), 1, 1),
+        (json!({"dryRun": true}), Value::Null, 9, 9),
+    ] {
+        let fixture = Fixture::with(&[("EBB_MAX_STACKS", "3")]);
+        (1..=9).for_each(|n| left(&fixture, &format!("Pr-{n}"), 20 + n));
+        let mut input = tidy(json!({"names": ["Pr-*"]}));
+        input.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        if !limit.is_null() {
+            input["select"]["limit"] = limit;
+        }
+        let (calls, found) = choice(&fixture, &input).await;
+        let count = |start: &str| calls.iter().filter(|call| call.starts_with(start)).count();
+        assert_eq!((count("GET ebb/leftovers/"), count("GET ebb/kept/"), found), (9, forecasts, chosen), "{input}");
+        assert_eq!(count("PUT ebb/leftovers/"), 0, "it has seen nothing new");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_list_that_falls_out_leaves_its_place_under_the_limit_to_the_next() {
+    let fixture = Fixture::new();
+    (1..=9).for_each(|n| left(&fixture, &format!("Pr-{n}"), 30 - n));
+    for name in ["Pr-1", "Pr-2", "Pr-4"] {
+        put(&fixture, &format!("ebb/kept/cdkd/{name}/us-east-1.json"), &json!(Kept::new(T + 9 * DAY, "Ana", "why", T)));
+    }
+    let ended = night(&fixture, 0, tidy(json!({"names": ["Pr-*"], "limit": 2})), |_| deleting(1)).await;
+    assert_eq!((ended.started(), &ended.of("Pr-9")["code"]), (vec!["Pr-3", "Pr-5"], &json!("OverLimit")));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_adopted_entry_stays_with_a_warning_if_its_list_cannot_be_written() {
+    let (fixture, path) = (Fixture::new(), "ebb/leftovers/cdkd/Pr-1/us-east-1.json");
+    let entry = json!({
+        "kind": "retained", "cause": "deletionPolicy", "id": "Pr-1/Files", "type": "AWS::S3::Bucket", "physicalId": "files",
+        "why": "", "leftAt": T - 3 * DAY, "runId": "1",
+    });
+    put(&fixture, path, &json!({"version": 3, "entries": [entry]}));
+    let mut adopter = stack("Prod", 1, &[]);
+    adopter["resources"]["Files"] = json!({"resourceType": "AWS::S3::Bucket", "physicalId": "files", "properties": {}});
+    put(&fixture, &key("Prod"), &adopter);
+    let input = tidy(json!({"names": ["Pr-*"], "olderThan": "14d"}));
+    fixture.fail(format!("DELETE {path}"), 1, ebb_core::BucketErrorKind::Denied);
+    let denied = night(&fixture, 0, input.clone(), |_| deleting(0)).await;
+    assert!(fixture.object(path).is_some() && denied.output["warnings"][0].as_str().unwrap().starts_with("Pr-1 in us-east-1: "));
+    night(&fixture, 1, input, |_| deleting(0)).await;
+    assert_eq!(fixture.object(path), None);
+}

@@ -1,0 +1,171 @@
+//! What the teardown of each due list would delete, with all that the bucket tells. [`Room`] says for how many lists that matters.
+
+use std::collections::BTreeMap;
+
+use ebb_core::record::leftovers::{Entry, List};
+use ebb_core::record::mark::Gone;
+use ebb_core::stays::leftovers::Choice;
+use ebb_core::sweep::Tree;
+use ebb_core::sweep::leftovers::{all_needed, is_time_to_ask, kept_by_aws, nothing_due, with_data};
+use ebb_core::sweep::room::Room;
+use ebb_core::sweep::select::{Earlier, Excluded, Forecast};
+use ebb_core::teardown::plan::{expect_last_answers, leftovers_that_may_go};
+use ebb_core::{CriticalPath, Graph, Result, RunRecord, StackRef};
+use ebb_store::at_once;
+use ebb_store::leftovers::check_stack;
+
+use super::look::Prospect;
+use super::{Listed, Lists};
+use crate::only_leftovers::{Around, first_record, survey_of};
+use crate::retry::retry_transient;
+
+#[derive(Default)]
+pub(super) struct Forecasts {
+    pub(super) verdicts: Vec<(usize, Result<Forecast>)>,
+    pub(super) excluded: Vec<Excluded>,
+    pub(super) lost_data: BTreeMap<StackRef, Vec<String>>,
+}
+
+/// What the run with a first record would delete.
+pub(super) struct Going {
+    /// If AWS lets it delete everything.
+    at_most: Vec<Entry>,
+    /// How many of them, if AWS answers the checks as it did last time.
+    expected: usize,
+}
+
+impl Going {
+    pub(super) fn of(mut record: RunRecord, graph: &Graph, listed: &Listed) -> Going {
+        let going = |record: RunRecord| {
+            let mut going = leftovers_that_may_go(record, graph);
+            going.retain(|entry| listed.still_left.contains(&entry.key()));
+            going
+        };
+        let at_most = going(record.clone());
+        let expected = if expect_last_answers(&mut record) { going(record).len() } else { at_most.len() };
+        Going { at_most, expected }
+    }
+
+    pub(super) fn prospect(&self) -> Prospect {
+        match self.expected {
+            0 if self.at_most.is_empty() => Prospect::Nothing,
+            0 => Prospect::KeptByAws,
+            entries => Prospect::Deletes(entries),
+        }
+    }
+}
+
+/// A list for which the sweep may start a run.
+#[derive(Clone, Copy)]
+struct Candidate {
+    at: usize,
+    /// Whether it gets a run even if nothing of it can be deleted.
+    asks: bool,
+    /// How many of its entries can be deleted, as far as the sweep knows. A list without any is idle.
+    entries: usize,
+}
+
+/// The lists of a location, and the verdicts so far.
+struct Examination<'a> {
+    lists: &'a Lists<'a>,
+    all: &'a [Listed],
+    trees: &'a [Tree],
+    earlier: &'a Earlier,
+    found: Forecasts,
+}
+
+impl Lists<'_> {
+    pub(super) async fn forecast(&self, all: &[Listed], trees: &[Tree], picked: &[usize], earlier: &Earlier) -> Forecasts {
+        let mut examination = Examination { lists: self, all, trees, earlier, found: Forecasts::default() };
+        let mut candidates: Vec<Candidate> = picked.iter().filter_map(|&at| examination.candidate(at)).collect();
+        candidates.sort_by_cached_key(|candidate| (earlier.rank(&trees[candidate.at]), candidate.at));
+        let (working, idle): (Vec<_>, Vec<_>) = candidates.into_iter().partition(|candidate| candidate.entries > 0);
+        let room = Room::of(self.sweep, &self.location.select, self.deps.guardrails.max_stacks);
+        let taken = examination.examine(&working, room.working).await;
+        examination.examine(&idle, room.all.saturating_sub(taken)).await;
+        examination.found
+    }
+
+    /// The error says why the teardown would be refused.
+    async fn outlook(&self, listed: &Listed) -> Result<(Going, Forecast)> {
+        let (run, list) = (&self.run(&listed.stack), listed.list.as_ref().map_err(Clone::clone)?);
+        let (at, guardrails, gone) = (self.deps.neighbourhood(self.bucket, run), &self.deps.guardrails, Gone::default());
+        guardrails.check_run(run, &run.stack)?;
+        let state_key = retry_transient(at.clock, || check_stack(self.bucket, at.clock, run, guardrails)).await?;
+        guardrails.check_options(&run.stack, &run.options)?;
+        let around = self.around.get_or_try_init(|| retry_transient(at.clock, || Around::read(at))).await?;
+        let survey = retry_transient(at.clock, || Box::pin(survey_of(at, list, around, state_key.as_deref(), &gone))).await?;
+        let (record, graph) = first_record(run, survey, at.clock.now());
+        let going = Going::of(record, &graph, listed);
+        let forecast = Forecast {
+            resources: going.expected.min(guardrails.max_resources),
+            waves: graph.waves(|_| true).len(),
+            seconds: CriticalPath::of(&graph).longest().ceil() as u64,
+        };
+        Ok((going, forecast))
+    }
+}
+
+impl Examination<'_> {
+    /// `None` if the list is excluded without a forecast.
+    fn candidate(&mut self, at: usize) -> Option<Candidate> {
+        let (listed, tree, guardrails) = (&self.all[at], &self.trees[at], &self.lists.deps.guardrails);
+        let (mut list, run) = (List::clone(listed.list.as_ref().ok()?), self.lists.run(&listed.stack));
+        list.entries = listed.worth_asking().cloned().collect();
+        let choice = Choice::of(&list, &run, guardrails, &guardrails.self_protection(&run.bucket, None));
+        let asks = is_time_to_ask(&run, tree, &choice, &self.earlier.failures);
+        let Some(why) = nothing_due(tree, &choice).or_else(|| why_idle(listed.prospect, tree)) else {
+            let entries = if let Prospect::Deletes(entries) = listed.prospect { entries } else { list.entries.len() };
+            return Some(Candidate { at, asks, entries });
+        };
+        self.found.excluded.extend((!asks).then_some(why));
+        asks.then_some(Candidate { at, asks, entries: 0 })
+    }
+
+    /// Makes the forecasts in this order, until `room` candidates have proved to be what they seemed. Returns how many have. The
+    /// others count unexamined: a limit cuts them off, or the sweep is refused.
+    async fn examine(&mut self, mut candidates: &[Candidate], room: usize) -> usize {
+        let (lists, all, mut taken, mut least) = (self.lists, self.all, 0, 1_usize);
+        while taken < room && !candidates.is_empty() {
+            let batch;
+            (batch, candidates) = candidates.split_at((room - taken).max(least).min(candidates.len()));
+            let outlooks: Vec<_> = batch.iter().map(|candidate| lists.outlook(&all[candidate.at])).collect();
+            for (&candidate, outlook) in batch.iter().zip(at_once(outlooks).await) {
+                taken += usize::from(self.add(candidate, outlook));
+            }
+            // If many fall out, one after the other would take too long.
+            least = least.saturating_mul(2);
+        }
+        let unexamined =
+            |candidate: &Candidate| (candidate.at, Ok(Forecast { resources: candidate.entries, ..Forecast::default() }));
+        self.found.verdicts.extend(candidates.iter().map(unexamined));
+        taken
+    }
+
+    /// Returns whether the list takes the room that it seemed to need.
+    fn add(&mut self, Candidate { at, asks, entries }: Candidate, outlook: Result<(Going, Forecast)>) -> bool {
+        let (going, forecast) = match outlook {
+            Ok(outlook) => outlook,
+            Err(run_error) => {
+                self.found.verdicts.push((at, Err(run_error)));
+                return false;
+            }
+        };
+        if let Some(why) = why_idle(going.prospect(), &self.trees[at]).filter(|_| !asks) {
+            self.found.excluded.push(why);
+            return false;
+        }
+        // A run that only asks can find that AWS lets the data go by now.
+        self.found.lost_data.insert(self.all[at].stack.clone(), with_data(going.at_most.iter()));
+        self.found.verdicts.push((at, Ok(forecast)));
+        (forecast.resources > 0 || entries == 0) && self.earlier.allows(&self.trees[at])
+    }
+}
+
+fn why_idle(prospect: Prospect, tree: &Tree) -> Option<Excluded> {
+    match prospect {
+        Prospect::Nothing => Some(all_needed(tree)),
+        Prospect::KeptByAws => Some(kept_by_aws(tree)),
+        Prospect::Unknown | Prospect::Deletes(_) => None,
+    }
+}

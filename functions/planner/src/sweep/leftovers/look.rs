@@ -1,0 +1,102 @@
+//! What a sweep sees of each list that it names, however young the list is, and even if the sweep is then refused: which entries a
+//! state uses or records again, and which needs must be marked. A later night may not see that any more.
+//!
+//! For example, `Prod` imports a table that a preview left yesterday. The sweep ends the table's entry. Otherwise a later sweep
+//! would take the table for an old leftover as soon as `Prod` does not record it any more.
+
+use std::sync::Arc;
+
+use ebb_core::record::leftovers::{List, Update};
+use ebb_core::sweep::Tree;
+use ebb_core::sweep::leftovers::pick_lists;
+use ebb_core::{Graph, Result, Run, RunRecord, RunResult};
+use ebb_store::{at_once, leftovers, retained};
+
+use super::forecast::Going;
+use super::{Listed, Lists};
+use crate::only_leftovers::{first_record, survey_of_states};
+use crate::retry::retry_transient;
+
+/// What a teardown of a list can delete at most. Marks and other lists can let more stay.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Prospect {
+    /// The forecast says why the list could not be judged.
+    Unknown,
+    Nothing,
+    /// Only what a check in AWS has refused last time.
+    KeptByAws,
+    /// So many entries.
+    Deletes(usize),
+}
+
+struct Seen {
+    prospect: Prospect,
+    /// The list with what the sweep has noted, if that is anything. A dry run decides by it, too.
+    noted: Option<List>,
+    warnings: Vec<String>,
+}
+
+impl Lists<'_> {
+    /// Returns warnings.
+    pub(super) async fn look_at_all(&self, all: &mut [Listed]) -> Result<Vec<String>> {
+        let trees: Vec<Tree> = all.iter().map(Listed::tree).collect();
+        let (picked, _) = pick_lists(&trees, &self.location.select, self.sweep.timestamp);
+        let looks: Vec<_> = picked.iter().map(|&at| self.look(&all[at])).collect();
+        let (looks, mut warnings) = (at_once(looks).await, Vec::new());
+        for (at, seen) in picked.into_iter().zip(looks) {
+            let listed = &mut all[at];
+            match seen {
+                Ok(seen) => {
+                    listed.prospect = seen.prospect;
+                    if let Some(noted) = seen.noted {
+                        listed.list = Ok(Arc::new(noted));
+                    }
+                    let place = format!("{} in {}", listed.stack.stack, listed.stack.region);
+                    warnings.extend(
+                        seen.warnings.iter().map(|warning| ebb_core::base::text::display(&format!("{place}: {warning}"))),
+                    );
+                }
+                Err(passing) if passing.run_result == RunResult::Error => return Err(passing),
+                // The forecast of a due list gets the same error, and reports it.
+                Err(run_error) => {
+                    tracing::warn!(sweep = %self.sweep.sweep_id, stack = %listed.stack.stack, cause = %run_error.message, "list not judged");
+                }
+            }
+        }
+        Ok(warnings)
+    }
+
+    async fn look(&self, listed: &Listed) -> Result<Seen> {
+        let list = listed.list.as_ref().map_err(Clone::clone)?;
+        let run = Run { dry_run: self.writable.is_none(), ..self.run(&listed.stack) };
+        let (clock, mut update, mut prospect) = (&*self.deps.services.clock, Update::default(), Prospect::Nothing);
+        let mut warnings = Vec::new();
+        if listed.entries().next().is_some() {
+            let (record, graph) = self.first_record_with_marks(&run, list, &mut warnings).await?;
+            (update, prospect) = (Update::of_look(&record), Going::of(record, &graph, listed).prospect());
+        }
+        if let Some(bucket) = self.writable {
+            let key = run.key();
+            warnings.extend(retry_transient(clock, || leftovers::note(bucket, clock, &key, list, &update)).await?);
+        }
+        let noted = update.is_needed().then(|| {
+            let mut noted = List::clone(list);
+            noted.apply(&update, clock.now());
+            noted
+        });
+        Ok(Seen { prospect, noted, warnings })
+    }
+
+    /// The first record of a run for the list. Its `adopted` has only the entries that may end, because their marks are written.
+    async fn first_record_with_marks(&self, run: &Run, list: &List, warnings: &mut Vec<String>) -> Result<(RunRecord, Graph)> {
+        let at = self.deps.neighbourhood(self.bucket, run);
+        let states = self.states.get_or_try_init(|| retry_transient(at.clock, || at.states())).await?;
+        let survey = retry_transient(at.clock, || Box::pin(survey_of_states(at, list, states))).await?;
+        let (mut record, graph) = first_record(run, survey, at.clock.now());
+        warnings.extend(Vec::<String>::new());
+        // Such an entry is the only trace of its dismissal, until a run has written the mark.
+        let listed = &mut record.traces.listed;
+        listed.adopted.retain(|id| !listed.entries.get(id).is_some_and(retained::lacks_dismissal_mark));
+        Ok((record, graph))
+    }
+}
