@@ -4,10 +4,11 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use ebb_core::base::page::{count, sentence};
-use ebb_core::base::{glob, text};
-use ebb_core::record::leftovers::{Entry, Kind, LOG_GROUP};
+use ebb_core::base::text;
+use ebb_core::record::leftovers::Kind;
 use ebb_core::request::OnlyLeftovers;
-use ebb_core::tell::client::{DismissRequest, Dismissed, FoundStack, Leftover, Leftovers, Place, Question};
+use ebb_core::sweep::stuck::{StuckLeftover, need_attention};
+use ebb_core::tell::client::{DismissRequest, Dismissed, FoundStack, Leftover, LeftoverFilter, Leftovers, Place, Question};
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::{Millis, StackRef};
 use serde_json::json;
@@ -97,14 +98,14 @@ enum KindFlag {
 }
 
 impl KindFlag {
-    fn has(self, entry: &Entry) -> bool {
+    fn kind(self) -> Kind {
         match self {
-            KindFlag::Retained => entry.kind == Kind::Retained,
-            KindFlag::Orphan => entry.kind == Kind::Orphan,
-            KindFlag::FinalSnapshot => entry.kind == Kind::FinalSnapshot,
-            KindFlag::Backups => entry.kind == Kind::Backups,
-            KindFlag::PendingDeletion => entry.kind == Kind::PendingDeletion,
-            KindFlag::LogGroup => entry.resource_type == LOG_GROUP,
+            KindFlag::Retained => Kind::Retained,
+            KindFlag::Orphan => Kind::Orphan,
+            KindFlag::FinalSnapshot => Kind::FinalSnapshot,
+            KindFlag::Backups => Kind::Backups,
+            KindFlag::PendingDeletion => Kind::PendingDeletion,
+            KindFlag::LogGroup => Kind::LogGroup,
         }
     }
 }
@@ -124,16 +125,11 @@ pub(crate) async fn leftovers(args: &Args, global: &Global, screen: &Screen) -> 
         }
         Some(Command::Dismiss { stack, name, yes, filter }) => {
             let app = App::find(global).await?;
-            let mut answers = find(Some(stack), filter, &app).await?;
-            let is_named = |left: &Leftover, name: &String| {
-                left.entry.physical_id == *name || name_in(&left.stack.stack, &left.entry.id) == *name
-            };
-            if let Some(unknown) = name.iter().find(|name| !entries(&answers).any(|left| is_named(left, name))) {
+            let answers = find(Some(stack), name, filter, &app).await?;
+            if let Some(unknown) = name.iter().find(|name| !entries(&answers).any(|left| left.has_name(name))) {
                 answers.tell_refusals(screen);
+                tell_what_is_missing(&answers, screen);
                 return Err(Error::invalid(format!("nothing was changed: no entry has the name {}", text::display(unknown))));
-            }
-            for of in &mut answers.found {
-                of.answer.list.leftovers.retain(|left| name.is_empty() || name.iter().any(|name| is_named(left, name)));
             }
             let code = show(&answers, Some(stack), screen);
             let all = entries(&answers).count();
@@ -145,34 +141,27 @@ pub(crate) async fn leftovers(args: &Args, global: &Global, screen: &Screen) -> 
     }
 }
 
-/// The leftovers of one place that the arguments ask for.
-struct Matching {
-    list: Leftovers,
-    /// How many entries of the stacks `--older-than` and `--kind` leave out.
-    hidden: usize,
+fn entries(answers: &Answers<Leftovers>) -> impl Iterator<Item = &Leftover> {
+    answers.found.iter().flat_map(|of| &of.answer.leftovers)
 }
 
-fn entries(answers: &Answers<Matching>) -> impl Iterator<Item = &Leftover> {
-    answers.found.iter().flat_map(|of| &of.answer.list.leftovers)
-}
-
-/// The command filters, so that an older installation answers, too.
-async fn find(pattern: Option<&String>, Filter { older_than, kind, at }: &Filter, app: &App) -> Result<Answers<Matching>> {
-    let stacks = pattern.map(|pattern| glob::exact(std::slice::from_ref(pattern))).transpose();
-    let stacks = stacks.map_err(|_| Error::invalid("STACK must be a name, or a pattern with * and ?"))?;
-    let stack = pattern.filter(|pattern| !pattern.contains(['*', '?']));
-    let ask = async |place: Place| -> Result<Matching> {
-        let mut list: Leftovers =
-            app.ask(&Question::Leftovers { place, stack: stack.cloned(), region: at.stack_region.clone() }).await?;
-        list.leftovers.retain(|left| stacks.as_ref().is_none_or(|stacks| stacks.is_match(&left.stack.stack)));
-        let all = list.leftovers.len();
-        list.leftovers.retain(|Leftover { entry, .. }| {
-            older_than.is_none_or(|age| clock::since(entry.left_at) >= age)
-                && (kind.is_empty() || kind.iter().any(|kind| kind.has(entry)))
-        });
-        Ok(Matching { hidden: all - list.leftovers.len(), list })
+async fn find(pattern: Option<&String>, names: &[String], flags: &Filter, app: &App) -> Result<Answers<Leftovers>> {
+    let filter = LeftoverFilter {
+        stacks: pattern.cloned(),
+        left_until: flags.older_than.map(|age| clock::now().saturating_sub(age)),
+        kinds: flags.kind.iter().map(|flag| flag.kind()).collect(),
+        names: names.to_vec(),
     };
-    accounts::ask(&at.place, app, ask).await
+    filter.stack_pattern().map_err(|error| Error::invalid(error.message))?;
+    let (stack, region) = (pattern.filter(|pattern| !pattern.contains(['*', '?'])), &flags.at.stack_region);
+    let ask = async |place: Place| -> Result<Leftovers> {
+        let question = Question::Leftovers { place, stack: stack.cloned(), region: region.clone(), filter: filter.clone() };
+        let mut answer: Leftovers = app.ask(&question).await?;
+        // An older installation ignores the filter.
+        filter.apply(&mut answer).map_err(|error| Error::invalid(error.message))?;
+        Ok(answer)
+    };
+    accounts::ask(&flags.at.place, app, ask).await
 }
 
 /// The stack, if it has no state, and leftovers in one region.
@@ -180,48 +169,79 @@ pub(crate) async fn only_list(OneStack { stack, at }: &OneStack, app: &App) -> O
     let (place, region) = (at.place.place(app.home()).ok()?, at.stack_region.clone());
     let states = Question::Stack { place: place.clone(), stack: stack.clone(), region: region.clone() };
     app.ask::<Vec<FoundStack>>(&states).await.ok().filter(Vec::is_empty)?;
-    let found: Leftovers = app.ask(&Question::Leftovers { place, stack: Some(stack.clone()), region }).await.ok()?;
+    let question = Question::Leftovers { place, stack: Some(stack.clone()), region, filter: LeftoverFilter::default() };
+    let found: Leftovers = app.ask(&question).await.ok()?;
     let first = &found.leftovers.first()?.stack;
     found.leftovers.iter().all(|left| left.stack == *first).then(|| first.clone())
 }
 
 async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
-    let answers = find(stack.as_ref(), filter, app).await?;
+    let answers = find(stack.as_ref(), &[], filter, app).await?;
     for OfPlace { account, answer, .. } in &answers.found {
-        let mut json = json!(answer.list);
-        json["hidden"] = answer.hidden.into();
+        let mut json = json!(answer);
         account.iter().for_each(|account| json["account"] = account.as_str().into());
         screen.json(&json);
     }
     let code = show(&answers, stack.as_ref(), screen);
     let deletable = answers.found.iter().find_map(|of| {
-        let left = of.answer.list.leftovers.iter().find(|left| left.entry.never().is_none())?;
+        let left = of.answer.leftovers.iter().find(|left| left.entry.never().is_none())?;
         Some((&left.stack, of))
     });
     if let Some((stack, of)) = deletable.filter(|_| !screen.is_json) {
         let mut request = json!({"stack": stack.stack, "region": stack.region});
         set_place(&mut request, &of.place);
-        let is_whole = filter.at.stack_region.is_none() && of.answer.hidden + of.answer.list.more == 0;
+        let is_whole = filter.at.stack_region.is_none() && of.answer.hidden + of.answer.more == 0;
         let has_namesake = entries(&answers).any(|left| left.stack.stack == stack.stack && left.stack != *stack);
         let ebb = advice::brief(&app.global, &app.installation.account, (is_whole && !has_namesake).then(|| stack.clone()));
         screen.line("");
         let command = ebb.about(["leftovers", "delete", &stack.stack], &request);
         screen.command("To see what can be deleted of one stack, and to delete it", &command);
     }
+    if !screen.is_json {
+        show_stuck(&answers, app, screen);
+    }
     Ok(code)
 }
 
-async fn dismiss(answers: &Answers<Matching>, code: ExitCode, app: &App, screen: &Screen) -> Result<ExitCode> {
+/// The due leftovers that stay although no one has chosen that, each with its commands. They come last, where a person sees them.
+fn show_stuck(answers: &Answers<Leftovers>, app: &App, screen: &Screen) {
+    let mut stuck = Vec::new();
+    for of in &answers.found {
+        stuck.extend(
+            of.answer.leftovers.iter().filter_map(|left| Some((StuckLeftover::of(&left.stack, &left.entry)?, &of.place))),
+        );
+    }
+    if stuck.is_empty() {
+        return;
+    }
+    screen.line("");
+    screen.line(screen.paint(Tone::Strong, sentence(&need_attention(stuck.len()))));
+    let ebb = advice::brief(&app.global, &app.installation.account, None);
+    for (left, place) in stuck {
+        let mut request = json!({"stack": left.stack, "region": left.region});
+        set_place(&mut request, place);
+        screen.line("");
+        screen.text("", format!("{} of {} stays: {}", left.name, left.stack, advice::with_flags(&left.reason)));
+        for next in left.commands(&ebb, &request) {
+            screen.command(&next.effect, &next.command);
+        }
+    }
+}
+
+async fn dismiss(answers: &Answers<Leftovers>, code: ExitCode, app: &App, screen: &Screen) -> Result<ExitCode> {
     let mut all = 0;
     for OfPlace { place, answer, .. } in &answers.found {
-        for (stack, leftovers) in by_stack(&answer.list) {
+        for (stack, leftovers) in by_stack(answer) {
             let entries = leftovers.iter().map(|left| left.entry.key()).collect();
             let request = DismissRequest { place: place.clone(), stack: stack.clone(), entries };
             all += app.change::<Dismissed>(json!(KeeperRequest::Dismiss(request))).await?.dismissed;
         }
     }
     let result = if all == 0 { "NothingToDo" } else { "Dismissed" };
-    let message = format!("{} dismissed; nothing in AWS was changed", count(all, "leftover"));
+    let mut message = format!("{} dismissed; nothing in AWS was changed", count(all, "leftover"));
+    if !is_complete(answers) {
+        message += ". That may not be all that matches, because Ebb's answer was not complete";
+    }
     screen.text("", sentence(&message));
     screen.json(&json!({"result": result, "exitCode": code, "message": message, "dismissed": all}));
     Ok(code)
@@ -236,27 +256,25 @@ fn by_stack(list: &Leftovers) -> Vec<(&StackRef, Vec<&Leftover>)> {
     stacks
 }
 
-/// The exit code is 1 if a list or an account is missing, because the answer is then not complete.
-fn show(answers: &Answers<Matching>, pattern: Option<&String>, screen: &Screen) -> ExitCode {
+/// The exit code is 1 if an entry, a list or an account is missing, because the answer is then not complete.
+fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, screen: &Screen) -> ExitCode {
     let mut is_first = true;
     for OfPlace { account, answer, .. } in answers.found.iter().filter(|_| !screen.is_json) {
-        for (_, leftovers) in by_stack(&answer.list) {
+        for (_, leftovers) in by_stack(answer) {
             if !std::mem::take(&mut is_first) {
                 screen.line("");
             }
             of_stack(&leftovers, account.as_deref(), screen);
         }
     }
-    let lists = || answers.found.iter().map(|of| &of.answer.list);
     let hidden: usize = answers.found.iter().map(|of| of.answer.hidden).sum();
-    let errors: Vec<&String> = lists().flat_map(|list| &list.errors).collect();
     if hidden > 0 {
         if !is_first {
             screen.line("");
         }
         let more = if entries(answers).next().is_some() { "more leftover" } else { "leftover" };
         screen.text("", format!("Not shown because of --older-than or --kind: {}.", count(hidden, more)));
-    } else if is_first && errors.is_empty() && !answers.found.is_empty() && !screen.is_json {
+    } else if is_first && is_complete(answers) && !answers.found.is_empty() && !screen.is_json {
         let of = pattern.map_or_else(String::new, |pattern| format!(" for {}", text::escaped(pattern)));
         let what = match pattern {
             Some(_) => "That is taken as the name of a stack. `ebb leftovers` alone lists those of all stacks",
@@ -264,12 +282,23 @@ fn show(answers: &Answers<Matching>, pattern: Option<&String>, screen: &Screen) 
         };
         screen.text("", format!("Nothing is listed{of}. {what}."));
     }
-    let more: usize = lists().map(|list| list.more).sum();
+    tell_what_is_missing(answers, screen);
+    answers.tell_refusals(screen).max((!is_complete(answers)).into())
+}
+
+/// Whether the accounts that have answered have left nothing out.
+fn is_complete(answers: &Answers<Leftovers>) -> bool {
+    answers.found.iter().all(|of| of.answer.more == 0 && of.answer.errors.is_empty())
+}
+
+fn tell_what_is_missing(answers: &Answers<Leftovers>, screen: &Screen) {
+    let more: usize = answers.found.iter().map(|of| of.answer.more).sum();
     if more > 0 {
         screen.warn(format!("{} missing here: name a stack to see its own", count(more, "older leftover")));
     }
-    errors.iter().for_each(|error| screen.warn(text::display(&format!("a list is missing here: {error}"))));
-    answers.tell_refusals(screen).max((!errors.is_empty()).into())
+    for error in answers.found.iter().flat_map(|of| &of.answer.errors) {
+        screen.warn(text::display(&format!("a list is missing here: {error}")));
+    }
 }
 
 /// `leftovers` has the newest first.

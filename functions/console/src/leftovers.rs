@@ -211,7 +211,8 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Deps) ->
             @for entry in found {
                 div.entry {
                     div { (name(entry, stack)) div.small.soft { (kind(entry)) " · " (origin(entry, stack)) } }
-                    div.why { (said(&entry.why)) @if entry.unverified { " " span.soft { "Ebb has not checked that it exists." } } }
+                    div.why { (said(&entry.why)) @if entry.unverified { " " span.soft { "Ebb has not checked that it exists." } }
+                        @if let Some(stuck) = entry.stuck() { " " b { "Needs attention: " } (said(&stuck.why)) } }
                     div.links { (dismiss("Dismiss", Some(entry), shown_name(entry))) }
                 }
             }

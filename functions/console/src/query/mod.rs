@@ -1,6 +1,7 @@
 //! The function `ebb-query`: answers the questions of the command `ebb` as JSON. It has the lock-keeper's role, which the target roles
 //! trust. So it is a function of its own: those who may look at the dashboard must not see other accounts.
 
+mod leftovers;
 mod progress;
 mod report;
 mod stacks;
@@ -10,11 +11,9 @@ mod sweep_plan;
 #[cfg(test)]
 mod tests;
 
-use std::cmp::Reverse;
-
 use ebb_core::base::text;
-use ebb_core::tell::client::{BucketCheck, Concurrency, FailedCheck, Installation, Leftover, Leftovers, Place, Question, Reply};
-use ebb_core::{Arn, Result, RunResult, StackRef};
+use ebb_core::tell::client::{BucketCheck, Concurrency, FailedCheck, Installation, Place, Question, Reply};
+use ebb_core::{Arn, Result, RunResult};
 use ebb_runtime::lambda::read;
 use ebb_runtime::places::OpenPlace;
 use ebb_store::conformance;
@@ -22,9 +21,6 @@ use serde_json::{Value, json};
 
 use crate::history::{self, Reach};
 use crate::{Deps, schedule};
-
-/// The most leftovers in an answer, which can have 6 MB.
-const MAX_LEFTOVERS: usize = 3000;
 
 /// What the template tells the function. `None` for the functions of the dashboards.
 pub fn installation(var: impl Fn(&str) -> Option<String>) -> Option<Installation> {
@@ -64,10 +60,9 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         Question::Stack { place, stack, region } => json!(stacks::one(&place, &stack, region.as_deref(), deps).await?),
         Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
         Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
-        Question::Leftovers { place, stack, region } => {
-            let is = |wanted: &Option<String>, name: &String| wanted.as_ref().is_none_or(|wanted| wanted == name);
-            let is_meant = |of: &StackRef| is(&stack, &of.stack) && is(&region, &of.region);
-            json!(leftovers(&open(&place, region.as_deref(), deps).await?, is_meant, deps).await?)
+        Question::Leftovers { place, stack, region, filter } => {
+            let place = open(&place, region.as_deref(), deps).await?;
+            json!(leftovers::of(&place, stack.as_deref(), region.as_deref(), &filter, deps).await?)
         }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),
         Question::SweepChoice { execution } => json!(sweep_choice::of(&execution, deps).await?),
@@ -83,19 +78,6 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
 
 async fn open(place: &Place, region: Option<&str>, deps: &Deps) -> Result<OpenPlace> {
     OpenPlace::of(place, region, "query", &deps.services, &deps.guardrails).await
-}
-
-async fn leftovers(place: &OpenPlace, is_meant: impl Fn(&StackRef) -> bool, deps: &Deps) -> Result<Leftovers> {
-    let (mut answer, now) = (Leftovers::default(), deps.services.clock.now());
-    let mut lists = deps.index.leftovers.all(&*place.bucket, &place.prefix).await?;
-    lists.retain(|of| is_meant(&of.stack));
-    answer.errors.extend(lists.iter().filter_map(|of| of.list.as_ref().err()).map(|error| text::display(&error.to_string())));
-    let left = deps.still_left(&*place.bucket, &place.prefix).among(&lists, now).await?;
-    answer.leftovers.extend(left.into_iter().map(|(stack, entry)| Leftover { stack, entry }));
-    answer.leftovers.sort_by_cached_key(|left| Reverse(left.entry.run_id.clone()));
-    answer.more = answer.leftovers.len().saturating_sub(MAX_LEFTOVERS);
-    answer.leftovers.truncate(MAX_LEFTOVERS);
-    Ok(answer)
 }
 
 async fn check_bucket(OpenPlace { found, bucket, prefix, .. }: OpenPlace) -> BucketCheck {

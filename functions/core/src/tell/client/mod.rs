@@ -7,6 +7,7 @@
 mod dismiss;
 mod history;
 mod keep;
+mod leftover_filter;
 mod outlook;
 mod progress;
 mod question;
@@ -19,6 +20,8 @@ pub use history::{
     RunKind, Shown, StackAt, StartedBy, SweepEntry,
 };
 pub use keep::{KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
+#[doc(hidden)]
+pub use leftover_filter::{LeftoverFilter, StackPattern};
 pub use outlook::Statement;
 pub use progress::{ResourceProgress, RunProgress};
 pub use question::{

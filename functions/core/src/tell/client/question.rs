@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::base::json::is_default;
 use crate::base::page::count;
 use crate::record::leftovers::Entry;
 use crate::request::{check_location, check_stack, check_target};
@@ -30,8 +31,14 @@ pub enum Question {
     SweepChoice { execution: String },
     /// The [`super::Wait`] of a teardown. `null` if nothing but AWS holds it up.
     Wait { execution: String },
-    /// [`Leftovers`] of all stacks, or of those with this name or region.
-    Leftovers { place: Place, stack: Option<String>, region: Option<String> },
+    /// [`Leftovers`] of all stacks, or of those with this name or region, as far as the filter means them.
+    Leftovers {
+        place: Place,
+        stack: Option<String>,
+        region: Option<String>,
+        #[serde(default, skip_serializing_if = "is_default")]
+        filter: super::LeftoverFilter,
+    },
     /// A page of the [`super::History`]: the first, or the one after a position.
     History { filter: super::HistoryFilter, after: Option<super::Position> },
     /// [`Page`].
@@ -111,6 +118,8 @@ pub struct Leftovers {
     pub more: usize,
     /// Why lists are missing.
     pub errors: Vec<String>,
+    /// How many entries of these stacks the filter leaves out for their age or their kind.
+    pub hidden: usize,
 }
 
 /// An entry of a kind that only a newer release knows must not hide the others.
@@ -119,15 +128,17 @@ struct SentLeftovers {
     leftovers: Vec<serde_json::Value>,
     more: usize,
     errors: Vec<String>,
+    #[serde(default)]
+    hidden: usize,
 }
 
 impl From<SentLeftovers> for Leftovers {
-    fn from(SentLeftovers { leftovers: sent, more, mut errors }: SentLeftovers) -> Self {
+    fn from(SentLeftovers { leftovers: sent, more, mut errors, hidden }: SentLeftovers) -> Self {
         let leftovers = Vec::from_iter(sent.iter().filter_map(|one| Leftover::deserialize(one).ok()));
         if let unread @ 1.. = sent.len() - leftovers.len() {
             errors.push(format!("only a newer `ebb` can read {}", count(unread, "leftover")));
         }
-        Leftovers { leftovers, more, errors }
+        Leftovers { leftovers, more, errors, hidden }
     }
 }
 

@@ -1,0 +1,96 @@
+//! The answer for `ebb leftovers`. It reads only the lists that the question is about, and cuts only what matches.
+
+use std::cmp::Reverse;
+
+use ebb_core::base::text;
+use ebb_core::tell::client::{Leftover, LeftoverFilter, Leftovers};
+use ebb_core::{Result, StackRef};
+use ebb_runtime::places::OpenPlace;
+
+use crate::Deps;
+
+/// The most leftovers in an answer, which can have 6 MB.
+const MAX_LEFTOVERS: usize = 3000;
+
+pub(super) async fn of(
+    place: &OpenPlace,
+    stack: Option<&str>,
+    region: Option<&str>,
+    filter: &LeftoverFilter,
+    deps: &Deps,
+) -> Result<Leftovers> {
+    let (mut answer, stacks) = (Leftovers::default(), filter.stack_pattern()?);
+    let is_meant = |of: &StackRef| {
+        stack.is_none_or(|stack| stack == of.stack) && region.is_none_or(|region| region == of.region) && stacks.has(&of.stack)
+    };
+    let start = stack.map_or_else(|| filter.start_of_stacks().to_owned(), |stack| format!("{stack}/"));
+    let lists = deps.index.leftovers.among(&*place.bucket, &place.prefix, &start, is_meant).await?;
+    answer.errors.extend(lists.iter().filter_map(|of| of.list.as_ref().err()).map(|error| text::display(&error.to_string())));
+    let left = deps.still_left(&*place.bucket, &place.prefix).among(&lists, deps.services.clock.now()).await?;
+    answer.leftovers.extend(left.into_iter().map(|(stack, entry)| Leftover { stack, entry }));
+    filter.apply(&mut answer)?;
+    // What needs attention is old, and must not be cut off.
+    answer.leftovers.sort_by_cached_key(|left| (left.entry.stuck().is_none(), Reverse(left.entry.run_id.clone())));
+    answer.more = answer.leftovers.len().saturating_sub(MAX_LEFTOVERS);
+    answer.leftovers.truncate(MAX_LEFTOVERS);
+    answer.leftovers.sort_by_cached_key(|left| Reverse(left.entry.run_id.clone()));
+    Ok(answer)
+}
+
+#[cfg(test)]
+mod tests {
+    use ebb_core::tell::client::Installation;
+    use serde_json::{Value, json};
+
+    use crate::query::handle;
+    use crate::testing::{Fixture, T};
+
+    const DAY: u64 = 86_400_000;
+
+    /// `Demo-1` has left a table a month ago, and `Preview-1` has left 3,001 log groups today.
+    fn crowded() -> Fixture {
+        let entry = |kind: &str, resource_type: &str, name: String, days: u64| {
+            json!({"kind": kind, "id": "S/R", "type": resource_type, "physicalId": name, "why": "", "leftAt": T - days * DAY,
+                "runId": (100 - days).to_string().repeat(2)})
+        };
+        let fixture = Fixture::new();
+        let table = entry("retained", "AWS::DynamoDB::Table", "orders".into(), 30);
+        let groups: Value = (0..3001).map(|n| entry("logGroup", "AWS::Logs::LogGroup", format!("group-{n}"), 1)).collect();
+        fixture.put("ebb/leftovers/cdkd/Demo-1/us-east-1.json", &json!({"version": 3, "entries": [table]}));
+        fixture.put("ebb/leftovers/cdkd/Preview-1/us-east-1.json", &json!({"version": 3, "entries": groups}));
+        fixture
+    }
+
+    async fn ask(fixture: &Fixture, mut question: Value) -> Value {
+        (question["question"], question["place"]) = ("leftovers".into(), json!({}));
+        handle(question, &Installation::default(), &fixture.deps).await["answer"].take()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn every_filter_comes_before_the_cut() {
+        let fixture = crowded();
+        for (filter, hidden) in [
+            (json!({"stacks": "Demo-*"}), 0),
+            (json!({"stacks": "*mo-?"}), 0),
+            (json!({"leftUntil": T - 14 * DAY}), 3001),
+            (json!({"kinds": ["retained"]}), 3001),
+            (json!({"names": ["orders"]}), 0),
+        ] {
+            let answer = ask(&fixture, json!({ "filter": filter })).await;
+            let found = json!([answer["leftovers"][0]["physicalId"], answer["leftovers"][1], answer["more"], answer["hidden"]]);
+            assert_eq!(found, json!(["orders", null, 0, hidden]), "{filter}");
+        }
+        assert_eq!(ask(&fixture, json!({})).await["more"], 2);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_list_of_another_stack_is_not_read() {
+        for question in [json!({"stack": "Demo-1"}), json!({"filter": {"stacks": "*emo-1"}})] {
+            let fixture = crowded();
+            assert_eq!(ask(&fixture, question).await["leftovers"][0]["physicalId"], "orders");
+            let requests = fixture.requests();
+            assert!(requests.iter().any(|request| request.contains("Demo-1/us-east-1.json")), "{requests:?}");
+            assert!(!requests.iter().any(|request| request.contains("Preview-1")), "{requests:?}");
+        }
+    }
+}

@@ -1,0 +1,76 @@
+//! Which leftovers a question is about. The installation applies this before it cuts its answer. The command applies it again,
+//! because an older installation ignores it.
+
+use globset::GlobSet;
+use serde::{Deserialize, Serialize};
+
+use super::{Leftover, Leftovers};
+use crate::base::json::is_default;
+use crate::base::{glob, text};
+use crate::record::leftovers::{Entry, Kind, LOG_GROUP};
+use crate::request::label;
+use crate::{Millis, Result, RunResult};
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct LeftoverFilter {
+    /// The name of a stack, or a pattern with `*` and `?`.
+    pub stacks: Option<String>,
+    /// Only what was left at this time or earlier.
+    pub left_until: Option<Millis>,
+    /// `logGroup` also means a log group that its template retains.
+    pub kinds: Vec<Kind>,
+    /// Names in AWS, or logical IDs.
+    pub names: Vec<String>,
+}
+
+/// The stacks that a filter means.
+pub struct StackPattern(Option<GlobSet>);
+
+impl StackPattern {
+    pub fn has(&self, stack: &str) -> bool {
+        self.0.as_ref().is_none_or(|pattern| pattern.is_match(stack))
+    }
+}
+
+impl LeftoverFilter {
+    pub fn stack_pattern(&self) -> Result<StackPattern> {
+        let pattern = self.stacks.as_ref().map(|pattern| glob::exact(std::slice::from_ref(pattern))).transpose();
+        pattern
+            .map(StackPattern)
+            .map_err(|_| RunResult::InvalidRequest.because("STACK must be a name, or a pattern with * and ?"))
+    }
+
+    /// How the name of each of its stacks begins.
+    pub fn start_of_stacks(&self) -> &str {
+        let pattern = self.stacks.as_deref().unwrap_or_default();
+        pattern.split(['*', '?', '[', '{', '\\']).next().unwrap_or_default()
+    }
+
+    /// Removes from the answer what the filter does not mean, and counts what only its age or its kind hides.
+    pub fn apply(&self, answer: &mut Leftovers) -> Result<()> {
+        let stacks = self.stack_pattern()?;
+        let is_named = |left: &Leftover| self.names.is_empty() || self.names.iter().any(|name| left.has_name(name));
+        answer.leftovers.retain(|left| stacks.has(&left.stack.stack) && is_named(left));
+        let all = answer.leftovers.len();
+        answer.leftovers.retain(|Leftover { entry, .. }| {
+            self.left_until.is_none_or(|time| entry.left_at <= time)
+                && (self.kinds.is_empty() || self.kinds.iter().any(|kind| is_of_kind(entry, *kind)))
+        });
+        answer.hidden += all - answer.leftovers.len();
+        Ok(())
+    }
+}
+
+fn is_of_kind(entry: &Entry, kind: Kind) -> bool {
+    if kind == Kind::LogGroup { entry.resource_type == LOG_GROUP } else { entry.kind == kind }
+}
+
+impl Leftover {
+    /// Whether `name` is its name in AWS or its logical ID.
+    #[doc(hidden)]
+    pub fn has_name(&self, name: &str) -> bool {
+        self.entry.physical_id == name || text::display(label::logical_id(&self.stack.stack, &self.entry.id)) == name
+    }
+}
