@@ -5,6 +5,7 @@ pub mod accounts;
 pub mod aws;
 pub mod corpus;
 pub mod graphs;
+pub mod history;
 pub mod latency;
 pub mod limits;
 pub mod lock;

@@ -71,26 +71,32 @@ async fn one_teardown(prefixes: &[&str]) -> Result<usize, Failure> {
 }
 
 /// An app that runs each execution in new containers.
-struct App {
-    bucket: Arc<FaultyBucket<RequestCounter>>,
+pub(super) struct App {
+    pub(super) bucket: Arc<FaultyBucket<RequestCounter>>,
     account: Arc<SingleAccount>,
-    services: Services,
-    guardrails: Guardrails,
+    pub(super) services: Services,
+    pub(super) guardrails: Guardrails,
 }
 
 impl App {
     /// The prefixes get the stacks in turn.
     fn new(prefixes: &[&str]) -> Result<App, Failure> {
+        let app = App::empty(&[])?;
+        for (n, prefix) in (0..STACKS).zip(prefixes.iter().cycle()) {
+            app.bucket.memory.raw_put(&format!("{prefix}/{}/us-east-1/state.json", name(n)), state(n));
+        }
+        Ok(app)
+    }
+
+    /// With these environment variables in the functions.
+    pub(super) fn empty(vars: &[(&str, &str)]) -> Result<App, Failure> {
         let clock = Arc::new(VirtualClock::starting_at(T));
         let memory = MemoryBucket::versioned("cdkd-state-123456789012", clock.clone());
         let bucket = Arc::new(FaultyBucket { memory, rules: RequestCounter::default() });
-        for (n, prefix) in (0..STACKS).zip(prefixes.iter().cycle()) {
-            bucket.memory.raw_put(&format!("{prefix}/{}/us-east-1/state.json", name(n)), state(n));
-        }
         let account = SingleAccount::new(bucket.clone());
         let services = account.services(clock);
-        let guardrails = Guardrails::from_vars(|name| (name == "EBB_APP").then(|| "ebb".to_owned()));
-        let guardrails = guardrails.map_err(|error| failure(&error.to_string()))?;
+        let var = |name: &str| [("EBB_APP", "ebb")].iter().chain(vars).find(|var| var.0 == name).map(|var| var.1.to_owned());
+        let guardrails = Guardrails::from_vars(var).map_err(|error| failure(&error.to_string()))?;
         Ok(App { bucket, account, services, guardrails })
     }
 
@@ -103,12 +109,12 @@ impl App {
         self.bucket.rules.taken().iter().filter(is_read).count()
     }
 
-    fn executes(&self, input: &Value) {
+    pub(super) fn executes(&self, input: &Value) {
         let (input, started_at) = (input.to_string(), self.services.clock.now());
         self.account.executes(Ok(Some(Execution { input, started_at, running: true, redriven: false, end: None })));
     }
 
-    fn planner(&self) -> ebb_planner::Deps {
+    pub(super) fn planner(&self) -> ebb_planner::Deps {
         ebb_planner::Deps::new(self.services.clone(), self.guardrails.clone())
     }
 
@@ -120,7 +126,7 @@ impl App {
         answer.run.ok_or_else(|| failure(&format!("refused: {:?}", answer.fail.cause)))
     }
 
-    async fn tear_down(&self, request: &Value) -> Result<(), Failure> {
+    pub(super) async fn tear_down(&self, request: &Value) -> Result<(), Failure> {
         let run = self.check(request).await?;
         let keeper =
             ebb_lock_keeper::Deps { services: self.services.clone(), guardrails: self.guardrails.clone(), home_region: None };
@@ -176,7 +182,7 @@ impl App {
     }
 }
 
-async fn ask<T: DeserializeOwned>(planner: &ebb_planner::Deps, request: Value) -> Result<T, Failure> {
+pub(super) async fn ask<T: DeserializeOwned>(planner: &ebb_planner::Deps, request: Value) -> Result<T, Failure> {
     read(ebb_planner::handle(read(request)?, planner).await?)
 }
 

@@ -1,8 +1,8 @@
-//! Runs the benchmarks: `bench [makespan|planner|lock|scale|accounts]…`, by default all. Prints tables and writes `bench/*.json` to the
+//! Runs the benchmarks: `bench [makespan|planner|lock|scale|accounts|history]…`, by default all. Prints tables and writes `bench/*.json` to the
 //! target directory.
 
 use ebb_tests::bench::report::report;
-use ebb_tests::bench::{accounts, aws, corpus, graphs, lock, planner, scale};
+use ebb_tests::bench::{accounts, aws, corpus, graphs, history, lock, planner, scale};
 use serde::Serialize;
 
 /// How often each stack is torn down.
@@ -35,6 +35,9 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     }
     if wanted("accounts") {
         report("accounts", &accounts::measure()?)?;
+    }
+    if wanted("history") {
+        report("history", &history::measure(&[30, 300, 3000])?)?;
     }
     Ok(())
 }
