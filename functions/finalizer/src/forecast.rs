@@ -4,6 +4,7 @@
 use ebb_core::base::text;
 use ebb_core::lock::Reading;
 use ebb_core::{Bucket, Clock, CriticalPath, Graph, ResourceRecord, Run, RunRecord};
+use ebb_store::lock::locked_parent;
 use ebb_store::state_file;
 use serde::Serialize;
 
@@ -27,6 +28,9 @@ pub(crate) async fn forecast(bucket: &dyn Bucket, record: &RunRecord) -> Option<
 
 /// The warning for a lock that would refuse the teardown now. A lock that cannot be read gives none: the teardown reads it again.
 pub(crate) async fn lock_warning(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> Option<String> {
+    if let Ok(Some((_, of_parent))) = locked_parent(bucket, clock, run).await {
+        return of_parent.info?.warning(clock.now(), None);
+    }
     let object = bucket.get(&run.key().lock()).await.ok()??;
     let Reading::Lock(lock) = Reading::of(&object.body) else { return None };
     lock.warning(clock.now(), object.date)

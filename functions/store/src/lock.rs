@@ -3,6 +3,7 @@
 
 mod activity;
 mod drive;
+mod parents;
 mod tree;
 
 use drive::drive;
@@ -12,6 +13,8 @@ use ebb_core::lock::{
     Renewed, fence,
 };
 use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
+#[doc(hidden)]
+pub use parents::locked_parent;
 pub use tree::{locks, tree};
 
 use crate::{at_once, purge};
@@ -59,6 +62,12 @@ pub async fn acquire_all(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run) -> R
 }
 
 async fn acquire_nested(bucket: &dyn Bucket, clock: &dyn Clock, run: &Run, held: &mut Vec<Held>) -> Result<()> {
+    let unread = |error| {
+        RunResult::LockError.because(format!("could not read the locks of the stacks around {}: {error}", name(&run.key())))
+    };
+    if let Some((parent, contention)) = locked_parent(bucket, clock, run).await.map_err(unread)? {
+        return Err(contention.error(run, &parent, clock.now()));
+    }
     let tree = tree(bucket, run).await.map_err(|error| unlisted(run, &error))?;
     for key in tree.iter().filter(|key| **key != run.key()) {
         held.push(acquire(bucket, clock, key, run).await?);

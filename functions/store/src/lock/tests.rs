@@ -280,3 +280,34 @@ async fn the_fence_is_open_only_while_the_lock_allows_calls() {
     fixture.put(&at("S").lock(), &foreign(T + 2 * TTL));
     assert_eq!(read().await, FenceView::Shut(Shut::Foreign { owner: "jo@host:1".into() }));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_nested_stack_waits_while_cdkd_has_the_lock_of_a_stack_around_it() {
+    let nested = Run { stack: "S~Data~Files".into(), ..run("a") };
+    for (locked, body, is_held) in [
+        ("S", foreign(T + 60_000), true),
+        ("S~Data", foreign(T + 60_000), true),
+        ("S", "[]".to_owned(), true),
+        ("S", foreign(0), false),
+        ("S", open(&run("b"), T + 60_000), false),
+        ("S~Web", foreign(T + 60_000), false),
+    ] {
+        let fixture = Fixture::new();
+        fixture.put(&at(locked).lock(), &body);
+        let refusal = fixture.acquire_all(&nested).await.err();
+        assert_eq!(refusal.as_ref().map(|error| error.run_result), is_held.then_some(RunResult::LockHeld), "{locked} {body}");
+        assert!(refusal.is_none_or(|error| error.message.starts_with(&format!("the lock of {locked} in"))));
+        assert_eq!((fixture.body(&nested.stack).is_some(), fixture.body(locked)), (!is_held, Some(body)));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_expired_lock_of_a_parent_counts_while_its_holder_still_works() {
+    let (fixture, nested) = (Fixture::new(), Run { stack: "S~Data".into(), ..run("a") });
+    fixture.put(&at("S").lock(), &foreign(0));
+    let event = serde_json::json!({"timestamp": text::iso(T), "eventType": "RESOURCE_SUCCEEDED", "logicalId": "Web"});
+    fixture.put(&at("S").events("deployment"), &event.to_string());
+    assert_eq!(fixture.acquire_all(&nested).await.unwrap_err().run_result, RunResult::LockHeld);
+    fixture.wait(6 * 60_000).await;
+    assert_eq!(fixture.acquire_all(&nested).await.unwrap().len(), 1);
+}
