@@ -96,6 +96,22 @@ pub(super) fn in_text<'a>(text: &'a str, found: &mut Vec<Mention<'a>>) {
     }
 }
 
+/// The `ResourceId` of Application Auto Scaling is the end of an ARN. That of a service has its cluster: `service/shop/api`.
+/// <https://docs.aws.amazon.com/autoscaling/application/APIReference/API_RegisterScalableTarget.html>
+pub(super) fn in_resource_id<'a>(resource: &'a str, found: &mut Vec<Mention<'a>>) {
+    let service = match Vec::from_iter(resource.split(['/', ':']))[..] {
+        ["service", cluster, _] => {
+            found.push(Mention::new(cluster, Form::Address { service: "ecs" }));
+            "ecs"
+        }
+        ["cluster", _] => "rds",
+        ["function", _, _] => "lambda",
+        _ => return,
+    };
+    let arn = Arn { partition: "", service, region: "", account: "", resource };
+    found.extend([Some(arn), whole_of(&arn)].iter().flatten().filter_map(Mention::of_arn));
+}
+
 /// The text as a name, as a list of names, and as an ID such as `table/orders` or `bucket/prefix`.
 fn names<'a>(text: &'a str, found: &mut Vec<Mention<'a>>) {
     for name in text.split(',').map(str::trim).filter(|name| !name.is_empty()) {

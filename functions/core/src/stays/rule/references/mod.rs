@@ -17,8 +17,8 @@ use std::collections::{BTreeSet, HashMap};
 pub use id::Id;
 use mentions::{Form, Mention};
 use serde_json::Value;
-pub(crate) use texts::Sense;
 use texts::Text;
+pub(crate) use texts::{Sense, TRUST_POLICY};
 use words::{Kind, Place, Target};
 
 use crate::Row;
@@ -251,6 +251,9 @@ fn in_texts<'a>(texts: &[Text<'a>]) -> Vec<PlacedMention<'a>> {
     let (mut all, mut mentions) = (Vec::new(), Vec::new());
     for &at in texts {
         mentions::in_text(at.text, &mut mentions);
+        if at.property == "ResourceId" {
+            mentions::in_resource_id(at.text, &mut mentions);
+        }
         all.extend(mentions.drain(..).map(|mention| PlacedMention { mention, at }));
     }
     all

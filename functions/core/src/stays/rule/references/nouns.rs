@@ -10,6 +10,11 @@ const SHORTEST_IN_A_WORD: usize = 5;
 /// Words in the names of variables that are about a database.
 const DATABASES: [&str; 13] =
     ["database", "db", "mariadb", "mongo", "mongodb", "mysql", "oracle", "pg", "postgres", "postgresql", "rds", "redis", "sql"];
+const PARAMETER: &str = "AWS::SSM::Parameter";
+/// What else people call a parameter of SSM.
+const OF_PARAMETERS: [&str; 2] = ["param", "ssm"];
+/// Words in the names of variables that say where a program finds its settings.
+const OF_SETTINGS: [&str; 5] = ["cfg", "conf", "config", "configuration", "setting"];
 
 /// `LogGroup` for `AWS::Logs::LogGroup`.
 pub(super) fn kind_of(resource_type: &str) -> &str {
@@ -24,6 +29,18 @@ pub(super) fn last_word(name: &str) -> &str {
 pub(super) fn means(key: &str, resource_type: &str) -> bool {
     let kind = kind_of(resource_type);
     nouns(key).any(|noun| noun.eq_ignore_ascii_case(kind) || noun.eq_ignore_ascii_case(last_word(kind)))
+        || resource_type == PARAMETER && OF_PARAMETERS.iter().any(|noun| has_noun(key, noun))
+}
+
+/// Whether `name` is that of a parameter in a place where a program finds its settings: `CONFIG_PATH=/shop/config`, or the
+/// `ValueFrom` of a container's secret. Such a key says less than a noun, so the name must be a path with two or more segments.
+pub(super) fn is_path_of_settings(key: &str, at: &Text<'_>, name: &str, resource_type: &str) -> bool {
+    let is_path = || name.contains('/') && at.text.contains(&format!("/{name}"));
+    resource_type == PARAMETER && at.is_variable() && is_about_settings(key) && is_path()
+}
+
+fn is_about_settings(key: &str) -> bool {
+    key == "ValueFrom" || OF_SETTINGS.iter().any(|noun| has_noun(key, noun))
 }
 
 /// Whether the noun of the type has its everyday meaning in `key`, which a person has chosen: `DB_USER` is the user of a database
@@ -44,9 +61,9 @@ pub(super) fn is_everyday_word(key: &str, at: &Text<'_>, resource_type: &str) ->
 pub(super) fn means_a_type(key: &str) -> bool {
     static NOUNS: LazyLock<HashSet<String>> = LazyLock::new(|| {
         let kinds = ebb_types::registry::names().chain(ebb_types::all().map(|known| known.name)).map(kind_of);
-        kinds.flat_map(|kind| [kind, last_word(kind)]).map(str::to_ascii_lowercase).collect()
+        kinds.flat_map(|kind| [kind, last_word(kind)]).chain(OF_PARAMETERS).map(str::to_ascii_lowercase).collect()
     });
-    nouns(key).any(|noun| NOUNS.contains(&noun.to_ascii_lowercase()))
+    nouns(key).any(|noun| NOUNS.contains(&noun.to_ascii_lowercase())) || is_about_settings(key)
 }
 
 pub(super) fn has_noun(key: &str, noun: &str) -> bool {

@@ -4,6 +4,7 @@ use serde_json::{Map, Value};
 
 use super::nouns::{has_noun, kind_of, last_word};
 use crate::Row;
+use crate::base::json;
 
 /// Properties that name what a resource only looks at.
 const WATCHING: [&str; 10] = [
@@ -24,6 +25,8 @@ const ORIGINS: [&str; 3] = ["allowedorigin", "alloworigin", "corsorigin"];
 const ADMITTING: [&str; 4] = ["assumerolepolicy", "callbackurl", "logouturl", "redirectur"];
 /// Properties in which people choose the names.
 const VARIABLES: [&str; 3] = ["ContainerDefinitions", "Environment", "EnvironmentVariables"];
+/// The property of a role that says who may assume it.
+pub(crate) const TRUST_POLICY: &str = "AssumeRolePolicyDocument";
 
 /// What a text means to the resource that has it. A later variant counts more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -66,7 +69,21 @@ pub(super) fn of(row: &Row) -> Vec<Text<'_>> {
         let sense = if admits || is_of_metric(&row.properties, property) { Sense::Watches } else { Sense::Needs };
         add_member(Text { property, key: key_of(&row.properties, property), text: "", sense }, value, &mut found);
     }
+    let providers = row.properties.get(TRUST_POLICY).map(identity_providers).unwrap_or_default();
+    found.extend(providers.into_iter().map(|text| Text { property: TRUST_POLICY, key: "Federated", text, sense: Sense::Needs }));
     found
+}
+
+/// A trust policy only admits its principals, but no one can assume the role through an OIDC or SAML provider that is deleted.
+/// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_principal.html#principal-federated-web-identity>
+fn identity_providers(policy: &Value) -> Vec<&str> {
+    if let Value::String(text) = policy {
+        let parsed = serde_json::from_str::<Map<String, Value>>(text).map(Value::Object).unwrap_or_default();
+        return identity_providers(&parsed).into_iter().filter_map(|arn| text.matches(arn).next()).collect();
+    }
+    let allowing = json::items(&policy["Statement"]).iter().filter(|statement| statement["Effect"] != "Deny");
+    let principals = allowing.flat_map(|statement| json::items(&statement["Principal"]["Federated"]));
+    principals.filter_map(Value::as_str).filter(|principal| principal.starts_with("arn:")).collect()
 }
 
 /// The texts of a value that belongs to no resource, such as an output.
@@ -123,9 +140,16 @@ fn is_of_metric(members: &Map<String, Value>, name: &str) -> bool {
     name == "Namespace" && members.contains_key("MetricName")
 }
 
-/// The variable of a container, and a parameter, have their names beside their values.
+/// The variable of a container, and a parameter, have their names beside their values. A variable of CodeBuild and the
+/// attachment of a secret say in another property what they name.
 fn key_of<'a>(members: &'a Map<String, Value>, name: &'a str) -> &'a str {
-    members.get("Name").filter(|_| name == "Value").and_then(Value::as_str).unwrap_or(name)
+    let beside = |other: &str| members.get(other).and_then(Value::as_str);
+    let key = match name {
+        "Value" => beside("Type").filter(|of| ["PARAMETER_STORE", "SECRETS_MANAGER"].contains(of)).or_else(|| beside("Name")),
+        "TargetId" => beside("TargetType").filter(|of| of.starts_with("AWS::")),
+        _ => None,
+    };
+    key.unwrap_or(name)
 }
 
 /// Only the statements of resource policies and trust policies have a principal.

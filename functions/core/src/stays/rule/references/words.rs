@@ -5,7 +5,7 @@ use ebb_types::holds::{Named, held};
 use serde_json::Value;
 
 use super::mentions::{self, Form, Mention, looks_generated, own_host};
-use super::nouns::{is_everyday_word, means};
+use super::nouns::{is_everyday_word, is_path_of_settings, means};
 use super::texts::{Text, is_own_name};
 use crate::base::json;
 use crate::cdkd::id_case::is_same_id;
@@ -62,7 +62,7 @@ pub(super) struct Target {
 
 impl Target {
     pub(super) fn of(row: &Row, region: &str) -> Target {
-        let resource_type = row.resource_type.clone();
+        let resource_type = type_in_aws(row).to_owned();
         let service = resource_type.split("::").nth(1).unwrap_or_default().to_ascii_lowercase();
         let regions = Vec::from_iter((!ebb_types::is_global(&resource_type)).then(|| region.to_owned()));
         let mut target = Target { resource_type, service, arns: Vec::new(), regions, account: None, words: Vec::new() };
@@ -166,7 +166,9 @@ impl Target {
             }
             (Form::Address { service }, _) => self.is_of(service),
             (Form::Word, _) => is_generated,
-            (Form::Name { said }, _) => is_generated || self.is_meant_by(if said.is_empty() { at.key } else { said }, at),
+            (Form::Name { said }, _) => {
+                is_generated || self.is_meant_by(if said.is_empty() { at.key } else { said }, at, mention.word)
+            }
         };
         let account = self.account.as_deref().or(place.account);
         // The ID of a user pool has its region in it.
@@ -178,8 +180,9 @@ impl Target {
             && account.zip(mention.account).is_none_or(|(own, named)| own == named)
     }
 
-    fn is_meant_by(&self, key: &str, at: &Text<'_>) -> bool {
+    fn is_meant_by(&self, key: &str, at: &Text<'_>, name: &str) -> bool {
         means(key, &self.resource_type) && !is_everyday_word(key, at, &self.resource_type)
+            || is_path_of_settings(key, at, name, &self.resource_type)
     }
 
     pub(super) fn is_in(&self, region: &str) -> bool {
@@ -199,9 +202,19 @@ pub(super) struct Place<'a> {
     pub(super) account: Option<&'a str>,
 }
 
+/// The handler of CDK's `OpenIdConnectProvider` makes a provider in IAM, and answers with its ARN.
+/// <https://github.com/aws/aws-cdk/blob/v2.200.0/packages/@aws-cdk/custom-resource-handlers/lib/aws-iam/oidc-handler/index.ts>
+fn type_in_aws(row: &Row) -> &str {
+    let has_arn = || row.physical_id.as_deref().and_then(Arn::parse).is_some_and(|arn| arn.service == "iam");
+    match row.resource_type.as_str() {
+        "Custom::AWSCDKOpenIdConnectProvider" if has_arn() => "AWS::IAM::OIDCProvider",
+        name => name,
+    }
+}
+
 /// The physical ID, if it names the resource itself. A handler can choose any ID, and a policy has that of what it belongs to.
 fn own_id(row: &Row) -> Option<&str> {
-    let name = row.resource_type.as_str();
+    let name = type_in_aws(row);
     let is_record = ["AWS::CDK::", "AWS::CloudFormation::"].iter().any(|service| name.starts_with(service));
     let is_own = matches!(ebb_types::find(name).physical_id, PhysicalId::Unique | PhysicalId::UniqueWith(_));
     let id =
