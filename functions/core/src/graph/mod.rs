@@ -16,6 +16,8 @@ pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
+
 pub(crate) use depends_on::may_name;
 use execution_roles::ExecutionRoles;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
@@ -34,11 +36,15 @@ pub struct Node {
     pub row: Row,
     /// What the state says, until [`crate::teardown::plan::disposition`] adds what the request says.
     pub fate: Fate,
+    /// For a leftover database: the IDs of the secrets that were attached to it. No list has the attachments themselves.
+    #[doc(hidden)]
+    pub attached_secrets: BTreeSet<String>,
 }
 
 impl Node {
     pub fn new(stack: &str, row: Row) -> Node {
-        Node { id: [stack, "/", &row.logical_id].concat(), stack: stack.to_owned(), fate: Fate::recorded(&row), row }
+        let id = [stack, "/", &row.logical_id].concat();
+        Node { id, stack: stack.to_owned(), fate: Fate::recorded(&row), row, attached_secrets: BTreeSet::new() }
     }
 
     /// Whether this is the row of the nested stack `stack`, or of one around it.

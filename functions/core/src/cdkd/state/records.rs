@@ -34,12 +34,16 @@ impl StateDoc {
 
     /// Those of them that hold data. They stay in AWS whatever a request says, and need their keys and passwords.
     pub(crate) fn orphaned_data(&self) -> Vec<Row> {
-        let has_data = |row: &Row| is_store(&row.resource_type) && !row.resource_type.starts_with("AWS::KMS::");
-        self.recorded_orphans().into_iter().filter(has_data).collect()
+        self.recorded_orphans().into_iter().filter(Row::has_data).collect()
     }
 }
 
 impl Row {
+    /// Whether it is a data store, which can need a key or a password.
+    pub(crate) fn has_data(&self) -> bool {
+        is_store(&self.resource_type) && !self.resource_type.starts_with("AWS::KMS::")
+    }
+
     /// For a resource whose text is not among the `resources` of a state.
     pub(crate) fn to_record(&self) -> Value {
         let members = [

@@ -65,7 +65,7 @@ impl Listed {
             let mut row = entry.row_in(lives);
             let name = |id: &String| names.get(&(&entry.run_id, (entry.origin().0, id.as_str()))).cloned();
             row.dependencies = row.dependencies.iter().filter_map(name).collect();
-            Node::new(stack, row)
+            Node { attached_secrets: entry.facts.attached_secrets.clone(), ..Node::new(stack, row) }
         };
         self.entries.values().map(node).collect()
     }

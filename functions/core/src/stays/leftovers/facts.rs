@@ -47,7 +47,7 @@ pub fn note_facts(record: &mut RunRecord, graph: &Graph) {
             attached_secrets: links
                 .attached_secrets(n)
                 .into_iter()
-                .filter_map(|secret| plain_id(&nodes[secret].row))
+                .filter(|id| text::display(id) == *id)
                 .map(str::to_owned)
                 .collect(),
             aliases: aliases.map(|(_, name)| name.to_owned()).collect(),

@@ -70,6 +70,7 @@ impl Claims {
     pub fn may_overlap(&self, neighbour: &StateSummary) -> bool {
         self.may_share(neighbour)
             || self.needable.may_be_among(&neighbour.uses)
+            || self.needable.may_have_login_among(&neighbour.needable)
             || self.needable.is_read_by(&neighbour.output_reads)
     }
 

@@ -7,6 +7,7 @@
 mod claims;
 mod exports;
 pub mod importers;
+mod logins;
 mod needs;
 mod notifications;
 mod of_leftovers;
@@ -21,7 +22,7 @@ mod users;
 mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
-pub use needs::{How, Needable, Use, Uses, Word};
+pub use needs::{How, Needable, Retained, Use, Uses, Word};
 pub use of_leftovers::judge_leftovers;
 pub use outside::Outside;
 pub use refusal::{refusal_of_cycle, refusal_of_stuck_cycle};

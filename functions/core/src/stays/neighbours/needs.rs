@@ -6,11 +6,12 @@ use ebb_types::parts::is_store;
 use serde_json::Value;
 
 use super::exports::written_by;
+use super::logins::Logins;
 use super::notifications::Entries;
 use crate::cdkd::identity::Hash;
-use crate::cdkd::state::Import;
+use crate::cdkd::state::{Import, Journal};
 use crate::stays::rule::references::{Evidence, IdentifierIndex, Reference, Sense, names_type};
-use crate::{Node, Row, StateDoc};
+use crate::{Fate, Node, Options, Row, StateDoc};
 
 const NOTIFICATIONS: &str = "S3BucketNotifications";
 const ZONE: &str = "AWS::Route53::HostedZone";
@@ -41,6 +42,43 @@ pub struct Use {
     pub by: String,
     /// If only a name that a person chose shows it, which may mean something else there.
     pub word: Option<Word>,
+    /// Of all resources of the neighbour that name it in this way, the one that stays longest counts.
+    #[doc(hidden)]
+    pub retained: Retained,
+}
+
+/// Whether a resource of a neighbour outlasts that neighbour's teardown. A later variant stays longer.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Retained {
+    No,
+    ByPolicy,
+    /// It is an orphan, or a request has retained it.
+    Always,
+}
+
+impl Use {
+    /// By something in the neighbour that Ebb cannot name.
+    #[doc(hidden)]
+    pub fn of(how: How) -> Use {
+        Use { how, by: String::new(), word: None, retained: Retained::No }
+    }
+
+    fn by(row: &Row, how: How) -> Use {
+        let retained = match Fate::recorded(row) {
+            fate if fate.is_retained_by_request() => Retained::Always,
+            fate if fate.is_retained() => Retained::ByPolicy,
+            _ => Retained::No,
+        };
+        Use { by: row.logical_id.clone(), retained, ..Use::of(how) }
+    }
+}
+
+impl Retained {
+    /// Whether a teardown with these options retains it. The stacks of a cycle are torn down with the same options.
+    pub(super) fn is_with(self, options: &Options) -> bool {
+        self == Retained::Always || self == Retained::ByPolicy && !options.delete_retained
+    }
 }
 
 /// The name of a resource, where a neighbour has it.
@@ -70,6 +108,7 @@ pub struct Needable {
     resources: Vec<Resource>,
     identifiers: IdentifierIndex,
     hashes: HashSet<Hash>,
+    logins: Logins,
     region: String,
     /// The helpers (`stack/LogicalId`) that the run would call, with the notifications that they remove.
     notifications: Vec<(String, Entries)>,
@@ -100,13 +139,15 @@ impl Needable {
         }
         let called = nodes.iter().filter(|node| node.fate.is_deleted());
         let notifications: Vec<_> = called.filter_map(|node| Some((node.id.clone(), Entries::removed_by(&node.row)?))).collect();
-        let hashes =
-            (0..nodes.len()).flat_map(|n| identifiers.hashes(n)).chain(notifications.iter().map(|(_, entries)| entries.hash()));
+        let logins = Logins::of(nodes, &identifiers, region);
+        let hashes = (0..nodes.len()).flat_map(|n| identifiers.hashes(n)).chain(logins.hashes());
+        let hashes = hashes.chain(notifications.iter().map(|(_, entries)| entries.hash()));
         let resource = |node: &Node| Resource { id: node.id.clone(), resource_type: node.row.resource_type.clone() };
         Needable {
             resources: nodes.iter().map(resource).collect(),
             hashes: hashes.collect(),
             identifiers,
+            logins,
             region: region.to_owned(),
             notifications,
             outputs: BTreeMap::new(),
@@ -119,10 +160,16 @@ impl Needable {
 
     pub(super) fn set_account(&mut self, account: &str) {
         self.identifiers.set_account(account);
+        self.logins.set_account(account);
     }
 
     pub(super) fn may_be_among(&self, uses: &[Hash]) -> bool {
         uses.iter().any(|hash| self.hashes.contains(hash))
+    }
+
+    /// Whether a stack with these keys and data stores may record the secret of one of the databases.
+    pub(super) fn may_have_login_among(&self, stores: &BTreeSet<Hash>) -> bool {
+        self.logins.hashes().any(|hash| stores.contains(&hash))
     }
 
     /// Whether one of these outputs is of a stack of the run. cdkd records them for references that are no imports.
@@ -160,22 +207,36 @@ impl Needable {
             let word = if let Shown::OnlyBy(word) = shown { Some(word) } else { None };
             // Ebb cannot tell that a field which it does not know only watches the resource, or gives access to it.
             let how = if by < recorded { how } else { how.max(How::Property) };
-            add(&mut uses, &self.resources[target].id, Use { how, by: rows[by].logical_id.clone(), word });
+            add(&mut uses, &self.resources[target].id, Use { word, ..Use::by(&rows[by], how) });
         }
-        // An orphan does not have to work, but its data has to stay readable.
-        let orphans = neighbour.orphaned_data();
-        for Naming { by, target, how, .. } in self.named_by(&Vec::from_iter(&orphans), region, &[]) {
-            if how == How::DataKey {
-                add(&mut uses, &self.resources[target].id, Use { how, by: orphans[by].logical_id.clone(), word: None });
-            }
+        for (id, found) in self.used_by_data(&neighbour.orphaned_data(), region) {
+            add(&mut uses, &id, Use { retained: Retained::Always, ..found });
         }
         for row in &rows[..recorded] {
             let removed =
                 Entries::of(row).into_iter().flat_map(|own| self.notifications.iter().filter(move |(_, of)| of.include(&own)));
-            removed
-                .for_each(|(id, _)| add(&mut uses, id, Use { how: How::Notifications, by: row.logical_id.clone(), word: None }));
+            for (id, _) in removed {
+                add(&mut uses, id, Use::by(row, How::Notifications));
+            }
         }
         uses
+    }
+
+    /// The keys and passwords of resources that do not have to work, such as orphans. Their data has to stay readable.
+    fn used_by_data(&self, rows: &[Row], region: &str) -> Uses {
+        let mut uses = Uses::new();
+        for Naming { by, target, how, .. } in self.named_by(&Vec::from_iter(rows), region, &[]) {
+            if how == How::DataKey {
+                add(&mut uses, &self.resources[target].id, Use::by(&rows[by], how));
+            }
+        }
+        uses
+    }
+
+    /// The same for what a failed deployment has created, and only its rollback journal records.
+    #[doc(hidden)]
+    pub fn used_by_journal(&self, journal: &Journal, region: &str) -> Uses {
+        self.used_by_data(&journal.created_data(), region)
     }
 
     /// Every reference of the `rows`, which are all resources of a stack in `region`.
@@ -199,15 +260,19 @@ impl Needable {
                 found.push(Naming { by, target: at.target, how: how(row, at, &self.resources[at.target].resource_type), shown });
             }
         }
+        for (by, at) in self.logins.used_by(rows, region, &own) {
+            let how = if at.sense == Sense::Grants { How::Policy } else { How::Property };
+            found.push(Naming { by, target: at.target, how, shown: Shown::Somewhere });
+        }
         found
     }
 
     /// For a state that cannot be parsed. A resource whose name is in its text already counts as shared.
     pub(super) fn search(&self, text: &str) -> Uses {
-        let unknown = |id: &String, how| (id.clone(), Use { how, by: String::new(), word: None });
+        let unknown = |id: &String, how| (id.clone(), Use::of(how));
         let is_named = |entries: &Entries| text.contains(NOTIFICATIONS) && text.contains(&entries.bucket);
         let notifications = self.notifications.iter().filter(|(_, entries)| is_named(entries));
-        let named = (0..self.resources.len()).filter(|&n| self.identifiers.is_in_text(n, text));
+        let named = (0..self.resources.len()).filter(|&n| self.identifiers.is_in_text(n, text)).chain(self.logins.in_text(text));
         let named = named.map(|n| unknown(&self.resources[n].id, How::Property));
         named.chain(notifications.map(|(id, _)| unknown(id, How::Notifications))).collect()
     }
@@ -242,8 +307,10 @@ fn how(by: &Row, at: Reference<'_>, named: &str) -> How {
 
 /// Of equal uses, the first one counts.
 fn add(uses: &mut Uses, id: &str, found: Use) {
-    if uses.get(id).is_none_or(|known| known.how < found.how) {
-        uses.insert(id.to_owned(), found);
+    match uses.get_mut(id) {
+        Some(known) if known.how == found.how => known.retained = known.retained.max(found.retained),
+        Some(known) if known.how > found.how => {}
+        _ => drop(uses.insert(id.to_owned(), found)),
     }
 }
 

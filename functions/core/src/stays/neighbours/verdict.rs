@@ -165,10 +165,11 @@ impl<'a> Judge<'a> {
         let by_id = LazyCell::new(|| nodes.iter().enumerate().map(|(n, node)| (node.id.as_str(), n)).collect::<HashMap<_, _>>());
         let mut answers = Vec::new();
         for seen in self.seen.iter().filter(|seen| !seen.overlap.needs.is_empty()) {
-            let other = Other { relation: self.relation(seen), is_protected: seen.is_kept || self.protection(seen).is_some() };
+            let (relation, is_protected) = (self.relation(seen), seen.is_kept || self.protection(seen).is_some());
             for (id, found) in &seen.overlap.needs {
                 let Some(&node) = by_id.get(id.as_str()) else { continue };
                 let named = NamedResource::of(&links, node, self.run, seen.overlap.exported.contains(id));
+                let other = Other { relation, is_protected, retains_user: found.retained.is_with(&self.run.options) };
                 answers.push(JudgedUse { other: seen, id, found, answer: answer(found.how, named, other, self.run) });
             }
         }

@@ -20,6 +20,8 @@ pub(crate) struct Other {
     pub(crate) relation: Relation,
     /// A guardrail protects it, or a person keeps it.
     pub(crate) is_protected: bool,
+    /// Its own teardown would retain the resource that has the name.
+    pub(crate) retains_user: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -80,7 +82,8 @@ pub(crate) fn answer(how: How, named: NamedResource, other: Other, run: &Run) ->
         How::Notifications => Consequence::OwnEntriesOnly,
         // A dry run counts the other stack as gone. In a teardown, its keys and containers stay in the state until it really is.
         How::DataKey | How::Contents if goes_too && !run.dry_run && !named.is_retained => match how {
-            How::Contents if run.options.delete_data => Consequence::Delete,
+            // Waiting would not free the key, and two stacks that retain data with each other's keys would wait for ever.
+            How::DataKey if other.retains_user => Consequence::Retain,
             _ => Consequence::Hold,
         },
         _ if goes_too => Consequence::Delete,

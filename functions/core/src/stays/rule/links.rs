@@ -5,23 +5,23 @@
 //! Each kind of link is found only when it is asked for, because most runs have few survivors.
 
 use std::cell::OnceCell;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use ebb_types::holds::{Named, held, is_holder};
 use ebb_types::{Guard, is_custom_resource, is_kms_key, parts};
 
 use super::network;
-use super::references::{IdentifierIndex, Reference, Sense};
+use super::references::{IdentifierIndex, Reference, Sense, TRUST_POLICY};
 use crate::cdkd::identity::Hash;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::state::Origin;
 use crate::graph::may_name;
-use crate::{Graph, Node, Row};
+use crate::{Arn, Graph, Node, Row, is_masked};
 
 pub(super) const ALIAS: &str = "AWS::KMS::Alias";
-const SECRET: &str = "AWS::SecretsManager::Secret";
+pub(crate) const SECRET: &str = "AWS::SecretsManager::Secret";
 /// It ties a secret to its database.
-const ATTACHMENT: &str = "AWS::SecretsManager::SecretTargetAttachment";
+pub(crate) const ATTACHMENT: &str = "AWS::SecretsManager::SecretTargetAttachment";
 const NOTIFICATIONS: &str = "Custom::S3BucketNotifications";
 
 /// What another resource is to a survivor.
@@ -206,9 +206,18 @@ impl<'a> Links<'a> {
         found
     }
 
-    /// The secrets that an attachment ties to this database.
-    pub(crate) fn attached_secrets(&self, node: usize) -> Vec<usize> {
-        self.attachments(node).into_iter().flat_map(|attachment| self.credentials(attachment, |name| name == SECRET)).collect()
+    /// The IDs of the secrets that an attachment ties to this database, or has tied to this leftover. They can be another stack's.
+    pub(crate) fn attached_secrets(&self, node: usize) -> BTreeSet<&'a str> {
+        let mut ids: BTreeSet<&str> = self.nodes[node].attached_secrets.iter().map(String::as_str).collect();
+        for attachment in self.attachments(node) {
+            let (row, own) = (self.row(attachment), self.credentials(attachment, |name| name == SECRET));
+            ids.extend(own.iter().filter_map(|&secret| self.row(secret).address().ok()));
+            // The ID of an attachment is the whole ARN of its secret. `SecretId` can lack the end of it.
+            let arn = row.address().ok().filter(|id| Arn::parse(id).is_some());
+            let named = arn.or_else(|| row.properties.get("SecretId")?.as_str().filter(|id| !is_masked(id)));
+            ids.extend(named.filter(|_| own.is_empty()));
+        }
+        ids
     }
 
     /// The resource whose properties name `held`, whose delete `blocker` blocks: the blocker itself, or its subnet group, for example.
@@ -395,10 +404,12 @@ fn is_content(part: &str, whole: &str) -> bool {
 /// Whether a resource of the type `part` configures the resource of the type `whole` that its `property` names.
 fn configures(part: &str, property: &str, whole: &str) -> bool {
     if let Some(only) = parts::configures(part) {
-        return property == only;
+        // The ID of a scaled service has its cluster, too.
+        return property == only && whole != "AWS::ECS::Cluster";
     }
-    // What has data of its own, lives in a network or is in a container only uses the other resource.
+    // What has data of its own, trusts a provider, lives in a network or is in a container only uses the other resource.
     let is_separate = ebb_types::can_hold_data(part)
+        || property == TRUST_POLICY
         || held(whole) == Some(Named::Anywhere) && (is_holder(part) || ebb_types::find(part).whole.is_some())
         || ebb_types::find(whole).guard == Some(Guard::Contents)
         || is_content(part, whole);

@@ -28,7 +28,7 @@ pub(crate) use emptiers::emptiers;
 pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders};
 pub use keys::{data_holders, key_holders, needed_keys, own_keys};
 pub(crate) use keys::{key_id, keys_named_by, why_copy_stays};
-pub(crate) use links::{Link, Links};
+pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
 pub use references::Id;
 pub(crate) use retain::{Ending, Kept, keep_with, retain_with_survivors};
 pub use retain::{keep_key, keep_needed};

@@ -1,5 +1,6 @@
 //! Tests of the rule, apart from a run.
 
 mod cut;
+mod shown_needs;
 mod tables;
 mod words;

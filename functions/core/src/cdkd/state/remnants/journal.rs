@@ -7,6 +7,8 @@ use crate::cdkd::id_case::{folded, is_same_id};
 use crate::cdkd::state::{RETAINED_BY_REQUEST, Row, StateDoc};
 
 const NEWEST_VERSION: u64 = 1;
+/// The first version of a state that can name its parent.
+const FIRST_WITH_PARENTS: u64 = 6;
 const MARK: &str = "@failed-";
 const FAILED: &str = "failedOperations";
 /// `true` if the create has made the resource, and `false` if cdkd has found that something else may own it now.
@@ -77,11 +79,22 @@ impl Journal {
         !self.is_newer() && !self.creates().is_empty()
     }
 
+    /// The data stores that its failed creates have made.
+    pub(crate) fn created_data(&self) -> Vec<Row> {
+        self.creates().into_iter().map(|create| create.row).filter(Row::has_data).collect()
+    }
+
     /// The state of a stack that has only this journal: no resources, and the time of its last failed deployment. `None` if the
-    /// journal names no resource. Every release of cdkd reads this version. A teardown does not change what it is made of.
+    /// journal names no resource. It has the oldest version that can say that. A teardown does not change what it is made of.
     #[doc(hidden)]
     pub fn empty_state(&self, key: &crate::StackKey) -> Option<String> {
         let mut state = json!({"version": 2, "stackName": key.stack, "region": key.region, "resources": {}, "outputs": {}});
+        if let Some((parent, logical_id)) = key.stack.rsplit_once('~') {
+            state["version"] = FIRST_WITH_PARENTS.into();
+            state["parentStack"] = parent.into();
+            state["parentLogicalId"] = logical_id.into();
+            state["parentRegion"] = key.region.as_str().into();
+        }
         if let Some(at) = self.segments().iter().filter_map(|segment| segment["timestamp"].as_u64()).filter(|at| *at > 0).max() {
             state["lastModified"] = at.into();
         }

@@ -6,7 +6,7 @@ use crate::graph::testing::rows;
 use crate::stays::neighbours::How;
 use crate::stays::rule::between::{Consequence, NamedResource, Other, Relation, answer};
 use crate::stays::rule::{Cause, Effect, Link, Links, Survivor, walk};
-use crate::{Graph, Layout, Node, Run, StateDoc};
+use crate::{Graph, Layout, Node, Options, Run, StateDoc};
 
 const KEY: &str = "0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 const SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:login-a1b2c3";
@@ -158,6 +158,11 @@ fn between_stacks_the_property_decides() {
     ] {
         assert_eq!(answer(how, named, other, &Run::default()), expected, "{how:?} {named:?} {other:?}");
     }
+    let retaining = Other { retains_user: true, ..with(Relation::GoesToo) };
+    assert_eq!(answer(How::DataKey, store, retaining, &Run::default()), Consequence::Retain);
+    assert_eq!(answer(How::Contents, store, retaining, &Run::default()), Consequence::Hold);
+    let with_data = Run { options: Options { delete_data: true, ..Options::default() }, ..Run::default() };
+    assert_eq!(answer(How::Contents, store, with(Relation::GoesToo), &with_data), Consequence::Hold);
     let dry_run = Run { dry_run: true, ..Run::default() };
     assert_eq!(answer(How::Contents, store, with(Relation::GoesToo), &dry_run), Consequence::Delete);
 }

@@ -13,10 +13,10 @@ use crate::{Layout, Node, Result, Run, RunError, StateDoc, StateSummary};
 const REGION: &str = "us-east-1";
 
 /// The states of a folder, by the names of their stacks.
-struct Bucket(BTreeMap<String, Value>);
+pub(super) struct Bucket(pub(super) BTreeMap<String, Value>);
 
 impl Bucket {
-    fn of(folder: &str) -> Bucket {
+    pub(super) fn of(folder: &str) -> Bucket {
         let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/states/words").join(folder)).unwrap();
         let states = files.map(|file| serde_json::from_slice::<Value>(&fs::read(file.unwrap().path()).unwrap()).unwrap());
         Bucket(states.map(|state| (state["stackName"].as_str().unwrap().to_owned(), state)).collect())
@@ -46,7 +46,7 @@ impl Bucket {
     }
 
     /// Everything that other stacks name of it, as `Stack/LogicalId How LogicalId`.
-    fn named(&self, stack: &str) -> Vec<String> {
+    pub(super) fn named(&self, stack: &str) -> Vec<String> {
         let of = |seen: &Seen| {
             let needs = seen.overlap.needs.iter();
             Vec::from_iter(
@@ -56,7 +56,7 @@ impl Bucket {
         self.around(stack).2.iter().flat_map(of).collect()
     }
 
-    fn judge(&self, stack: &str) -> Result<Verdict> {
+    pub(super) fn judge(&self, stack: &str) -> Result<Verdict> {
         let (nodes, exports, seen) = self.around(stack);
         judge(&Run { stack: stack.into(), region: REGION.into(), ..Run::default() }, &nodes, &exports, &seen)
     }
