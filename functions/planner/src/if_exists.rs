@@ -9,6 +9,7 @@ use ebb_core::tell::payload::CheckAnswer;
 use ebb_core::{Bucket, BucketErrorKind, Clock, Refusal, Request, Result, Run, RunOutput, RunResult};
 use ebb_store::last_deletion::last_deletion;
 use ebb_store::stacks::no_state;
+use ebb_store::state_file::of_journal;
 use ebb_store::{keys_under, regions_of};
 
 use crate::Deps;
@@ -62,7 +63,10 @@ async fn refuse_nested(bucket: &dyn Bucket, run: &Run) -> Result<()> {
         StateKey::Regional(nested) => Some(text::display(&format!("{} in {}", nested.stack, nested.region))),
         StateKey::Legacy(stack) => Some(text::display(&stack)),
     };
-    let nested: Vec<String> = keys.iter().filter_map(name).collect();
+    let mut nested: Vec<String> = keys.iter().filter_map(name).collect();
+    for key in of_journal::stacks(bucket, &run.prefix, &keys).await? {
+        nested.push(text::display(&format!("{} in {}", key.stack, key.region)));
+    }
     if nested.is_empty() {
         return Ok(());
     }

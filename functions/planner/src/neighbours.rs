@@ -25,6 +25,7 @@ use crate::source::Source;
 
 mod bad_states;
 mod held_users;
+mod journals;
 
 /// The states of the nested stacks that stay when the run ends, by stack.
 pub(crate) type Inside = BTreeMap<String, StateDoc>;
@@ -118,6 +119,8 @@ impl Neighbourhood<'_> {
             is_inside: true,
             ..Seen::default()
         }));
+        let journals = self.read_journals(&journals, exports, &mut warnings).await?;
+        seen.extend(self.see_journals(claims, &journals).await?);
         let log_groups = named_logs(states.iter().map(|(_, state)| state));
         let mut verdict = match Source::of(run) {
             Source::States => match neighbours::judge(run, nodes, exports, &seen) {
@@ -128,7 +131,7 @@ impl Neighbourhood<'_> {
                 let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
                 verdict.users = Some(neighbours::Users::among(&seen, &run.prefix, has_all_states));
                 only_leftovers::keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
-                only_leftovers::keep_for_journals(self, &mut verdict, claims, &journals).await?;
+                journals::keep_leftovers(&mut verdict, claims, &journals);
                 verdict
             }
         };
@@ -225,7 +228,7 @@ impl Neighbourhood<'_> {
             overlap.shared.retain(|_, row| !given_up.contains(row));
         }
         let state_keys = object.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
-        overlap.needs.extend(state_keys.map(|id| (id, Use { how: How::StateKey, by: String::new(), word: None })));
+        overlap.needs.extend(state_keys.map(|id| (id, Use::of(How::StateKey))));
         let deployed_at = state_file::deployed_at(&object).or(doc.last_modified());
         Ok(Comparison { overlap, imports, is_parsed: true, recorded_name: doc.stack_name(), warning: None, deployed_at })
     }

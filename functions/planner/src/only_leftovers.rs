@@ -10,16 +10,15 @@ use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::leftovers::{Entry, Kind, LOG_GROUP, List, Lives, NamedLogs};
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::{Choice, graph};
-use ebb_core::stays::neighbours::{Claims, Need, Verdict};
+use ebb_core::stays::neighbours::{Need, Verdict};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan;
 use ebb_core::tell::payload::CheckAnswer;
 use ebb_core::{
-    Bucket, BucketErrorKind, Code, Graph, Guardrails, Millis, Node, Result, Run, RunOutput, RunRecord, RunResult, StackKey, Task,
-    TaskMode,
+    Bucket, Code, Graph, Guardrails, Millis, Node, Result, Run, RunOutput, RunRecord, RunResult, StackKey, Task, TaskMode,
 };
 use ebb_store::prefixes::AllStates;
-use ebb_store::{adoptable, at_once, leftovers, marks, retained, saved_rows, try_at_once};
+use ebb_store::{adoptable, leftovers, marks, retained, saved_rows, try_at_once};
 
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::survey::Survey;
@@ -184,31 +183,6 @@ pub(crate) fn keep_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &Nam
     for node in nodes.iter().filter(|node| node.row.resource_type == LOG_GROUP).filter(is_named) {
         verdict.needed.entry(node.id.clone()).or_insert_with(|| Need::Retain("a state retains or uses it".to_owned()));
     }
-}
-
-/// Retains what a rollback journal names. The deployment that wrote it has not ended well, so the entry stays in the list.
-pub(crate) async fn keep_for_journals(
-    at: Neighbourhood<'_>,
-    verdict: &mut Verdict,
-    claims: &Claims,
-    journals: &[String],
-) -> Result<()> {
-    let reads: Vec<_> = journals.iter().map(|path| at.bucket.get(path)).collect();
-    for (path, journal) in journals.iter().zip(at_once(reads).await) {
-        let journal = match journal {
-            // Under another prefix, Ebb may be allowed to read only the states.
-            Err(error) if error.kind == BucketErrorKind::Denied && !path.starts_with(&format!("{}/", at.run.prefix)) => continue,
-            journal => journal?,
-        };
-        let named = journal.map(|journal| claims.search(&String::from_utf8_lossy(&journal.body)).shared).unwrap_or_default();
-        for id in named.into_keys() {
-            verdict
-                .needed
-                .entry(id)
-                .or_insert_with(|| Need::Retain(text::display(&format!("the failed deployment in {path} names it"))));
-        }
-    }
-    Ok(())
 }
 
 /// The answer of the check for a stack without leftovers, with `ifExists`.

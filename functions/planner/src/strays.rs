@@ -58,6 +58,7 @@ async fn judge(at: Neighbourhood<'_>, key: &StackKey) -> Result<Stray> {
         unfinished.refuse(key, &file.doc)?;
         let file = unfinished.add_journal(file);
         let why = match unfinished.warning(key) {
+            _ if file.is_of_journal() => "its rollback journal records resources".to_owned(),
             _ if !file.doc.names_parent_of(key) => "its state names another parent".to_owned(),
             _ if !file.doc.is_empty() => "it records resources".to_owned(),
             Some(warning) => warning,

@@ -244,7 +244,8 @@ async fn nested(at: Neighbourhood<'_>, files: &mut BTreeMap<String, StateFile>, 
             let key = run.key().sibling(&child);
             let file = state_file::read_accepting(bucket, &key, at.guardrails.schemas);
             let (file, unfinished) = tokio::join!(file, Unfinished::read(bucket, &key));
-            let Some(file) = file.transpose() else { continue };
+            // The run has no lock of a nested stack with only a journal, so that is a stray.
+            let Some(file) = file.map(|file| file.filter(|file| !file.is_of_journal())).transpose() else { continue };
             match file.and_then(|file| file.doc.check_region(&run.region).map(|_| file)) {
                 Ok(file) => {
                     files.insert(child.clone(), journals.add(&unfinished?, file)?);

@@ -19,6 +19,7 @@ mod protected;
 mod real_apps;
 mod records;
 mod scene;
+mod shown_needs;
 mod stays_whole;
 mod sweep;
 mod waves;

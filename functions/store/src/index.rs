@@ -134,7 +134,7 @@ impl StateIndex {
         found
     }
 
-    /// All stacks under `prefix`: the [`Self::states`], and those that have only a journal. The latter are no neighbours.
+    /// All stacks under `prefix`: the [`Self::states`], and those that have only a journal.
     #[doc(hidden)]
     pub async fn stacks(&self, bucket: &dyn Bucket, prefix: &str) -> Result<Vec<IndexedState>, BucketError> {
         Ok(self.stacks_among(objects_under(bucket, &format!("{prefix}/")).await?, bucket, prefix).await)

@@ -15,6 +15,7 @@ use ebb_core::lock::{
 use ebb_core::{Bucket, BucketError, Clock, Millis, Result, Run, RunError, RunResult, StackKey};
 #[doc(hidden)]
 pub use parents::locked_parent;
+pub(crate) use tree::with_journals;
 pub use tree::{locks, tree};
 
 use crate::{at_once, purge};

@@ -14,6 +14,7 @@ use ebb_core::{Bucket, BucketError, BucketErrorKind, RunResult, StackKey, StackR
 use futures::future::{join, try_join};
 
 use crate::stacks::PAGE;
+use crate::state_file::of_journal;
 use crate::{Content, IndexedState, StateIndex, at_once, objects_under};
 
 /// After so many objects of others and no state, a folder counts as one that cdkd does not use.
@@ -133,7 +134,9 @@ impl Prefixes<'_> {
 
     /// Reads states of other prefixes, each prefix with its own index.
     async fn read(self, objects: Objects) -> AllStates {
-        let journals = objects.keys().filter(|key| is_journal(key) && !self.ignored.covers(key)).cloned().collect();
+        let is_ignored =
+            |key: &str| of_journal::stack_at(key).map_or(self.ignored.covers(key), |of| self.ignored.contains(&of.prefix));
+        let journals = objects.keys().filter(|key| is_journal(key) && !is_ignored(key)).cloned().collect();
         let mut by_prefix: BTreeMap<String, Vec<(String, String)>> = BTreeMap::new();
         for (key, etag) in objects {
             if let Some(prefix) = prefix_of(&key).filter(|prefix| !self.ignored.contains(prefix)) {

@@ -16,7 +16,7 @@ impl Neighbourhood<'_> {
         }
         let mut overlap = search.overlap();
         let state_keys = outline.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
-        overlap.needs.extend(state_keys.map(|id| (id, Use { how: How::StateKey, by: String::new(), word: None })));
+        overlap.needs.extend(state_keys.map(|id| (id, Use::of(How::StateKey))));
         let why = &outline.why.message;
         let warning = format!("Ebb could not parse {path}, so it only searched the text for shared resources: {why}");
         Ok(Comparison {

@@ -14,8 +14,8 @@ use super::claims::Candidates;
 use crate::retry::retry_transient;
 
 impl Candidates<'_> {
-    /// Lets these stacks need attention. `keys` are all objects under the prefix. Returns warnings about stacks that have only a
-    /// journal: they never had a state with tags, so nothing says whether the sweep is meant for them. It also warns of a stack
+    /// Lets these stacks need attention. `keys` are all objects under the prefix. Returns warnings about the other stacks that
+    /// have only a journal: they never had a state with tags, so the sweep may be meant for them, too. It also warns of a stack
     /// whose run records it cannot read.
     pub(super) async fn report_lost_tags(
         self,
@@ -25,16 +25,17 @@ impl Candidates<'_> {
     ) -> Vec<String> {
         let select = &self.location.select;
         let untagged = self.trees.iter().filter_map(|tree| Untagged::of(tree, select, self.sweep.timestamp));
-        let (of_journals, untagged): (Vec<_>, Vec<_>) = untagged.partition(|stack| {
+        let untagged: Vec<Untagged<'_>> = untagged.collect();
+        let has_only_journal = |stack: &Untagged<'_>| {
             let key = StackKey::new(&self.location.prefix, &stack.tree.stack, &stack.tree.region);
             !keys.contains(&key.state()) && !keys.contains(&key.legacy_state())
-        });
+        };
         let checks: Vec<_> = untagged.iter().map(|stack| self.lost_tags(stack, keys, failures)).collect();
-        let mut warnings = Vec::from_iter(of_journals.iter().map(Untagged::warning_of_journal));
+        let mut warnings = Vec::new();
         for (stack, why) in untagged.iter().zip(at_once(checks).await) {
             match why {
                 Ok(Some(why)) => stack.report(why, excluded),
-                Ok(None) => {}
+                Ok(None) => warnings.extend(has_only_journal(stack).then(|| stack.warning_of_journal())),
                 Err(_) => warnings.push(stack.warning_of_records()),
             }
         }

@@ -6,7 +6,7 @@ use ebb_core::{Preflight, Run, RunRecord, Status, TaskOutcome, TaskResult};
 use ebb_store::{lock, marks};
 use serde_json::{Value, json};
 
-use crate::testing::{Fixture, Segment, run};
+use crate::testing::{Fixture, Segment, T, run};
 
 pub(super) const REGION: &str = "us-east-1";
 pub(super) const TABLE: &str = "AWS::DynamoDB::Table";
@@ -21,6 +21,16 @@ pub(super) fn state(resources: Value) -> String {
 
 pub(super) fn deploy(fixture: &Fixture, stack: &str, resources: Value) {
     fixture.put(&format!("cdkd/{stack}/{REGION}/state.json"), &state(resources));
+}
+
+/// Writes the journal of a deployment in which the create of a resource `Failed` has made it. `folder` is `prefix/Stack`.
+pub(super) fn fail_to_deploy(fixture: &Fixture, folder: &str, resource_type: &str, id: &str, properties: Value) {
+    let create = json!({
+        "logicalId": "Failed", "changeType": "CREATE", "resourceType": resource_type, "physicalId": id,
+        "physicalIdRecoveredFromError": true, "attemptedProperties": properties,
+    });
+    let journal = json!({"journalVersion": 1, "segments": [{"timestamp": T, "operations": [], "failedOperations": [create]}]});
+    fixture.put(&format!("{folder}/{REGION}/rollback-journal.json"), &journal.to_string());
 }
 
 pub(super) fn run_of(stack: &str) -> Run {

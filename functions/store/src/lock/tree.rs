@@ -19,6 +19,11 @@ pub async fn locks(bucket: &dyn Bucket, run: &Run) -> Result<Vec<StackKey>, Buck
     nested(bucket, run, &["state.json", "lock.json"]).await
 }
 
+/// Like [`tree`], plus the stacks that have only a rollback journal. A run neither locks nor deletes these.
+pub(crate) async fn with_journals(bucket: &dyn Bucket, run: &Run) -> Result<Vec<StackKey>, BucketError> {
+    nested(bucket, run, &["state.json", "rollback-journal.json"]).await
+}
+
 async fn nested(bucket: &dyn Bucket, run: &Run, names: &[&str]) -> Result<Vec<StackKey>, BucketError> {
     let root = run.key();
     let keys = keys_under(bucket, &format!("{}/{}~", run.prefix, run.stack)).await?;

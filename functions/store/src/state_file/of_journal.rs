@@ -4,6 +4,7 @@
 use bytes::Bytes;
 use ebb_core::cdkd::keys::{StateKey, parse_state_key};
 use ebb_core::cdkd::state::Journal;
+use ebb_core::stays::neighbours::prefixes::prefix_of;
 use ebb_core::{Bucket, BucketError, Layout, StackKey, StateDoc, is_region};
 
 use super::StateFile;
@@ -16,11 +17,8 @@ impl StateFile {
     }
 }
 
-/// For a stack without a state. The journal of a nested stack is no stack: a run takes its locks by the states of its tree.
+/// For a stack without a state.
 pub(crate) async fn read(bucket: &dyn Bucket, key: &StackKey) -> Result<Option<(StateFile, Journal)>, BucketError> {
-    if key.stack.contains('~') {
-        return Ok(None);
-    }
     let Some(object) = bucket.get(&key.rollback_journal()).await? else { return Ok(None) };
     let made = || {
         let journal = Journal::parse(&object.body)?;
@@ -49,11 +47,23 @@ pub(crate) fn stack_of(prefix: &str, object: &str) -> Option<StackKey> {
     }
 }
 
+/// The same under any prefix.
+#[doc(hidden)]
+pub fn stack_at(object: &str) -> Option<StackKey> {
+    stack_of(prefix_of(&format!("{}/state.json", object.strip_suffix("/rollback-journal.json")?))?, object)
+}
+
 /// The regions in which the listing `keys` of a stack's folder has only such a journal.
 pub async fn regions(bucket: &dyn Bucket, prefix: &str, keys: &[String]) -> Result<Vec<String>, BucketError> {
-    let mut regions = Vec::new();
+    Ok(stacks(bucket, prefix, keys).await?.into_iter().map(|key| key.region).collect())
+}
+
+/// The stacks of which the listing `keys` has only such a journal.
+#[doc(hidden)]
+pub async fn stacks(bucket: &dyn Bucket, prefix: &str, keys: &[String]) -> Result<Vec<StackKey>, BucketError> {
+    let mut stacks = Vec::new();
     for key in keys.iter().filter_map(|key| stack_of(prefix, key)).filter(|key| !keys.contains(&key.state())) {
-        regions.extend(read(bucket, &key).await?.map(|_| key.region));
+        stacks.extend(read(bucket, &key).await?.map(|_| key));
     }
-    Ok(regions)
+    Ok(stacks)
 }

@@ -8,7 +8,7 @@ use crate::{at_once, lock};
 
 /// The keys of the outermost stack around the run's stack, and of all stacks that are nested in that one.
 pub async fn keys(bucket: &dyn Bucket, run: &Run) -> Result<Vec<StackKey>> {
-    Ok(lock::tree(bucket, &Run { stack: root_of(&run.stack).to_owned(), ..run.clone() }).await?)
+    Ok(lock::with_journals(bucket, &Run { stack: root_of(&run.stack).to_owned(), ..run.clone() }).await?)
 }
 
 /// The states by stack. One that cannot be used says nothing: `retainResources` is the way out for it.

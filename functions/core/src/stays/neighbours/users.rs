@@ -58,7 +58,7 @@ mod tests {
     fn state(prefix: &str, is_parsed: bool, how: Option<How>) -> Seen {
         let mut seen =
             Seen { prefix: prefix.into(), stack: "Staging".into(), region: Some("r".into()), is_parsed, ..Seen::default() };
-        seen.overlap.needs.extend(how.map(|how| ("S/Table".to_owned(), Use { how, by: "Fn".into(), word: None })));
+        seen.overlap.needs.extend(how.map(|how| ("S/Table".to_owned(), Use { by: "Fn".into(), ..Use::of(how) })));
         seen
     }
 

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::night::{Night, clean, night, put, stack, topic, with};
 use super::request;
 use crate::testing::Fixture;
-use crate::tests::scene::{row, run_of, tear_down};
+use crate::tests::scene::{fail_to_deploy, row, run_of, tear_down};
 
 const RECORDS: &str = "ebb/runs/cdkd/Shop/us-east-1/";
 
@@ -84,4 +84,18 @@ async fn a_sweep_warns_if_it_cannot_read_the_run_records() {
     fixture.fail(format!("LIST {RECORDS}"), 1, BucketErrorKind::Denied);
     let warnings = previews(&fixture, 1).await.output["warnings"].to_string();
     assert!(warnings.contains("Ebb cannot read the run records of Shop"), "{warnings}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stack_with_only_a_journal_needs_attention_if_its_resources_have_the_tag() {
+    for (tags, expected) in
+        [(json!({"env": "preview"}), ("Partial", json!("NeedsTeardown"))), (json!({}), ("NothingToDo", Value::Null))]
+    {
+        let fixture = Fixture::new();
+        fail_to_deploy(&fixture, "cdkd/Shop", "AWS::SNS::Topic", &topic("Shop"), json!({"Tags": tags}));
+        let night = previews(&fixture, 1).await;
+        assert_eq!((night.result(), night.of("Shop")["problem"].clone()), expected);
+        assert_eq!(night.output["warnings"].to_string().contains("a failed first deployment"), expected.1.is_null());
+        assert!(night.teardowns.is_empty());
+    }
 }
