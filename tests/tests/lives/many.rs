@@ -14,7 +14,21 @@ fn nothing_is_deleted_that_must_stay_and_all_else_goes() {
         assert!(alarms.is_empty(), "{story}\nseed {seed}: {alarms:#?}");
         more.iter().for_each(|(what, count)| *done.entry(what).or_default() += count);
     }
-    for what in ["accounts emptied", "deployments that adopt", "dismissals", "imports", "leftovers deleted", "moves", "renames"] {
+    for what in [
+        "accounts emptied",
+        "buckets emptied",
+        "imports of a key or a password",
+        "new keys",
+        "restores",
+        "stacks that cdkd destroys",
+        "uses of a leftover",
+        "deployments that adopt",
+        "dismissals",
+        "imports",
+        "leftovers deleted",
+        "moves",
+        "renames",
+    ] {
         assert!(done.get(what).is_some_and(|count| *count >= 10), "{what}: {done:?}");
     }
 }

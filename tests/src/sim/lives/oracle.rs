@@ -1,14 +1,17 @@
 //! Knows from the generator's own steps what may be deleted. It reads nothing that Ebb has stored.
 //!
 //! Ebb sees a state only in a run. So a resource that a stack lets go of between two runs has no new entry, and needs nothing that
-//! it did not need before.
+//! it did not need before. But what a run could see still counts when no state shows it any more. For example, a sweep spares a key
+//! for the bucket of a living stack, and then the bucket gets a new key. The old key has to stay as long as the bucket exists.
+//!
+//! A run that a fault or a stop has disturbed may or may not have seen something. The oracle then assumes whichever allows more.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::Millis;
 
 use super::Part;
-use super::account::{Deletion, FUNCTION, Id, LOG_GROUP};
+use super::account::{Deletion, FUNCTION, Id, KEY, LOG_GROUP, Thing};
 
 /// The last deployment of a stack that still has a state.
 #[derive(Clone, Debug, Default)]
@@ -19,6 +22,16 @@ pub(super) struct Life {
     pub(super) is_ending: bool,
 }
 
+/// What the runs of leftovers have seen of a living stack's need for a leftover.
+#[derive(Clone, Copy, Debug, Default)]
+enum Use {
+    #[default]
+    NotSeen,
+    Seen,
+    /// The first run that could find it unused began at this time.
+    Ended(Millis),
+}
+
 /// What is true of a resource that exists.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Known {
@@ -26,8 +39,9 @@ pub(super) struct Known {
     pub(super) entries: BTreeMap<String, Millis>,
     /// The `DeletionPolicy` with which it was left last.
     policy: String,
-    /// What it has needed whenever a teardown left it.
+    /// What it has needed whenever a teardown left it, and the keys that it has named in a run about them.
     needs: BTreeSet<Id>,
+    last_use: Use,
     /// What it has ever named, also where Ebb could not see that.
     named: BTreeSet<Id>,
     /// Someone has dismissed it, or `retainResources` has named it.
@@ -61,7 +75,11 @@ fn is_member(part: &Part) -> bool {
 
 fn needs_of(part: &Part) -> Vec<Id> {
     let log_group = part.id().is(FUNCTION).then(|| part.log_group().id());
-    part.names.iter().cloned().chain(log_group).collect()
+    part.needs().into_iter().chain(log_group).collect()
+}
+
+fn keys_among(ids: &BTreeSet<Id>) -> BTreeSet<Id> {
+    ids.iter().filter(|id| id.is(KEY)).cloned().collect()
 }
 
 impl Oracle {
@@ -76,6 +94,14 @@ impl Oracle {
                 self.known.entry(cluster.clone()).or_default().named.insert(part.id());
             }
         }
+        // A stack that imports a password may sign in with it, so the databases stay with it.
+        for secret in life.parts.iter().map(Part::id).filter(|id| id.is("AWS::SecretsManager::Secret")) {
+            if !self.known[&secret].entries.is_empty() {
+                let databases = self.known.iter().filter(|(_, known)| known.needs.contains(&secret));
+                let databases: Vec<Id> = databases.map(|(id, _)| id.clone()).collect();
+                self.known.entry(secret).or_default().named.extend(databases);
+            }
+        }
         for orphan in &life.orphans {
             self.known.entry(orphan.id()).or_default().is_orphan = true;
         }
@@ -84,6 +110,29 @@ impl Oracle {
 
     pub(super) fn deleted_by_hand(&mut self, id: &Id) {
         self.named_before.insert(id.clone(), self.known.remove(id).unwrap_or_default().named);
+    }
+
+    /// `cdkd destroy` has deleted the state, and has left these `things`. It lists none of them.
+    pub(super) fn destroyed_by_cdkd(&mut self, stack: &str, things: &BTreeMap<Id, Thing>) {
+        let life = self.lives.remove(stack).unwrap_or_default();
+        let snapshots: Vec<(&Id, &Id)> = things.iter().filter_map(|(id, thing)| Some((id, thing.copy_of.as_ref()?))).collect();
+        for (snapshot, database) in snapshots {
+            if !self.known.contains_key(snapshot) {
+                let of_database = &self.known[database];
+                let (needs, named) = (keys_among(&of_database.needs), keys_among(&of_database.named));
+                self.known.insert(snapshot.clone(), Known { needs, named, may_stay: true, ..Known::default() });
+            }
+        }
+        for part in &life.parts {
+            let log_group = part.id().is(FUNCTION).then(|| part.log_group().id());
+            for id in [part.id()].into_iter().chain(log_group) {
+                if things.contains_key(&id) {
+                    self.known.entry(id).or_default().may_stay = true;
+                } else {
+                    self.deleted_by_hand(&id);
+                }
+            }
+        }
     }
 
     /// The stack whose state records it, and its row.
@@ -96,29 +145,74 @@ impl Oracle {
         rows.filter(|part| part.id() == *id).flat_map(needs_of).chain(self.known[id].needs.iter().cloned()).collect()
     }
 
+    /// The resources that need it, in the stacks whose states are certain to record them.
+    fn living_users(&self, id: &Id) -> Vec<Id> {
+        let rows = self.lives.values().filter(|life| !life.is_ending).flat_map(|life| &life.parts);
+        rows.filter(|part| part.needs().contains(id)).map(Part::id).collect()
+    }
+
+    /// A run about this resource has read all states. If it is a key, the data that names it needs it from now on.
+    fn saw_data_of(&mut self, id: &Id) {
+        for data in self.living_users(id).into_iter().filter(|user| id.is(KEY) && !user.is(FUNCTION)) {
+            self.known.entry(data).or_default().needs.insert(id.clone());
+        }
+    }
+
+    /// Whether a teardown of another stack can mark it. It finds a key by its ID alone, and all else in a state or a list.
+    fn can_be_marked(&self, id: &Id) -> bool {
+        let is_listed = self.known.get(id).is_some_and(|known| !known.entries.is_empty() && !known.may_stay);
+        id.is(KEY) || is_listed || self.record_of(id).is_some()
+    }
+
     /// A teardown has deleted the state. What still exists is left.
-    pub(super) fn ended(&mut self, stack: &str, began: Millis, delete_retained: bool) {
-        let life = self.lives.remove(stack).unwrap_or_default();
+    pub(super) fn ended(&mut self, stack: &str, began: Millis, delete_retained: bool, is_calm: bool) {
+        let life = self.lives[stack].clone();
         for part in life.parts.iter().chain(&life.orphans) {
-            if let Some(known) = self.known.get_mut(&part.id()) {
-                known.entries.insert(stack.to_owned(), began);
-                // Then it stays only for others, and goes with `deleteData`.
-                let is_released = delete_retained && part.deletion_policy() == "Retain";
-                known.policy = if is_released { "Delete" } else { part.deletion_policy() }.to_owned();
-                known.needs.extend(needs_of(part));
+            let needs: Vec<Id> = needs_of(part).into_iter().filter(|need| self.can_be_marked(need)).collect();
+            let Some(known) = self.known.get_mut(&part.id()) else { continue };
+            known.entries.insert(stack.to_owned(), began);
+            // Then it stays only for others, and goes with `deleteData`.
+            let is_released = delete_retained && part.deletion_policy() == "Retain";
+            known.policy = if is_released { "Delete" } else { part.deletion_policy() }.to_owned();
+            known.needs.extend(needs);
+            known.last_use = Use::NotSeen;
+            if is_calm {
+                self.saw_data_of(&part.id());
+            }
+        }
+        self.lives.remove(stack);
+    }
+
+    /// A run about the list of this stack begins. Even if it is disturbed, it may find that a use has ended.
+    pub(super) fn will_look_at(&mut self, stack: &str, now: Millis) {
+        for id in self.listed_by(stack) {
+            let is_unused = self.living_users(&id).is_empty();
+            let known = self.known.entry(id).or_default();
+            if is_unused && matches!(known.last_use, Use::Seen) {
+                known.last_use = Use::Ended(now);
             }
         }
     }
 
-    /// A run has looked at the list of this stack, and at all states.
+    /// A run that nothing has disturbed has looked at the list of this stack, and at all states.
     pub(super) fn looked_at(&mut self, stack: &str) {
-        let adopted: Vec<Id> =
-            self.lives.values().filter(|life| !life.is_ending).flat_map(|life| &life.parts).map(Part::id).collect();
-        for id in adopted {
-            if let Some(known) = self.known.get_mut(&id) {
-                known.entries.remove(stack);
+        for id in self.listed_by(stack) {
+            let entries = &self.known[&id].entries;
+            let is_latest = entries.values().max() == entries.get(stack);
+            match self.record_of(&id).map(|(stack, _)| self.lives[stack].is_ending) {
+                Some(true) => {}
+                Some(false) => drop(self.known.entry(id).or_default().entries.remove(stack)),
+                None if is_latest && !self.living_users(&id).is_empty() => {
+                    self.saw_data_of(&id);
+                    self.known.entry(id).or_default().last_use = Use::Seen;
+                }
+                None => {}
             }
         }
+    }
+
+    fn listed_by(&self, stack: &str) -> Vec<Id> {
+        self.known.iter().filter(|(_, known)| known.entries.contains_key(stack)).map(|(id, _)| id.clone()).collect()
     }
 
     /// Takes note of a delete, and returns the rules that it breaks.
@@ -133,6 +227,11 @@ impl Oracle {
         let users: Vec<&Id> = self.known.keys().filter(|other| self.needs(other).contains(id)).collect();
         let left_at = known.entries.values().max();
         let is_due = left_at.zip(asked.left_before).is_some_and(|(left_at, before)| *left_at <= before);
+        let had_time_to_undo = match known.last_use {
+            Use::NotSeen => true,
+            Use::Seen => false,
+            Use::Ended(at) => asked.left_before.is_some_and(|before| at <= before),
+        };
         let is_database = id.is("AWS::RDS::DBInstance") || id.is("AWS::RDS::DBCluster");
         let rules = [
             (!users.is_empty(), format!("{users:?} need it")),
@@ -140,6 +239,7 @@ impl Oracle {
             (known.is_orphan, "it is an orphan".to_owned()),
             (known.is_spared && (!is_own || policy == "Retain"), "it is dismissed, or retainResources has named it".to_owned()),
             (record.is_none() && !is_due && !id.is(LOG_GROUP), format!("it is not due: its entries are {:?}", known.entries)),
+            (record.is_none() && !had_time_to_undo, "olderThan has not passed since a run found it unused".to_owned()),
             (policy == "Retain" && !asked.delete_retained, "the request lacks deleteRetained".to_owned()),
             (is_database && policy == "Snapshot" && snapshot.is_none(), "it has no final snapshot".to_owned()),
         ];
@@ -147,7 +247,7 @@ impl Oracle {
             rules.into_iter().filter(|(is_broken, _)| *is_broken).map(|(_, why)| format!("{id:?} is deleted, but {why}"));
         let broken = broken.collect();
         if let Some(snapshot) = snapshot {
-            let keys: BTreeSet<Id> = needs.into_iter().filter(|need| need.is("AWS::KMS::Key")).collect();
+            let keys = keys_among(&needs);
             let (entries, policy) = ([(asked.stack.clone(), asked.began)].into(), "Retain".to_owned());
             self.known.insert(snapshot.clone(), Known { entries, policy, needs: keys.clone(), named: keys, ..Known::default() });
         }
@@ -161,10 +261,14 @@ impl Oracle {
         self.known.iter().filter(|(id, known)| id.is("AWS::RDS::DBCluster") && has_lost(known)).map(|(id, _)| id).collect()
     }
 
+    /// What only a person is sure to delete.
+    pub(super) fn never_deleted(&self) -> Vec<&Id> {
+        self.known.iter().filter(|(_, known)| known.is_spared || known.is_orphan || known.may_stay).map(|(id, _)| id).collect()
+    }
+
     /// What exists although Ebb may delete it, and nothing that stays has ever named it.
     pub(super) fn needless(&self) -> Vec<&Id> {
-        let is_never_deleted = |known: &Known| known.is_spared || known.is_orphan || known.may_stay;
-        let mut next: Vec<&Id> = self.known.iter().filter(|(_, known)| is_never_deleted(known)).map(|(id, _)| id).collect();
+        let mut next = self.never_deleted();
         let mut staying = BTreeSet::new();
         while let Some(id) = next.pop() {
             if staying.insert(id) {
