@@ -5,11 +5,14 @@
 
 mod adoption;
 mod dismissals;
+mod endings;
 mod many;
 mod needs;
 mod older;
+mod one_rule;
 mod order;
 mod progress;
+mod remembering;
 mod rows;
 mod survivors;
 mod tidying;
