@@ -51,9 +51,15 @@ pub fn of(name: &str, physical_id: &str, delete_data: bool) -> Option<Container>
     match name {
         _ if find(name).guard == Some(Guard::Data) => Some(Container::Store),
         _ if !delete_data => None,
-        "AWS::SNS::Topic" => physical_id.ends_with(".fifo").then_some(Container::Archive),
+        _ if may_have_archive(name, physical_id) => Some(Container::Archive),
         _ => HOLDERS.contains(&name).then_some(Container::Holder),
     }
+}
+
+/// Whether it is a FIFO topic. No other topic has blockers, so no other needs a check.
+#[doc(hidden)]
+pub fn may_have_archive(name: &str, physical_id: &str) -> bool {
+    name == "AWS::SNS::Topic" && physical_id.ends_with(".fifo")
 }
 
 #[cfg(test)]

@@ -225,7 +225,9 @@ fields! {
     guard: Option<Guard> = None, guard(guard: Guard) => Some(guard);
     /// Its blockers are checked with every request: `ebb-providers` asks what blocks it.
     has_blockers: bool = false, has_blockers() => true;
-    /// Its check reads a list of the whole account, which the checks of other resources need, too.
+    /// The same for other resources that use it. Ebb never removes such a blocker, and does not list it as a leftover.
+    has_holders: bool = false, has_holders() => true;
+    /// Its check reads a list that the checks of other resources need, too.
     shares_reads: bool = false, shares_reads() => true;
     /// It stores data, but has neither a guard nor a snapshot; see [`can_hold_data`].
     holds_data: bool = false, holds_data() => true;
@@ -300,6 +302,12 @@ impl Type {
         Type { rate_limit: Some(RateLimit { key, deletes, seconds }), ..self }
     }
 
+    /// Whether all its blockers are other resources that use it.
+    #[doc(hidden)]
+    pub fn has_only_holders(&self) -> bool {
+        self.has_holders && !self.has_blockers
+    }
+
     /// How long the delete of a resource with these recorded properties takes.
     pub fn times_of(&self, properties: &Map<String, Value>) -> Times {
         let fits = |variant: &Variant| match (properties.get(variant.property), variant.value) {
@@ -328,7 +336,7 @@ pub fn find(name: &str) -> &'static Type {
 
 /// Whether `ebb-providers` asks what blocks a resource of the type, with every request.
 pub fn has_blockers(name: &str) -> bool {
-    find(name).has_blockers || name == CDK_EKS_CLUSTER
+    find(name).has_blockers || find(name).has_holders || name == CDK_EKS_CLUSTER
 }
 
 pub fn is_custom_resource(name: &str) -> bool {

@@ -90,6 +90,26 @@ pub fn may_launch(name: &str) -> bool {
     !is_plain || LAUNCHING.contains(&name)
 }
 
+/// Types that launch only what runs or lies in a network, by the beginning of their names.
+const ONLY_IN_NETWORKS: &[&str] = &[
+    "AWS::AutoScaling::",
+    "AWS::EC2::",
+    "AWS::ECS::CapacityProvider",
+    "AWS::ElastiCache::",
+    "AWS::KinesisFirehose::",
+    "AWS::Neptune::DB",
+    "AWS::OpenSearchService::",
+    "AWS::RDS::DBProxy",
+    "AWS::Redshift::Cluster",
+];
+
+/// Whether a resource of the type may also have created other things, such as a role, a database or a rule of a security group.
+/// A custom resource may, unless it is one of CDK's helpers.
+#[doc(hidden)]
+pub fn may_create_anything(name: &str) -> bool {
+    may_launch(name) && !ONLY_IN_NETWORKS.iter().any(|start| name.starts_with(start))
+}
+
 /// Interfaces that do not name their resource: the beginning of their description, and of the types that have such interfaces.
 /// The descriptions are those that `terraform import` shows for `aws_network_interface`.
 const UNNAMED: &[(&str, &[&str])] = &[

@@ -77,7 +77,7 @@ Ebb refuses a stack with such a resource. Delete it yourself, then name it in `r
 
 /// Whether the page has more to say about a type than that Ebb can delete it.
 fn is_special(entry: &Type) -> bool {
-    entry.guard.is_some() || entry.has_blockers || entry.snapshot.is_some() || !entry.note.is_empty()
+    entry.guard.is_some() || crate::has_blockers(entry.name) || entry.snapshot.is_some() || !entry.note.is_empty()
 }
 
 fn row(entry: &Type) -> String {
@@ -85,7 +85,7 @@ fn row(entry: &Type) -> String {
         Some(Guard::DeletionProtection) => "deletion protection",
         Some(Guard::Data) => "data",
         Some(Guard::Contents) => "contents",
-        None if entry.has_blockers => "blockers",
+        None if crate::has_blockers(entry.name) => "blockers",
         None => "",
     };
     let snapshot = match (entry.snapshot, entry.snapshot_by_default) {

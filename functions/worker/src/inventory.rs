@@ -8,16 +8,18 @@ use ebb_core::request::split_id;
 use ebb_core::teardown::plan::count_within;
 use ebb_core::{
     Bucket, Code, DeleteError, ErrorKind, Fate, Guardrails, ResourceRecord, Result, Row, Run, RunError, RunResult, StackKey,
-    StackRef, Status, is_custom_resource,
+    StackRef, StateDoc, Status, is_custom_resource,
 };
 use ebb_store::prefixes::Prefixes;
-use ebb_store::{Content, IndexedState, StateIndex, lock, record_file, state_file};
+use ebb_store::{Content, IndexedState, StateIndex, at_once, lock, record_file, state_file};
 use tokio::sync::OnceCell;
 
 /// What the run record says about the resources of the run.
 struct OfRun {
     recorded: Vec<Recorded>,
     left_behind: Vec<Identity>,
+    /// The stack and its nested stacks.
+    stacks: Vec<String>,
 }
 
 pub(crate) struct StoredInventory<'a> {
@@ -26,13 +28,22 @@ pub(crate) struct StoredInventory<'a> {
     guardrails: &'a Guardrails,
     of_run: OnceCell<OfRun>,
     going: OnceCell<Vec<Row>>,
+    rows: OnceCell<Vec<Row>>,
     /// The states of all other stacks, each with its prefix.
     others: OnceCell<Vec<(String, IndexedState)>>,
 }
 
 impl<'a> StoredInventory<'a> {
     pub(crate) fn new(bucket: Arc<dyn Bucket>, run: &'a Run, guardrails: &'a Guardrails) -> Self {
-        StoredInventory { bucket, run, guardrails, of_run: OnceCell::new(), going: OnceCell::new(), others: OnceCell::new() }
+        StoredInventory {
+            bucket,
+            run,
+            guardrails,
+            of_run: OnceCell::new(),
+            going: OnceCell::new(),
+            rows: OnceCell::new(),
+            others: OnceCell::new(),
+        }
     }
 
     async fn of_run(&self) -> Result<&OfRun, DeleteError> {
@@ -57,7 +68,17 @@ impl<'a> StoredInventory<'a> {
         };
         let mut all: Vec<Recorded> = record.resources.into_values().map(recorded).collect();
         all.extend(self.going().await?.iter().filter_map(|row| of_row(row, Course::GoesWithOther)));
-        Ok(OfRun { recorded: all, left_behind })
+        Ok(OfRun { recorded: all, left_behind, stacks: record.stacks.into_keys().collect() })
+    }
+
+    async fn read_rows(&self, stacks: &[String]) -> Result<Vec<Row>> {
+        let keys: Vec<StackKey> = stacks.iter().map(|stack| self.run.key().sibling(stack)).collect();
+        let reads: Vec<_> = keys.iter().map(|key| state_file::read_only(&*self.bucket, key)).collect();
+        let mut rows = self.going().await?.clone();
+        for doc in at_once(reads).await {
+            rows.extend(doc?.iter().flat_map(StateDoc::rows));
+        }
+        Ok(rows)
     }
 
     /// What the teardowns of the stacks of `goesWith` delete.
@@ -136,6 +157,11 @@ impl Inventory for StoredInventory<'_> {
 
     async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
         Ok(&self.of_run().await?.left_behind)
+    }
+
+    async fn rows(&self) -> Result<&[Row], DeleteError> {
+        let stacks = &self.of_run().await?.stacks;
+        Ok(self.rows.get_or_try_init(|| self.read_rows(stacks)).await.map_err(unavailable)?)
     }
 
     async fn other_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError> {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Action, Blocker, Identity, Permits, action};
+use super::{Action, Blocker, Class, Identity, Permits, action};
 use crate::Preflight;
 use crate::base::json::is_default;
 use crate::base::{page, text};
@@ -83,7 +83,7 @@ impl Findings {
         let finding = |blocker: &Blocker| Finding {
             name: text::brief(&blocker.name, LONGEST_NAME),
             action: action(blocker.class, permits),
-            identity: blocker.identity.as_ref().map(shown),
+            identity: blocker.identity.as_ref().filter(|_| blocker.class != Class::Lasting).map(shown),
         };
         let mut listed: Vec<Finding> = blockers.iter().map(finding).filter(|found| found.action != Action::Nothing).collect();
         listed.sort_by_key(Finding::rank);

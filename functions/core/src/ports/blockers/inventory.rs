@@ -3,8 +3,8 @@
 use async_trait::async_trait;
 
 use super::Identity;
-use crate::DeleteError;
 use crate::cdkd::id_case::folded;
+use crate::{DeleteError, Row};
 
 /// What becomes of a recorded resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +49,13 @@ pub trait Inventory: Send + Sync {
     /// What the deletes of the run have left behind so far.
     #[doc(hidden)]
     async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
+        Ok(&[])
+    }
+
+    /// The rows of the recorded resources, for their properties. Some have none: a state loses the row of a deleted resource,
+    /// and has none for a leftover.
+    #[doc(hidden)]
+    async fn rows(&self) -> Result<&[Row], DeleteError> {
         Ok(&[])
     }
 

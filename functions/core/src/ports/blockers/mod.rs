@@ -57,6 +57,9 @@ pub enum Class {
     Uncertain,
     /// It does not block the delete. AWS made it for the resource, and does not delete it with the resource.
     LeftBehind,
+    /// It certainly uses the resource, it is not being deleted, and nothing in the run can remove it. Ebb need not know whose it
+    /// is, and so does not list it as a leftover.
+    Lasting,
 }
 
 /// What a request needs so that Ebb removes a blocker.

@@ -57,7 +57,7 @@ pub fn action(class: Class, permits: Permits) -> Action {
         Class::MadeForIt(Needs::Confirmation) if permits.delete_data && permits.confirmed => Action::Remove { data: true },
         Class::MadeForIt(Needs::Confirmation) => Action::Refuse(Code::HasRecoveryPoints),
         Class::Released(within) => Action::Wait { seconds: within.as_secs() },
-        Class::Foreign | Class::Fixed => Action::Refuse(Code::NotEmpty),
+        Class::Lasting | Class::Foreign | Class::Fixed => Action::Refuse(Code::NotEmpty),
         Class::Protected => Action::Refuse(Code::Protected),
         Class::SnapshotQuota => Action::Refuse(Code::SnapshotQuota),
         Class::Uncertain => Action::Warn,

@@ -52,6 +52,7 @@ fn every_cell_of_the_table() {
         (hours(8), [Wait { seconds: 28_800 }; 4]),
         (Class::Foreign, [Refuse(Code::NotEmpty); 4]),
         (Class::Fixed, [Refuse(Code::NotEmpty); 4]),
+        (Class::Lasting, [Refuse(Code::NotEmpty); 4]),
         (Class::SnapshotQuota, [Refuse(Code::SnapshotQuota); 4]),
         (Class::Uncertain, [Warn; 4]),
         (Class::LeftBehind, [Leave; 4]),
@@ -92,6 +93,13 @@ fn the_plan_gets_all_but_the_stacks_own_blockers() {
     assert_eq!((staying(true), staying(false)), (vec!["4"], vec!["3", "1"]));
     let many = check(&blockers(&[Class::Uncertain; 13]), Permits::default()).blockers;
     assert_eq!((many.listed.len(), many.more), (10, 3));
+}
+
+#[test]
+fn a_lasting_blocker_is_named_but_no_leftover() {
+    let found = check(&blockers(&[Class::Lasting, Class::Foreign]), Permits::default()).blockers;
+    assert_eq!(found.listed[0].sentence(), "it is blocked by thing 0");
+    assert_eq!(Vec::from_iter(found.staying(false).map(|(identity, _)| identity.physical_id.as_str())), ["1"]);
 }
 
 #[test]
