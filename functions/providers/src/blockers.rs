@@ -2,6 +2,7 @@
 //! the delete ask the same function. That function only reads: a blocker carries the call that removes it, and only the delete
 //! makes that call.
 
+pub(crate) mod holders;
 pub(crate) mod shared_reads;
 
 use ebb_core::Preflight;
@@ -32,6 +33,8 @@ pub(crate) struct FoundBlocker<'a> {
     if_not_removed: Option<Class>,
     tags: Vec<(String, String)>,
     may_be_stale: bool,
+    /// A refused delete only names it; see [`holders::awaited`].
+    is_awaited: bool,
     removal: Option<BoxFuture<'a, Result<()>>>,
     interruption: Option<Interruption>,
 }
@@ -57,6 +60,7 @@ impl<'a> FoundBlocker<'a> {
             if_not_removed: None,
             tags: Vec::new(),
             may_be_stale: false,
+            is_awaited: false,
             removal: None,
             interruption: None,
         }
@@ -121,6 +125,10 @@ impl<'a> FoundBlocker<'a> {
     pub(crate) fn interrupted(error: ProviderError, bookmark: Value, cx: &Cx<'_>) -> Self {
         let interruption = Some(Interruption { error: crate::classified(error, cx.known), bookmark });
         FoundBlocker { interruption, ..FoundBlocker::new(Class::Uncertain, "something that Ebb has not read yet") }
+    }
+
+    pub(crate) fn class(&self) -> Class {
+        self.blocker.class
     }
 
     /// Corrects the class by what the states and the guardrails say.
@@ -237,13 +245,28 @@ fn refusal(error: DeleteError, found: &[FoundBlocker<'_>]) -> ProviderError {
 
 /// For a delete that AWS has refused because the resource is in use. The error names what Ebb can do nothing about.
 pub(crate) async fn after_refusal(refusal: CallError, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
-    let found = match ask(r, cx).await {
-        Err(error) => vec![FoundBlocker::unlisted(crate::classified(error, cx.known).reason.name())],
-        Ok(found) => found,
-    };
+    after_answer(refusal, asked_after_refusal(r, cx).await, r, cx).await
+}
+
+/// The first half of [`after_refusal`], for a delete that looks at the answer itself. A failed read does not change the refusal.
+pub(crate) async fn asked_after_refusal<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Vec<FoundBlocker<'a>> {
+    ask(r, cx).await.unwrap_or_else(|error| vec![FoundBlocker::unlisted(crate::classified(error, cx.known).reason.name())])
+}
+
+/// The second half of [`after_refusal`].
+pub(crate) async fn after_answer(refusal: CallError, found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
+    let refusal = in_use(refusal, &found);
+    act(found, r, cx).await?.ok_or_else(|| refusal.into())
+}
+
+/// The refusal of a delete, with the names of its blockers. No other code puts names into an error.
+pub(crate) fn in_use(refusal: CallError, found: &[FoundBlocker<'_>]) -> CallError {
+    refusal.in_use_by(names(found))
+}
+
+pub(crate) fn names(found: &[FoundBlocker<'_>]) -> Vec<String> {
     let blocking = found.iter().filter(|found| found.blocker.class != Class::LeftBehind);
-    let names = blocking.map(|found| found.blocker.name.clone()).collect();
-    act(found, r, cx).await?.ok_or_else(|| refusal.in_use_by(names).into())
+    blocking.map(|found| found.blocker.name.clone()).collect()
 }
 
 async fn act(mut found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> Result<Option<Progress>> {

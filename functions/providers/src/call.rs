@@ -95,7 +95,7 @@ pub struct CallError {
     pub of_another_resource: bool,
     /// The fence was closed, so the call was not sent.
     pub fence_closed: bool,
-    /// The resources that use this one, for people. Only read when the type's rules say that the error means "in use".
+    /// The names of the resource's blockers, for people. Only read when the type's rules say that the error means "in use".
     pub in_use_by: Vec<String>,
     /// How long the service asks to wait (`Retry-After`).
     pub retry_after: Option<Duration>,
@@ -106,6 +106,7 @@ impl CallError {
         codes.contains(&self.code.as_str())
     }
 
+    /// Only sets the names. Providers do not call it: they report blockers, so that the check finds the same.
     pub fn in_use_by(self, dependents: Vec<String>) -> Self {
         CallError { in_use_by: dependents, ..self }
     }
@@ -149,12 +150,4 @@ impl<E: ProvideErrorMetadata + Error + 'static> From<SdkError<E, HttpResponse>> 
 
 fn chain<'a>(error: &'a (dyn Error + 'static)) -> impl Iterator<Item = &'a (dyn Error + 'static)> {
     std::iter::successors(Some(error), |&e| e.source())
-}
-
-/// The names of the resources that use a resource. If they cannot be listed, the list says so and the delete continues.
-pub(crate) fn named(what: &str, answer: Result<Vec<String>>) -> Vec<String> {
-    answer.unwrap_or_else(|error| {
-        let code = error.aws_code().filter(|code| !code.is_empty()).unwrap_or("no answer");
-        vec![format!("unknown resources: {what} could not be listed ({code})")]
-    })
 }

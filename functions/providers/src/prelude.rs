@@ -11,7 +11,7 @@ pub(crate) use serde_json::{Map, Value, json};
 
 pub(crate) use crate::arn::{any_name_of, name_of, same_region};
 pub(crate) use crate::blockers::{Blockers, FoundBlocker};
-pub(crate) use crate::call::{CallError, DeleteResult, ProviderError, Result, millis, named};
+pub(crate) use crate::call::{CallError, DeleteResult, ProviderError, Result, millis};
 pub(crate) use crate::call_result::{CallResult, unless_gone};
 pub(crate) use crate::callback_context::{self, DeleteState, delete_and_poll};
 pub(crate) use crate::classify::{classify, is_in_use};

@@ -130,7 +130,9 @@ fn every_type_whose_contents_are_data_has_a_situation() {
 
 /// The types with blockers, each with an ID that its question can read.
 fn asking() -> impl Iterator<Item = Bench> {
-    let asks = |known: &&ebb_types::Type| known.has_blockers || matches!(known.guard, Some(Guard::Data | Guard::Contents));
+    let asks = |known: &&ebb_types::Type| {
+        ebb_types::has_blockers(known.name) || matches!(known.guard, Some(Guard::Data | Guard::Contents))
+    };
     ebb_types::all().filter(asks).map(|known| {
         let mut bench = every_type::bench(Sample::of(known.name));
         (bench.own_contents, bench.own_workloads, bench.snapshots) = (Some(0), Some(Vec::new()), 1);

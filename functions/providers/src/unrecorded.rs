@@ -18,7 +18,7 @@ pub(crate) async fn added(cx: &Cx<'_>) -> Result<Class> {
 pub(crate) async fn has_handler(cx: &Cx<'_>) -> Result<bool> {
     let may_remove = |recorded: &Recorded| {
         let name = &recorded.resource_type;
-        recorded.course == Course::Goes && ebb_types::is_custom_resource(name) && !ebb_types::is_cdk_helper(name)
+        recorded.course == Course::Goes && ebb_types::is_custom_resource(name) && ebb_types::network::may_create_anything(name)
     };
     Ok(cx.inventory.recorded().await?.iter().any(may_remove))
 }

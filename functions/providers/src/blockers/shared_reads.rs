@@ -5,7 +5,9 @@ use std::any::Any;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use tokio::sync::Mutex;
+use ebb_core::is_masked;
+use ebb_core::ports::blockers::Course;
+use tokio::sync::{Mutex, OnceCell};
 
 use super::Asker;
 use crate::Cx;
@@ -23,9 +25,16 @@ pub async fn with_shared_reads<T>(checks: impl Future<Output = T>) -> T {
 
 type ReadResult = Result<Arc<dyn Any + Send + Sync>>;
 
-/// The answers so far, by the name of the read.
+#[derive(Default)]
+struct Reads {
+    /// The answers so far, by the name of the read.
+    answers: Mutex<HashMap<String, Arc<OnceCell<ReadResult>>>>,
+    /// Held by the one read of [`SharedReads::in_turn`] that is under way.
+    turn: Mutex<()>,
+}
+
 #[derive(Clone, Default)]
-pub(crate) struct SharedReads(Arc<Mutex<HashMap<String, ReadResult>>>);
+pub(crate) struct SharedReads(Arc<Reads>);
 
 impl SharedReads {
     /// For a check, the reads of the checks beside it. For a delete, none: it asks afresh.
@@ -37,20 +46,57 @@ impl SharedReads {
     }
 
     /// Makes `read`, unless one with this name was made. An error is shared, too, so that no check adds to a throttle.
-    /// Reads wait for each other, because they count against the same quota.
     pub(crate) async fn once<T: Send + Sync + 'static>(
         &self,
         name: String,
         read: impl Future<Output = Result<T>> + Send,
     ) -> Result<Arc<T>> {
-        let mut answers = self.0.lock().await;
-        let answer = if let Some(answer) = answers.get(&name) {
-            answer.clone()
-        } else {
-            let answer = read.await.map(|found| Arc::new(found) as Arc<dyn Any + Send + Sync>);
-            answers.insert(name, answer.clone());
-            answer
+        let cell = self.0.answers.lock().await.entry(name).or_default().clone();
+        let answer = cell.get_or_init(|| async { read.await.map(|found| Arc::new(found) as Arc<dyn Any + Send + Sync>) }).await;
+        answer.clone()?.downcast().map_err(|_| ProviderError::invalid_response("two different reads have the same name"))
+    }
+
+    /// The same for reads that wait for each other, because they count against one small quota.
+    pub(crate) async fn in_turn<T: Send + Sync + 'static>(
+        &self,
+        name: String,
+        read: impl Future<Output = Result<T>> + Send,
+    ) -> Result<Arc<T>> {
+        let in_turn = async {
+            let _turn = self.0.turn.lock().await;
+            read.await
         };
-        answer?.downcast().map_err(|_| ProviderError::invalid_response("two different reads have the same name"))
+        self.once(name, in_turn).await
+    }
+}
+
+/// The resources for which one call asks, if the API takes a list. In a check, these are the run's resources of one type. A delete
+/// asks only for its own.
+pub(crate) struct Batch {
+    pub(crate) ids: Vec<String>,
+    reads: SharedReads,
+}
+
+impl Batch {
+    /// The most values that the filters of one call of EC2 may have.
+    pub(crate) const EC2: usize = 200;
+
+    /// The batch of at most `most` IDs that has `id`. AWS's IDs of the type begin with `start`.
+    pub(crate) async fn with(id: &str, start: &str, most: usize, cx: &Cx<'_>) -> Result<Self> {
+        let recorded = if cx.asker == Asker::Check { cx.inventory.recorded().await? } else { &[] };
+        let checked = recorded.iter().filter(|one| one.resource_type == cx.known.name && one.course == Course::Goes);
+        let parts = checked.flat_map(|one| one.physical_id.split('|'));
+        let all: Vec<String> = parts.filter(|part| part.starts_with(start) && !is_masked(part)).map(str::to_owned).collect();
+        let ids = all.chunks(most).find(|ids| ids.iter().any(|one| one == id));
+        Ok(Batch { ids: ids.map_or_else(|| vec![id.to_owned()], <[String]>::to_vec), reads: SharedReads::of(cx) })
+    }
+
+    /// Makes `read` once for all its resources. `what` tells it from their other reads.
+    pub(crate) async fn read<T: Send + Sync + 'static>(
+        &self,
+        what: &str,
+        read: impl Future<Output = Result<T>> + Send,
+    ) -> Result<Arc<T>> {
+        self.reads.once(format!("{what} of {}", self.ids.join(" ")), read).await
     }
 }

@@ -2,8 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use aws_sdk_acm::types::CertificateDetail;
 use ebb_core::ports::blockers::{Course, Identity};
 
+use super::{cloudfront, elb};
+use crate::blockers;
+use crate::blockers::holders::{Fit, deletes_one, holder};
 use crate::prelude::*;
 
 /// The certificate's ARN and its region.
@@ -18,17 +22,40 @@ pub(crate) async fn certificate(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let clients = cx.aws.in_region(region);
     let answer = clients.acm().delete_certificate().certificate_arn(id).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
-    Err(call.in_use_by(named("the users of the certificate", used_by(&clients, id).await)).into())
+    blockers::after_refusal(call, r, cx).await
 }
 
-async fn used_by(clients: &Clients, certificate: &str) -> Result<Vec<String>> {
-    let answer = clients.acm().describe_certificate().certificate_arn(certificate).send().await?;
-    Ok(answer.certificate.and_then(|c| c.in_use_by).unwrap_or_default())
+pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    // Cloud Control may still delete it.
+    let Ok((id, region)) = address(r) else { return Ok(Vec::new()) };
+    let answer = cx.aws.in_region(region).acm().describe_certificate().certificate_arn(id).send().await?;
+    let Some(certificate) = answer.certificate() else { return Ok(Vec::new()) };
+    let mut found = left_behind(certificate, r, cx).await?;
+    for user in certificate.in_use_by() {
+        found.push(holder(user.clone(), class_of(user, id, cx), cx).await?);
+    }
+    Ok(found)
+}
+
+/// ACM lists a user for a while after its delete, so only the user's own service can say that it lasts.
+async fn class_of(user: &str, certificate: &str, cx: &Cx<'_>) -> Result<Class> {
+    if let Some(arn) = Arn::parse(user).filter(|arn| arn.account == cx.run.account) {
+        if let Some(id) = arn.resource.strip_prefix("distribution/") {
+            return cloudfront::users::with_certificate(id, certificate, cx).await;
+        }
+        // The name of a Classic Load Balancer has no further parts.
+        if arn.resource.strip_prefix("loadbalancer/").is_some_and(|name| name.contains('/')) {
+            return elb::with_certificate(user, certificate, arn.region, cx).await;
+        }
+    }
+    // For the domain of an API or a user pool, ACM lists distributions and load balancers in accounts of AWS.
+    let by_any = deletes_one(|_| true, |properties| Fit::naming(properties, certificate), cx).await?;
+    Ok(by_any.max(Fit::Unknown).class())
 }
 
 /// The deployment writes a validation record into each hosted zone that the template names. The record stays, because all
 /// certificates of the account for that domain need the same one for their renewal.
-pub(crate) async fn left_behind<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+async fn left_behind<'a>(certificate: &CertificateDetail, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     let mut zones = Vec::new();
     for option in r.properties.get("DomainValidationOptions").and_then(Value::as_array).into_iter().flatten() {
         let (Some(domain), Some(zone)) = (option["DomainName"].as_str(), option["HostedZoneId"].as_str()) else { continue };
@@ -38,12 +65,7 @@ pub(crate) async fn left_behind<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers
             zones.push((domain, zone));
         }
     }
-    if zones.is_empty() {
-        return Ok(Vec::new());
-    }
-    let (id, region) = address(r)?;
-    let answer = cx.aws.in_region(region).acm().describe_certificate().certificate_arn(id).send().await?;
-    let validations = answer.certificate().into_iter().flat_map(|certificate| certificate.domain_validation_options());
+    let validations = certificate.domain_validation_options().iter();
     let records = BTreeSet::from_iter(validations.filter_map(|validation| {
         let (_, zone) = zones.iter().find(|(domain, _)| domain.eq_ignore_ascii_case(validation.domain_name()))?;
         Some((validation.resource_record()?.name(), *zone))

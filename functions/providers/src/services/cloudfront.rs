@@ -2,8 +2,11 @@
 //! distribution is deleted in three phases: Ebb disables it, CloudFront needs minutes to disable it at all edge locations,
 //! and then Ebb deletes it.
 
-use aws_sdk_cloudfront::types::{DistributionConfig, Origin};
+pub(super) mod users;
 
+use aws_sdk_cloudfront::types::DistributionConfig;
+
+use crate::blockers;
 use crate::prelude::*;
 
 /// The time between two polls while CloudFront disables a distribution.
@@ -55,9 +58,7 @@ pub(crate) async fn identity(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let etag = etag(found.e_tag)?;
     let delete = cloudfront.delete_cloud_front_origin_access_identity().id(id).if_match(etag);
     let Some(call) = delete.send().await.in_use(cx)? else { return Ok(Progress::DELETED) };
-    let path = format!("origin-access-identity/cloudfront/{id}");
-    let uses = |origin: &Origin| origin.s3_origin_config().is_some_and(|s3| s3.origin_access_identity() == path);
-    Err(call.in_use_by(named("distributions", distributions(uses, cx).await)).into())
+    blockers::after_refusal(call, r, cx).await
 }
 
 pub(crate) async fn control(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
@@ -67,23 +68,7 @@ pub(crate) async fn control(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let etag = etag(found.e_tag)?;
     let answer = cloudfront.delete_origin_access_control().id(id).if_match(etag).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
-    let uses = |origin: &Origin| origin.origin_access_control_id() == Some(id);
-    Err(call.in_use_by(named("distributions", distributions(uses, cx).await)).into())
-}
-
-/// The distributions with an origin that uses the resource, as far as the time of this call allows.
-async fn distributions(uses: impl Fn(&Origin) -> bool, cx: &Cx<'_>) -> Result<Vec<String>> {
-    let mut found = Vec::new();
-    let mut pages = cx.aws.cloudfront().list_distributions().into_paginator().items().send();
-    while let Some(distribution) = pages.try_next().await? {
-        if distribution.origins().is_some_and(|origins| origins.items().iter().any(&uses)) {
-            found.push(format!("{} (distribution)", distribution.id));
-        }
-        if !cx.has_time() {
-            break;
-        }
-    }
-    Ok(found)
+    blockers::after_refusal(call, r, cx).await
 }
 
 #[cfg(test)]

@@ -1,9 +1,14 @@
 //! Elastic Container Service: clusters, services, task definitions. AWS still describes a deleted cluster and a deregistered
 //! task definition as INACTIVE.
 
+mod capacity;
 pub(super) mod service;
-pub(super) mod workloads;
+mod workloads;
 
+use futures::future::join3;
+
+use crate::blockers::Asker;
+use crate::blockers::holders::{awaited, or_unlisted};
 use crate::prelude::*;
 
 pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
@@ -17,8 +22,8 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
             {
                 return Ok(progress);
             }
-            let by = named("the contents of the cluster", contents(cluster, &call, cx).await);
-            return Err(call.in_use_by(by).into());
+            let found = or_unlisted(contents(cluster, &call, r, cx).await, cx)?;
+            return Err(crate::blockers::in_use(call, &found).into());
         }
         Err(call) => return Err(call.into()),
     };
@@ -29,21 +34,30 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     Ok(Progress::DELETED)
 }
 
-async fn contents(cluster: &str, error: &CallError, cx: &Cx<'_>) -> Result<Vec<String>> {
+/// A delete learns from AWS's refusal whether the cluster's capacity blocks it, and asks for that only then.
+pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    if cx.asker == Asker::Delete {
+        return workloads::blockers(r, cx).await;
+    }
+    name_of(r, "cluster/", cx)?;
+    let (running, instances, providers) =
+        join3(workloads::blockers(r, cx), capacity::instances(r, cx), capacity::providers(r, cx)).await;
+    let mut found = running?;
+    found.extend(or_unlisted(instances, cx)?);
+    found.extend(or_unlisted(providers, cx)?);
+    Ok(found)
+}
+
+/// What a refusal of AWS is about. Its services and tasks are ending, or Ebb could not tell whose they are.
+async fn contents<'a>(cluster: &str, refusal: &CallError, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
     let ecs = cx.aws.ecs();
-    let (what, found) = match error.code.as_str() {
+    let (what, found) = match refusal.code.as_str() {
         "ClusterContainsServicesException" => ("service", ecs.list_services().cluster(cluster).send().await?.service_arns),
         "ClusterContainsTasksException" => ("task", ecs.list_tasks().cluster(cluster).send().await?.task_arns),
-        "ClusterContainsContainerInstancesException" => {
-            let answer = ecs.list_container_instances().cluster(cluster).send().await?;
-            ("container instance", answer.container_instance_arns)
-        }
-        _ => {
-            let answer = ecs.describe_clusters().clusters(cluster).send().await?;
-            ("capacity provider", answer.clusters.into_iter().flatten().find_map(|cluster| cluster.capacity_providers))
-        }
+        "ClusterContainsContainerInstancesException" => return capacity::instances(r, cx).await,
+        _ => return capacity::providers(r, cx).await,
     };
-    Ok(found.iter().flatten().map(|arn| format!("{} ({what})", last_part(arn))).collect())
+    Ok(found.iter().flatten().map(|arn| awaited(format!("{} ({what})", last_part(arn)))).collect())
 }
 
 /// The name at the end of an ARN, or the name itself.

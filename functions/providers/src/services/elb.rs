@@ -2,9 +2,17 @@
 //! load balancer in seconds. Its network interfaces need some more minutes, for which Ebb waits when it deletes the subnets
 //! and security groups.
 
-use aws_sdk_elasticloadbalancingv2::types::LoadBalancerAttribute;
+use std::sync::Arc;
 
+use aws_sdk_elasticloadbalancingv2::types::{Certificate, LoadBalancerAttribute, TargetGroup};
+
+use crate::blockers::holders::{Fit, deletes_one, deletes_one_naming, departs, holder};
+use crate::blockers::shared_reads::Batch;
+use crate::blockers::{self, can_pass};
 use crate::prelude::*;
+
+/// The most target groups that one call describes.
+const MOST_GROUPS: usize = 20;
 
 /// This API accepts only ARNs. The delete of an unknown target group succeeds, so the ARN must be of this region.
 fn arn<'r>(r: &'r Resource, kind: &str, cx: &Cx<'_>) -> Result<&'r str> {
@@ -44,14 +52,79 @@ pub(crate) async fn target_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let arn = arn(r, "targetgroup/", cx)?;
     let answer = cx.aws.elb().delete_target_group().target_group_arn(arn).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
-    Err(call.in_use_by(named("load balancers", load_balancers_of(arn, cx).await)).into())
+    blockers::after_refusal(call, r, cx).await
 }
 
-async fn load_balancers_of(group: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
-    let answer = cx.aws.elb().describe_target_groups().target_group_arns(group).send().await?;
-    let ours = answer.target_groups().iter().filter(|g| g.target_group_arn() == Some(group));
-    let name = |arn: &String| arn.split_once(":loadbalancer/").map_or(arn.clone(), |(_, name)| name.to_owned());
-    Ok(ours.flat_map(|g| g.load_balancer_arns()).map(|arn| format!("{} (load balancer)", name(arn))).collect())
+/// The load balancers with a listener or a rule that forwards to a target group.
+pub(crate) async fn load_balancers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let group = arn(r, "targetgroup/", cx)?;
+    let batch = Batch::with(group, "arn:", MOST_GROUPS, cx).await?;
+    let all = match batch.read("target groups", target_groups(batch.ids.clone(), cx)).await {
+        // One missing group fails the call for all.
+        Err(error) if batch.ids.len() > 1 && !can_pass(&error, cx) => Arc::new(target_groups(vec![group.to_owned()], cx).await?),
+        answer => answer?,
+    };
+    let mut found = Vec::new();
+    let Some(ours) = all.iter().find(|one| one.target_group_arn() == Some(group)) else { return Ok(found) };
+    for balancer in ours.load_balancer_arns() {
+        let name = balancer.split_once(":loadbalancer/").map_or(balancer.as_str(), |(_, name)| name);
+        let class = async {
+            let fit = stops_using(balancer, group, cx).await?;
+            if fit == Fit::No {
+                // This fails for a load balancer that was deleted a moment ago.
+                protection_of(balancer, cx).await?;
+            }
+            Ok(fit.class())
+        };
+        found.push(holder(format!("{name} (load balancer)"), class, cx).await?);
+    }
+    Ok(found)
+}
+
+async fn target_groups(arns: Vec<String>, cx: &Cx<'_>) -> Result<Vec<TargetGroup>> {
+    Ok(cx.aws.elb().describe_target_groups().set_target_group_arns(Some(arns)).send().await?.target_groups.unwrap_or_default())
+}
+
+/// Whether the run deletes the load balancer, or the part of it that names `used`.
+async fn stops_using(balancer: &str, used: &str, cx: &Cx<'_>) -> Result<Fit> {
+    if departs("AWS::ElasticLoadBalancingV2::LoadBalancer", balancer, cx).await? {
+        return Ok(Fit::Yes);
+    }
+    let parts = ["Listener", "ListenerCertificate", "ListenerRule"].map(|part| format!("AWS::ElasticLoadBalancingV2::{part}"));
+    let by_part = deletes_one_naming(&parts.each_ref().map(String::as_str), used, cx).await?;
+    // A deployment of ECS or CodeDeploy moves a rule between two target groups, and the rule's record still names the first.
+    let has_part = deletes_one(|recorded| is_part_of(balancer, recorded), |_| Fit::Unknown, cx).await?;
+    Ok(by_part.max(has_part))
+}
+
+/// The ARNs of listeners and rules have the name and the ID of their load balancer.
+fn is_part_of(balancer: &str, recorded: &Recorded) -> bool {
+    let name = balancer.split_once(":loadbalancer").map(|(_, name)| format!("{name}/"));
+    recorded.resource_type.contains("::Listener") && name.is_some_and(|name| recorded.physical_id.contains(&name))
+}
+
+/// The class of a load balancer of this account that ACM lists as a user of the certificate.
+pub(super) async fn with_certificate(balancer: &str, certificate: &str, region: &str, cx: &Cx<'_>) -> Result<Class> {
+    let fit = stops_using(balancer, certificate, cx).await?;
+    if fit != Fit::No {
+        return Ok(fit.class());
+    }
+    let clients = cx.aws.in_region(region);
+    let is_it = |found: &Certificate| found.certificate_arn() == Some(certificate);
+    let listeners = clients.elb().describe_listeners().load_balancer_arn(balancer).send().await?.listeners.unwrap_or_default();
+    for listener in &listeners {
+        if listener.certificates().iter().any(is_it) {
+            return Ok(Class::Lasting);
+        }
+        // That list has only the listener's default certificate.
+        if !listener.certificates().is_empty() {
+            let list = clients.elb().describe_listener_certificates().set_listener_arn(listener.listener_arn.clone());
+            if list.send().await?.certificates().iter().any(is_it) {
+                return Ok(Class::Lasting);
+            }
+        }
+    }
+    Ok(Class::Uncertain)
 }
 
 #[cfg(test)]

@@ -4,6 +4,8 @@
 
 use aws_sdk_eventbridge::types::Rule;
 
+use crate::blockers::Asker;
+use crate::blockers::holders::{Fit, deletes_one};
 use crate::prelude::*;
 use crate::{blockers, unrecorded};
 
@@ -127,7 +129,7 @@ async fn holders<'a>(bus: &str, rules: &[Rule], cx: &Cx<'_>) -> Blockers<'a> {
     for rule in rules {
         let name = rule.name().unwrap_or_default();
         match rule.managed_by().filter(|by| !by.is_empty()) {
-            Some(_) if goes_with_its_maker(name, cx).await? => {}
+            Some(_) if goes_with_its_maker(name, bus, cx).await? => {}
             Some(by) => {
                 let message = format!("the rule {name} on the bus is managed by {by}: remove it there");
                 found.push(unrecorded::fixed(format!("the rule {name} of {by}"), cx).await?.explained(message));
@@ -149,12 +151,18 @@ fn rule_on<'r>(bus: &str, id: &'r str) -> Option<&'r str> {
 }
 
 /// AWS deletes a managed rule with the resource for which it has made it. Only the rule of an archive has that resource's name.
-async fn goes_with_its_maker(rule: &str, cx: &Cx<'_>) -> Result<bool> {
+/// A discoverer or an endpoint names the bus.
+async fn goes_with_its_maker(rule: &str, bus: &str, cx: &Cx<'_>) -> Result<bool> {
     if let Some(archive) = rule.strip_prefix("Events-Archive-") {
         return unrecorded::goes_first("AWS::Events::Archive", |id| id.rsplit('/').next() == Some(archive), cx).await;
     }
-    Ok(unrecorded::goes_first("AWS::EventSchemas::Discoverer", |_| true, cx).await?
-        || unrecorded::goes_first("AWS::Events::Endpoint", |_| true, cx).await?)
+    let is_maker =
+        |recorded: &Recorded| ["AWS::EventSchemas::Discoverer", "AWS::Events::Endpoint"].contains(&&*recorded.resource_type);
+    let names_bus = |properties: &Map<String, Value>| {
+        let has_bus = |property| Fit::of(properties.get(property), &|text| bus_name(text) == bus);
+        has_bus("SourceArn").max(has_bus("EventBuses"))
+    };
+    Ok(cx.asker == Asker::Check && deletes_one(is_maker, names_bus, cx).await? != Fit::No)
 }
 
 /// The rules of this bus. The answer may contain rules of another one.

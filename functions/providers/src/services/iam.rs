@@ -7,6 +7,8 @@ pub(super) mod policy;
 pub(super) mod role;
 pub(super) mod user;
 
+use crate::blockers;
+use crate::blockers::holders::awaited;
 use crate::prelude::*;
 
 fn name(id: &str) -> &str {
@@ -25,7 +27,8 @@ fn recorded_name(r: &Resource) -> Result<&str> {
 /// The result of a delete after everything attached was removed. IAM needs time until a removal takes effect, so the delete
 /// may still fail. `attachments` names what this call removed.
 fn deleted<T>(answer: Result<T, impl Into<CallError>>, attachments: Vec<String>) -> DeleteResult {
-    answer.map(|_| Progress::DELETED).map_err(|error| error.into().in_use_by(attachments).into())
+    let removed: Vec<FoundBlocker<'_>> = attachments.into_iter().map(awaited).collect();
+    answer.map(|_| Progress::DELETED).map_err(|error| blockers::in_use(error.into(), &removed).into())
 }
 
 /// The names in a recorded list. `None` if the state does not record the list. An empty list means that nothing is attached.

@@ -1,6 +1,8 @@
 //! KMS: keys and aliases. Ebb schedules the deletion of a key, because KMS never deletes one at once. Until then, a person
 //! can cancel the deletion. A scheduled key counts as deleted.
 
+use crate::blockers;
+use crate::blockers::holders::{holder, of_existing};
 use crate::prelude::*;
 
 /// How long the grants of the stack's own roles may outlive them.
@@ -12,26 +14,42 @@ const DEFAULT_WAITING_PERIOD: i32 = 7;
 pub(crate) async fn key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
     cx.fence.check().await?;
-    refuse_grants(&r.physical_id, cx).await?;
+    refuse_grants(r, cx).await?;
     let schedule = cx.aws.kms().schedule_key_deletion().key_id(&r.physical_id).pending_window_in_days(waiting_period(r));
     schedule.send().await.deleted()
 }
 
-/// Refuses a key that a role or a user may use by a grant: the stack does not record what they encrypted. AWS services retire
-/// their own grants, some of them only days later, so these block nothing.
-async fn refuse_grants(key: &str, cx: &Cx<'_>) -> Result<()> {
-    let grants = cx.aws.kms().list_grants().key_id(key).into_paginator().items().send().try_collect().await?;
-    let is_own = |grantee: &&str| {
-        grantee.contains(":iam::")
-            && !grantee.contains("/aws-service-role/")
-            && [":role/", ":user/"].iter().any(|kind| grantee.contains(kind))
-    };
-    let by: Vec<String> = grants.iter().filter_map(|grant| grant.grantee_principal()).filter(is_own).map(str::to_owned).collect();
+/// Refuses a key that has such grants for longer than those of the stack's own roles last.
+async fn refuse_grants(r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    let by = blockers::names(&grantees(r, cx).await?);
     if by.is_empty() {
         return Ok(());
     }
     let kind = ErrorKind::InUse { after: Duration::from_secs(15), give_up: Some(GRANTS_END), by };
     Err(DeleteError { kind, ..DeleteError::fatal(Code::HasGrants, "the key has grants") }.into())
+}
+
+pub(crate) async fn grants<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    same_region(&r.physical_id, cx)?;
+    grantees(r, cx).await
+}
+
+/// The roles and users that may use the key by a grant: the stack does not record what they encrypted. AWS services retire
+/// their own grants, some of them only days later, so these block nothing.
+async fn grantees<'a>(r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
+    let grants = cx.aws.kms().list_grants().key_id(&r.physical_id).into_paginator().items().send().try_collect().await?;
+    let mut found = Vec::new();
+    for grant in &grants {
+        let grantee = grant.grantee_principal().unwrap_or_default();
+        let is_of_iam = grantee.contains(":iam::") && !grantee.contains("/aws-service-role/");
+        let kinds = [(":role/", "AWS::IAM::Role"), (":user/", "AWS::IAM::User")];
+        let Some((_, resource_type)) = kinds.into_iter().find(|(kind, _)| is_of_iam && grantee.contains(kind)) else { continue };
+        // A service that makes a grant for a role, as Lambda does, limits it to one resource and retires it with that.
+        let may_be_retired = grant.retiring_principal().is_some() || grant.constraints().is_some();
+        let class = of_existing(resource_type, grantee, may_be_retired, cx);
+        found.push(holder(format!("the grant for {grantee}"), class, cx).await?);
+    }
+    Ok(found)
 }
 
 /// The recorded waiting period, as a number or a text. If it is masked or KMS would refuse it, the default is used.

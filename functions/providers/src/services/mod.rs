@@ -159,15 +159,15 @@ functions! {
         "AWS::DynamoDB::GlobalTable" =>
             delete(dynamodb::global_table::delete) current(dynamodb::current) protection(dynamodb::global_table);
         "AWS::DynamoDB::Table" => delete(dynamodb::table) current(dynamodb::current) protection(dynamodb);
-        "AWS::EC2::EIP" => delete(ec2::address::eip);
+        "AWS::EC2::EIP" => delete(ec2::address::eip) blockers(ec2::address::blockers);
         "AWS::EC2::FlowLog" => delete(ec2::vpc::flow_log);
         "AWS::EC2::Instance" => delete(ec2::instance::instance) blockers(ec2::instance::left_behind) protection(ec2::instance);
-        "AWS::EC2::InternetGateway" => delete(ec2::gateway::internet_gateway);
+        "AWS::EC2::InternetGateway" => delete(ec2::gateway::internet_gateway) blockers(ec2::gateway::attachments);
         "AWS::EC2::NatGateway" => delete(ec2::nat_gateway::nat_gateway);
-        "AWS::EC2::NetworkAcl" => delete(ec2::network_acl::network_acl);
+        "AWS::EC2::NetworkAcl" => delete(ec2::network_acl::network_acl) blockers(ec2::network_acl::subnets);
         "AWS::EC2::NetworkAclEntry" => delete(ec2::network_acl::entry);
         "AWS::EC2::Route" => delete(ec2::route_table::route) current(ec2::route_table::current_route);
-        "AWS::EC2::RouteTable" => delete(ec2::route_table::route_table);
+        "AWS::EC2::RouteTable" => delete(ec2::route_table::route_table) blockers(ec2::route_table::associations);
         "AWS::EC2::SecurityGroup" => delete(ec2::security_group::security_group) blockers(ec2::network::of_group);
         "AWS::EC2::SecurityGroupEgress" => delete(ec2::security_group_rule::egress);
         "AWS::EC2::SecurityGroupIngress" => delete(ec2::security_group_rule::ingress);
@@ -177,20 +177,21 @@ functions! {
         "AWS::EC2::VPC" => delete(ec2::vpc::vpc) blockers(ec2::network::of_vpc);
         "AWS::EC2::VPCEndpoint" => delete(ec2::endpoint::endpoint);
         "AWS::EC2::VPCEndpointService" => blockers(ec2::endpoint_service::connections);
-        "AWS::EC2::VPCGatewayAttachment" => delete(ec2::gateway::attachment);
-        "AWS::EC2::Volume" => delete(ec2::volume::volume);
+        "AWS::EC2::VPCGatewayAttachment" => delete(ec2::gateway::attachment) blockers(ec2::gateway::public_addresses);
+        "AWS::EC2::Volume" => delete(ec2::volume::volume) blockers(ec2::volume::blockers);
         "AWS::Events::EventBus" => delete(events::event_bus) current(events::current_bus) contents(events::bus_contents);
         "AWS::Events::Rule" => delete(events::rule);
         "AWS::IAM::AccessKey" => delete(iam::user::access_key);
         "AWS::IAM::Group" => delete(iam::group::group) current(iam::current::group);
         "AWS::IAM::InstanceProfile" => delete(iam::role::instance_profile) current(iam::current::instance_profile);
-        "AWS::IAM::ManagedPolicy" => delete(iam::policy::managed_policy) current(iam::current::managed_policy);
+        "AWS::IAM::ManagedPolicy" =>
+            delete(iam::policy::managed_policy) current(iam::current::managed_policy) blockers(iam::policy::users);
         "AWS::IAM::Policy" => delete(iam::policy::policy) current(iam::current::policy);
-        "AWS::IAM::Role" => delete(iam::role::role) current(iam::current::role);
+        "AWS::IAM::Role" => delete(iam::role::role) current(iam::current::role) blockers(iam::role::profiles);
         "AWS::IAM::User" => delete(iam::user::user) current(iam::current::user);
         "AWS::IAM::UserToGroupAddition" => delete(iam::group::user_to_group_addition);
         "AWS::KMS::Alias" => delete(kms::alias);
-        "AWS::KMS::Key" => delete(kms::key);
+        "AWS::KMS::Key" => delete(kms::key) blockers(kms::grants);
         "AWS::KMS::ReplicaKey" => force(kms::replica_key);
         "AWS::Lambda::Alias" => delete(lambda::parts::alias);
         "AWS::Lambda::EventInvokeConfig" => delete(lambda::parts::event_invoke_config);
@@ -206,7 +207,7 @@ functions! {
         "AWS::S3::Bucket" => delete(s3::emptying::delete) contents(s3::emptying::contents);
         "AWS::S3::BucketPolicy" => delete(s3::bucket_policy) current(s3::current_policy);
         "AWS::SNS::Subscription" => delete(sns::subscription);
-        "AWS::SNS::Topic" => delete(sns::topic);
+        "AWS::SNS::Topic" => delete(sns::topic) blockers(sns::archive);
         "AWS::SNS::TopicPolicy" => delete(sns::topic_policy) current(sns::current_policy);
         "AWS::SQS::Queue" => delete(sqs::queue) current(sqs::current);
         "AWS::SQS::QueuePolicy" => delete(sqs::queue_policy) current(sqs::current_policy);
@@ -246,10 +247,10 @@ functions! {
         "AWS::Backup::BackupVault" => force(backup::empty) blockers(backup::blockers);
         "AWS::Backup::LogicallyAirGappedBackupVault" => blockers(backup::air_gapped_blockers);
         "AWS::Budgets::Budget" => delete(budgets::budget);
-        "AWS::CertificateManager::Certificate" => delete(acm::certificate) blockers(acm::left_behind);
-        "AWS::CloudFront::CloudFrontOriginAccessIdentity" => delete(cloudfront::identity);
+        "AWS::CertificateManager::Certificate" => delete(acm::certificate) blockers(acm::blockers);
+        "AWS::CloudFront::CloudFrontOriginAccessIdentity" => delete(cloudfront::identity) blockers(cloudfront::users::of_identity);
         "AWS::CloudFront::Distribution" => delete(cloudfront::distribution);
-        "AWS::CloudFront::OriginAccessControl" => delete(cloudfront::control);
+        "AWS::CloudFront::OriginAccessControl" => delete(cloudfront::control) blockers(cloudfront::users::of_control);
         "AWS::CodeArtifact::Domain" => blockers(only_if_empty::artifact_domain);
         "AWS::CodeBuild::Project" => delete(code_build::project) current(code_build::current);
         "AWS::CodeBuild::ReportGroup" => force(code_build::reports::force) blockers(code_build::reports::blockers);
@@ -257,10 +258,10 @@ functions! {
         "AWS::DocDB::DBCluster" =>
             delete(rds::database::delete) current(rds::database::current) blockers(rds::members::blockers) protection(rds::database);
         "AWS::DocDB::DBInstance" => delete(rds::database::delete) current(rds::database::current);
-        "AWS::DocDB::DBSubnetGroup" => delete(rds::subnet_group::subnet_group);
+        "AWS::DocDB::DBSubnetGroup" => delete(rds::subnet_group::subnet_group) blockers(rds::subnet_group::databases);
         "AWS::ECR::PublicRepository" => blockers(only_if_empty::public_repository);
         "AWS::ECR::Repository" => delete(ecr::repository) current(ecr::current) contents(ecr::contents);
-        "AWS::ECS::Cluster" => delete(ecs::cluster) blockers(ecs::workloads::blockers);
+        "AWS::ECS::Cluster" => delete(ecs::cluster) blockers(ecs::blockers);
         "AWS::ECS::Service" => delete(ecs::service::service) current(ecs::service::current);
         "AWS::ECS::TaskDefinition" => delete(ecs::task_definition);
         "AWS::EKS::Cluster" => blockers(eks::blockers);
@@ -272,10 +273,10 @@ functions! {
         "AWS::ElastiCache::ReplicationGroup" =>
             delete(elasticache::replication_group::replication_group) current(elasticache::replication_group::current);
         "AWS::ElastiCache::ServerlessCache" => force(elasticache::serverless::with_snapshot);
-        "AWS::ElastiCache::SubnetGroup" => delete(elasticache::subnet_group);
+        "AWS::ElastiCache::SubnetGroup" => delete(elasticache::subnet_group) blockers(elasticache::clusters_in_group);
         "AWS::ElasticLoadBalancingV2::Listener" => delete(elb::listener);
         "AWS::ElasticLoadBalancingV2::LoadBalancer" => delete(elb::load_balancer) protection(elb);
-        "AWS::ElasticLoadBalancingV2::TargetGroup" => delete(elb::target_group);
+        "AWS::ElasticLoadBalancingV2::TargetGroup" => delete(elb::target_group) blockers(elb::load_balancers);
         "AWS::FSx::FileSystem" => delete(fsx::file_system);
         "AWS::Glue::Connection" => delete(glue::catalog::connection);
         "AWS::Glue::Crawler" => delete(glue::running::crawler);
@@ -296,7 +297,7 @@ functions! {
         "AWS::Neptune::DBCluster" =>
             delete(rds::database::delete) current(rds::database::current) blockers(rds::members::blockers) protection(rds::database);
         "AWS::Neptune::DBInstance" => delete(rds::database::delete) current(rds::database::current) protection(rds::database);
-        "AWS::Neptune::DBSubnetGroup" => delete(rds::subnet_group::subnet_group);
+        "AWS::Neptune::DBSubnetGroup" => delete(rds::subnet_group::subnet_group) blockers(rds::subnet_group::databases);
         "AWS::Omics::ReferenceStore" => blockers(only_if_empty::reference_store);
         "AWS::Omics::SequenceStore" => blockers(only_if_empty::sequence_store);
         "AWS::RDS::DBCluster" =>
@@ -306,8 +307,8 @@ functions! {
         "AWS::RDS::DBProxy" => delete(rds::proxy::proxy);
         "AWS::RDS::DBProxyEndpoint" => delete(rds::proxy::endpoint);
         "AWS::RDS::DBProxyTargetGroup" => delete(rds::proxy::target_group);
-        "AWS::RDS::DBSubnetGroup" => delete(rds::subnet_group::subnet_group);
-        "AWS::Redshift::Cluster" => delete(redshift::cluster) current(redshift::current);
+        "AWS::RDS::DBSubnetGroup" => delete(rds::subnet_group::subnet_group) blockers(rds::subnet_group::databases);
+        "AWS::Redshift::Cluster" => delete(redshift::cluster) current(redshift::current) blockers(redshift::pause);
         "AWS::Route53::HostedZone" => delete(route53::hosted_zone::delete) contents(route53::hosted_zone::contents);
         "AWS::Route53::RecordSet" => delete(route53::record_set::delete);
         "AWS::Route53::RecordSetGroup" => delete(route53::record_set_group::delete);
@@ -359,6 +360,7 @@ pub(crate) async fn compare_as_delete(r: &Resource, cx: &Cx<'_>) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use ebb_types::containers::may_have_archive;
     use ebb_types::{Guard, Method, registry};
 
     use super::*;
@@ -373,7 +375,8 @@ mod tests {
                 let r = &bench.resource;
                 (blockers(r, cx).is_some(), protection(r, cx).is_some(), set_protection(r, cx, None).is_some())
             });
-            assert_eq!(data, known.has_blockers || matches!(known.guard, Some(Guard::Data | Guard::Contents)), "{}", known.name);
+            let is_asked = known.has_blockers || known.has_holders || may_have_archive(known.name, "x.fifo");
+            assert_eq!(data, is_asked || matches!(known.guard, Some(Guard::Data | Guard::Contents)), "{}", known.name);
             assert_eq!((protection, switch), (known.guard == Some(Guard::DeletionProtection), protection), "{}", known.name);
         }
     }

@@ -2,6 +2,7 @@
 
 use aws_sdk_redshift::types::Snapshot;
 
+use crate::blockers::holders::holder;
 use crate::final_snapshot;
 use crate::final_snapshot::{LONGEST, Saved, SnapshotInProgress, State, by_cloud_control, then_delete};
 use crate::prelude::*;
@@ -18,6 +19,15 @@ pub(crate) async fn cluster(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.redshift().describe_clusters().cluster_identifier(&r.physical_id).send().await?;
     Ok(Current::created(found.clusters().first().and_then(|cluster| cluster.cluster_create_time()).and_then(millis)))
+}
+
+/// AWS takes no snapshot of a paused cluster, and Ebb does not resume one.
+pub(crate) async fn pause<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    if !r.snapshot || status(&r.physical_id, cx).await?.as_deref() != Some("paused") {
+        return Ok(Vec::new());
+    }
+    let found = holder("its pause".to_owned(), async { Ok(Class::Lasting) }, cx).await?;
+    Ok(vec![found.explained("it is paused, so AWS takes no final snapshot: resume the cluster")])
 }
 
 async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {

@@ -4,6 +4,9 @@
 use aws_sdk_sns::Client;
 
 use crate::prelude::*;
+use crate::{blockers, unrecorded};
+
+const ARCHIVE: &str = "its archive of messages";
 
 /// AWS refuses to delete a FIFO topic with a message archive. Ebb deletes the archive only if the request sets `deleteData`.
 pub(crate) async fn topic(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
@@ -14,14 +17,26 @@ pub(crate) async fn topic(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     if !call.is(&["InvalidState"]) {
         return Err(call.into());
     }
-    if !cx.run.options.delete_data {
-        let message = format!("{} (the topic has a message archive)", call.message);
-        return Err(ProviderError::refuse(Code::DataGuard, message));
-    }
+    let archive = FoundBlocker::data(ARCHIVE).explained(format!("{} (the topic has a message archive)", call.message));
+    blockers::refuse(vec![archive], r, cx).await?;
     cx.fence.check().await?;
     cx.aws.sns().set_topic_attributes().topic_arn(topic).attribute_name("ArchivePolicy").attribute_value("{}").send().await?;
     cx.fence.check().await?;
     delete.send().await.deleted()
+}
+
+/// The message archive of a FIFO topic. A custom resource may switch it off, because CloudFormation cannot delete the topic either.
+pub(crate) async fn archive<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    if !ebb_types::containers::may_have_archive(&r.resource_type, &r.physical_id) {
+        return Ok(Vec::new());
+    }
+    same_region(&r.physical_id, cx)?;
+    let answer = cx.aws.sns().get_topic_attributes().topic_arn(&r.physical_id).send().await?;
+    let policy = answer.attributes.and_then(|mut attributes| attributes.remove("ArchivePolicy")).unwrap_or_default();
+    if !serde_json::from_str::<Map<String, Value>>(&policy).is_ok_and(|policy| !policy.is_empty()) {
+        return Ok(Vec::new());
+    }
+    Ok(vec![FoundBlocker::new(unrecorded::added(cx).await?, ARCHIVE)])
 }
 
 fn client(arn: &Arn<'_>, cx: &Cx<'_>) -> Client {

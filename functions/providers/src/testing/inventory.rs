@@ -1,12 +1,14 @@
 //! What the states record, as a test says.
 
 use async_trait::async_trait;
-use ebb_core::DeleteError;
 use ebb_core::ports::blockers::{Course, Identity, Inventory, Recorded};
+use ebb_core::{DeleteError, Row};
+use serde_json::{Value, json};
 
 #[derive(Default)]
 pub(crate) struct TestInventory {
     recorded: Vec<Recorded>,
+    rows: Vec<Row>,
     /// The IDs that the stack `Other` records.
     pub(crate) of_other: Vec<String>,
     pub(crate) left_behind: Vec<Identity>,
@@ -15,6 +17,13 @@ pub(crate) struct TestInventory {
 impl TestInventory {
     pub(crate) fn add(&mut self, resource_type: &str, physical_id: &str, course: Course) {
         self.recorded.push(Recorded { resource_type: resource_type.into(), physical_id: physical_id.into(), course });
+    }
+
+    /// The same for a resource whose row Ebb can read.
+    pub(crate) fn add_row(&mut self, resource_type: &str, physical_id: &str, properties: &Value, course: Course) {
+        self.add(resource_type, physical_id, course);
+        let row = json!({ "resourceType": resource_type, "physicalId": physical_id, "properties": properties });
+        self.rows.push(Row::alone(format!("\"It\":{row}").as_bytes(), "It").unwrap());
     }
 }
 
@@ -26,6 +35,10 @@ impl Inventory for TestInventory {
 
     async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
         Ok(&self.left_behind)
+    }
+
+    async fn rows(&self) -> Result<&[Row], DeleteError> {
+        Ok(&self.rows)
     }
 
     async fn other_stack(&self, identity: &Identity) -> Result<Option<String>, DeleteError> {

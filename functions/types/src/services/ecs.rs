@@ -2,8 +2,10 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::ECS::CapacityProvider").duration(15, 90),
     Type::new("AWS::ECS::Cluster")
         .provider(&[
+            "ec2:DescribeInstances",
             "ecs:DeleteCluster",
             "ecs:DescribeClusters",
+            "ecs:DescribeContainerInstances",
             "ecs:DescribeServices",
             "ecs:DescribeTasks",
             "ecs:ListContainerInstances",
@@ -13,7 +15,7 @@ pub(super) const TYPES: &[Type] = &[
         ])
         .guard(Guard::Contents)
         .has_blockers()
-        .note("tasks of the stack's task definitions are stopped first; other tasks and services block it")
+        .has_holders().note("tasks of the stack's task definitions are stopped first; other tasks and services block it")
         .duration(2, 30)
         .gone(&["ClusterNotFoundException"])
         .retry(&[("UpdateInProgressException", 10, 10 * MINUTE)])

@@ -5,7 +5,7 @@ pub(super) const TYPES: &[Type] = &[
         .provider(&["sns:ListSubscriptionsByTopic", "sns:Unsubscribe"])
         .gone(&["NotFound", "NotFoundException", "InvalidParameter~pending confirmation"]),
     Type::new("AWS::SNS::Topic")
-        .provider(&["sns:DeleteTopic", "sns:SetTopicAttributes"])
+        .provider(&["sns:DeleteTopic", "sns:GetTopicAttributes", "sns:SetTopicAttributes"])
         .gone(&["NotFound", "NotFoundException"])
         .retry(&[("ConcurrentAccess", 2, MINUTE), ("StaleTag", 2, MINUTE)]),
     Type::new("AWS::SNS::TopicPolicy")

@@ -32,8 +32,19 @@ pub(super) fn forecast(state: &mut PlanState<'_>) {
 /// Settles what its delete would leave, because it has no address or is not the recorded resource any more. A run without a plan
 /// finds that out only then, unless the type has a guard.
 pub(super) fn settle_compared(state: &mut PlanState<'_>) {
+    settle_compared_of(state, |_| true);
+}
+
+/// The same in every run, for the types that are checked only for what uses them. A role that someone has created again stays in
+/// the state, as the plan says, and does not refuse the stack.
+pub(super) fn settle_compared_for_holders(state: &mut PlanState<'_>) {
+    settle_compared_of(state, ebb_types::Type::has_only_holders);
+}
+
+fn settle_compared_of(state: &mut PlanState<'_>, is_meant: impl Fn(&ebb_types::Type) -> bool) {
     for node in 0..state.graph.nodes().len() {
-        let Some((row, (reason, message))) = state.row(node).and_then(|row| Some((row, row.guard()?))) else { continue };
+        let row = state.row(node).filter(|row| is_meant(ebb_types::find(&row.resource_type)));
+        let Some((row, (reason, message))) = row.and_then(|row| Some((row, row.guard()?))) else { continue };
         let status = match reason {
             Code::MaskedAddress if row.foreseen.has_mask => Status::Skipped,
             _ if ebb_types::has_preflight(&row.resource_type) => continue,

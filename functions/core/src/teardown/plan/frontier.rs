@@ -44,6 +44,7 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
         }
         if !has_begun {
             bound::judge_checks(state);
+            foresight::settle_compared_for_holders(state);
         }
         if dry_run {
             foresight::forecast(state);
@@ -196,7 +197,8 @@ fn has_preflight(record: &RunRecord, row: &ResourceRecord) -> bool {
     }
     // No option overrides the protect tag that a container may have in AWS.
     let is_container = ebb_types::containers::of(&row.resource_type, &row.physical_id, run.options.delete_data).is_some();
-    if is_container || ebb_types::has_blockers(&row.resource_type) {
+    let may_have_archive = ebb_types::containers::may_have_archive(&row.resource_type, &row.physical_id);
+    if is_container || may_have_archive || ebb_types::has_blockers(&row.resource_type) {
         return true;
     }
     let all = is_thorough || !(run.options.remove_protection && run.options.delete_data);

@@ -51,7 +51,7 @@ async fn the_message_says_that_the_users_could_not_be_listed() {
     for code in ["AccessDeniedException", "ResourceNotFoundException"] {
         let script = in_use().json_error(&["DescribeCertificate"], code, "no");
         let Ok(Progress::InProgress { message: note, .. }) = certificate().delete(&script).await else { panic!() };
-        assert_eq!(note, format!("in use by unknown resources: the users of the certificate could not be listed ({code})"));
+        assert_eq!(note, format!("in use by something that could not be listed ({code})"));
     }
 }
 

@@ -5,6 +5,11 @@ use std::net::IpAddr;
 
 use aws_sdk_ec2::types::Address;
 
+use super::holders::{of_instance, of_interface};
+use super::{filter, interfaces};
+use crate::blockers;
+use crate::blockers::holders::{Fit, deletes_one, holder};
+use crate::blockers::shared_reads::Batch;
 use crate::prelude::*;
 
 const ALLOCATION: &str = "eipalloc-";
@@ -38,25 +43,63 @@ pub(crate) async fn eip(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.fence.check().await?;
     let release = cx.aws.ec2().release_address().allocation_id(&allocation).set_network_border_group(border_group);
     let Some(call) = release.send().await.in_use(cx)? else { return Ok(Progress::DELETED) };
-    still_in_use(call, cx, &allocation).await
+    still_in_use(call, &allocation, r, cx).await
 }
 
-async fn still_in_use(call: CallError, cx: &Cx<'_>, allocation: &str) -> DeleteResult {
+async fn still_in_use(call: CallError, allocation: &str, r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some(found) = find(cx, allocation).await? else { return Ok(Progress::AlreadyGone) };
     if found.association_id().is_some() {
-        let user = match (found.instance_id().filter(|id| !id.is_empty()), found.network_interface_id()) {
-            (Some(instance), _) => instance.to_owned(),
-            (None, Some(interface)) => {
-                format!("{interface} (owner {})", found.network_interface_owner_id().unwrap_or("unknown"))
-            }
-            (None, None) => "an association".to_owned(),
-        };
-        return Err(call.in_use_by(vec![user]).into());
+        return Err(blockers::in_use(call, &user(&found, r, cx).await?).into());
     }
     if call.is(&["AuthFailure"]) {
         return Err(DeleteError { kind: ErrorKind::Denied, ..classify(&call, cx.known) }.into());
     }
     Err(call.into())
+}
+
+pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let id = recorded(r)?;
+    let found = if id.starts_with(ALLOCATION) {
+        let batch = Batch::with(id, ALLOCATION, Batch::EC2, cx).await?;
+        let call = cx.aws.ec2().describe_addresses().filters(filter("allocation-id", &batch.ids));
+        let all = batch.read("addresses", async { Ok(call.send().await?.addresses.unwrap_or_default()) }).await?;
+        all.iter().find(|address| address.allocation_id() == Some(id)).cloned()
+    } else {
+        find(cx, id).await?
+    };
+    match found.filter(|address| address.association_id().is_some()) {
+        Some(address) => user(&address, r, cx).await,
+        None => Ok(Vec::new()),
+    }
+}
+
+/// What an associated address is on.
+async fn user<'a>(address: &Address, r: &Resource, cx: &Cx<'_>) -> Blockers<'a> {
+    let (instance, interface) = (address.instance_id().filter(|id| !id.is_empty()), address.network_interface_id());
+    let name = match (instance, interface) {
+        (Some(instance), _) => instance.to_owned(),
+        (None, Some(interface)) => format!("{interface} (owner {})", address.network_interface_owner_id().unwrap_or("unknown")),
+        (None, None) => "an association".to_owned(),
+    };
+    let class = async {
+        let is_it = |text: &str| [address.allocation_id(), address.public_ip()].contains(&Some(text));
+        let fit = |properties: &Map<String, Value>| {
+            Fit::of(properties.get("AllocationId"), &is_it).max(Fit::of(properties.get("EIP"), &is_it))
+        };
+        let by_association = deletes_one(|recorded| recorded.resource_type == "AWS::EC2::EIPAssociation", fit, cx).await?;
+        match (instance, interface) {
+            _ if by_association != Fit::No => Ok(by_association.class()),
+            // The delete takes the address from the instance that it was deployed for.
+            (Some(_), _) if instance == r.address("InstanceId").ok().flatten() => Ok(Class::Own),
+            (Some(instance), _) => of_instance(instance, cx).await,
+            (None, Some(interface)) => match interfaces::with_id(interface, cx).await? {
+                Some(interface) => of_interface(&interface, cx).await,
+                None => Ok(Class::Uncertain),
+            },
+            (None, None) => Ok(Class::Uncertain),
+        }
+    };
+    Ok(vec![holder(name, class, cx).await?])
 }
 
 async fn find(cx: &Cx<'_>, id: &str) -> Result<Option<Address>> {

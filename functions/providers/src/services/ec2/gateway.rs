@@ -2,10 +2,16 @@
 
 use aws_sdk_ec2::types::AttachmentStatus;
 
-use super::dependents;
+use super::filter;
+use super::holders::of_interface;
+use super::interfaces::{self, InterfaceFilter};
+use crate::blockers;
+use crate::blockers::holders::{Fit, deletes_one_naming, departs, holder, of_existing};
+use crate::blockers::shared_reads::Batch;
 use crate::ids::parts;
 use crate::prelude::*;
 
+const ATTACHMENT: &str = "AWS::EC2::VPCGatewayAttachment";
 const NOT_ATTACHED: &[&str] = &[
     "Gateway.NotAttached",
     "InvalidInternetGatewayID.NotFound",
@@ -17,13 +23,55 @@ const NOT_ATTACHED: &[&str] = &[
 pub(crate) async fn internet_gateway(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let deleted = cx.aws.ec2().delete_internet_gateway().internet_gateway_id(&r.physical_id).send().await;
     let Some(call) = deleted.in_use(cx)? else { return Ok(Progress::DELETED) };
-    Err(call.in_use_by(named("attachments", attached_to(cx, &r.physical_id).await)).into())
+    blockers::after_refusal(call, r, cx).await
 }
 
-async fn attached_to(cx: &Cx<'_>, gateway: &str) -> Result<Vec<String>> {
-    let answer = cx.aws.ec2().describe_internet_gateways().internet_gateway_ids(gateway).send().await?;
-    let ours = answer.internet_gateways().iter().filter(|g| g.internet_gateway_id() == Some(gateway));
-    Ok(ours.flat_map(|g| g.attachments()).filter_map(|a| Some(format!("{} (attached)", a.vpc_id()?))).collect())
+/// The VPC to which an internet gateway is attached.
+pub(crate) async fn attachments<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let batch = Batch::with(&r.physical_id, "igw-", Batch::EC2, cx).await?;
+    let call = cx.aws.ec2().describe_internet_gateways().filters(filter("internet-gateway-id", &batch.ids));
+    let all = batch.read("gateways", async { Ok(call.send().await?.internet_gateways.unwrap_or_default()) }).await?;
+    let mut found = Vec::new();
+    let Some(gateway) = all.iter().find(|gateway| gateway.internet_gateway_id() == Some(&r.physical_id)) else {
+        return Ok(found);
+    };
+    for attachment in gateway.attachments() {
+        let Some(vpc) = attachment.vpc_id() else { continue };
+        let is_ending = matches!(attachment.state(), Some(AttachmentStatus::Detaching | AttachmentStatus::Detached));
+        let class = async {
+            // Cloud Control's ID has the kind of the gateway in place of its ID.
+            if departs(ATTACHMENT, &format!("IGW|{vpc}"), cx).await? {
+                return Ok(Class::Own);
+            }
+            of_existing(ATTACHMENT, &format!("{}|{vpc}", r.physical_id), is_ending, cx).await
+        };
+        found.push(holder(format!("{vpc} (attached)"), class, cx).await?);
+    }
+    Ok(found)
+}
+
+/// The interfaces with a public address in the VPC of an attachment: AWS does not detach an internet gateway while there is one.
+pub(crate) async fn public_addresses<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let mut found = Vec::new();
+    let (Some(_), _, vpc) = address(r)? else { return Ok(found) };
+    for interface in interfaces::find(cx, InterfaceFilter::Vpc(vpc)).await? {
+        if interface.association().is_some_and(|association| association.public_ip().is_some()) {
+            let class = async {
+                // The delete of an address of the run, or of its association, takes it from the interface.
+                let address = interface.association().and_then(|association| association.allocation_id());
+                match address {
+                    Some(address) if departs("AWS::EC2::EIP", address, cx).await? => Ok(Class::Own),
+                    Some(address) => match deletes_one_naming(&["AWS::EC2::EIPAssociation"], address, cx).await? {
+                        Fit::No => of_interface(&interface, cx).await,
+                        fit => Ok(fit.class()),
+                    },
+                    None => of_interface(&interface, cx).await,
+                }
+            };
+            found.push(holder(interfaces::name(&interface), class, cx).await?);
+        }
+    }
+    Ok(found)
 }
 
 /// The internet gateway, the VPN gateway and their VPC. In cdkd's form, the id starts with the gateway's id. In Cloud Control's form
@@ -48,10 +96,7 @@ pub(crate) async fn attachment(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         found |= match detached.map_err(CallError::from) {
             Ok(_) => true,
             Err(call) if call.is(NOT_ATTACHED) => false,
-            Err(call) if is_in_use(&call, cx.known) => {
-                let by = named("interfaces", dependents::public_interfaces_in(cx, vpc).await);
-                return Err(call.in_use_by(by).into());
-            }
+            Err(call) if is_in_use(&call, cx.known) => return blockers::after_refusal(call, r, cx).await,
             Err(call) => return Err(call.into()),
         };
     }

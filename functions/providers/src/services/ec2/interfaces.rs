@@ -31,6 +31,11 @@ pub(crate) async fn find(cx: &Cx<'_>, wanted: InterfaceFilter<'_>) -> Result<Vec
     Ok(found)
 }
 
+pub(super) async fn with_id(id: &str, cx: &Cx<'_>) -> Result<Option<NetworkInterface>> {
+    let answer = cx.aws.ec2().describe_network_interfaces().network_interface_ids(id).send().await?;
+    Ok(answer.network_interfaces.into_iter().flatten().find(|interface| interface.network_interface_id() == Some(id)))
+}
+
 /// The interface with its purpose, its requester and its status, for people.
 pub(super) fn name(interface: &NetworkInterface) -> String {
     let instance = interface.attachment().and_then(|a| a.instance_id());

@@ -7,7 +7,9 @@ mod dependents;
 pub(super) mod endpoint;
 pub(super) mod endpoint_service;
 pub(super) mod gateway;
+mod group_references;
 mod guard_duty;
+pub(super) mod holders;
 pub(super) mod instance;
 pub(super) mod interfaces;
 pub(super) mod nat_gateway;
@@ -20,6 +22,7 @@ pub(super) mod security_group_rule;
 mod snapshot;
 #[cfg(test)]
 mod tests;
+mod unnamed;
 pub(super) mod volume;
 pub(super) mod vpc;
 

@@ -2,11 +2,12 @@
 
 use aws_sdk_ec2::types::SecurityGroup;
 use ebb_core::ports::blockers::Course;
+use futures::future::join;
 
 use super::dependents::{endpoints_in, groups_in};
 use super::interfaces::{self, InterfaceFilter};
 use super::owners::{Owners, pairs};
-use super::{guard_duty, security_group};
+use super::{group_references, guard_duty, security_group};
 use crate::prelude::*;
 
 pub(crate) async fn of_subnet<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
@@ -15,7 +16,10 @@ pub(crate) async fn of_subnet<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'
 
 pub(crate) async fn of_group<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let Some(id) = security_group::group_id(r, cx).await? else { return Ok(Vec::new()) };
-    in_place(InterfaceFilter::Group(&id), cx).await
+    let (interfaces, rules) = join(in_place(InterfaceFilter::Group(&id), cx), group_references::of(&id, r, cx)).await;
+    let mut found = interfaces?;
+    found.extend(rules?);
+    Ok(found)
 }
 
 async fn in_place<'a>(place: InterfaceFilter<'_>, cx: &'a Cx<'a>) -> Blockers<'a> {

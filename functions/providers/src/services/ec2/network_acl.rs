@@ -3,18 +3,34 @@
 use aws_sdk_ec2::types::{Filter, NetworkAcl, NetworkAclAssociation};
 
 use super::filter;
+use crate::blockers;
+use crate::blockers::holders::{deletes_one_naming, departs, holder};
+use crate::blockers::shared_reads::Batch;
 use crate::prelude::*;
 
 pub(crate) async fn network_acl(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let answer = cx.aws.ec2().delete_network_acl().network_acl_id(&r.physical_id).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
-    Err(call.in_use_by(named("associations", subnets(cx, &r.physical_id).await)).into())
+    blockers::after_refusal(call, r, cx).await
 }
 
-async fn subnets(cx: &Cx<'_>, acl: &str) -> Result<Vec<String>> {
-    let answer = cx.aws.ec2().describe_network_acls().network_acl_ids(acl).send().await?;
-    let ours = answer.network_acls().iter().filter(|a| a.network_acl_id() == Some(acl));
-    Ok(ours.flat_map(|a| a.associations()).filter_map(|a| Some(format!("{} (associated)", a.subnet_id()?))).collect())
+/// The subnets that have the ACL.
+pub(crate) async fn subnets<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let batch = Batch::with(&r.physical_id, "acl-", Batch::EC2, cx).await?;
+    let all = batch.read("ACLs", acls(cx, vec![filter("network-acl-id", &batch.ids)])).await?;
+    let mut found = Vec::new();
+    let Some(acl) = all.iter().find(|acl| acl.network_acl_id() == Some(&r.physical_id)) else { return Ok(found) };
+    for association in acl.associations() {
+        let Some(subnet) = association.subnet_id() else { continue };
+        let class = async {
+            if departs("AWS::EC2::Subnet", subnet, cx).await? {
+                return Ok(Class::Own);
+            }
+            Ok(deletes_one_naming(&["AWS::EC2::SubnetNetworkAclAssociation"], subnet, cx).await?.class())
+        };
+        found.push(holder(format!("{subnet} (associated)"), class, cx).await?);
+    }
+    Ok(found)
 }
 
 /// A subnet always has an ACL, so Ebb replaces the stack's ACL by the default one of the VPC, as CloudFormation does. (cdkd

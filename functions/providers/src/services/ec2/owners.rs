@@ -1,14 +1,16 @@
 //! Which resource a network interface belongs to. Its description or its attachment names it, and its service says whether it
 //! still exists. A refusal needs both, and a stack in which nothing can have created that resource. All else is a warning.
 
-use aws_sdk_ec2::types::{InstanceStateName, NatGatewayState, NetworkInterface, NetworkInterfaceStatus, Tag, VpcEndpoint};
+use aws_sdk_ec2::types::{
+    Instance, InstanceStateName, NatGatewayState, NetworkInterface, NetworkInterfaceStatus, Tag, VpcEndpoint,
+};
 use ebb_core::ports::blockers::{Course, Identity};
-use ebb_types::network::{LAMBDA_RELEASE_LONGEST, may_launch, may_own};
+use ebb_types::network::{LAMBDA_RELEASE_LONGEST, may_launch};
 use ebb_types::{is_cdk_helper, is_custom_resource};
 
 use super::dependents::endpoints_in;
 use super::interfaces::{self, InterfaceFilter};
-use super::{endpoint, guard_duty};
+use super::{endpoint, guard_duty, unnamed};
 use crate::blockers::{Asker, can_pass};
 use crate::prelude::*;
 
@@ -20,8 +22,6 @@ const AGENT_CORE: Class = Class::Released(Duration::from_hours(8));
 pub(super) const ENDING: Class = Class::Released(Duration::from_mins(20));
 /// How long what a deleted resource has created may still look as if it stayed.
 const GRACE: Duration = Duration::from_mins(10);
-/// A shorter ID can be in a description by chance.
-const SHORTEST_ID: usize = 8;
 
 const BALANCER: &str = "AWS::ElasticLoadBalancingV2::LoadBalancer";
 const ENDPOINT: &str = "AWS::EC2::VPCEndpoint";
@@ -71,6 +71,25 @@ fn without_uuid(name: &str) -> &str {
 
 pub(super) fn pairs(tags: &[Tag]) -> Vec<(String, String)> {
     tags.iter().filter_map(|tag| Some((tag.key.clone()?, tag.value.clone().unwrap_or_default()))).collect()
+}
+
+/// Whether a tag names a recorded resource as the one that made the tagged one, as that of an Auto Scaling group does.
+pub(super) fn has_recorded_maker(tags: &[(String, String)], recorded: &[Recorded]) -> bool {
+    // Only AWS sets such tags. AWS does not terminate an instance with its launch template.
+    let names_owner = |key: &str| key.starts_with("aws:") && !key.starts_with("aws:cloudformation:") && !key.contains("template");
+    tags.iter().any(|(key, value)| names_owner(key) && recorded.iter().any(|recorded| recorded.physical_id == *value))
+}
+
+/// `None` for an instance that AWS does not list, such as one that a service runs in its own account.
+pub(super) async fn find_instance(id: &str, cx: &Cx<'_>) -> Result<Option<Instance>> {
+    let answer = cx.aws.ec2().describe_instances().instance_ids(id).send().await?;
+    let mut instances = answer.reservations().iter().flat_map(|reservation| reservation.instances());
+    Ok(instances.find(|instance| instance.instance_id() == Some(id)).cloned())
+}
+
+pub(super) fn is_ending(instance: &Instance) -> bool {
+    let state = instance.state().and_then(|state| state.name());
+    matches!(state, Some(InstanceStateName::ShuttingDown | InstanceStateName::Terminated))
 }
 
 pub(super) struct Owners<'a, 'p> {
@@ -132,7 +151,7 @@ impl<'a, 'p> Owners<'a, 'p> {
             (_, Some(_)) => named(Class::Own),
             (Owner::AgentCore, _) => Ok(FoundBlocker::new(AGENT_CORE, format!("AgentCore's network interface {id}"))),
             (Owner::Function(name), _) => self.function(name, interface).await,
-            (Owner::Unnamed, _) => Ok(self.unnamed(interface)),
+            (Owner::Unnamed, _) => self.unnamed(interface).await,
             _ if is_elsewhere || !self.cx.has_time() => named(Class::Uncertain),
             (Owner::Balancer(name), _) => self.balancer(name).await,
             (Owner::Endpoint(id), _) => self.endpoint_with(id, interface).await,
@@ -179,11 +198,7 @@ impl<'a, 'p> Owners<'a, 'p> {
 
     /// Something that exists and that the run does not record. It has the `class` unless a delete of the run may remove it.
     pub(super) fn unrecorded(&self, class: Class, name: String, tags: Vec<(String, String)>) -> FoundBlocker<'a> {
-        // Only AWS sets such tags. AWS does not terminate an instance with its launch template.
-        let names_owner =
-            |key: &str| key.starts_with("aws:") && !key.starts_with("aws:cloudformation:") && !key.contains("template");
-        let is_recorded = |id: &str| self.recorded.iter().any(|recorded| recorded.physical_id == id);
-        if class == Class::Own || tags.iter().any(|(key, value)| names_owner(key) && is_recorded(value)) {
+        if class == Class::Own || has_recorded_maker(&tags, self.recorded) {
             FoundBlocker::new(Class::Own, name)
         } else if self.may_have_launched() {
             // Without its tags: Beanstalk and others create their resources with CloudFormation.
@@ -193,20 +208,16 @@ impl<'a, 'p> Owners<'a, 'p> {
         }
     }
 
-    fn unnamed(&self, interface: &NetworkInterface) -> FoundBlocker<'a> {
-        let (description, name) = (interface.description().unwrap_or_default(), interfaces::name(interface));
-        let owns = |Recorded { resource_type, physical_id, .. }: &Recorded| {
-            let is_network = ["AWS::EC2::SecurityGroup", "AWS::EC2::Subnet", "AWS::EC2::VPC"].contains(&resource_type.as_str());
-            may_own(resource_type, description)
-                || !is_network && physical_id.len() >= SHORTEST_ID && description.contains(physical_id)
-        };
-        let class = if self.recorded.iter().any(owns) { Class::Own } else { Class::Uncertain };
-        match interface.requester_managed() {
-            Some(true) => FoundBlocker::new(class, name),
-            _ => self
-                .unrecorded(class, name, pairs(interface.tag_set()))
-                .resource(INTERFACE, interface.network_interface_id().unwrap_or_default()),
+    async fn unnamed(&self, interface: &NetworkInterface) -> Result<FoundBlocker<'a>> {
+        let (name, id) = (interfaces::name(interface), interface.network_interface_id().unwrap_or_default());
+        let class = if unnamed::may_be_own(interface, self.cx).await? { Class::Own } else { Class::Uncertain };
+        if interface.requester_managed() == Some(true) {
+            return Ok(FoundBlocker::new(class, name));
         }
+        // A delete tries until its time limit, so that a person can still remove the interface.
+        let lasts = class != Class::Own && self.cx.asker == Asker::Check && unnamed::is_abandoned(interface, self.cx);
+        let class = if lasts { Class::Lasting } else { class };
+        Ok(self.unrecorded(class, name, pairs(interface.tag_set())).resource(INTERFACE, id))
     }
 
     /// Lambda deletes its interfaces only some time after their last function. Ebb deletes those that Lambda has detached.
@@ -291,16 +302,11 @@ impl<'a, 'p> Owners<'a, 'p> {
     }
 
     async fn instance(&self, id: &str) -> Result<FoundBlocker<'a>> {
-        let answer = self.cx.aws.ec2().describe_instances().instance_ids(id).send().await?;
-        let mut instances = answer.reservations().iter().flat_map(|reservation| reservation.instances());
         let name = format!("instance {id}");
-        // Such as one that a service runs in its own account.
-        let Some(instance) = instances.find(|instance| instance.instance_id() == Some(id)) else {
-            return Ok(FoundBlocker::new(Class::Uncertain, name));
-        };
-        Ok(match instance.state().and_then(|state| state.name()) {
-            Some(InstanceStateName::ShuttingDown | InstanceStateName::Terminated) => FoundBlocker::new(ENDING, name),
-            _ => self.unrecorded(Class::Foreign, name, pairs(instance.tags())).resource(INSTANCE, id),
+        Ok(match find_instance(id, self.cx).await? {
+            None => FoundBlocker::new(Class::Uncertain, name),
+            Some(instance) if is_ending(&instance) => FoundBlocker::new(ENDING, name),
+            Some(instance) => self.unrecorded(Class::Foreign, name, pairs(instance.tags())).resource(INSTANCE, id),
         })
     }
 

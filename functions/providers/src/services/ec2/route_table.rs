@@ -1,23 +1,53 @@
 //! Route tables, their routes and their associations with subnets.
 
+use aws_sdk_ec2::types::RouteTableAssociation;
+
+use super::filter;
+use crate::blockers;
+use crate::blockers::holders::{deletes_one_naming, departs, holder, of_existing};
+use crate::blockers::shared_reads::Batch;
 use crate::ids::parts;
 use crate::prelude::*;
 
 pub(crate) async fn route_table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let answer = cx.aws.ec2().delete_route_table().route_table_id(&r.physical_id).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
-    Err(call.in_use_by(named("associations", associations(cx, &r.physical_id).await)).into())
+    blockers::after_refusal(call, r, cx).await
 }
 
-async fn associations(cx: &Cx<'_>, table: &str) -> Result<Vec<String>> {
-    let answer = cx.aws.ec2().describe_route_tables().route_table_ids(table).send().await?;
-    let ours = answer.route_tables().iter().filter(|t| t.route_table_id() == Some(table));
-    let named = ours.flat_map(|t| t.associations()).map(|a| match (a.main(), a.subnet_id().or(a.gateway_id())) {
-        (Some(true), _) => "the VPC, whose main route table it is".to_owned(),
-        (_, Some(id)) => format!("{id} (associated)"),
-        (_, None) => a.route_table_association_id().unwrap_or("an association").to_owned(),
-    });
-    Ok(named.collect())
+/// The subnets and gateways that have the table, and the VPC if it is the main one.
+pub(crate) async fn associations<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let batch = Batch::with(&r.physical_id, "rtb-", Batch::EC2, cx).await?;
+    let call = cx.aws.ec2().describe_route_tables().filters(filter("route-table-id", &batch.ids));
+    let all = batch.read("route tables", async { Ok(call.send().await?.route_tables.unwrap_or_default()) }).await?;
+    let mut found = Vec::new();
+    let Some(table) = all.iter().find(|table| table.route_table_id() == Some(&r.physical_id)) else { return Ok(found) };
+    for association in table.associations() {
+        let name = match (association.main(), association.subnet_id().or(association.gateway_id())) {
+            (Some(true), _) => "the VPC, whose main route table it is".to_owned(),
+            (_, Some(id)) => format!("{id} (associated)"),
+            (_, None) => association.route_table_association_id().unwrap_or("an association").to_owned(),
+        };
+        found.push(holder(name, class_of(association, cx), cx).await?);
+    }
+    Ok(found)
+}
+
+async fn class_of(association: &RouteTableAssociation, cx: &Cx<'_>) -> Result<Class> {
+    if let Some(subnet) = association.subnet_id()
+        && departs("AWS::EC2::Subnet", subnet, cx).await?
+    {
+        return Ok(Class::Own);
+    }
+    if let Some(gateway) = association.gateway_id() {
+        // AWS also ends the association when the gateway is detached or deleted.
+        let types = ["AWS::EC2::GatewayRouteTableAssociation", "AWS::EC2::VPCGatewayAttachment"];
+        return Ok(deletes_one_naming(&types, gateway, cx).await?.class());
+    }
+    let state = association.association_state().and_then(|state| state.state());
+    let is_ending = state.is_some_and(|state| !matches!(state.as_str(), "associated" | "associating"));
+    let id = association.route_table_association_id().unwrap_or_default();
+    of_existing("AWS::EC2::SubnetRouteTableAssociation", id, is_ending, cx).await
 }
 
 pub(crate) async fn current_route(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

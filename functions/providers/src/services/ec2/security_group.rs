@@ -2,8 +2,9 @@
 
 use aws_sdk_ec2::types::SecurityGroupRule;
 
-use super::{dependents, filter};
+use super::filter;
 use crate::blockers;
+use crate::blockers::holders::are_all_awaited;
 use crate::prelude::*;
 
 /// For rules of other groups that refer to this one, Ebb names their groups and does not change them. If two groups of a stack
@@ -12,16 +13,12 @@ pub(crate) async fn security_group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let Some(id) = group_id(r, cx).await? else { return Ok(Progress::AlreadyGone) };
     let answer = cx.aws.ec2().delete_security_group().group_id(&id).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
-    let mut call = match blockers::after_refusal(call, r, cx).await {
-        Err(ProviderError::Call(call)) if is_in_use(&call, cx.known) => call,
-        answer => return answer,
-    };
-    let rules = dependents::groups_that_refer_to(cx, &id).await;
-    if !rules.is_empty() && call.in_use_by.is_empty() {
+    let found = blockers::asked_after_refusal(r, cx).await;
+    // Only rules of other groups block it, and no interface.
+    if are_all_awaited(&found) {
         revoke_references(&id, cx).await?;
     }
-    call.in_use_by.extend(rules);
-    Err(call.into())
+    blockers::after_answer(call, found, r, cx).await
 }
 
 /// Removes the group's own rules that refer to other groups, which AWS would refuse to delete. Nothing uses the group any more,

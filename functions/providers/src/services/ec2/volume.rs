@@ -1,8 +1,13 @@
 //! EBS volumes. If the deletion policy asks for it, Ebb takes a final snapshot first.
 
-use aws_sdk_ec2::types::{Volume, VolumeState};
+use aws_sdk_ec2::types::{Volume, VolumeAttachmentState, VolumeState};
 
+use super::filter;
+use super::holders::of_instance;
 use super::snapshot::final_snapshot;
+use crate::blockers;
+use crate::blockers::holders::{Fit, deletes_one, holder};
+use crate::blockers::shared_reads::Batch;
 use crate::final_snapshot::{Saved, then_delete};
 use crate::prelude::*;
 
@@ -21,7 +26,7 @@ async fn saved(r: &Resource, cx: &Cx<'_>) -> Result<Saved> {
     }
     if volume.state() == Some(&VolumeState::InUse) || !volume.attachments().is_empty() {
         let call = CallError::inside("VolumeInUse", "the volume is attached: Ebb takes the final snapshot after it is detached");
-        return Err(call.in_use_by(attachments(Some(&volume))).into());
+        return Err(blockers::in_use(call, &attachments(Some(&volume), cx).await?).into());
     }
     final_snapshot(r, cx).await
 }
@@ -34,7 +39,7 @@ async fn delete(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
         Err(call) if call.is(cx.known.gone) => Ok(false),
         Err(call) if is_in_use(&call, cx.known) => {
             let volume = find(r, cx).await.unwrap_or_default();
-            Err(call.in_use_by(attachments(volume.as_ref())).into())
+            Err(blockers::in_use(call, &attachments(volume.as_ref(), cx).await?).into())
         }
         Err(call) if call.is(&["IncorrectState"]) => match delete_state(find(r, cx).await?.as_ref()) {
             // AWS is already deleting it.
@@ -59,7 +64,29 @@ fn delete_state(volume: Option<&Volume>) -> DeleteState {
     }
 }
 
-fn attachments(volume: Option<&Volume>) -> Vec<String> {
-    let attachments = volume.map(|v| v.attachments()).unwrap_or_default();
-    attachments.iter().filter_map(|a| Some(format!("{} (attached)", a.instance_id().or(a.associated_resource())?))).collect()
+pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let batch = Batch::with(&r.physical_id, "vol-", Batch::EC2, cx).await?;
+    let call = cx.aws.ec2().describe_volumes().filters(filter("volume-id", &batch.ids));
+    let all = batch.read("volumes", async { Ok(call.send().await?.volumes.unwrap_or_default()) }).await?;
+    attachments(all.iter().find(|volume| volume.volume_id() == Some(&r.physical_id)), cx).await
+}
+
+async fn attachments<'a>(volume: Option<&Volume>, cx: &Cx<'_>) -> Blockers<'a> {
+    let mut found = Vec::new();
+    let Some(volume) = volume else { return Ok(found) };
+    for attachment in volume.attachments() {
+        let Some(user) = attachment.instance_id().or(attachment.associated_resource()) else { continue };
+        let is_ending = matches!(attachment.state(), Some(VolumeAttachmentState::Detaching | VolumeAttachmentState::Detached));
+        let class = async {
+            let id = volume.volume_id().unwrap_or_default();
+            let fit = |properties: &Map<String, Value>| Fit::naming(properties, id).min(Fit::naming(properties, user));
+            match deletes_one(|recorded| recorded.resource_type == "AWS::EC2::VolumeAttachment", fit, cx).await? {
+                Fit::No if is_ending || attachment.instance_id().is_none() => Ok(Class::Uncertain),
+                Fit::No => of_instance(user, cx).await,
+                fit => Ok(fit.class()),
+            }
+        };
+        found.push(holder(format!("{user} (attached)"), class, cx).await?);
+    }
+    Ok(found)
 }

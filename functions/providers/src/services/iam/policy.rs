@@ -3,9 +3,12 @@
 use ebb_core::ProvisionedBy;
 use ebb_core::cdkd::inline_policy::name_beside_id;
 use ebb_core::cdkd::resource::is_placeholder;
+use futures::future::join;
 use percent_encoding::percent_decode_str;
 
 use super::principals;
+use crate::blockers;
+use crate::blockers::holders::{holder, of_existing};
 use crate::prelude::*;
 
 pub(super) struct Inline<'r> {
@@ -122,11 +125,10 @@ pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let iam = cx.aws.iam();
     let arn = managed_arn(r)?;
     let attached = Attached::of(arn, "PermissionsPolicy", cx).await?;
-    let others = [bounded_by(arn, cx).await?, attached.unrecorded(r)].concat();
+    let others = holders([bounded_by(arn, cx).await?, attached.unrecorded(r)].concat(), cx).await?;
     if !others.is_empty() {
-        return Err(CallError::inside("DeleteConflict", "the stack does not own all users of the policy")
-            .in_use_by(others)
-            .into());
+        let refusal = CallError::inside("DeleteConflict", "the stack does not own all users of the policy");
+        return Err(blockers::in_use(refusal, &others).into());
     }
     for group in &attached.groups {
         cx.remove(iam.detach_group_policy().group_name(group).policy_arn(arn).send()).await?;
@@ -144,7 +146,32 @@ pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     cx.fence.check().await?;
     let answer = iam.delete_policy().policy_arn(arn).send().await;
     let Some(call) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
-    Err(call.in_use_by(named("entities", bounded_by(arn, cx).await)).into())
+    blockers::after_refusal(call, r, cx).await
+}
+
+/// The roles, groups and users from which the delete does not take the policy.
+pub(crate) async fn users<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let arn = managed_arn(r)?;
+    let (attached, bounded) = join(Attached::of(arn, "PermissionsPolicy", cx), bounded_by(arn, cx)).await;
+    holders([bounded?, attached?.unrecorded(r)].concat(), cx).await
+}
+
+/// A role, a group or a user that has a managed policy.
+#[derive(Clone)]
+struct Entity {
+    /// As at the end of its type, such as `Role`.
+    kind: &'static str,
+    name: String,
+    is_bounded: bool,
+}
+
+async fn holders<'a>(entities: Vec<Entity>, cx: &Cx<'_>) -> Blockers<'a> {
+    let mut found = Vec::new();
+    for Entity { kind, name, is_bounded } in entities {
+        let shown = format!("{} {name}{}", kind.to_lowercase(), if is_bounded { " (as its boundary)" } else { "" });
+        found.push(holder(shown, of_existing(&format!("AWS::IAM::{kind}"), &name, false, cx), cx).await?);
+    }
+    Ok(found)
 }
 
 #[derive(Default)]
@@ -168,11 +195,12 @@ impl Attached {
     }
 
     /// Those that the stack did not attach. Roles that name the policy themselves are deleted before it.
-    fn unrecorded(&self, r: &Resource) -> Vec<String> {
-        let kinds = [("group", "Groups", &self.groups), ("role", "Roles", &self.roles), ("user", "Users", &self.users)];
+    fn unrecorded(&self, r: &Resource) -> Vec<Entity> {
+        let kinds = [("Group", "Groups", &self.groups), ("Role", "Roles", &self.roles), ("User", "Users", &self.users)];
         let others = kinds.into_iter().flat_map(|(kind, property, found)| {
             let recorded = principals(r, property).ok().flatten().unwrap_or_default();
-            found.iter().filter(move |one| !recorded.contains(&one.as_str())).map(move |one| format!("{kind} {one}"))
+            let others = found.iter().filter(move |one| !recorded.contains(&one.as_str()));
+            others.map(move |name| Entity { kind, name: name.clone(), is_bounded: false })
         });
         others.collect()
     }
@@ -180,8 +208,8 @@ impl Attached {
 
 /// The roles and users that have the policy as their permissions boundary. Ebb leaves it on them, because they could do more
 /// without it.
-async fn bounded_by(arn: &str, cx: &Cx<'_>) -> Result<Vec<String>> {
+async fn bounded_by(arn: &str, cx: &Cx<'_>) -> Result<Vec<Entity>> {
     let Attached { roles, users, .. } = Attached::of(arn, "PermissionsBoundary", cx).await?;
-    let roles = roles.iter().map(|role| format!("role {role} (as its boundary)"));
-    Ok(roles.chain(users.iter().map(|user| format!("user {user} (as its boundary)"))).collect())
+    let bounded = |kind| move |name| Entity { kind, name, is_bounded: true };
+    Ok(roles.into_iter().map(bounded("Role")).chain(users.into_iter().map(bounded("User"))).collect())
 }

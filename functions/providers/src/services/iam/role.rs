@@ -1,8 +1,11 @@
 //! Roles and instance profiles.
 
+use aws_sdk_iam::types::InstanceProfile;
 use futures::future::join3;
 
 use super::{deleted, name};
+use crate::blockers;
+use crate::blockers::holders::{holder, of_existing};
 use crate::prelude::*;
 
 /// Removes the role's policies, and then deletes it. A permissions boundary does not block the delete. The stack's own instance
@@ -19,8 +22,8 @@ pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     .await;
     let (profiles, attached, inline) = (profiles?, attached?, inline?);
     if !profiles.is_empty() {
-        let by = profiles.iter().map(|profile| format!("instance profile {}", profile.instance_profile_name())).collect();
-        return Err(CallError::inside("DeleteConflict", "the role is in an instance profile").in_use_by(by).into());
+        let refusal = CallError::inside("DeleteConflict", "the role is in an instance profile");
+        return Err(blockers::in_use(refusal, &holders(&profiles, cx).await?).into());
     }
     let mut attachments = Vec::new();
     for arn in attached.iter().filter_map(|policy| policy.policy_arn()) {
@@ -33,6 +36,22 @@ pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     }
     cx.fence.check().await?;
     deleted(iam.delete_role().role_name(role).send().await, attachments)
+}
+
+/// The instance profiles that have the role.
+pub(crate) async fn profiles<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
+    let list = cx.aws.iam().list_instance_profiles_for_role().role_name(name(&r.physical_id));
+    holders(&list.into_paginator().items().send().try_collect().await?, cx).await
+}
+
+async fn holders<'a>(profiles: &[InstanceProfile], cx: &Cx<'_>) -> Blockers<'a> {
+    let mut found = Vec::new();
+    for profile in profiles {
+        let name = profile.instance_profile_name();
+        let class = of_existing("AWS::IAM::InstanceProfile", name, false, cx);
+        found.push(holder(format!("instance profile {name}"), class, cx).await?);
+    }
+    Ok(found)
 }
 
 /// Removes the roles first. IAM would take the credentials from a running instance, but the plan deletes the instances before.

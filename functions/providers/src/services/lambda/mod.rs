@@ -10,6 +10,8 @@ mod tests;
 
 use name::FunctionName;
 
+use crate::blockers;
+use crate::blockers::holders::awaited;
 use crate::prelude::*;
 
 /// What uses a function with replicas, and what to do if the replicas stay too long.
@@ -19,5 +21,5 @@ const REPLICAS: &str = "its replicas at CloudFront's edge locations, which AWS d
 /// An error of DeleteFunction. If replicas use the function, the error names them.
 fn not_deleted(error: impl Into<CallError>, cx: &Cx<'_>) -> CallError {
     let call = error.into();
-    if is_in_use(&call, cx.known) { call.in_use_by(vec![REPLICAS.to_owned()]) } else { call }
+    if is_in_use(&call, cx.known) { blockers::in_use(call, &[awaited(REPLICAS)]) } else { call }
 }

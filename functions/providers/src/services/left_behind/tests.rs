@@ -80,9 +80,9 @@ async fn a_certificate_leaves_its_validation_record_in_a_zone_that_stays() {
     let answer = json!({"Certificate": {"DomainValidationOptions": [option("example.com"), option("*.example.com")]}});
     let in_zone = |domain| json!({"DomainName": domain, "HostedZoneId": "Z1"});
     let mut bench = certificate(json!([in_zone("example.com"), in_zone("*.example.com")]));
-    let script = Script::new().answering("DescribeCertificate", answer);
-    assert_eq!(left(&bench, script).await, ["AWS::Route53::RecordSet Z1|_a.example.com.|CNAME"]);
+    let script = || Script::new().answering("DescribeCertificate", &answer);
+    assert_eq!(left(&bench, script()).await, ["AWS::Route53::RecordSet Z1|_a.example.com.|CNAME"]);
     bench.inventory.add("AWS::Route53::HostedZone", "Z1", Course::Goes);
-    assert_eq!(left(&bench, Script::new()).await, [""; 0]);
-    assert_eq!(left(&certificate(json!([{"DomainName": "example.com"}])), Script::new()).await, [""; 0]);
+    assert_eq!(left(&bench, script()).await, [""; 0]);
+    assert_eq!(left(&certificate(json!([{"DomainName": "example.com"}])), script()).await, [""; 0]);
 }

@@ -72,7 +72,8 @@ async fn send_delete(kind: &Kind, r: &Resource, snapshot: Option<&str>, database
             crate::blockers::after_refusal(call, r, cx).await
         }
         Err(call) => {
-            stopped::start(&call, database, r, cx).await?.ok_or_else(|| call.in_use_by(database.dependents.clone()).into())
+            let dependents: Vec<FoundBlocker<'_>> = database.dependents.iter().map(crate::blockers::holders::awaited).collect();
+            stopped::start(&call, database, r, cx).await?.ok_or_else(|| crate::blockers::in_use(call, &dependents).into())
         }
     }
 }

@@ -25,7 +25,7 @@ fn guards_are_checked_before_the_first_delete() {
     assert_eq!(bench.plan(&[]), PlanNext::Wave);
     let mut preflights = bench.wave();
     preflights.sort();
-    assert_eq!(preflights, ["Bucket", "Logs", "Table"]);
+    assert_eq!(preflights, ["Bucket", "Key", "Logs", "Table"]);
     assert!(bench.tasks().iter().all(|task| task.is_preflight()));
     // All are clear: the deletes begin without another check.
     let results = bench.all(CLEAR);
@@ -34,6 +34,26 @@ fn guards_are_checked_before_the_first_delete() {
     assert!(bench.tasks().iter().all(|task| !task.is_preflight()));
     assert_eq!(bench.delete_all(), PlanNext::Finish);
     assert!(bench.record.resources.values().all(|row| row.status == Status::Deleted));
+}
+
+#[test]
+fn of_the_topics_only_a_fifo_topic_is_checked() {
+    let mut bench = Bench::new(json!([["Plain", "AWS::SNS::Topic", "orders"], ["Fifo", "AWS::SNS::Topic", "orders.fifo"]]));
+    bench.plan(&[]);
+    assert_eq!(bench.wave(), ["Fifo"]);
+    assert!(bench.tasks()[0].is_preflight());
+}
+
+#[test]
+fn a_role_refuses_the_run_for_its_holder_but_not_because_it_was_created_again() {
+    for (code, is_refused) in [(Code::NotEmpty, true), (Code::CreatedAgain, false)] {
+        let mut bench = Bench::new(json!([["Role", "AWS::IAM::Role"], ["Jobs", QUEUE]]));
+        bench.plan(&[]);
+        bench.plan(&[bench.refuses("Role", code, "as the test wants it")]);
+        assert_eq!(bench.record.run_error.is_some(), is_refused);
+        let expected = if is_refused { [Status::Waiting; 2] } else { [Status::Failed, Status::InFlight] };
+        assert_eq!([bench.status("Role"), bench.status("Jobs")], expected);
+    }
 }
 
 // The timeout and the wave count from the first call of the delete.
@@ -53,7 +73,7 @@ fn a_guard_refuses_the_run_before_the_first_delete() {
     let mut bench = Bench::new(rows());
     bench.plan(&[]);
     let protected = bench.refuses("Table", Code::Protected, "deletion protection is on");
-    let results = [guarded(&bench, "Bucket"), protected, bench.result("Logs", CLEAR)];
+    let results = [guarded(&bench, "Bucket"), protected, bench.result("Logs", CLEAR), bench.result("Key", CLEAR)];
     assert_eq!(bench.plan(&results), PlanNext::Finish);
     let run_error = bench.record.run_error.clone().unwrap();
     assert_eq!(run_error.run_result, RunResult::Refused);
@@ -81,7 +101,8 @@ fn many_guards_are_counted() {
 fn skip_guarded_keeps_guarded_resources_and_those_that_they_need() {
     let mut bench = Bench::with(rows(), json!({"skipGuarded": true}));
     bench.plan(&[]);
-    let results = [guarded(&bench, "Bucket"), bench.result("Table", CLEAR), bench.result("Logs", CLEAR)];
+    let results =
+        [guarded(&bench, "Bucket"), bench.result("Table", CLEAR), bench.result("Logs", CLEAR), bench.result("Key", CLEAR)];
     assert_eq!(bench.plan(&results), PlanNext::Wave);
     assert_eq!((bench.status("Bucket"), bench.code("Bucket")), (Status::Skipped, Some("Guarded")));
     assert_eq!((bench.status("Key"), bench.message("Key")), (Status::Blocked, "needed by S/Bucket"));
@@ -113,7 +134,7 @@ fn a_guarded_cluster_keeps_its_instances() {
 fn both_options_together_leave_only_the_checks_for_blockers() {
     let mut bench = Bench::with(rows(), json!({"deleteData": true, "removeProtection": true}));
     bench.plan(&[]);
-    assert_eq!(bench.wave(), ["Bucket"]);
+    assert_eq!(bench.wave(), ["Bucket", "Key"]);
     bench.plan(&bench.all(CLEAR));
     assert!(bench.tasks().iter().all(|task| !task.is_preflight()));
     for options in [json!({"deleteData": true}), json!({"removeProtection": true})] {
@@ -129,7 +150,8 @@ fn a_dry_run_only_makes_preflight_checks() {
         let mut bench = Bench::with(rows(), options);
         assert_eq!(bench.plan(&[]), PlanNext::Wave);
         assert!(bench.tasks().iter().all(|task| task.is_preflight()));
-        let results = [guarded(&bench, "Bucket"), bench.result("Table", CLEAR), bench.result("Logs", CLEAR)];
+        let results =
+            [guarded(&bench, "Bucket"), bench.result("Table", CLEAR), bench.result("Logs", CLEAR), bench.result("Key", CLEAR)];
         assert_eq!(bench.plan(&results), PlanNext::Finish);
         assert!(bench.record.run_error.is_none(), "a dry run reports guards and does not refuse");
         assert_eq!(bench.row("Bucket").guard(), Some((Code::DataGuard, "it holds 3 objects")));

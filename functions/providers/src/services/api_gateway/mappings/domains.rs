@@ -74,13 +74,13 @@ impl Domains {
             let listed = self.v1.get_domain_names().into_paginator().page_size(500).items().send().try_collect().await;
             Ok(listed.of_another_resource()?.into_iter().filter_map(Domain::of).collect())
         };
-        self.reads.once("the custom domains".to_owned(), read).await
+        self.reads.in_turn("the custom domains".to_owned(), read).await
     }
 
     /// A domain that no longer exists has no mappings.
     pub(super) async fn mappings(&self, domain: &Domain) -> Result<Arc<Vec<Mapping>>> {
         let read = async { if domain.is_regional { self.of_regional(domain).await } else { self.of_other(domain).await } };
-        self.reads.once(format!("the mappings of {}", domain.key()), read).await.map_err(ProviderError::of_another_resource)
+        self.reads.in_turn(format!("the mappings of {}", domain.key()), read).await.map_err(ProviderError::of_another_resource)
     }
 
     async fn of_regional(&self, domain: &Domain) -> Result<Vec<Mapping>> {

@@ -79,7 +79,7 @@ fn cases() -> Vec<InUse> {
             id: "igw-1",
             action: "DeleteInternetGateway",
             reads: vec![(
-                "InternetGatewayId.1=igw-1",
+                "Name=internet-gateway-id&Filter.1.Value.1=igw-1",
                 list("DescribeInternetGateways", "internetGatewaySet", &[gateway("igw-2", "vpc-2"), gateway("igw-1", "vpc-1")]),
             )],
             named: "vpc-1 (attached)",
@@ -91,7 +91,7 @@ fn cases() -> Vec<InUse> {
             id: "rtb-1",
             action: "DeleteRouteTable",
             reads: vec![(
-                "RouteTableId.1=rtb-1",
+                "Name=route-table-id&Filter.1.Value.1=rtb-1",
                 list(
                     "DescribeRouteTables",
                     "routeTableSet",
@@ -122,7 +122,7 @@ fn cases() -> Vec<InUse> {
             id: "acl-1",
             action: "DeleteNetworkAcl",
             reads: vec![(
-                "NetworkAclId.1=acl-1",
+                "Name=network-acl-id&Filter.1.Value.1=acl-1",
                 list("DescribeNetworkAcls", "networkAclSet", &[acl("acl-2", "subnet-2"), acl("acl-1", "subnet-1")]),
             )],
             named: "subnet-1 (associated)",

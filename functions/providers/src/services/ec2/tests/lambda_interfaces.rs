@@ -25,11 +25,11 @@ fn other_resources() -> Vec<Interface<'static>> {
 
 fn refused(action: &str, filter: &str, found: Vec<Interface<'_>>) -> Script {
     let all: Vec<Interface<'_>> = other_resources().into_iter().chain(found).collect();
-    Script::new().ec2_error(&[&format!("Action={action}&")], "DependencyViolation", "has dependencies and cannot be deleted").on(
-        &["DescribeNetworkInterfaces", filter],
-        200,
-        interfaces(&all),
-    )
+    let script = Script::new()
+        .ec2_error(&[&format!("Action={action}&")], "DependencyViolation", "has dependencies and cannot be deleted")
+        .on(&["DescribeNetworkInterfaces", filter], 200, interfaces(&all));
+    let no_rules = |script: Script| script.on(&["DescribeSecurityGroups"], 200, groups(json!([])));
+    if action == "DeleteSecurityGroup" { no_rules(no_rules(script)) } else { script }
 }
 
 fn no_function(script: Script) -> Script {
@@ -98,15 +98,7 @@ fn the_message_names_interfaces_that_are_not_lambdas() {
                 more: "<requesterId>amazon-elb</requesterId>",
                 ..LAMBDAS
             };
-            let mut script = refused(action, filter, vec![balancer]);
-            if action == "DeleteSecurityGroup" {
-                script = script.on(&["DescribeSecurityGroups"], 200, groups(json!([]))).on(
-                    &["DescribeSecurityGroups"],
-                    200,
-                    groups(json!([])),
-                );
-            }
-            next(bench, script)
+            next(bench, refused(action, filter, vec![balancer]))
         };
         let mut bench = Bench::new(name, id, json!({}));
         let (callback_delay, note) = in_progress(run(&mut bench));

@@ -42,6 +42,16 @@ fn runs(script: Script, api: Option<&str>, tasks: &[Value]) -> Script {
     if tasks.is_empty() { script } else { script.json(&[".DescribeTasks"], 200, json!({"tasks": tasks})) }
 }
 
+/// The same cluster for the check, which also asks for its capacity, at the same time.
+fn has(api: Option<&str>, tasks: &[Value]) -> Script {
+    let services = ["web"].into_iter().chain(api.map(|_| "api")).map(|name| format!("{ECS}:service/shop/{name}"));
+    Script::answers_nothing()
+        .answering("ListServices", json!({"serviceArns": services.collect::<Vec<_>>()}))
+        .answering("DescribeServices", json!({"services": [{"serviceName": "api", "status": api}]}))
+        .answering("ListTasks", json!({"taskArns": tasks.iter().map(|task| &task["taskArn"]).collect::<Vec<_>>()}))
+        .answering("DescribeTasks", json!({"tasks": tasks}))
+}
+
 fn refused() -> Script {
     Script::new().json_error(DELETE_CLUSTER, "ClusterContainsTasksException", "tasks are active")
 }
@@ -56,7 +66,7 @@ async fn tasks_of_the_stacks_task_definitions_are_stopped() {
     let elsewhere = with(task("c3", "job:7"), "clusterArn", &format!("{ECS}:cluster/other"));
     let tasks = [task("a1", "job:7"), task("b2", "job:7"), elsewhere, with(task("d4", "job:7"), "group", "service:web")];
     let mut bench = cluster();
-    assert_eq!(bench.preflight(&runs(Script::new(), None, &tasks)).await, Preflight::Clear);
+    assert_eq!(bench.preflight(&has(None, &tasks)).await, Preflight::Clear);
     let script = runs(refused(), None, &tasks)
         .json_error(&[".StopTask", "shop/a1"], "InvalidParameterException", "The referenced task was not found.")
         .json(&[".StopTask", "shop/b2", "\"cluster\":\"shop\""], 200, json!({}));
@@ -76,7 +86,7 @@ async fn a_foreign_task_or_service_is_named_at_once_and_nothing_is_stopped() {
         let tasks = Vec::from_iter([task("a1", "job:7")].into_iter().chain(other));
         let mut bench = cluster();
         (bench.run.options.delete_data, bench.run.options.remove_protection) = (true, true);
-        let checked = bench.preflight(&runs(Script::new(), api, &tasks)).await;
+        let checked = bench.preflight(&has(api, &tasks)).await;
         assert!(
             matches!(&checked, Preflight::Refuses { reason: Code::NotEmpty, message } if message.contains(named)),
             "{checked:?}"
@@ -91,11 +101,11 @@ async fn a_foreign_task_or_service_is_named_at_once_and_nothing_is_stopped() {
 async fn a_task_of_another_revision_of_the_stacks_family_is_stopped_with_delete_data() {
     let (mut bench, previous) = (cluster(), [task("a1", "job:6")]);
     bench.inventory.add("AWS::ECS::TaskDefinition", &format!("{ECS}:task-definition/job:7"), Course::Goes);
-    let checked = bench.preflight(&runs(Script::new(), None, &previous)).await;
+    let checked = bench.preflight(&has(None, &previous)).await;
     assert!(matches!(checked, Preflight::Refuses { reason: Code::DataGuard, .. }), "{checked:?}");
     assert_eq!(bench.next(runs(refused(), None, &previous)).await.unwrap_err().reason, Code::DataGuard);
     bench.run.options.delete_data = true;
-    assert_eq!(bench.preflight(&runs(Script::new(), None, &previous)).await, Preflight::Clear);
+    assert_eq!(bench.preflight(&has(None, &previous)).await, Preflight::Clear);
     in_progress(bench.next(runs(refused(), None, &previous).json(&[".StopTask", "shop/a1"], 200, json!({}))).await);
     let other_family = bench.next(runs(refused(), None, &[task("a1", "job-2:7")])).await;
     assert_eq!(other_family.unwrap_err().reason, Code::NotEmpty);
@@ -104,10 +114,10 @@ async fn a_task_of_another_revision_of_the_stacks_family_is_stopped_with_delete_
 #[tokio::test]
 async fn what_is_ending_is_waited_for() {
     let stopping = [with(task("b2", "report:1"), "desiredStatus", "STOPPED")];
-    assert_eq!(cluster().preflight(&runs(Script::new(), Some("DRAINING"), &stopping)).await, Preflight::Clear);
+    assert_eq!(cluster().preflight(&has(Some("DRAINING"), &stopping)).await, Preflight::Clear);
     in_progress(cluster().next(names_task(runs(refused(), Some("DRAINING"), &stopping))).await);
     let on_instance = [with(task("b2", "report:1"), "launchType", "EC2")];
-    assert_eq!(cluster().preflight(&runs(Script::new(), None, &on_instance)).await, Preflight::Clear);
+    assert_eq!(cluster().preflight(&has(None, &on_instance)).await, Preflight::Clear);
 }
 
 #[tokio::test]
@@ -116,7 +126,12 @@ async fn the_role_of_an_older_release_waits_for_the_tasks() {
         let script = script.json(&[".ListServices"], 200, json!({"serviceArns": []}));
         names_task(script).json_error(&[".DescribeTasks"], "AccessDeniedException", "no")
     };
-    assert_eq!(cluster().preflight(&cannot_describe(Script::new())).await, Preflight::Clear);
+    assert_eq!(
+        cluster()
+            .preflight(&has(None, &[task("b2", "report:1")]).refusing("DescribeTasks", 400, "AccessDeniedException", "no"))
+            .await,
+        Preflight::Clear
+    );
     let cannot_stop = runs(refused(), None, &[task("a1", "job:7")]).json_error(&[".StopTask"], "AccessDeniedException", "no");
     for script in [cannot_describe(refused()), cannot_stop] {
         assert_eq!(in_progress(cluster().next(names_task(script)).await).1, "in use by a1 (task)");

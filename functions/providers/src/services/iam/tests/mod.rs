@@ -150,6 +150,7 @@ async fn after_a_conflict_the_message_names_what_is_attached() {
     let script = attached_to(entities(&[], &[], &[], None))
         .page("ListPolicyVersions", &[], "Versions", &[version("v1", true)], None)
         .fails("DeletePolicy", "DeleteConflict")
+        .on(PERMISSIONS, 200, entities(&[], &[], &[], None))
         .on(BOUNDARIES, 200, entities(&[], &["one"], &["ann"], None));
     let progress = Bench::new("AWS::IAM::ManagedPolicy", ARN, json!({})).delete(&script).await;
     let named = "in use by role one (as its boundary), user ann (as its boundary)";

@@ -55,7 +55,7 @@ async fn the_message_names_the_databases_in_the_subnet_group() {
             .query_error(DELETE_GROUP, "InvalidDBSubnetGroupStateFault", "in use")
             .query_error(&["DescribeDBClusters"], "AccessDenied", "no")
             .query_error(&["DescribeDBInstances"], "AccessDenied", "no");
-        assert!(in_progress(new().next(unknown).await).1.contains("clusters could not be listed (AccessDenied)"));
+        assert!(in_progress(new().next(unknown).await).1.contains("could not be listed (AccessDenied)"));
 
         let mut bench = new();
         for seconds in [0, 599] {

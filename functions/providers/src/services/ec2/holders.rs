@@ -1,0 +1,32 @@
+//! Whether an instance or a network interface that uses a resource lasts, for resources that are no part of a network.
+
+use aws_sdk_ec2::types::NetworkInterface;
+
+use super::interfaces::InterfaceFilter;
+use super::owners::{self, Owners, pairs};
+use crate::blockers::holders::{departs, of_launched};
+use crate::prelude::*;
+
+pub(crate) async fn of_instance(id: &str, cx: &Cx<'_>) -> Result<Class> {
+    if departs("AWS::EC2::Instance", id, cx).await? {
+        return Ok(Class::Own);
+    }
+    let Some(instance) = owners::find_instance(id, cx).await?.filter(|found| !owners::is_ending(found)) else {
+        return Ok(Class::Uncertain);
+    };
+    if owners::has_recorded_maker(&pairs(instance.tags()), cx.inventory.recorded().await?) {
+        return Ok(Class::Own);
+    }
+    of_launched(cx).await
+}
+
+/// The interface lasts if it would refuse the delete of its VPC.
+pub(super) async fn of_interface(interface: &NetworkInterface, cx: &Cx<'_>) -> Result<Class> {
+    let place = InterfaceFilter::Vpc(interface.vpc_id().unwrap_or_default());
+    let found = Owners::new(place, cx).await?.of(std::slice::from_ref(interface)).await?;
+    Ok(match found.first().map(FoundBlocker::class) {
+        Some(Class::Own) => Class::Own,
+        Some(Class::Fixed | Class::Foreign | Class::Lasting) => Class::Lasting,
+        _ => Class::Uncertain,
+    })
+}
