@@ -199,9 +199,8 @@ def test_other_stacks_keep_their_policies_and_roles(app: App, name: Name) -> Non
     iam.add_role_to_instance_profile(InstanceProfileName=other.named("Profile"), RoleName=stack.physical("Role"))
     stack.write()
     found = app.tear_down(stack.name)
-    assert error(found) == ("FAILED", "Partial"), found
-    record = app.record(stack.name, found["executionArn"])
-    assert record and f"role {other.physical('Role')}" in record["resources"][f"{stack.name}/Policy"]["message"], record
+    assert error(found) == ("FAILED", "Refused"), found
+    assert f"role {other.physical('Role')}" in message(found) and other.named("Profile") in message(found), found
     attached = iam.list_attached_role_policies(RoleName=other.physical("Role"))["AttachedPolicies"]
     assert [policy["PolicyArn"] for policy in attached] == [arn]
     profile = iam.get_instance_profile(InstanceProfileName=other.named("Profile"))["InstanceProfile"]

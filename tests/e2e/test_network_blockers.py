@@ -116,13 +116,20 @@ def test_a_load_balancer_that_stays_with_the_network_is_a_leftover(app, stack):
     assert leftovers(app, stack).count(foreign) == 1
 
 
-def test_an_unknown_interface_warns_and_fails_the_delete_once_another_state_has_it(app, stack, name):
-    unknown = interface(stack, "made by hand")
+def test_a_detached_interface_refuses_the_stack(app, stack):
+    left = interface(stack, "made by hand")
     stack.write()
-    assert plan(app, stack) == {"Subnet": ["warn"]}
-    with app.emulator.hold(service="ec2", action="DeleteSubnet", match=stack.physical("Subnet"), skip=1) as second_try:
+    assert plan(app, stack) == {"Subnet": [{"refuse": "NotEmpty"}]}
+    assert outcome(app.tear_down(stack.name, retainResources=["VPC", "Subnet"])) == DELETED and stack.survivors() == ["VPC", "Subnet"]
+    assert left not in leftovers(app, stack)
+
+
+def test_an_interface_that_comes_after_the_check_fails_the_delete_once_another_state_has_it(app, stack, name):
+    stack.write()
+    with app.emulator.hold(service="ec2", action="DeleteSubnet", match=stack.physical("Subnet")) as first_try:
         run = app.start({"stack": stack.name, "confirm": stack.name, "region": REGION})
-        second_try.wait()
+        first_try.wait()
+        unknown = interface(stack, "made by hand")
         other = seed.StackBuilder(app.emulator, name("Other"))
         other.add("Interface", "AWS::EC2::NetworkInterface", unknown, {})
         other.write()

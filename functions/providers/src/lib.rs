@@ -18,6 +18,9 @@ mod contents;
 mod delete_method;
 mod delete_role;
 #[cfg(test)]
+#[cfg(feature = "all-services")]
+mod every_holder;
+#[cfg(test)]
 mod every_type;
 mod fence_guard;
 mod final_snapshot;
