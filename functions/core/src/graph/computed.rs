@@ -16,20 +16,10 @@ pub(super) fn edges(nodes: &[Node], index: &Index) -> Vec<Edge> {
         let scope = Scope::of(nodes, stack);
         scope.composite_alarms(&mut edges);
         scope.role_users(&mut edges);
-        scope.log_groups(&mut edges);
         scope.custom_resources(&mut edges);
         scope.bucket_emptiers(&mut edges);
     }
     edges
-}
-
-/// Whether `group` is the log group that Lambda uses for `function` by default. CDK makes one for each function, and it depends on the
-/// function only for its name. In that order, the last invocation of a handler would create the group again.
-pub(super) fn is_named_after(group: &Node, function: &Node) -> bool {
-    let name = group.row.physical_id.as_deref().and_then(|id| id.strip_prefix("/aws/lambda/"));
-    (&*group.row.resource_type, &*function.row.resource_type) == ("AWS::Logs::LogGroup", "AWS::Lambda::Function")
-        && group.stack == function.stack
-        && name.is_some_and(|name| function.row.physical_id.as_deref().map(name_in) == Some(name))
 }
 
 pub(super) struct Scope<'a> {
@@ -124,18 +114,6 @@ impl<'a> Scope<'a> {
             }
         });
         used
-    }
-
-    /// A function is deleted before its log group: a late invocation would create the group again, and no state would record it.
-    fn log_groups(&self, edges: &mut Vec<Edge>) {
-        if self.stack.of_type("AWS::Logs::LogGroup").is_empty() {
-            return;
-        }
-        let groups = self.names("AWS::Logs::LogGroup");
-        for (name, &function) in &self.functions.by_id {
-            let own = groups.find(&Reference::Id(&format!("/aws/lambda/{name}")));
-            edges.extend(groups.at(function, "LoggingConfig.LogGroup").chain(own).map(|group| (function, group)));
-        }
     }
 
     /// A custom resource is deleted before its handler, the handler's role, policies and permissions, and, when the handler is

@@ -7,6 +7,8 @@ mod depends_on;
 mod execution_roles;
 pub mod fate;
 pub mod final_snapshot;
+mod log_order;
+pub(crate) mod log_writers;
 mod references;
 mod remnants;
 mod rules;
@@ -21,6 +23,7 @@ use std::collections::BTreeSet;
 pub(crate) use depends_on::may_name;
 use execution_roles::ExecutionRoles;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
+use log_order::LogOrder;
 use petgraph::acyclic::Acyclic;
 use petgraph::algo::{astar, kosaraju_scc};
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -97,8 +100,10 @@ impl Graph {
         for _ in &nodes {
             recorded.add_node(());
         }
-        let mut edges = index.recorded(&nodes, &mut warnings);
-        edges.retain(|&(earlier, later)| !computed::is_named_after(&nodes[earlier], &nodes[later]));
+        let (mut edges, log_order) = (index.recorded(&nodes, &mut warnings), LogOrder::of(&nodes));
+        // Nesting relies on the edges inside a stack, so those must be final by then.
+        edges.retain(|&edge| !log_order.is_only_for_name(edge));
+        index.nest(&nodes, &mut edges);
         let execution_roles = ExecutionRoles::of(&nodes, &index);
         edges.retain(|&edge| !execution_roles.is_inherited(&nodes, edge));
         open_cycles(&nodes, &mut edges);
@@ -115,7 +120,7 @@ impl Graph {
             RunResult::CircularDependency.because(message)
         })?;
 
-        let (type_rules, computed) = (rules::edges(&nodes, &index), computed::edges(&nodes, &index));
+        let (type_rules, computed) = (rules::edges(&nodes, &index), [computed::edges(&nodes, &index), log_order.edges].concat());
         let (receivers, remnants) = (remnants::receiver_edges(&nodes, &index), remnants::edges(&nodes, &index));
         let mut rules = [&type_rules[..], &computed, &receivers].concat();
         rules.sort_unstable();
@@ -305,7 +310,7 @@ impl<'a> Index<'a> {
         index
     }
 
-    /// The edges that the states record: `dependencies`, intrinsics that cdkd left unresolved in properties, and nested stacks.
+    /// The edges that the states record: `dependencies`, and intrinsics that cdkd left unresolved in properties.
     fn recorded(&self, nodes: &[Node], warnings: &mut Vec<String>) -> Vec<Edge> {
         let mut edges = Vec::new();
         for (i, node) in nodes.iter().enumerate() {
@@ -323,7 +328,6 @@ impl<'a> Index<'a> {
                 edges.extend(stack.logical(&wanted).filter(|&j| j != i).map(|j| (i, j)));
             }
         }
-        self.nest(nodes, &mut edges);
         edges
     }
 

@@ -2,7 +2,7 @@
 
 use ebb_core::base::text;
 use ebb_core::graph::fate::Retention;
-use ebb_core::record::leftovers::{Kind, LOG_GROUP, LeftBy, LogFate, LogGroup, Update};
+use ebb_core::record::leftovers::{Kind, LOG_GROUP, LeftBy, LogFate, Update};
 use ebb_core::{Code, RunRecord, RunResult, Status};
 use serde::Serialize;
 
@@ -80,13 +80,7 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
 
 /// Log groups, backups, and what no state recorded. Ebb does not look whether they exist.
 fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
-    let is_deleted = |group: &str| {
-        record
-            .traces
-            .log_deletes
-            .get(&LogGroup::task_id(&record.run, group))
-            .is_some_and(|delete| delete.status == Status::Deleted)
-    };
+    let is_deleted = |name: &str| record.traces.log_groups.get(name).is_some_and(|group| group.is_deleted(record, name));
     let listed = Update::of(record).left.into_iter().filter_map(|entry| {
         let (kind, what) = match entry.kind {
             // The list has it because it may come back, but the run has not left it.

@@ -134,7 +134,8 @@ impl Entry {
         (new.dismissed, new.has_dismissal_mark) = (self.dismissed, self.has_dismissal_mark);
         let is_stricter = match self.cause {
             Some(LeftBy::RetainResources) => true,
-            Some(LeftBy::SparedLogs | LeftBy::DeletionPolicy) => new.cause == Some(LeftBy::MadeByAws),
+            Some(LeftBy::SparedLogs) => new.cause == Some(LeftBy::MadeByAws),
+            Some(LeftBy::DeletionPolicy) => new.kind == Kind::LogGroup,
             _ => false,
         };
         if self.cause == Some(LeftBy::RetainResources) {

@@ -60,6 +60,9 @@ pub struct Facts {
     pub usual_cause: Option<LeftBy>,
     /// The keys of the marks that say which resources of other stacks it needs.
     pub marks: BTreeSet<String>,
+    /// For a log group: whether `confirmResources` deletes it even if `deleteLogs` spares it. Earlier releases promised that
+    /// nothing deletes such a group, and their entries do not have this.
+    pub confirmable: bool,
     /// For an entry of an earlier release: the properties that follow from its `needs`. They have only IDs.
     pub inferred: BTreeMap<String, serde_json::Value>,
 }

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::default_logs::{LOG_GROUP, default_log, is_default_name, names_of};
+use super::named_logs::names_of;
 use crate::base::json::is_default;
 use crate::base::text;
 use crate::cdkd::state::bare_row;
+use crate::graph::log_writers::{LOG_GROUP, LOG_RETENTION, LogContents, contents_by_name, deleted_with, written_by};
 use crate::{Node, Row, Run, RunRecord, Status, is_masked};
 
-const LOG_RETENTION: &str = "Custom::LogRetention";
 /// In the ID of a task, this and the group's name take the place of a logical ID.
 const TASK_PREFIX: &str = "logs:";
 
@@ -27,6 +27,9 @@ pub struct LogGroup {
     pub kept: Option<Keep>,
     /// Other resources of the run that use it. It stays if one of them does.
     pub used_by: Vec<String>,
+    pub contents: LogContents,
+    /// The resource of the run whose delete deletes it: the recorded group, or a `Custom::LogRetention` that destroys it.
+    pub deleted_with: Option<String>,
 }
 
 /// Why `deleteLogs` leaves a group.
@@ -62,15 +65,25 @@ pub enum LogFate {
 impl LogGroup {
     /// The groups of these resources by name. `orphans` are those that the states list.
     pub(super) fn all(nodes: &[Node], orphans: &[Node]) -> BTreeMap<String, LogGroup> {
-        let mut groups = BTreeMap::new();
-        for (node, log) in nodes.iter().filter_map(|node| Some((node, default_log(&node.row)?))) {
-            groups.entry(log.name).or_insert(LogGroup { of: node.id.clone(), expected: log.is_used, ..LogGroup::default() });
+        let mut groups: BTreeMap<String, LogGroup> = BTreeMap::new();
+        for node in nodes {
+            // `deleteLogs` also looks for a group that the recorded settings do not use. Any other such group does not matter.
+            for log in written_by(&node.row).into_iter().filter(|log| log.is_used || log.contents == LogContents::Own) {
+                let new = LogGroup { of: node.id.clone(), expected: log.is_used, contents: log.contents, ..LogGroup::default() };
+                let group = groups.entry(log.name).or_insert_with(|| new.clone());
+                // A group belongs to the resource whose name it has, also if a function has chosen it.
+                if new.contents < group.contents {
+                    (group.of, group.contents) = (new.of, new.contents);
+                }
+                group.expected |= new.expected;
+            }
         }
         if groups.is_empty() {
             return groups;
         }
         for node in nodes.iter().chain(orphans) {
-            let (names, has_unknown_name) = (names_of(&node.row), has_unknown_name(&node.row));
+            let (mut names, has_unknown_name) = (names_of(&node.row), has_unknown_name(&node.row));
+            names.extend(deleted_with(&node.row));
             if names.is_empty() && !has_unknown_name {
                 continue;
             }
@@ -81,23 +94,25 @@ impl LogGroup {
                 }
             }
         }
+        // An orphan is never deleted, although it can have the logical ID of a resource that is.
+        for node in nodes {
+            let Some(group) = deleted_with(&node.row).and_then(|name| groups.get_mut(name)) else { continue };
+            if group.deleted_with.is_none() || node.row.resource_type == LOG_GROUP {
+                group.deleted_with = Some(node.id.clone());
+            }
+        }
         groups
     }
 
     fn named_by(&mut self, Node { id, row, .. }: &Node) {
-        // CDK's handler deletes the group only with this value.
-        let is_destroyed = row.properties.get("RemovalPolicy").is_some_and(|policy| policy == "destroy");
         match row.resource_type.as_str() {
             LOG_GROUP => self.kept = Some(Keep::Recorded(id.clone())),
-            LOG_RETENTION if !is_destroyed => {
+            LOG_RETENTION if row.properties.get("RemovalPolicy").is_none_or(|policy| policy != "destroy") => {
                 // Its handler has created the group.
                 self.expected = true;
                 self.kept.get_or_insert(Keep::LogRetention(id.clone()));
             }
-            other => {
-                self.expected &= other != LOG_RETENTION || self.kept.is_some();
-                self.used_by.push(id.clone());
-            }
+            _ => self.used_by.push(id.clone()),
         }
     }
 
@@ -105,9 +120,14 @@ impl LogGroup {
     pub fn fate(&self, record: &RunRecord) -> LogFate {
         let goes = |id: &String| goes(record, id);
         let stays = |why: &str| LogFate::Stays(text::display(why));
+        let is_asked_for = record.run.options.delete_logs && self.contents == LogContents::Own;
+        let goes_anyway = self.deleted_with.as_ref().is_some_and(goes) && !is_asked_for;
+        if !goes(&self.of) || goes_anyway {
+            return LogFate::None;
+        }
         match (&self.kept, self.used_by.iter().find(|id| !goes(id))) {
-            _ if !goes(&self.of) => LogFate::None,
             (Some(Keep::Recorded(_)), _) => LogFate::None,
+            _ if self.contents != LogContents::Own => stays(self.contents.why_spared().unwrap_or_default()),
             (Some(Keep::OtherStack), _) => LogFate::OtherStack,
             (Some(Keep::LogRetention(by)), _) => stays(&format!("{by} retains it")),
             (Some(Keep::Earlier), _) => stays("a resource that an earlier teardown removed from the state retains it"),
@@ -115,20 +135,33 @@ impl LogGroup {
             (Some(Keep::Marked), _) => stays("someone has dismissed it, or has named it in retainResources"),
             (Some(Keep::Unknown), _) => stays("Ebb could not read whether another resource retains it"),
             (None, Some(by)) => stays(&format!("{by} stays and uses it")),
-            (None, None) if record.run.options.delete_logs => LogFate::Delete,
+            (None, None) if is_asked_for => LogFate::Delete,
             (None, None) => stays("AWS does not delete it with its resource, and the request did not set deleteLogs"),
         }
     }
 
     /// Whether nothing retains it, so that `deleteLogs` deletes it with its resource.
     pub(crate) fn is_only_left(&self, record: &RunRecord) -> bool {
-        self.kept.is_none() && self.used_by.iter().all(|id| goes(record, id))
+        self.contents == LogContents::Own && self.kept.is_none() && self.used_by.iter().all(|id| goes(record, id))
     }
 
     /// Whether `deleteLogs` leaves it for good.
     pub(super) fn is_spared(&self, record: &RunRecord) -> bool {
         let stays = |id: &String| record.resources.get(id).is_none_or(|row| row.status != Status::Deleted);
-        self.kept.as_ref().is_some_and(|kept| !matches!(kept, Keep::DenyTypes | Keep::Marked)) || self.used_by.iter().any(stays)
+        let is_retained = match &self.kept {
+            None | Some(Keep::DenyTypes | Keep::Marked) => false,
+            Some(Keep::Recorded(by)) => stays(by),
+            Some(Keep::LogRetention(_) | Keep::Earlier | Keep::OtherStack | Keep::Unknown) => true,
+        };
+        self.contents != LogContents::Own || is_retained || self.used_by.iter().any(stays)
+    }
+
+    /// Whether the run has deleted this group, which is named `name`: as one of its resources, or for `deleteLogs`.
+    #[doc(hidden)]
+    pub fn is_deleted(&self, record: &RunRecord, name: &str) -> bool {
+        let recorded = self.deleted_with.as_ref().and_then(|id| record.resources.get(id));
+        let asked_for = record.traces.log_deletes.get(&LogGroup::task_id(&record.run, name));
+        recorded.into_iter().chain(asked_for).any(|delete| delete.status == Status::Deleted)
     }
 
     /// Whether the resource that retains it leaves the states, so that the next run would not know it.
@@ -148,9 +181,11 @@ impl LogGroup {
     }
 
     /// The group that such an ID names after its stack, as a state would record it. `None` unless the request has `deleteLogs`
-    /// and the name is one of AWS's default names.
+    /// and the name is one that this option deletes.
     pub fn row(run: &Run, logical_id: &str) -> Option<Row> {
-        let name = logical_id.strip_prefix(TASK_PREFIX).filter(|name| run.options.delete_logs && is_default_name(name))?;
+        let name = logical_id
+            .strip_prefix(TASK_PREFIX)
+            .filter(|name| run.options.delete_logs && contents_by_name(name) == Some(LogContents::Own))?;
         Some(bare_row(logical_id, LOG_GROUP, name))
     }
 }

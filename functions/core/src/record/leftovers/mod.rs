@@ -3,19 +3,19 @@
 //! `onlyLeftovers` is a teardown of these rows.
 
 mod blockers;
-mod default_logs;
 mod entry;
 mod facts;
 mod fixed_names;
+mod left_logs;
 mod link;
 mod list;
 mod listed;
 mod lives;
 mod log_groups;
+mod named_logs;
 mod notes;
 mod outcome;
 mod row;
-mod service_logs;
 pub mod snapshot_note;
 mod traces;
 mod update;
@@ -23,7 +23,6 @@ mod update;
 #[cfg(test)]
 mod tests;
 
-pub use default_logs::{LOG_GROUP, LogOwner, NamedLogs, log_hashes};
 #[doc(hidden)]
 pub use entry::is_whole_address;
 pub use entry::{Entry, Kind};
@@ -38,9 +37,12 @@ pub(crate) use lives::orphan_key;
 #[doc(hidden)]
 pub use lives::{Life, Lives, SavedRow};
 pub use log_groups::{Keep, LogFate, LogGroup};
+pub use named_logs::{NamedLogs, log_hashes};
 #[doc(hidden)]
 pub use notes::{KeptByAws, Notes, Stuck};
 pub use row::Bar;
 pub(crate) use row::ONLY_IF_CONFIRMED;
 pub use traces::{Address, Behind, Traces};
 pub use update::Update;
+
+pub use crate::graph::log_writers::{LOG_GROUP, LogContents, LogOwner};

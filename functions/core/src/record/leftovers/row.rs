@@ -162,6 +162,9 @@ impl Entry {
         match self.cause {
             _ if self.dismissed => requested("someone has dismissed it"),
             Some(LeftBy::RetainResources) => requested("retainResources has named it"),
+            Some(LeftBy::SparedLogs) if self.facts.confirmable => {
+                Some(Bar::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: deleteLogs spares it")))
+            }
             Some(LeftBy::SparedLogs) => never(Code::Retained, "deleteLogs spares it"),
             Some(LeftBy::Orphan | LeftBy::LeftBehind) => never(Code::Retained, "it is an orphan, which may be someone else's"),
             Some(LeftBy::WaitingPeriod) => never(Code::Retained, "AWS deletes it after its waiting period"),
@@ -185,6 +188,9 @@ impl Entry {
         if self.is_confirmed_by(run) && (self.dismissed || self.cause == Some(LeftBy::RetainResources)) {
             let cause = self.usual_cause().filter(|cause| *cause != LeftBy::RetainResources);
             return Entry { dismissed: false, cause, ..self.clone() }.bar(run);
+        }
+        if self.is_confirmed_by(run) && self.cause == Some(LeftBy::SparedLogs) && self.facts.confirmable {
+            return Entry { cause: Some(LeftBy::MadeByAws), ..self.clone() }.bar(run);
         }
         let stays = |why: &str| Some(Bar::new(Code::Retained, why));
         self.never().or_else(|| stays(&self.too_young(run)?)).or_else(|| match self.missing_option(run) {

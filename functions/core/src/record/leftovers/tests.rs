@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::default_logs::default_log;
 use super::link::{resource_link, snapshot_link};
 use super::*;
 use crate::FinalSnapshot;
-use crate::graph::testing::rows;
 use crate::teardown::plan;
 use crate::{Graph, Layout, Node, Run, RunRecord, StateDoc, Status};
+
+mod log_groups;
 
 const DAY: u64 = 86_400_000;
 
@@ -170,13 +170,13 @@ fn a_list_of_version_one_opens_and_a_newer_one_is_refused() {
 }
 
 #[test]
-fn the_log_groups_of_databases_and_clusters_are_listed_unless_the_stack_deletes_them() {
+fn the_log_groups_of_databases_and_clusters_are_listed_also_if_the_stack_deletes_them() {
     let deleted = |resource_type, id, properties| row(resource_type, id, "Delete", properties);
     let insights = |value| json!({"ClusterSettings": [{"Name": "containerInsights", "Value": value}]});
     let state = json!({"resources": {
         "Db": deleted("AWS::RDS::DBInstance", "Orders", json!({"EnableCloudwatchLogsExports": ["audit", "error", "general"]})),
         "Errors": deleted("AWS::Logs::LogGroup", "/aws/rds/instance/orders/error", json!({})),
-        "General": deleted("Custom::LogRetention", "g", json!({"LogGroupName": "/aws/rds/instance/orders/general", "RemovalPolicy": "destroy"})),
+        "General": deleted("Custom::LogRetention", "g", json!({"ServiceToken": "arn:aws:lambda:eu-west-1:123456789012:function:h", "LogGroupName": "/aws/rds/instance/orders/general", "RemovalPolicy": "destroy"})),
         "Ecs": deleted("AWS::ECS::Cluster", "arn:aws:ecs:us-east-1:123456789012:cluster/web", insights("enhanced")),
         "Quiet": deleted("AWS::ECS::Cluster", "quiet", insights("disabled")),
         "Eks": deleted("AWS::EKS::Cluster", "k", json!({"Logging": {"ClusterLogging": {"EnabledTypes": [{"Type": "api"}]}}})),
@@ -189,45 +189,11 @@ fn the_log_groups_of_databases_and_clusters_are_listed_unless_the_stack_deletes_
             "/aws/ecs/containerinsights/web/performance",
             "/aws/eks/k/cluster",
             "/aws/rds/instance/orders/audit",
+            "/aws/rds/instance/orders/error",
+            "/aws/rds/instance/orders/general",
             "airflow-etl-Task"
         ]
     );
-}
-
-#[test]
-fn each_type_has_the_log_group_that_aws_names() {
-    let (function, project, stage) = ("AWS::Lambda::Function", "AWS::CodeBuild::Project", "AWS::ApiGateway::Stage");
-    let logging = |level: &str| json!({"RestApiId": "a1", "MethodSettings": [{"LoggingLevel": level}]});
-    let websocket = json!({"ApiId": "w1", "DefaultRouteSettings": {"LoggingLevel": "ERROR"}});
-    let graphql = "arn:aws:appsync:eu-west-1:123456789012:apis/g1";
-    for (resource_type, id, properties, expected) in [
-        (function, "api", json!({}), Some(("/aws/lambda/api", true))),
-        (function, "arn:aws:lambda:eu-west-1:1:function:api", json!({}), Some(("/aws/lambda/api", true))),
-        (function, "api", json!({"LoggingConfig": {"LogGroup": "/team/all"}}), Some(("/aws/lambda/api", false))),
-        (function, "a***", json!({}), None),
-        (function, "../other", json!({}), None),
-        (project, "web", json!({}), Some(("/aws/codebuild/web", true))),
-        (project, "web", json!({"LogsConfig": {"CloudWatchLogs": {"Status": "DISABLED"}}}), Some(("/aws/codebuild/web", false))),
-        (stage, "prod", logging("INFO"), Some(("API-Gateway-Execution-Logs_a1/prod", true))),
-        (stage, "a1|prod", logging("OFF"), Some(("API-Gateway-Execution-Logs_a1/prod", false))),
-        (stage, "prod", json!({}), None),
-        ("AWS::ApiGatewayV2::Stage", "live", websocket, Some(("/aws/apigateway/w1/live", true))),
-        ("AWS::ApiGatewayV2::Stage", "$default", json!({"ApiId": "h1"}), None),
-        ("AWS::AppSync::GraphQLApi", graphql, json!({"LogConfig": {}}), Some(("/aws/appsync/apis/g1", true))),
-        ("AWS::AppSync::GraphQLApi", "g1", json!({}), Some(("/aws/appsync/apis/g1", false))),
-        ("AWS::SQS::Queue", "q", json!({}), None),
-    ] {
-        let found = default_log(&rows(json!([["R", resource_type, id, properties]]))[0].row);
-        assert_eq!(found.as_ref().map(|log| (log.name.as_str(), log.is_used)), expected, "{resource_type} {id}");
-    }
-}
-
-#[test]
-fn the_log_group_of_a_canary_has_its_id() {
-    let mut canary = rows(json!([["R", "AWS::Synthetics::Canary", "checkout-of-the-web-shop", {}]])).remove(0).row;
-    assert!(default_log(&canary).is_none());
-    canary.attributes.insert("Id".into(), "6a1f".into());
-    assert_eq!(default_log(&canary).unwrap().name, "/aws/lambda/cwsyn-checkout-of-the-web-s-6a1f");
 }
 
 #[test]

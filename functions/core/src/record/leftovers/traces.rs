@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::default_logs::own_log_groups;
 use super::fixed_names::blocks_deployment;
 use super::{Facts, Keep, Listed, LogGroup, NamedLogs};
 use crate::base::json::is_default;
@@ -46,7 +45,7 @@ pub struct Traces {
     pub marks: BTreeMap<String, BTreeSet<String>>,
     /// The resources that had a mark when the run began.
     pub marked: BTreeSet<String>,
-    /// Log groups with a name of one's own that Lambda makes, because the stack does not, each with its function.
+    /// Only in a record of an earlier release: the groups that `deleteLogs` spares, each with its writer. Now `log_groups` has them.
     pub own_log_groups: BTreeMap<String, String>,
 }
 
@@ -103,7 +102,6 @@ impl Traces {
             fixed_names: retained().filter(blocks).map(|node| node.id.clone()).collect(),
             backups: nodes.iter().filter(leaves_backups).map(|node| node.id.clone()).collect(),
             log_groups: LogGroup::all(nodes, &orphans),
-            own_log_groups: own_log_groups(nodes),
             orphans: orphans.iter().map(Address::of).collect(),
             ..record.traces.clone()
         }

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::default_logs::may_come_back;
+use super::left_logs::{self, LeftLog};
 use super::link::{resource_link, snapshot_link};
 use super::notes::UseChange;
 use super::outcome::Outcome;
 use super::traces::Address;
-use super::{Behind, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, LogFate, LogGroup, SavedRow, blockers, orphan_key};
+use super::{Behind, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, SavedRow, blockers, orphan_key};
 use crate::base::text;
 use crate::ports::progress::FinalSnapshot;
 use crate::{Code, ResourceRecord, RunRecord, Status};
@@ -141,7 +141,9 @@ impl Update {
     #[doc(hidden)]
     pub fn removes(&self, entry: &Entry) -> bool {
         let is_deleted = self.deleted.iter().any(|gone| entry.is_of(&gone.id, &gone.resource_type, &gone.physical_id));
-        is_deleted && !self.left.iter().any(|left| left.is_same(entry))
+        // A log group that comes back is another one, so what has retained the deleted one does not count for it.
+        let is_earlier_group = entry.resource_type == LOG_GROUP && entry.run_id < self.run_id;
+        is_deleted && (is_earlier_group || !self.left.iter().any(|left| left.is_same(entry)))
             || !self.ended.is_empty() && self.ended.contains(&entry.key())
     }
 }
@@ -166,7 +168,7 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         Kind::FinalSnapshot => (LeftBy::FinalSnapshot, copy),
         Kind::Backups => (LeftBy::Backups, Facts { identifier: noted.identifier, ..copy }),
         Kind::PendingDeletion => (LeftBy::WaitingPeriod, Facts::default()),
-        Kind::LogGroup => (LeftBy::MadeByAws, Facts::default()),
+        Kind::LogGroup => (LeftBy::MadeByAws, Facts { confirmable: true, ..Facts::default() }),
     };
     Entry {
         kind,
@@ -263,44 +265,9 @@ fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
 }
 
 fn log_groups(record: &RunRecord) -> impl Iterator<Item = Entry> {
-    let with_own_names = record.traces.own_log_groups.iter().filter(|(_, of)| is_let_go(record, of)).map(|(name, of)| {
-        let why = match record.resources.get(of).is_none_or(|row| row.resource_type == "AWS::Lambda::Function") {
-            true => "Lambda made it under a name that others may write to as well",
-            false => "AWS made it for the logs of its resource, and does not delete it with the resource",
-        };
-        log_entry(record, of, name, LeftBy::SparedLogs, why)
-    });
-    record.traces.log_groups.iter().filter_map(|(name, group)| log_group(record, name, group)).chain(with_own_names)
-}
-
-/// Whether the run deletes the resource, or the state that records it.
-fn is_let_go(record: &RunRecord, id: &str) -> bool {
-    record.is_state_removed(id) || record.resources.get(id).is_some_and(|row| row.status == Status::Deleted)
-}
-
-fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> {
-    let why = match (record.traces.log_deletes.get(&LogGroup::task_id(&record.run, name)), group.fate(record)) {
-        // Its function is a leftover, and no later run would know what has retained the group.
-        (_, LogFate::None)
-            if matches!(group.kept, Some(Keep::LogRetention(_) | Keep::Earlier)) && is_let_go(record, &group.of) =>
-        {
-            "a Custom::LogRetention has retained it".to_owned()
-        }
-        (_, LogFate::None | LogFate::OtherStack) => return None,
-        (Some(delete), _) if delete.status == Status::Deleted && group.expected && may_come_back(name) => {
-            "Ebb has deleted it, but a late log line makes Lambda create it again".to_owned()
-        }
-        (Some(delete), _) if delete.status == Status::Deleted => return None,
-        (Some(delete), _) if delete.status.is_settled() => {
-            format!("Ebb could not delete it: {}", delete.message.as_deref().unwrap_or("AWS gave no reason"))
-        }
-        _ if !group.expected => return None,
-        (_, LogFate::Stays(why)) => why,
-        (_, LogFate::Delete) => "the teardown has not deleted it".to_owned(),
-    };
-    Some(log_entry(record, &group.of, name, if group.is_spared(record) { LeftBy::SparedLogs } else { LeftBy::MadeByAws }, &why))
-}
-
-fn log_entry(record: &RunRecord, of: &str, name: &str, cause: LeftBy, why: &str) -> Entry {
-    Entry { unverified: true, cause: Some(cause), ..entry(record, Kind::LogGroup, of, LOG_GROUP, name, why) }
+    left_logs::of(record).map(|LeftLog { name, writer, cause, why }| Entry {
+        unverified: true,
+        cause: Some(cause),
+        ..entry(record, Kind::LogGroup, writer, LOG_GROUP, name, &why)
+    })
 }

@@ -1,19 +1,50 @@
-//! Whether the function, the project or the API exists for which AWS makes a log group.
+//! Whether a resource exists that writes to a log group.
 
+use aws_sdk_lambda::types::FunctionVersion;
 use ebb_core::record::leftovers::LogOwner;
 
 use crate::prelude::*;
 
 const GONE: &[&str] = &["NotFoundException", "ResourceNotFoundException"];
+/// RDS calls a name that none of its resources can have an invalid value.
+#[cfg(feature = "all-services")]
+const NOT_IN_RDS: &[&str] =
+    &["DBClusterNotFoundFault", "DBInstanceNotFound", "DBInstanceNotFoundFault", "DBProxyNotFoundFault", "InvalidParameterValue"];
 
+/// Why the group is in use. `None` if it has no writer.
 pub(super) async fn existing(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
-    let name = any_name_of(r, "log-group:", cx)?;
-    let Some(owner) = LogOwner::of(name.trim_end_matches(":*")) else { return Ok(None) };
-    let exists = exists(owner, cx.aws).await.map_err(ProviderError::of_another_resource)?;
-    Ok(exists.then(|| format!("it is the log group of {owner}, which exists")))
+    let name = any_name_of(r, "log-group:", cx)?.trim_end_matches(":*");
+    if let Some(owner) = LogOwner::of(name)
+        && exists(owner, cx).await.map_err(ProviderError::of_another_resource)?
+    {
+        return Ok(Some(format!("it is the log group of {owner}, which exists")));
+    }
+    // A shared group is deleted only if it is confirmed. So a sweep never reads all functions for each of its groups.
+    if !cx.run.confirms(r) {
+        return Ok(None);
+    }
+    let function = function_that_names(name, cx).await.map_err(ProviderError::of_another_resource)?;
+    Ok(function.map(|function| format!("the function {function} exists, and writes to it")))
 }
 
-async fn exists(owner: LogOwner<'_>, aws: &Clients) -> Result<bool> {
+/// A function whose `LoggingConfig` has the group. Each version of a function has its own.
+async fn function_that_names(group: &str, cx: &Cx<'_>) -> Result<Option<String>> {
+    let mut pages = cx.aws.lambda().list_functions().function_version(FunctionVersion::All).into_paginator().send();
+    while let Some(page) = pages.try_next().await? {
+        let mut functions = page.functions().iter();
+        if let Some(found) = functions.find(|function| function.logging_config().and_then(|logs| logs.log_group()) == Some(group))
+        {
+            return Ok(Some(found.function_name().unwrap_or("without a name").to_owned()));
+        }
+        if page.next_marker().is_some() && !cx.has_time() {
+            return Err(ProviderError::refuse(Code::NotChecked, "the region has more functions than Ebb can read in one call"));
+        }
+    }
+    Ok(None)
+}
+
+async fn exists(owner: LogOwner<'_>, cx: &Cx<'_>) -> Result<bool> {
+    let aws = cx.aws;
     Ok(match owner {
         LogOwner::Function(name) => aws.lambda().get_function().function_name(name).send().await.ignore(GONE)?.is_some(),
         #[cfg(feature = "all-services")]
@@ -30,6 +61,33 @@ async fn exists(owner: LogOwner<'_>, aws: &Clients) -> Result<bool> {
         LogOwner::AppSyncApi(api) => {
             aws.appsync().get_graphql_api().api_id(api).send().await.ignore(GONE)?.is_some()
                 || aws.appsync().get_api().api_id(api).send().await.ignore(GONE)?.is_some()
+        }
+        #[cfg(feature = "all-services")]
+        LogOwner::EcsCluster(name) => {
+            // ECS lists a deleted cluster for a while.
+            let found = aws.ecs().describe_clusters().clusters(name).send().await?;
+            found.clusters().iter().any(|cluster| cluster.status() != Some("INACTIVE"))
+        }
+        // The API of RDS also knows the clusters of DocumentDB and Neptune.
+        #[cfg(feature = "all-services")]
+        LogOwner::DbCluster { name, .. } => {
+            let found = aws.rds().describe_db_clusters().db_cluster_identifier(name).send().await.ignore(NOT_IN_RDS)?;
+            found.is_some_and(|found| !found.db_clusters().is_empty())
+        }
+        #[cfg(feature = "all-services")]
+        LogOwner::DbInstance(name) => {
+            let found = aws.rds().describe_db_instances().db_instance_identifier(name).send().await.ignore(NOT_IN_RDS)?;
+            found.is_some_and(|found| !found.db_instances().is_empty())
+        }
+        #[cfg(feature = "all-services")]
+        LogOwner::DbProxy(name) => {
+            let found = aws.rds().describe_db_proxies().db_proxy_name(name).send().await.ignore(NOT_IN_RDS)?;
+            found.is_some_and(|found| !found.db_proxies().is_empty())
+        }
+        LogOwner::EksCluster(name) | LogOwner::Airflow(name) => {
+            let resource_type = owner.row().resource_type;
+            let get = aws.cloudcontrol().get_resource().type_name(&resource_type).identifier(name);
+            cx.with_delete_role(&resource_type, |role| get.clone().set_role_arn(role).send()).await.ignore(GONE)?.is_some()
         }
         #[cfg(not(feature = "all-services"))]
         _ => return Err(ProviderError::refuse(Code::NoProvider, "this build of Ebb cannot ask for the owner of this log group")),

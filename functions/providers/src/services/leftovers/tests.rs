@@ -55,6 +55,51 @@ async fn the_log_group_of_an_existing_function_is_not_left_over() {
     assert_eq!(claim.as_deref(), Some("it is the log group of the function orders, which exists"));
 }
 
+#[tokio::test]
+async fn the_log_group_of_an_existing_database_or_cluster_is_not_left_over() {
+    let rds = |action: &str, found: &str| in_no_stack().query(&[action, "=orders"], action, found);
+    let ecs = |status: &str| in_no_stack().json(&["DescribeClusters", "orders"], 200, json!({"clusters": [{"status": status}]}));
+    let cloud_control = |name: &str| in_no_stack().json(&["GetResource", name, "orders"], 200, json!({}));
+    let cluster = || rds("DescribeDBClusters", "<DBClusters><DBCluster></DBCluster></DBClusters>");
+    for (name, script, owner) in [
+        ("/aws/rds/cluster/orders/audit", cluster(), "database cluster"),
+        ("/aws/docdb/orders/profiler", cluster(), "database cluster"),
+        ("/aws/neptune/orders/audit", cluster(), "database cluster"),
+        (
+            "/aws/rds/instance/orders/error",
+            rds("DescribeDBInstances", "<DBInstances><DBInstance></DBInstance></DBInstances>"),
+            "database",
+        ),
+        ("/aws/rds/proxy/orders", rds("DescribeDBProxies", "<DBProxies><member></member></DBProxies>"), "database proxy"),
+        ("/aws/ecs/containerinsights/orders/performance", ecs("ACTIVE"), "ECS cluster"),
+        ("/aws/eks/orders/cluster", cloud_control("AWS::EKS::Cluster"), "EKS cluster"),
+        ("airflow-orders-Task", cloud_control("AWS::MWAA::Environment"), "Airflow environment"),
+    ] {
+        let claim = Bench::new("AWS::Logs::LogGroup", name, json!({})).standing(&script).await.unwrap().claim;
+        assert_eq!(claim, Some(format!("it is the log group of the {owner} orders, which exists")));
+    }
+    for (name, script) in [
+        ("/aws/ecs/containerinsights/orders/performance", ecs("INACTIVE")),
+        ("/aws/rds/cluster/orders/audit", in_no_stack().query_error(&["DescribeDBClusters"], "DBClusterNotFoundFault", "no")),
+    ] {
+        let script = script.json(&["GetResources"], 200, json!({}));
+        assert_eq!(Bench::new("AWS::Logs::LogGroup", name, json!({})).standing(&script).await.unwrap().claim, None, "{name}");
+    }
+}
+
+#[tokio::test]
+async fn a_confirmed_log_group_stays_while_any_function_writes_to_it() {
+    let mut shared = Bench::new("AWS::Logs::LogGroup", "/team/all", json!({}));
+    shared.run.confirm_resources = vec![format!("{}/{}", shared.resource.stack, shared.resource.logical_id)];
+    let with = |group: &str| {
+        let functions = json!({"Functions": [{"FunctionName": "billing", "LoggingConfig": {"LogGroup": group}}]});
+        in_no_stack().json(&["/functions", "FunctionVersion=ALL"], 200, functions)
+    };
+    let claim = shared.standing(&with("/team/all")).await.unwrap().claim;
+    assert_eq!(claim.as_deref(), Some("the function billing exists, and writes to it"));
+    assert_eq!(shared.standing(&with("/team/other").json(&["GetResources"], 200, json!({}))).await.unwrap().claim, None);
+}
+
 #[test]
 fn a_policy_shares_with_other_accounts_and_with_everyone() {
     let of = |effect: &str, principal, condition| {
