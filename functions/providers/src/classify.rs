@@ -109,7 +109,6 @@ fn kind(call: &CallError, known: &Type) -> ErrorKind {
     let is_one_of = |errors: &[Match]| errors.iter().any(|error| matches(call, error));
     let retry = |wait, budget: Option<u32>| ErrorKind::Retry { after: seconds(wait), give_up: budget.map(seconds) };
     let text = call.message.to_lowercase();
-    let no_answer = call.code.is_empty() && call.status.is_none();
     match known.retries().find(|((error, ..), _)| matches(call, error)) {
         _ if !call.of_another_resource && is_one_of(known.gone) => ErrorKind::AlreadyGone,
         _ if is_one_of(known.protected) => ErrorKind::Protected,
@@ -122,15 +121,24 @@ fn kind(call: &CallError, known: &Type) -> ErrorKind {
         None if call.is(FINAL) => ErrorKind::Fatal,
         // Something that a list has named was deleted before the next call. The next list will not name it.
         None if call.of_another_resource && (is_one_of(known.gone) || is_not_found(&call.code)) => retry(1, Some(60)),
-        None if call.is(THROTTLES) || matches!(call.status, Some(429 | 503)) => retry(4, None),
+        None if is_throttle(call) => retry(4, None),
         None if call.is(CREDENTIALS) => retry(10, Some(120)),
-        None if no_answer || matches!(call.status, Some(500 | 502 | 504)) || call.is(FAULTS) => retry(3, None),
+        None if is_fault(call) => retry(3, None),
         None if is_protection(&call.code, &text) => ErrorKind::Protected,
         None => {
             let passing = PASSING_TEXTS.iter().find(|(fragment, ..)| says(call, &text, fragment));
             passing.map_or(ErrorKind::Fatal, |&(_, wait, budget)| retry(wait, Some(budget)))
         }
     }
+}
+
+fn is_throttle(call: &CallError) -> bool {
+    call.is(THROTTLES) || matches!(call.status, Some(429 | 503))
+}
+
+/// Whether the service has failed, or has not answered at all.
+fn is_fault(call: &CallError) -> bool {
+    call.code.is_empty() && call.status.is_none() || matches!(call.status, Some(500 | 502 | 504)) || call.is(FAULTS)
 }
 
 /// Whether the code or the message contains `fragment`. A name that people chose may contain it too

@@ -61,6 +61,7 @@ async fn an_offer_to_retain_a_guarded_resource_includes_its_network() {
 async fn only_an_error_that_passes_gets_the_same_request_first() {
     for (remedy, is_retried, advised) in [
         (Remedy::Wait(3600), true, "AWS needs more time"),
+        (Remedy::Lasted, true, "how long the error has lasted"),
         (Remedy::EndUse, false, "Find what still uses it"),
         (Remedy::Change, false, "Change what the reason names"),
         (Remedy::Allow(Policy::Organization), false, "organization's administrator"),
@@ -70,7 +71,7 @@ async fn only_an_error_that_passes_gets_the_same_request_first() {
         let partial = network(Trouble::Lasts(remedy)).tear_down(json!({})).await;
         assert_eq!(partial.next_inputs[0].input.get("retainResources").is_none(), is_retried, "{partial:?}");
         assert!(partial.left[0].next_step.as_ref().unwrap().contains(advised), "{partial:?}");
-        assert_eq!(partial.next_step.unwrap().contains("wait 1 h, then start again"), is_retried);
+        assert_eq!(partial.next_step.unwrap().contains("wait 1 h, then start again"), matches!(remedy, Remedy::Wait(_)));
         let deletes_data = partial.next_inputs.iter().any(|next| next.input["deleteData"] == true);
         assert_eq!(deletes_data, remedy == Remedy::DeleteData);
     }

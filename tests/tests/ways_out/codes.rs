@@ -74,7 +74,7 @@ fn case(code: Code) -> Case {
         Code::Guarded => Lasting(fails!(Guarded)),
         Code::Guardrail => Passing(fails!(Guardrail)),
         Code::HandlerDidNotComplete => Passing(handler!(HandlerDidNotComplete)),
-        Code::HandlerFailed => Repairable(handler!(HandlerFailed)),
+        Code::HandlerFailed => Passing(handler!(HandlerFailed)),
         Code::HandlerGone => Lasting(handler!(HandlerGone)),
         Code::HasGrants => Repairable(fails!(HasGrants)),
         Code::HasRecoveryPoints => Doubtful(|| {

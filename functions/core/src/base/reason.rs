@@ -93,7 +93,7 @@ codes! {
     /// The custom resource's handler did not answer.
     HandlerDidNotComplete => "Read the log of its handler. If the handler cannot answer any more, name the resource in retainResources",
     /// The custom resource's handler reported a failure.
-    HandlerFailed => "Read the log of its handler and fix the error. Or name the resource in retainResources: Ebb then deletes the rest, with the handler and perhaps its log",
+    HandlerFailed => "Read the log of its handler, which may succeed next time, and start again. Or name the resource in retainResources: Ebb then deletes the rest, with the handler and perhaps its log",
     /// The custom resource's handler does not exist any more.
     HandlerGone => "Delete by hand what its handler created, then name it in retainResources",
     /// The KMS key has grants, so roles or users may still use it.
@@ -218,12 +218,13 @@ impl Code {
             | Code::UnknownDeletionPolicy
             | Code::WrongAccount
             | Code::WrongRegion => WayOut::Retain,
-            Code::Denied | Code::HandlerFailed | Code::HasGrants => WayOut::Change,
+            Code::Denied | Code::HasGrants => WayOut::Change,
             Code::FenceClosed
             | Code::FinalSnapshotFailed
             | Code::FinalSnapshotTimeout
             | Code::Guardrail
             | Code::HandlerDidNotComplete
+            | Code::HandlerFailed
             | Code::InvalidResponse
             | Code::NoAnswer
             | Code::NotChecked

@@ -10,6 +10,8 @@ use crate::base::reason::{Advice, WayOut};
 pub enum Remedy {
     /// The error passes. The same request may work after so many seconds.
     Wait(u32),
+    /// The error has lasted for as long as Ebb retries it, and no rule says whether it passes.
+    Lasted,
     DeleteData,
     SkipFinalSnapshot,
     /// Something still uses the resource, and AWS does not end that by itself.
@@ -52,7 +54,7 @@ impl From<ebb_types::WayOut> for Remedy {
 impl Remedy {
     pub fn way_out(self) -> WayOut {
         match self {
-            Remedy::Wait(_) => WayOut::Retry,
+            Remedy::Wait(_) | Remedy::Lasted => WayOut::Retry,
             Remedy::DeleteData => WayOut::Option("deleteData"),
             Remedy::SkipFinalSnapshot => WayOut::Option("skipFinalSnapshot"),
             Remedy::EndUse | Remedy::Change | Remedy::Allow(_) => WayOut::Change,
@@ -75,6 +77,9 @@ impl Remedy {
                 return Advice::with(&["skipFinalSnapshot"], text, CHANGE);
             }
             Remedy::Wait(_) => "AWS needs more time. Start again later, or set resourceTimeout to wait longer",
+            Remedy::Lasted => {
+                "The reason has AWS's words and how long the error has lasted. Ebb does not know whether it passes: check what it names, then start again"
+            }
             Remedy::EndUse => "Find what still uses it, also outside this stack, and remove that use",
             Remedy::Change => CHANGE,
             Remedy::Allow(Policy::Organization) => {

@@ -108,7 +108,8 @@ impl Advice {
         if retain.is_none() || obstacles.iter().any(|obstacle| obstacle.way_out == WayOut::Retry) {
             return Advice::new(&when_to_continue(obstacles), [same.input("To continue"), delete, retain]);
         }
-        let step = "decide what happens to the resources that are left: the same input would leave them again";
+        let step =
+            "decide what happens to the resources that are left: while their causes last, the same input would leave them again";
         Advice::new(step, [retain, delete, same.input("To continue after you have removed the causes")])
     }
 }

@@ -85,9 +85,8 @@ pub(super) fn decide(code: &str, message: &str, r: &Resource, id: &Identifier, s
     let in_use = cx.known.in_use.iter().filter(|(rule, ..)| !rule.contains('~')).map(|&(.., budget)| budget);
     let in_use = u64::from(in_use.fold(IN_USE, u32::max));
     let mut error = DeleteError { message: message.to_owned(), ..classify(&call, &TEXTS) };
-    let is_in_use = matches!(error.kind, ErrorKind::InUse { .. });
     if code == "ResourceConflict" {
-        return retry(("", 5, 10, Until::Seconds(in_use)), is_in_use);
+        return retry(("", 5, 10, Until::Seconds(in_use)), true);
     }
     if let Some(passing) = PASSING.iter().find(|(name, ..)| *name == code) {
         return retry(*passing, false);

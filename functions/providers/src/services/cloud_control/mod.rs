@@ -30,6 +30,7 @@ pub(crate) const ERRORS: Type = Type::new("")
         ("HandlerInternalFailureException", 5, 15),
         ("HandlerFailureException", 5, 5),
     ])
+    .ways_out(&[("ResourceConflictException", ebb_types::WayOut::EndUse)])
     .fatal(&["ServiceLimitExceededException", "TypeNotFoundException", "UnsupportedActionException"]);
 
 /// Exceptions that Ebb treats like a failed request: their message decides, or they need a new client token.

@@ -45,6 +45,21 @@ async fn resource_timeout_lengthens_the_wait_for_the_end_of_a_use() {
 }
 
 #[tokio::test]
+async fn only_a_fault_of_aws_advises_waiting_and_a_lasting_conflict_is_a_use() {
+    use ebb_core::Remedy;
+    for (code, remedy) in [
+        ("ResourceConflict", Remedy::EndUse),
+        ("ServiceInternalError", Remedy::Wait(300)),
+        ("InternalFailure", Remedy::Wait(300)),
+        ("NotStabilizedException", Remedy::Lasted),
+    ] {
+        let (_, error) = waits(code, "the web ACL is associated").await;
+        assert_eq!(error.remedy, Some(remedy), "{code}");
+        assert!(error.message.starts_with("the web ACL is associated (") && error.message.ends_with(" s)"), "{error}");
+    }
+}
+
+#[tokio::test]
 async fn each_code_has_its_own_number_of_retries() {
     for (code, expected) in [
         ("ServiceInternalError", vec![5; 4]),
