@@ -10,6 +10,7 @@ mod first_record;
 mod foresee;
 mod if_exists;
 mod journals;
+mod last_failure;
 mod leftovers;
 mod named_resources;
 mod needed_by;

@@ -25,6 +25,7 @@ use ebb_store::record_file::{self, Recorded};
 use ebb_store::{at_once, lock, retained, saved_rows};
 
 use crate::first_record::{self, Again};
+use crate::last_failure::FailedRuns;
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::source::Source;
 use crate::survey::{Survey, survey_without};
@@ -306,7 +307,10 @@ impl Planner<'_> {
         *files = Files::default();
         let at = self.at();
         let context = PlanContext { now: at.clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
-        let (mut record, graph) = Box::pin(first_record::make(at, self.deps, surveyed, again, files)).await?;
+        let first = Box::pin(first_record::make(at, self.deps, surveyed, again, files));
+        let (first, failed_runs) = tokio::join!(first, Box::pin(FailedRuns::read(self.bucket, self.run)));
+        let (mut record, graph) = first?;
+        failed_runs.warn(&mut record);
         let critical_path = CriticalPath::of(&graph);
         record = plan::advance(record, &graph, &critical_path, &[], context);
         Box::pin(self.source().write_what_stays(at, &mut record, &graph, files, true)).await?;

@@ -9,6 +9,7 @@ mod causes;
 mod codes;
 mod delete_retained;
 mod denied_options;
+mod last_failure;
 mod named_resources;
 mod remnants;
 mod shared;

@@ -1,11 +1,12 @@
 //! The index of a stack's event streams: the newest 20 runs.
 
+use crate::base::execution::is_run_id;
 use crate::base::json::member;
 use crate::base::text;
 use crate::{Millis, StackKey};
 use serde::Serialize;
-use serde_json::json;
 use serde_json::value::{RawValue, to_raw_value};
+use serde_json::{Value, json};
 
 use super::{RunEvents, VERSION};
 
@@ -48,6 +49,15 @@ pub fn with_run(old: &[u8], key: &StackKey, run: &RunEvents) -> Result<NewIndex,
         last_modified: run.finished_at,
     };
     Ok(NewIndex { body: crate::base::json_indent::file(&file)?, oldest_if_full })
+}
+
+/// The IDs of Ebb's teardowns that have failed since the stack was last deleted, the newest first.
+#[doc(hidden)]
+pub fn failed_teardowns(index: &[u8]) -> Vec<String> {
+    let runs: Vec<Value> = member(index, "runs").unwrap_or_default();
+    let failed = runs.iter().filter(|run| run["command"] == "destroy").take_while(|run| run["result"] != "SUCCEEDED");
+    let of_ebb = failed.filter(|run| run["cdkdVersion"].as_str().is_some_and(|version| version.starts_with("ebb/")));
+    of_ebb.filter_map(|run| run["runId"].as_str()).filter(|id| is_run_id(id)).map(str::to_owned).collect()
 }
 
 fn entry(run: &RunEvents) -> Result<Box<RawValue>, serde_json::Error> {

@@ -6,6 +6,8 @@ mod index;
 
 pub use dropped::{Dropped, dropped, runs_that_may_drop};
 pub use event::{Counts, Event, EventError, EventResult, EventType};
+#[doc(hidden)]
+pub use index::failed_teardowns;
 pub use index::{NewIndex, with_run};
 
 use crate::Millis;

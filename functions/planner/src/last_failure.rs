@@ -1,0 +1,64 @@
+//! Lets a dry run say where the last teardown has failed. For many types, such as those of Cloud Control, only the delete finds out
+//! that something holds the resource. Without this warning the next plan would be clean again.
+
+use ebb_core::base::{page, text};
+use ebb_core::cdkd::state::events::failed_teardowns;
+use ebb_core::request::short_id;
+use ebb_core::{Bucket, ResourceRecord, Run, RunRecord, Status};
+use ebb_store::at_once;
+
+/// How many failed teardowns are read. The newest one may have been refused or stopped before it reached the resource.
+const MOST_RUNS: usize = 3;
+/// How many resources get a warning of their own.
+const MOST_NAMED: usize = 3;
+/// The most bytes of a cause.
+const LONGEST_CAUSE: usize = 300;
+
+/// The records of the stack's latest failed teardowns, the newest first.
+#[derive(Default)]
+pub(crate) struct FailedRuns(Vec<RunRecord>);
+
+impl FailedRuns {
+    /// They only add a warning, so what cannot be read is left out.
+    pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> FailedRuns {
+        if !run.dry_run || run.options.only_leftovers.is_some() {
+            return FailedRuns::default();
+        }
+        // The deployment events name the teardowns, and not the many dry runs, which have records, too.
+        let key = run.key();
+        let Ok(Some(index)) = bucket.get(&key.events_index()).await else { return FailedRuns::default() };
+        let paths: Vec<String> = failed_teardowns(&index.body).iter().take(MOST_RUNS).map(|id| key.run_record(id)).collect();
+        let reads: Vec<_> = paths.iter().map(|path| bucket.get(path)).collect();
+        let objects = at_once(reads).await.into_iter().flatten().flatten();
+        FailedRuns(objects.filter_map(|object| RunRecord::parse(&object.body).ok()).collect())
+    }
+
+    /// Warns of the resources that the `plan` would delete, and whose delete has failed before.
+    pub(crate) fn warn(&self, plan: &mut RunRecord) {
+        let planned = plan.resources.iter().filter(|(_, row)| row.status == Status::Waiting);
+        let mut warnings: Vec<String> = planned.filter_map(|(id, row)| self.warning(id, row)).collect();
+        let more = warnings.len().saturating_sub(MOST_NAMED);
+        warnings.truncate(MOST_NAMED);
+        if more > 0 {
+            warnings.push(format!("an earlier teardown also failed at {}", page::count(more, "more resource")));
+        }
+        // The execution's output shows only the first warnings.
+        plan.warnings.splice(0..0, warnings);
+    }
+
+    fn warning(&self, id: &str, planned: &ResourceRecord) -> Option<String> {
+        let has_failed = |row: &&ResourceRecord| {
+            // A guard or a blocked resource gets no call, and the plan finds those itself.
+            let was_tried = row.started_at > 0 && matches!(row.status, Status::Failed | Status::Skipped);
+            was_tried && row.resource_type == planned.resource_type && row.physical_id == planned.physical_id
+        };
+        let (record, row) = self.0.iter().find_map(|record| Some((record, record.resources.get(id).filter(has_failed)?)))?;
+        let cause: Vec<&str> = row.reason.iter().map(|reason| reason.name()).chain(row.message.as_deref()).collect();
+        Some(text::display(&format!(
+            "the teardown of {} failed at {}, and this one may fail there, too: {}",
+            page::in_utc(row.ended_at),
+            text::brief(short_id(&record.run.stack, id), 100),
+            text::shorten(&cause.join(": "), LONGEST_CAUSE),
+        )))
+    }
+}
