@@ -1,11 +1,14 @@
 //! Says for what, for whom and until when a teardown waits.
 
+use std::collections::HashSet;
+
 use ebb_core::Millis;
 use ebb_core::base::text;
-use ebb_core::tell::client::{HeldLock, Question, Wait};
+use ebb_core::tell::client::{Awaited, HeldLock, Question, ResourceProgress, ResourceWait, Wait};
 
 use crate::app::App;
 use crate::clock;
+use crate::teardown::show::name_in;
 
 /// How often the command asks about a teardown that is not known to wait. Each question starts a function.
 pub(crate) const ASK_EVERY: Millis = 15_000;
@@ -30,9 +33,94 @@ fn in_words(wait: &Wait) -> String {
     text::display(&format!("Waiting for the lock of {stack}, at most until {}: {holder}", clock::when(*until)))
 }
 
+/// An error that passes sooner is not worth a line, and neither is a delete that AWS finishes sooner.
+const ERROR_IS_TOLD_AFTER: Millis = 10_000;
+const DELETE_IS_TOLD_AFTER: Millis = 60_000;
+/// How many waits of one teardown are told at a time. A throttle can let hundreds of resources wait.
+const MOST_TOLD: usize = 5;
+
+/// The waits of one teardown's resources that have been printed. AWS's words can differ in each answer, so they do not count.
+#[derive(Default)]
+pub(crate) struct Told(HashSet<(String, ResourceWait)>);
+
+impl Told {
+    /// The words for the waits among the `resources` of `stack` that are new.
+    pub(crate) fn news(&mut self, stack: &str, resources: &[ResourceProgress]) -> Vec<String> {
+        let is_new = |one: &&ResourceProgress| one.wait.is_some_and(|wait| self.0.insert((one.id.clone(), wait)));
+        worth_telling(resources).into_iter().filter(is_new).filter_map(|resource| of_resource(stack, resource)).collect()
+    }
+}
+
+/// The waits that a person should know of. First are those that a person can end.
+pub(crate) fn worth_telling(resources: &[ResourceProgress]) -> Vec<&ResourceProgress> {
+    let awaited = |resource: &ResourceProgress| resource.wait.map(|wait| wait.awaited);
+    let is_worth_it = |resource: &&ResourceProgress| match awaited(resource) {
+        None => false,
+        Some(Awaited::EndOfUse | Awaited::Release | Awaited::Check) => true,
+        Some(Awaited::EndOfError) => resource.ms >= Some(ERROR_IS_TOLD_AFTER),
+        Some(Awaited::Delete) => resource.ms >= Some(DELETE_IS_TOLD_AFTER),
+    };
+    let mut waiting: Vec<_> = resources.iter().filter(is_worth_it).collect();
+    waiting.sort_by_key(|resource| (awaited(resource) != Some(Awaited::EndOfUse), awaited(resource) == Some(Awaited::Delete)));
+    waiting.truncate(MOST_TOLD);
+    waiting
+}
+
+/// Why a resource of `stack` waits, until when, and what a person can do. `None` if it does not wait.
+pub(crate) fn of_resource(stack: &str, resource: &ResourceProgress) -> Option<String> {
+    let (wait, name) = (resource.wait?, name_in(stack, &resource.id));
+    let what = match wait.awaited {
+        Awaited::EndOfUse => format!("{name} is in use"),
+        Awaited::Release => format!("{name} waits for AWS"),
+        Awaited::EndOfError => format!("Ebb retries the delete of {name}"),
+        Awaited::Check => format!("Ebb repeats the check of {name}"),
+        Awaited::Delete => format!("{name} is still being deleted"),
+    };
+    let why = resource.why.as_ref().map(|why| format!(" ({why})")).unwrap_or_default();
+    let help = match wait.awaited {
+        Awaited::EndOfUse => ". If you remove what uses it before then, the teardown can finish",
+        _ => "",
+    };
+    Some(text::display(&format!("{what}{why}. Ebb waits {}{help}", end(wait))))
+}
+
+/// Completes "Ebb waits".
+pub(crate) fn end(wait: ResourceWait) -> String {
+    match wait.until {
+        Some(until) => format!("at most until {}", clock::when(until)),
+        None => "until it has deleted the rest".to_owned(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn waiting(id: &str, awaited: Awaited, ms: Millis) -> ResourceProgress {
+        let (wait, why) = (Some(ResourceWait { awaited, until: Some(1_800_000) }), Some("sg-0db names it".to_owned()));
+        ResourceProgress { id: format!("Shop/{id}"), ms: Some(ms), why, wait, ..ResourceProgress::default() }
+    }
+
+    #[test]
+    fn a_use_is_told_once_with_its_holder_its_end_and_what_helps() {
+        clock::FROZEN.set(Some(0));
+        let mut resources = [waiting("Queue", Awaited::EndOfError, 1_000), waiting("Group", Awaited::EndOfUse, 0)];
+        let mut told = Told::default();
+        let group = "Group is in use (sg-0db names it). Ebb waits at most until today at 00:30 UTC. If you remove what uses it \
+                     before then, the teardown can finish";
+        assert_eq!(told.news("Shop", &resources), [group]);
+        (resources[0].ms, resources[1].why) = (Some(11_000), Some("another request ID".to_owned()));
+        let queue = "Ebb retries the delete of Queue (sg-0db names it). Ebb waits at most until today at 00:30 UTC";
+        assert_eq!(told.news("Shop", &resources), [queue]);
+    }
+
+    #[test]
+    fn many_slow_deletes_do_not_hide_a_use() {
+        let mut resources: Vec<_> = (0..40).map(|n| waiting(&format!("Db{n}"), Awaited::Delete, 90_000)).collect();
+        resources.push(waiting("Group", Awaited::EndOfUse, 0));
+        let news = Told::default().news("Shop", &resources);
+        assert!(news.len() == 5 && news[0].starts_with("Group is in use"), "{news:?}");
+    }
 
     #[test]
     fn a_wait_for_a_lock_names_its_holder() {

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use ebb_core::request::label;
 use ebb_core::stays::neighbours::read::Read;
 use ebb_core::sweep::{Tree, trees};
+use ebb_core::teardown::effects::functions_with_interfaces;
 use ebb_core::{CriticalPath, Graph, Node, StateDoc};
 use ebb_store::index::listed_states_accepting;
 use ebb_store::state_file;
@@ -39,6 +40,13 @@ struct ListedResource {
     name: String,
     construct_path: Option<String>,
     resource_type: String,
+}
+
+/// With the wait for Lambda's network interfaces, if the installation may not take functions out of their VPC.
+fn usual_time(graph: &Graph, deps: &Deps) -> Millis {
+    let functions = functions_with_interfaces(graph, |node| node.fate.is_deleted());
+    let is_late = |node: &Node| !deps.guardrails.extended_rights && functions.contains(&node.id);
+    (CriticalPath::with_late_interfaces(graph, is_late).longest() * 1000.0) as Millis
 }
 
 impl Contents {
@@ -81,7 +89,7 @@ impl Contents {
             retained: retained.into_iter().map(named).collect(),
             too_new: docs.iter().find_map(|(_, doc)| deps.guardrails.schemas.why_not("its state", doc.newer_schema())),
             used_by: used_by(stack, &trees),
-            time: Graph::build(nodes).map(|graph| (CriticalPath::of(&graph).longest() * 1000.0) as Millis),
+            time: Graph::build(nodes).map(|graph| usual_time(&graph, deps)),
         })
     }
 

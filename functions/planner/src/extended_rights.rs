@@ -2,8 +2,8 @@
 //! anyway, but only after the rest of the stack is gone.
 
 use ebb_core::base::text;
-use ebb_core::teardown::effects::functions_in_network;
-use ebb_core::{Graph, Node, Refusal, Result, Run, RunRecord, RunResult};
+use ebb_core::teardown::effects::{functions_in_network, functions_with_interfaces};
+use ebb_core::{CriticalPath, Graph, Node, Refusal, Result, Run, RunRecord, RunResult};
 use ebb_types::extended_rights::needed_by;
 
 use crate::Deps;
@@ -35,18 +35,28 @@ pub(crate) async fn check(nodes: &[Node], run: &Run, deps: &Deps) -> Result<()> 
     Err(refusal)
 }
 
-/// Notes in the first record of a dry run which functions the worker cannot take out of their VPC.
+/// Notes in the first record of a run which functions the worker cannot take out of their VPC.
 pub(crate) async fn foresee(record: &mut RunRecord, graph: &Graph, deps: &Deps) -> Result<()> {
-    let functions = if record.run.dry_run { functions_in_network(record, graph) } else { Vec::new() };
-    if functions.is_empty() || are_granted(&record.run, deps).await? {
-        return Ok(());
-    }
-    for id in functions {
-        if let Some(row) = record.resources.get_mut(&id) {
+    let functions = functions_in_network(record, graph);
+    let is_fast = match functions.is_empty() {
+        true => true,
+        false if record.run.dry_run => are_granted(&record.run, deps).await?,
+        // A teardown needs this only for its progress.
+        false => are_granted(&record.run, deps).await.unwrap_or(true),
+    };
+    for id in functions.iter().filter(|_| !is_fast) {
+        if let Some(row) = record.resources.get_mut(id) {
             row.foreseen.leaves_interfaces = true;
         }
     }
     Ok(())
+}
+
+/// The typical seconds of a run that has no record yet, with the wait for Lambda's network interfaces.
+pub(crate) async fn usual_seconds(graph: &Graph, run: &Run, deps: &Deps) -> u64 {
+    let functions = functions_with_interfaces(graph, |node| node.fate.is_deleted());
+    let is_fast = functions.is_empty() || are_granted(run, deps).await.unwrap_or(true);
+    CriticalPath::with_late_interfaces(graph, |node| !is_fast && functions.contains(&node.id)).longest().ceil() as u64
 }
 
 async fn are_granted(run: &Run, deps: &Deps) -> Result<bool> {
@@ -65,7 +75,10 @@ async fn are_granted(run: &Run, deps: &Deps) -> Result<bool> {
 
 #[cfg(test)]
 mod tests {
+    use ebb_core::teardown::plan;
+    use ebb_core::tell::client::RunProgress;
     use ebb_core::tell::payload::{CheckAnswer, CheckNext};
+    use ebb_core::{Graph, Layout, Node, StateDoc};
     use serde_json::{Value, json};
 
     use crate::testing::{Fixture, NETWORK, edit};
@@ -87,6 +100,26 @@ mod tests {
         assert_eq!(answer.fail.error.as_deref(), Some("Refused"));
         for part in ["ExtendedRights: EdgeNetwork/Trail", "cloudtrail:DeleteTrail", "ExtendedRights=true", "retainResources"] {
             assert!(cause.contains(part), "{cause}");
+        }
+    }
+
+    /// The stack has a function with its role, but neither its subnet nor its security group.
+    #[tokio::test(start_paused = true)]
+    async fn the_interfaces_in_a_shared_network_count_in_a_sweep_and_in_a_teardown() {
+        let vpc = json!({"SubnetIds": ["subnet-1"], "SecurityGroupIds": ["sg-1"]});
+        let function = json!({"Role": "arn:aws:iam::123456789012:role/path/api", "VpcConfig": vpc});
+        let state = json!({"version": 9, "stackName": "S", "region": "us-east-1", "lastModified": 1, "resources": {
+            "Fn": {"resourceType": "AWS::Lambda::Function", "physicalId": "api", "properties": function, "dependencies": ["Role"]},
+            "Role": {"resourceType": "AWS::IAM::Role", "physicalId": "api", "properties": {}},
+        }});
+        let doc = StateDoc::parse(state.to_string().as_bytes(), Layout::Regional).unwrap();
+        let (graph, run) = (Graph::build(Node::all([("S", &doc)])).unwrap(), crate::testing::run("S", "us-east-1", json!({})));
+        for (rights, is_slow) in [("false", true), ("true", false)] {
+            let fixture = Fixture::with(&[("EBB_EXTENDED_RIGHTS", rights)]);
+            assert_eq!(super::usual_seconds(&graph, &run, &fixture.deps).await >= 1200, is_slow);
+            let mut record = plan::begin(run.clone(), &graph, Default::default(), Vec::new(), 1);
+            super::foresee(&mut record, &graph, &fixture.deps).await.unwrap();
+            assert_eq!(RunProgress::of(&record, Some(&graph), 1).left_ms.unwrap() >= 1_200_000, is_slow);
         }
     }
 

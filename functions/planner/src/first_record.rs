@@ -97,7 +97,7 @@ pub(crate) async fn make(
     // 9. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
     foresee::note(at, &mut record, &graph, files, &gone).await?;
 
-    // 10. Of the functions that are still to be deleted, a dry run names those that Ebb may not take out of their VPC.
+    // 10. Of the functions that are still to be deleted, the record names those that Ebb may not take out of their VPC.
     extended_rights::foresee(&mut record, &graph, deps).await?;
     Ok((record, graph))
 }

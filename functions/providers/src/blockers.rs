@@ -283,7 +283,12 @@ async fn act(mut found: Vec<FoundBlocker<'_>>, r: &Resource, cx: &Cx<'_>) -> Res
         Step::Fail(error) => Err(refusal(error, &found)),
         Step::Wait(message) => {
             cleared.waited = true;
-            Ok(Some(progress(WHILE_WAITING, message, cleared).after_error(Code::NotReleased, cx.clock.now())))
+            let until = cx.started_at + cx.run.options.resource_timeout.of(&r.resource_type, blockers::LONGEST_WAIT);
+            Ok(Some(
+                progress(WHILE_WAITING, message, cleared)
+                    .after_error(Code::NotReleased, cx.clock.now())
+                    .at_most_until(Some(until)),
+            ))
         }
         Step::Remove(positions) => {
             let (mut removed, mut has_changed) = (Vec::new(), false);

@@ -44,8 +44,12 @@ pub(crate) fn ending<'a>(name: String, seconds: u32, r: &Resource, cx: &Cx<'_>) 
 }
 
 pub(crate) fn has_waited(seconds: u32, r: &Resource, cx: &Cx<'_>) -> bool {
-    let limit = cx.run.options.resource_timeout.of(&r.resource_type, u64::from(seconds) * 1000);
-    cx.since(cx.started_at) >= Duration::from_millis(limit)
+    cx.clock.now() >= end_of_wait(seconds, r, cx)
+}
+
+/// When a delete has waited for `seconds`, or for as long as the request says.
+pub(crate) fn end_of_wait(seconds: u32, r: &Resource, cx: &Cx<'_>) -> Millis {
+    cx.started_at + cx.run.options.resource_timeout.of(&r.resource_type, u64::from(seconds) * 1000)
 }
 
 impl FoundBlocker<'_> {

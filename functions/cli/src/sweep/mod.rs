@@ -7,6 +7,7 @@ mod progress;
 pub(crate) mod show;
 #[cfg(test)]
 mod tests;
+mod waits;
 
 pub(crate) use choice::{Choice, SweepInput};
 use ebb_core::RunResult;

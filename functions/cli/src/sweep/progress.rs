@@ -12,11 +12,12 @@ use ebb_core::{Millis, RunResult, run_id};
 use futures::future::join_all;
 
 use super::notice;
+use super::waits::Waits;
 use crate::app::{App, Machine};
+use crate::clock;
 use crate::executions::{self, Execution};
 use crate::problems::Places;
 use crate::screen::{Live, Screen, Tone};
-use crate::{clock, waits};
 
 /// How many stacks a line names, and how many ends a terminal shows.
 const MAX_NAMES: usize = 5;
@@ -35,9 +36,7 @@ pub(super) struct Progress<'a> {
     ended: HashSet<String>,
     /// A line for each of them, the latest last.
     ends: Vec<String>,
-    asked_at: Millis,
-    /// What the teardowns wait for.
-    waits: Vec<String>,
+    waits: Waits,
 }
 
 #[derive(Clone)]
@@ -81,8 +80,7 @@ impl<'a> Progress<'a> {
             choice: Choice::Open,
             ended: HashSet::new(),
             ends: Vec::new(),
-            asked_at: clock::now(),
-            waits: Vec::new(),
+            waits: Waits::new(),
         }
     }
 
@@ -197,17 +195,10 @@ impl<'a> Progress<'a> {
     }
 
     async fn show_waits(&mut self, running: &[Teardown]) {
-        if running.is_empty() || self.is_plan() {
-            self.waits.clear();
-        } else if clock::since(self.asked_at) > waits::ASK_EVERY {
-            // The oldest are those that wait.
-            let mut found: Vec<String> = Vec::new();
-            for teardown in running.iter().take(MAX_NAMES) {
-                found.extend(waits::of(&teardown.arn, self.app).await);
-            }
-            found.dedup();
-            found.iter().filter(|wait| !self.waits.contains(wait)).for_each(|wait| self.screen.text("", sentence(wait)));
-            (self.waits, self.asked_at) = (found, clock::now());
+        let teardowns = running.iter().filter(|_| !self.is_plan()).map(|one| (one.arn.as_str(), one.stack.as_str()));
+        let teardowns: Vec<_> = teardowns.collect();
+        for wait in self.waits.news(&teardowns, self.app).await {
+            self.screen.text("", sentence(&wait));
         }
     }
 
@@ -222,7 +213,7 @@ impl<'a> Progress<'a> {
             let names = Vec::from_iter(running.iter().map(|one| one.stack.clone()));
             summary += &format!("; {doing} {}", text::first(&names, MAX_NAMES, ", "));
         }
-        self.live.says([std::slice::from_ref(&summary), &self.waits[..]].concat().join(". "));
+        self.live.says([vec![summary.clone()], self.waits.current(MAX_NAMES)].concat().join(". "));
         let latest = self.ends.iter().skip(self.ends.len().saturating_sub(MAX_NAMES)).cloned();
         self.live.show(&Vec::from_iter([summary].into_iter().chain(latest)));
     }

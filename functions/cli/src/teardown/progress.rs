@@ -32,6 +32,7 @@ pub(crate) struct Progress<'a> {
     /// What the teardown waits for, other than AWS.
     wait: Option<String>,
     asked_at: Millis,
+    told: waits::Told,
 }
 
 impl<'a> Progress<'a> {
@@ -46,6 +47,7 @@ impl<'a> Progress<'a> {
             has_warned: false,
             wait: None,
             asked_at: clock::now(),
+            told: waits::Told::default(),
         }
     }
 
@@ -91,6 +93,9 @@ impl<'a> Progress<'a> {
                 screen.line(self.line(resource));
             }
         }
+        for wait in self.told.news(&self.stack, resources) {
+            screen.text("", sentence(&wait));
+        }
         let with = |status: Status| resources.iter().filter(|resource| resource.status == status).count();
         let (deleted, all) = (with(Status::Deleted), resources.len() - with(Status::Retained));
         let mut active: Vec<_> =
@@ -132,7 +137,9 @@ impl<'a> Progress<'a> {
     }
 }
 
-/// What a delete waits for, such as network interfaces that AWS has not released.
+/// What a delete waits for, such as network interfaces that AWS has not released, and until when. The end is first, because a
+/// terminal cuts a long line.
 fn why(resource: &ResourceProgress) -> String {
-    resource.why.as_ref().map_or_else(String::new, |why| format!(" ({})", text::display(why)))
+    let end = resource.wait.map(|wait| format!(", {}", waits::end(wait))).unwrap_or_default();
+    end + &resource.why.as_ref().map_or_else(String::new, |why| format!(" ({})", text::display(why)))
 }

@@ -65,7 +65,27 @@ impl Progress {
     #[must_use]
     pub fn after_error(mut self, reason: impl Into<Reason>, now: Millis) -> Progress {
         if let Progress::InProgress { context, .. } = &mut self {
-            context.error = Some(PassingError { reason: reason.into(), since: now, in_use: false, remedy: None });
+            context.error = Some(PassingError { reason: reason.into(), since: now, in_use: false, remedy: None, until: None });
+        }
+        self
+    }
+
+    /// The same progress after an error, with the time at which the provider stops waiting for the end of that error.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn at_most_until(mut self, until: Option<Millis>) -> Progress {
+        if let Progress::InProgress { context: CallbackContext { error: Some(error), .. }, .. } = &mut self {
+            error.until = until;
+        }
+        self
+    }
+
+    /// The same progress after an error, with whether that error says that the resource is in use.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn in_use(mut self, in_use: bool) -> Progress {
+        if let Progress::InProgress { context: CallbackContext { error: Some(error), .. }, .. } = &mut self {
+            error.in_use = in_use;
         }
         self
     }
@@ -221,6 +241,9 @@ pub struct PassingError {
     /// What helps if the error lasts until the delete times out.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub remedy: Option<Remedy>,
+    /// When Ebb stops retrying it, if the error has a time limit of its own. This only tells people, and decides nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<Millis>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -308,7 +331,7 @@ mod tests {
             protection: Some(Protection::Removed { at: 2, was: "on".into() }),
             started_cluster: Some(StartedCluster { name: "orders".into(), stopped_again: false }),
             final_snapshot: Some("orders-final".into()),
-            error: Some(PassingError { reason: Reason::aws("Busy"), since: 3, in_use: true, remedy: None }),
+            error: Some(PassingError { reason: Reason::aws("Busy"), since: 3, in_use: true, remedy: None, until: None }),
             failure: Some(DeleteError::fatal(Code::ResourceTimeout, "too late")),
             blockers: Some(Cleared { removed: None, waited: true }),
             provider: Some(json!({"token": "t"})),

@@ -1,4 +1,5 @@
-//! What a dry run notes about its deletes, and what binds a teardown to one. A teardown without `plan` notes none of this.
+//! What a dry run notes about its deletes, and what binds a teardown to one. A teardown without `plan` notes only
+//! `leaves_interfaces`, for its progress.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,7 @@ pub struct Foreseen {
     pub effects: BTreeSet<Effect>,
     /// Whether a property is masked, so that only a worker can tell whether Ebb can address it.
     pub has_mask: bool,
-    /// For a function: Ebb may not take it out of its VPC, so the deletes of its network wait for its interfaces.
+    /// For a function: Ebb may not take it out of its VPC, so the deletes of its network or its role wait for its interfaces.
     pub leaves_interfaces: bool,
     /// For a resource that stays: whether an option would delete it.
     pub offer: Option<Offer>,

@@ -196,6 +196,8 @@ pub struct ResourceRecord {
     /// How long its worker in the current wave may wait for the delete.
     pub max_wait_ms: Millis,
     pub next_poll_at: Millis,
+    /// For a delete in progress, or a check that is repeated: when Ebb stops waiting, as of its last answer. It only tells people.
+    pub waits_until: Millis,
     pub callback_context: CallbackContext,
     /// Why it has its status. For a delete in progress: the last error.
     pub reason: Option<Reason>,
@@ -323,7 +325,7 @@ impl ResourceRecord {
     pub fn change(&mut self, to: Status, now: Millis) -> Result<(), IllegalTransition> {
         self.status = transition(self.status, to)?;
         if to.is_settled() {
-            self.ended_at = now;
+            (self.ended_at, self.waits_until) = (now, 0);
         }
         if to == Status::Deleted {
             // The cluster that the delete of an instance has started runs on.

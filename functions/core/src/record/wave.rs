@@ -159,7 +159,8 @@ impl TaskResult {
         if let Some(context) = &mut self.callback_context {
             // Without its context, the next call could not switch the deletion protection on again.
             fit(context, Self::MAX_CONTEXT_BYTES, |context, excess| {
-                context.failure.as_mut().is_some_and(|failure| shorten(&mut failure.message, excess))
+                context.error.as_mut().is_some_and(|error| error.until.take().is_some())
+                    || context.failure.as_mut().is_some_and(|failure| shorten(&mut failure.message, excess))
             });
         }
         let size = |context: &CallbackContext| serde_json::to_vec(context).map_or(usize::MAX, |bytes| bytes.len());

@@ -210,7 +210,8 @@ fn retry(
         let message = format!("{message} (for {} s)", waited.as_secs());
         return Err(DeleteError { kind: ErrorKind::Fatal, message, ..error });
     }
-    next.error = Some(PassingError { in_use: in_use_by.is_some(), reason: error.reason, since, remedy: error.remedy });
+    let until = give_up.map(|own| since.saturating_add(limit(own).as_secs().saturating_mul(1000)));
+    next.error = Some(PassingError { in_use: in_use_by.is_some(), reason: error.reason, since, remedy: error.remedy, until });
     // The delay is a tenth of the time since the first error, at most a minute, and at least what the provider asks for.
     Ok(Progress::in_progress(after.max((waited / 10).min(Duration::from_secs(60))), message))
 }

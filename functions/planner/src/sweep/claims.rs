@@ -7,7 +7,7 @@ use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
 use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, lost_data};
 use ebb_core::teardown::effects;
-use ebb_core::{Bucket, CriticalPath, Result, Run, RunError, RunResult, StackKey, root_of};
+use ebb_core::{Bucket, Result, Run, RunError, RunResult, StackKey, root_of};
 use ebb_store::prefixes::Prefixes;
 use ebb_store::{Content, IndexedState, at_once};
 
@@ -90,7 +90,7 @@ impl Candidates<'_> {
         let forecast = Forecast {
             resources: survey.files.values().map(|file| file.doc.resource_count()).sum(),
             waves: survey.graph.waves(|_| true).len(),
-            seconds: CriticalPath::of(&survey.graph).longest().ceil() as u64,
+            seconds: crate::extended_rights::usual_seconds(&survey.graph, &run, self.deps).await,
         };
         let lost_data = lost_data(&run.stack, &effects::of_graph(&run, &survey.graph));
         let inside = Inside { lost_data, strays: survey.remains.stray_stacks.iter().cloned().collect() };

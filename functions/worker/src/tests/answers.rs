@@ -140,7 +140,7 @@ async fn after_an_error_the_worker_waits_for_the_whole_callback_delay() {
     let mut fixture = fixture();
     fixture.request.task.max_wait_ms = 25_000;
     let reason = Reason::aws("DependencyViolation");
-    let last = PassingError { reason: reason.clone(), since: T, in_use: true, remedy: None };
+    let last = PassingError { reason: reason.clone(), since: T, in_use: true, remedy: None, until: None };
     fixture.request.task.callback_context = CallbackContext { error: Some(last), ..CallbackContext::default() };
     for _ in 0..3 {
         let kind = ErrorKind::InUse { after: Duration::from_secs(10), give_up: None, by: Vec::new() };

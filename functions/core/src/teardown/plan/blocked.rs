@@ -33,12 +33,21 @@ pub(super) fn deadlines(state: &mut PlanState<'_>, answered: Vec<usize>) {
         let timeout = state.timeout(node);
         // While AWS throttles every call, the delete has not begun.
         let begun_at = if resource.accepted_at > 0 { resource.accepted_at } else { resource.started_at + LONGEST_THROTTLE };
-        let elapsed = state.record.at.saturating_sub(resource.begun_again_at().unwrap_or(begun_at));
+        let begun_at = resource.begun_again_at().unwrap_or(begun_at);
+        let elapsed = state.record.at.saturating_sub(begun_at);
         let context = &resource.callback_context;
         let failure = match &context.failure {
             Some(failure) if elapsed >= timeout + RESTORE => failure.clone(),
             None if elapsed >= timeout => timed_out(state, node, resource, timeout),
-            _ => continue,
+            _ => {
+                let of_error = context.error.as_ref().and_then(|error| error.until);
+                let of_worker = (resource.unknown_since > 0).then_some(resource.unknown_since + LONGEST_UNAVAILABLE);
+                let of_delete = begun_at + timeout + if context.failure.is_some() { RESTORE } else { 0 };
+                if let Some(resource) = state.row_mut(node) {
+                    resource.waits_until = of_error.into_iter().chain(of_worker).fold(of_delete, Millis::min);
+                }
+                continue;
+            }
         };
         // Before the delete fails, another call undoes what the run has changed for it, unless AWS has accepted the delete.
         if context.failure.is_none() && context.has_to_undo() && context.requested_at.is_none() {

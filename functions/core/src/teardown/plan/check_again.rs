@@ -33,5 +33,7 @@ pub(super) fn schedule(row: &mut ResourceRecord, reason: &Reason, bookmark: Opti
     row.next_poll_at = at + delay;
     // Otherwise a single fault of AWS would refuse a stack whose check has been throttled for two minutes.
     let was_throttled = matches!(&row.preflight_result, Some(Preflight::Unknown { reason, .. }) if is_throttled(reason));
-    waited < if was_throttled || is_throttled(reason) { THROTTLED } else { NO_ANSWER }
+    let limit = if was_throttled || is_throttled(reason) { THROTTLED } else { NO_ANSWER };
+    row.waits_until = row.unknown_since + limit;
+    waited < limit
 }

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use ebb_types::network::LAMBDA_RELEASE_USUAL;
 use ebb_types::{Times, Type};
 
-use crate::{Graph, Millis, Node, RunRecord};
+use crate::{Graph, Millis, Node, ResourceRecord, RunRecord, Status};
 
 /// A run is short if it typically takes fewer seconds than this.
 pub(super) const SHORT_RUN: f64 = 30.0;
@@ -25,14 +25,35 @@ impl CriticalPath {
         Self::with(graph, known)
     }
 
-    /// With what a dry run has noted about the deletes.
+    /// With what the first record of a run has noted about the deletes.
     pub fn foreseen(graph: &Graph, record: &RunRecord) -> Self {
+        let is_late = |row: &ResourceRecord| row.foreseen.leaves_interfaces && !row.status.is_settled() && row.guard().is_none();
+        Self::with_late_interfaces(graph, |node| record.resources.get(&node.id).is_some_and(is_late))
+    }
+
+    /// With the time that Lambda needs to release the network interfaces of the functions that are `is_late`.
+    #[doc(hidden)]
+    pub fn with_late_interfaces(graph: &Graph, is_late: impl Fn(&Node) -> bool) -> Self {
         Self::with(graph, |node| {
             let (entry, times) = known(node);
-            let is_slow =
-                record.resources.get(&node.id).is_some_and(|row| row.foreseen.leaves_interfaces && row.would_be_deleted());
-            (entry, if is_slow { Times { p50: LAMBDA_RELEASE_USUAL, ..times } } else { times })
+            (entry, if is_late(node) { Times { p50: LAMBDA_RELEASE_USUAL, ..times } } else { times })
         })
+    }
+
+    /// Typical seconds until the end of a run. `graph` has what its states still record, and `elapsed` is as for [`Self::left`].
+    pub(crate) fn left_of_run(graph: &Graph, record: &RunRecord, now: Millis, elapsed: impl Fn(usize) -> f64) -> f64 {
+        let path = Self::foreseen(graph, record);
+        // A deleted function is not in the graph any more, but its subnets and security groups still wait for its interfaces.
+        let deleted = record.resources.values().filter(|row| row.foreseen.leaves_interfaces && row.status == Status::Deleted);
+        let released_at = deleted.map(|row| row.started_at + Millis::from(LAMBDA_RELEASE_USUAL) * 1000).max().unwrap_or(0);
+        let until_release = released_at.saturating_sub(now) as f64 / 1000.0;
+        let is_open = |node: &Node| record.resources.get(&node.id).is_some_and(|row| !row.status.is_settled());
+        let places = graph
+            .nodes()
+            .iter()
+            .enumerate()
+            .filter(|(_, node)| until_release > 0.0 && node.can_hold_interfaces() && is_open(node));
+        places.map(|(place, _)| until_release + path.remaining_path[place]).fold(path.left(elapsed), f64::max)
     }
 
     fn with(graph: &Graph, known: impl Fn(&Node) -> (&'static Type, Times)) -> Self {

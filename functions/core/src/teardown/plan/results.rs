@@ -172,6 +172,7 @@ fn checked(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
         // Lambda did not start the worker, so nothing was checked. The shorter time limit is for checks that were made.
         TaskOutcome::InProgress => {
             (resource.unknown_since, resource.next_poll_at) = (at, at + CHECK_AGAIN);
+            resource.waits_until = begun_at + NOT_STARTED;
             let reason = result.reason.clone().unwrap_or(Code::WorkerNotStarted.into());
             let message = result.message.as_deref().unwrap_or_default();
             no_result(&reason, message, at.saturating_sub(begun_at) < NOT_STARTED)
@@ -181,7 +182,7 @@ fn checked(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
     };
     if !matches!(preflight, Preflight::Unknown { .. }) {
         // Errors of the delete have their own time limit.
-        resource.unknown_since = 0;
+        (resource.unknown_since, resource.waits_until) = (0, 0);
         // The delete reads a list from its beginning, not from the bookmark of the check.
         resource.callback_context.provider = None;
     }

@@ -23,6 +23,8 @@ pub use keep::{KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Releas
 #[doc(hidden)]
 pub use leftover_filter::{LeftoverFilter, StackPattern};
 pub use outlook::Statement;
+#[doc(hidden)]
+pub use progress::{Awaited, ResourceWait};
 pub use progress::{ResourceProgress, RunProgress};
 pub use question::{
     BucketCheck, Concurrency, FailedCheck, Installation, Leftover, Leftovers, Page, Place, PlannedStacks, Question, Reply,

@@ -3,8 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::base::text;
+use crate::record::LastCall;
 use crate::teardown::effects::{self, EffectGroup};
-use crate::{CriticalPath, Graph, Millis, ResourceRecord, RunRecord, Status};
+use crate::{Code, CriticalPath, Graph, Millis, Preflight, Reason, Remedy, ResourceRecord, RunRecord, Status};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -39,6 +40,66 @@ pub struct ResourceProgress {
     pub is_guarded: bool,
     /// Why it is not deleted.
     pub why: Option<String>,
+    /// For a delete that AWS has not finished, or a check that Ebb repeats.
+    #[doc(hidden)]
+    pub wait: Option<ResourceWait>,
+}
+
+/// What a resource waits for, and until when. `why` has the details.
+#[doc(hidden)]
+#[serde_with::skip_serializing_none]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ResourceWait {
+    #[serde(rename = "for")]
+    pub awaited: Awaited,
+    /// When Ebb stops waiting. `None` if that is when the rest of the run has ended.
+    pub until: Option<Millis>,
+}
+
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Awaited {
+    /// Something uses the resource. If someone removes that, the delete finishes.
+    EndOfUse,
+    /// AWS releases a blocker by itself.
+    Release,
+    /// Ebb retries another error.
+    EndOfError,
+    /// The check has had no answer.
+    Check,
+    /// AWS or a handler is deleting it. A kind of a newer release counts as this one.
+    #[serde(other)]
+    Delete,
+}
+
+impl ResourceWait {
+    fn of(row: &ResourceRecord) -> Option<ResourceWait> {
+        if row.is_being_deleted() && matches!(row.last_call, Some(LastCall::Waits { .. })) {
+            return Some(ResourceWait { awaited: Awaited::EndOfUse, until: None });
+        }
+        let is_in_use =
+            row.remedy == Some(Remedy::EndUse) || row.callback_context.error.as_ref().is_some_and(|error| error.in_use);
+        let awaited = match row.reason {
+            _ if row.waits_until == 0 => return None,
+            _ if !row.is_being_deleted() => Awaited::Check,
+            None => Awaited::Delete,
+            Some(Reason::Ebb(Code::NotReleased)) => Awaited::Release,
+            Some(_) if is_in_use => Awaited::EndOfUse,
+            Some(_) => Awaited::EndOfError,
+        };
+        Some(ResourceWait { awaited, until: Some(row.waits_until) })
+    }
+}
+
+/// Why a resource is not deleted.
+fn why(row: &ResourceRecord) -> Option<&str> {
+    match &row.preflight_result {
+        _ if row.status == Status::Deleted => None,
+        Some(Preflight::Unknown { message, .. }) if row.is_open() => Some(message),
+        _ => row.message.as_deref(),
+    }
 }
 
 /// The longest reason, in bytes. The report has all of it.
@@ -60,14 +121,18 @@ impl RunProgress {
             status: if row.status.is_settled() || row.is_being_deleted() { row.status } else { Status::Waiting },
             ms: spent(row),
             is_guarded: row.guard().is_some(),
-            why: row.message.as_deref().filter(|_| row.status != Status::Deleted).map(|why| text::brief(why, MAX_WHY)),
+            why: why(row).map(|why| text::brief(why, MAX_WHY)),
+            wait: ResourceWait::of(row),
         };
         let left_ms = graph.map(|graph| {
             let row = |node: usize| record.resources.get(graph.nodes()[node].id.as_str());
             let seconds = |node: usize| row(node).and_then(spent).map_or(0.0, |ms| ms as f64 / 1000.0);
-            (CriticalPath::of(graph).left(seconds) * 1000.0) as Millis
+            (CriticalPath::left_of_run(graph, record, now, seconds) * 1000.0) as Millis
         });
         let effects = if record.run.dry_run { effects::of(record) } else { Vec::new() };
         RunProgress { resources: record.resources.iter().map(resource).collect(), left_ms, effects }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,6 +1,7 @@
 //! What a failed request means: first by its error code, then by its message. Ebb retries a passing failure with a new client
 //! token, up to the limit of the type's own rule or of the code.
 
+use ebb_core::Remedy;
 use ebb_types::{Guard, MINUTE, Match, Type};
 
 use super::identifier::Identifier;
@@ -141,8 +142,10 @@ fn retry_or_fail(code: &str, failure: DeleteError, passing: &Passing, state: Req
         return Err(DeleteError { message: format!("{message} ({} times in {waited} s)", failing.times), ..failure }.into());
     }
     let wait = first.saturating_mul(u64::from(failing.times)).clamp(first, most);
+    let ends_at = until.time().map(|time| failing.since + time.as_secs() * 1000);
     let state = RequestState { failing: Some(failing), ..state }.without_request();
-    Ok(state.in_progress(Duration::from_secs(wait), format!("{message}: Ebb tries again")).after_error(Reason::aws(code), now))
+    let progress = state.in_progress(Duration::from_secs(wait), format!("{message}: Ebb tries again"));
+    Ok(progress.after_error(Reason::aws(code), now).at_most_until(ends_at).in_use(failure.remedy == Some(Remedy::EndUse)))
 }
 
 /// The service that refused the handler's own call. Such a message ends with `(Service: X, Status Code: 403, …)`. A refusal

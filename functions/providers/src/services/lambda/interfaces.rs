@@ -11,7 +11,7 @@ use ebb_types::network::LAMBDA_RELEASE_LONGEST;
 use crate::blockers::can_pass;
 use crate::prelude::*;
 use crate::services::ec2::interfaces::{self, InterfaceFilter, LAMBDA_DESCRIPTION};
-use crate::unrecorded::has_waited;
+use crate::unrecorded::{end_of_wait, has_waited};
 
 const CALLBACK_DELAY: Duration = Duration::from_secs(15);
 /// When Ebb last read the functions of the account, or 0. A function that is deployed meanwhile can begin to use the interfaces.
@@ -47,7 +47,8 @@ pub(super) async fn wait(function: &str, r: &Resource, cx: &Cx<'_>) -> Option<Pr
         provider: Some(json!({ LISTED_AT: listed_at })),
         ..CallbackContext::default()
     };
-    Some(Progress::in_progress_with(CALLBACK_DELAY, WAITING, context).after_error(Code::NotReleased, cx.clock.now()))
+    let waiting = Progress::in_progress_with(CALLBACK_DELAY, WAITING, context).after_error(Code::NotReleased, cx.clock.now());
+    Some(waiting.at_most_until(Some(end_of_wait(LAMBDA_RELEASE_LONGEST, r, cx))))
 }
 
 enum Awaited {

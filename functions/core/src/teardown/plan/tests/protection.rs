@@ -27,7 +27,7 @@ fn a_protection_is_switched_on_again_before_a_run_ends_with_an_error() {
 // After the timeout, one more call switches it on.
 #[test]
 fn a_protection_is_switched_on_again_after_a_timeout() {
-    let last = PassingError { reason: Reason::aws("Busy"), since: T, in_use: false, remedy: None };
+    let last = PassingError { reason: Reason::aws("Busy"), since: T, in_use: false, remedy: None, until: None };
     let removed = CallbackContext { error: Some(last), ..unprotected() };
     for (requested_at, switched_on) in [(None, true), (Some(T), false)] {
         let mut bench = Bench::with(json!([["Table", TABLE]]), json!({"deleteData": true, "removeProtection": true}));

@@ -76,7 +76,7 @@ fn a_delete_that_times_out_reports_its_last_error() {
 
 /// An error that Ebb retries, and the callback context after it.
 fn refused_by(reason: Reason, in_use: bool) -> (Reason, CallbackContext) {
-    let error = PassingError { reason: reason.clone(), since: T, in_use, remedy: None };
+    let error = PassingError { reason: reason.clone(), since: T, in_use, remedy: None, until: None };
     (reason, CallbackContext { error: Some(error), ..CallbackContext::default() })
 }
 

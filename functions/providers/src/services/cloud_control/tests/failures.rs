@@ -60,6 +60,17 @@ async fn only_a_fault_of_aws_advises_waiting_and_a_lasting_conflict_is_a_use() {
 }
 
 #[tokio::test]
+async fn the_wait_for_a_conflict_has_its_end() {
+    let mut bench = bench();
+    round(&mut bench, "ResourceConflict", "x").await.unwrap();
+    let first = bench.callback_context.error.clone().unwrap();
+    bench.pass(100);
+    round(&mut bench, "ResourceConflict", "x").await.unwrap();
+    let later = bench.callback_context.error.clone().unwrap();
+    assert_eq!((later.in_use, later.until), (true, Some(first.since + 600_000)));
+}
+
+#[tokio::test]
 async fn each_code_has_its_own_number_of_retries() {
     for (code, expected) in [
         ("ServiceInternalError", vec![5; 4]),

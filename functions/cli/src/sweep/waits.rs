@@ -1,0 +1,70 @@
+//! What the running teardowns of a sweep wait for: a lock, the end of a pause, or one of their resources.
+
+use std::collections::BTreeMap;
+
+use ebb_core::Millis;
+use ebb_core::tell::client::{Question, RunProgress};
+
+use crate::app::App;
+use crate::{clock, waits};
+
+/// How many teardowns are asked at a time. Each question starts a function, so the others take their turn later.
+const ASKED_AT_A_TIME: usize = 5;
+
+pub(super) struct Waits {
+    asked_at: Millis,
+    /// By execution.
+    teardowns: BTreeMap<String, OfTeardown>,
+}
+
+#[derive(Default)]
+struct OfTeardown {
+    asked_at: Millis,
+    /// The lock or the pause for which it waits.
+    hindrance: Option<String>,
+    /// The most important wait of its resources.
+    resource: Option<String>,
+    told: waits::Told,
+}
+
+impl Waits {
+    pub(super) fn new() -> Self {
+        Waits { asked_at: clock::now(), teardowns: BTreeMap::new() }
+    }
+
+    /// The waits that have not been printed yet. `running` has the execution and the stack of each teardown, the oldest first.
+    pub(super) async fn news(&mut self, running: &[(&str, &str)], app: &App) -> Vec<String> {
+        self.teardowns.retain(|execution, _| running.iter().any(|(other, _)| other == execution));
+        if running.is_empty() || clock::since(self.asked_at) <= waits::ASK_EVERY {
+            return Vec::new();
+        }
+        // A new teardown queues up behind those that have waited longer for their turn.
+        let (mut news, mut due, now, last_time) = (Vec::new(), running.to_vec(), clock::now(), self.asked_at);
+        let new = || OfTeardown { asked_at: last_time, ..OfTeardown::default() };
+        due.sort_by_cached_key(|(execution, _)| self.teardowns.entry((*execution).to_owned()).or_insert_with(new).asked_at);
+        for (execution, stack) in due.into_iter().take(ASKED_AT_A_TIME) {
+            let question = Question::Progress { execution: execution.to_owned() };
+            let (hindrance, progress) = tokio::join!(waits::of(execution, app), app.ask::<Option<RunProgress>>(&question));
+            // All teardowns wait for a pause with the same words.
+            news.extend(hindrance.clone().filter(|_| self.teardowns.values().all(|known| known.hindrance != hindrance)));
+            let Some(known) = self.teardowns.get_mut(execution) else { continue };
+            let resources = progress.ok().flatten().unwrap_or_default().resources;
+            let in_stack = |wait: String| format!("{stack}: {wait}");
+            news.extend(known.told.news(stack, &resources).into_iter().map(in_stack));
+            known.resource =
+                waits::worth_telling(&resources).first().and_then(|one| waits::of_resource(stack, one)).map(in_stack);
+            (known.hindrance, known.asked_at) = (hindrance, now);
+        }
+        self.asked_at = now;
+        news
+    }
+
+    /// One wait of each teardown, and at `most` so many.
+    pub(super) fn current(&self, most: usize) -> Vec<String> {
+        let mut all: Vec<String> =
+            self.teardowns.values().filter_map(|of| of.hindrance.clone().or_else(|| of.resource.clone())).collect();
+        all.dedup();
+        all.truncate(most);
+        all
+    }
+}
