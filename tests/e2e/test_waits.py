@@ -91,3 +91,22 @@ def test_a_wait_for_a_lock_names_its_holder_and_its_end(fast_app: App, ebb: Comm
         wait.release()
         ended = pipe.end()
     assert ended.code == 0 and ended.out.count(" UTC: maria@build-7:1 holds it for deploy.\n") == 1 and stack.survivors() == []
+
+
+@pytest.mark.parametrize("command", ["destroy", "sweep"])
+def test_a_resource_in_use_shows_its_holder_and_its_end_and_is_deleted_once_that_is_removed(
+        fast_app: App, ebb: Command, name: Callable[[str], str], command: str) -> None:
+    stack = seed.StackBuilder(fast_app.emulator, name("Used"))
+    seed.role(stack, "Role")
+    stack.write()
+    (fault,) = fast_app.emulator.add_faults({"action": "DeleteRole", "match": stack.name, "forever": True, "status": 409,
+                                             "code": "DeleteConflict", "message": "a profile has it"})
+    with fast_app.emulator.hold_wait("Wait", stack.name) as wait, in_pipe(ebb, command, stack.name, "--yes") as pipe:
+        pipe.shows("finish.")
+        fast_app.emulator.remove_faults([fault])
+        wait.release()
+        ended = pipe.end()
+    said = " ".join(ended.out.split())
+    assert "Role is in use (a profile has it). Ebb waits at most until " in said, said
+    assert "UTC. If you remove what uses it before then, the teardown can finish." in said, said
+    assert ended.code == 0 and stack.survivors() == []

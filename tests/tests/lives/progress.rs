@@ -84,6 +84,28 @@ fn a_log_group_with_a_name_of_ones_own_is_listed() {
 }
 
 #[test]
+fn a_recorded_group_that_comes_back_is_listed_and_tidied() {
+    let (mut story, function) = (Story::default(), function("Api"));
+    leave(&mut story, "Preview1", &[&function, &function.log_group()]);
+    story.is_gone(&[&function.log_group()]);
+    story.log(&function);
+    story.check(story.lists("Preview1", &function.log_group()), "the group is listed");
+    story.pass_days(15);
+    story.tidy();
+    story.is_gone(&[&function.log_group()]);
+}
+
+#[test]
+fn a_recorded_shared_group_that_does_not_come_back_leaves_the_list_without_a_confirmation() {
+    let (mut story, function) = (Story::default(), function("Api").with("LoggingConfig", json!({"LogGroup": "/shop/api"})));
+    leave(&mut story, "Preview1", &[&function, &function.log_group()]);
+    story.check(story.lists("Preview1", &function.log_group()), "the group is listed");
+    story.pass_days(15);
+    story.tidy();
+    story.check(!story.lists("Preview1", &function.log_group()), "the group has left the list");
+}
+
+#[test]
 fn lists_of_which_nothing_can_go_do_not_count_for_max_stacks() {
     let (mut story, control) = (Story::configured(&[("EBB_MAX_STACKS", "3")]), table("Control").retained());
     for n in 1..=4 {

@@ -27,8 +27,8 @@ pub struct Options {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, schemars(extend("default" = false)))]
     pub delete_retained: bool,
-    /// At the end, delete the log groups that AWS made for the deleted functions, CodeBuild projects and APIs. A group stays if a
-    /// state records or uses it, or if a `Custom::LogRetention` retains it.
+    /// At the end, delete the log groups that AWS made for the deleted functions, CodeBuild projects, APIs and ECS clusters. A
+    /// group stays if a state records or uses it, or if a `Custom::LogRetention` retains it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, schemars(extend("default" = false)))]
     pub delete_logs: bool,
