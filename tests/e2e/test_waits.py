@@ -107,6 +107,6 @@ def test_a_resource_in_use_shows_its_holder_and_its_end_and_is_deleted_once_that
         wait.release()
         ended = pipe.end()
     said = " ".join(ended.out.split())
-    assert "Role is in use (a profile has it). Ebb waits at most until " in said, said
+    assert "Role cannot be deleted yet (a profile has it). Ebb waits at most until " in said, said
     assert "UTC. If you remove what uses it before then, the teardown can finish." in said, said
     assert ended.code == 0 and stack.survivors() == []

@@ -70,7 +70,7 @@ pub(crate) fn worth_telling(resources: &[ResourceProgress]) -> Vec<&ResourceProg
 pub(crate) fn of_resource(stack: &str, resource: &ResourceProgress) -> Option<String> {
     let (wait, name) = (resource.wait?, name_in(stack, &resource.id));
     let what = match wait.awaited {
-        Awaited::EndOfUse => format!("{name} is in use"),
+        Awaited::EndOfUse => format!("{name} cannot be deleted yet"),
         Awaited::Release => format!("{name} waits for AWS"),
         Awaited::EndOfError => format!("Ebb retries the delete of {name}"),
         Awaited::Check => format!("Ebb repeats the check of {name}"),
@@ -106,7 +106,7 @@ mod tests {
         clock::FROZEN.set(Some(0));
         let mut resources = [waiting("Queue", Awaited::EndOfError, 1_000), waiting("Group", Awaited::EndOfUse, 0)];
         let mut told = Told::default();
-        let group = "Group is in use (sg-0db names it). Ebb waits at most until today at 00:30 UTC. If you remove what uses it \
+        let group = "Group cannot be deleted yet (sg-0db names it). Ebb waits at most until today at 00:30 UTC. If you remove what uses it \
                      before then, the teardown can finish";
         assert_eq!(told.news("Shop", &resources), [group]);
         (resources[0].ms, resources[1].why) = (Some(11_000), Some("another request ID".to_owned()));
@@ -119,7 +119,7 @@ mod tests {
         let mut resources: Vec<_> = (0..40).map(|n| waiting(&format!("Db{n}"), Awaited::Delete, 90_000)).collect();
         resources.push(waiting("Group", Awaited::EndOfUse, 0));
         let news = Told::default().news("Shop", &resources);
-        assert!(news.len() == 5 && news[0].starts_with("Group is in use"), "{news:?}");
+        assert!(news.len() == 5 && news[0].starts_with("Group cannot be deleted yet"), "{news:?}");
     }
 
     #[test]

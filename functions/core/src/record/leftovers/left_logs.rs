@@ -30,8 +30,9 @@ pub(super) fn of(record: &RunRecord) -> impl Iterator<Item = LeftLog<'_>> {
 /// `None` if the run does not list the group.
 fn why_left(record: &RunRecord, name: &str, group: &LogGroup) -> Option<String> {
     if group.is_deleted(record, name) {
-        // A writer that stays is a leftover, and the run that deletes it lists its group.
-        let comes_back = group.expected && is_deleted(record, &group.of);
+        // A writer that stays is a leftover, and the run that deletes it deletes or lists its own group.
+        let is_listed_now = if group.contents == LogContents::Own { is_deleted } else { is_let_go };
+        let comes_back = group.expected && is_listed_now(record, &group.of);
         let then = group.contents.why_spared().map(|why| format!(". Then {why}")).unwrap_or_default();
         return comes_back.then(|| format!("Ebb has deleted it, but a late log line makes AWS create it again{then}"));
     }
