@@ -109,7 +109,7 @@ async fn a_log_group_is_listed_without_a_further_wave_and_a_later_run_deletes_it
         (&output["message"], &output["counts"]["deleted"]),
         (&json!("2 resources deleted; 1 log group deleted"), &json!(2))
     );
-    assert!(fixture.object(LIST).unwrap().contains("a late log line makes Lambda create it again"));
+    assert!(fixture.object(LIST).unwrap().contains("a late log line makes AWS create it again"));
 }
 
 #[tokio::test(start_paused = true)]
