@@ -13,6 +13,7 @@ use ebb_store::{Content, IndexedState, at_once};
 
 use super::run_of;
 use crate::Deps;
+use crate::extended_rights::usual_seconds;
 use crate::retry::retry_transient;
 use crate::survey::{Survey, tree};
 use crate::ties::ties_to;
@@ -90,7 +91,7 @@ impl Candidates<'_> {
         let forecast = Forecast {
             resources: survey.files.values().map(|file| file.doc.resource_count()).sum(),
             waves: survey.graph.waves(|_| true).len(),
-            seconds: crate::extended_rights::usual_seconds(&survey.graph, &run, self.deps).await,
+            seconds: usual_seconds(&survey.graph, &run, self.deps).await,
         };
         let lost_data = lost_data(&run.stack, &effects::of_graph(&run, &survey.graph));
         let inside = Inside { lost_data, strays: survey.remains.stray_stacks.iter().cloned().collect() };

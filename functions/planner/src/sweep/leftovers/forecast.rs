@@ -10,12 +10,13 @@ use ebb_core::sweep::leftovers::{all_needed, is_time_to_ask, kept_by_aws, nothin
 use ebb_core::sweep::room::Room;
 use ebb_core::sweep::select::{Earlier, Excluded, Forecast};
 use ebb_core::teardown::plan::{expect_last_answers, leftovers_that_may_go};
-use ebb_core::{CriticalPath, Graph, Result, RunRecord, StackRef};
+use ebb_core::{Graph, Result, RunRecord, StackRef};
 use ebb_store::at_once;
 use ebb_store::leftovers::check_stack;
 
 use super::look::Prospect;
 use super::{Listed, Lists};
+use crate::extended_rights::usual_seconds;
 use crate::only_leftovers::{Around, first_record, survey_of};
 use crate::retry::retry_transient;
 
@@ -100,7 +101,7 @@ impl Lists<'_> {
         let forecast = Forecast {
             resources: going.expected.min(guardrails.max_resources),
             waves: graph.waves(|_| true).len(),
-            seconds: CriticalPath::of(&graph).longest().ceil() as u64,
+            seconds: usual_seconds(&graph, run, self.deps).await,
         };
         Ok((going, forecast))
     }
