@@ -62,7 +62,9 @@ runs:
       run: |
         command -v ebb >/dev/null && exit 0
         cd "$GITHUB_ACTION_PATH/../../.."
-        echo "hash=$(find Cargo.toml Cargo.lock functions -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum | cut -c1-32)" >>"$GITHUB_OUTPUT"
+        # Older versions of macOS have only shasum, which prints the same.
+        if command -v sha256sum >/dev/null; then sum=(sha256sum); else sum=(shasum -a 256); fi
+        echo "hash=$(find Cargo.toml Cargo.lock functions -type f -print0 | sort -z | xargs -0 "${sum[@]}" | "${sum[@]}" | cut -c1-32)" >>"$GITHUB_OUTPUT"
     - id: release
       name: Download ebb
       if: steps.source.outputs.hash
