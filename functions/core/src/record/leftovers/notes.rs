@@ -117,3 +117,39 @@ impl Entry {
         self.notes.stuck.as_ref().filter(|_| !is_chosen && self.notes.used_by.is_empty())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::record::leftovers::List;
+
+    #[test]
+    fn a_stored_list_opens_with_its_notes() {
+        let releases = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released")).unwrap();
+        let body =
+            releases.filter_map(|release| fs::read(release.unwrap().path().join("lists/list-4.json")).ok()).next().unwrap();
+        let list = List::parse(&body).unwrap();
+        assert_eq!(json!(list), serde_json::from_slice::<serde_json::Value>(&body).unwrap());
+        let young = |before: Millis| {
+            let options = Options { only_leftovers: Some(OnlyLeftovers::Before(before)), ..Options::default() };
+            let run = Run { options, timestamp: 1_799_000_000_000, ..Run::default() };
+            Vec::from_iter(list.entries.iter().filter(|entry| entry.too_young(&run).is_some()).map(|entry| &*entry.physical_id))
+        };
+        assert_eq!((young(1_794_000_000_000), young(1_796_000_000_000)), (vec!["orders", "carts"], vec!["orders"]));
+    }
+
+    #[test]
+    fn a_late_writer_does_not_end_a_use_that_it_has_not_seen() {
+        let by =
+            |states: &[&str]| Notes { used_by: states.iter().map(|state| (*state).to_owned()).collect(), ..Notes::default() };
+        let ended = UseChange::of(&by(&["Staging"]), &BTreeSet::new()).unwrap();
+        let (mut shared, mut alone) = (by(&["Prod", "Staging"]), by(&["Staging"]));
+        ended.apply(&mut shared, 5);
+        assert_eq!(shared, by(&["Prod"]));
+        ended.apply(&mut alone, 5);
+        ended.apply(&mut alone, 9);
+        assert_eq!(alone, Notes { unused_since: Some(5), ..Notes::default() });
+    }
+}

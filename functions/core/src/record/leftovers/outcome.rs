@@ -79,3 +79,49 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
     let why = text::brief(row.message.as_deref().unwrap_or_default(), 400);
     Some(Stuck { why, way_out: way_out.filter(|field| record.run.may_offer(field)).map(str::to_owned) })
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::Status;
+    use crate::request::OnlyLeftovers;
+
+    /// The notes of a table that was protected last time, after a run in which it has ended so.
+    fn after(status: Status, code: Code, is_from_check: bool, is_unasked: bool) -> Notes {
+        let entry = json!({
+            "kind": "retained", "cause": "neededByData", "id": "S/T", "type": "AWS::DynamoDB::Table", "physicalId": "t", "identifier": {},
+            "why": "", "leftAt": 1, "runId": "1", "keptByAws": {"reason": {"ebb": "Protected"}, "options": "", "since": 2},
+        });
+        let (mut entry, mut record): (Entry, _) = (serde_json::from_value(entry).unwrap(), RunRecord::default());
+        (record.run.options.only_leftovers, record.run.options.delete_data) = (Some(OnlyLeftovers::All), true);
+        let preflight_result = is_from_check.then(|| Preflight::Refuses { reason: code, message: String::new() });
+        let row = ResourceRecord { status, reason: Some(code.into()), preflight_result, ..ResourceRecord::default() };
+        record.resources.insert("S/T".into(), row);
+        record.traces.listed.unasked.extend(is_unasked.then(|| "S/T".to_owned()));
+        Outcome::of(&record, "S/T", &entry).unwrap().apply(&mut entry.notes);
+        entry.notes
+    }
+
+    #[test]
+    fn an_error_is_not_kept_and_a_choice_needs_no_attention() {
+        for (status, code, is_from_check, is_unasked, is_kept, way_out) in [
+            (Status::Retained, Code::Protected, true, false, true, Some(Some("removeProtection"))),
+            (Status::Retained, Code::Unproven, true, false, true, Some(Some(CONFIRM))),
+            (Status::Retained, Code::CreatedAgain, true, false, true, Some(None)),
+            (Status::Retained, Code::Guardrail, true, false, true, None),
+            (Status::Retained, Code::Shared, true, false, true, None),
+            (Status::Retained, Code::StillNeeded, false, true, false, Some(Some(CONFIRM))),
+            (Status::Retained, Code::StillNeeded, false, false, false, None),
+            (Status::Failed, Code::NotChecked, true, false, false, None),
+        ] {
+            let Notes { kept_by_aws, stuck, .. } = after(status, code, is_from_check, is_unasked);
+            assert_eq!(
+                (kept_by_aws.is_some(), stuck.as_ref().map(|stuck| stuck.way_out.as_deref())),
+                (is_kept, way_out),
+                "{code}"
+            );
+        }
+    }
+}
