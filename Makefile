@@ -131,7 +131,7 @@ model: ## model-check the lock: every order of what two runs, a keeper, cdkd and
 PROFILE ?= dev
 BUILT = $(CARGO_TARGET_DIR)/$(if $(filter dev,$(PROFILE)),debug,$(PROFILE))
 .PHONY: bench
-bench: setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale, accounts or night>
+bench: setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale, accounts, history or night>
 	@cargo build --quiet --profile $(PROFILE) $(addprefix --bin ,$(FUNCTIONS) bench bare)
 	@$(if $(filter-out night,$(or $(ONLY),all)),"$(BUILT)/bench" $(filter-out night,$(ONLY)))
 	@$(if $(ONLY),,$(PY) tests/start "$(BUILT)")
