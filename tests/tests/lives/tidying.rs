@@ -173,7 +173,7 @@ fn an_unproven_leftover_needs_attention_until_someone_deletes_or_dismisses_it() 
 fn an_orphan_needs_attention_and_what_a_stack_uses_or_a_request_retains_does_not() {
     let (mut story, orphan, used, named) = (Story::default(), table("Orphan"), table("Used").retained(), table("Named"));
     story.deploy_with_orphans("Preview1", &[&used, &named], &[&orphan]);
-    story.tear_down("Preview1", json!({"retainResources": ["Named"]}));
+    story.tear_down("Preview1", json!({"retainResources": [named.logical_id]}));
     story.start_using("Staging", &used);
     story.pass_days(15);
     let output = story.tidy();

@@ -147,7 +147,9 @@ async fn each_list_is_read_once_and_only_the_forecast_stops_at_the_limits() {
         }
         let (calls, found) = choice(&fixture, &input).await;
         let count = |start: &str| calls.iter().filter(|call| call.starts_with(start)).count();
-        assert_eq!((count("GET ebb/leftovers/"), count("GET ebb/kept/"), found), (9, forecasts, chosen), "{input}");
+        // Only a forecast looks for the state of the stack's next life.
+        let next_lives = calls.iter().filter(|call| call.starts_with("GET cdkd/Pr-") && call.ends_with("/us-east-1/state.json"));
+        assert_eq!((count("GET ebb/leftovers/"), next_lives.count(), found), (9, forecasts, chosen), "{input}");
         assert_eq!(count("PUT ebb/leftovers/"), 0, "it has seen nothing new");
     }
 }
