@@ -6,6 +6,8 @@ mod journal;
 pub mod leftovers;
 pub mod mark;
 mod remains;
+#[doc(hidden)]
+pub mod same;
 pub mod status;
 pub mod wave;
 

@@ -9,6 +9,7 @@ use crate::Millis;
 use crate::base::text;
 use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::identity::{Hash, identity_hashes};
+use crate::record::same::{Known, Sameness, main_type};
 
 const DAY: Millis = 86_400_000;
 /// AWS deletes a key at the latest after this time.
@@ -105,16 +106,9 @@ impl Entry {
         self.facts.unique_id().zip(other.facts.unique_id()).is_some_and(|(own, others)| own != others)
     }
 
+    /// Whether `other`, of the same list, takes its place.
     pub(super) fn is_same(&self, other: &Entry) -> bool {
-        let is_same_kind = self.kind == other.kind || !(self.is_copy() || other.is_copy());
-        // The backups of two databases with one name have the same physical ID.
-        let is_same_copy = self.kind != Kind::Backups || self.facts.unique_id() == other.facts.unique_id();
-        let (own, others) = (&self.facts.identities, &other.facts.identities);
-        let is_same_resource = match own.is_empty() || others.is_empty() {
-            true => self.has_address(&other.id, &other.resource_type, &other.physical_id),
-            false => own == others && self.resource_type == other.resource_type,
-        };
-        is_same_kind && is_same_copy && is_same_resource
+        Known::of_entry(self, "").compare_names(&Known::of_entry(other, "")) == Sameness::Same
     }
 
     /// The entry after a later run has left the same resource again. Its data may still need the keys that it had then, and an
@@ -169,7 +163,7 @@ impl Entry {
     }
 
     fn has_address(&self, id: &str, resource_type: &str, physical_id: &str) -> bool {
-        self.resource_type == resource_type
+        main_type(&self.resource_type) == main_type(resource_type)
             && is_same_id(resource_type, &self.physical_id, physical_id)
             && (self.id == id || !physical_id.is_empty() && is_whole_address(resource_type))
     }
