@@ -41,6 +41,7 @@ impl Template {
                     let row = Row {
                         typed_leaves: None,
                         locations: Vec::new(),
+                        observed_keys: Vec::new(),
                         remnant: None,
                         logical_id: logical_id.clone(),
                         resource_type: resource.resource_type.clone(),

@@ -7,6 +7,7 @@ pub mod identity;
 #[doc(hidden)]
 pub mod inline_policy;
 pub mod keys;
+pub(crate) mod kms;
 pub mod owner;
 pub mod resource;
 pub mod service_token;

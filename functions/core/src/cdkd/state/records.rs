@@ -52,6 +52,7 @@ impl Row {
             ("constructPath", self.construct_path.as_ref().map(|path| json!(path))),
             ("properties", Some(json!(self.properties))),
             ("attributes", Some(json!(self.attributes))),
+            ("observedProperties", (!self.observed_keys.is_empty()).then(|| json!({"KmsKeyIds": self.observed_keys}))),
             ("dependencies", Some(json!(self.dependencies))),
             ("deletionPolicy", self.deletion_policy.clone()),
             ("provisionedBy", (self.provisioned_by == ProvisionedBy::CloudControl).then(|| json!(self.provisioned_by))),

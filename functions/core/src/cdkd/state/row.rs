@@ -7,6 +7,7 @@ use serde_json::{Map, Value};
 use super::{Location, TypedLeaves, location};
 use crate::base::members::{Members, Pairs};
 use crate::base::text;
+use crate::cdkd::kms;
 use crate::cdkd::resource::names_cluster;
 use crate::{Code, ProvisionedBy, Resource, StackKey, is_custom_resource, is_masked};
 
@@ -38,6 +39,8 @@ pub struct Row {
     pub typed_leaves: Option<TypedLeaves>,
     /// Where it is by its own ARNs and URLs, apart from the physical id.
     pub locations: Vec<Location>,
+    /// For a data store: the KMS keys in its `observedProperties`, as they are written there.
+    pub observed_keys: Vec<String>,
     /// For a resource that is not among the `resources` of its state.
     pub remnant: Option<super::Remnant>,
 }
@@ -104,6 +107,7 @@ fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -
     Ok(Row {
         locations: location::beside_id(&resource_type, physical_id.as_deref().unwrap_or_default(), with_addresses),
         typed_leaves: get("typedPayloadLeaves").and_then(|raw| TypedLeaves::parse(raw.get())),
+        observed_keys: kms::observed_keys(&resource_type, get("observedProperties")),
         logical_id: logical_id.to_owned(),
         construct_path: string("constructPath").map(|path| text::brief(&path, MAX_PATH)).filter(|path| !path.is_empty()),
         resource_type,
@@ -250,6 +254,7 @@ pub(crate) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str)
         construct_path: None,
         typed_leaves: None,
         locations: Vec::new(),
+        observed_keys: Vec::new(),
         remnant: None,
     }
 }

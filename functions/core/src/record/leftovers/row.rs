@@ -83,7 +83,7 @@ impl Entry {
             // A snapshot needs what its source needed, but leaves no backups of its own.
             saved.properties.shift_remove("DeleteAutomatedBackups");
             row.properties.extend(saved.properties);
-            return Row { dependencies: saved.dependencies, ..row };
+            return Row { dependencies: saved.dependencies, observed_keys: saved.observed_keys, ..row };
         }
         // Ebb's own `Retain` has replaced the policy of the template, which may have asked for a snapshot.
         let is_policy_lost = saved.retained_by_request && ebb_types::find(&saved.resource_type).snapshot.is_some();

@@ -71,6 +71,7 @@ pub(super) fn of(row: &Row) -> Vec<Text<'_>> {
     }
     let providers = row.properties.get(TRUST_POLICY).map(identity_providers).unwrap_or_default();
     found.extend(providers.into_iter().map(|text| Text { property: TRUST_POLICY, key: "Federated", text, sense: Sense::Needs }));
+    found.extend(row.observed_keys.iter().map(|text| Text { property: "KmsKeyId", key: "KmsKeyId", text, sense: Sense::Needs }));
     found
 }
 
