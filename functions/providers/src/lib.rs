@@ -136,6 +136,12 @@ impl Provider for Providers {
         services::existence::exists(resource, &self.cx(resource, ctx)).await
     }
 
+    async fn has_copies(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
+        self.check_location(resource, ctx)?;
+        let cx = self.cx(resource, ctx);
+        services::copies_of::exist(resource, &cx).await.map_err(|error| classified(error, cx.known))
+    }
+
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {
         Ok(self.check(resource, ctx).await?.preflight)
     }

@@ -251,6 +251,11 @@ impl Bench {
         with_fence(self.fence.clone(), ebb_core::Provider::exists(&self.providers(script), &self.resource, &self.context())).await
     }
 
+    /// Asks `script` for its snapshots and backups.
+    pub(crate) async fn has_copies(&self, script: &Script) -> Result<bool, DeleteError> {
+        ebb_core::Provider::has_copies(&self.providers(script), &self.resource, &self.context()).await
+    }
+
     /// Asks `script` who else has it.
     pub(crate) async fn standing(&self, script: &Script) -> Result<ebb_core::ports::standing::Standing, DeleteError> {
         ebb_core::Provider::standing(&self.providers(script), &self.resource, &self.context()).await

@@ -29,3 +29,11 @@ def _account_attributes(aws: Aws, _: dict[str, Any]) -> Reply:
                      for name, used in _used(aws).items())
     result = f"<DescribeAccountAttributesResult><AccountQuotas>{quotas}</AccountQuotas></DescribeAccountAttributesResult>"
     return Reply(200, [("Content-Type", "text/xml")], f"<DescribeAccountAttributesResponse>{result}</DescribeAccountAttributesResponse>".encode())
+
+
+@answers("rds", "DescribeDBClusterAutomatedBackups")
+def _cluster_backups(_: Aws, __: dict[str, Any]) -> Reply:
+    """moto retains no automated backups of a deleted cluster."""
+    result = "<DescribeDBClusterAutomatedBackupsResult><DBClusterAutomatedBackups/></DescribeDBClusterAutomatedBackupsResult>"
+    body = f"<DescribeDBClusterAutomatedBackupsResponse>{result}</DescribeDBClusterAutomatedBackupsResponse>"
+    return Reply(200, [("Content-Type", "text/xml")], body.encode())

@@ -104,6 +104,11 @@ pub trait Provider: Send + Sync {
         Ok(true)
     }
 
+    /// Reads whether AWS has a snapshot or a backup of a resource, which may be deleted. `false` only if AWS says so.
+    async fn has_copies(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<bool, DeleteError> {
+        Ok(true)
+    }
+
     /// Reads who else has a leftover. A provider that cannot ask deletes none.
     async fn standing(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<Standing, DeleteError> {
         Err(DeleteError::fatal(crate::Code::NoProvider, "this provider cannot ask who has a leftover"))

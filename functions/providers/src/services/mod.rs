@@ -2,6 +2,7 @@
 
 pub(crate) mod cloud_control;
 mod cloudwatch;
+pub(crate) mod copies_of;
 pub(crate) mod custom_resource;
 mod dynamodb;
 pub(crate) mod ec2;

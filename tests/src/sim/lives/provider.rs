@@ -115,6 +115,12 @@ impl Provider for AccountProvider {
         }
     }
 
+    async fn has_copies(&self, resource: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
+        self.fails(self.0.scenario.rates.aws_throttled, "AWS: throttled")?;
+        let id = Id::plain(&resource.resource_type, &resource.physical_id);
+        Ok(self.account().contents().things.values().any(|thing| thing.copy_of.as_ref() == Some(&id)))
+    }
+
     async fn standing(&self, resource: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
         let (id, thing) = self.read(resource).await?;
         if let Some(stack) = thing.cloudformation_stack {
