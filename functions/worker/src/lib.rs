@@ -6,6 +6,7 @@ mod blockers;
 mod check_all;
 mod delete;
 mod fence;
+mod holders;
 mod inventory;
 mod leftover;
 mod outcome;

@@ -3,15 +3,13 @@
 
 use std::sync::Arc;
 
-use ebb_core::record::leftovers::Lives;
-use ebb_core::record::mark::{Gone, Holder};
-use ebb_core::{Bucket, Context, Millis, Preflight, Provider, Row, Run, StackKey, Task, TaskOutcome, TaskResult};
+use ebb_core::{Bucket, Context, Millis, Preflight, Row, Run, StackKey, Task, TaskOutcome, TaskResult};
 use ebb_providers::with_fence;
-use ebb_store::{leftovers, marks, saved_rows};
 
 use crate::Deps;
 use crate::blockers::staying;
 use crate::fence::ReadOnly;
+use crate::holders::Holders;
 use crate::inventory::StoredInventory;
 use crate::outcome::{of_preflight, unavailable};
 
@@ -51,7 +49,7 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         clock: &*deps.services.clock,
         soft_deadline,
     };
-    let gone = gone_holders(&task.marks, &*bucket, &*provider, &ctx).await;
+    let gone = Holders { bucket: &bucket, deps, ctx: &ctx }.gone_in(&task.marks).await;
     let blank = TaskResult { callback_context: gone.to_context(), ..blank };
     match with_fence(Arc::new(ReadOnly), provider.exists(&resource, &ctx)).await {
         Ok(exists) => {
@@ -61,44 +59,4 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         }
         Err(error) => of_preflight(blank, &resource, Preflight::Unknown { reason: error.reason, message: error.message }),
     }
-}
-
-/// The dependents in these marks that no longer exist. One that Ebb cannot read or ask about is not gone.
-async fn gone_holders(paths: &[String], bucket: &dyn Bucket, provider: &dyn Provider, ctx: &Context<'_>) -> Gone {
-    let mut gone = Gone::default();
-    for path in paths {
-        for holder in marks::holders(bucket, path).await.unwrap_or_default() {
-            if gone.is_full() || !ctx.has_time() {
-                return gone;
-            }
-            if !gone.contains(&holder) && is_gone(&holder, bucket, provider, ctx).await {
-                gone.add(&holder);
-            }
-        }
-    }
-    gone
-}
-
-async fn is_gone(holder: &Holder, bucket: &dyn Bucket, provider: &dyn Provider, ctx: &Context<'_>) -> bool {
-    let key = ctx.run.key().sibling(holder.id.split('/').next().unwrap_or_default());
-    let Some(mut rows) = listed_rows(holder, bucket, &key.region).await else { return false };
-    if rows.is_empty() {
-        rows.extend(holder.to_ask(&key.region));
-    }
-    for row in &rows {
-        let Ok(resource) = row.to_resource(&key, true) else { return false };
-        if with_fence(Arc::new(ReadOnly), provider.exists(&resource, ctx)).await != Ok(false) {
-            return false;
-        }
-    }
-    !rows.is_empty()
-}
-
-/// The leftovers that a dependent stands for. `None` if Ebb cannot read them, or cannot ask AWS about one.
-async fn listed_rows(holder: &Holder, bucket: &dyn Bucket, region: &str) -> Option<Vec<Row>> {
-    let Some(key) = holder.list_to_ask(region) else { return Some(Vec::new()) };
-    let (list, mut lives) = (leftovers::read(bucket, &key).await.ok()?, Lives::default());
-    let entries = holder.entries_among(&key, &list.entries);
-    saved_rows::read(bucket, &key, entries.clone(), &mut lives).await.ok()?;
-    entries.into_iter().map(|entry| lives.checked(entry).can_be_asked().then(|| entry.row_in(&lives))).collect()
 }

@@ -6,20 +6,25 @@
 //! resource or a snapshot that needs the marked resource, or a person's choice to retain it. Ebb removes an entry when its
 //! resource is gone, and deletes the mark with its last entry.
 
+mod needs;
+
 use std::collections::BTreeSet;
 
+#[doc(hidden)]
+pub use needs::Question;
+use needs::{FoundAs, replica_regions};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::base::{json, text};
-use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::identity::{Hash, identity_hashes as hashes, unique_id};
 use crate::cdkd::state::bare_row;
 use crate::graph::final_snapshot;
-use crate::record::leftovers::{Entry, Kind, Listed};
+use crate::record::leftovers::{Entry, Listed};
+use crate::record::same::{Known, Sameness};
 use crate::{CallbackContext, Node, ProvisionedBy, Row, Run, StackKey, TaskResult, root_of};
 
-pub const MARK_VERSION: u64 = 3;
+pub const MARK_VERSION: u64 = 4;
 /// The reason of a request, also in version 1.
 const REQUESTED: &str = "retainResources named it";
 
@@ -82,6 +87,15 @@ pub struct Holder {
     pub is_inside: bool,
     /// In the mark of an alias: the ID of the key that had the alias, once a teardown has seen it.
     pub key: Option<String>,
+    /// In the mark of an alias: the regions in which it may mean one. Empty before version 4.
+    alias_regions: BTreeSet<String>,
+    /// The type of the resource that it needs. `None` for a key, and before version 4.
+    marked_type: Option<String>,
+    found_as: FoundAs,
+    /// For a copy: the first run that has written this entry. It stands for the copies of the runs from that one to `run_id`.
+    first_run_id: Option<String>,
+    /// The other regions in which it has data.
+    replicas: BTreeSet<String>,
     #[serde_with(skip_apply)]
     #[serde(skip)]
     is_unread: bool,
@@ -117,8 +131,8 @@ impl Mark {
     /// `path` is the key of the object.
     pub fn parse(path: &str, body: &[u8]) -> Result<Mark, UnreadMark> {
         let holder = match json::member(body, "markVersion") {
-            // Version 3 has only added to version 2.
-            Some(2 | MARK_VERSION) => return serde_json::from_slice(body).map_err(|_| UnreadMark::Malformed),
+            // Later versions have only added to version 2.
+            Some(2..=MARK_VERSION) => return serde_json::from_slice(body).map_err(|_| UnreadMark::Malformed),
             Some(version) if version > MARK_VERSION => return Err(UnreadMark::Newer),
             // Version 1 of a needed key is a sentence.
             None if path.ends_with(".txt") => Holder::lasting(&text::cut(&String::from_utf8_lossy(body), 400)),
@@ -140,9 +154,12 @@ impl Mark {
 
     /// A later run replaces the entry of an earlier one. So an answer of AWS about the earlier one does not remove it.
     pub fn add(&mut self, new: &Holder) {
-        let without_run = |holder: &Holder| Holder { run_id: String::new(), ..holder.clone() };
+        let without_run = |holder: &Holder| Holder { run_id: String::new(), first_run_id: None, ..holder.clone() };
         match self.holders.iter_mut().find(|known| without_run(known) == without_run(new)) {
-            Some(known) => known.clone_from(new),
+            Some(known) => {
+                known.run_id = known.run_id.clone().max(new.run_id.clone());
+                known.first_run_id = known.first_run_id.clone().min(new.first_run_id.clone());
+            }
             None => self.holders.push(new.clone()),
         }
     }
@@ -208,6 +225,13 @@ impl Holder {
             identities: hashes(row, &run.region),
             unique_id: unique_id(row).map(text::display),
             list: Some(run.stack.clone()),
+            found_as: match kind {
+                HolderKind::Lasting => FoundAs::Copy,
+                _ if is_outlived => FoundAs::Outlived,
+                _ => FoundAs::Unsaid,
+            },
+            first_run_id: (kind == HolderKind::Lasting).then(|| run.run_id.clone()),
+            replicas: if is_outlived { replica_regions(row, &run.region) } else { BTreeSet::new() },
             ..Holder::default()
         }
     }
@@ -220,36 +244,12 @@ impl Holder {
     /// What a run in `region` can ask AWS about. `None` if the ID alone does not address it, or if the person who deleted it may
     /// have taken a final snapshot.
     pub fn to_ask(&self, region: &str) -> Option<Row> {
-        let row = self.row();
-        let is_addressed = !self.identities.is_empty() && self.identities == hashes(&row, region);
         let ends_with_it = match self.kind {
             HolderKind::Resource => ebb_types::find(&self.resource_type).snapshot.is_none(),
             HolderKind::Dependent => true,
             HolderKind::Request | HolderKind::Dismissal | HolderKind::Lasting => false,
         };
-        (ends_with_it && self.region == region && is_addressed).then_some(row)
-    }
-
-    /// The list whose entries a run in `region` can ask AWS about in its place. They have the names of its snapshots, and its row.
-    #[doc(hidden)]
-    pub fn list_to_ask(&self, region: &str) -> Option<StackKey> {
-        let is_meant = matches!(self.kind, HolderKind::Dependent | HolderKind::Lasting) && self.region == region;
-        is_meant.then(|| Some(StackKey::new(self.prefix.as_ref()?, self.list.as_ref()?, region))).flatten()
-    }
-
-    /// The entries of that list that it stands for. Empty while its run has not listed them.
-    #[doc(hidden)]
-    pub fn entries_among<'a>(&self, key: &StackKey, entries: &'a [Entry]) -> Vec<&'a Entry> {
-        let meant: Vec<&Entry> = entries.iter().filter(|entry| self.stands_for_entry_of(entry, key)).collect();
-        let are_copies = || meant.iter().all(|entry| entry.is_copy()) && meant.iter().any(|entry| entry.run_id >= self.run_id);
-        let is_listed = self.kind == HolderKind::Dependent || are_copies();
-        if is_listed { meant } else { Vec::new() }
-    }
-
-    /// Whether AWS can tell a run in `region` that it is gone.
-    #[doc(hidden)]
-    pub fn can_be_asked(&self, region: &str) -> bool {
-        self.to_ask(region).is_some() || self.list_to_ask(region).is_some()
+        self.addressed().filter(|_| ends_with_it && self.region == region)
     }
 
     /// Whether a record in `region` means the same resource.
@@ -280,43 +280,21 @@ impl Holder {
         self.kind.is_choice() && has_other_parent || self.has_other_unique_id(row)
     }
 
-    /// A new resource with the name of one that needed the marked resource may need the same, so this counts only for a choice.
+    /// Only for a choice: [`Holder::compare`] has the rule for needs.
     fn has_other_unique_id(&self, row: &Row) -> bool {
         self.kind.is_choice() && self.unique_id.as_deref().zip(unique_id(row)).is_some_and(|(own, other)| own != other)
     }
 
     /// Whether it is this resource of the run, and its data is deleted with it.
     pub fn ends_with(&self, run: &Run, node: &Node) -> bool {
-        self.kind == HolderKind::Resource && self.id == node.id && self.is(&node.row, &run.region)
+        self.kind == HolderKind::Resource
+            && self.id == node.id
+            && self.compare(&Known::of_row(&node.row, &run.region)) == Sameness::Same
     }
 
-    /// The same, and it is no earlier namesake, of which someone may have taken a snapshot.
-    #[doc(hidden)]
-    pub fn is_known_to_end_with(&self, run: &Run, node: &Node) -> bool {
-        self.ends_with(run, node) && self.unique_id.is_some() && self.unique_id.as_deref() == unique_id(&node.row)
-    }
-
-    /// Whether it is the resource or the snapshot of this entry of the run's list. It can stand for several snapshots.
+    /// Whether it may be the resource or the snapshot of this entry of the run's list. It can stand for several snapshots.
     pub fn stands_for(&self, entry: &Entry, run: &Run) -> bool {
-        self.stands_for_entry_of(entry, &run.key())
-    }
-
-    fn stands_for_entry_of(&self, entry: &Entry, list: &StackKey) -> bool {
-        let is_of_list = self.prefix.as_ref() == Some(&list.prefix) && self.region == list.region;
-        let is_itself = || !entry.is_copy() && entry.kind != Kind::PendingDeletion && self.is_entry(entry, &list.region);
-        let is_copy_of_it = || {
-            let is_of_resource =
-                entry.facts.copy_of.as_ref().is_none_or(|id| is_same_id(&self.resource_type, id, &self.physical_id));
-            entry.is_copy() && self.id == entry.id && is_of_resource
-        };
-        match self.kind {
-            HolderKind::Request | HolderKind::Dismissal => false,
-            HolderKind::Resource | HolderKind::Dependent => is_itself(),
-            // Only a row tells what the delete of the resource itself leaves.
-            HolderKind::Lasting => {
-                is_of_list && (is_copy_of_it() || entry.row_name().is_some() && self.id == entry.id && is_itself())
-            }
-        }
+        self.compare_entry(entry, &run.key()) != Sameness::Different
     }
 
     pub fn is_of_stack(&self, run: &Run) -> bool {
@@ -327,7 +305,8 @@ impl Holder {
 
     /// Whether it needs the key `key_id` in `region`, and not an earlier one with the same alias.
     pub fn needs_key(&self, key_id: &str, region: &str) -> bool {
-        self.region != region || self.key.as_ref().is_none_or(|key| key == key_id)
+        let may_mean_region = self.alias_regions.is_empty() || self.alias_regions.contains(region);
+        may_mean_region && (self.region != region || self.key.as_ref().is_none_or(|key| key == key_id))
     }
 
     /// The reason with its run, for people.
@@ -339,8 +318,17 @@ impl Holder {
     /// The same in every mark that a run has written for it.
     fn fingerprint(&self) -> String {
         // A database can be gone while its snapshot is not.
-        let id = if self.kind == HolderKind::Lasting { format!("copy of {}", self.id) } else { self.id.clone() };
-        text::digest(json!([self.run_id, id, self.region, self.physical_id]).to_string().as_bytes())[..16].to_owned()
+        let which = json!([
+            self.kind,
+            self.found_as,
+            self.run_id,
+            self.first_run_id,
+            self.id,
+            self.region,
+            self.physical_id,
+            self.unique_id
+        ]);
+        text::digest(which.to_string().as_bytes())[..16].to_owned()
     }
 }
 
@@ -372,8 +360,7 @@ impl Gone {
     }
 
     pub fn contains(&self, holder: &Holder) -> bool {
-        let can_end =
-            matches!(holder.kind, HolderKind::Resource | HolderKind::Dependent) || holder.list_to_ask(&holder.region).is_some();
+        let can_end = !self.gone_holders.is_empty() && !holder.kind.is_choice() && holder.prefix.is_some();
         can_end && self.gone_holders.contains(&holder.fingerprint())
     }
 

@@ -10,6 +10,7 @@ use super::{Entry, Kind, Lives};
 use crate::base::json::is_default;
 use crate::record::Existence;
 use crate::record::mark::{Holder, HolderKind};
+use crate::record::same::Sameness;
 use crate::{Node, RunRecord, Status};
 
 /// All IDs are those of the run's resources: `stack/LogicalId@left-…`.
@@ -20,6 +21,7 @@ use crate::{Node, RunRecord, Status};
 pub struct Listed {
     pub entries: BTreeMap<String, Entry>,
     /// What stays if an entry stays, apart from the table of what stays: by marks, and by the needs of entries without a row.
+    /// A teardown of states has only this field: what each of its resources needs by a mark.
     pub holds: BTreeMap<String, BTreeSet<String>>,
     /// What each part belongs to.
     pub wholes: BTreeMap<String, Whole>,
@@ -33,6 +35,8 @@ pub struct Listed {
     pub users: BTreeMap<String, BTreeSet<String>>,
     /// Entries that a mark lets stay for data about which Ebb cannot ask AWS.
     pub unasked: BTreeSet<String>,
+    /// Entries that stay only because a later entry of their resource decides.
+    pub left_again: BTreeSet<String>,
     /// The keys of the marks that can name entries of this list.
     pub marks: BTreeSet<String>,
     /// What `retained.json` has of the entries. The record stores it, so that any call can put it back.
@@ -134,7 +138,7 @@ impl RunRecord {
 
     /// Whether all the data is gone for which a mark has this entry.
     pub fn has_ended(&self, holder: &Holder) -> bool {
-        let mut meant = self.traces.listed.entries.iter().filter(|(_, entry)| holder.stands_for(entry, &self.run)).peekable();
+        let mut meant = self.traces.listed.entries.iter().filter(|(_, entry)| holder.stands_for(entry, &self.run));
         let has_ended = |(id, entry): (&String, &Entry)| match holder.kind {
             // Only Ebb's own delete shows that no snapshot, backup or replica is left of it.
             HolderKind::Lasting if !entry.is_copy() => {
@@ -142,7 +146,8 @@ impl RunRecord {
             }
             _ => self.is_leftover_gone(id),
         };
-        meant.peek().is_some() && meant.all(has_ended)
+        let is_certain = |(_, entry): (&String, &Entry)| holder.compare_entry(entry, &self.run.key()) == Sameness::Same;
+        meant.clone().any(is_certain) && meant.all(has_ended)
     }
 
     /// Whether this is a request or a dismissal, and its resource is gone.

@@ -1,0 +1,283 @@
+//! The entries of marks that say that something needs the marked resource: what they stand for, and when they end.
+//!
+//! For example, a teardown retains a table, and marks its key. The entry stands for the table, in whichever state or list that is
+//! later. It ends when AWS says that the table is gone. The entry of a database also stands for the snapshots that someone may have
+//! taken of it, so AWS has to say that there are none.
+
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::{Holder, HolderKind, Mark};
+use crate::base::execution::{is_run_id, run_id};
+use crate::cdkd::id_case::is_same_id;
+use crate::cdkd::identity::{identity_hashes, unique_id_attribute};
+use crate::record::leftovers::{Entry, Kind, Lives};
+use crate::record::same::{Known, Sameness, main_type};
+use crate::{Current, Node, Row, Run, StackKey, root_of};
+
+/// What the run that wrote an entry saw, if its kind does not tell.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) enum FoundAs {
+    #[default]
+    Unsaid,
+    /// A resource that the run deletes, and of which it leaves a snapshot or backups.
+    Copy,
+    /// A resource that stays, and whose replicas or backups can outlive it.
+    Outlived,
+    /// Data of a stack that is deployed.
+    Deployed,
+    /// A resource that a stack has adopted, and that needs the marked one only to continue working.
+    InUse,
+}
+
+/// What AWS has to say before an entry ends.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Question {
+    /// None of these exists. Each has its region.
+    pub rows: Vec<(String, Row)>,
+    /// There is no snapshot or backup of this one, in the region of the entry.
+    pub copies_of: Option<Row>,
+}
+
+/// The other regions in which a global table has its data.
+pub(super) fn replica_regions(row: &Row, region: &str) -> BTreeSet<String> {
+    let replicas = row.properties.get("Replicas").and_then(Value::as_array).into_iter().flatten();
+    let regions: Vec<&str> = replicas.map(|replica| replica["Region"].as_str().unwrap_or_default()).collect();
+    // Ebb could not ask in a region that it cannot read.
+    let are_known = regions.iter().all(|name| crate::is_region(name));
+    regions.into_iter().filter(|name| are_known && *name != region).map(str::to_owned).collect()
+}
+
+impl Mark {
+    /// Adds an entry unless the mark says the same already, whichever run has written that.
+    #[doc(hidden)]
+    pub fn note(&mut self, new: &Holder) {
+        if !self.holders.iter().any(|known| known.covers(new)) {
+            self.holders.push(new.clone());
+        }
+    }
+}
+
+impl Holder {
+    /// For the data of a deployed stack, which `seen_by` has found in the state `key`.
+    pub(crate) fn deployed(seen_by: &Run, key: &StackKey, node: &Node) -> Holder {
+        let (prefix, region, stack) = (key.prefix.clone(), key.region.clone(), root_of(&key.stack).to_owned());
+        let there = Run { prefix, region, stack, run_id: seen_by.run_id.clone(), ..Run::default() };
+        let holder = Holder::of(HolderKind::Resource, &there, node, &format!("has encrypted the data of {}", node.id));
+        // Ebb asks AWS for the backups of a database, but only its replicas tell where a table is.
+        if holder.kind == HolderKind::Lasting && !holder.leaves_copies() {
+            return holder;
+        }
+        Holder { kind: HolderKind::Resource, found_as: FoundAs::Deployed, ..holder }
+    }
+
+    /// The entry for the mark of `marked`. Resources of one service with the same ID share a mark, such as a cluster and an
+    /// instance.
+    pub(crate) fn needing(self, marked: &Row) -> Holder {
+        let is_key = marked.resource_type.starts_with("AWS::KMS::");
+        Holder { marked_type: (!is_key).then(|| main_type(&marked.shown_type()).to_owned()), ..self }
+    }
+
+    /// The entry for the mark of an alias, which the resource names in these regions. Every region can have an alias of that name.
+    pub(crate) fn naming_alias_in(self, alias_regions: BTreeSet<String>) -> Holder {
+        Holder { alias_regions, ..self }
+    }
+
+    /// An entry in the mark of an alias, for the mark of its key.
+    #[doc(hidden)]
+    pub fn behind_alias(self) -> Holder {
+        Holder { key: None, alias_regions: BTreeSet::new(), ..self }
+    }
+
+    pub(crate) fn while_in_use(self) -> Holder {
+        Holder { found_as: FoundAs::InUse, ..self }
+    }
+
+    /// Whether it needs the marked resource only while a stack records or uses it.
+    #[doc(hidden)]
+    pub fn is_only_for_use(&self) -> bool {
+        self.found_as == FoundAs::InUse
+    }
+
+    /// Whether it is about a resource of this type, and not about another one with the same mark.
+    pub(crate) fn may_need_type(&self, resource_type: &str) -> bool {
+        self.marked_type.as_deref().is_none_or(|marked| marked == main_type(resource_type))
+    }
+
+    /// Whether it ends when a resource of this type is deleted, in whose mark it is. The policy of a secret has the ID of the secret.
+    #[doc(hidden)]
+    pub fn ends_with_marked(&self, resource_type: &str) -> bool {
+        let is_whole =
+            self.marked_type.is_some() || self.kind == HolderKind::Dependent || ebb_types::parts::is_store(resource_type);
+        !self.kind.is_choice() && self.may_need_type(resource_type) && is_whole
+    }
+
+    /// Whether it is known to be a resource, as opposed to a snapshot or backups.
+    pub(crate) fn is_resource(&self) -> bool {
+        matches!(self.kind, HolderKind::Resource | HolderKind::Dependent) || self.found_as == FoundAs::Outlived
+    }
+
+    /// Whether a mark with this entry has no use for the `new` one.
+    #[doc(hidden)]
+    pub fn covers(&self, new: &Holder) -> bool {
+        let says_as_much = (self.kind, self.found_as, self.is_inside) == (new.kind, new.found_as, new.is_inside)
+            && (self.marked_type.is_none() || self.marked_type == new.marked_type)
+            && (self.key.is_none() || self.key == new.key)
+            && self.replicas.is_superset(&new.replicas);
+        self.is_unread || says_as_much && self.known().compare(&new.known()) == Sameness::Same
+    }
+
+    fn known(&self) -> Known<'_> {
+        Known {
+            id: &self.id,
+            resource_type: main_type(&self.resource_type),
+            physical_id: &self.physical_id,
+            region: &self.region,
+            identities: Cow::Borrowed(&self.identities),
+            unique_id: self.unique_id.as_deref(),
+            copy: None,
+        }
+    }
+
+    /// Whether someone who deletes its resource can take a snapshot.
+    fn leaves_copies(&self) -> bool {
+        ebb_types::find(&self.resource_type).snapshot.is_some()
+    }
+
+    /// Whether `other` is its resource. A later resource with the same name shows that this one is gone, so it takes its place,
+    /// unless this one may have left a snapshot.
+    #[doc(hidden)]
+    pub fn compare(&self, other: &Known<'_>) -> Sameness {
+        if self.leaves_copies() && self.kind != HolderKind::Dependent {
+            self.known().compare(other)
+        } else {
+            self.known().compare_names(other)
+        }
+    }
+
+    /// Whether it stands for this entry of the list `list`. It can stand for several snapshots.
+    pub(crate) fn compare_entry(&self, entry: &Entry, list: &StackKey) -> Sameness {
+        let is_of_list = self.prefix.as_ref() == Some(&list.prefix) && self.region == list.region && self.id == entry.id;
+        let itself = || self.compare(&Known::of_entry(entry, &list.region));
+        match self.kind {
+            _ if entry.kind == Kind::PendingDeletion => Sameness::Different,
+            HolderKind::Resource | HolderKind::Dependent => itself(),
+            HolderKind::Lasting if is_of_list && entry.is_copy() => self.compare_copy(entry),
+            // Only a row tells what the delete of the resource itself leaves.
+            HolderKind::Lasting if is_of_list && entry.row_name().is_some() => itself(),
+            HolderKind::Lasting | HolderKind::Request | HolderKind::Dismissal => Sameness::Different,
+        }
+    }
+
+    /// The database of every life of a stack can have the same name. So the run that has left a copy tells whose it is.
+    fn compare_copy(&self, copy: &Entry) -> Sameness {
+        if copy.facts.copy_of.as_ref().is_some_and(|source| !is_same_id(&self.resource_type, source, &self.physical_id)) {
+            return Sameness::Different;
+        }
+        let is_own = match (self.unique_id.as_ref().zip(copy.facts.unique_id()), &self.first_run_id) {
+            (Some((own, of_source)), _) => *own == of_source.value,
+            _ if self.found_as == FoundAs::Outlived => copy.run_id >= self.run_id,
+            (_, Some(first)) => (first..=&self.run_id).contains(&&copy.run_id),
+            // Version 3 has only the last of the runs that wrote the entry.
+            (_, None) if copy.run_id < self.run_id => return Sameness::Unknown,
+            (_, None) => copy.run_id == self.run_id,
+        };
+        if is_own { Sameness::Same } else { Sameness::Different }
+    }
+
+    /// Its resource, if the ID alone addresses that.
+    pub(super) fn addressed(&self) -> Option<Row> {
+        let mut row = self.row();
+        let unique_id = unique_id_attribute(&self.resource_type).zip(self.unique_id.as_deref()).filter(|_| self.leaves_copies());
+        row.attributes.extend(unique_id.map(|(attribute, id)| (attribute.to_owned(), id.into())));
+        (!self.identities.is_empty() && self.identities == identity_hashes(&row, &self.region)).then_some(row)
+    }
+
+    /// The stack whose teardown would list it. `None` before version 3.
+    #[doc(hidden)]
+    pub fn stack(&self) -> Option<StackKey> {
+        Some(StackKey::new(self.prefix.as_ref()?, self.list.as_ref()?, &self.region))
+    }
+
+    /// Whoever deletes a retained database by hand may be about to restore it. So only a run for leftovers ends its entry.
+    fn waits_for_leftovers(&self, run: &Run) -> bool {
+        let is_retained_database =
+            self.kind == HolderKind::Resource && self.leaves_copies() && self.found_as != FoundAs::Deployed;
+        is_retained_database && run.options.only_leftovers.is_none()
+    }
+
+    /// Whether AWS may be able to tell this run that the need has ended.
+    #[doc(hidden)]
+    pub fn may_end_in(&self, run: &Run) -> bool {
+        !self.kind.is_choice() && !self.waits_for_leftovers(run) && (self.stack().is_some() || self.addressed().is_some())
+    }
+
+    /// The entries in the list of [`Holder::stack`] that it may stand for.
+    #[doc(hidden)]
+    pub fn entries_among<'a>(&self, entries: &'a [Entry]) -> Vec<&'a Entry> {
+        let Some(list) = self.stack() else { return Vec::new() };
+        entries.iter().filter(|entry| self.compare_entry(entry, &list) != Sameness::Different).collect()
+    }
+
+    /// What `run` has to ask AWS. `listed` are its [`Holder::entries_among`] those of its list. `None` if no answer would end it.
+    #[doc(hidden)]
+    pub fn question(&self, run: &Run, listed: &[&Entry], lives: &Lives) -> Option<Question> {
+        if !self.may_end_in(run) {
+            return None;
+        }
+        let here = |row: Row| (self.region.clone(), row);
+        let of_entry = |entry: &&Entry| lives.checked(entry).can_be_asked().then(|| here(entry.row_in(lives)));
+        let of_entries = || listed.iter().map(of_entry).collect::<Option<Vec<_>>>();
+        let itself = || self.addressed().map(|row| vec![here(row)]);
+        let has_its_copy = listed.iter().any(|entry| entry.is_copy() && entry.run_id >= self.run_id);
+        let rows = match self.kind {
+            HolderKind::Request | HolderKind::Dismissal => None,
+            HolderKind::Dependent if listed.is_empty() => itself(),
+            HolderKind::Dependent => of_entries(),
+            HolderKind::Resource if !self.leaves_copies() => itself().or_else(|| of_entries().filter(|rows| !rows.is_empty())),
+            HolderKind::Lasting if !self.replicas.is_empty() => {
+                let (row, regions) = (self.addressed()?, self.replicas.iter().chain([&self.region]));
+                Some(regions.map(|region| (region.clone(), row.clone())).collect())
+            }
+            // The run for the leftovers of its own stack decides about a database that is still listed.
+            _ if listed.iter().any(|entry| !entry.is_copy()) => None,
+            HolderKind::Lasting if has_its_copy => of_entries(),
+            HolderKind::Resource | HolderKind::Lasting => {
+                let rows = [of_entries()?, itself()?].concat();
+                return self.leaves_copies().then(|| Question { rows, copies_of: self.addressed() });
+            }
+        };
+        Some(Question { rows: rows?, copies_of: None })
+    }
+
+    /// Whether AWS could show that the resource which has its name now is another one. A database that was restored under the old
+    /// name needs the old key, so that never counts.
+    #[doc(hidden)]
+    pub fn may_have_namesake(&self) -> bool {
+        self.unique_id.is_some() && !self.leaves_copies() && self.replicas.is_empty() && is_run_id(&self.run_id)
+    }
+
+    /// Whether AWS shows that. The unique ID in a state can be out of date, so the resource also has to be younger than this entry.
+    #[doc(hidden)]
+    pub fn is_replaced_by(&self, current: &Current) -> bool {
+        let has_other_id = current.unique_id.as_ref().zip(self.unique_id.as_ref()).is_some_and(|((_, now), own)| now != own);
+        self.may_have_namesake() && has_other_id && current.created_at.is_some_and(|at| run_id("", at) > self.run_id)
+    }
+
+    /// Whether the delete of this resource by Ebb ends it. A copy that the delete leaves has an entry of its own. Of an earlier
+    /// database with the same name, someone may have taken a snapshot.
+    #[doc(hidden)]
+    pub fn is_known_to_end_with(&self, run: &Run, node: &Node) -> bool {
+        let deleted = Known::of_row(&node.row, &run.region);
+        let is_certain = !self.leaves_copies() || self.unique_id.is_some() && deleted.unique_id.is_some();
+        self.kind == HolderKind::Resource && is_certain && self.compare(&deleted) == Sameness::Same
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,94 @@
+//! Asks AWS whether what the marks of a resource name still exists. An entry is gone only if every answer says so.
+
+use std::sync::Arc;
+
+use ebb_core::lock::Reading;
+use ebb_core::record::leftovers::{List, Lives};
+use ebb_core::record::mark::{Gone, Holder, Question};
+use ebb_core::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, StackKey};
+use ebb_providers::with_fence;
+use ebb_store::{leftovers, marks, saved_rows};
+
+use crate::Deps;
+use crate::fence::ReadOnly;
+
+pub(crate) struct Holders<'a> {
+    pub(crate) bucket: &'a Arc<dyn Bucket>,
+    pub(crate) deps: &'a Deps,
+    pub(crate) ctx: &'a Context<'a>,
+}
+
+impl Holders<'_> {
+    /// The entries of these marks that have ended. One that Ebb cannot read or ask about has not.
+    pub(crate) async fn gone_in(&self, paths: &[String]) -> Gone {
+        let mut gone = Gone::default();
+        for path in paths {
+            for holder in marks::holders(&**self.bucket, path).await.unwrap_or_default() {
+                if gone.is_full() || !self.ctx.has_time() {
+                    return gone;
+                }
+                if holder.may_end_in(self.ctx.run) && !gone.contains(&holder) && self.is_gone(&holder).await == Some(true) {
+                    gone.add(&holder);
+                }
+            }
+        }
+        gone
+    }
+
+    async fn is_gone(&self, holder: &Holder) -> Option<bool> {
+        let Question { rows, copies_of } = self.question(holder).await?;
+        for (region, row) in &rows {
+            let (provider, resource) = self.provider_of(holder, region, row).await?;
+            if with_fence(Arc::new(ReadOnly), provider.exists(&resource, self.ctx)).await.ok()? {
+                if !holder.may_have_namesake() {
+                    return Some(false);
+                }
+                let current = with_fence(Arc::new(ReadOnly), provider.current(&resource, self.ctx)).await.ok()?;
+                if !holder.is_replaced_by(&current) {
+                    return Some(false);
+                }
+            }
+        }
+        // After the resource itself: AWS begins a final snapshot before the resource is gone.
+        let Some(row) = copies_of else { return Some(true) };
+        let (provider, resource) = self.provider_of(holder, &holder.region, &row).await?;
+        Some(!with_fence(Arc::new(ReadOnly), provider.has_copies(&resource, self.ctx)).await.ok()?)
+    }
+
+    async fn question(&self, holder: &Holder) -> Option<Question> {
+        let (bucket, mut list, mut lives) = (&**self.bucket, List::default(), Lives::default());
+        if let Some(key) = holder.stack() {
+            // The lock comes first: a teardown writes its list before it releases its lock.
+            if self.is_torn_down(&key).await? {
+                return None;
+            }
+            list = leftovers::read(bucket, &key).await.ok()?;
+            saved_rows::read(bucket, &key, holder.entries_among(&list.entries), &mut lives).await.ok()?;
+        }
+        holder.question(self.ctx.run, &holder.entries_among(&list.entries), &lives)
+    }
+
+    /// Whether another run has the lock of this stack. It may be about to leave a snapshot.
+    async fn is_torn_down(&self, key: &StackKey) -> Option<bool> {
+        if *key == self.ctx.run.key() {
+            return Some(false);
+        }
+        match self.bucket.get(&key.lock()).await {
+            // Under another prefix, Ebb may be allowed to read only the states. Then it tears nothing down there.
+            Err(error) if error.kind == BucketErrorKind::Denied && key.prefix != self.ctx.run.prefix => Some(false),
+            lock => {
+                Some(lock.ok()?.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(self.ctx.clock.now(), lock.date)))
+            }
+        }
+    }
+
+    async fn provider_of(&self, holder: &Holder, region: &str, row: &Row) -> Option<(Arc<dyn Provider>, Resource)> {
+        let run = self.ctx.run;
+        if region != run.region {
+            self.deps.guardrails.check_region(region).ok()?;
+        }
+        let key = StackKey::new(&run.prefix, holder.id.split('/').next().unwrap_or_default(), region);
+        let provider = self.deps.providers.provider(run, region, self.bucket.clone()).await.ok()?;
+        Some((provider, row.to_resource(&key, true).ok()?))
+    }
+}
