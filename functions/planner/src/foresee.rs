@@ -108,7 +108,7 @@ async fn first_record(at: Neighbourhood<'_>, options: Options, gone: &Gone) -> R
     let mut record = plan::begin(run, graph, BTreeMap::new(), Vec::new(), at.clock.now());
     survey.found.apply(&mut record, graph, &CriticalPath::of(graph));
     let of_orphans = orphan_key_holders(&record.run, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
-    let keys = needed_keys::keep(at.bucket, &mut record, graph, gone, of_orphans);
+    let keys = needed_keys::keep(at.bucket, &mut record, graph, gone, of_orphans, survey.marks.for_data);
     let (bucket_key, _) = tokio::try_join!(BucketKey::read(at.bucket, graph), keys)?;
     bucket_key.keep(&mut record, graph);
     Ok(record)

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use ebb_core::stays::leftovers::{self, copy_holders, rows_to_save};
+use ebb_core::stays::marks::{graph_with_holders, orphaned_data};
 use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::plan::disposition;
 use ebb_core::{Graph, Node, Result, Run, RunRecord, StateDoc, Task};
@@ -11,7 +12,7 @@ use ebb_store::reconcile::Files;
 use ebb_store::{adoptable, retained, saved_rows};
 
 use crate::neighbours::Neighbourhood;
-use crate::{needed_keys, only_leftovers, outside_needs, stale_marks};
+use crate::{needed_keys, outside_needs, stale_marks};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Source {
@@ -36,7 +37,7 @@ impl Source {
             Source::States => {
                 let mut nodes = Node::all(states(files));
                 disposition::restore(&mut nodes, record);
-                Graph::build(nodes)
+                graph_with_holders(Graph::build(nodes)?, record)
             }
         }
     }
@@ -44,8 +45,8 @@ impl Source {
     /// Tells the tasks that ask for retained resources which marks to read.
     pub(crate) fn add_marks(self, tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
         match self {
-            Source::Leftovers => only_leftovers::ask_for_holders(tasks, record, graph),
-            Source::States => stale_marks::add_marks(tasks, &record.run, graph),
+            Source::Leftovers => stale_marks::add_marks_of_leftovers(tasks, record, graph),
+            Source::States => stale_marks::add_marks(tasks, record, graph),
         }
     }
 
@@ -71,16 +72,18 @@ impl Source {
         let marks = async {
             match self {
                 Source::Leftovers => {
-                    needed_keys::add(bucket, copy_holders(record, graph)).await?;
+                    needed_keys::add(at, graph, graph.nodes(), copy_holders(record, graph)).await?;
                     needed_keys::follow_aliases(bucket, record, graph).await?;
                     retained::write_requests(bucket, record, graph).await?;
                     adoptable::take_out(bucket, at.clock, record).await
                 }
                 Source::States => {
                     // The mark of a key that stays for an orphan copies these entries.
-                    needed_keys::add(bucket, orphan_key_holders(at.run, states.iter().map(|(stack, doc)| (*stack, *doc))))
-                        .await?;
-                    tokio::try_join!(needed_keys::write(bucket, record, graph), retained::write(bucket, record, graph)).map(drop)
+                    let of_orphans = orphan_key_holders(at.run, states.iter().map(|(stack, doc)| (*stack, *doc)));
+                    let orphans = orphaned_data(&states);
+                    needed_keys::add(at, graph, &orphans, of_orphans).await?;
+                    outside_needs::write_for_orphans(at, orphans).await?;
+                    tokio::try_join!(needed_keys::write(at, record, graph), retained::write(bucket, record, graph)).map(drop)
                 }
             }
         };

@@ -1,16 +1,17 @@
 //! Marks under `ebb/retained/`: one object for each resource that a teardown retained although its template does not say so. A
 //! state does not remember that: the next deployment writes the template's policy again, and a complete teardown deletes the
-//! state. `deleteRetained` does not delete a marked resource, and no other stack deletes one that a request has named. Only
-//! `confirmResources` overrides a mark.
+//! state. `deleteRetained` does not delete a marked resource, no other stack deletes one that a request has named, and no teardown
+//! deletes one that something still needs. Only `confirmResources` overrides a mark.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::text;
 use ebb_core::cdkd::id_case::folded;
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
 use ebb_core::record::leftovers::{Entry, Kind};
 use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark};
-use ebb_core::stays::rule::{data_holders, keys_of_deleted_databases, own_keys};
+use ebb_core::stays::marks::{self as rule, Marked, MarkedNeed, OwnHolders, key_marks, own_key_mark};
+use ebb_core::stays::rule::{data_holders, keys_of_deleted_databases};
 use ebb_core::teardown::plan::disposition::{Marks, released};
 use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status};
 
@@ -21,7 +22,7 @@ const FOLDER: &str = "ebb/retained/";
 
 /// Marks what the run retains by request, and what it retains for the data of other resources. Repeating it changes nothing.
 pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
-    let (run, for_data, keys) = (&record.run, &data_holders(record, graph), &own_keys(graph));
+    let (run, for_data) = (&record.run, &data_holders(record, graph));
     let retained = graph.nodes().iter().filter_map(|node| Some((node, record.resources.get(&node.id)?)));
     let writes = retained.filter(|(_, row)| row.is_retained()).map(|(node, row)| async move {
         let path = key_of(run, node);
@@ -39,17 +40,15 @@ pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Re
         }
         let Some(mut holders) = for_data.get(&node.id).cloned() else { return Ok(()) };
         // The aliases of a key may be deleted before the next run, and the way to their marks with them.
-        let names: Vec<&str> = keys.iter().filter(|(key, _)| key.id == node.id).map(|(_, name)| *name).collect();
-        for name in &names {
-            let found = marks::holders(bucket, &needed_key(name)).await?;
-            let needing = found.into_iter().filter(|holder| holder.needs_key(names[0], &run.region));
-            holders.extend(needing);
+        let of_key = rule::key_of(&node.row).filter(|_| ebb_types::is_kms_key(&node.row.resource_type));
+        if let Some(key_id) = of_key {
+            for by_name in key_marks(graph, node) {
+                let found = marks::holders(bucket, &by_name).await?.into_iter();
+                holders.extend(found.filter(|holder| holder.needs_key(key_id, &run.region)).map(Holder::behind_alias));
+            }
         }
-        holders.iter_mut().for_each(|holder| holder.key = None);
-        if holders.is_empty() {
-            holders.push(Holder::lasting("data that stays needs it"));
-        }
-        marks::add(bucket, &path, &holders).await
+        // Without a holder, it stays for a mark that exists already.
+        if holders.is_empty() { Ok(()) } else { marks::add(bucket, &path, &holders).await }
     });
     try_at_once(writes).await.map(drop)
 }
@@ -104,6 +103,9 @@ pub struct Spared {
     pub needed: Marks,
     /// Those that are the network or the container of such a resource. They stay in the state.
     pub occupied: Marks,
+    /// What other data needs, or a resource that the run records itself. The first record decides about these.
+    #[doc(hidden)]
+    pub for_data: Vec<MarkedNeed>,
     /// All that have a mark.
     pub marked: BTreeSet<String>,
 }
@@ -180,10 +182,9 @@ async fn read_among(
     let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
     let found = try_at_once(reads).await?;
     let released = released(nodes, run);
-    // If the run retains such a resource after all, the rule retains what it needs.
-    let goes = |holder: &Holder| {
-        nodes.iter().any(|node| holder.ends_with(run, node) && Fate::of(run, &node.stack, &node.row).is_deleted())
-    };
+    let own = OwnHolders::among(nodes, &run.region);
+    // If the run retains such a resource after all, the first record retains what it needs.
+    let goes = |holder: &Holder| own.find(holder).is_some_and(|n| Fate::of(run, &nodes[n].stack, &nodes[n].row).is_deleted());
     let mut spared = Spared::default();
     for ((n, path), mut holders) in paths.into_iter().zip(found) {
         let Node { id, stack, row, .. } = &nodes[n];
@@ -194,51 +195,64 @@ async fn read_among(
             HolderKind::Lasting => holder.is_unread(),
             HolderKind::Dismissal | HolderKind::Resource | HolderKind::Dependent => false,
         };
-        let is_dependent = |holder: &&Holder| holder.kind == HolderKind::Dependent;
-        // A resource that this run records again needs no mark.
-        let is_recorded = |holder: &Holder| is_dependent(&holder) && nodes.iter().any(|node| holder.is(&node.row, &run.region));
-        holders.retain(|holder| !gone.contains(holder) && !is_recorded(holder) && !holder.is_about_another(row, &run.region));
+        holders.retain(|holder| !holder.is_about_another(row, &run.region));
         if run.confirms_id(stack, &row.logical_id) {
             holders.retain(|holder| holder.is_unread() && released.contains(&n));
         } else if let Some(holder) = holders.iter().find(is_requested) {
             let stack = if holder.id.is_empty() { "another stack".to_owned() } else { text::brief(&holder.id, 200) };
             spared.requested.insert(id.clone(), format!("{stack}: {} (see {path})", holder.describe()));
         }
-        for holder in holders.iter().filter(is_dependent) {
+        let needs = Marked::of_node(run, &nodes[n]).needs(&holders, gone);
+        for &holder in needs.iter().filter(|holder| !holder.is_unread()) {
             let why = format!("{} (see {path}). With confirmResources, a teardown deletes it", holder.why);
-            (if holder.is_inside { &mut spared.occupied } else { &mut spared.needed }).entry(id.clone()).or_insert(why);
+            match (holder.kind == HolderKind::Dependent, own.find(holder)) {
+                // Its row in this run tells where it is now.
+                (true, Some(_)) if holder.is_inside => {}
+                (true, None) if holder.is_inside => _ = spared.occupied.entry(id.clone()).or_insert(why),
+                (true, None) => _ = spared.needed.entry(id.clone()).or_insert(why),
+                _ => spared.for_data.push(MarkedNeed { id: id.clone(), path: path.clone(), holder: holder.clone() }),
+            }
         }
-        if let Some(holder) = holders.iter().find(|holder| released.contains(&n) && !goes(holder)) {
+        let mut sparing =
+            holders.iter().filter(|holder| holder.kind.is_choice()).chain(needs.into_iter().filter(|holder| !goes(holder)));
+        if let Some(holder) = sparing.next().filter(|_| released.contains(&n)) {
             spared.released.insert(id.clone(), format!("{} (see {path})", holder.describe()));
         }
     }
     Ok(spared)
 }
 
-/// Ends the choices and needs for the resources that the run has deleted in spite of their marks, and what its deleted databases
+/// Ends the choices and needs for the resources that the run has deleted in spite of their marks, and what its deleted data
 /// needed.
 pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
     let run = &record.run;
     let is_deleted = |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted);
-    let may_be_marked =
-        |node: &&Node| record.traces.marked.contains(&node.id) || run.confirms_id(&node.stack, &node.row.logical_id);
+    let may_be_marked = |node: &&Node| {
+        let has_waited = record.traces.listed.holds.values().any(|needed| needed.contains(&node.id));
+        has_waited || record.traces.marked.contains(&node.id) || run.confirms_id(&node.stack, &node.row.logical_id)
+    };
     let ends = graph.nodes().iter().filter(|_| !run.dry_run).filter(may_be_marked).filter(is_deleted).map(|node| async move {
         let is_over = |holder: &Holder| {
-            holder.kind == HolderKind::Dependent || holder.kind.is_choice() && holder.is(&node.row, &run.region)
+            holder.ends_with_marked(&node.row.resource_type) || holder.kind.is_choice() && holder.is(&node.row, &run.region)
         };
-        for path in keys_of(run, node) {
+        for path in keys_of(run, node).into_iter().chain(own_key_mark(&node.row)) {
             marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await?;
         }
         Ok::<(), ebb_core::RunError>(())
     });
     try_at_once(ends).await?;
     // An earlier run may have retained the database. Its final snapshot has an entry of its own in the mark.
+    let mut deleted: BTreeMap<String, Vec<&Node>> = BTreeMap::new();
     for (node, key) in keys_of_deleted_databases(record, graph).into_iter().filter(|_| !run.dry_run) {
         for path in [needed_key(key), mark_of_key(&run.region, key)] {
-            marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !holder.is_known_to_end_with(run, node))).await?;
+            deleted.entry(path).or_default().push(node);
         }
     }
-    Ok(())
+    let ends = deleted.iter().map(|(path, nodes)| async move {
+        let is_over = |holder: &Holder| nodes.iter().any(|node| holder.is_known_to_end_with(run, node));
+        marks::change(bucket, path, |mark| mark.holders.retain(|holder| !is_over(holder))).await
+    });
+    try_at_once(Vec::from_iter(ends)).await.map(drop)
 }
 
 /// The mark belongs to the resource in AWS, whichever stack records it later. Stored marks depend on this rule.
@@ -279,8 +293,18 @@ pub async fn end_for_leftovers(bucket: &dyn Bucket, record: &RunRecord) -> Resul
     if !listed.entries.keys().any(|id| record.is_leftover_gone(id)) {
         return Ok(());
     }
+    // Nothing needs a resource that is gone.
+    let mut marked_gone: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for node in listed.nodes(&record.run.stack).iter().filter(|node| record.is_leftover_gone(&node.id)) {
+        for path in keys_of(&record.run, node).into_iter().chain(own_key_mark(&node.row)) {
+            marked_gone.entry(path).or_default().push(node.row.resource_type.clone());
+        }
+    }
+    let marked_gone = &marked_gone;
     let end = |path: String| async move {
-        let is_over = |holder: &Holder| record.has_ended(holder) || record.has_outlived(holder);
+        let is_for_gone =
+            |holder: &Holder| marked_gone.get(&path).into_iter().flatten().any(|name| holder.ends_with_marked(name));
+        let is_over = |holder: &Holder| record.has_ended(holder) || record.has_outlived(holder) || is_for_gone(holder);
         marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await
     };
     let gone = listed.entries.iter().filter(|(id, _)| record.is_leftover_gone(id));

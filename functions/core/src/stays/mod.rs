@@ -4,6 +4,8 @@
 pub mod guardrails;
 pub mod kept;
 pub mod leftovers;
+#[doc(hidden)]
+pub mod marks;
 pub mod neighbours;
 pub mod rule;
 pub mod self_protection;

@@ -7,16 +7,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_types::is_kms_key;
-
 use super::parts;
 use crate::base::page;
-use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::keys::needed_key;
 use crate::cdkd::state::RetainedFile;
 use crate::record::Existence;
 use crate::record::leftovers::{Bar, Entry, Kind, List, Listed, Lives, ONLY_IF_CONFIRMED};
 use crate::record::mark::{Gone, Holder};
+use crate::record::same::{Known, Sameness};
+use crate::stays::marks::Marked;
 use crate::stays::rule::key_id;
 use crate::stays::self_protection::SelfProtection;
 use crate::{Code, Guardrails, ResourceRecord, Run, RunRecord, StackRef, Status};
@@ -95,9 +94,9 @@ impl Choice {
         self.bars.len() < self.listed.entries.len()
     }
 
-    /// The marks of a key under its ID and its aliases.
+    /// The marks of a key under its ID and its aliases, or that of an alias.
     pub fn key_marks(entry: &Entry) -> Vec<String> {
-        names(entry).filter(|_| is_kms_key(&entry.resource_type)).filter_map(key_id).map(needed_key).collect()
+        names(entry).filter(|_| entry.resource_type.starts_with("AWS::KMS::")).filter_map(key_id).map(needed_key).collect()
     }
 
     /// The IDs and aliases of the keys that the entries need, also in other stacks.
@@ -109,24 +108,27 @@ impl Choice {
     /// stays.
     pub fn add_mark(&mut self, run: &Run, id: &str, path: &str, holders: &[Holder], gone: &Gone) {
         let Some(entry) = self.listed.entries.get(id).cloned() else { return };
-        let own_id = key_id(&entry.physical_id).unwrap_or_default();
-        let is_confirmed = entry.is_confirmed_by(run);
-        for holder in holders.iter().filter(|holder| holder.needs_key(own_id, &run.region) && !gone.contains(holder)) {
+        let why = |holder: &Holder| format!("{} (see {path})", holder.describe());
+        if !holders.is_empty() {
             self.listed.marks.insert(path.to_owned());
-            let meant = self.listed.entries.iter().filter(|(_, other)| holder.stands_for(other, run));
-            let meant: Vec<String> = meant.map(|(other, _)| other.clone()).collect();
-            let why = || format!("{} (see {path})", holder.describe());
-            if is_confirmed && !holder.is_unread() {
-                // The person has overridden the mark.
-            } else if holder.kind.is_choice() {
-                if holder.may_mean(&entry, &run.region) {
-                    self.keep(id, Bar::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {}", why())));
-                }
-            } else if meant.is_empty() {
-                self.keep(id, Bar::new(Code::StillNeeded, format!("it stays for other data: {}", why())));
+        }
+        for choice in holders.iter().filter(|holder| holder.kind.is_choice() && !entry.is_confirmed_by(run)) {
+            if choice.may_mean(&entry, &run.region) {
+                self.keep(id, Bar::new(Code::RetainedByRequest, format!("{ONLY_IF_CONFIRMED}: {}", why(choice))));
             }
-            for other in meant.into_iter().filter(|other| other != id) {
-                self.listed.holds.entry(other).or_default().insert(id.to_owned());
+        }
+        for holder in Marked::of_entry(run, &entry).needs(holders, gone) {
+            let (list, mut is_listed) = (run.key(), false);
+            for (other, of) in &self.listed.entries {
+                let sameness = holder.compare_entry(of, &list);
+                is_listed |= sameness == Sameness::Same;
+                if sameness != Sameness::Different && other != id {
+                    self.listed.holds.entry(other.clone()).or_default().insert(id.to_owned());
+                }
+            }
+            if !is_listed {
+                self.keep(id, Bar::new(Code::StillNeeded, format!("it stays for other data: {}", why(holder))));
+                self.listed.unasked.extend((!holder.may_end_in(run)).then(|| id.to_owned()));
             }
         }
     }
@@ -158,25 +160,33 @@ impl Choice {
         }
     }
 
-    /// Applies the list of another stack, which may have adopted a resource and left it again. The later entry decides.
+    /// Applies the list of a stack that may have adopted a resource and left it again. The later entry decides.
     pub fn add_list(&mut self, run: &Run, of: &StackRef, list: &List) {
         let mut bars = Vec::new();
+        let own = Vec::from_iter(self.listed.entries.iter().map(|(id, entry)| (id, entry, Known::of_entry(entry, &run.region))));
         for other in list.entries.iter().filter(|other| !other.is_copy() && other.kind != Kind::PendingDeletion) {
-            let is_same = |entry: &Entry| {
-                is_same_id(&entry.resource_type, &entry.physical_id, &other.physical_id)
-                    && !entry.identities(&run.region).is_disjoint(&other.identities(&of.region))
-            };
-            for (id, entry) in self.listed.entries.iter().filter(|(_, entry)| !entry.is_copy() && is_same(entry)) {
+            // cdkd's events say only that the stack had it at some time.
+            let is_from_events = other.kind == Kind::Orphan && other.saved_row.is_none();
+            let known = Known::of_entry(other, &of.region);
+            let may_be_it = own
+                .iter()
+                .filter(|(_, entry, own)| own.compare_names(&known) != Sameness::Different && entry.key() != other.key());
+            for &(id, entry, _) in may_be_it {
                 let place = format!("{} in {}", of.stack, of.region);
                 if other.has_choice_without_mark() && !entry.has_other_unique_id(other) && !entry.is_confirmed_by(run) {
                     let why = format!("{ONLY_IF_CONFIRMED}: someone has chosen to retain it among the leftovers of {place}");
                     bars.push((id.clone(), Bar::new(Code::RetainedByRequest, why)));
-                } else if entry.left_at < other.left_at {
+                } else if entry.left_at < other.left_at && !(is_from_events && entry.row_name().is_some()) {
                     bars.push((id.clone(), Bar::new(Code::StillNeeded, format!("{place} has left it again later"))));
                 }
             }
         }
-        bars.into_iter().for_each(|(id, bar)| self.keep(&id, bar));
+        for (id, bar) in bars {
+            if bar.code == Code::StillNeeded && !self.bars.contains_key(&id) {
+                self.listed.left_again.insert(id.clone());
+            }
+            self.keep(&id, bar);
+        }
     }
 
     /// A long list is deleted in several runs.

@@ -3,10 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_types::is_kms_key;
-use serde_json::Value;
 
 use super::links::ALIAS;
 use super::{Cause, Effect, Links, Survivor, walk};
+use crate::Arn;
+pub(crate) use crate::cdkd::kms::key_id;
+use crate::cdkd::kms::{is_data, key_texts};
 use crate::graph::final_snapshot;
 use crate::record::mark::{Holder, HolderKind};
 use crate::{Code, Fate, Graph, Node, ResourceRecord, Row, Run, RunRecord, StateDoc, Status};
@@ -32,13 +34,13 @@ pub fn key_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Ho
     let aliases = aliases(graph);
     // A policy names keys, but has no data.
     for node in graph.nodes().iter().filter(|node| !node.row.resource_type.starts_with("AWS::IAM::")) {
-        let cause = match record.resources.get(&node.id).is_some_and(|row| uses_its_keys(node, row)) {
-            true => Cause::Policy,
-            false => Cause::Copy,
-        };
-        let Some(holder) = holder(&record.run, node, cause).filter(|_| !stays_in_state(node)) else { continue };
-        for id in keys_named_by(&node.row, &aliases) {
-            needed.entry(id.to_owned()).or_default().push(holder.clone());
+        let row = record.resources.get(&node.id);
+        let stays = row.is_some_and(|row| uses_its_keys(node, row));
+        // The other stack may give it up meanwhile, and then this run deletes it.
+        let may_go = !stays || row.is_some_and(|row| !row.is_retained());
+        let causes = [stays.then_some(Cause::Policy), may_go.then_some(Cause::Copy)].into_iter().flatten();
+        for holder in causes.filter_map(|cause| holder(&record.run, node, cause)).filter(|_| !stays_in_state(node)) {
+            add_to_keys(&mut needed, &holder, &node.row, &aliases);
         }
     }
     // A key that this run retains counts, because another stack may record it, too.
@@ -58,19 +60,36 @@ pub fn aliases(graph: &Graph) -> BTreeMap<&str, &str> {
 
 /// The IDs and aliases of the keys that a resource names, and the keys behind these `aliases`.
 pub(crate) fn keys_named_by<'a>(row: &'a Row, aliases: &BTreeMap<&str, &'a str>) -> BTreeSet<&'a str> {
-    let named = row.properties.iter().flat_map(|(name, value)| key_ids(name, value));
+    let named = texts_of_keys(row).filter_map(key_id);
     named.flat_map(|name| std::iter::once(name).chain(aliases.get(name).copied())).collect()
 }
 
-/// The databases that the run itself has deleted, each with the ID or an alias of a key that it named. No later run can ask AWS about
-/// such a database, because whoever deleted it may have taken a snapshot.
+fn texts_of_keys(row: &Row) -> impl Iterator<Item = &str> {
+    let named = row.properties.iter().flat_map(|(name, value)| key_texts(name, value));
+    named.chain(row.observed_keys.iter().map(String::as_str))
+}
+
+/// Adds the entry for `row` under each name by which it knows a key.
+fn add_to_keys(needed: &mut BTreeMap<String, Vec<Holder>>, holder: &Holder, row: &Row, aliases: &BTreeMap<&str, &str>) {
+    for name in keys_named_by(row, aliases) {
+        let of_alias = texts_of_keys(row).filter(|text| name.starts_with("alias/") && key_id(text) == Some(name));
+        // A replica names the alias of its own region.
+        let of_alias = of_alias.filter(|_| !row.properties.contains_key("Replicas"));
+        let regions = of_alias.map(|text| Arn::parse(text).map_or(&*holder.region, |arn| arn.region).to_owned()).collect();
+        needed.entry(name.to_owned()).or_default().push(holder.clone().naming_alias_in(regions));
+    }
+}
+
+/// The data stores that the run has deleted, each with the ID or an alias of a key that it named. A database counts only if the run
+/// itself has deleted it, because whoever else did may have taken a snapshot.
 #[doc(hidden)]
 pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a str)> {
-    let is_deleted =
-        |node: &&Node| record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted && !row.already);
-    let databases =
-        graph.nodes().iter().filter(is_deleted).filter(|node| ebb_types::find(&node.row.resource_type).snapshot.is_some());
-    databases.flat_map(|node| keys_named_by(&node.row, &aliases(graph)).into_iter().map(move |key| (node, key))).collect()
+    let is_deleted = |node: &&Node| {
+        let leaves_copies = ebb_types::find(&node.row.resource_type).snapshot.is_some();
+        record.resources.get(&node.id).is_some_and(|row| row.status == Status::Deleted && !(row.already && leaves_copies))
+    };
+    let stores = graph.nodes().iter().filter(is_deleted).filter(|node| is_data(&node.row.resource_type));
+    stores.flat_map(|node| keys_named_by(&node.row, &aliases(graph)).into_iter().map(move |key| (node, key))).collect()
 }
 
 /// The keys that the orphans of these states name, by ID or alias. An orphan stays in AWS whatever the request says.
@@ -79,30 +98,37 @@ pub fn orphan_key_holders<'a>(run: &Run, states: impl Iterator<Item = (&'a str, 
     let orphans = states.flat_map(|(stack, state)| state.orphaned_data().into_iter().map(move |row| Node::new(stack, row)));
     for orphan in orphans {
         let holder = Holder::of(HolderKind::Resource, run, &orphan, &format!("is used by the orphan {}", orphan.id));
-        for id in keys_named_by(&orphan.row, &BTreeMap::new()) {
-            needed.entry(id.to_owned()).or_default().push(holder.clone());
-        }
+        add_to_keys(&mut needed, &holder, &orphan.row, &BTreeMap::new());
     }
     needed
 }
 
-/// What the run retains for data (`stack/LogicalId`), with all survivors of the run that need it. A key that stays only for a mark has
-/// none.
+/// What the run retains for data (`stack/LogicalId`), with all survivors of the run that need it. What stays only for a mark has
+/// none, and is a survivor itself.
 pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<Holder>> {
     let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
     let retained = |node: usize| record.resources.get(&nodes[node].id).filter(|row| row.is_retained());
     let is_for_data = |node: usize| retained(node).is_some_and(|row| row.has_reason(Code::HoldsRetained));
     let mut held: BTreeMap<String, Vec<Holder>> =
         (0..nodes.len()).filter(|&node| is_for_data(node)).map(|node| (nodes[node].id.clone(), Vec::new())).collect();
-    for node in (0..nodes.len()).filter(|&node| !is_for_data(node)) {
+    let add = |held: &mut BTreeMap<String, Vec<Holder>>, node: usize| {
         let cause = retained(node).and_then(Cause::of_retained).unwrap_or(Cause::Copy);
-        let Some(holder) = holder(&record.run, &nodes[node], cause) else { continue };
+        let Some(holder) = holder(&record.run, &nodes[node], cause) else { return };
         for stay in walk(&links, &[Survivor { node, cause }], Effect::Retained, |node| retained(node).is_some()) {
             // A snapshot leaves the state with this run, so its key needs a mark also if it has `Retain` anyway.
             if cause == Cause::Copy || is_for_data(stay.node) {
-                held.entry(nodes[stay.node].id.clone()).or_default().push(holder.clone());
+                let marked = &nodes[stay.node];
+                held.entry(marked.id.clone()).or_default().push(holder.clone().needing(&marked.row));
             }
         }
+    };
+    for node in (0..nodes.len()).filter(|&node| !is_for_data(node)) {
+        add(&mut held, node);
+    }
+    let is_for_mark =
+        |&node: &usize| is_data(&nodes[node].row.resource_type) && held.get(&nodes[node].id).is_some_and(Vec::is_empty);
+    for node in Vec::from_iter((0..nodes.len()).filter(is_for_mark)) {
+        add(&mut held, node);
     }
     held
 }
@@ -116,7 +142,10 @@ fn holder(run: &Run, node: &Node, cause: Cause) -> Option<Holder> {
 }
 
 fn uses_its_keys(node: &Node, row: &ResourceRecord) -> bool {
-    Cause::of_retained(row).is_some_and(|cause| cause != Cause::Shared) && !ebb_types::is_custom_resource(&node.row.resource_type)
+    // The stack that takes data over can give it a new key.
+    let is_handed_over = row.shared.is_some() && row.status != Status::Deleted && is_data(&node.row.resource_type);
+    let is_left = Cause::of_retained(row).is_some_and(|cause| cause != Cause::Shared);
+    is_handed_over || is_left && !ebb_types::is_custom_resource(&node.row.resource_type)
 }
 
 /// A key and its aliases. A resource that names an alias uses the key, too.
@@ -133,45 +162,5 @@ pub(crate) fn why_copy_stays(run: &Run, node: &Node) -> Option<String> {
         Some(format!("encrypts the final snapshot of {id}"))
     } else {
         final_snapshot::keeps_backups(&row.properties).then(|| format!("encrypts the automated backups of {id}"))
-    }
-}
-
-/// The IDs and aliases of the keys in a property, at any depth.
-pub(crate) fn key_ids<'a>(name: &str, value: &'a Value) -> Vec<&'a str> {
-    match value {
-        // Another property can have a secret that looks like an ID.
-        Value::String(text) if text.contains(":kms:") || name.to_lowercase().contains("kms") => Vec::from_iter(key_id(text)),
-        Value::Array(items) => items.iter().flat_map(|item| key_ids(name, item)).collect(),
-        Value::Object(members) => members.iter().flat_map(|(name, value)| key_ids(name, value)).collect(),
-        _ => Vec::new(),
-    }
-}
-
-/// The ID or the alias of a customer's key, also from an ARN. An ID is a UUID, or `mrk-` and 32 hexadecimal digits.
-pub(crate) fn key_id(text: &str) -> Option<&str> {
-    let id = text.rsplit(':').next()?.trim_start_matches("key/");
-    let is_valid = match id.strip_prefix("alias/") {
-        Some(name) => {
-            !name.starts_with("aws/") && id.len() <= 256 && name.chars().all(|c| c.is_ascii_alphanumeric() || "/_-".contains(c))
-        }
-        None => id.len() == 36 && id.trim_start_matches("mrk-").chars().all(|c| c.is_ascii_hexdigit() || c == '-'),
-    };
-    is_valid.then_some(id)
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn only_ids_and_arns_of_keys_are_found() {
-        let (single, multi) = ("0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f", "mrk-0a1b2c3d0a1b0a1b0a1b0a1b2c3d4e5f");
-        let properties = json!({
-            "Rules": [{"KMSMasterKeyID": single}], "EncryptionKey": format!("arn:aws:kms:eu-west-1:1:key/{multi}"),
-            "Password": single, "KmsKeyId": "alias/aws/rds", "KmsKeyArn": "***",
-        });
-        assert_eq!(key_ids("", &properties), [single, multi]);
     }
 }
