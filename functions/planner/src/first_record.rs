@@ -12,6 +12,7 @@ use ebb_core::cdkd::state::warn_of_unknown_fields;
 use ebb_core::record::leftovers::NamedLogs;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::Choice;
+use ebb_core::stays::marks::{MarkedNeed, graph_with_holders};
 use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::plan;
 use ebb_core::{Code, CriticalPath, Graph, Result, RunError, RunRecord, RunResult, Status};
@@ -19,8 +20,9 @@ use ebb_store::reconcile::Files;
 
 use crate::bucket_key::BucketKey;
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
+use crate::source::Source;
 use crate::survey::{Broken, Survey};
-use crate::{Deps, extended_rights, foresee, leftovers, needed_keys, source, stale_marks};
+use crate::{Deps, extended_rights, foresee, leftovers, needed_keys, seen_needs, source, stale_marks};
 
 /// A run that begins again, because its first wave has found that some of what its marks list does not exist any more.
 #[derive(Clone, Copy)]
@@ -39,6 +41,8 @@ struct Findings {
     broken: Broken,
     /// The resources (`stack/LogicalId`) that stay because a mark says that a leftover needs them.
     marked: Vec<String>,
+    /// The other needs in the marks.
+    for_data: Vec<MarkedNeed>,
 }
 
 /// The steps are in this order because a resource has one status and one reason: most steps leave a resource alone that an earlier
@@ -67,17 +71,19 @@ pub(crate) async fn make(
     if let Some(neighbours) = findings.neighbours {
         neighbours.apply(&mut record, &graph, &CriticalPath::of(&graph));
         record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));
+        seen_needs::of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
         logs_of_others = neighbours.log_groups;
     }
 
     // 4. A nested stack whose state cannot be used fails, unless a step above lets it stay anyway.
     fail_broken(&mut record, findings.broken);
 
-    // 5. A key is retained if a mark says that the data of an earlier teardown needs it.
+    // 5. A key or a password is retained if a mark says that data needs it. If the run deletes that data, it only waits for that.
     let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
     let of_orphans = orphan_key_holders(at.run, source::states(files).into_iter());
-    let keys = needed_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans);
+    let keys = needed_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans, findings.for_data);
     let (bucket_key, marked_keys) = tokio::try_join!(BucketKey::read(at.bucket, &graph), keys)?;
+    let graph = if Source::of(at.run) == Source::States { graph_with_holders(graph, &record)? } else { graph };
 
     // 6. All that stays for a mark is known now, so the first wave can ask whether the data behind those marks still exists. A run
     //    that begins again has its answer, and continues to count where it was.
@@ -136,7 +142,8 @@ fn of_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun 
     record.deployed_at = deployed_at;
 
     let marked = survey.marks.needed.keys().chain(survey.marks.occupied.keys()).cloned().collect();
-    let findings = Findings { choice: survey.choice, neighbours: Some(survey.found), broken: survey.broken, marked };
+    let for_data = survey.marks.for_data;
+    let findings = Findings { for_data, choice: survey.choice, neighbours: Some(survey.found), broken: survey.broken, marked };
     Begun { record, graph: survey.graph, findings }
 }
 

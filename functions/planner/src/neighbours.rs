@@ -8,8 +8,9 @@ use ebb_core::cdkd::state::Import;
 use ebb_core::lock::Reading;
 use ebb_core::record::Exports;
 use ebb_core::record::leftovers::NamedLogs;
+use ebb_core::stays::marks::keep_for_holders;
 use ebb_core::stays::neighbours::importers::{imports_in_text, imports_of_unparsed, not_known};
-use ebb_core::stays::neighbours::{self, Claims, How, Overlap, Seen, Use, Verdict, shown_prefix};
+use ebb_core::stays::neighbours::{self, Claims, DataKeys, How, NeighbourData, Overlap, Seen, Use, Verdict, shown_prefix};
 use ebb_core::teardown::plan;
 use ebb_core::{
     Bucket, BucketErrorKind, Clock, CriticalPath, Graph, Guardrails, Layout, Node, Result, Run, RunError, RunRecord, RunResult,
@@ -34,6 +35,8 @@ pub(crate) type Inside = BTreeMap<String, StateDoc>;
 pub(crate) struct NeighbourFindings {
     pub(crate) verdict: Verdict,
     pub(crate) log_groups: NamedLogs,
+    /// Empty in a dry run.
+    pub(crate) data_keys: DataKeys,
 }
 
 #[derive(Clone, Copy)]
@@ -53,6 +56,7 @@ struct Comparison {
     recorded_name: Option<String>,
     warning: Option<String>,
     deployed_at: Option<ebb_core::Millis>,
+    data: NeighbourData,
 }
 
 impl NeighbourFindings {
@@ -67,6 +71,7 @@ impl NeighbourFindings {
         }
         plan::share(record, graph, critical_path, &self.verdict.shared);
         plan::keep_for_others(record, graph, &self.verdict.needed);
+        keep_for_holders(record, graph);
     }
 }
 
@@ -115,6 +120,7 @@ impl Neighbourhood<'_> {
             stack: stack.clone(),
             region: Some(run.region.clone()),
             overlap: claims.overlap(doc, &run.region),
+            data: self.data_of(claims, &run.key().sibling(stack), doc),
             is_parsed: true,
             is_inside: true,
             ..Seen::default()
@@ -136,7 +142,16 @@ impl Neighbourhood<'_> {
             }
         };
         verdict.warnings.extend(warnings);
-        Ok(NeighbourFindings { verdict, log_groups })
+        let mut data_keys = DataKeys::default();
+        for neighbour in seen {
+            data_keys.add(nodes, neighbour.data);
+        }
+        Ok(NeighbourFindings { verdict, log_groups, data_keys })
+    }
+
+    /// Only a run that may write marks needs it.
+    fn data_of(self, claims: &Claims, key: &StackKey, doc: &StateDoc) -> NeighbourData {
+        if self.run.dry_run { NeighbourData::default() } else { NeighbourData::of(&claims.needable, self.run, key, doc) }
     }
 
     pub(crate) fn not_known(self, prefix: &str, why: &RunError) -> RunError {
@@ -159,7 +174,7 @@ impl Neighbourhood<'_> {
             Content::Summary(entry) => self.guardrails.protection(&listed.stack, &entry.summary),
             _ => self.guardrails.protection(&listed.stack, &StateSummary::default()),
         };
-        let Comparison { overlap, imports, is_parsed, recorded_name, warning, deployed_at } = answer;
+        let Comparison { overlap, imports, is_parsed, recorded_name, warning, deployed_at, data } = answer;
         let is_kept = overlap.needs.values().any(|found| found.how == How::Policy) && self.is_kept(&key).await?;
         let (StackKey { prefix, stack, .. }, region) = (key, listed.region.clone());
         let protection = protection.map(|protection| protection.to_string());
@@ -180,6 +195,7 @@ impl Neighbourhood<'_> {
                 is_inside,
                 goes_too,
                 deployed_at,
+                data,
             },
             warning,
         ))
@@ -230,7 +246,9 @@ impl Neighbourhood<'_> {
         let state_keys = object.kms_key.iter().flat_map(|kms_key| claims.needable.keys(kms_key, &self.run.bucket_region));
         overlap.needs.extend(state_keys.map(|id| (id, Use::of(How::StateKey))));
         let deployed_at = state_file::deployed_at(&object).or(doc.last_modified());
-        Ok(Comparison { overlap, imports, is_parsed: true, recorded_name: doc.stack_name(), warning: None, deployed_at })
+        let names_a_key = overlap.needs.values().any(|found| found.how >= How::DataKey);
+        let data = if names_a_key { self.data_of(claims, key, &doc) } else { NeighbourData::default() };
+        Ok(Comparison { overlap, imports, is_parsed: true, recorded_name: doc.stack_name(), warning: None, deployed_at, data })
     }
 
     /// Whether a teardown of the stack is running. Only then does the stack give up the resources that its state marks.

@@ -14,19 +14,13 @@ use ebb_core::stays::neighbours::{Need, Verdict};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan;
 use ebb_core::tell::payload::CheckAnswer;
-use ebb_core::{
-    Bucket, Code, Graph, Guardrails, Millis, Node, Result, Run, RunOutput, RunRecord, RunResult, StackKey, Task, TaskMode,
-};
+use ebb_core::{Bucket, Graph, Guardrails, Millis, Node, Result, Run, RunOutput, RunRecord, RunResult, StackKey};
 use ebb_store::prefixes::AllStates;
 use ebb_store::{adoptable, leftovers, marks, retained, saved_rows, try_at_once};
 
+use crate::ended_uses;
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::survey::Survey;
-
-/// For how many entries a run asks whether what their marks list still exists, and in how many marks of each. Their keys have to
-/// fit into the payload of a wave.
-const MOST_ASKED: usize = 10;
-const MOST_MARKS: usize = 6;
 
 /// What the bucket has besides the list. A sweep reads it once for all its lists.
 pub(crate) struct Around {
@@ -83,10 +77,12 @@ pub(crate) async fn survey_of(
 ) -> Result<Survey> {
     let (Neighbourhood { bucket, run, guardrails, .. }, key) = (at, at.run.key());
     let (mut choice, lives) = choice_with_rows(at, list, state_key).await?;
-    add_marks(bucket, run, &mut choice, &around.marks, gone).await?;
+    add_marks(bucket, run, &mut choice, around, gone).await?;
     for (other, list) in around.lists.iter().filter(|(other, _)| *other != key) {
         choice.add_list(run, &other.stack_ref(), list);
     }
+    // An earlier version of Ebb has listed a `Table` and its `GlobalTable` side by side.
+    choice.add_list(run, &key.stack_ref(), list);
     let retained = choice.listed.entries.values().filter(|entry| entry.kind == Kind::Retained);
     for stack in BTreeSet::from_iter(retained.map(|entry| entry.origin().0.to_owned())) {
         choice.add_retained_file(run, &stack, adoptable::read(bucket, &key.sibling(&stack)).await?.as_ref());
@@ -147,34 +143,28 @@ fn marks_of(run: &Run, choice: &ebb_core::record::leftovers::Listed, node: &Node
     retained::keys_of(run, node).into_iter().chain(of_key).collect()
 }
 
-async fn add_marks(bucket: &dyn Bucket, run: &Run, choice: &mut Choice, existing: &retained::Listed, gone: &Gone) -> Result<()> {
+async fn add_marks(bucket: &dyn Bucket, run: &Run, choice: &mut Choice, around: &Around, gone: &Gone) -> Result<()> {
     let nodes = choice.listed.nodes(&run.stack);
     let of_node =
         |node: &Node| Vec::from_iter(marks_of(run, &choice.listed, node).into_iter().map(|path| (node.id.clone(), path)));
-    let paths: Vec<(String, String)> = nodes.iter().flat_map(of_node).filter(|(_, path)| existing.may_have(path)).collect();
+    let paths: Vec<(String, String)> = nodes.iter().flat_map(of_node).filter(|(_, path)| around.marks.may_have(path)).collect();
     let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
     for ((id, path), holders) in paths.iter().zip(try_at_once(reads).await?) {
-        choice.add_mark(run, id, path, &holders, gone);
+        // Also a mark whose entries do not count any more ends with its resource.
+        choice.listed.marks.extend((!holders.is_empty()).then(|| path.clone()));
+        let mut counting = Vec::new();
+        for holder in holders {
+            if !ended_uses::has_ended(bucket, run, &holder, &around.states, &around.lists).await? {
+                counting.push(holder);
+            }
+        }
+        choice.add_mark(run, id, path, &counting, gone);
     }
     // These end with the data, also for the keys of other stacks.
     let of_keys = choice.needed_keys().into_iter().flat_map(|id| [needed_key(id), retained::mark_of_key(&run.region, id)]);
     let of_keys: Vec<String> = of_keys.collect();
     choice.listed.marks.extend(of_keys);
     Ok(())
-}
-
-/// For entries that stay because of marks: lets the first wave ask whether what those marks list still exists.
-pub(crate) fn ask_for_holders(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
-    let listed = &record.traces.listed;
-    let is_kept = |task: &Task| record.resources.get(&task.id).is_some_and(|row| row.has_reason(Code::StillNeeded));
-    let asking = tasks.iter_mut().filter(|task| record.step == 1 && task.mode == TaskMode::CheckRetained && is_kept(task));
-    let by_id: BTreeMap<&str, &Node> = graph.nodes().iter().map(|node| (node.id.as_str(), node)).collect();
-    let marked = asking.filter_map(|task| {
-        let paths = marks_of(&record.run, listed, by_id.get(task.id.as_str())?).into_iter();
-        let paths: Vec<String> = paths.filter(|path| listed.marks.contains(path)).take(MOST_MARKS).collect();
-        (!paths.is_empty()).then_some((task, paths))
-    });
-    marked.take(MOST_ASKED).for_each(|(task, paths)| task.marks = paths);
 }
 
 /// Retains the log groups that a state retains or uses by name, as `deleteLogs` does.

@@ -1,13 +1,17 @@
 //! Marks what the resources that a run retains need in other stacks, and among the leftovers of all stacks. [`Outside`] decides,
 //! and has an example.
 
+use std::collections::BTreeMap;
+
 use ebb_core::record::leftovers::{List, Lives};
 use ebb_core::record::mark::Holder;
 use ebb_core::stays::neighbours::Outside;
+use ebb_core::teardown::plan;
 use ebb_core::{Graph, Layout, Node, Result, Run, RunRecord, StackKey, StateDoc};
 use ebb_store::{Content, IndexedState, marks, retained, saved_rows, try_at_once};
 
 use crate::neighbours::Neighbourhood;
+use crate::seen_needs::Seen;
 use crate::source::Source;
 
 /// Resources of the run (`stack/LogicalId`), each with the key of a mark that lists it.
@@ -18,9 +22,28 @@ pub(crate) fn count(record: &RunRecord) -> usize {
     record.resources.values().filter(|row| row.needs_outside).count()
 }
 
-/// Repeating it changes nothing. A state that Ebb cannot parse gets no marks, but Ebb does not tear its stack down either.
+/// Repeating it changes nothing.
 pub(crate) async fn write(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Written> {
-    let Some(outside) = Outside::of(record, graph) else { return Ok(Written::new()) };
+    let seen = find(at, record, graph).await?;
+    let mut by_path: BTreeMap<&str, Vec<Holder>> = BTreeMap::new();
+    for need in &seen {
+        by_path.entry(&need.path).or_default().push(need.holder.clone());
+    }
+    try_at_once(Vec::from_iter(by_path.iter().map(|(path, holders)| marks::add(at.bucket, path, holders)))).await?;
+    Ok(seen.into_iter().map(|need| (need.id, need.path)).collect())
+}
+
+/// The same for the `orphans` of the run's states, which are not among its resources.
+pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>) -> Result<()> {
+    let graph = Graph::build(orphans)?;
+    let record = plan::begin(at.run.clone(), &graph, BTreeMap::new(), Vec::new(), at.clock.now());
+    write(at, &record, &graph).await.map(drop)
+}
+
+/// A state or a list that Ebb cannot read gets no marks, but Ebb deletes nothing of it either. A sweep of leftovers adds them once it
+/// is repaired.
+pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<Seen>> {
+    let Some(outside) = Outside::of(record, graph) else { return Ok(Vec::new()) };
     // The states come first: a resource that leaves one meanwhile is in a list by then.
     let states = at.states().await?.states;
     let may_be_needed =
@@ -32,7 +55,9 @@ pub(crate) async fn write(at: Neighbourhood<'_>, record: &RunRecord, graph: &Gra
     // Inside the run's own list, the table decides.
     lists.retain(|(key, _)| Source::of(at.run) == Source::States || *key != at.run.key());
     let in_lists = try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list)))).await?;
-    Ok([in_states, in_lists].concat().concat())
+    // A need between two deployed stacks shows in their states.
+    let in_states = in_states.into_iter().flatten().filter(|need| !record.traces.listed.adopted.contains(&need.id));
+    Ok(in_states.chain(in_lists.into_iter().flatten()).collect())
 }
 
 async fn in_state(
@@ -41,17 +66,17 @@ async fn in_state(
     outside: &Outside<'_>,
     prefix: &str,
     state: &IndexedState,
-) -> Result<Written> {
-    let (listed, mut written) = (&state.listed, Written::new());
-    let Some(object) = at.bucket.get(&listed.key).await? else { return Ok(written) };
+) -> Result<Vec<Seen>> {
+    let (listed, mut needs) = (&state.listed, Vec::new());
+    let Some(object) = at.bucket.get(&listed.key).await? else { return Ok(needs) };
     let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
-    let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return Ok(written) };
+    let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return Ok(needs) };
     let key = StackKey::new(prefix, &listed.stack, listed.region.as_ref().unwrap_or(&at.run.region));
     let nodes = Node::all([(listed.stack.as_str(), &doc)]);
     for (node, holders) in outside.needed_in(&nodes, &key.region) {
-        written.extend(mark(at, record, &key, node, holders).await?);
+        needs.extend(mark(at, record, &key, node, holders));
     }
-    Ok(written)
+    Ok(needs)
 }
 
 async fn in_list(
@@ -60,23 +85,23 @@ async fn in_list(
     outside: &Outside<'_>,
     key: &StackKey,
     list: &List,
-) -> Result<Written> {
-    let (candidates, mut lives, mut written) = (outside.candidates(list, &key.region), Lives::default(), Written::new());
+) -> Result<Vec<Seen>> {
+    let (candidates, mut lives, mut needs) = (outside.candidates(list, &key.region), Lives::default(), Vec::new());
     if candidates.entries.is_empty() {
-        return Ok(written);
+        return Ok(needs);
     }
     saved_rows::read(at.bucket, key, candidates.entries.values(), &mut lives).await?;
     for (node, holders) in outside.needed_among(&candidates, &lives, &key.stack, &key.region) {
-        written.extend(mark(at, record, key, &node, holders).await?);
+        needs.extend(mark(at, record, key, &node, holders));
     }
-    Ok(written)
+    Ok(needs)
 }
 
 /// `node` is a resource of the stack `key`.
-async fn mark(at: Neighbourhood<'_>, record: &RunRecord, key: &StackKey, node: &Node, holders: Vec<Holder>) -> Result<Written> {
+fn mark(at: Neighbourhood<'_>, record: &RunRecord, key: &StackKey, node: &Node, holders: Vec<Holder>) -> Vec<Seen> {
     let there = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..at.run.clone() };
     let path = retained::key_of(&there, node);
-    let written = holders.iter().map(|holder| (holder.id.clone(), path.clone())).collect();
-    let holders = Vec::from_iter(holders.into_iter().map(|holder| holder.as_listed(&record.traces.listed)));
-    marks::add(at.bucket, &path, &holders).await.map(|()| written)
+    let need =
+        |holder: Holder| Seen { id: holder.id.clone(), path: path.clone(), holder: holder.as_listed(&record.traces.listed) };
+    holders.into_iter().map(need).collect()
 }

@@ -29,7 +29,7 @@ use crate::last_failure::FailedRuns;
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::source::Source;
 use crate::survey::{Survey, survey_without};
-use crate::{Deps, needed_by, outside_needs, stale_marks};
+use crate::{Deps, needed_by, outside_needs, seen_needs, stale_marks};
 
 /// What a warm container remembers of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -173,6 +173,7 @@ impl Planner<'_> {
         }
         let critical_path = CriticalPath::of(&graph);
         let (planned_step, had_begun, marked) = (record.step, record.has_begun(), outside_needs::count(&record));
+        let adopted = record.traces.listed.adopted.clone();
         let context = PlanContext { now: clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
         let results = Vec::from_iter(request.results.iter().cloned().map(ebb_core::compat::words::complete_result));
         let mut next = plan::advance(record.clone(), &graph, &critical_path, &results, context);
@@ -182,6 +183,9 @@ impl Planner<'_> {
             }
             self.judge_neighbours(&mut record, &graph, &critical_path).await?;
             next = plan::advance(record, &graph, &critical_path, &results, context);
+        }
+        if next.traces.listed.adopted != adopted {
+            Box::pin(seen_needs::of_adoptions(self.at(), &mut next, &graph)).await?;
         }
         let has_changed = !had_begun || outside_needs::count(&next) > marked;
         Box::pin(self.source().write_what_stays(self.at(), &mut next, &graph, files, has_changed)).await?;
@@ -273,6 +277,7 @@ impl Planner<'_> {
                 found.apply(record, graph, critical_path);
                 record.note_adoptable(graph.nodes(), |id| found.verdict.shared.contains_key(id));
                 record.traces.keep_logs_of_others(&found.log_groups, &self.run.region);
+                Box::pin(seen_needs::of_neighbours(neighbourhood, record, graph, &found.data_keys)).await?;
                 note_facts(record, graph);
             }
             Err(run_error) if run_error.run_result == RunResult::ActiveImports => _ = record.run_error.get_or_insert(run_error),
@@ -313,6 +318,7 @@ impl Planner<'_> {
         failed_runs.warn(&mut record);
         let critical_path = CriticalPath::of(&graph);
         record = plan::advance(record, &graph, &critical_path, &[], context);
+        Box::pin(seen_needs::of_adoptions(at, &mut record, &graph)).await?;
         Box::pin(self.source().write_what_stays(at, &mut record, &graph, files, true)).await?;
         set_digests(&mut record, files);
         self.carry_out(record, again.map(|again| again.etag), again.map_or(0, |again| again.earlier.step), request, files).await

@@ -1,5 +1,7 @@
 //! Tests who holds a mark, and when it ends.
 
+mod seen;
+
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
 use ebb_core::record::mark::{Holder, Mark};
 use ebb_core::{BucketErrorKind, Run};
@@ -96,21 +98,21 @@ async fn after_a_partial_run_a_key_goes_with_its_table() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn after_a_partial_run_a_key_waits_for_the_table_that_named_its_deleted_alias() {
+async fn after_a_partial_run_a_key_and_its_alias_wait_for_the_table_that_named_the_alias() {
     let fixture = allowing();
     leave_table(&fixture, "A", "alias/orders").await;
     let alias = row("AWS::KMS::Alias", "alias/orders", json!({"TargetKeyId": KEY}), &["Key"]);
     deploy(&fixture, "Keys", json!({"Key": key(KEY), "Alias": alias, "Stuck": row("AWS::SQS::Queue", "q", json!({}), &[])}));
-    assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), &[]).await), ["Alias"]);
+    assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), &[]).await), NOTHING);
     assert_eq!(deleted(&tear_down(&fixture, delete_retained("Keys"), &[]).await), NOTHING);
-    assert_eq!(deleted(&tear_down(&fixture, delete_retained("Keys"), &["A/Table"]).await), ["Key"]);
+    assert_eq!(deleted(&tear_down(&fixture, delete_retained("Keys"), &["A/Table"]).await), ["Alias", "Key"]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_new_key_does_not_stay_for_the_alias_of_an_old_one() {
     let fixture = Fixture::new();
     leave_table(&fixture, "A", "alias/orders").await;
-    for (id, expected) in [(KEY, &["Alias"][..]), (NEW_KEY, &["Alias", "Key"]), (KEY, &["Alias"])] {
+    for (id, expected) in [(KEY, &[][..]), (NEW_KEY, &["Alias", "Key"]), (KEY, &[])] {
         let alias = row("AWS::KMS::Alias", "alias/orders", json!({"TargetKeyId": id}), &["Key"]);
         deploy(&fixture, "Keys", json!({"Key": key(id), "Alias": alias}));
         assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), &[]).await), expected, "{id}");
@@ -199,5 +201,13 @@ fn a_stored_mark_of_version_3_opens_whole() {
     let body = include_str!("../../../../tests/released/dc5b215/marks/mark-3.json");
     let mark = Mark::parse("mark.json", body.as_bytes()).unwrap();
     assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
-    assert!(mark.holders[0].kind.is_choice() && mark.holders[1].is_inside && mark.holders[1].can_be_asked(REGION));
+    assert!(mark.holders[0].kind.is_choice() && mark.holders[1].is_inside && mark.holders[1].may_end_in(&run_of("Any")));
+}
+
+#[test]
+fn a_stored_mark_of_version_4_opens_whole() {
+    let body = include_str!("../../../../tests/released/next/marks/mark-4.json");
+    let mark = Mark::parse("mark.json", body.as_bytes()).unwrap();
+    assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
+    assert!(!mark.holders[0].needs_key(KEY, "eu-west-1") && mark.holders[2].is_only_for_use());
 }

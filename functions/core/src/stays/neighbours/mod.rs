@@ -5,6 +5,7 @@
 //! the table `Orders`. [`judge`] says what follows: the table is retained.
 
 mod claims;
+mod data_keys;
 mod exports;
 pub mod importers;
 mod logins;
@@ -22,6 +23,8 @@ mod users;
 mod verdict;
 
 pub use claims::{Claims, Overlap, reads_by_use};
+#[doc(hidden)]
+pub use data_keys::{DataKeys, KeyNeed, NeighbourData};
 pub use needs::{How, Needable, Retained, Use, Uses, Word};
 pub use of_leftovers::judge_leftovers;
 pub use outside::Outside;

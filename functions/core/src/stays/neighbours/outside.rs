@@ -11,11 +11,14 @@ use ebb_types::parts::is_store;
 
 use super::needs::{How, Naming, Needable};
 use crate::cdkd::identity::Hash;
+use crate::cdkd::state::bare_row;
 use crate::record::leftovers::{Entry, Kind, List, Listed, Lives};
 use crate::record::mark::{Holder, HolderKind};
 use crate::stays::leftovers::words;
 use crate::stays::rule::{Cause, Effect, Link, Links, Survivor, follows, steps, with_all_causes};
 use crate::{Graph, Node, ResourceRecord, Row, RunRecord, StateSummary};
+
+const GATEWAY_ATTACHMENT: &str = "AWS::EC2::VPCGatewayAttachment";
 
 /// The survivors of a run that may need something in another stack.
 pub struct Outside<'a> {
@@ -75,7 +78,11 @@ impl<'a> Outside<'a> {
         };
         let entries =
             list.entries.iter().filter(|entry| entry.kind == Kind::Retained && self.may_need_type(&entry.resource_type));
-        let entries = entries.filter(|entry| may_be_named(entry)).map(|entry| (entry.key(), entry.clone()));
+        let mut entries: Vec<&Entry> = entries.filter(|entry| may_be_named(entry)).collect();
+        if !entries.is_empty() {
+            entries.extend(list.entries.iter().filter(|entry| entry.resource_type == GATEWAY_ATTACHMENT));
+        }
+        let entries = entries.into_iter().map(|entry| (entry.key(), entry.clone()));
         Listed { entries: entries.collect(), ..Listed::default() }
     }
 
@@ -100,12 +107,25 @@ impl<'a> Outside<'a> {
         });
         let mut needed: BTreeMap<usize, Vec<Holder>> = BTreeMap::new();
         for ((target, by), is_inside) in self.effects(&named, others) {
-            let node = &self.nodes[by];
-            let mut holder = Holder::of(HolderKind::Dependent, run, node, &format!("{} is retained and needs it", node.id));
+            let node = self.standing_for(&self.nodes[by]);
+            let why = format!("{} is retained and needs it", node.id);
+            let mut holder = Holder::of(HolderKind::Dependent, run, &node, &why).needing(&others[target].row);
             holder.is_inside = is_inside;
             needed.entry(target).or_default().push(holder);
         }
         needed.into_iter().map(|(target, holders)| (&others[target], holders)).collect()
+    }
+
+    /// The attachment of a secret is nothing in AWS, so no one could ask whether it is gone. Its database stands for it.
+    fn standing_for(&self, node: &Node) -> Node {
+        let text = |name: &str| node.row.properties.get(name).and_then(|value| value.as_str());
+        let is_attachment = node.row.resource_type == "AWS::SecretsManager::SecretTargetAttachment";
+        let Some(id) = text("TargetId").filter(|_| is_attachment) else { return node.clone() };
+        let is_target = |other: &&Node| {
+            other.row.physical_id.as_deref() == Some(id) && text("TargetType").is_none_or(|name| name == other.row.resource_type)
+        };
+        let elsewhere = || Some(Node { row: bare_row(&node.row.logical_id, text("TargetType")?, id), ..node.clone() });
+        self.nodes.iter().find(is_target).cloned().or_else(elsewhere).unwrap_or_else(|| node.clone())
     }
 
     fn causes(&self, node: usize) -> impl Iterator<Item = Cause> {
@@ -135,7 +155,9 @@ impl<'a> Outside<'a> {
         }
         // The other links are those that the resources would have in one stack.
         let own = Vec::from_iter(BTreeSet::from_iter(self.survivors.iter().map(|survivor| survivor.node)));
-        let targets = Vec::from_iter(BTreeSet::from_iter(named.iter().map(|found| found.target)));
+        // Nothing names the attachment of an internet gateway, but a public address in its VPC blocks its delete.
+        let gateways = (0..others.len()).filter(|&other| others[other].row.resource_type == GATEWAY_ATTACHMENT);
+        let targets = Vec::from_iter(BTreeSet::from_iter(named.iter().map(|found| found.target).chain(gateways)));
         let together: Vec<Node> =
             own.iter().map(|&n| &self.nodes[n]).chain(targets.iter().map(|&n| &others[n])).cloned().collect();
         let links = Links::among(&together, &self.record.run.region);

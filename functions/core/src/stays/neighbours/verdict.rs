@@ -4,9 +4,9 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use super::Overlap;
 use super::needs::{How, Use};
 use super::refusal::refuse_consumers;
+use super::{NeighbourData, Overlap};
 use crate::base::text;
 use crate::cdkd::state::{Import, producer, tree};
 use crate::record::Exports;
@@ -42,6 +42,9 @@ pub struct Seen {
     pub goes_too: bool,
     /// When cdkd last wrote it, if Ebb has read it for a run with `onlyLeftovers`.
     pub deployed_at: Option<crate::Millis>,
+    /// Its data that names a key of the run.
+    #[doc(hidden)]
+    pub data: NeighbourData,
 }
 
 #[derive(Debug, Default)]

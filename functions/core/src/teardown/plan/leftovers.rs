@@ -123,6 +123,8 @@ fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
     let own: &[Cause] = match row.reason.as_ref().and_then(Reason::code) {
         // It stays only with another leftover, which gives it a cause.
         _ if row.waited_for.is_some() && row.started_at == 0 => &[],
+        // No one uses it for that reason.
+        _ if listed.left_again.contains(state.id(node)) => &[Cause::Spared],
         Some(code) => causes_of(code),
         None => &[],
     };
@@ -191,7 +193,7 @@ fn causes_of(code: Code) -> &'static [Cause] {
 }
 
 /// What stays directly with a survivor, each with the cause that it gets from it.
-fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap<&str, usize>) -> Vec<(usize, Option<Cause>)> {
+pub(super) fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap<&str, usize>) -> Vec<(usize, Option<Cause>)> {
     let Survivor { node, cause } = survivor;
     let needs_delete_retained = |other: usize| entry(state, other).is_some_and(|entry| entry.option() == Some("deleteRetained"));
     let steps = steps(&state.links, survivor, |_| true).into_iter();
@@ -216,7 +218,7 @@ fn kept_by(state: &PlanState<'_>, survivor: Survivor, by_id: &HashMap<&str, usiz
     kept
 }
 
-fn keep_with_survivors(state: &mut PlanState<'_>) {
+pub(super) fn keep_with_survivors(state: &mut PlanState<'_>) {
     let all = 0..state.graph.nodes().len();
     let by_id: HashMap<&str, usize> = all.clone().map(|node| (state.id(node), node)).collect();
     let survivors = |state: &PlanState<'_>, node| causes(state, node).into_iter().map(move |cause| Survivor { node, cause });

@@ -8,6 +8,7 @@
 //! resource is *settled*: deleted, retained, skipped, failed or blocked. It checks guards before the first delete, and blocks
 //! only the resources that a failed one needs.
 
+mod adoption;
 mod begin;
 mod blocked;
 mod blocking;
@@ -43,6 +44,8 @@ mod tests;
 
 use std::time::Duration;
 
+#[doc(hidden)]
+pub use adoption::{AdoptedNeed, adopted_needs, with_all_survivors};
 pub use begin::begin;
 pub use contents::count_within;
 pub use critical_path::CriticalPath;

@@ -16,6 +16,7 @@ use super::forecast::Going;
 use super::{Listed, Lists};
 use crate::only_leftovers::{first_record, survey_of_states};
 use crate::retry::retry_transient;
+use crate::seen_needs;
 
 /// What a teardown of a list can delete at most. Marks and other lists can let more stay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,9 +92,12 @@ impl Lists<'_> {
     async fn first_record_with_marks(&self, run: &Run, list: &List, warnings: &mut Vec<String>) -> Result<(RunRecord, Graph)> {
         let at = self.deps.neighbourhood(self.bucket, run);
         let states = self.states.get_or_try_init(|| retry_transient(at.clock, || at.states())).await?;
-        let survey = retry_transient(at.clock, || Box::pin(survey_of_states(at, list, states))).await?;
+        let mut survey = retry_transient(at.clock, || Box::pin(survey_of_states(at, list, states))).await?;
+        let data = std::mem::take(&mut survey.found.data_keys);
         let (mut record, graph) = first_record(run, survey, at.clock.now());
-        warnings.extend(Vec::<String>::new());
+        if let Some(bucket) = self.writable {
+            warnings.extend(Box::pin(seen_needs::of_list(at, bucket, &mut record, &graph, &data)).await?);
+        }
         // Such an entry is the only trace of its dismissal, until a run has written the mark.
         let listed = &mut record.traces.listed;
         listed.adopted.retain(|id| !listed.entries.get(id).is_some_and(retained::lacks_dismissal_mark));

@@ -1,0 +1,47 @@
+//! Finds the entries of marks that counted only while a stack used their resource, if that use has ended.
+//!
+//! For example, `Prod` has imported the secret of a leftover database, so the database has a mark that names the secret. The
+//! teardown of `Prod` retains the secret as the password of that database. Now each would stay for the other. But a secret that no
+//! one uses does not keep its database, so the database is deleted first.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use ebb_core::record::leftovers::{Entry, List};
+use ebb_core::record::mark::{Holder, HolderKind};
+use ebb_core::record::same::{Known, Sameness};
+use ebb_core::stays::neighbours::Claims;
+use ebb_core::{Bucket, Node, Result, Run, StackKey};
+use ebb_store::prefixes::AllStates;
+use ebb_store::{Content, IndexedState, marks, retained};
+
+/// Whether the resource of `holder` is a leftover again that is old enough for `run`, and nothing may use it.
+pub(crate) async fn has_ended(
+    bucket: &dyn Bucket,
+    run: &Run,
+    holder: &Holder,
+    states: &AllStates,
+    lists: &[(StackKey, Arc<List>)],
+) -> Result<bool> {
+    if !holder.is_only_for_use() {
+        return Ok(false);
+    }
+    let all = lists.iter().flat_map(|(key, list)| list.entries.iter().map(move |entry| (key, entry)));
+    let listed: Vec<(&StackKey, &Entry)> =
+        all.filter(|(key, entry)| holder.compare(&Known::of_entry(entry, &key.region)) == Sameness::Same).collect();
+    let is_due = |entry: &Entry| run.options.only_leftovers.is_some_and(|only| only.takes(entry.left_at));
+    let Some((key, entry)) = listed.first().filter(|_| listed.iter().all(|(_, entry)| is_due(entry))) else { return Ok(false) };
+    let nodes = [Node::new(&key.stack, entry.row())];
+    let claims = Claims::of(&nodes, &key.region, &BTreeSet::new());
+    let may_use = |state: &IndexedState| match &state.content {
+        Content::Summary(entry) => state.listed.region.is_none() || claims.may_overlap(&entry.summary),
+        Content::Unparsed(_) | Content::Streamed(_) | Content::Withheld(_) => true,
+    };
+    if states.states.iter().any(|(_, state)| may_use(state)) {
+        return Ok(false);
+    }
+    // A leftover of a third stack can use it, too.
+    let there = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..run.clone() };
+    let users = marks::holders(bucket, &retained::key_of(&there, &nodes[0])).await?;
+    Ok(!users.iter().any(|user| user.is_unread() || user.kind == HolderKind::Dependent && user.stack() != Some(run.key())))
+}

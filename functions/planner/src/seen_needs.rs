@@ -1,0 +1,152 @@
+//! Writes down the needs that a run or a sweep sees, and that no state may show later. Nothing is written for a need that a mark has
+//! already, and nothing in a dry run.
+//!
+//! For example, a sweep finds that the leftover key of a preview encrypts a bucket of `Staging`. It marks the key for the bucket,
+//! so that the key still stays after the bucket has got a new one.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ebb_core::base::text;
+use ebb_core::cdkd::keys::needed_key;
+use ebb_core::record::mark::Holder;
+use ebb_core::stays::marks::key_name;
+use ebb_core::stays::neighbours::DataKeys;
+use ebb_core::teardown::plan::{adopted_needs, with_all_survivors};
+use ebb_core::{Bucket, Code, Graph, ResourceRecord, Result, RunRecord, RunResult, Status};
+use ebb_store::{marks, retained, try_at_once};
+
+use crate::neighbours::Neighbourhood;
+use crate::outside_needs;
+use crate::source::Source;
+
+/// An entry for the mark `path`. If it cannot be written, Ebb must not forget the run's resource `id`.
+pub(crate) struct Seen {
+    pub(crate) id: String,
+    pub(crate) path: String,
+    pub(crate) holder: Holder,
+}
+
+/// The resources whose marks could not be written, each with a warning.
+type Unmarked = BTreeMap<String, String>;
+
+/// For a sweep: marks all that the first record of a list shows. It reads from `at.bucket`, which may remember what it has read, and
+/// writes to `bucket`. Afterwards the record has only those entries as `adopted` that may leave the list, and its `traces.marks`
+/// has the marks that name the entries. Returns warnings.
+pub(crate) async fn of_list(
+    at: Neighbourhood<'_>,
+    bucket: &dyn Bucket,
+    record: &mut RunRecord,
+    graph: &Graph,
+    data: &DataKeys,
+) -> Result<Vec<String>> {
+    if at.run.dry_run {
+        return Ok(Vec::new());
+    }
+    let outside = outside_needs::find(at, &with_all_survivors(record.clone(), graph), graph).await?;
+    for Seen { id, path, .. } in &outside {
+        record.traces.marks.entry(id.clone()).or_default().insert(path.clone());
+    }
+    let mut seen = of_data(record, graph, data);
+    seen.extend(of_adopted(record, graph).into_iter().chain(outside));
+    let unmarked = write(at.bucket, bucket, seen).await?;
+    keep_listed(record, &unmarked);
+    Ok(Vec::from_iter(BTreeSet::from_iter(unmarked.into_values())))
+}
+
+/// For a run that has looked at its neighbours: marks the keys that their data names.
+pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph, data: &DataKeys) -> Result<()> {
+    for (id, warning) in write(at.bucket, at.bucket, of_data(record, graph, data)).await? {
+        if Source::of(at.run) == Source::States {
+            keep_in_state(record, &id, &warning);
+        }
+        warn(record, warning);
+    }
+    Ok(())
+}
+
+/// For a run with `onlyLeftovers`: marks what stays with the entries that it would remove as adopted.
+pub(crate) async fn of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph) -> Result<()> {
+    if at.run.dry_run {
+        return Ok(());
+    }
+    let unmarked = write(at.bucket, at.bucket, of_adopted(record, graph)).await?;
+    keep_listed(record, &unmarked);
+    unmarked.into_values().for_each(|warning| warn(record, warning));
+    Ok(())
+}
+
+fn of_data(record: &RunRecord, graph: &Graph, data: &DataKeys) -> Vec<Seen> {
+    let needs = data.needs(record, graph).into_iter();
+    needs.map(|need| Seen { id: need.id.to_owned(), path: needed_key(need.name), holder: need.holder }).collect()
+}
+
+fn of_adopted(record: &RunRecord, graph: &Graph) -> Vec<Seen> {
+    let needs = adopted_needs(record, graph).into_iter().map(|need| {
+        let of_key = key_name(&need.marked.row).filter(|_| ebb_types::is_kms_key(&need.marked.row.resource_type));
+        let path = of_key.map_or_else(|| retained::key_of(&record.run, need.marked), needed_key);
+        Seen { id: need.adopted.to_owned(), path, holder: need.holder }
+    });
+    needs.collect()
+}
+
+/// It is an error only if another try can help.
+async fn write(read: &dyn Bucket, bucket: &dyn Bucket, seen: Vec<Seen>) -> Result<Unmarked> {
+    let mut by_path: BTreeMap<String, Vec<Seen>> = BTreeMap::new();
+    for one in seen {
+        by_path.entry(one.path.clone()).or_default().push(one);
+    }
+    let writes: Vec<_> = by_path.iter().map(|(path, seen)| write_mark(read, bucket, path, seen)).collect();
+    Ok(try_at_once(writes).await?.into_iter().flatten().collect())
+}
+
+async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[Seen]) -> Result<Unmarked> {
+    let written = async {
+        let known = marks::holders(read, path).await?;
+        if seen.iter().all(|new| known.iter().any(|holder| holder.covers(&new.holder))) {
+            return Ok(());
+        }
+        marks::change(bucket, path, |mark| seen.iter().for_each(|new| mark.note(&new.holder))).await
+    };
+    match written.await {
+        Ok(()) => Ok(Unmarked::new()),
+        Err(passing) if passing.run_result == RunResult::Error => Err(passing),
+        Err(denied) => {
+            let warning = |need: &Seen| {
+                let (holder, why) = (&need.holder.id, &denied.message);
+                text::display(&format!(
+                    "Ebb could not write the mark {path} for {holder}, so it keeps what records that need: {why}"
+                ))
+            };
+            Ok(seen.iter().map(|need| (need.id.clone(), warning(need))).collect())
+        }
+    }
+}
+
+/// An adopted entry stays in the list with all that belongs to it, and so do the entries that it belongs to.
+fn keep_listed(record: &mut RunRecord, unmarked: &Unmarked) {
+    let listed = &mut record.traces.listed;
+    let outermost = |id: &String| {
+        let wholes = std::iter::successors(Some(id), |part| listed.wholes.get(*part).map(|whole| &whole.id));
+        wholes.take(listed.wholes.len() + 1).last().cloned()
+    };
+    let kept: BTreeSet<String> = unmarked.keys().filter_map(outermost).collect();
+    let ending = listed.adopted.iter().filter(|id| outermost(id).is_none_or(|whole| !kept.contains(&whole))).cloned().collect();
+    listed.adopted = ending;
+}
+
+/// The key stays in its state instead of becoming a leftover, so that a later teardown writes its mark.
+fn keep_in_state(record: &mut RunRecord, id: &str, why: &str) {
+    let Some(row) = record.resources.get_mut(id).filter(|row| row.status == Status::Retained) else { return };
+    let (resource_type, physical_id) = (row.resource_type.clone(), row.physical_id.clone());
+    let (construct_path, is_remnant) = (row.construct_path.take(), row.is_remnant);
+    *row = ResourceRecord { resource_type, physical_id, construct_path, is_remnant, ..ResourceRecord::default() };
+    // A new record waits, so the change is legal.
+    _ = row.change(Status::Blocked, record.at);
+    (row.reason, row.message) = (Some(Code::Shared.into()), Some(why.to_owned()));
+}
+
+fn warn(record: &mut RunRecord, warning: String) {
+    if !record.warnings.contains(&warning) {
+        record.warnings.insert(0, warning);
+    }
+}
