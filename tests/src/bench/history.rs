@@ -13,7 +13,8 @@ use ebb_runtime::Failure;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::lock::failure;
+use super::latency::S3_REQUEST;
+use super::lock::{RequestCounter, failure};
 use super::scale::{App, ask};
 
 /// What the real cdkd wrote for a stack with CDK's default table.
@@ -57,7 +58,10 @@ pub fn measure(sizes: &[usize]) -> Result<History, Box<dyn Error>> {
 }
 
 async fn count(dead_previews: usize) -> Result<Requests, Failure> {
-    let app = App::empty(&[("EBB_ALLOW_DELETE_RETAINED", "Preview-*"), ("EBB_MAX_STACKS", MAX_STACKS)])?;
+    let app = App::empty(
+        &[("EBB_ALLOW_DELETE_RETAINED", "Preview-*"), ("EBB_MAX_STACKS", MAX_STACKS)],
+        RequestCounter::taking(S3_REQUEST),
+    )?;
     deploy_and_tear_down(&app, MODEL).await?;
     let of_model = |key: &str| ["ebb/leftovers/", "ebb/rows/"].iter().any(|folder| key.starts_with(folder));
     for (key, body) in app.bucket.memory.snapshot().into_iter().filter(|(key, _)| of_model(key)) {

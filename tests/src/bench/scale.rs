@@ -81,7 +81,7 @@ pub(super) struct App {
 impl App {
     /// The prefixes get the stacks in turn.
     fn new(prefixes: &[&str]) -> Result<App, Failure> {
-        let app = App::empty(&[])?;
+        let app = App::empty(&[], RequestCounter::default())?;
         for (n, prefix) in (0..STACKS).zip(prefixes.iter().cycle()) {
             app.bucket.memory.raw_put(&format!("{prefix}/{}/us-east-1/state.json", name(n)), state(n));
         }
@@ -89,10 +89,10 @@ impl App {
     }
 
     /// With these environment variables in the functions.
-    pub(super) fn empty(vars: &[(&str, &str)]) -> Result<App, Failure> {
+    pub(super) fn empty(vars: &[(&str, &str)], rules: RequestCounter) -> Result<App, Failure> {
         let clock = Arc::new(VirtualClock::starting_at(T));
         let memory = MemoryBucket::versioned("cdkd-state-123456789012", clock.clone());
-        let bucket = Arc::new(FaultyBucket { memory, rules: RequestCounter::default() });
+        let bucket = Arc::new(FaultyBucket { memory, rules });
         let account = SingleAccount::new(bucket.clone());
         let services = account.services(clock);
         let var = |name: &str| [("EBB_APP", "ebb")].iter().chain(vars).find(|var| var.0 == name).map(|var| var.1.to_owned());
