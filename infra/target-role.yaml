@@ -6121,6 +6121,7 @@ Resources:
           - ecs:DeleteService
           - ecs:DeregisterTaskDefinition
           - ecs:DescribeClusters
+          - ecs:DescribeContainerInstances
           - ecs:DescribeServices
           - ecs:DescribeTasks
           - ecs:ListContainerInstances
@@ -6143,6 +6144,8 @@ Resources:
           - elasticloadbalancing:DeleteListener
           - elasticloadbalancing:DeleteLoadBalancer
           - elasticloadbalancing:DeleteTargetGroup
+          - elasticloadbalancing:DescribeListenerCertificates
+          - elasticloadbalancing:DescribeListeners
           - elasticloadbalancing:DescribeLoadBalancerAttributes
           - elasticloadbalancing:DescribeLoadBalancers
           - elasticloadbalancing:DescribeTags

@@ -3440,6 +3440,7 @@ Resources:
           - ecs:DeleteService
           - ecs:DeregisterTaskDefinition
           - ecs:DescribeClusters
+          - ecs:DescribeContainerInstances
           - ecs:DescribeServices
           - ecs:DescribeTasks
           - ecs:ListContainerInstances
@@ -3462,6 +3463,8 @@ Resources:
           - elasticloadbalancing:DeleteListener
           - elasticloadbalancing:DeleteLoadBalancer
           - elasticloadbalancing:DeleteTargetGroup
+          - elasticloadbalancing:DescribeListenerCertificates
+          - elasticloadbalancing:DescribeListeners
           - elasticloadbalancing:DescribeLoadBalancerAttributes
           - elasticloadbalancing:DescribeLoadBalancers
           - elasticloadbalancing:DescribeTags
@@ -9759,6 +9762,7 @@ Resources:
           - ecs:DeleteService
           - ecs:DeregisterTaskDefinition
           - ecs:DescribeClusters
+          - ecs:DescribeContainerInstances
           - ecs:DescribeServices
           - ecs:DescribeTasks
           - ecs:ListContainerInstances
@@ -9781,6 +9785,8 @@ Resources:
           - elasticloadbalancing:DeleteListener
           - elasticloadbalancing:DeleteLoadBalancer
           - elasticloadbalancing:DeleteTargetGroup
+          - elasticloadbalancing:DescribeListenerCertificates
+          - elasticloadbalancing:DescribeListeners
           - elasticloadbalancing:DescribeLoadBalancerAttributes
           - elasticloadbalancing:DescribeLoadBalancers
           - elasticloadbalancing:DescribeTags
