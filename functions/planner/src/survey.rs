@@ -151,6 +151,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let marks = marks?;
     let (mut marks, ()) = tokio::try_join!(marks.spared(bucket, run, &nodes, gone), named_resources::check(bucket, run, &nodes))?;
     disposition::decide_with_requests(&mut nodes, run, &marks.released, &marks.requested);
+    disposition::spare_contents(&mut nodes, run, &marks.chosen);
     marks.needed = spared.into_iter().chain(marks.needed).collect();
     // The resources and the state of a retained nested stack stay.
     let staying: Vec<Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && node.fate.is_retained()).cloned().collect();

@@ -106,6 +106,9 @@ pub struct Spared {
     /// What other data needs, or a resource that the run records itself. The first record decides about these.
     #[doc(hidden)]
     pub for_data: Vec<MarkedNeed>,
+    /// Those that someone has dismissed, or has named in `retainResources`, in any stack and life.
+    #[doc(hidden)]
+    pub chosen: Marks,
     /// All that have a mark.
     pub marked: BTreeSet<String>,
 }
@@ -201,6 +204,9 @@ async fn read_among(
         } else if let Some(holder) = holders.iter().find(is_requested) {
             let stack = if holder.id.is_empty() { "another stack".to_owned() } else { text::brief(&holder.id, 200) };
             spared.requested.insert(id.clone(), format!("{stack}: {} (see {path})", holder.describe()));
+        }
+        if let Some(holder) = holders.iter().find(|holder| holder.kind.is_choice()) {
+            spared.chosen.insert(id.clone(), format!("{} (see {path})", holder.describe()));
         }
         let needs = Marked::of_node(run, &nodes[n]).needs(&holders, gone);
         for &holder in needs.iter().filter(|holder| !holder.is_unread()) {

@@ -41,6 +41,30 @@ pub fn decide_with_requests(nodes: &mut [Node], run: &Run, marks: &Marks, reques
     }
 }
 
+/// After [`decide`]: retains the custom resources whose handlers could empty a retained resource that a person has `chosen` to
+/// leave in AWS, by a dismissal or by an earlier `retainResources`.
+#[doc(hidden)]
+pub fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Marks) {
+    for (handler, why) in emptiers_of(nodes, run, chosen) {
+        let Node { stack, row, fate, .. } = &mut nodes[handler];
+        if !fate.is_retained() && !run.confirms_id(stack, &row.logical_id) {
+            *fate = Fate::Retain(Retention::Marked(why));
+        }
+    }
+}
+
+fn emptiers_of(nodes: &[Node], run: &Run, chosen: &Marks) -> Vec<(usize, String)> {
+    let (links, mut handlers) = (Links::among(nodes, &run.region), Vec::new());
+    for (container, node) in nodes.iter().enumerate() {
+        let stays = || nodes.iter().any(|of| of.fate.is_retained() && (of.id == node.id || of.encloses(&node.stack)));
+        if let Some(why) = chosen.get(&node.id).filter(|_| stays()) {
+            let why = format!("{}, which its handler could empty: {why}", node.id);
+            handlers.extend(links.from(container, Link::MayEmpty).into_iter().map(|handler| (handler, why.clone())));
+        }
+    }
+    handlers
+}
+
 /// Gives each node the fate that [`decide`] gave it at the beginning of the run.
 pub fn restore(nodes: &mut [Node], record: &RunRecord) {
     for node in nodes {
