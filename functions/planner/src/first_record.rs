@@ -80,6 +80,7 @@ pub(crate) async fn make(
 
     // 5. A key or a password is retained if a mark says that data needs it. If the run deletes that data, it only waits for that.
     let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
+    record.traces.dropped = leftovers::read_dropped(at, &source::states(files)).await?;
     let of_orphans = orphan_key_holders(at.run, source::states(files).into_iter());
     let keys = needed_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans, findings.for_data);
     let (bucket_key, marked_keys) = tokio::try_join!(BucketKey::read(at.bucket, &graph), keys)?;

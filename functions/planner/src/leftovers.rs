@@ -57,16 +57,8 @@ pub(crate) async fn note(
         }
     }
     record.traces = traces;
-    if states.is_empty() {
-        return Ok(());
-    }
-    if at.run.dry_run {
-        record.traces.dropped = read_dropped(at, &states).await?;
-    } else {
-        let (dropped, is_written) =
-            tokio::try_join!(read_dropped(at, &states), leftovers::try_write_ahead(at.bucket, at.clock, record))?;
-        record.traces.dropped = dropped;
-        if !is_written {
+    if !states.is_empty() && !at.run.dry_run {
+        if !leftovers::try_write_ahead(at.bucket, at.clock, record).await? {
             record.retain_log_retentions();
         }
         note_facts(record, graph);
@@ -74,8 +66,12 @@ pub(crate) async fn note(
     Ok(())
 }
 
-/// Events are not the record of a resource, so those that Ebb may not read name nothing.
-async fn read_dropped(at: Neighbourhood<'_>, states: &BTreeMap<&str, &StateDoc>) -> Result<Vec<Behind>> {
+/// The orphans that only cdkd's deployment events mention. Events are not the record of a resource, so those that Ebb may not read
+/// name nothing.
+pub(crate) async fn read_dropped(at: Neighbourhood<'_>, states: &BTreeMap<&str, &StateDoc>) -> Result<Vec<Behind>> {
+    if states.is_empty() {
+        return Ok(Vec::new());
+    }
     let key = at.run.key();
     let read = |path: String| async move {
         match at.bucket.get(&path).await.map_err(RunError::from) {

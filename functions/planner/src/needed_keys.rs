@@ -96,6 +96,14 @@ pub(crate) async fn keep(
             needs.extend(Marked::of_node(&record.run, node).needs(&holders, gone).into_iter().map(need));
         }
     }
+    // A dry run writes no mark, and so cannot ask AWS about these orphans. If a teardown did, it would delete more than its plan.
+    for (name, holders) in rule::unknown_key_holders(record, graph) {
+        let path = needed_key(&name);
+        for node in marked.get(&path).into_iter().flatten() {
+            let need = |holder: &Holder| MarkedNeed { id: node.id.clone(), path: path.clone(), holder: holder.clone() };
+            needs.extend(Marked::of_node(&record.run, node).needs(&holders, &Gone::default()).into_iter().map(need));
+        }
+    }
     needs.extend(other);
     Ok(keep_for_marks(record, graph, &needs))
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::stays::leftovers::{self, copy_holders, rows_to_save};
 use ebb_core::stays::marks::{graph_with_holders, orphaned_data};
-use ebb_core::stays::rule::orphan_key_holders;
+use ebb_core::stays::rule::{orphan_key_holders, unknown_key_holders};
 use ebb_core::teardown::plan::disposition;
 use ebb_core::{Graph, Node, Result, Run, RunRecord, StateDoc, Task};
 use ebb_store::reconcile::Files;
@@ -82,6 +82,7 @@ impl Source {
                     let of_orphans = orphan_key_holders(at.run, states.iter().map(|(stack, doc)| (*stack, *doc)));
                     let orphans = orphaned_data(&states);
                     needed_keys::add(at, graph, &orphans, of_orphans).await?;
+                    needed_keys::add(at, graph, graph.nodes(), unknown_key_holders(record, graph)).await?;
                     outside_needs::write_for_orphans(at, orphans).await?;
                     tokio::try_join!(needed_keys::write(at, record, graph), retained::write(bucket, record, graph)).map(drop)
                 }

@@ -205,3 +205,42 @@ fn a_database_that_stayed_in_its_state_holds_its_key_only_through_its_snapshot()
     story.delete_leftovers("Preview1", all());
     story.is_gone(&[&key]);
 }
+
+#[test]
+fn the_key_of_an_orphan_from_events_stays_until_that_orphan_is_gone() {
+    let (mut story, key) = (Story::default(), key("Key"));
+    let old = table("Orders").encrypted(&key).retained();
+    story.deploy("Preview1", &[&key, &old]);
+    story.deploy("Preview1", &[&key]);
+    let event = json!({
+        "eventType": "RESOURCE_RETAINED", "stackName": "Preview1", "operation": "DELETE", "logicalId": old.logical_id,
+        "resourceType": "AWS::DynamoDB::Table", "physicalId": old.physical_id(),
+    });
+    let runs = ["2", "1"].map(|run| json!({"runId": run, "command": "deploy", "result": "SUCCEEDED"}));
+    let stack = ebb_core::StackKey::new("cdkd", "Preview1", ebb_tests::sim::world::HOME);
+    story.put_object(&stack.events("2"), &event);
+    story.put_object(&stack.events_index(), &json!({"runs": runs}));
+    story.tear_down("Preview1", json!({}));
+    story.pass_days(15);
+    story.tidy();
+    story.stays(&[&old, &key]);
+
+    story.delete_by_hand(&old);
+    story.tidy_for_weeks(3);
+    story.is_gone(&[&key]);
+}
+
+#[test]
+fn a_sweep_deletes_two_stacks_that_retain_tables_with_each_others_keys() {
+    let (mut story, first, second) = (Story::default(), key("First"), key("Second"));
+    let (orders, users) = (table("Orders").encrypted(&second).retained(), table("Users").encrypted(&first).retained());
+    story.deploy("Preview1", &[&first, &orders]);
+    story.deploy("Preview2", &[&second, &users]);
+    story.sweep(json!({"select": {"names": ["Preview*"]}}));
+    story.check(!story.has_state("Preview1") && !story.has_state("Preview2"), "both stacks are deleted");
+    story.stays(&[&first, &second, &orders, &users]);
+
+    story.pass_days(15);
+    story.tidy_for_weeks(4);
+    story.is_gone(&[&first, &second, &orders, &users]);
+}

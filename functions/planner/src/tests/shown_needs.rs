@@ -1,6 +1,7 @@
 //! Whole teardowns in which a state or a journal shows a need that is easy to miss. Each need has its way out.
 
 use ebb_core::{BucketErrorKind, Run, RunRecord, RunResult};
+use ebb_store::leftovers;
 use serde_json::{Value, json};
 
 use super::needed::{KEY, refusal};
@@ -214,5 +215,101 @@ async fn a_teardown_names_a_nested_stack_that_has_only_a_journal() {
         let alone = run("Shop~Data", REGION, json!({"allowNestedChild": true}));
         assert_eq!(deleted(&tear_down(&fixture, alone, &[]).await).len(), 1);
         assert_eq!(fixture.object("cdkd/Shop~Data/us-east-1/rollback-journal.json"), None);
+    }
+}
+
+/// The events say that a deployment has replaced the resource `Orders`. The state has the new one, with `properties`.
+fn deploy_with_replaced(fixture: &Fixture, resource_type: &str, properties: Value, mut resources: Value) {
+    resources["Orders"] = row(resource_type, "orders-v2", properties, &[]);
+    resources["Orders"]["updateReplacePolicy"] = "Retain".into();
+    deploy(fixture, "Shop", resources);
+    let stack = run_of("Shop").key();
+    for (run, operation, id) in [("1", "CREATE", "orders-v1"), ("2", "UPDATE", "orders-v2")] {
+        let event = json!({
+            "eventType": "RESOURCE_SUCCEEDED", "stackName": "Shop", "operation": operation, "logicalId": "Orders",
+            "resourceType": resource_type, "physicalId": id,
+        });
+        fixture.put(&stack.events(run), &event.to_string());
+    }
+    let runs = ["2", "1"].map(|run| json!({"runId": run, "command": "deploy", "result": "SUCCEEDED"}));
+    fixture.put(&stack.events_index(), &json!({"runs": runs}).to_string());
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_keys_of_a_stack_stay_for_an_orphan_from_events_that_can_hold_encrypted_data() {
+    for (resource_type, is_confirmed, gone, stays) in [
+        (TABLE, false, None, true),
+        ("AWS::S3::Bucket", false, None, true),
+        (TABLE, true, None, false),
+        (TABLE, false, Some("Shop/Orders"), true),
+        ("AWS::IAM::Role", false, None, false),
+        ("AWS::Route53::HostedZone", false, None, false),
+    ] {
+        let fixture = fixture();
+        let signing = row("AWS::KMS::Key", OTHER_KEY, json!({"KeySpec": "RSA_2048", "KeyUsage": "SIGN_VERIFY"}), &[]);
+        deploy_with_replaced(&fixture, resource_type, json!({}), json!({"Key": key(KEY), "Signing": signing}));
+        let confirm_resources = Vec::from_iter(is_confirmed.then(|| "Key".to_owned()));
+        let record = tear_down(&fixture, Run { confirm_resources, ..run_of("Shop") }, gone.as_slice()).await;
+        let expected = if stays { vec!["Orders", "Signing"] } else { vec!["Key", "Orders", "Signing"] };
+        assert_eq!(
+            (result(&record), deleted(&record)),
+            (RunResult::Deleted, expected),
+            "{resource_type} {is_confirmed} {gone:?}"
+        );
+        if stays {
+            assert!(record.resources["Shop/Key"].message.as_ref().unwrap().starts_with("may encrypt the orphan Shop/Orders"));
+            assert_eq!(delete_leftovers(&fixture, "Shop").await, [""; 0]);
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_key_of_another_stack_stays_for_such_an_orphan_if_its_replacement_names_it() {
+    let fixture = fixture();
+    deploy(&fixture, "Keys", json!({"Key": key(KEY), "Control": key(OTHER_KEY)}));
+    deploy_with_replaced(&fixture, TABLE, encrypted(KEY), json!({}));
+    assert_eq!(deleted(&tear_down(&fixture, run_of("Shop"), &[]).await), ["Orders"]);
+    assert_eq!(deleted(&tear_down(&fixture, run_of("Keys"), &[]).await), ["Control"]);
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Choice {
+    None,
+    Dismissed,
+    Named,
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_handler_empties_a_retained_resource_that_a_person_has_chosen_in_an_earlier_life() {
+    let kinds = [
+        ("AWS::S3::Bucket", "Custom::S3AutoDeleteObjects", "BucketName"),
+        ("AWS::S3::Bucket", "Custom::Cleaner", "Target"),
+        ("AWS::ECR::Repository", "Custom::ECRAutoDeleteImages", "RepositoryName"),
+    ];
+    let cases = [
+        (Choice::Dismissed, "Retain", None, &[][..]),
+        (Choice::Named, "Retain", None, &[]),
+        (Choice::None, "Retain", None, &["Emptier"]),
+        (Choice::Dismissed, "Retain", Some("Emptier"), &["Emptier"]),
+        (Choice::Dismissed, "Delete", None, &["Emptier", "Files"]),
+    ];
+    for (container, handler, property) in kinds {
+        for (choice, policy, confirmed, expected) in cases {
+            let (fixture, mut files) = (fixture(), row(container, "files", json!({}), &[]));
+            files["deletionPolicy"] = "Retain".into();
+            deploy(&fixture, "Shop", json!({"Files": files}));
+            let retain_resources = Vec::from_iter((choice == Choice::Named).then(|| "Files".to_owned()));
+            let first = tear_down(&fixture, Run { retain_resources, ..run_of("Shop") }, &[]).await;
+            if choice == Choice::Dismissed {
+                leftovers::dismiss(&*fixture.bucket, &*fixture.deps.services.clock, &first.run.key(), |_| true).await.unwrap();
+            }
+
+            files["deletionPolicy"] = policy.into();
+            let properties = json!({"ServiceToken": "arn:aws:lambda:us-east-1:123456789012:function:Handler", property: "files"});
+            deploy(&fixture, "Shop", json!({"Files": files, "Emptier": row(handler, "x", properties, &["Files"])}));
+            let confirm_resources = Vec::from_iter(confirmed.map(str::to_owned));
+            let record = tear_down(&fixture, Run { confirm_resources, ..run_of("Shop") }, &[]).await;
+            assert_eq!((result(&record), &deleted(&record)[..]), (RunResult::Deleted, expected), "{handler} {choice:?} {policy}");
+        }
     }
 }

@@ -1,12 +1,12 @@
 //! Resources in the form in which cdkd records them. Ebb saves these for its leftovers, and reads them with the parser of states.
 
-use ebb_types::parts::is_store;
 use serde_json::{Map, Value, json};
 
 use super::remnants::value_of;
 use super::{RETAINED_BY_REQUEST, Row, StateDoc, row, unresolved};
 use crate::ProvisionedBy;
 use crate::base::json;
+use crate::cdkd::kms::is_data;
 
 impl StateDoc {
     /// All that the state records of this resource, also the fields that Ebb does not read.
@@ -41,7 +41,7 @@ impl StateDoc {
 impl Row {
     /// Whether it is a data store, which can need a key or a password.
     pub(crate) fn has_data(&self) -> bool {
-        is_store(&self.resource_type) && !self.resource_type.starts_with("AWS::KMS::")
+        is_data(&self.resource_type)
     }
 
     /// For a resource whose text is not among the `resources` of a state.
