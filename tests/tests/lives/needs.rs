@@ -217,7 +217,7 @@ fn the_key_of_an_orphan_from_events_stays_until_that_orphan_is_gone() {
         "resourceType": "AWS::DynamoDB::Table", "physicalId": old.physical_id(),
     });
     let runs = ["2", "1"].map(|run| json!({"runId": run, "command": "deploy", "result": "SUCCEEDED"}));
-    let stack = ebb_core::StackKey::new("cdkd", "Preview1", ebb_tests::sim::world::HOME);
+    let stack = ebb_core::StackKey::new("cdkd", "Preview1", "us-east-1");
     story.put_object(&stack.events("2"), &event);
     story.put_object(&stack.events_index(), &json!({"runs": runs}));
     story.tear_down("Preview1", json!({}));
