@@ -103,6 +103,17 @@ impl Findings {
         was_listed
     }
 
+    /// The warning after the delete of the resource `id`, if that may have left more behind than is listed. The list ends with
+    /// what matters least.
+    pub(crate) fn warning_of_unlisted(&self, id: &str) -> Option<String> {
+        let last = self.listed.last().filter(|last| self.more > 0 && last.action == Action::Leave)?;
+        let (more, name) = (self.more, &last.name);
+        Some(text::display(&format!(
+            "the list of leftovers lacks up to {more} of the things that the delete of {id} has left behind. Look in AWS for \
+             others like {name}"
+        )))
+    }
+
     /// The resources that are still in AWS after the run. AWS does not delete a resource while something blocks it.
     pub fn staying(&self, is_deleted: bool) -> impl Iterator<Item = (&Identity, &Finding)> {
         let stays = move |found: &&Finding| match found.action {

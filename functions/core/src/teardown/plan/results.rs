@@ -85,6 +85,8 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
     match result.outcome {
         TaskOutcome::Deleted => {
             state.row_mut(node)?.already = result.already;
+            let unlisted = state.row(node)?.blockers.warning_of_unlisted(state.id(node));
+            state.record.warnings.extend(unlisted);
             state.set(node, Status::Deleted);
         }
         TaskOutcome::Skipped => state.set(node, Status::Skipped),

@@ -15,6 +15,7 @@ mod holds;
 mod kept;
 mod kept_with;
 mod last_call;
+mod left_behind;
 mod limits;
 mod nested;
 mod parts;
