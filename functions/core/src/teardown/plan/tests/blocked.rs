@@ -154,7 +154,7 @@ fn a_skipped_custom_resource_blocks_its_handler() {
             ["Handler", "AWS::Lambda::Function", "handler", {"Role": "role"}], ["Role", "AWS::IAM::Role", "role"],
             ["Policy", "AWS::IAM::Policy", "p", {"Roles": ["role"]}], ["Other", QUEUE],
         ]));
-        bench.plan(&[]);
+        bench.plan_after_checks();
         let mut results = vec![bench.result("Seed", TaskOutcome::Skipped).because(Code::HandlerDidNotComplete, "no answer")];
         results.push(bench.result("Other", TaskOutcome::Deleted));
         assert_eq!(bench.plan(&results), PlanNext::Finish);

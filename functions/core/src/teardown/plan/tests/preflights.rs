@@ -213,9 +213,10 @@ fn no_provider(bench: &Bench) -> Vec<TaskResult> {
 // No other option of the request helps. Resources without a valid id do not refuse the run.
 #[test]
 fn a_type_that_ebb_cannot_delete_refuses_the_run() {
-    for (options, preflights) in
-        [(json!({}), vec!["Table", "Thing"]), (json!({"deleteData": true, "removeProtection": true}), vec!["Thing"])]
-    {
+    for (options, preflights) in [
+        (json!({}), vec!["Key", "Table", "Thing"]),
+        (json!({"deleteData": true, "removeProtection": true}), vec!["Key", "Thing"]),
+    ] {
         let mut bench = Bench::with(third_party(), options);
         assert_eq!(bench.plan(&[]), PlanNext::Wave);
         let mut wave = bench.wave();
@@ -308,7 +309,7 @@ fn a_problem_that_the_state_shows_refuses_the_run() {
         ),
     ] {
         let mut bench = with_known_problems(options);
-        assert_eq!(bench.plan(&[]), PlanNext::Finish);
+        assert_eq!(bench.plan_after_checks(), PlanNext::Finish);
         let run_error = bench.record.run_error.clone().unwrap();
         assert_eq!(run_error.run_result, RunResult::Refused);
         assert!(named.iter().all(|text| run_error.message.contains(text)) && run_error.message.ends_with(helps), "{run_error}");
@@ -321,7 +322,7 @@ fn a_problem_that_the_state_shows_refuses_the_run() {
 #[test]
 fn with_skip_guarded_a_resource_with_a_known_problem_is_skipped() {
     let mut bench = with_known_problems(json!({"skipGuarded": true}));
-    assert_eq!((bench.plan(&[]), bench.wave()), (PlanNext::Wave, vec!["Good".to_owned()]));
+    assert_eq!((bench.plan_after_checks(), bench.wave()), (PlanNext::Wave, vec!["Good".to_owned()]));
     for id in ["Queue", "Seed"] {
         assert_eq!((bench.status(id), bench.code(id)), (Status::Skipped, Some("Guarded")), "{id}");
     }
@@ -332,7 +333,7 @@ fn with_skip_guarded_a_resource_with_a_known_problem_is_skipped() {
 #[test]
 fn a_dry_run_reports_known_problems_and_does_not_refuse() {
     let mut bench = with_known_problems(json!({"dryRun": true}));
-    assert_eq!(bench.plan(&[]), PlanNext::Finish);
+    assert_eq!(bench.plan_after_checks(), PlanNext::Finish);
     assert!(bench.record.run_error.is_none());
     let guard = |id: &str| bench.row(id).guard().map(|(reason, _)| reason);
     assert_eq!(
