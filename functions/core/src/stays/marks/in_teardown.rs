@@ -87,7 +87,8 @@ pub fn graph_with_holders(mut graph: Graph, record: &RunRecord) -> Result<Graph>
         for marked in needed {
             let position = |id: &String| graph.nodes().iter().position(|node| node.id == *id);
             let Some((holder, marked)) = position(holder).zip(position(marked)) else { continue };
-            if !reaches(&graph, holder, marked) && !reaches(&graph, marked, holder) {
+            let is_in_its_stack = graph.nodes()[holder].stack == graph.nodes()[marked].stack;
+            if is_in_its_stack && !graph.needs(holder).contains(&marked) && !reaches(&graph, marked, holder) {
                 let mut nodes = graph.nodes().to_vec();
                 let logical_id = nodes[marked].row.logical_id.clone();
                 nodes[holder].row.dependencies.push(logical_id);

@@ -9,7 +9,7 @@ use super::{bound, helpers, last_call};
 use crate::base::{page, text};
 use crate::record::Existence;
 use crate::stays::rule::{Cause, Effect, Link, Stay, Survivor, walk};
-use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, Status};
+use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, RunRecord, Status};
 
 /// How long a deletion protection may take to be switched on again after its resource timed out.
 const RESTORE: Millis = 5 * 60_000;
@@ -163,9 +163,15 @@ impl Settling<'_, '_> {
 
     /// The first resource that needs `node` and blocks its delete.
     fn blocker(&self, node: usize) -> Option<usize> {
+        let RunRecord { run, traces, .. } = &*self.state.record;
+        // No property shows that data needs the key that it had before.
+        let is_marked_for = |by: usize| {
+            let needed = traces.listed.holds.get(self.state.id(by)).filter(|_| run.options.only_leftovers.is_none());
+            needed.is_some_and(|needed| needed.contains(self.state.id(node)))
+        };
         let blocks = |by: &usize| match self.blocking_states[*by] {
             BlockingState::BlocksAll => true,
-            BlockingState::Blocks => !self.state.graph.is_only_depends_on(*by, node),
+            BlockingState::Blocks => !self.state.graph.is_only_depends_on(*by, node) || is_marked_for(*by),
             BlockingState::Open | BlockingState::Free => false,
         };
         let direct = self.state.graph.needed_by(node).iter().copied().find(blocks);
