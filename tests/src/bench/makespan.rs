@@ -207,7 +207,8 @@ fn delete(began: &mut Option<Millis>, takes: Millis, now: Millis, task: &Task) -
 /// checks.
 pub fn floor(graph: &Graph, takes: &[Millis]) -> Millis {
     let takes: Vec<Millis> = takes.iter().map(|t| t.max(&CALL) + Latencies::WAVES.plan).collect();
-    let has_preflight = graph.nodes().iter().any(|n| ebb_types::has_preflight(&n.row.resource_type));
+    let is_checked = |name: &str| ebb_types::has_preflight(name) || ebb_types::has_blockers(name);
+    let has_preflight = graph.nodes().iter().any(|n| is_checked(&n.row.resource_type));
     critical_path(graph, &takes) + if has_preflight { CALL + Latencies::WAVES.plan } else { 0 }
 }
 
