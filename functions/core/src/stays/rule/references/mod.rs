@@ -187,8 +187,7 @@ impl IdentifierIndex {
         let counts = |PlacedMention { mention, at }: &PlacedMention<'_>| {
             let may_be_generated = mention.word.contains(['-', '/']) && !crate::is_region(mention.word);
             let is_plain = mention.form == Form::Name { said: "" } && !may_be_generated;
-            let mut types = ebb_types::registry::names().chain(ebb_types::all().map(|known| known.name));
-            at.sense == Sense::Needs && (!is_plain || types.any(|name| nouns::means(at.key, name) && is_wanted(name)))
+            at.sense == Sense::Needs && (!is_plain || nouns::types_meant_by(at.key).any(&is_wanted))
         };
         !self.foreign(row, region, counts).is_empty()
     }

@@ -1,6 +1,6 @@
 //! Whether the name of a property or a variable says what its value is: `orders` is a table in `TABLE_NAME`, but not in `TEAM`.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use super::texts::Text;
@@ -59,11 +59,22 @@ pub(super) fn is_everyday_word(key: &str, at: &Text<'_>, resource_type: &str) ->
 
 /// Whether `key` can say that of any type.
 pub(super) fn means_a_type(key: &str) -> bool {
-    static NOUNS: LazyLock<HashSet<String>> = LazyLock::new(|| {
-        let kinds = ebb_types::registry::names().chain(ebb_types::all().map(|known| known.name)).map(kind_of);
-        kinds.flat_map(|kind| [kind, last_word(kind)]).chain(OF_PARAMETERS).map(str::to_ascii_lowercase).collect()
+    types_meant_by(key).next().is_some()
+}
+
+/// The types of which `key` can say that.
+pub(super) fn types_meant_by(key: &str) -> impl Iterator<Item = &'static str> {
+    static BY_NOUN: LazyLock<HashMap<String, Vec<&str>>> = LazyLock::new(|| {
+        let types = ebb_types::registry::names().chain(ebb_types::all().map(|known| known.name));
+        let named = types.flat_map(|name| [(kind_of(name), name), (last_word(kind_of(name)), name)]);
+        let mut by_noun: HashMap<String, Vec<&str>> = HashMap::new();
+        for (noun, name) in named.chain(OF_PARAMETERS.map(|noun| (noun, PARAMETER))) {
+            by_noun.entry(noun.to_ascii_lowercase()).or_default().push(name);
+        }
+        by_noun
     });
-    nouns(key).any(|noun| NOUNS.contains(&noun.to_ascii_lowercase())) || is_about_settings(key)
+    let named = nouns(key).filter_map(|noun| BY_NOUN.get(&noun.to_ascii_lowercase())).flatten().copied();
+    named.chain(is_about_settings(key).then_some(PARAMETER))
 }
 
 pub(super) fn has_noun(key: &str, noun: &str) -> bool {
