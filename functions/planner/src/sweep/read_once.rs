@@ -32,12 +32,14 @@ pub(super) struct ReadOnce<'a> {
     objects: Remembered<String, Option<Object>>,
     /// By prefix, token and limit.
     listings: Remembered<(String, Option<String>, usize), Listing>,
+    top_folders: OnceCell<Vec<String>>,
     bytes: AtomicUsize,
 }
 
 impl<'a> ReadOnce<'a> {
     pub(super) fn of(bucket: &'a dyn Bucket) -> Self {
-        ReadOnce { bucket, objects: Remembered(Mutex::default()), listings: Remembered(Mutex::default()), bytes: 0.into() }
+        let (objects, listings) = (Remembered(Mutex::default()), Remembered(Mutex::default()));
+        ReadOnce { bucket, objects, listings, top_folders: OnceCell::new(), bytes: 0.into() }
     }
 }
 
@@ -77,7 +79,7 @@ impl Bucket for ReadOnce<'_> {
     }
 
     async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
-        self.bucket.top_folders().await
+        self.top_folders.get_or_try_init(|| self.bucket.top_folders()).await.cloned()
     }
 
     async fn default_key(&self) -> Result<Option<String>, BucketError> {
