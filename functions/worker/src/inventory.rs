@@ -18,6 +18,7 @@ use tokio::sync::OnceCell;
 struct OfRun {
     recorded: Vec<Recorded>,
     left_behind: Vec<Identity>,
+    blocked: Vec<Identity>,
     /// The stack and its nested stacks.
     stacks: Vec<String>,
 }
@@ -56,6 +57,10 @@ impl<'a> StoredInventory<'a> {
         let record = found.ok_or_else(|| RunResult::RunRecordLost.because("the run record does not exist"))?.record;
         let deleted = record.resources.values().filter(|row| row.status == Status::Deleted);
         let left_behind = deleted.flat_map(|row| row.blockers.staying(true)).map(|(identity, _)| identity.clone()).collect();
+        let blocked = record.resources.values().filter(|row| row.status == Status::Blocked);
+        let blocked: Vec<Identity> = blocked
+            .map(|row| Identity { resource_type: row.resource_type.clone(), physical_id: row.physical_id.clone() })
+            .collect();
         let recorded = |row: ResourceRecord| Recorded {
             course: match row.status {
                 _ if row.shared.is_some() => Course::Stays,
@@ -68,7 +73,7 @@ impl<'a> StoredInventory<'a> {
         };
         let mut all: Vec<Recorded> = record.resources.into_values().map(recorded).collect();
         all.extend(self.going().await?.iter().filter_map(|row| of_row(row, Course::GoesWithOther)));
-        Ok(OfRun { recorded: all, left_behind, stacks: record.stacks.into_keys().collect() })
+        Ok(OfRun { recorded: all, left_behind, blocked, stacks: record.stacks.into_keys().collect() })
     }
 
     async fn read_rows(&self, stacks: &[String]) -> Result<Vec<Row>> {
@@ -157,6 +162,10 @@ impl Inventory for StoredInventory<'_> {
 
     async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
         Ok(&self.of_run().await?.left_behind)
+    }
+
+    async fn blocked(&self) -> Result<&[Identity], DeleteError> {
+        Ok(&self.of_run().await?.blocked)
     }
 
     async fn rows(&self) -> Result<&[Row], DeleteError> {

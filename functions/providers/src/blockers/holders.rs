@@ -57,9 +57,15 @@ pub(crate) fn or_unlisted<'a>(answer: Blockers<'a>, cx: &Cx<'_>) -> Blockers<'a>
     }
 }
 
-/// The resources that the run or a stack of `goesWith` deletes.
+/// The resources that the run or a stack of `goesWith` deletes. A blocked resource counts, too, because the planner will block
+/// what it uses, and not try that delete. For example, a retained NAT gateway blocks the attachment of the internet gateway from
+/// the start, but the gateway itself only after its routes are deleted.
 async fn departing<'a>(cx: &Cx<'a>) -> Result<Vec<&'a Recorded>> {
-    Ok(cx.ctx.inventory.recorded().await?.iter().filter(|recorded| recorded.course != Course::Stays).collect())
+    let (all, blocked) = (cx.ctx.inventory.recorded().await?, cx.ctx.inventory.blocked().await?);
+    let is_blocked = |recorded: &Recorded| {
+        blocked.iter().any(|one| one.resource_type == recorded.resource_type && one.physical_id == recorded.physical_id)
+    };
+    Ok(all.iter().filter(|recorded| recorded.course != Course::Stays || is_blocked(recorded)).collect())
 }
 
 async fn has_departing(is_type: fn(&str) -> bool, cx: &Cx<'_>) -> Result<bool> {

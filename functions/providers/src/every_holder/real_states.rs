@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use ebb_core::ports::blockers::{Action, Course};
+use ebb_core::ports::blockers::{Action, Course, Identity};
 use ebb_core::teardown::plan::{self, PlanContext, disposition};
 use ebb_core::{
     CriticalPath, Graph, Layout, Node, Preflight, Row, Run, RunRecord, StateDoc, Status, Task, TaskMode, TaskOutcome, TaskResult,
@@ -133,6 +133,9 @@ async fn assert_free(doc: &StateDoc, retain_resources: Vec<String>, situation: &
     let (record, tasks) = checks(&bench.run, &graph);
     for Node { id: node, row, .. } in graph.nodes() {
         let goes = matches!(record.resources[node].status, Status::Waiting | Status::InFlight);
+        if record.resources[node].status == Status::Blocked {
+            bench.inventory.blocked.push(Identity { resource_type: row.resource_type.clone(), physical_id: id(row).to_owned() });
+        }
         let course = if goes { Course::Goes } else { Course::Stays };
         bench.inventory.add_row(&row.resource_type, id(row), &Value::Object(row.properties.clone()), course);
     }

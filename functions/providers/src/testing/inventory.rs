@@ -12,6 +12,7 @@ pub(crate) struct TestInventory {
     /// The IDs that the stack `Other` records.
     pub(crate) of_other: Vec<String>,
     pub(crate) left_behind: Vec<Identity>,
+    pub(crate) blocked: Vec<Identity>,
 }
 
 impl TestInventory {
@@ -35,6 +36,10 @@ impl Inventory for TestInventory {
 
     async fn left_behind(&self) -> Result<&[Identity], DeleteError> {
         Ok(&self.left_behind)
+    }
+
+    async fn blocked(&self) -> Result<&[Identity], DeleteError> {
+        Ok(&self.blocked)
     }
 
     async fn rows(&self) -> Result<&[Row], DeleteError> {

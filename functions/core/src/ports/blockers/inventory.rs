@@ -52,6 +52,12 @@ pub trait Inventory: Send + Sync {
         Ok(&[])
     }
 
+    /// The resources that stay only because another one blocks them, with their IDs as recorded.
+    #[doc(hidden)]
+    async fn blocked(&self) -> Result<&[Identity], DeleteError> {
+        Ok(&[])
+    }
+
     /// The rows of the recorded resources, for their properties. Some have none: a state loses the row of a deleted resource,
     /// and has none for a leftover.
     #[doc(hidden)]
