@@ -142,7 +142,7 @@ def test_delete_logs_deletes_only_the_groups_that_aws_made_for_deleted_resources
     assert not gone & groups(stack)
     assert {recorded, retained, theirs, nested, of_retained, custom, similar} <= groups(stack)
     assert {row["physicalId"]: row["outcome"] for row in report(app, found)["logGroups"]} == dict.fromkeys(planned, "deleted")
-    may_come_back = gone | {f"/aws/lambda/{stack.named('NeverRan')}"}
+    may_come_back = gone | {f"/aws/lambda/{stack.named(function)}" for function in ("NeverRan", "Handler")}
     assert set(listed(app, stack)) == {recorded, retained, nested, custom, stack.physical("Stays"), *may_come_back}
 
     deletes = [call for call in app.changes(mark) if call["action"].startswith("Delete")]

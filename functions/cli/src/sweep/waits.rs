@@ -38,11 +38,8 @@ impl Waits {
         if running.is_empty() || clock::since(self.asked_at) <= waits::ASK_EVERY {
             return Vec::new();
         }
-        // A new teardown queues up behind those that have waited longer for their turn.
-        let (mut news, mut due, now, last_time) = (Vec::new(), running.to_vec(), clock::now(), self.asked_at);
-        let new = || OfTeardown { asked_at: last_time, ..OfTeardown::default() };
-        due.sort_by_cached_key(|(execution, _)| self.teardowns.entry((*execution).to_owned()).or_insert_with(new).asked_at);
-        for (execution, stack) in due.into_iter().take(ASKED_AT_A_TIME) {
+        let (mut news, now) = (Vec::new(), clock::now());
+        for (execution, stack) in self.due(running) {
             let question = Question::Progress { execution: execution.to_owned() };
             let (hindrance, progress) = tokio::join!(waits::of(execution, app), app.ask::<Option<RunProgress>>(&question));
             // All teardowns wait for a pause with the same words.
@@ -59,6 +56,18 @@ impl Waits {
         news
     }
 
+    /// The teardowns whose turn it is. A new one queues up behind those that have waited longer.
+    fn due<'a>(&mut self, running: &[(&'a str, &'a str)]) -> Vec<(&'a str, &'a str)> {
+        for (execution, _) in running {
+            let new = OfTeardown { asked_at: self.asked_at, ..OfTeardown::default() };
+            self.teardowns.entry((*execution).to_owned()).or_insert(new);
+        }
+        let mut due = running.to_vec();
+        due.sort_by_key(|(execution, _)| self.teardowns.get(*execution).map(|known| known.asked_at));
+        due.truncate(ASKED_AT_A_TIME);
+        due
+    }
+
     /// One wait of each teardown, and at `most` so many.
     pub(super) fn current(&self, most: usize) -> Vec<String> {
         let mut all: Vec<String> =
@@ -66,5 +75,19 @@ impl Waits {
         all.dedup();
         all.truncate(most);
         all
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_single_teardown_is_asked_and_many_take_turns() {
+        let mut waits = Waits::new();
+        assert_eq!(waits.due(&[("a", "A")]), [("a", "A")]);
+        waits.teardowns.get_mut("a").unwrap().asked_at += 1;
+        let running = ["a", "b", "c", "d", "e", "f"].map(|execution| (execution, "S"));
+        assert_eq!(waits.due(&running), running[1..]);
     }
 }
