@@ -65,7 +65,7 @@ def test_pasted_advice_gives_up_only_the_resource_that_it_names(fast_app, name):
     assert all("retainResources" in text for text in texts[:2]) and all("--retain-resource Seed" in text for text in texts[2:])
     assert not any(DROPS_A_STACK.search(text) for text in texts)
 
-    retaining, again = (one["input"] for one in report["nextInputs"])
+    again, retaining = (one["input"] for one in report["nextInputs"])
     assert error(fast_app.run(again)) == ("FAILED", "Partial")
     assert set(stack.survivors()) <= set(fast_app.state(stack.name)["resources"]), "what exists is still recorded"
     ended = fast_app.run(retaining)

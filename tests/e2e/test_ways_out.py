@@ -44,7 +44,7 @@ def test_a_failing_custom_resource_does_not_keep_its_database_for_ever(fast_app:
     found = fast_app.tear_down(stack.name)
     assert error(found) == ("FAILED", "Partial") and has_database(), found
     assert found["cause"]["left"][0]["reason"].endswith(f"Its log group is /aws/lambda/{stack.physical('Handler')}")
-    retaining, again = offered(found)
+    again, retaining = offered(found)
     assert "retainResources" not in again, "someone may repair the handler"
     assert retaining["retainResources"] == ["Migration"]
     assert error(fast_app.run(again)) == ("FAILED", "Partial") and has_database()
