@@ -16,7 +16,7 @@ use crate::record::leftovers::{Bar, Entry, Kind, List, Listed, Lives, ONLY_IF_CO
 use crate::record::mark::{Gone, Holder};
 use crate::record::same::{Known, Sameness};
 use crate::stays::marks::Marked;
-use crate::stays::rule::key_id;
+use crate::stays::rule::{key_id, keys_named_by};
 use crate::stays::self_protection::SelfProtection;
 use crate::{Code, Guardrails, ResourceRecord, Run, RunRecord, StackRef, Status};
 
@@ -68,6 +68,10 @@ impl Choice {
             has_lost_any |= checked != *entry;
             *entry = checked;
             let row = entry.row_in(lives);
+            // The marks of its keys end with an orphan, and only its row tells which keys these are.
+            if entry.kind == Kind::Orphan && entry.row_name().is_some() {
+                entry.facts.needs.extend(keys_named_by(&row, &BTreeMap::new()).into_iter().map(str::to_owned));
+            }
             let protected = || guardrails.check_tags(&row).err().map(|refusal| Bar::new(Code::Guardrail, refusal.message));
             let is_own = || own.reason(&row).map(|why| Bar::new(Code::OwnResource, why));
             // A protected leftover keeps more than one that only lacks an option.
