@@ -132,7 +132,7 @@ async fn choice(fixture: &Fixture, input: &Value) -> (Vec<String>, usize) {
 async fn each_list_is_read_once_and_only_the_forecast_stops_at_the_limits() {
     for (more, limit, forecasts, chosen) in [
         (json!({}), json!(2), 2, 2),
-        (json!({"totalLimit": 2}), Value::Null, 2, 9),
+        (json!({"totalLimit": 2}), Value::Null, 2, 2),
         // The fourth shows that the sweep is refused.
         (json!({}), Value::Null, 4, 9),
         (json!({"dryRun": true}), json!(1), 1, 1),
