@@ -26,6 +26,22 @@ fn the_password_of_a_retained_database_holds_against_a_later_template_with_delet
 }
 
 #[test]
+fn a_password_that_its_own_policy_has_retained_holds_in_the_stack_that_imports_it() {
+    for policy in ["Delete", "Retain"] {
+        let (mut story, password) = (Story::default(), secret("Password"));
+        let database = database("Db").password(&password).retained();
+        leave(&mut story, "Store", &[&password.retained(), &database]);
+        leave(&mut story, "Preview1", &[&password.policy(policy)]);
+        story.tidy_for_weeks(3);
+        story.stays(&[&password]);
+
+        story.delete_leftovers("Store", all());
+        story.tidy_for_weeks(2);
+        story.is_gone(&[&database, &password]);
+    }
+}
+
+#[test]
 fn the_later_entry_of_a_table_decides_although_it_has_the_other_type() {
     let (plain, global) = (table("Orders").retained(), table("Orders").retained().as_global_table());
     for (first, second) in [(&plain, &global), (&global, &plain)] {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_types::is_kms_key;
 
-use super::links::ALIAS;
+use super::links::{ALIAS, SECRET};
 use super::{Cause, Effect, Links, Survivor, walk};
 use crate::Arn;
 pub(crate) use crate::cdkd::kms::key_id;
@@ -114,9 +114,13 @@ pub fn data_holders(record: &RunRecord, graph: &Graph) -> BTreeMap<String, Vec<H
     let add = |held: &mut BTreeMap<String, Vec<Holder>>, node: usize| {
         let cause = retained(node).and_then(Cause::of_retained).unwrap_or(Cause::Copy);
         let Some(holder) = holder(&record.run, &nodes[node], cause) else { return };
+        let of = &nodes[node].row.resource_type;
+        let can_have_password = is_data(of) && of != SECRET && cause != Cause::Shared;
         for stay in walk(&links, &[Survivor { node, cause }], Effect::Retained, |node| retained(node).is_some()) {
+            // Another stack can import a password without its database, whichever reason has retained it.
+            let is_password = can_have_password && nodes[stay.node].row.resource_type == SECRET;
             // A snapshot leaves the state with this run, so its key needs a mark also if it has `Retain` anyway.
-            if cause == Cause::Copy || is_for_data(stay.node) {
+            if cause == Cause::Copy || is_password || is_for_data(stay.node) {
                 let marked = &nodes[stay.node];
                 held.entry(marked.id.clone()).or_default().push(holder.clone().needing(&marked.row));
             }
