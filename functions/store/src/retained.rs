@@ -238,9 +238,11 @@ pub async fn end_requests(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph
         has_waited || record.traces.marked.contains(&node.id) || run.confirms_id(&node.stack, &node.row.logical_id)
     };
     let ends = graph.nodes().iter().filter(|_| !run.dry_run).filter(may_be_marked).filter(is_deleted).map(|node| async move {
-        let is_over = |holder: &Holder| {
-            holder.ends_with_marked(&node.row.resource_type) || holder.kind.is_choice() && holder.is(&node.row, &run.region)
-        };
+        let is_name_free = record.resources.get(&node.id).is_some_and(|row| !row.already);
+        let is_meant =
+            |holder: &Holder| holder.is(&node.row, &run.region) || is_name_free && holder.has_name_of(&node.row, &run.region);
+        let is_over =
+            |holder: &Holder| holder.ends_with_marked(&node.row.resource_type) || holder.kind.is_choice() && is_meant(holder);
         for path in keys_of(run, node).into_iter().chain(own_key_mark(&node.row)) {
             marks::change(bucket, &path, |mark| mark.holders.retain(|holder| !is_over(holder))).await?;
         }

@@ -254,11 +254,21 @@ impl Holder {
 
     /// Whether a record in `region` means the same resource.
     pub fn is(&self, row: &Row, region: &str) -> bool {
-        !self.own_identities(region).is_disjoint(&hashes(row, region)) && !self.is_about_another(row, region)
+        self.has_name_of(row, region) && !self.is_about_another(row, region)
+    }
+
+    /// The same, or one with the same name. Only one of them can exist, so both are gone once Ebb has deleted that name.
+    #[doc(hidden)]
+    pub fn has_name_of(&self, row: &Row, region: &str) -> bool {
+        !self.own_identities(region).is_disjoint(&hashes(row, region))
+    }
+
+    pub(crate) fn has_name_of_entry(&self, entry: &Entry, region: &str) -> bool {
+        !self.own_identities(region).is_disjoint(&entry.identities(region))
     }
 
     pub(crate) fn is_entry(&self, entry: &Entry, region: &str) -> bool {
-        !self.own_identities(region).is_disjoint(&entry.identities(region)) && !self.has_other_unique_id(&entry.row())
+        self.has_name_of_entry(entry, region) && !self.has_other_unique_id(&entry.row())
     }
 
     /// Whether a choice in the mark of this entry is about its resource. If the list or the mark does not tell, it is.

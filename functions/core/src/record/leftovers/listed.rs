@@ -153,7 +153,12 @@ impl RunRecord {
     /// Whether this is a request or a dismissal, and its resource is gone.
     #[doc(hidden)]
     pub fn has_outlived(&self, holder: &Holder) -> bool {
-        let is_meant = |entry: &Entry| holder.kind.is_choice() && holder.is_entry(entry, &self.run.region);
-        self.traces.listed.entries.iter().any(|(id, entry)| is_meant(entry) && self.is_leftover_gone(id))
+        let region = &self.run.region;
+        let shows_it = |(id, entry): (&String, &Entry)| {
+            // An entry is also gone if a later resource has its name. Only a delete shows that the name is free.
+            let is_name_free = self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.already);
+            holder.is_entry(entry, region) && self.is_leftover_gone(id) || holder.has_name_of_entry(entry, region) && is_name_free
+        };
+        holder.kind.is_choice() && self.traces.listed.entries.iter().any(shows_it)
     }
 }
