@@ -4,7 +4,7 @@ use ebb_tests::sim::lives::Story;
 use ebb_tests::sim::lives::parts::{attachment, bucket, cluster, database, function, key, secret, table};
 use serde_json::json;
 
-use crate::{all, leave};
+use crate::{all, and, leave};
 
 #[test]
 fn a_restored_database_holds_the_key_that_it_has_inherited() {
@@ -84,8 +84,8 @@ fn any_run_of_leftovers_notes_that_data_names_a_key_but_no_dry_run_does() {
 
 #[test]
 fn data_that_passes_to_a_renamed_stack_holds_its_old_key() {
-    for policy in ["Retain", "Delete"] {
-        let (mut story, old, new) = (Story::default(), key("Old").policy(policy), key("New"));
+    for (old, new) in [(key("Old").retained(), key("New")), (key("Old"), key("New").retained())] {
+        let mut story = Story::default();
         let files = bucket("Files");
         story.deploy("Preview1", &[&old, &files.encrypted(&old)]);
         story.deploy("Staging", &[&new, &files.encrypted(&new)]);
@@ -99,6 +99,7 @@ fn data_that_passes_to_a_renamed_stack_holds_its_old_key() {
         story.tear_down("Staging", json!({}));
         tear_down(&mut story);
         story.tidy_for_weeks(4);
+        story.delete_leftovers("Staging", and(all(), "ifExists", true));
         story.is_gone(&[&files, &old, &new]);
     }
 }
@@ -187,6 +188,20 @@ fn a_use_that_begins_again_starts_the_time_to_undo_again() {
     story.pass_days(5);
     story.tidy();
     story.is_gone(&[&table]);
+}
+
+#[test]
+fn a_database_has_the_time_to_undo_of_the_secret_that_a_stack_has_used() {
+    let (mut story, secret) = (Story::default(), secret("Password").retained());
+    let database = database("Db").password(&secret).retained();
+    leave(&mut story, "Preview1", &[&secret, &database, &attachment(&secret, &database).retained()]);
+    story.start_using("Staging", &secret);
+    story.tidy_for_weeks(3);
+    story.stop_using("Staging");
+    story.tidy_for_weeks(2);
+    story.stays(&[&secret, &database]);
+    story.tidy_for_weeks(2);
+    story.is_gone(&[&secret, &database]);
 }
 
 #[test]

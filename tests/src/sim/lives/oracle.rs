@@ -46,6 +46,10 @@ pub(super) struct Known {
     named: BTreeSet<Id>,
     /// Someone has dismissed it, or `retainResources` has named it.
     pub(super) is_spared: bool,
+    /// The same, or a teardown that named it has not finished.
+    pub(super) is_chosen: bool,
+    /// A stack has let go of it since a teardown last left it.
+    is_let_go: bool,
     pub(super) is_orphan: bool,
     /// Ebb may or may not know of it, so nothing says that it has to go.
     pub(super) may_stay: bool,
@@ -67,6 +71,10 @@ pub(super) struct Oracle {
     pub(super) known: BTreeMap<Id, Known>,
     /// What deleted resources have named. Ebb may take a namesake for such a holder, and keep that for it.
     named_before: BTreeMap<Id, BTreeSet<Id>>,
+    /// What someone else has deleted while no list had it.
+    deleted_unseen: BTreeSet<Id>,
+    /// What can have a mark that no list leads to: for a resource that was deleted as no leftover, or for a person's choice.
+    marked_without_list: BTreeSet<Id>,
 }
 
 fn is_member(part: &Part) -> bool {
@@ -109,12 +117,46 @@ impl Oracle {
     }
 
     pub(super) fn deleted_by_hand(&mut self, id: &Id) {
-        self.named_before.insert(id.clone(), self.known.remove(id).unwrap_or_default().named);
+        let is_listed = self.is_listed(id);
+        let known = self.forget(id);
+        if !is_listed {
+            self.deleted_unseen.insert(id.clone());
+            self.marked_without_list.extend(known.is_chosen.then(|| id.clone()));
+        }
+    }
+
+    /// Whether a list is certain to have it.
+    fn is_listed(&self, id: &Id) -> bool {
+        self.record_of(id).is_none() && self.known.get(id).is_some_and(|known| !known.entries.is_empty() && !known.is_let_go)
+    }
+
+    /// The resource is gone. Returns what was true of it.
+    fn forget(&mut self, id: &Id) -> Known {
+        let is_listed = self.is_listed(id);
+        let known = self.known.remove(id).unwrap_or_default();
+        // The entry of an orphan does not say what that needs.
+        if !is_listed || known.is_orphan {
+            self.marked_without_list.extend(known.named.iter().cloned());
+        }
+        self.named_before.insert(id.clone(), known.named.clone());
+        known
+    }
+
+    /// The resources whose marks the docs let stay. Only a run can ask AWS, and none starts if no state and no list has the marked
+    /// resource or what has needed it.
+    pub(super) fn marked_for_good(&self) -> impl Iterator<Item = &Id> {
+        self.deleted_unseen.intersection(&self.marked_without_list)
+    }
+
+    /// Its stack does not record it any more, and no teardown has listed it.
+    pub(super) fn let_go(&mut self, id: &Id) {
+        let known = self.known.entry(id.clone()).or_default();
+        (known.may_stay, known.is_let_go) = (true, true);
     }
 
     /// `cdkd destroy` has deleted the state, and has left these `things`. It lists none of them.
     pub(super) fn destroyed_by_cdkd(&mut self, stack: &str, things: &BTreeMap<Id, Thing>) {
-        let life = self.lives.remove(stack).unwrap_or_default();
+        let life = self.lives[stack].clone();
         let snapshots: Vec<(&Id, &Id)> = things.iter().filter_map(|(id, thing)| Some((id, thing.copy_of.as_ref()?))).collect();
         for (snapshot, database) in snapshots {
             if !self.known.contains_key(snapshot) {
@@ -127,12 +169,16 @@ impl Oracle {
             let log_group = part.id().is(FUNCTION).then(|| part.log_group().id());
             for id in [part.id()].into_iter().chain(log_group) {
                 if things.contains_key(&id) {
-                    self.known.entry(id).or_default().may_stay = true;
+                    self.let_go(&id);
                 } else {
                     self.deleted_by_hand(&id);
                 }
             }
         }
+        for orphan in &life.orphans {
+            self.let_go(&orphan.id());
+        }
+        self.lives.remove(stack);
     }
 
     /// The stack whose state records it, and its row.
@@ -160,8 +206,7 @@ impl Oracle {
 
     /// Whether a teardown of another stack can mark it. It finds a key by its ID alone, and all else in a state or a list.
     fn can_be_marked(&self, id: &Id) -> bool {
-        let is_listed = self.known.get(id).is_some_and(|known| !known.entries.is_empty() && !known.may_stay);
-        id.is(KEY) || is_listed || self.record_of(id).is_some()
+        id.is(KEY) || self.is_listed(id) || self.record_of(id).is_some()
     }
 
     /// A teardown has deleted the state. What still exists is left.
@@ -175,7 +220,7 @@ impl Oracle {
             let is_released = delete_retained && part.deletion_policy() == "Retain";
             known.policy = if is_released { "Delete" } else { part.deletion_policy() }.to_owned();
             known.needs.extend(needs);
-            known.last_use = Use::NotSeen;
+            (known.last_use, known.is_let_go) = (Use::NotSeen, false);
             if is_calm {
                 self.saw_data_of(&part.id());
             }
@@ -219,8 +264,7 @@ impl Oracle {
     pub(super) fn deleted(&mut self, deletion: &Deletion, asked: &Asked) -> Vec<String> {
         let Deletion { id, snapshot, .. } = deletion;
         let needs = self.needs(id);
-        let known = self.known.remove(id).expect("only what exists is deleted");
-        self.named_before.insert(id.clone(), known.named.clone());
+        let known = self.forget(id);
         let record = self.record_of(id);
         let policy = record.map_or(known.policy.as_str(), |(_, part)| part.deletion_policy());
         let is_own = asked.left_before.is_none() && record.is_some_and(|(stack, _)| stack == asked.stack);

@@ -202,8 +202,7 @@ impl Generator {
 
     /// Not with a bucket that someone has spared: a later one with the same name would inherit that.
     fn destroy_with_cdkd(&mut self, stack: &str, life: &Life) {
-        let is_chosen = |id: &Id| self.oracle.known[id].is_spared || self.oracle.known[id].may_stay;
-        if life.parts.iter().map(Part::id).any(|id| id.is(BUCKET) && is_chosen(&id)) {
+        if life.parts.iter().map(Part::id).any(|id| id.is(BUCKET) && self.oracle.known[&id].is_chosen) {
             return;
         }
         self.story.destroy_with_cdkd(stack);
@@ -223,7 +222,7 @@ impl Generator {
                 self.story.sim.count("moves");
                 self.deploy(to, life);
             }
-            None => self.oracle.known.entry(part.id()).or_default().may_stay = true,
+            None => self.oracle.let_go(&part.id()),
         }
     }
 
@@ -237,7 +236,8 @@ impl Generator {
         let stacks: Vec<&&str> = STACKS.iter().cycle().skip(first).take(STACKS.len()).filter(has_left_it).collect();
         if stacks.into_iter().any(|stack| self.story.try_dismiss(stack, id)) {
             self.story.sim.count("dismissals");
-            self.oracle.known.entry(id.clone()).or_default().is_spared = true;
+            let known = self.oracle.known.entry(id.clone()).or_default();
+            (known.is_spared, known.is_chosen) = (true, true);
         }
     }
 

@@ -1,14 +1,26 @@
 //! Starts Ebb's runs in a random story, and lets the oracle judge them.
 
+use std::collections::BTreeSet;
+
+use ebb_core::cdkd::keys::{needed_key, retained_mark};
 use serde_json::{Value, json};
 
 use super::{Generator, LONGEST_STORY, STACKS};
 use crate::sim::leftovers::has_settled;
+use crate::sim::lives::account::Id;
 use crate::sim::lives::oracle::{Asked, Life};
 use crate::sim::lives::story::{DAY, Story, TWO_WEEKS, key_of};
+use crate::sim::neighbours::HOME;
 use crate::sim::world::START;
 
 const PREFIXES: [&str; 2] = ["cdkd", "team"];
+
+/// Where the released formats put the marks of a resource.
+fn marks_of(id: &Id) -> [String; 3] {
+    let (service, _) = id.resource_type.rsplit_once("::").unwrap_or_default();
+    let name = format!("{service}\n{}", id.physical_id);
+    [needed_key(&id.physical_id), retained_mark(HOME, &name), retained_mark("global", &name)]
+}
 
 impl Generator {
     pub(super) fn tear_down_at_random(&mut self, stack: &str, life: &Life) {
@@ -16,7 +28,8 @@ impl Generator {
         let named = self.data_of(life).filter(|_| self.rng.chance(100));
         if let Some(part) = &named {
             options["retainResources"] = json!([part.logical_id]);
-            self.oracle.known.entry(part.id()).or_default().may_stay = true;
+            let known = self.oracle.known.entry(part.id()).or_default();
+            (known.may_stay, known.is_chosen) = (true, true);
         }
         self.tear_down(stack, options);
         if let Some(part) = named.filter(|_| !self.story.has_state(stack)) {
@@ -151,10 +164,12 @@ impl Generator {
 
     /// Nothing exists any more, so Ebb has nothing to remember once the last key's 30 days are over.
     fn empty_bucket(&mut self) {
-        if self.tidy_until(4, |generator| generator.story.stored().is_empty()) {
-            self.story.sim.count("buckets emptied");
+        let lasting: BTreeSet<String> = self.oracle.marked_for_good().flat_map(marks_of).collect();
+        if self.tidy_until(4, |generator| generator.story.stored().is_subset(&lasting)) {
+            self.story.sim.count(if self.story.stored().is_empty() { "buckets emptied" } else { "buckets with a mark for good" });
         } else if self.alarms.is_empty() && has_settled(&self.story.sim) {
-            self.alarms.push(format!("the account is empty, but Ebb still stores:{}", self.story.text_of_stored()));
+            let needless = &self.story.stored() - &lasting;
+            self.alarms.push(format!("the account is empty, but {needless:?} remain of:{}", self.story.text_of_stored()));
         }
     }
 }
