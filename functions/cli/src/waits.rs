@@ -4,11 +4,11 @@ use std::collections::HashSet;
 
 use ebb_core::Millis;
 use ebb_core::base::text;
+use ebb_core::request::label;
 use ebb_core::tell::client::{Awaited, HeldLock, Question, ResourceProgress, ResourceWait, Wait};
 
 use crate::app::App;
 use crate::clock;
-use crate::teardown::show::name_in;
 
 /// How often the command asks about a teardown that is not known to wait. Each question starts a function.
 pub(crate) const ASK_EVERY: Millis = 15_000;
@@ -68,7 +68,7 @@ pub(crate) fn worth_telling(resources: &[ResourceProgress]) -> Vec<&ResourceProg
 
 /// Why a resource of `stack` waits, until when, and what a person can do. `None` if it does not wait.
 pub(crate) fn of_resource(stack: &str, resource: &ResourceProgress) -> Option<String> {
-    let (wait, name) = (resource.wait?, name_in(stack, &resource.id));
+    let (wait, name) = (resource.wait?, label::logical_id(stack, &resource.id));
     let what = match wait.awaited {
         Awaited::EndOfUse => format!("{name} cannot be deleted yet"),
         Awaited::Release => format!("{name} waits for AWS"),
