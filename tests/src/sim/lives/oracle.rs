@@ -134,8 +134,7 @@ impl Oracle {
     fn forget(&mut self, id: &Id) -> Known {
         let is_listed = self.is_listed(id);
         let known = self.known.remove(id).unwrap_or_default();
-        // The entry of an orphan does not say what that needs.
-        if !is_listed || known.is_orphan {
+        if !is_listed {
             self.marked_without_list.extend(known.named.iter().cloned());
         }
         self.named_before.insert(id.clone(), known.named.clone());
