@@ -20,6 +20,8 @@ from test_released_command import without_one_field
 
 RELEASE = "dc5b215"
 RECORDED = Recordings(RELEASE)
+# A wrong result of that release: the table with deletion protection and the orphan are due, and stay although no one has chosen that.
+RECORDED.notifications["sweep-unchanged"]["subject"] = "ebb: sweep tidy: 2 leftovers need attention"
 
 
 def tear_down(app, stack, **options):

@@ -89,8 +89,9 @@ def test_what_a_leftover_needs_stays_until_that_leftover_is_deleted(app, made):
 
 def test_the_saved_rows_say_which_database_gets_a_final_snapshot(app, made):
     delete_leftovers(app, made.data, DATA)
-    snapshots = made.data.client("rds").describe_db_snapshots(SnapshotType="manual")["DBSnapshots"]
-    assert (made.data.survivors(), [one["DBInstanceIdentifier"] for one in snapshots]) == ([], ["olddata-db"])
+    rds = made.data.client("rds")
+    snapshots = rds.describe_db_snapshots(SnapshotType="manual")["DBSnapshots"]
+    assert (rds.describe_db_instances()["DBInstances"], [one["DBInstanceIdentifier"] for one in snapshots]) == ([], ["olddata-db"])
 
 
 def test_a_stored_report_is_saved_as_it_is(app, ebb):
