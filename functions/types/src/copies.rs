@@ -8,13 +8,14 @@ pub const SERVERLESS_CACHE: &str = "Ebb::ElastiCache::ServerlessCacheSnapshot";
 pub const VOLUME: &str = "Ebb::EC2::Snapshot";
 pub const WAREHOUSE: &str = "Ebb::Redshift::Snapshot";
 
-/// IAM actions with which the worker asks whether someone else has a leftover, if no delete has them.
+/// IAM actions with which the worker asks whether someone else has a leftover, or a table has backups, if no delete has them.
 pub(crate) const READS: &[&str] = &[
     "apigateway:GET",
     "appsync:GetApi",
     "appsync:GetGraphqlApi",
     "cloudformation:DescribeStackResources",
     "dynamodb:GetResourcePolicy",
+    "dynamodb:ListBackups",
     "kms:GetKeyPolicy",
     "kms:ListAliases",
     "secretsmanager:GetResourcePolicy",

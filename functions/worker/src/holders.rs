@@ -1,5 +1,6 @@
 //! Asks AWS whether what the marks of a resource name still exists. An entry is gone only if every answer says so.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ebb_core::lock::Reading;
@@ -51,8 +52,15 @@ impl Holders<'_> {
         }
         // After the resource itself: AWS begins a final snapshot before the resource is gone.
         let Some(row) = copies_of else { return Some(true) };
-        let (provider, resource) = self.provider_of(holder, &holder.region, &row).await?;
-        Some(!with_fence(Arc::new(ReadOnly), provider.has_copies(&resource, self.ctx)).await.ok()?)
+        let mut regions: BTreeSet<String> = rows.into_iter().map(|(region, _)| region).collect();
+        regions.insert(holder.region.clone());
+        for region in &regions {
+            let (provider, resource) = self.provider_of(holder, region, &row).await?;
+            if with_fence(Arc::new(ReadOnly), provider.has_copies(&resource, self.ctx)).await.ok()? {
+                return Some(false);
+            }
+        }
+        Some(true)
     }
 
     async fn question(&self, holder: &Holder) -> Option<Question> {

@@ -121,6 +121,11 @@ impl Provider for EstateProvider {
         Ok(Current::created(Some(self.read(resource).await?.created_at)))
     }
 
+    /// No table has backups here. Of other copies, this account knows nothing.
+    async fn has_copies(&self, resource: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
+        Ok(!resource.resource_type.starts_with("AWS::DynamoDB::"))
+    }
+
     async fn exists(&self, resource: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
         Ok(self.read(resource).await.is_ok())
     }

@@ -92,6 +92,11 @@ impl Provider for SimProvider {
         })
     }
 
+    /// No table has backups here. Of other copies, this account knows nothing.
+    async fn has_copies(&self, resource: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
+        Ok(!resource.resource_type.starts_with("AWS::DynamoDB::"))
+    }
+
     async fn exists(&self, resource: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
         self.describe_time().await;
         self.sim.count("reads of retained resources");

@@ -9,6 +9,7 @@ use crate::prelude::*;
 pub(crate) async fn exist(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let id = unmasked_id(r)?;
     match r.resource_type.as_str() {
+        "AWS::DynamoDB::GlobalTable" | "AWS::DynamoDB::Table" => super::dynamodb::has_backups(r, cx).await,
         "AWS::EC2::Volume" => {
             let of_volume = Filter::builder().name("volume-id").values(id).build();
             let found = cx.aws.ec2().describe_snapshots().owner_ids("self").filters(of_volume).send().await?;
@@ -124,6 +125,20 @@ mod tests {
             SNAPSHOTS,
             &format!("<DBSnapshots>{members}</DBSnapshots>"),
         )
+    }
+
+    #[tokio::test]
+    async fn a_table_has_no_copies_only_if_aws_lists_no_backup_of_any_kind() {
+        const LIST: &[&str] = &["ListBackups", "\"TableName\":\"orders\"", "\"BackupType\":\"ALL\""];
+        let bench = Bench::new("AWS::DynamoDB::Table", "orders", json!({}));
+        for (answer, expected) in [
+            (json!({"BackupSummaries": []}), false),
+            (json!({"BackupSummaries": [{"TableName": "orders", "BackupType": "SYSTEM"}]}), true),
+            (json!({"BackupSummaries": [], "LastEvaluatedBackupArn": "more"}), true),
+        ] {
+            assert_eq!(bench.has_copies(&Script::new().json(LIST, 200, answer)).await, Ok(expected));
+        }
+        assert!(bench.has_copies(&Script::new().json_error(LIST, "AccessDeniedException", "no")).await.is_err());
     }
 
     #[tokio::test]

@@ -3,7 +3,7 @@
 
 pub(super) mod global_table;
 
-use aws_sdk_dynamodb::types::{IndexStatus, TableDescription, TableStatus};
+use aws_sdk_dynamodb::types::{BackupTypeFilter, IndexStatus, TableDescription, TableStatus};
 
 use crate::prelude::*;
 
@@ -33,6 +33,14 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(name(r, cx)?, cx.aws).await?;
     let created_at = found.creation_date_time().and_then(millis);
     Ok(found.table_id().map_or(Current::created(created_at), |id| Current::unique(created_at, "TableId", id)))
+}
+
+/// Only `ALL` includes the backup that DynamoDB takes when a table with point-in-time recovery is deleted.
+/// https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ListBackups.html
+pub(crate) async fn has_backups(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
+    let table = name(r, cx)?;
+    let found = cx.aws.dynamodb().list_backups().table_name(table).backup_type(BackupTypeFilter::All).send().await?;
+    Ok(!found.backup_summaries().is_empty() || found.last_evaluated_backup_arn().is_some())
 }
 
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {

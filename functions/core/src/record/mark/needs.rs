@@ -40,7 +40,7 @@ pub(super) enum FoundAs {
 pub struct Question {
     /// None of these exists. Each has its region.
     pub rows: Vec<(String, Row)>,
-    /// There is no snapshot or backup of this one, in the region of the entry.
+    /// There is no snapshot or backup of this one, in the region of the entry and in those of `rows`.
     pub copies_of: Option<Row>,
 }
 
@@ -149,6 +149,12 @@ impl Holder {
         ebb_types::find(&self.resource_type).snapshot.is_some()
     }
 
+    /// Whether it is the data of a DynamoDB table. Its backups outlive it, and need its key.
+    /// https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/encryption.usagenotes.html
+    fn is_table(&self) -> bool {
+        self.kind != HolderKind::Dependent && main_type(&self.resource_type) == "AWS::DynamoDB::Table"
+    }
+
     /// Whether `other` is its resource. A later resource with the same name shows that this one is gone, so it takes its place,
     /// unless this one may have left a snapshot.
     #[doc(hidden)]
@@ -251,15 +257,17 @@ impl Holder {
                 let rows = [of_entries()?, itself()?].concat();
                 return self.leaves_copies().then(|| Question { rows, copies_of: self.addressed() });
             }
-        };
-        Some(Question { rows: rows?, copies_of: None })
+        }?;
+        let copies_of = rows.last().filter(|_| self.is_table()).map(|(_, row)| row.clone());
+        Some(Question { rows, copies_of })
     }
 
-    /// Whether AWS could show that the resource which has its name now is another one. A database that was restored under the old
-    /// name needs the old key, so that never counts.
+    /// Whether AWS could show that the resource which has its name now is another one. A database or a table that was restored under
+    /// the old name needs the old key, so that never counts.
     #[doc(hidden)]
     pub fn may_have_namesake(&self) -> bool {
-        self.unique_id.is_some() && !self.leaves_copies() && self.replicas.is_empty() && is_run_id(&self.run_id)
+        let can_be_restored = self.leaves_copies() || self.is_table();
+        self.unique_id.is_some() && !can_be_restored && self.replicas.is_empty() && is_run_id(&self.run_id)
     }
 
     /// Whether AWS shows that. The unique ID in a state can be out of date, so the resource also has to be younger than this entry.

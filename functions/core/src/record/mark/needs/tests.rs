@@ -79,7 +79,7 @@ fn a_retained_database_is_asked_for_only_by_a_run_for_leftovers_once_no_list_has
 
 #[test]
 fn a_global_table_is_asked_for_in_each_of_its_regions() {
-    let both = Some((vec!["eu-west-1 orders".to_owned(), format!("{REGION} orders")], false));
+    let both = Some((vec!["eu-west-1 orders".to_owned(), format!("{REGION} orders")], true));
     for (other, expected) in [("eu-west-1", both), ("***", None)] {
         let mut table = node("AWS::DynamoDB::GlobalTable");
         table.row.properties.insert("Replicas".into(), json!([{"Region": REGION}, {"Region": other}]));
@@ -88,7 +88,17 @@ fn a_global_table_is_asked_for_in_each_of_its_regions() {
 }
 
 #[test]
-fn only_a_younger_table_with_another_id_shows_that_the_table_is_gone() {
+fn a_table_is_asked_for_with_its_backups() {
+    for (resource_type, with_copies) in
+        [("AWS::DynamoDB::Table", true), ("AWS::DynamoDB::GlobalTable", true), ("AWS::S3::Bucket", false)]
+    {
+        let data = holder(HolderKind::Resource, 2, &node(resource_type));
+        assert_eq!(asked(&data, &run_on(9), &[]), Some((vec![format!("{REGION} orders")], with_copies)), "{resource_type}");
+    }
+}
+
+#[test]
+fn a_younger_namesake_with_another_id_ends_a_need_unless_it_may_be_restored() {
     let with_id = |resource_type, attribute: &str| {
         let mut node = node(resource_type);
         node.row.attributes.insert(attribute.into(), json!("old"));
@@ -96,9 +106,11 @@ fn only_a_younger_table_with_another_id_shows_that_the_table_is_gone() {
     };
     let (table, database) = (with_id("AWS::DynamoDB::Table", "TableId"), with_id(DATABASE, "DbiResourceId"));
     let now = |id, day: Option<u64>| Current::unique(day.map(|day| day * DAY), "", id);
-    assert!(table.is_replaced_by(&now("new", Some(3))) && !database.is_replaced_by(&now("new", Some(3))));
+    let role = with_id("AWS::IAM::Role", "RoleId");
+    assert!(role.is_replaced_by(&now("new", Some(3))));
+    assert!(!table.is_replaced_by(&now("new", Some(3))) && !database.is_replaced_by(&now("new", Some(3))));
     for current in [now("old", Some(3)), now("new", Some(1)), now("new", None), Current::created(Some(3 * DAY))] {
-        assert!(!table.is_replaced_by(&current), "{current:?}");
+        assert!(!role.is_replaced_by(&current), "{current:?}");
     }
 }
 
