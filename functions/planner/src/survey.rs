@@ -149,9 +149,11 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let mut nodes = Node::all(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, run, guardrails, files.get(&run.stack).and_then(|file| file.kms_key.as_deref()))?;
     let marks = marks?;
+    let chosen_elsewhere = Box::pin(marks.chosen_elsewhere(bucket, run, &nodes)).await?;
     let (mut marks, ()) = tokio::try_join!(marks.spared(bucket, run, &nodes, gone), named_resources::check(bucket, run, &nodes))?;
     disposition::decide_with_requests(&mut nodes, run, &marks.released, &marks.requested);
     disposition::spare_contents(&mut nodes, run, &marks.chosen);
+    disposition::spare_contents_elsewhere(&mut nodes, &chosen_elsewhere);
     marks.needed = spared.into_iter().chain(marks.needed).collect();
     // The resources and the state of a retained nested stack stay.
     let staying: Vec<Node> = nodes.iter().filter(|node| node.row.is_nested_stack() && node.fate.is_retained()).cloned().collect();

@@ -12,7 +12,7 @@ use ebb_core::record::leftovers::{Entry, Kind};
 use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark};
 use ebb_core::stays::marks::{self as rule, Marked, MarkedNeed, OwnHolders, key_marks, own_key_mark};
 use ebb_core::stays::rule::{data_holders, keys_of_deleted_databases};
-use ebb_core::teardown::plan::disposition::{Marks, released};
+use ebb_core::teardown::plan::disposition::{Marks, emptied_elsewhere, released};
 use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status};
 
 use crate::stacks::PAGE;
@@ -158,6 +158,15 @@ impl Listed {
         let found = try_at_once(Vec::from_iter(paths.iter().map(|(_, path)| marks::holders(bucket, path)))).await?;
         let is_chosen = |holders: &[Holder]| holders.iter().any(|holder| holder.kind.is_choice() || holder.is_unread());
         Ok(paths.iter().zip(found).filter(|(_, holders)| is_chosen(holders)).map(|((name, _), _)| (*name).to_owned()).collect())
+    }
+
+    /// The handlers among `nodes` that would empty a resource of no node, which someone has dismissed or has named in
+    /// `retainResources`. A handler that `confirmResources` names is not among them.
+    #[doc(hidden)]
+    pub async fn chosen_elsewhere(&self, bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Marks> {
+        let mut targets = emptied_elsewhere(nodes);
+        targets.retain(|target| keys_of(run, target).iter().any(|path| self.may_have(path)));
+        Ok(read_among(bucket, run, &targets, 0..targets.len(), &Gone::default()).await?.chosen)
     }
 
     /// What is `gone` does not count in a mark.

@@ -313,3 +313,37 @@ async fn no_handler_empties_a_retained_resource_that_a_person_has_chosen_in_an_e
         }
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn no_handler_of_cdk_empties_a_chosen_resource_that_its_stack_does_not_record() {
+    let kinds = [
+        ("AWS::S3::Bucket", "Custom::S3AutoDeleteObjects", "BucketName"),
+        ("AWS::S3::Bucket", "Custom::CDKBucketDeployment", "DestinationBucketName"),
+        ("AWS::ECR::Repository", "Custom::ECRAutoDeleteImages", "RepositoryName"),
+    ];
+    let cases = [
+        (Choice::Dismissed, None, &[][..]),
+        (Choice::Named, None, &[]),
+        (Choice::None, None, &["Emptier"]),
+        (Choice::Dismissed, Some("Emptier"), &["Emptier"]),
+    ];
+    for (container, handler, property) in kinds {
+        for (choice, confirmed, expected) in cases {
+            let (fixture, mut files) = (fixture(), row(container, "files", json!({}), &[]));
+            files["deletionPolicy"] = "Retain".into();
+            deploy(&fixture, "Shop", json!({"Files": files}));
+            let retain_resources = Vec::from_iter((choice == Choice::Named).then(|| "Files".to_owned()));
+            let first = tear_down(&fixture, Run { retain_resources, ..run_of("Shop") }, &[]).await;
+            if choice == Choice::Dismissed {
+                leftovers::dismiss(&*fixture.bucket, &*fixture.deps.services.clock, &first.run.key(), |_| true).await.unwrap();
+            }
+
+            let token = "arn:aws:lambda:us-east-1:123456789012:function:Handler";
+            let properties = json!({"ServiceToken": token, "RetainOnDelete": false, property: "files"});
+            deploy(&fixture, "Site", json!({"Emptier": row(handler, "x", properties, &[])}));
+            let confirm_resources = Vec::from_iter(confirmed.map(str::to_owned));
+            let record = tear_down(&fixture, Run { confirm_resources, ..run_of("Site") }, &[]).await;
+            assert_eq!((result(&record), &deleted(&record)[..]), (RunResult::Deleted, expected), "{handler} {choice:?}");
+        }
+    }
+}
