@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 from urllib.parse import parse_qsl
 
@@ -25,6 +25,7 @@ def apply() -> None:
     _accept_final_snapshots()
     _name_the_session_of_a_key()
     _put_load_balancers_into_their_vpc()
+    tagging._COLLECTORS["ec2"] = _tags_of_networks
 
 
 def _split_texts_in_conditions() -> None:
@@ -127,3 +128,11 @@ def _with_time_zone(provision: Provision, properties_at: int) -> Provision:
         return name, attributes
 
     return provisioned
+
+
+def _tags_of_networks() -> Iterator[tuple[str, list[dict[str, str]]]]:
+    """MiniStack's tagging API knows nothing of EC2."""
+    kinds = {"vpc": "vpc", "subnet": "subnet", "sg": "security-group"}
+    for resource_id, tags in ec2._tags.items():
+        if kind := kinds.get(resource_id.partition("-")[0]):
+            yield f"arn:aws:ec2:{ec2.get_region()}:{ec2.get_account_id()}:{kind}/{resource_id}", list(tags)
