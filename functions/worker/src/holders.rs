@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use ebb_core::lock::Reading;
 use ebb_core::record::leftovers::{List, Lives};
-use ebb_core::record::mark::{Gone, Holder, Question};
+use ebb_core::record::mark::{Gone, Holder, HolderKind, Question};
 use ebb_core::{Bucket, BucketErrorKind, Context, Provider, Resource, Row, StackKey};
 use ebb_providers::with_fence;
 use ebb_store::{leftovers, marks, saved_rows};
@@ -65,7 +65,9 @@ impl Holders<'_> {
 
     async fn question(&self, holder: &Holder) -> Option<Question> {
         let (bucket, mut list, mut lives) = (&**self.bucket, List::default(), Lives::default());
-        if let Some(key) = holder.stack() {
+        // No run can change the answer for data that leaves no snapshot. A sweep may hold its stack's lock at every weekly check.
+        let needs_no_list = holder.kind == HolderKind::Resource && holder.to_ask(&holder.region).is_some();
+        if let Some(key) = holder.stack().filter(|_| !needs_no_list) {
             // The lock comes first: a teardown writes its list before it releases its lock.
             if self.is_torn_down(&key).await? {
                 return None;

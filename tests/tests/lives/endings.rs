@@ -111,6 +111,21 @@ fn a_mark_ends_although_cdkd_has_deleted_the_data() {
 }
 
 #[test]
+fn a_mark_ends_although_each_sweep_also_starts_a_run_for_the_stack_of_the_data() {
+    let (mut story, old, dismissed) = (Story::default(), key("Old"), table("Orders").retained());
+    let files = bucket("Files").encrypted(&old);
+    leave(&mut story, "Preview2", &[&dismissed]);
+    story.dismiss("Preview2", &dismissed);
+    story.deploy("Preview1", &[&old]);
+    story.deploy("Preview2", &[&files]);
+    story.tear_down("Preview1", json!({}));
+    story.give_new_key("Preview2", &files, &key("New"));
+    story.tear_down("Preview2", json!({}));
+    story.tidy_for_weeks(5);
+    story.is_gone(&[&files, &old]);
+}
+
+#[test]
 fn a_snapshot_that_ebb_has_never_listed_holds_the_key_until_it_is_gone() {
     let (mut story, key) = (Story::default(), key("Key"));
     let database = database("Db").encrypted(&key);
