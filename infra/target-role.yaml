@@ -6067,6 +6067,7 @@ Resources:
           - dynamodb:DeleteTableReplica
           - dynamodb:DescribeTable
           - dynamodb:GetResourcePolicy
+          - dynamodb:ListBackups
           - dynamodb:UpdateTable
           - ec2:CreateSnapshot
           - ec2:CreateTags

@@ -3386,6 +3386,7 @@ Resources:
           - dynamodb:DeleteTableReplica
           - dynamodb:DescribeTable
           - dynamodb:GetResourcePolicy
+          - dynamodb:ListBackups
           - dynamodb:UpdateTable
           - ec2:CreateSnapshot
           - ec2:CreateTags
@@ -9708,6 +9709,7 @@ Resources:
           - dynamodb:DeleteTableReplica
           - dynamodb:DescribeTable
           - dynamodb:GetResourcePolicy
+          - dynamodb:ListBackups
           - dynamodb:UpdateTable
           - ec2:CreateSnapshot
           - ec2:CreateTags
