@@ -1,7 +1,7 @@
 //! Today's functions finish a run that a release began. `tests/released/*/unfinished` has the bucket in the middle of the third
 //! wave, and what the state machine had sent by then. An execution keeps the definition with which it started.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+#![allow(clippy::unwrap_used, clippy::panic, reason = "a test fails by panicking")]
 
 use std::collections::BTreeSet;
 use std::fs;
