@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Entry, Life, Lives};
-use ebb_core::{Bucket, BucketError, Put, Result, RunError, RunResult, StackKey, When};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Put, Result, RunError, RunResult, StackKey, When};
 
 use crate::{keys_under, leftovers, purge, try_at_once};
 
@@ -81,12 +81,53 @@ async fn prune_life(bucket: &dyn Bucket, path: String, run_id: &str, entries: &[
     let Some(object) = bucket.get(&path).await? else { return Ok(None) };
     let mut life = Life::parse(&object.body).unwrap_or_default();
     let is_listed = entries.iter().any(|entry| entry.run_id == run_id && entry.row_name().is_some());
-    if !is_listed {
-        bucket.delete(&path, When::Unchanged(object.etag)).await?;
+    let changed = if !is_listed {
+        bucket.delete(&path, When::Unchanged(object.etag)).await
     } else if life.keep_rows_of(run_id, entries) {
-        bucket.put(&path, Put::json(life.to_json()), When::Unchanged(object.etag)).await?;
+        bucket.put(&path, Put::json(life.to_json()), When::Unchanged(object.etag)).await.map(drop)
     } else {
         return Ok(None);
+    };
+    // Also after an error: the request may have had its effect, and no later run lists an object that is deleted.
+    let warning = purge(bucket, &path).await;
+    match changed {
+        Err(error) if error.kind != BucketErrorKind::NotFound => Err(error.into()),
+        _ => Ok(warning),
     }
-    Ok(purge(bucket, &path).await)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket, VirtualClock};
+
+    use super::*;
+
+    /// S3 deletes the object, and the answer is this error.
+    struct LostAnswer(BucketErrorKind);
+
+    impl FaultRules for LostAnswer {
+        async fn meet<T: Send>(
+            &self,
+            _: &MemoryBucket,
+            call: Call<'_>,
+            request: impl Future<Output = std::result::Result<T, BucketError>> + Send,
+        ) -> std::result::Result<T, BucketError> {
+            let answer = request.await;
+            if call.operation == "DeleteObject" { Err(call.fails(self.0)) } else { answer }
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn no_old_version_of_the_rows_stays_if_the_answer_to_their_delete_is_lost() {
+        for (kind, is_known_to_be_gone) in [(BucketErrorKind::NotFound, true), (BucketErrorKind::Unknown, false)] {
+            let memory = MemoryBucket::versioned("b", Arc::new(VirtualClock::starting_at(0)));
+            let (bucket, key) = (FaultyBucket { memory, rules: LostAnswer(kind) }, StackKey::new("cdkd", "S", "us-east-1"));
+            bucket.memory.raw_put(&key.saved_rows("r"), Life::default().to_json());
+            assert_eq!(prune(&bucket, &key, |_| true).await.is_ok(), is_known_to_be_gone);
+            let versions = bucket.versions(&key.saved_rows("r")).await.unwrap();
+            assert!(versions.len() == 1 && versions[0].deleted_at.is_some(), "only the delete marker is left: {versions:?}");
+        }
+    }
 }
