@@ -37,3 +37,11 @@ def _cluster_backups(_: Aws, __: dict[str, Any]) -> Reply:
     result = "<DescribeDBClusterAutomatedBackupsResult><DBClusterAutomatedBackups/></DescribeDBClusterAutomatedBackupsResult>"
     body = f"<DescribeDBClusterAutomatedBackupsResponse>{result}</DescribeDBClusterAutomatedBackupsResponse>"
     return Reply(200, [("Content-Type", "text/xml")], body.encode())
+
+
+@answers("rds", "DescribeDBInstanceAutomatedBackups")
+def _instance_backups(_: Aws, __: dict[str, Any]) -> Reply:
+    """Nor are those of a deleted instance retained."""
+    result = "<DescribeDBInstanceAutomatedBackupsResult><DBInstanceAutomatedBackups/></DescribeDBInstanceAutomatedBackupsResult>"
+    body = f"<DescribeDBInstanceAutomatedBackupsResponse>{result}</DescribeDBInstanceAutomatedBackupsResponse>"
+    return Reply(200, [("Content-Type", "text/xml")], body.encode())
