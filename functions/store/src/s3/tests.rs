@@ -240,7 +240,7 @@ async fn versions_are_deleted_in_batches_and_refused_ones_are_returned() {
 async fn a_denied_batch_and_an_error_for_an_unknown_key_are_errors() {
     let (denied, _) = bucket([error(403, "AccessDenied")]);
     assert_eq!(denied.delete_versions(&versions(2)).await.unwrap_err().kind, BucketErrorKind::Denied);
-    const OTHER: &str = "<DeleteResult><Error><Key>other</Key><Code>InternalError</Code></Error></DeleteResult>";
+    const OTHER: &str = "<DeleteResult><Error><Key>other</Key><Code>AccessDenied</Code></Error></DeleteResult>";
     let (strange, _) = bucket([answer(200, OTHER)]);
     assert_eq!(strange.delete_versions(&versions(2)).await.unwrap_err().code, "InvalidResponse");
 }
