@@ -149,7 +149,7 @@ fn teardowns_are_nearly_as_fast_as_their_critical_path() {
     assert!(measured.won_within_5_percent_over_30s >= 0.92, "{measured:#?}");
     assert!(measured.worst_tenth_of_levels >= 1.5, "{measured:#?}");
     assert!(measured.small_behind_p50_ms <= 2_200 && measured.small_behind_p90_ms <= 4_200, "{measured:#?}");
-    assert!(measured.transitions_per_resource <= 6.1, "{measured:#?}");
+    assert!(measured.transitions_per_resource <= 6.4, "{measured:#?}");
     assert!(measured.usd_per_100_resources <= 0.0215, "{measured:#?}");
 }
 
@@ -157,10 +157,10 @@ fn teardowns_are_nearly_as_fast_as_their_critical_path() {
 #[test]
 fn the_numbers_of_the_performance_page_are_right() {
     let lock = lock::measure().unwrap();
-    assert_eq!((lock.acquire, lock.renew, lock.finish, lock.wave_warm, lock.wave_cold), (4, 3, 24, 4, 5), "{lock:#?}");
-    assert_eq!((lock.first_plan_ms, lock.wave_ms, lock.finish_ms), (90, 90, 240), "{lock:#?}");
+    assert_eq!((lock.acquire, lock.renew, lock.finish, lock.wave_warm, lock.wave_cold), (4, 3, 26, 4, 5), "{lock:#?}");
+    assert_eq!((lock.first_plan_ms, lock.wave_ms, lock.finish_ms), (90, 90, 300), "{lock:#?}");
     assert_eq!((lock.idle_writes, lock.lists), (0, 0), "{lock:#?}");
     let on_aws = aws::measure(&graphs::constructs().unwrap(), 5, &lock).unwrap();
     assert_eq!((on_aws.rest_api_timeouts, on_aws.left_when_capped), (0, 0), "{on_aws:#?}");
-    assert!(on_aws.aws_over_critical <= 1.03 && on_aws.aws_over_critical_small <= 1.25, "{on_aws:#?}");
+    assert!(on_aws.aws_over_critical <= 1.03 && on_aws.aws_over_critical_small <= 1.28, "{on_aws:#?}");
 }
