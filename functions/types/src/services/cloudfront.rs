@@ -7,7 +7,9 @@ pub(super) const TYPES: &[Type] = &[
             "cloudfront:GetCloudFrontOriginAccessIdentity",
             "cloudfront:ListDistributions",
         ])
-        .has_holders().shares_reads().duration(2, 5)
+        .has_holders()
+        .shares_reads()
+        .duration(2, 5)
         .gone(&["NoSuchCloudFrontOriginAccessIdentity"])
         .retry(BUSY)
         .in_use(&[("CloudFrontOriginAccessIdentityInUse", 15, 15 * MINUTE)]),
@@ -36,7 +38,9 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::CloudFront::Function").duration(5, 20),
     Type::new("AWS::CloudFront::OriginAccessControl")
         .provider(&["cloudfront:DeleteOriginAccessControl", "cloudfront:GetOriginAccessControl", "cloudfront:ListDistributions"])
-        .has_holders().shares_reads().duration(2, 5)
+        .has_holders()
+        .shares_reads()
+        .duration(2, 5)
         .gone(&["NoSuchOriginAccessControl"])
         .retry(BUSY)
         .in_use(&[("OriginAccessControlInUse", 15, 15 * MINUTE)]),

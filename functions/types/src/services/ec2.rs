@@ -8,8 +8,18 @@ const GONE: &[Match] = &[
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::EC2::EIP")
-        .provider(&["ec2:DescribeAddresses", "ec2:DescribeInstances", "ec2:DescribeNatGateways", "ec2:DescribeNetworkInterfaces", "ec2:DisassociateAddress", "ec2:ReleaseAddress", "elasticloadbalancing:DescribeLoadBalancerAttributes"])
-        .has_holders().shares_reads().duration(2, 20)
+        .provider(&[
+            "ec2:DescribeAddresses",
+            "ec2:DescribeInstances",
+            "ec2:DescribeNatGateways",
+            "ec2:DescribeNetworkInterfaces",
+            "ec2:DisassociateAddress",
+            "ec2:ReleaseAddress",
+            "elasticloadbalancing:DescribeLoadBalancerAttributes",
+        ])
+        .has_holders()
+        .shares_reads()
+        .duration(2, 20)
         .gone(&["InvalidAllocationID.NotFound", "InvalidAddressID.NotFound", "InvalidAddress.NotFound"])
         // For a moment, the address still names the interface of a NAT gateway that is deleted.
         .retry(&[("InvalidNetworkInterfaceID.NotFound", 5, 5 * MINUTE)])
@@ -45,7 +55,9 @@ pub(super) const TYPES: &[Type] = &[
         .note("stop protection counts as deletion protection; volumes without `DeleteOnTermination` are listed as leftovers"),
     Type::new("AWS::EC2::InternetGateway")
         .provider(&["ec2:DeleteInternetGateway", "ec2:DescribeInternetGateways"])
-        .has_holders().shares_reads().duration(2, 20)
+        .has_holders()
+        .shares_reads()
+        .duration(2, 20)
         .gone(&["InvalidInternetGatewayID.NotFound"])
         .in_use(IN_USE)
         .before(&[("AWS::EC2::VPC", &[By::SameVpc])]),
@@ -57,7 +69,9 @@ pub(super) const TYPES: &[Type] = &[
         .before(&[("AWS::EC2::InternetGateway", &[By::SameVpc]), ("AWS::EC2::VPCGatewayAttachment", &[By::SameVpc])]),
     Type::new("AWS::EC2::NetworkAcl")
         .provider(&["ec2:DeleteNetworkAcl", "ec2:DescribeNetworkAcls"])
-        .has_holders().shares_reads().duration(1, 3)
+        .has_holders()
+        .shares_reads()
+        .duration(1, 3)
         .gone(&["InvalidNetworkAclID.NotFound"])
         .in_use(&[("DependencyViolation", 5, 5 * MINUTE)])
         .fatal(&["InvalidParameterValue"]),
@@ -71,7 +85,9 @@ pub(super) const TYPES: &[Type] = &[
         .before(&[("AWS::EC2::RouteTable", &[By::Property("RouteTableId")])]),
     Type::new("AWS::EC2::RouteTable")
         .provider(&["ec2:DeleteRouteTable", "ec2:DescribeRouteTables"])
-        .has_holders().shares_reads().duration(1, 3)
+        .has_holders()
+        .shares_reads()
+        .duration(1, 3)
         .gone(&["InvalidRouteTableID.NotFound", "InvalidRouteTableId.NotFound"])
         .in_use(&[("DependencyViolation", 5, 2 * MINUTE), ("~has dependencies", 5, 2 * MINUTE)])
         .before(&[("AWS::EC2::VPC", &[By::Property("VpcId")])]),
@@ -91,7 +107,9 @@ pub(super) const TYPES: &[Type] = &[
             "lambda:GetFunction",
         ])
         .has_blockers()
-        .has_holders().shares_reads().duration(2, 90)
+        .has_holders()
+        .shares_reads()
+        .duration(2, 90)
         .gone(&["InvalidGroup.NotFound", "InvalidSecurityGroupID.NotFound"])
         .in_use(&[
             ("DependencyViolation", 5, 30 * MINUTE),
@@ -184,7 +202,9 @@ pub(super) const TYPES: &[Type] = &[
             "ec2:DetachVpnGateway",
             "elasticloadbalancing:DescribeLoadBalancerAttributes",
         ])
-        .has_holders().shares_reads().duration(3, MINUTE)
+        .has_holders()
+        .shares_reads()
+        .duration(3, MINUTE)
         .gone(&[
             "Gateway.NotAttached",
             "InvalidInternetGatewayID.NotFound",
@@ -201,9 +221,18 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::EC2::VPNConnection").duration(2 * MINUTE, 5 * MINUTE),
     Type::new("AWS::EC2::VPNGateway").duration(10, 40),
     Type::new("AWS::EC2::Volume")
-        .provider(&["ec2:CreateSnapshot", "ec2:CreateTags", "ec2:DeleteVolume", "ec2:DescribeInstances", "ec2:DescribeSnapshots", "ec2:DescribeVolumes"])
+        .provider(&[
+            "ec2:CreateSnapshot",
+            "ec2:CreateTags",
+            "ec2:DeleteVolume",
+            "ec2:DescribeInstances",
+            "ec2:DescribeSnapshots",
+            "ec2:DescribeVolumes",
+        ])
         .always()
-        .has_holders().shares_reads().duration(5, 20)
+        .has_holders()
+        .shares_reads()
+        .duration(5, 20)
         .timeout(75 * MINUTE)
         .snapshot(Snapshot::BeforeDelete)
         .gone(&["InvalidVolume.NotFound"])

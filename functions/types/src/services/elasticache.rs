@@ -47,7 +47,9 @@ pub(super) const TYPES: &[Type] = &[
         .retry(&[("InvalidServerlessCacheStateFault", 15, 30 * MINUTE)]),
     Type::new("AWS::ElastiCache::SubnetGroup")
         .provider(&["elasticache:DeleteCacheSubnetGroup", "elasticache:DescribeCacheClusters"])
-        .has_holders().shares_reads().duration(1, 5)
+        .has_holders()
+        .shares_reads()
+        .duration(1, 5)
         .gone(&["CacheSubnetGroupNotFoundFault"])
         .in_use(&[("CacheSubnetGroupInUse", 15, 30 * MINUTE)]),
 ];

@@ -17,8 +17,14 @@ pub(super) const TYPES: &[Type] = &[
         .ways_out(&[("ResourceInUse", crate::WayOut::EndUse)])
         .protected(&["OperationNotPermitted"]),
     Type::new("AWS::ElasticLoadBalancingV2::TargetGroup")
-        .provider(&["elasticloadbalancing:DeleteTargetGroup", "elasticloadbalancing:DescribeLoadBalancerAttributes", "elasticloadbalancing:DescribeTargetGroups"])
-        .has_holders().shares_reads().duration(1, 15)
+        .provider(&[
+            "elasticloadbalancing:DeleteTargetGroup",
+            "elasticloadbalancing:DescribeLoadBalancerAttributes",
+            "elasticloadbalancing:DescribeTargetGroups",
+        ])
+        .has_holders()
+        .shares_reads()
+        .duration(1, 15)
         .gone(&["TargetGroupNotFound", "TargetGroupNotFoundException"])
         .in_use(&[("ResourceInUse", 5, 5 * MINUTE)]),
 ];

@@ -49,7 +49,8 @@ pub(super) const TYPES: &[Type] = &[
         ],
     )
     .compared()
-    .has_holders().duration(2, 5)
+    .has_holders()
+    .duration(2, 5)
     .note("first detached from what the stack attached it to"),
     entry(
         "AWS::IAM::Policy",
@@ -80,7 +81,8 @@ pub(super) const TYPES: &[Type] = &[
     )
     .compared()
     .contains(&["AWS::IAM::Policy", "AWS::IAM::RolePolicy"])
-    .has_holders().duration(2, 6)
+    .has_holders()
+    .duration(2, 6)
     .always()
     .note("what is attached to it is detached first"),
     Type::new("AWS::IAM::GroupPolicy").same_as("AWS::IAM::Policy").physical_id(PhysicalId::PolicyName),

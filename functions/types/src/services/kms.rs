@@ -3,7 +3,8 @@ pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::KMS::Key")
         .holds_data()
         .provider(&["kms:ListGrants", "kms:ScheduleKeyDeletion"])
-        .has_holders().gone(&[
+        .has_holders()
+        .gone(&[
             "NotFoundException",
             "KMSInvalidStateException~pending deletion",
             "KMSInvalidStateException~PendingDeletion",

@@ -59,7 +59,9 @@ pub(super) const fn instance(name: &'static str, actions: &'static [&'static str
 pub(super) const fn subnet_group(name: &'static str) -> Type {
     Type::new(name)
         .provider(&["rds:DeleteDBSubnetGroup", "rds:DescribeDBClusters", "rds:DescribeDBInstances"])
-        .has_holders().shares_reads().duration(1, 5)
+        .has_holders()
+        .shares_reads()
+        .duration(1, 5)
         .gone(&["DBSubnetGroupNotFoundFault"])
         .retry(&[("InvalidDBSubnetStateFault", 15, 10 * MINUTE)])
         .in_use(&[("InvalidDBSubnetGroupStateFault", 15, 30 * MINUTE)])
