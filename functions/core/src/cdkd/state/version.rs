@@ -71,10 +71,11 @@ impl Schemas {
     }
 }
 
-/// An older cdkd cannot read the state either, so pinning helps only the stacks that are deployed afterwards.
+/// An older cdkd cannot read the state either, so pinning helps only the stacks that are deployed afterwards. It is one
+/// sentence, because `ebb list` prints the sentences that several stacks share apart from the others.
 fn ways_out(version: u64) -> String {
     format!(
-        "Update Ebb. Or read what cdkd has changed, and let Ebb's administrator set AcceptSchemaUpTo={version}. Or use \
+        "Update Ebb; or read what cdkd has changed, and let Ebb's administrator set AcceptSchemaUpTo={version}; or use \
          `cdkd destroy` for this stack, and pin cdkd to an older version"
     )
 }
@@ -102,7 +103,7 @@ pub(super) fn read(root: &Members<'_>) -> Result<Option<u64>> {
 pub(super) fn explain_defect(version: Option<u64>, defect: RunError) -> RunError {
     let Some(version) = version.filter(|version| *version > NEWEST_VERSION) else { return defect };
     let fix = format!(
-        "Its structure is not that of the versions up to {NEWEST_VERSION}, so AcceptSchemaUpTo does not help. Update Ebb. Or use \
+        "Its structure is not that of the versions up to {NEWEST_VERSION}, so AcceptSchemaUpTo does not help. Update Ebb; or use \
          `cdkd destroy` for this stack, and pin cdkd to an older version. {}",
         defect.message
     );
