@@ -36,14 +36,14 @@ fn in_words(wait: &Wait) -> String {
 /// An error that passes sooner is not worth a line, and neither is a delete that AWS finishes sooner.
 const ERROR_IS_TOLD_AFTER: Millis = 10_000;
 const DELETE_IS_TOLD_AFTER: Millis = 60_000;
-/// How many waits of one teardown are told at a time. A throttle can let hundreds of resources wait.
-const MOST_TOLD: usize = 5;
+/// How many waits of one teardown are printed at a time. A throttle can let hundreds of resources wait.
+const MOST_PRINTED: usize = 5;
 
 /// The waits of one teardown's resources that have been printed. AWS's words can differ in each answer, so they do not count.
 #[derive(Default)]
-pub(crate) struct Told(HashSet<(String, ResourceWait)>);
+pub(crate) struct PrintedWaits(HashSet<(String, ResourceWait)>);
 
-impl Told {
+impl PrintedWaits {
     /// The words for the waits among the `resources` of `stack` that are new.
     pub(crate) fn news(&mut self, stack: &str, resources: &[ResourceProgress]) -> Vec<String> {
         let is_new = |one: &&ResourceProgress| one.wait.is_some_and(|wait| self.0.insert((one.id.clone(), wait)));
@@ -62,7 +62,7 @@ pub(crate) fn worth_telling(resources: &[ResourceProgress]) -> Vec<&ResourceProg
     };
     let mut waiting: Vec<_> = resources.iter().filter(is_worth_it).collect();
     waiting.sort_by_key(|resource| (awaited(resource) != Some(Awaited::EndOfUse), awaited(resource) == Some(Awaited::Delete)));
-    waiting.truncate(MOST_TOLD);
+    waiting.truncate(MOST_PRINTED);
     waiting
 }
 
@@ -105,20 +105,20 @@ mod tests {
     fn a_use_is_told_once_with_its_holder_its_end_and_what_helps() {
         clock::FROZEN.set(Some(0));
         let mut resources = [waiting("Queue", Awaited::EndOfError, 1_000), waiting("Group", Awaited::EndOfUse, 0)];
-        let mut told = Told::default();
+        let mut printed_waits = PrintedWaits::default();
         let group = "Group cannot be deleted yet (sg-0db names it). Ebb waits at most until today at 00:30 UTC. If you remove what uses it \
                      before then, the teardown can finish";
-        assert_eq!(told.news("Shop", &resources), [group]);
+        assert_eq!(printed_waits.news("Shop", &resources), [group]);
         (resources[0].ms, resources[1].why) = (Some(11_000), Some("another request ID".to_owned()));
         let queue = "Ebb retries the delete of Queue (sg-0db names it). Ebb waits at most until today at 00:30 UTC";
-        assert_eq!(told.news("Shop", &resources), [queue]);
+        assert_eq!(printed_waits.news("Shop", &resources), [queue]);
     }
 
     #[test]
     fn many_slow_deletes_do_not_hide_a_use() {
         let mut resources: Vec<_> = (0..40).map(|n| waiting(&format!("Db{n}"), Awaited::Delete, 90_000)).collect();
         resources.push(waiting("Group", Awaited::EndOfUse, 0));
-        let news = Told::default().news("Shop", &resources);
+        let news = PrintedWaits::default().news("Shop", &resources);
         assert!(news.len() == 5 && news[0].starts_with("Group cannot be deleted yet"), "{news:?}");
     }
 

@@ -24,7 +24,7 @@ struct OfTeardown {
     hindrance: Option<String>,
     /// The most important wait of its resources.
     resource: Option<String>,
-    told: waits::Told,
+    printed_waits: waits::PrintedWaits,
 }
 
 impl Waits {
@@ -47,7 +47,7 @@ impl Waits {
             let Some(known) = self.teardowns.get_mut(execution) else { continue };
             let resources = progress.ok().flatten().unwrap_or_default().resources;
             let in_stack = |wait: String| format!("{stack}: {wait}");
-            news.extend(known.told.news(stack, &resources).into_iter().map(in_stack));
+            news.extend(known.printed_waits.news(stack, &resources).into_iter().map(in_stack));
             known.resource =
                 waits::worth_telling(&resources).first().and_then(|one| waits::of_resource(stack, one)).map(in_stack);
             (known.hindrance, known.asked_at) = (hindrance, now);

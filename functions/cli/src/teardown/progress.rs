@@ -32,7 +32,7 @@ pub(crate) struct Progress<'a> {
     /// What the teardown waits for, other than AWS.
     wait: Option<String>,
     asked_at: Millis,
-    told: waits::Told,
+    printed_waits: waits::PrintedWaits,
 }
 
 impl<'a> Progress<'a> {
@@ -47,7 +47,7 @@ impl<'a> Progress<'a> {
             has_warned: false,
             wait: None,
             asked_at: clock::now(),
-            told: waits::Told::default(),
+            printed_waits: waits::PrintedWaits::default(),
         }
     }
 
@@ -93,7 +93,7 @@ impl<'a> Progress<'a> {
                 screen.line(self.line(resource));
             }
         }
-        for wait in self.told.news(&self.stack, resources) {
+        for wait in self.printed_waits.news(&self.stack, resources) {
             screen.text("", sentence(&wait));
         }
         let with = |status: Status| resources.iter().filter(|resource| resource.status == status).count();

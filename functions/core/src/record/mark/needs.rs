@@ -210,7 +210,8 @@ impl Holder {
         Some(StackKey::new(self.prefix.as_ref()?, self.list.as_ref()?, &self.region))
     }
 
-    /// Whoever deletes a retained database by hand may be about to restore it. So only a run for leftovers ends its entry.
+    /// A person who has deleted a retained database by hand may be about to restore it, and then needs its key. So only a run with
+    /// `onlyLeftovers` removes such a database from a mark.
     fn waits_for_leftovers(&self, run: &Run) -> bool {
         let is_retained_database =
             self.kind == HolderKind::Resource && self.leaves_copies() && self.found_as != FoundAs::Deployed;

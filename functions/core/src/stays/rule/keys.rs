@@ -81,7 +81,7 @@ fn add_to_keys(needed: &mut BTreeMap<String, Vec<Holder>>, holder: &Holder, row:
 }
 
 /// The data stores that the run has deleted, each with the ID or an alias of a key that it named. A database counts only if the run
-/// itself has deleted it, because whoever else did may have taken a snapshot.
+/// itself has deleted it. If someone else deleted it before, they may have taken a snapshot that needs the key.
 #[doc(hidden)]
 pub fn keys_of_deleted_databases<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, &'a str)> {
     let is_deleted = |node: &&Node| {
