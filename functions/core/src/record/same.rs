@@ -12,7 +12,7 @@ use crate::Row;
 use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::identity::{Hash, identity_hashes, short, unique_id};
 use crate::cdkd::state::bare_row;
-use crate::record::leftovers::{Entry, Kind};
+use crate::record::leftovers::{Entry, Kind, is_whole_address};
 
 /// `Unknown` spares a resource as `Same` does, and ends as little as `Different`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,12 +40,6 @@ pub struct Known<'a> {
 /// The one name of all types that record the same thing, such as `Table` for `GlobalTable`.
 pub(crate) fn main_type(resource_type: &str) -> &str {
     ebb_types::find(resource_type).same_as.unwrap_or(resource_type)
-}
-
-/// Whether a physical ID alone names a resource of the type. It does not for a stage: every API can have a `prod`.
-fn is_whole_address(resource_type: &str) -> bool {
-    ebb_types::find(resource_type).physical_id == ebb_types::PhysicalId::Unique
-        && ebb_types::registry::find(resource_type).is_some_and(|registered| registered.identifier.len() == 1)
 }
 
 impl<'a> Known<'a> {
