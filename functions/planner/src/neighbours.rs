@@ -230,8 +230,11 @@ impl Neighbourhood<'_> {
         // The lock is read before the state. If the neighbour's teardown ends in between, the state already shows its result.
         let may_give_up = self.run.options.only_leftovers.is_none() && (is_regionless || claims.may_share(summary));
         let is_torn_down = may_give_up && self.is_torn_down(key).await?;
-        // The index contains only hashes, so the state decides.
-        let Some(object) = self.bucket.get(&state.listed.key).await? else {
+        // The index contains only hashes, so the state decides. The listing is older than the reading of the lock, so it cannot
+        // vouch for a state that has to be read after that.
+        let object =
+            if may_give_up { self.bucket.get(&state.listed.key).await? } else { self.index.object(self.bucket, state).await? };
+        let Some(object) = object else {
             return Ok(Comparison::default());
         };
         let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };

@@ -68,7 +68,7 @@ async fn in_state(
     state: &IndexedState,
 ) -> Result<Vec<Seen>> {
     let (listed, mut needs) = (&state.listed, Vec::new());
-    let Some(object) = at.bucket.get(&listed.key).await? else { return Ok(needs) };
+    let Some(object) = at.index.object(at.bucket, state).await? else { return Ok(needs) };
     let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
     let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return Ok(needs) };
     let key = StackKey::new(prefix, &listed.stack, listed.region.as_ref().unwrap_or(&at.run.region));

@@ -16,13 +16,17 @@ use ebb_core::stays::neighbours::reads_by_use;
 use ebb_core::stays::neighbours::state_summary::RULES;
 use ebb_core::sweep::tree::ListedState;
 use ebb_core::{
-    Bucket, BucketError, BucketErrorKind, Layout, Put, RunError, RunResult, StackKey, StackRef, StateDoc, StateSummary, When,
+    Bucket, BucketError, BucketErrorKind, Layout, Object, Put, RunError, RunResult, StackKey, StackRef, StateDoc, StateSummary,
+    When,
 };
 use serde::{Deserialize, Serialize};
 
+use self::fetched::FetchedStates;
 use crate::pieces::{self, Outline};
 use crate::state_file::of_journal;
 use crate::{ListedStack, at_once, objects_under};
+
+mod fetched;
 
 /// The version of the format. Ebb neither reads nor replaces an index with a newer one.
 const INDEX_VERSION: u64 = 3;
@@ -62,6 +66,7 @@ type Entries = HashMap<String, Arc<Entry>>;
 pub struct StateIndex {
     /// By bucket and prefix.
     known: Mutex<HashMap<String, Entries>>,
+    fetched: FetchedStates,
     pub leftovers: crate::leftovers::Lists,
     is_read_only: bool,
 }
@@ -109,7 +114,12 @@ impl StateIndex {
 
         let reads = listed.iter().map(|(state, key, etag)| {
             let entry = known.get(key).filter(|entry| entry.etag == *etag).cloned();
-            async move { if entry.is_some() { entry.map(Content::Summary) } else { read_state(bucket, state, key).await } }
+            async move {
+                match entry {
+                    Some(entry) => Some(Content::Summary(entry)),
+                    None => read_state(&self.fetched, bucket, state, key, etag).await,
+                }
+            }
         });
         let read = at_once(reads).await;
         let (mut fresh, mut entries, mut found) = (0, Entries::new(), Vec::with_capacity(listed.len()));
@@ -154,14 +164,24 @@ impl StateIndex {
         states
     }
 
+    /// The whole of a state that the caller has just listed. It is as new as that listing, and is fetched only if this container does
+    /// not have it with the same ETag. `None` if it does not exist any more.
+    #[doc(hidden)]
+    pub async fn object(&self, bucket: &dyn Bucket, state: &IndexedState) -> Result<Option<Object>, BucketError> {
+        match &state.content {
+            Content::Summary(entry) => self.fetched.get(bucket, &state.listed.key, &entry.etag).await,
+            _ => bucket.get(&state.listed.key).await,
+        }
+    }
+
     fn known(&self) -> std::sync::MutexGuard<'_, HashMap<String, Entries>> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// Reads a state. `None` if it does not exist any more.
-async fn read_state(bucket: &dyn Bucket, state: &StateKey, key: &str) -> Option<Content> {
-    let object = match bucket.get(key).await {
+async fn read_state(fetched: &FetchedStates, bucket: &dyn Bucket, state: &StateKey, key: &str, etag: &str) -> Option<Content> {
+    let object = match fetched.get(bucket, key, etag).await {
         Ok(object) => object?,
         Err(error) if error.kind == BucketErrorKind::TooLarge => return streamed(bucket, key, &error.message).await,
         Err(error) => return Some(Content::Withheld(error.into())),

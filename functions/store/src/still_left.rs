@@ -55,7 +55,8 @@ impl StillLeft<'_> {
         let Content::Summary(entry) = &state.content else { return Ok(Vec::new()) };
         let Some(region) = entry.summary.identities.iter().find_map(|hash| wanted.get(hash)) else { return Ok(Vec::new()) };
         let layout = if state.listed.legacy { Layout::Legacy } else { Layout::Regional };
-        let doc = self.bucket.get(&state.listed.key).await?.and_then(|object| StateDoc::parse_to_read(&object.body, layout).ok());
+        let doc =
+            self.index.object(self.bucket, state).await?.and_then(|object| StateDoc::parse_to_read(&object.body, layout).ok());
         let region = state.listed.region.as_ref().unwrap_or(region);
         Ok(doc.iter().flat_map(StateDoc::rows).flat_map(|row| identities(&row, region)).collect())
     }

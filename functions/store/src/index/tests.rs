@@ -258,3 +258,32 @@ async fn the_index_of_an_earlier_release_is_rebuilt() {
     }
     assert_eq!(json::member(&bucket.memory.snapshot()[&states_index("cdkd")], "indexVersion"), Some(3));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_whole_state_is_fetched_again_only_after_it_has_changed() {
+    let (index, bucket) = (StateIndex::default(), with_stacks(1));
+    let body = async || index.object(&bucket, &all(&index, &bucket, "cdkd").await[0]).await.unwrap().unwrap().body;
+    assert_eq!([body().await, body().await], [state("queue-0"), state("queue-0")]);
+    assert_eq!(bucket.rules.requests(), (2, 1, 0));
+
+    bucket.memory.raw_put(&key(0), state("deployed-again"));
+    assert_eq!(body().await, state("deployed-again"));
+    assert_eq!(bucket.rules.requests(), (1, 1, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn fetched_states_take_at_most_32_mib() {
+    let (fetched, bucket) = (FetchedStates::default(), bucket(&[]));
+    let sizes = [4 << 20; 9].into_iter().chain([5 << 20]);
+    let etags: Vec<String> = sizes.enumerate().map(|(n, size)| bucket.memory.raw_put(&key(n), vec![b' '; size])).collect();
+    let reads = async |states: &[usize]| {
+        for &n in states {
+            fetched.get(&bucket, &key(n), &etags[n]).await.unwrap();
+        }
+        bucket.rules.requests().1
+    };
+    assert_eq!(reads(&[0, 1, 2, 3, 4, 5, 6, 7, 8]).await, 9);
+    assert_eq!(reads(&[9, 9]).await, 2, "a large state displaces nothing");
+    assert_eq!(reads(&[1, 2, 3, 4, 5, 6, 7, 8]).await, 0);
+    assert_eq!(reads(&[0]).await, 1);
+}

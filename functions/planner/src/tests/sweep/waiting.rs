@@ -198,7 +198,7 @@ async fn an_importer_goes_before_a_producer_that_needs_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_neighbour_of_many_stacks_is_read_once_after_the_index() {
+async fn a_neighbour_of_many_stacks_is_read_once() {
     let links: BTreeMap<String, Value> = (0..5)
         .map(|n| (format!("L{n}"), row("AWS::SSM::Parameter", &format!("l{n}"), json!({"Value": topic(&format!("S{n}"))}))))
         .collect();
@@ -208,7 +208,7 @@ async fn a_neighbour_of_many_stacks_is_read_once_after_the_index() {
     }
     let (_, selection) = selection(&fixture, request(json!({"names": ["S*"]}))).await;
     assert_eq!(selection.excluded.iter().filter(|excluded| excluded.waits()).count(), 5);
-    assert_eq!(fixture.calls().iter().filter(|call| **call == format!("GET {}", key("Hub"))).count(), 2);
+    assert_eq!(fixture.calls().iter().filter(|call| **call == format!("GET {}", key("Hub"))).count(), 1);
 }
 
 #[tokio::test(start_paused = true)]
