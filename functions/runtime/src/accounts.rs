@@ -13,7 +13,7 @@ use aws_sdk_s3::Client;
 use aws_sdk_s3::error::ProvideErrorMetadata;
 use aws_sdk_s3::types::BucketLocationConstraint;
 use choice::{Candidates, Probe};
-use ebb_core::{Accounts, Bucket, BucketErrorKind, Caller, Result, RunResult, StateBucket, Target};
+use ebb_core::{Accounts, Bucket, BucketErrorKind, Caller, Millis, Result, RunResult, StateBucket, Target};
 use ebb_store::S3Bucket;
 use ebb_store::s3::{client, error_of, text_of};
 use tokio::sync::Mutex;
@@ -23,20 +23,35 @@ use crate::Sessions;
 /// The response header with the bucket's region. Errors have it, too.
 const REGION_HEADER: &str = "x-amz-bucket-region";
 
+/// How long a container remembers that an account has only cdkd's current default bucket, in milliseconds.
+const DEFAULT_BUCKET_AGE: Millis = 60_000;
+
 /// A target's role and external ID; `None` for the function's role.
 type TargetKey = Option<(String, Option<String>)>;
+
+fn key_of(target: Option<&Target>) -> TargetKey {
+    target.map(|target| (target.role_arn.clone(), target.external_id.clone()))
+}
 
 pub struct AwsAccounts {
     sessions: Arc<Sessions>,
     accounts: Mutex<HashMap<TargetKey, String>>,
     regions: Mutex<HashMap<(String, String), String>>,
+    /// When a role last found the current default bucket and no legacy one.
+    only_current_at: Mutex<HashMap<(TargetKey, Candidates), Millis>>,
     /// Clients with the function's role, by region. Clients with a target role are not stored, because their session ends.
     clients: Mutex<HashMap<String, Client>>,
 }
 
 impl AwsAccounts {
     pub fn new(sessions: Arc<Sessions>) -> Self {
-        AwsAccounts { sessions, accounts: Mutex::default(), regions: Mutex::default(), clients: Mutex::default() }
+        AwsAccounts {
+            sessions,
+            accounts: Mutex::default(),
+            regions: Mutex::default(),
+            only_current_at: Mutex::default(),
+            clients: Mutex::default(),
+        }
     }
 
     async fn client(&self, Caller { target, run_id, .. }: Caller<'_>, region: &str) -> Result<Client> {
@@ -86,6 +101,23 @@ impl AwsAccounts {
         Probe::of(status, response.headers().contains_key(REGION_HEADER)).ok_or_else(|| failed(format!("HTTP {status}")))
     }
 
+    /// Probes the current and the legacy default bucket. Only the usual answer is remembered: after any other, a person may be about to
+    /// create a bucket, grant access or move the states.
+    async fn probe_both(&self, at: Caller<'_>, candidates: &Candidates) -> Result<(Probe, Probe)> {
+        const ONLY_CURRENT: (Probe, Probe) = (Probe::Exists, Probe::Absent);
+        let key = (key_of(at.target), candidates.clone());
+        let now = self.sessions.now();
+        if self.only_current_at.lock().await.get(&key).is_some_and(|then| now.abs_diff(*then) < DEFAULT_BUCKET_AGE) {
+            return Ok(ONLY_CURRENT);
+        }
+        let (current, legacy) = tokio::join!(self.probe(at, &candidates.current), self.probe(at, &candidates.legacy));
+        let found = (current?, legacy?);
+        if found == ONLY_CURRENT {
+            self.only_current_at.lock().await.insert(key, now);
+        }
+        Ok(found)
+    }
+
     /// Whether a default bucket contains any object of cdkd.
     async fn is_used(&self, at: Caller<'_>, bucket: &str) -> Result<bool> {
         let (region, _) = self.region(at, bucket).await?;
@@ -117,7 +149,7 @@ fn region_of(location: Option<&BucketLocationConstraint>) -> String {
 #[async_trait]
 impl Accounts for AwsAccounts {
     async fn account(&self, target: Option<&Target>, run_id: &str) -> Result<String> {
-        let key = target.map(|target| (target.role_arn.clone(), target.external_id.clone()));
+        let key = key_of(target);
         if let Some(account) = self.accounts.lock().await.get(&key) {
             return Ok(account.clone());
         }
@@ -139,8 +171,7 @@ impl Accounts for AwsAccounts {
             return self.state_bucket(at, name, Vec::new()).await;
         }
         let candidates = Candidates::of(at.account, region.unwrap_or(self.sessions.home_region()));
-        let (current, legacy) = tokio::join!(self.probe(at, &candidates.current), self.probe(at, &candidates.legacy));
-        let (current, legacy) = (current?, legacy?);
+        let (current, legacy) = self.probe_both(at, &candidates).await?;
         let both_exist = (current, legacy) == (Probe::Exists, Probe::Exists);
         let only_legacy_is_used =
             both_exist && !self.is_used(at, &candidates.current).await? && self.is_used(at, &candidates.legacy).await?;

@@ -66,6 +66,10 @@ impl Sessions {
         &self.own
     }
 
+    pub(crate) fn now(&self) -> Millis {
+        self.clock.now()
+    }
+
     pub fn home_region(&self) -> &str {
         self.own.region().map_or("us-east-1", Region::as_ref)
     }

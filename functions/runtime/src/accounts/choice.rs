@@ -28,7 +28,7 @@ impl Probe {
 }
 
 /// cdkd's two default buckets.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Candidates {
     pub(super) current: String,
     pub(super) legacy: String,

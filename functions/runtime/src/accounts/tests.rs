@@ -214,3 +214,17 @@ async fn clients_with_the_functions_role_are_cached_and_those_with_a_target_role
     let signers: Vec<bool> = replay.sent()[1..].iter().map(|s| s.header("authorization").unwrap().contains("ASIA1")).collect();
     assert_eq!(signers, [true, false]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_default_bucket_is_remembered_for_a_minute_but_its_absence_is_not() {
+    let (exists, absent) = (|| answer(200, ""), || answer(404, ""));
+    let (accounts, replay) = accounts([absent(), absent(), exists(), absent(), located(""), absent(), absent()]);
+    let find = || accounts.find_bucket(Caller { target: None, run_id: "run", account: ACCOUNT }, None, None);
+    assert_eq!(find().await.unwrap_err().run_result, RunResult::BucketNotFound);
+    for seconds in [59, 1] {
+        assert_eq!(find().await.unwrap().name, "cdkd-state-123456789012");
+        tokio::time::advance(std::time::Duration::from_secs(seconds)).await;
+    }
+    assert_eq!(find().await.unwrap_err().run_result, RunResult::BucketNotFound);
+    assert!(replay.is_used_up());
+}
