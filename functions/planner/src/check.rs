@@ -6,14 +6,17 @@ use ebb_core::request::refuse_name_of_dry_run;
 use ebb_core::teardown::plan;
 use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::tell::payload::CheckAnswer;
-use ebb_core::{Execution, Request, Result, Run, RunError, RunResult};
+use ebb_core::{Bucket, Execution, Request, Result, Run, RunError, RunResult};
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
 use ebb_store::not_found;
 
+use crate::past::{Events, Past};
 use crate::plan::first_of_dry_run;
 use crate::retry::retry_transient;
-use crate::survey::{Survey, survey};
+use crate::source::Source;
+use crate::survey::survey;
+use crate::sweep::read_once::ReadOnce;
 use crate::{Deps, extended_rights, foresee, if_exists, needed_by, only_leftovers};
 
 /// The run, or the error and cause with which the state machine fails.
@@ -71,47 +74,44 @@ fn is_of_leftovers(run: &Run) -> bool {
     run.options.only_leftovers.is_some()
 }
 
-/// An entry for which a right is missing stays, and refuses nothing.
-async fn judge_leftovers(run: &Run, request: &Request, bucket: &dyn ebb_core::Bucket, deps: &Deps) -> Result<CheckAnswer> {
+async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
     let clock = &*deps.services.clock;
-    let survey = || survey(deps.neighbourhood(bucket, run), &deps.guardrails, true);
-    let Some(survey) = retry_transient(clock, survey).await? else {
-        return if request.if_exists { Ok(only_leftovers::nothing_to_do(run)) } else { Err(ebb_store::leftovers::no_list(run)) };
-    };
-    retry_transient(clock, || foresee::read_plan(bucket, run)).await?;
-    Ok(go(run.clone(), survey, bucket, deps).await)
-}
-
-async fn go(run: Run, survey: Survey, bucket: &dyn ebb_core::Bucket, deps: &Deps) -> CheckAnswer {
+    let bucket = deps.services.accounts.bucket(run).await?;
+    // A dry run takes no lock, so a second reading would prove nothing.
+    let read_once = ReadOnce::of(&*bucket);
+    let reads: &dyn Bucket = if run.dry_run { &read_once } else { &*bucket };
+    let survey = || survey(deps.neighbourhood(reads, run), &deps.guardrails, request.region.is_some());
+    // A teardown reads the events under its lock.
+    let events = async { if run.dry_run { Some(Events::read(reads, run).await) } else { None } };
+    let (survey, plan, events) =
+        tokio::join!(Box::pin(retry_transient(clock, survey)), retry_transient(clock, || foresee::read_plan(reads, run)), events);
+    let Some(survey) = survey? else { return without_resources(run, request, &*bucket, deps).await };
+    let plan = plan?;
+    let mut run = run.clone();
+    // A leftover for which a right is missing stays, and refuses nothing.
+    if !is_of_leftovers(&run) {
+        extended_rights::check(survey.graph.nodes(), &run, deps).await?;
+        run.stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
+    }
     tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, dry_run = run.dry_run, "check passed");
     let answer = CheckAnswer::go(run.clone(), plan::workers_to_warm_up(&survey.graph));
-    if !run.dry_run {
-        return answer;
-    }
-    match Box::pin(first_of_dry_run(&run, survey, bucket, deps)).await {
-        Ok(first) => answer.planned(first),
+    let Some(events) = events else { return Ok(answer) };
+    let past = Past { plan: Ok(plan), events };
+    match Box::pin(first_of_dry_run(deps.neighbourhood(reads, &run), survey, past, &*bucket, deps)).await {
+        Ok(first) => Ok(answer.planned(first)),
         Err(run_error) => {
             tracing::warn!(run = %run.run_id, cause = %run_error.message, "not planned by the check");
-            answer
+            Ok(answer)
         }
     }
 }
 
-async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
-    let bucket = deps.services.accounts.bucket(run).await?;
-    if is_of_leftovers(run) {
-        return Box::pin(judge_leftovers(run, request, &*bucket, deps)).await;
+/// The answer for a stack that has no state, or no leftovers.
+async fn without_resources(run: &Run, request: &Request, bucket: &dyn Bucket, deps: &Deps) -> Result<CheckAnswer> {
+    match Source::of(run) {
+        Source::Leftovers if request.if_exists => Ok(only_leftovers::nothing_to_do(run)),
+        Source::Leftovers => Err(ebb_store::leftovers::no_list(run)),
+        Source::States if request.if_exists => if_exists::without_state(run, request, deps).await,
+        Source::States => Err(not_found(bucket, run).await),
     }
-    let survey = || survey(deps.neighbourhood(&*bucket, run), &deps.guardrails, request.region.is_some());
-    let Some(survey) = retry_transient(&*deps.services.clock, survey).await? else {
-        return if request.if_exists {
-            if_exists::without_state(run, request, deps).await
-        } else {
-            Err(not_found(&*bucket, run).await)
-        };
-    };
-    retry_transient(&*deps.services.clock, || foresee::read_plan(&*bucket, run)).await?;
-    extended_rights::check(survey.graph.nodes(), run, deps).await?;
-    let stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
-    Ok(go(Run { stack_owner, ..run.clone() }, survey, &*bucket, deps).await)
 }

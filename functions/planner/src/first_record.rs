@@ -8,8 +8,9 @@ use std::collections::BTreeMap;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::deployment::Deployment;
+use ebb_core::cdkd::state::events::dropped;
 use ebb_core::cdkd::state::warn_of_unknown_fields;
-use ebb_core::record::leftovers::NamedLogs;
+use ebb_core::record::leftovers::{Behind, NamedLogs};
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::leftovers::Choice;
 use ebb_core::stays::marks::{MarkedNeed, graph_with_holders};
@@ -20,6 +21,7 @@ use ebb_store::reconcile::Files;
 
 use crate::bucket_key::BucketKey;
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
+use crate::past::{Events, Past};
 use crate::source::Source;
 use crate::survey::{Broken, Survey};
 use crate::{Deps, extended_rights, foresee, leftovers, needed_keys, seen_needs, source, stale_marks};
@@ -51,6 +53,7 @@ pub(crate) async fn make(
     at: Neighbourhood<'_>,
     deps: &Deps,
     surveyed: Result<Option<Survey>>,
+    past: Past,
     again: Option<Again<'_>>,
     files: &mut Files,
 ) -> Result<(RunRecord, Graph)> {
@@ -80,7 +83,9 @@ pub(crate) async fn make(
 
     // 5. A key or a password is retained if a mark says that data needs it. If the run deletes that data, it only waits for that.
     let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
-    record.traces.dropped = leftovers::read_dropped(at, &source::states(files)).await?;
+    let events = if files.all().next().is_some() { past.events? } else { Events::default() };
+    let streams = events.streams.iter().map(|stream| &*stream.body);
+    record.traces.dropped = dropped(streams, &source::states(files)).into_iter().map(Behind::from).collect();
     let of_orphans = orphan_key_holders(at.run, source::states(files).into_iter());
     let keys = needed_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans, findings.for_data);
     let (bucket_key, marked_keys) = tokio::try_join!(BucketKey::read(at.bucket, &graph), keys)?;
@@ -102,10 +107,13 @@ pub(crate) async fn make(
     leftovers::note(at, &deps.guardrails, &mut record, &graph, files, &logs_of_others).await?;
 
     // 9. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
-    foresee::note(at, &mut record, &graph, files, &gone).await?;
+    foresee::note(at, &mut record, &graph, files, &gone, past.plan).await?;
 
     // 10. Of the functions that are still to be deleted, the record names those that Ebb may not take out of their VPC.
     extended_rights::foresee(&mut record, &graph, deps).await?;
+
+    // 11. A dry run warns of the deletes that have failed before.
+    events.failed_runs.warn(&mut record);
     Ok((record, graph))
 }
 

@@ -11,7 +11,7 @@ use ebb_core::teardown::plan;
 use ebb_core::{
     Bucket, BucketError, Code, CriticalPath, Graph, Options, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, Status,
 };
-use ebb_store::last_deletion::is_deleted_since;
+use ebb_store::last_deletion::DeletionTraces;
 use ebb_store::reconcile::Files;
 
 use crate::bucket_key::BucketKey;
@@ -31,23 +31,37 @@ pub(crate) async fn read_plan(bucket: &dyn Bucket, run: &Run) -> Result<Option<R
         passing if passing.run_result == RunResult::Error => passing,
         denied => binding::not_valid(run, &format!("it cannot be read: {}", denied.message)),
     };
-    let object = bucket.get(&run.key().run_record(id)).await.map_err(unread)?;
+    let key = run.key();
+    let path = key.run_record(id);
+    let traces =
+        async { if run.options.only_leftovers.is_none() { Some(DeletionTraces::list(bucket, &key).await) } else { None } };
+    let (object, traces) = tokio::join!(bucket.get(&path), traces);
+    let object = object.map_err(unread)?;
     let plan = binding::read(run, object.as_ref().map(|object| &*object.body))?;
     // The next life of a stack can have the same names, and no ID or age that tells its resources from those of the plan.
-    if run.options.only_leftovers.is_none() && is_deleted_since(bucket, &plan.run).await.map_err(unread)? {
+    if let Some(traces) = traces.transpose().map_err(unread)?
+        && traces.is_deleted_since(bucket, &plan.run).await.map_err(unread)?
+    {
         return Err(binding::not_valid(run, "the stack was deleted after it, and is another one now"));
     }
     Ok(Some(plan))
 }
 
-pub(crate) async fn note(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph, files: &Files, gone: &Gone) -> Result<()> {
+pub(crate) async fn note(
+    at: Neighbourhood<'_>,
+    record: &mut RunRecord,
+    graph: &Graph,
+    files: &Files,
+    gone: &Gone,
+    plan: Result<Option<RunRecord>>,
+) -> Result<()> {
     if !at.run.dry_run && at.run.plan.is_none() || record.absent || record.run_error.is_some() {
         return Ok(());
     }
     let states: BTreeMap<_, _> = files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect();
     effects::note(record, graph, &states);
     Box::pin(needs_in_cycle::note(at, record, graph)).await?;
-    match read_plan(at.bucket, at.run).await.transpose() {
+    match plan.transpose() {
         Some(Err(passing)) if passing.run_result == RunResult::Error => return Err(passing),
         Some(plan) => binding::bind(record, plan),
         None => {}

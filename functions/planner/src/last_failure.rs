@@ -19,15 +19,14 @@ const LONGEST_CAUSE: usize = 300;
 pub(crate) struct FailedRuns(Vec<RunRecord>);
 
 impl FailedRuns {
-    /// They only add a warning, so what cannot be read is left out.
-    pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> FailedRuns {
-        if !run.dry_run || run.options.only_leftovers.is_some() {
+    /// They only add a warning, so what cannot be read is left out. The `index` of the deployment events names the teardowns, and not
+    /// the many dry runs, which have records, too.
+    pub(crate) async fn read(bucket: &dyn Bucket, run: &Run, index: &[u8]) -> FailedRuns {
+        if !run.dry_run {
             return FailedRuns::default();
         }
-        // The deployment events name the teardowns, and not the many dry runs, which have records, too.
         let key = run.key();
-        let Ok(Some(index)) = bucket.get(&key.events_index()).await else { return FailedRuns::default() };
-        let paths: Vec<String> = failed_teardowns(&index.body).iter().take(MOST_RUNS).map(|id| key.run_record(id)).collect();
+        let paths: Vec<String> = failed_teardowns(index).iter().take(MOST_RUNS).map(|id| key.run_record(id)).collect();
         let reads: Vec<_> = paths.iter().map(|path| bucket.get(path)).collect();
         let objects = at_once(reads).await.into_iter().flatten().flatten();
         FailedRuns(objects.filter_map(|object| RunRecord::parse(&object.body).ok()).collect())

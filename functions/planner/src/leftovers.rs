@@ -1,14 +1,11 @@
 //! Notes in the first record of a run what it may leave, and which log groups `deleteLogs` must not delete.
 
-use std::collections::BTreeMap;
-
-use ebb_core::cdkd::state::events::{dropped, runs_that_may_drop};
-use ebb_core::record::leftovers::{Behind, Keep, LOG_GROUP, NamedLogs, Traces};
+use ebb_core::record::leftovers::{Keep, LOG_GROUP, NamedLogs, Traces};
 use ebb_core::stays::leftovers::note_facts;
-use ebb_core::{Graph, Guardrails, Result, RunError, RunRecord, RunResult, StackRef, StateDoc};
+use ebb_core::{Graph, Guardrails, Result, RunError, RunRecord, RunResult, StackRef};
 use ebb_store::leftovers::{self, LeftoversError};
 use ebb_store::reconcile::Files;
-use ebb_store::{Content, IndexedState, retained, try_at_once};
+use ebb_store::{Content, IndexedState, retained};
 
 use crate::neighbours::Neighbourhood;
 use crate::source;
@@ -64,24 +61,6 @@ pub(crate) async fn note(
         note_facts(record, graph);
     }
     Ok(())
-}
-
-/// The orphans that only cdkd's deployment events mention. Events are not the record of a resource, so those that Ebb may not read
-/// name nothing.
-pub(crate) async fn read_dropped(at: Neighbourhood<'_>, states: &BTreeMap<&str, &StateDoc>) -> Result<Vec<Behind>> {
-    if states.is_empty() {
-        return Ok(Vec::new());
-    }
-    let key = at.run.key();
-    let read = |path: String| async move {
-        match at.bucket.get(&path).await.map_err(RunError::from) {
-            Err(passing) if passing.run_result == RunResult::Error => Err(passing),
-            found => Ok(found.ok().flatten().map(|object| object.body).unwrap_or_default()),
-        }
-    };
-    let runs = runs_that_may_drop(&read(key.events_index()).await?);
-    let streams = try_at_once(Vec::from_iter(runs.iter().map(|run| read(key.events(run))))).await?;
-    Ok(dropped(streams.iter().map(|stream| &**stream), states).into_iter().map(Behind::from).collect())
 }
 
 /// The log groups with default names that these states record or use.

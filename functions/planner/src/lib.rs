@@ -21,6 +21,7 @@ mod neighbours;
 mod observed_keys;
 mod only_leftovers;
 mod outside_needs;
+mod past;
 mod plan;
 mod protected;
 mod retry;

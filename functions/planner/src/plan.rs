@@ -25,8 +25,8 @@ use ebb_store::record_file::{self, Recorded};
 use ebb_store::{at_once, lock, retained, saved_rows};
 
 use crate::first_record::{self, Again};
-use crate::last_failure::FailedRuns;
 use crate::neighbours::{Inside, Neighbourhood};
+use crate::past::Past;
 use crate::source::Source;
 use crate::survey::{Survey, survey_without};
 use crate::{Deps, needed_by, outside_needs, seen_needs, stale_marks};
@@ -88,13 +88,21 @@ pub(crate) async fn plan(request: &PlanRequest, deps: &Deps) -> Result<PlanAnswe
     })
 }
 
-/// The first plan of a dry run, from what its check has just read. It takes no lock, so a second reading would prove nothing.
-/// After an error, a segment makes the plan and handles the error.
-pub(crate) async fn first_of_dry_run(run: &Run, survey: Survey, bucket: &dyn Bucket, deps: &Deps) -> Result<PlanAnswer> {
+/// The first plan of a dry run, from what its check has just read. It reads the rest through `at`, and writes its record to
+/// `bucket`. After an error, a segment makes the plan and handles the error.
+pub(crate) async fn first_of_dry_run(
+    at: Neighbourhood<'_>,
+    survey: Survey,
+    past: Past,
+    bucket: &dyn Bucket,
+    deps: &Deps,
+) -> Result<PlanAnswer> {
+    let run = at.run;
     let request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
     let mut warm = Warm { run_id: run.run_id.clone(), files: Files::default() };
     let planner = Planner { deps, bucket, run, began: deps.services.clock.now() };
-    let answer = Box::pin(planner.begin(Ok(Some(survey)), None, &request, &mut warm.files)).await?;
+    let surveyed = Surveyed { survey: Ok(Some(survey)), past };
+    let answer = Box::pin(planner.begin(at, surveyed, None, &request, &mut warm.files)).await?;
     *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = warm;
     Ok(answer)
 }
@@ -118,6 +126,12 @@ fn stop(run_error: &RunError, step: u64, run: &Run) -> PlanAnswer {
     PlanAnswer { fail: run.fail(run_error), ..blank(PlanNext::Stop, step) }
 }
 
+/// What the first plan is made from.
+struct Surveyed {
+    survey: Result<Option<Survey>>,
+    past: Past,
+}
+
 struct Planner<'a> {
     deps: &'a Deps,
     bucket: &'a dyn Bucket,
@@ -139,7 +153,7 @@ impl Planner<'_> {
             (Some(recorded), _) => recorded,
             (None, Some(surveyed)) => {
                 lock?;
-                return Box::pin(self.begin(surveyed?, None, request, files)).await;
+                return Box::pin(self.begin(self.at(), surveyed?, None, request, files)).await;
             }
             (None, None) => return Err(lost("does not exist any more")),
         };
@@ -169,7 +183,7 @@ impl Planner<'_> {
         if !gone.is_empty() && !record.has_begun() {
             stale_marks::remove(self.bucket, &record, &graph, &gone).await?;
             let again = Again { earlier: &record, etag: &etag, gone: &gone };
-            return Box::pin(self.begin(Box::pin(self.survey(&gone)).await?, Some(again), request, files)).await;
+            return Box::pin(self.begin(self.at(), Box::pin(self.survey(&gone)).await?, Some(again), request, files)).await;
         }
         let critical_path = CriticalPath::of(&graph);
         let (planned_step, had_begun, marked) = (record.step, record.has_begun(), outside_needs::count(&record));
@@ -292,30 +306,27 @@ impl Planner<'_> {
     }
 
     /// Reads the run's stacks for the first plan. It repeats the refusals of `check`, now with the lock.
-    async fn survey(&self, gone: &Gone) -> Result<Result<Option<Survey>>> {
+    async fn survey(&self, gone: &Gone) -> Result<Surveyed> {
         let nested = async { self.fence_nested(lock::tree(self.bucket, self.run).await?).await };
         // `check` has already refused a state without a region if the request contained none.
         let survey = survey_without(self.deps.neighbourhood(self.bucket, self.run), &self.deps.guardrails, true, gone);
-        // Both at the same time: the run has had the locks since before this plan.
-        let (nested, surveyed) = tokio::join!(nested, survey);
-        nested.map(|()| surveyed)
+        // All at the same time: the run has had the locks since before this plan.
+        let (nested, survey, past) = tokio::join!(nested, survey, Past::read(self.bucket, self.run));
+        nested.map(|()| Surveyed { survey, past })
     }
 
     async fn begin(
         &self,
-        surveyed: Result<Option<Survey>>,
+        at: Neighbourhood<'_>,
+        Surveyed { survey, past }: Surveyed,
         again: Option<Again<'_>>,
         request: &PlanRequest,
         files: &mut Files,
     ) -> Result<PlanAnswer> {
         // The states that an earlier try has read may be out of date.
         *files = Files::default();
-        let at = self.at();
         let context = PlanContext { now: at.clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
-        let first = Box::pin(first_record::make(at, self.deps, surveyed, again, files));
-        let (first, failed_runs) = tokio::join!(first, Box::pin(FailedRuns::read(self.bucket, self.run)));
-        let (mut record, graph) = first?;
-        failed_runs.warn(&mut record);
+        let (mut record, graph) = Box::pin(first_record::make(at, self.deps, survey, past, again, files)).await?;
         let critical_path = CriticalPath::of(&graph);
         record = plan::advance(record, &graph, &critical_path, &[], context);
         Box::pin(seen_needs::of_adoptions(at, &mut record, &graph)).await?;

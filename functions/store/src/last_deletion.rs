@@ -4,7 +4,7 @@ use std::fmt;
 
 use ebb_core::base::{page, text};
 use ebb_core::cdkd::keys::own_folder;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, Millis, Run, RunRecord, RunResult};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Millis, Run, RunRecord, RunResult, StackKey, Version};
 
 use crate::{keys_under, try_at_once};
 
@@ -57,26 +57,40 @@ fn run_of<'a>(name: &'a str, run: &Run) -> Option<&'a str> {
     file.strip_suffix(".json").filter(|id| is_meant && !id.contains(['.', '/']))
 }
 
-/// Whether the state of the dry run's stack was deleted after it began. The bucket's versions tell that also of cdkd, and Ebb's
-/// run records also if the bucket has or shows no versions.
+/// Where the deletes of a stack's state show. The bucket's versions also show those by cdkd, and Ebb's run records show its own even
+/// if the bucket has or lists no versions.
 #[doc(hidden)]
-pub async fn is_deleted_since(bucket: &dyn Bucket, plan: &Run) -> Result<bool, BucketError> {
-    let (key, folder) = (plan.key().state(), plan.key().run_records());
-    let (versions, records) = tokio::join!(bucket.versions(&key), keys_under(bucket, &folder));
-    let versions = match versions {
-        Err(error) if error.kind == BucketErrorKind::Denied => Vec::new(),
-        versions => versions?,
-    };
-    if versions.iter().any(|version| version.deleted_at.is_some_and(|at| at > plan.timestamp)) {
-        return Ok(true);
+pub struct DeletionTraces {
+    versions: Vec<Version>,
+    /// The keys of the run records.
+    records: Vec<String>,
+}
+
+impl DeletionTraces {
+    pub async fn list(bucket: &dyn Bucket, key: &StackKey) -> Result<Self, BucketError> {
+        let (state, folder) = (key.state(), key.run_records());
+        let (versions, records) = tokio::join!(bucket.versions(&state), keys_under(bucket, &folder));
+        let versions = match versions {
+            Err(error) if error.kind == BucketErrorKind::Denied => Vec::new(),
+            versions => versions?,
+        };
+        Ok(DeletionTraces { versions, records: records? })
     }
-    // The IDs of runs sort by time.
-    let is_later = |key: &&String| {
-        let id = key.strip_prefix(&folder).and_then(|file| file.strip_suffix(".json"));
-        id.is_some_and(|id| !id.contains(['.', '/']) && id > plan.run_id.as_str())
-    };
-    let records = records?;
-    let records = try_at_once(Vec::from_iter(records.iter().filter(is_later).map(|key| bucket.get(key)))).await?;
-    let mut ends = records.iter().flatten().filter_map(|object| RunRecord::parse(&object.body).ok()?.ended);
-    Ok(ends.any(|ended| matches!(ended.result, RunResult::Deleted | RunResult::Empty)))
+
+    /// Whether the state was deleted after this dry run of the stack began.
+    pub async fn is_deleted_since(&self, bucket: &dyn Bucket, plan: &Run) -> Result<bool, BucketError> {
+        let DeletionTraces { versions, records } = self;
+        let folder = plan.key().run_records();
+        if versions.iter().any(|version| version.deleted_at.is_some_and(|at| at > plan.timestamp)) {
+            return Ok(true);
+        }
+        // The IDs of runs sort by time.
+        let is_later = |key: &&String| {
+            let id = key.strip_prefix(&folder).and_then(|file| file.strip_suffix(".json"));
+            id.is_some_and(|id| !id.contains(['.', '/']) && id > plan.run_id.as_str())
+        };
+        let records = try_at_once(Vec::from_iter(records.iter().filter(is_later).map(|key| bucket.get(key)))).await?;
+        let mut ends = records.iter().flatten().filter_map(|object| RunRecord::parse(&object.body).ok()?.ended);
+        Ok(ends.any(|ended| matches!(ended.result, RunResult::Deleted | RunResult::Empty)))
+    }
 }

@@ -11,7 +11,7 @@ mod lost_tags;
 mod new_neighbours;
 mod patience;
 mod problems;
-mod read_once;
+pub(crate) mod read_once;
 mod summarize;
 mod wave;
 

@@ -1,4 +1,5 @@
-//! A bucket that gives each object and each listing as it first read them. Many stacks of a selection have the same neighbours.
+//! A bucket that gives each object and each listing as it first read them. Many stacks of a selection have the same neighbours,
+//! and several steps of a dry run need the same objects.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -27,7 +28,7 @@ impl<K: Eq + Hash, V> Remembered<K, V> {
 }
 
 /// Only for a caller that changes nothing that it reads.
-pub(super) struct ReadOnce<'a> {
+pub(crate) struct ReadOnce<'a> {
     bucket: &'a dyn Bucket,
     objects: Remembered<String, Option<Object>>,
     /// By prefix, token and limit.
@@ -37,7 +38,7 @@ pub(super) struct ReadOnce<'a> {
 }
 
 impl<'a> ReadOnce<'a> {
-    pub(super) fn of(bucket: &'a dyn Bucket) -> Self {
+    pub(crate) fn of(bucket: &'a dyn Bucket) -> Self {
         let (objects, listings) = (Remembered(Mutex::default()), Remembered(Mutex::default()));
         ReadOnce { bucket, objects, listings, top_folders: OnceCell::new(), bytes: 0.into() }
     }
