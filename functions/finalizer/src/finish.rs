@@ -72,6 +72,22 @@ pub async fn finish_planned(planned: Recorded, files: &mut Files, services: &Ser
     }
 }
 
+/// Ends a dry run with its last plan. It has nothing to settle between that plan and its result, so one write records both. `etag`
+/// is that of the record before the plan.
+pub async fn finish_dry_run(
+    mut record: RunRecord,
+    etag: Option<&str>,
+    bucket: &dyn Bucket,
+    services: &Services,
+) -> Result<FinishAnswer, ChangeError> {
+    let run = record.run.clone();
+    let finisher = Finisher::new(bucket, services, &run);
+    finisher.add_result(&mut record, None, None);
+    let (written, prospect) = tokio::join!(record_file::write(bucket, finisher.clock, &record, etag), finisher.prospect(&record));
+    written?;
+    Ok(finisher.publish_dry_run(record, prospect, false).await)
+}
+
 /// Fails if the run still holds a lock after its last finish, because the lock would block others until it expires. Also deletes
 /// late answers of custom resources' handlers, because they can contain secrets, and late results of the worker.
 pub(crate) async fn nothing_left(run: &Run, deps: &Deps) -> Result<(), Failure> {
@@ -104,6 +120,12 @@ struct Settled {
     is_kept: bool,
     /// Why the state was not written, if that does not change the result.
     not_written: Option<RunError>,
+}
+
+/// What a dry run expects of a teardown that starts now.
+struct Prospect {
+    forecast: Option<forecast::Forecast>,
+    lock_warning: Option<String>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -251,16 +273,20 @@ impl<'a> Finisher<'a> {
             }
             problem = settled.problem;
         }
-        let warnings = left::warnings(&record);
-        add_warnings(&mut record, warnings);
-        let (result, message) = verdict(&record, reported, problem.as_ref());
+        self.add_result(&mut record, reported, problem.as_ref());
+        Ok(self.write(&record, &etag).await?.map(|etag| Recorded { record, etag }))
+    }
+
+    fn add_result(&self, record: &mut RunRecord, reported: Option<&ReportedError>, problem: Option<&RunError>) {
+        let warnings = left::warnings(record);
+        add_warnings(record, warnings);
+        let (result, message) = verdict(record, reported, problem);
         // The output and the report take the cause of a refusal from the record.
         let refused = reported
             .map(ReportedError::run_error)
             .filter(|error| error.refusal.is_some() || error.used_by.is_some() || !error.choices.is_empty());
-        record.run_error = refused.or(record.run_error);
+        record.run_error = refused.or(record.run_error.take());
         record.ended = Some(Ended { result, at: self.clock.now().max(record.at), message });
-        Ok(self.write(&record, &etag).await?.map(|etag| Recorded { record, etag }))
     }
 
     /// Adds the results that did not reach the planner, because the state machine was stopped. Without them, the state would list
@@ -316,32 +342,37 @@ impl<'a> Finisher<'a> {
 
     /// Releases the locks, and writes the report and the events. A failure here does not change the result.
     async fn publish(&self, recorded: Recorded, repeated: bool) -> FinishAnswer {
-        let Recorded { mut record, etag } = recorded;
-        let mut forecast = None;
-        let files;
+        let Recorded { record, etag } = recorded;
         if record.run.dry_run {
-            let locked;
-            (forecast, locked) =
-                tokio::join!(forecast::forecast(self.bucket, &record), forecast::lock_warning(self.bucket, self.clock, self.run));
-            if let Some(warning) = locked {
-                record.warn(WarningKind::Locked, &warning);
-            }
-            files = report::write(self.bucket, &record, forecast.as_ref(), self.settings).await;
-        } else {
-            let patient = self.patient();
-            let events = events::publish(&patient, self.clock, &record, repeated);
-            let release = self.release_and_report(record.clone(), &etag, repeated);
-            // While the lock is held, no other deployment writes events that a purge would delete.
-            let (warnings, released) =
-                if record.run.options.purge_events { (events.await, release.await) } else { tokio::join!(events, release) };
-            for warning in warnings {
-                tracing::warn!(run = %self.run.run_id, stack = %self.run.stack, %warning, "events");
-            }
-            (record, files) = released;
+            let prospect = self.prospect(&record).await;
+            return self.publish_dry_run(record, prospect, repeated).await;
         }
-        let Run { run_id, stack, region, .. } = self.run;
-        tracing::info!(run = %run_id, %stack, %region, outcome = %end_of(&record).0, repeated, "finished");
-        answer::of_record(&record, files, forecast.as_ref())
+        let patient = self.patient();
+        let events = events::publish(&patient, self.clock, &record, repeated);
+        let release = self.release_and_report(record.clone(), &etag, repeated);
+        // While the lock is held, no other deployment writes events that a purge would delete.
+        let (warnings, (record, files)) =
+            if record.run.options.purge_events { (events.await, release.await) } else { tokio::join!(events, release) };
+        for warning in warnings {
+            tracing::warn!(run = %self.run.run_id, stack = %self.run.stack, %warning, "events");
+        }
+        log_end(&record, repeated);
+        answer::of_record(&record, files, None)
+    }
+
+    async fn prospect(&self, record: &RunRecord) -> Prospect {
+        let (forecast, lock_warning) =
+            tokio::join!(forecast::forecast(self.bucket, record), forecast::lock_warning(self.bucket, self.clock, self.run));
+        Prospect { forecast, lock_warning }
+    }
+
+    async fn publish_dry_run(&self, mut record: RunRecord, prospect: Prospect, repeated: bool) -> FinishAnswer {
+        if let Some(warning) = prospect.lock_warning {
+            record.warn(WarningKind::Locked, &warning);
+        }
+        let files = report::write(self.bucket, &record, prospect.forecast.as_ref(), self.settings).await;
+        log_end(&record, repeated);
+        answer::of_record(&record, files, prospect.forecast.as_ref())
     }
 
     /// Releases the locks and writes the report. The report is written again if it has to name a lock that is left.
@@ -391,6 +422,11 @@ impl<'a> Finisher<'a> {
         }
         (released, warnings)
     }
+}
+
+fn log_end(record: &RunRecord, repeated: bool) {
+    let Run { run_id, stack, region, .. } = &record.run;
+    tracing::info!(run = %run_id, %stack, %region, outcome = %end_of(record).0, repeated, "finished");
 }
 
 /// If the teardown is complete, marks the stack's state as removed. The next write of the states then deletes it.

@@ -16,11 +16,11 @@ use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
 use ebb_core::{
     Bucket, CriticalPath, FailState, Graph, Millis, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, StackKey, Status,
 };
-use ebb_finalizer::{finish, finish_planned, mark_removed};
+use ebb_finalizer::{finish, finish_dry_run, finish_planned, mark_removed};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
 use ebb_store::kept_file::check_kept;
-use ebb_store::reconcile::{Files, reconcile, set_digests};
+use ebb_store::reconcile::{Files, LastFiles, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
 use ebb_store::{at_once, lock, retained, saved_rows};
 
@@ -221,23 +221,40 @@ impl Planner<'_> {
         if ends {
             mark_removed(&mut next);
         }
-        let etag = match record_file::write(self.bucket, &*self.deps.services.clock, &next, etag).await {
+        if ends && self.run.dry_run {
+            let step = next.step;
+            return match finish_dry_run(next, etag, self.bucket, &self.deps.services).await {
+                Ok(ended) => ended_with(Ok(ended), step),
+                Err(error) => self.not_written(error, seen, request, files).await,
+            };
+        }
+        let write = record_file::write(self.bucket, &*self.deps.services.clock, &next, etag);
+        let (written, last_files) = tokio::join!(write, LastFiles::read_ahead(self.bucket, &next));
+        let etag = match written {
             Ok(etag) => etag,
-            Err(ChangeError::Changed) => {
-                return self.overtaken(seen, request, files).await?.ok_or_else(|| lost("was changed by someone else"));
-            }
-            Err(ChangeError::Failed(error)) => return Err(error.into()),
+            Err(error) => return self.not_written(error, seen, request, files).await,
         };
         if ends {
             let step = next.step;
             if self.deps.services.clock.now().saturating_sub(self.began) > LOCK_AGE {
                 return self.finish_again(step).await;
             }
+            files.last = last_files;
             let ended = finish_planned(Recorded { record: next, etag }, files, &self.deps.services).await;
             return ended_with(ended, step);
         }
         self.reconcile(&next, files).await?;
         self.answer_of(&next, files)
+    }
+
+    /// The answer of a plan whose record was not written.
+    async fn not_written(&self, error: ChangeError, seen: u64, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
+        match error {
+            ChangeError::Changed => {
+                self.overtaken(seen, request, files).await?.ok_or_else(|| lost("was changed by someone else"))
+            }
+            ChangeError::Failed(error) => Err(error.into()),
+        }
     }
 
     fn source(&self) -> Source {

@@ -25,6 +25,37 @@ pub struct Files {
     /// What a run with `onlyLeftovers` has in place of states.
     #[doc(hidden)]
     pub lives: Lives,
+    /// What the last plan has read ahead. Only the first try to delete the files uses it.
+    #[doc(hidden)]
+    pub last: Option<LastFiles>,
+}
+
+/// The state and the ledgers of a stack, right before they are deleted. The state is read again, because another container may have
+/// written or deleted it.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct LastFiles {
+    key: StackKey,
+    state: Result<Option<StateFile>>,
+    ledger_etags: Vec<Result<Option<String>>>,
+}
+
+impl LastFiles {
+    /// Those of the run's own stack, if the record removes it. The caller need not wait until that record is written, because each
+    /// delete carries the ETag that was read.
+    pub async fn read_ahead(bucket: &dyn Bucket, record: &RunRecord) -> Option<LastFiles> {
+        record.stacks.get(&record.run.stack).filter(|digests| digests.removed)?;
+        let last = LastFiles::read(bucket, &record.run.key()).await;
+        // After an error, the delete reads them itself, with retries.
+        (last.state.is_ok() && last.ledger_etags.iter().all(Result::is_ok)).then_some(last)
+    }
+
+    async fn read(bucket: &dyn Bucket, key: &StackKey) -> LastFiles {
+        let ledgers = state_file::ledgers(key);
+        let etags = at_once(ledgers.iter().map(|ledger| state_file::read_ledger(bucket, ledger)));
+        let (state, ledger_etags) = join(state_file::read_at_end(bucket, key), etags).await;
+        LastFiles { key: key.clone(), state, ledger_etags }
+    }
 }
 
 impl Files {
@@ -183,11 +214,11 @@ impl OneState<'_> {
 
     async fn delete_state(&self, files: &mut Files) -> Result<Vec<String>> {
         let (bucket, clock, key) = (self.bucket, self.clock, &self.key);
-        // The state is read again, because another container may have written or deleted it.
-        let ledgers = state_file::ledgers(key);
-        let etags = at_once(ledgers.iter().map(|ledger| state_file::read_ledger(bucket, ledger)));
-        let (file, etags) = join(state_file::read_at_end(bucket, key), etags).await;
-        let file = file?;
+        let last = match files.last.take_if(|last| last.key == *key) {
+            Some(last) => last,
+            None => LastFiles::read(bucket, key).await,
+        };
+        let file = last.state?;
         // An earlier call may have deleted the state, but not the legacy state, which may list other resources.
         let is_ours = |file: &StateFile| {
             let digest = digest(&file.body);
@@ -197,7 +228,7 @@ impl OneState<'_> {
             return Err(self.conflict("the state is not the one this run wrote"));
         }
         let mut warnings = Vec::new();
-        for (ledger, etag) in ledgers.iter().zip(etags) {
+        for (ledger, etag) in state_file::ledgers(key).iter().zip(last.ledger_etags) {
             let Some(etag) = etag.transpose() else { continue };
             match async { state_file::delete_ledger(bucket, clock, ledger, &etag?).await }.await {
                 // A ledger protects a state. If there is none, the other files are deleted, too.
