@@ -11,9 +11,7 @@ import argparse
 import json
 import os
 import shlex
-import subprocess
 import sys
-import tempfile
 import time
 from collections import Counter
 from collections.abc import Callable
@@ -24,7 +22,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent)]
 
-from beside_cdkd import DELAY_MS, STATE_VERSION  # noqa: E402
+from beside_cdkd import DELAY_MS, STATE_VERSION, cdkd_destroy  # noqa: E402
 
 from emulator import Emulator, seed, until  # noqa: E402
 from emulator.seed import previews  # noqa: E402
@@ -59,6 +57,7 @@ class Night:
     seconds: float
     results: dict[str, str]
     calls: dict[str, int]
+    state_reads: int
     throttles: dict[str, int]
     survivors: dict[str, list[str]]
 
@@ -88,13 +87,16 @@ def measure(account: Account, has_limits: bool, tool: Callable[[], Ended]) -> Ni
         emulator.add_faults(*({"service": "events", "action": action, "forever": True} for action in OF_THE_EMULATOR))
         (delay,) = emulator.add_faults({"delay_ms": DELAY_MS, "forever": True})
         ended = tool()
-        calls = Counter(f"{call['service']}:{call['action']}" for call in emulator.fired() if call["id"] == delay)
+        made = [call for call in emulator.fired() if call["id"] == delay]
         throttles = emulator.throttles()
         emulator.remove_faults()
     listed = emulator.client("s3").get_paginator("list_objects_v2").paginate(Bucket=seed.builder.STATE_BUCKET, Prefix="cdkd/")
     with_state = {item["Key"].split("/")[1] for page in listed for item in page.get("Contents", []) if item["Key"].endswith("/state.json")}
     survivors = {stack.name: stack.survivors() + [STATE] * (stack.name in with_state) for stack in account.stacks}
-    return Night(round(ended.seconds, 1), ended.results, dict(calls), throttles, {name: left for name, left in survivors.items() if left})
+    calls = Counter(f"{call['service']}:{call['action']}" for call in made)
+    state_reads = sum(call["action"] == "GetObject" and "/state.json" in call["path"] for call in made)
+    return Night(round(ended.seconds, 1), ended.results, dict(calls), state_reads, throttles,
+                 {name: left for name, left in survivors.items() if left})
 
 
 def sweep(account: Account, machine: str) -> Ended:
@@ -113,16 +115,12 @@ def sweep(account: Account, machine: str) -> Ended:
 
 def cdkd_loop(account: Account, cdkd: list[str]) -> Ended:
     """One `cdkd destroy` after the other, as a cron job runs them. A failure does not end the loop."""
-    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("AWS_", "CDKD_")) and "proxy" not in name.lower()}
-    isolated = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull}
-    environment, results, began = inherited | isolated | account.emulator.environment(), {}, time.monotonic()
-    with tempfile.TemporaryDirectory() as empty:
-        for stack in account.stacks:
-            done = subprocess.run([*cdkd, "destroy", stack.name, "--force"], cwd=empty, env=environment, stdin=subprocess.DEVNULL,
-                                  capture_output=True, text=True, timeout=600, check=False)
-            if done.returncode and stack.name not in account.must_stay:
-                raise SystemExit(f"cdkd destroy {stack.name} failed: {done.stdout}{done.stderr}")
-            results[stack.name] = f"exit code {done.returncode}" if done.returncode else "Deleted"
+    results, began = {}, time.monotonic()
+    for stack in account.stacks:
+        done = cdkd_destroy(cdkd, account.emulator, [stack.name])
+        if done.returncode and stack.name not in account.must_stay:
+            raise SystemExit(f"cdkd destroy {stack.name} failed: {done.stdout}{done.stderr}")
+        results[stack.name] = f"exit code {done.returncode}" if done.returncode else "Deleted"
     return Ended(time.monotonic() - began, results)
 
 
@@ -156,6 +154,7 @@ def show(nights: dict[str, Night]) -> None:
     print()
     line("all calls", calls(""))
     line("calls of API Gateway", calls("apigateway"))
+    line("reads of states", lambda night: night.state_reads)
     line("stacks that are deleted", lambda night: len(night.results.keys() - night.survivors.keys()))
     line("seconds", lambda night: night.seconds)
     if CDKD_LOOP in nights:
