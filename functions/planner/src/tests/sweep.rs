@@ -7,6 +7,7 @@ mod newer_schemas;
 mod night;
 mod plan;
 mod problems;
+mod reads;
 mod waiting;
 
 use ebb_core::stays::kept::Kept;
