@@ -195,6 +195,7 @@ impl Bench {
             own_contents: self.own_contents,
             whole_goes: self.whole_goes,
             own_entries_only: self.own_entries_only,
+            protection_stays: false,
             own_workloads: self.own_workloads.as_deref(),
             inventory: &self.inventory,
             snapshots: self.snapshots,

@@ -134,6 +134,7 @@ impl Job<'_> {
             own_contents,
             whole_goes: task.whole_goes,
             own_entries_only: task.own_entries_only,
+            protection_stays: task.protection_stays,
             own_workloads: task.own_workloads.as_deref(),
             inventory,
             snapshots: task.snapshots,

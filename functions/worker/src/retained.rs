@@ -41,6 +41,7 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         own_contents: None,
         whole_goes: false,
         own_entries_only: false,
+        protection_stays: false,
         own_workloads: None,
         inventory: &inventory,
         snapshots: 0,

@@ -35,6 +35,8 @@ pub struct Context<'a> {
     pub whole_goes: bool,
     /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
     pub own_entries_only: bool,
+    /// The run is bound to a plan that does not switch its deletion protection off.
+    pub protection_stays: bool,
     /// For an ECS cluster: the [`fingerprint`] of each task definition and service of the run. `None` if they are unknown.
     pub own_workloads: Option<&'a [String]>,
     /// What the states record, for the question whose a blocker is.

@@ -54,6 +54,9 @@ pub struct Task {
     /// For the notifications of a bucket: another stack has entries there, which the handler would remove, too.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub own_entries_only: bool,
+    /// The run is bound to a plan that does not switch its deletion protection off.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub protection_stays: bool,
     /// For an ECS cluster: the fingerprints of the run's task definitions and services. `None` if they are unknown.
     pub own_workloads: Option<Vec<String>>,
     /// For the check of a database with a final snapshot: how many the run takes that count against the same quota.

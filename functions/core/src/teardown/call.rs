@@ -12,6 +12,7 @@ use ebb_types::{Guard, registry};
 use crate::base::text;
 use crate::ports::blockers::Checked;
 use crate::ports::progress::{PassingError, Protection};
+use crate::record::foreseen::{Beyond, Effect};
 use crate::{
     CallbackContext, Code, Context, DeleteError, ErrorKind, FinalSnapshot, Millis, Preflight, Progress, Provider, Reason,
     Resource,
@@ -117,6 +118,9 @@ impl Call<'_> {
             return Ok(None);
         }
         let Some(was) = provider.protection(resource, ctx).await? else { return Ok(None) };
+        if ctx.protection_stays {
+            return Err(DeleteError::fatal(Code::NotInPlan, Beyond::Effect(Effect::Unprotected).refusal()));
+        }
         if !next.is_unprotected() {
             next.protection = Some(Protection::Removed { at: ctx.clock.now(), was });
             return Ok(Some(Progress::in_progress(Duration::ZERO, "deletion protection is on: switching it off")));

@@ -28,6 +28,8 @@ pub(super) struct World<'a> {
     pub(super) protected: &'a [&'a str],
     /// Only the check right before its delete finds it protected.
     pub(super) protected_later: Option<&'a str>,
+    /// Only its delete finds it protected.
+    pub(super) protected_last: Option<&'a str>,
     /// When AWS created these, if it is after the first deployment.
     pub(super) created: Option<(&'a str, u64)>,
     pub(super) goes_meanwhile: Option<&'a str>,
@@ -65,6 +67,13 @@ pub(super) async fn finish(fixture: &Fixture, request: Value, world: World<'_>) 
             match world.protected.contains(&task.id.as_str()) {
                 _ if !task.is_preflight() && world.protected_later == Some(task.id.as_str()) => {
                     TaskResult { reason: Some(Code::Protected.into()), ..of(TaskOutcome::Checked(Preflight::Clear)) }
+                }
+                is_on
+                    if !task.is_preflight()
+                        && task.protection_stays
+                        && (is_on || world.protected_last == Some(task.id.as_str())) =>
+                {
+                    of(TaskOutcome::Failed).because(Code::NotInPlan, "no")
                 }
                 _ if !task.is_preflight() => of(TaskOutcome::Deleted),
                 _ if world.created.is_some_and(|(id, at)| id == task.id && at > task.deployed_at) => refuses(Code::CreatedAgain),
@@ -382,4 +391,19 @@ async fn a_plan_ends_when_the_state_of_its_stack_is_deleted() {
         }
         assert_eq!(deleted(&record), ["Photos"], "{by}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_protection_that_is_set_after_the_last_check_needs_a_new_plan() {
+    let (fixture, options) = (Fixture::new(), json!({"removeProtection": true}));
+    deploy(&fixture, "S", json!({"Orders": plain(TABLE, "orders"), "Jobs": plain(QUEUE, "jobs")}));
+    let plan = dry_run(&fixture, options.clone(), World::default()).await;
+    let record = bound(&fixture, &plan, options.clone(), World { protected_last: Some("S/Orders"), ..World::default() }).await;
+    assert_eq!((result(&record), deleted(&record)), (RunResult::Partial, vec!["Jobs"]));
+    let orders = &record.resources["S/Orders"];
+    assert!(orders.status == Status::Blocked && orders.has_reason(Code::NotInPlan), "{orders:?}");
+
+    let world = World { protected: &["S/Orders"], ..World::default() };
+    let plan = dry_run(&fixture, options.clone(), world).await;
+    assert_eq!(deleted(&bound(&fixture, &plan, options, world).await), ["Orders"]);
 }

@@ -180,6 +180,7 @@ pub(crate) fn fixture() -> Fixture {
         own_contents: None,
         whole_goes: false,
         own_entries_only: false,
+        protection_stays: false,
         own_workloads: None,
         snapshots: 0,
         marks: Vec::new(),

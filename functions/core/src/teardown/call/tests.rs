@@ -93,6 +93,7 @@ struct Bench {
     /// When the state was written.
     deployed_at: Millis,
     parent_stays: bool,
+    protection_stays: bool,
 }
 
 impl Bench {
@@ -124,6 +125,7 @@ impl Bench {
             context: CallbackContext::default(),
             deployed_at: 0,
             parent_stays: false,
+            protection_stays: false,
         }
     }
 
@@ -143,6 +145,7 @@ impl Bench {
             own_contents: None,
             whole_goes: false,
             own_entries_only: false,
+            protection_stays: self.protection_stays,
             own_workloads: None,
             inventory: &crate::ports::blockers::NoInventory,
             snapshots: 0,
@@ -422,4 +425,20 @@ fn a_delete_that_has_begun_is_not_compared_again() {
     bench.delete(Ok(Progress::in_progress_with(Duration::from_secs(2), "", context))).unwrap();
     bench.delete(Ok(Progress::DELETED)).unwrap();
     assert_eq!(bench.provider.calls(), ["compare", "delete", "delete"]);
+}
+
+#[test]
+fn a_protection_that_the_plan_does_not_show_stays_on_however_late_it_is_set() {
+    for earlier_tries in [0, 2] {
+        let mut bench = Bench { protection_stays: true, ..Bench::new("AWS::DynamoDB::Table", json!({"removeProtection": true})) };
+        for _ in 0..earlier_tries {
+            assert_eq!(delay(&bench.delete(Err(busy("Busy")))), Some(5));
+        }
+        bench.provider.calls();
+        *bench.provider.protection.lock().unwrap() = Some("on".into());
+        assert_eq!(bench.delete(Ok(Progress::DELETED)).unwrap_err().reason, Code::NotInPlan);
+        assert_eq!(bench.provider.calls(), ["read"]);
+        *bench.provider.protection.lock().unwrap() = None;
+        assert_eq!(bench.delete(Ok(Progress::DELETED)), Ok(Progress::DELETED));
+    }
 }

@@ -123,6 +123,11 @@ fn beyond(row: &ResourceRecord, planned: Option<&ResourceRecord>, plan: &RunReco
 }
 
 impl Beyond {
+    /// The message of a resource that stays in the state for this reason.
+    pub(crate) fn refusal(&self) -> String {
+        format!("the plan does not allow its delete: it {}", self.words())
+    }
+
     /// For people, after the name of the resource.
     pub(crate) fn words(&self) -> String {
         match self {

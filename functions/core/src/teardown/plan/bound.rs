@@ -11,6 +11,7 @@ use crate::base::text;
 use crate::record::foreseen::{Beyond, Effect};
 use crate::record::leftovers::{LogFate, LogGroup};
 use crate::request::short_id;
+use crate::teardown::call::can_be_protected;
 use crate::teardown::effects::binding::refuse_for;
 use crate::{Code, Reason, ResourceRecord, Run, RunRecord, Status, TaskOutcome, TaskResult};
 
@@ -21,6 +22,12 @@ pub(super) fn is_checked(record: &RunRecord, row: &ResourceRecord) -> bool {
     record
         .binding()
         .is_some_and(|binding| may_be_in_force || binding.is_redeployed || row.foreseen.beyond.is_some() || may_unprotect())
+}
+
+/// Whether the delete must leave a protection on in spite of `removeProtection`. Someone may set one after the last check.
+pub(super) fn protection_stays(record: &RunRecord, row: &ResourceRecord) -> bool {
+    let may_unprotect = record.run.options.remove_protection && can_be_protected(&row.resource_type);
+    may_unprotect && record.binding().is_some() && !row.foreseen.effects.contains(&Effect::Unprotected)
 }
 
 /// Notes that a check has found a protection which `removeProtection` would switch off, or a setting of the account that is in force.
@@ -92,8 +99,8 @@ pub(super) fn ready_within_plan(state: &mut PlanState<'_>) -> (Vec<BlockingState
 
 /// Leaves a resource in the state if the plan does not allow its delete, which is about to begin. Returns whether it does.
 pub(super) fn holds(state: &mut PlanState<'_>, node: usize) -> bool {
-    let Some(why) = state.row(node).and_then(|row| row.foreseen.beyond.as_ref()).map(Beyond::words) else { return false };
-    state.settle(node, Status::Blocked, Code::NotInPlan, format!("the plan does not allow its delete: it {why}"));
+    let Some(why) = state.row(node).and_then(|row| row.foreseen.beyond.as_ref()).map(Beyond::refusal) else { return false };
+    state.settle(node, Status::Blocked, Code::NotInPlan, why);
     true
 }
 

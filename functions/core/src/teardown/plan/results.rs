@@ -90,6 +90,11 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
             state.set(node, Status::Deleted);
         }
         TaskOutcome::Skipped => state.set(node, Status::Skipped),
+        // It ends like a resource for which a check has found the same.
+        TaskOutcome::Failed if state.row(node)?.has_reason(Code::NotInPlan) => {
+            state.set(node, Status::Waiting);
+            state.set(node, Status::Blocked);
+        }
         TaskOutcome::Failed => {
             let called_at = if result.ended_at > 0 { result.ended_at.saturating_sub(result.ms) } else { state.record.at };
             last_call::fail(state, node, called_at);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{CriticalPath, contents, databases, frontier, log_deletes, parents, surroundings};
+use super::{CriticalPath, bound, contents, databases, frontier, log_deletes, parents, surroundings};
 use crate::{CallbackContext, Graph, ResourceRecord, RunRecord, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
@@ -54,6 +54,7 @@ pub(super) fn in_flight(
             },
             // Later, the graph lacks what is deleted, and the delete itself finds what others have put into the container.
             own_contents: if row.preflight { contents::own_contents(graph, n) } else { None },
+            protection_stays: bound::protection_stays(record, row),
             whole_goes: surroundings::whole_goes(graph, &rows, n),
             own_workloads: surroundings::own_workloads(record, graph, &wave, n),
             snapshots: if row.preflight { databases::snapshots(graph, &rows, n) } else { 0 },
