@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 
 import pytest
@@ -78,3 +79,21 @@ def test_the_checks_are_made_one_by_one_if_their_common_call_fails(app, stack, d
     crash = {"service": "lambda", "action": "Invoke", "match": "checkAll", "code": "InvalidRequestContentException"}
     found, reads = counted(app, lambda: app.tear_down(stack.name), crash)
     assert (error(found), reads, stack.survivors()) == (("FAILED", "Refused"), dict.fromkeys(domains, 2), list(stack.rows))
+
+
+def test_the_checks_of_a_sweep_share_a_hint_that_is_deleted_at_its_end(app, zone, domains, name):
+    """How many reads it saves depends on the time, so unit tests count them."""
+    mapped, plain = (previews.preview(app.emulator, name(title), zone) for title in ("Mapped", "Plain"))
+    previews.map_by_hand(mapped, domains[3])
+    for one in (mapped, plain):
+        one.write()
+    night = {"name": "night", "confirm": "night", "select": {"stacks": [mapped.name, plain.name]}}
+    for request in (night | {"dryRun": True}, night):
+        with app.emulator.hold(service="lambda", action="Invoke", match="summarize") as end:
+            sweep = app.emulator.start(app.outputs["SweepStateMachineArn"], request)
+            end.wait()
+            (key,) = app.keys("ebb/results/cdkd/_sweeps/")
+            assert json.loads(app.read(key))["domains"][f"{domains[3]}+"]["apis"] == [mapped.physical("Api")]
+        app.emulator.wait(sweep)
+        assert app.versions("ebb/results/cdkd/_sweeps/") == []
+    assert (mapped.survivors(), plain.survivors()) == (list(mapped.rows), [])

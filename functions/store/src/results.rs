@@ -2,6 +2,7 @@
 //! writes its result into the bucket. The last finish reads what the run record lacks, and deletes the folder.
 
 use ebb_core::base::text;
+use ebb_core::cdkd::keys::sweep_hints;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Put, ResourceRecord, Run, RunRecord, TaskResult, When};
 
 use crate::{keys_under, try_at_once};
@@ -32,8 +33,17 @@ pub async fn deleted(bucket: &dyn Bucket, record: &RunRecord) -> Result<Vec<Task
 
 /// Deletes the results of a run. Returns a warning if it cannot.
 pub async fn remove(bucket: &dyn Bucket, run: &Run) -> Option<String> {
-    let folder = run.key().results(&run.run_id);
-    let removed = async { bucket.delete_versions(&bucket.versions_under(&folder).await?).await };
+    remove_folder(bucket, &run.key().results(&run.run_id)).await
+}
+
+/// Deletes what the checks of a sweep have shared. Returns a warning if it cannot.
+#[doc(hidden)]
+pub async fn remove_hints(bucket: &dyn Bucket, prefix: &str, sweep_id: &str) -> Option<String> {
+    remove_folder(bucket, &sweep_hints(prefix, sweep_id)).await
+}
+
+async fn remove_folder(bucket: &dyn Bucket, folder: &str) -> Option<String> {
+    let removed = async { bucket.delete_versions(&bucket.versions_under(folder).await?).await };
     match removed.await {
         Ok(left) if left.is_empty() => None,
         Ok(left) => Some(text::display(&format!("{} objects in {folder} could not be deleted", left.len()))),
@@ -69,5 +79,18 @@ mod tests {
         assert_eq!(read, expected.map(|(id, step)| TaskResult::new(id, step, TaskOutcome::Deleted)));
         assert_eq!(remove(&bucket, &run).await, None);
         assert_eq!(bucket.versions_under("").await.unwrap().len(), 1, "only that of the other run is left");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_hints_of_a_stopped_sweep_are_deleted_with_the_old_history() {
+        // 15 August 2026.
+        let clock = Arc::new(VirtualClock::starting_at(1_786_786_212_123));
+        let bucket = MemoryBucket::versioned("b", clock.clone());
+        let keys = ["20260701T000000000Z-1a2b3c4d", "20260814T000000000Z-1a2b3c4d"].map(|id| sweep_hints("cdkd", id) + "a.json");
+        for key in &keys {
+            bucket.raw_put(key, "{}");
+        }
+        crate::history::delete_old(&bucket, &*clock, "cdkd", 30).await;
+        assert_eq!(keys_under(&bucket, "ebb/results/").await.unwrap(), keys[1..]);
     }
 }

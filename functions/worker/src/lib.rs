@@ -25,6 +25,7 @@ pub use aws::AwsProviders;
 use ebb_core::ports::Services;
 use ebb_core::tell::payload::{DeleteRequest, WorkerRequest};
 use ebb_core::{Bucket, Guardrails, Provider, Result, Run, RunError, RunResult, StackKey, TaskOutcome, TaskResult};
+use ebb_providers::with_shared_reads;
 use ebb_runtime::Failure;
 use ebb_store::results;
 pub use fence::LockFence;
@@ -46,6 +47,9 @@ pub struct Deps {
 
 pub async fn answer(request: WorkerRequest, deps: &Deps) -> Result<Value, Failure> {
     match request {
+        WorkerRequest::Delete(request) if request.task.is_preflight() => {
+            ebb_runtime::lambda::write(&with_shared_reads(Box::pin(handle(*request, deps))).await?)
+        }
         WorkerRequest::Delete(request) => ebb_runtime::lambda::write(&handle(*request, deps).await?),
         WorkerRequest::CheckAll(request) => ebb_runtime::lambda::write(&check_all::check_all(*request, deps).await?),
         WorkerRequest::WarmUp => Ok(json!({})),

@@ -143,6 +143,13 @@ pub fn own_folder(folder: &str, prefix: &str) -> String {
     format!("ebb/{folder}/{prefix}/")
 }
 
+/// The folder in which the checks of a sweep share what they have read. It lies among the results, because workers may write only
+/// there. The sweep's ID is as deep as that of a run, so the folder of a stopped sweep is deleted with the old history.
+#[doc(hidden)]
+pub fn sweep_hints(prefix: &str, sweep_id: &str) -> String {
+    format!("{}_sweeps/hints/{sweep_id}/", own_folder("results", prefix))
+}
+
 /// Says when old history under a prefix was last deleted.
 pub fn history_cleaned(prefix: &str) -> String {
     format!("ebb/index/{prefix}/cleaned.json")

@@ -80,14 +80,19 @@ impl Run {
     /// The input cannot tell, because a person who starts a teardown again in the console copies it. In a sweep, `goesWith` comes
     /// from the choice, and no person vouches for it.
     pub fn is_in_sweep(&self) -> bool {
-        let name = ExecutionArn::parse(&self.execution).map_or("", |arn| arn.name);
-        NameInSweep::parse(name).is_some()
+        self.sweep_id().is_some()
+    }
+
+    /// The ID of the sweep that has started it.
+    #[doc(hidden)]
+    pub fn sweep_id(&self) -> Option<&str> {
+        Some(NameInSweep::parse(ExecutionArn::parse(&self.execution)?.name)?.sweep_id)
     }
 
     /// Whether it belongs to a sweep that started at this time. A sweep's ID begins with that time.
     pub(crate) fn is_in_sweep_started_at(&self, time: crate::Millis) -> bool {
-        let (name, id) = (ExecutionArn::parse(&self.execution).map_or("", |arn| arn.name), crate::run_id("", time));
-        NameInSweep::parse(name).is_some_and(|name| name.sweep_id.split('-').next() == id.split('-').next())
+        let id = crate::run_id("", time);
+        self.sweep_id().is_some_and(|sweep_id| sweep_id.split('-').next() == id.split('-').next())
     }
 }
 

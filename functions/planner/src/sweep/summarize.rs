@@ -6,7 +6,8 @@ use ebb_core::sweep::{Group, Selection, Sweep};
 use ebb_core::tell::payload::FinishAnswer;
 use ebb_core::{Bucket, Clock, Put, Result, RunError, RunResult, When, compat};
 use ebb_runtime::Failure;
-use ebb_store::try_at_once;
+use ebb_store::{results, try_at_once};
+use futures::future::join;
 use serde_json::json;
 
 use super::{bucket_of, earlier, patience, read};
@@ -35,7 +36,8 @@ async fn outcome(sweep: &Sweep, selected: &Selected, deps: &Deps) -> Result<Loca
         return Ok(outcome);
     }
     let (bucket, clock) = (&*bucket_of(deps, sweep, selected.location).await?, &*deps.services.clock);
-    let (selection, groups) = gathered(sweep, selected.location, bucket, clock).await?;
+    let (records, ()) = join(gathered(sweep, selected.location, bucket, clock), remove_hints(sweep, selected, bucket)).await;
+    let (selection, groups) = records?;
     // `totalLimit` may have cut the selection.
     (outcome.selected.chosen, outcome.selected.excluded) = (selection.chosen.len(), selection.excluded.len());
     outcome.read = Some((selection, groups));
@@ -47,6 +49,14 @@ async fn outcome(sweep: &Sweep, selected: &Selected, deps: &Deps) -> Result<Loca
         tracing::warn!(sweep = %sweep.sweep_id, location = selected.location, cause = %run_error.message, "plan or failures not written");
     }
     Ok(LocationOutcome { reported: write_reports(sweep, &outcome, bucket, deps).await, ..outcome })
+}
+
+/// Hints that stay are deleted with the old history.
+async fn remove_hints(sweep: &Sweep, selected: &Selected, bucket: &dyn Bucket) {
+    let Some(location) = sweep.locations.get(selected.location).filter(|_| selected.chosen > 0) else { return };
+    if let Some(cause) = results::remove_hints(bucket, &location.prefix, &sweep.sweep_id).await {
+        tracing::warn!(sweep = %sweep.sweep_id, location = selected.location, cause, "hints not deleted");
+    }
 }
 
 async fn gathered(sweep: &Sweep, location: usize, bucket: &dyn Bucket, clock: &dyn Clock) -> Result<(Selection, Vec<Group>)> {

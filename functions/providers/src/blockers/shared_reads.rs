@@ -45,6 +45,11 @@ impl SharedReads {
         }
     }
 
+    /// Whether the question belongs to a wave of checks. One right before a delete or after it does not.
+    pub(crate) fn are_offered(cx: &Cx<'_>) -> bool {
+        cx.asker == Asker::Check && OF_CHECKS.try_with(|_| ()).is_ok()
+    }
+
     /// Makes `read`, unless one with this name was made. An error is shared, too, so that no check adds to a throttle.
     pub(crate) async fn once<T: Send + Sync + 'static>(
         &self,

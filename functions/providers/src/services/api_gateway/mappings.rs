@@ -2,10 +2,12 @@
 //! (<https://github.com/glomex/gcdt/issues/373>). No call lists the mappings of an API, so Ebb reads those of every domain.
 //!
 //! That takes one call for each domain, and API Gateway allows ten calls a second for the whole account. So the checks of a stack
-//! share these reads, and a search that is throttled or out of time continues later from a bookmark.
+//! share these reads, and a search that is throttled or out of time continues later from a bookmark. The checks of a sweep
+//! also share a hint of where to look.
 
 mod bookmark;
 mod domains;
+mod hint;
 
 use bookmark::Bookmark;
 use domains::{Address, Domains, GONE, Mapping, ROOT};
@@ -63,17 +65,21 @@ async fn search(target: &Target<'_>, bookmark: &mut Bookmark, cx: &Cx<'_>) -> Re
     // AWS maps HTTP and WebSocket APIs only to regional domains.
     let domains = Vec::from_iter(all.iter().filter(|domain| domain.is_regional || target.is_rest));
     let mut with_mappings = Vec::from_iter(domains.iter().copied().filter(|domain| bookmark.had_mapping(domain)));
-    for domain in bookmark.unread(&domains) {
-        if !cx.has_time() {
-            return Err(out_of_time());
-        }
-        let has_mapping = api_gateway.mappings(domain).await?.iter().any(|mapping| target.is_named_by(mapping));
+    let unread = bookmark.unread(&domains);
+    let hint = Box::pin(hint::of_sweep(&unread, bookmark, &api_gateway, cx)).await?;
+    bookmark.is_stalled = true;
+    for domain in unread {
+        let has_mapping = match hint.apis(domain, cx.clock.now()) {
+            Some(apis) => apis.contains(target.api),
+            None if !cx.has_time() => return Err(out_of_time()),
+            None => api_gateway.mappings(domain).await?.iter().any(|mapping| target.is_named_by(mapping)),
+        };
         bookmark.advance(domain, has_mapping, cx.clock.now());
         with_mappings.extend(has_mapping.then_some(domain));
     }
     with_mappings.sort_by_key(|&domain| (&domain.name, &domain.id));
     with_mappings.dedup();
-    // The bookmark has no room for the mappings themselves. Only the domains that an earlier call has read cost a call here.
+    // Bookmark and hint only say where to look. A domain that this call of the worker has read costs no second call.
     let mut found = Vec::new();
     for domain in with_mappings {
         found.extend(api_gateway.mappings(domain).await?.iter().filter(|mapping| target.is_named_by(mapping)).cloned());

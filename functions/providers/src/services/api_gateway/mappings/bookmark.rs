@@ -26,12 +26,16 @@ pub(super) struct Bookmark {
     at: Millis,
     /// The domains up to there that had a mapping to the resource.
     with_mappings: Vec<String>,
+    /// The last call did not get any further. The next one then waits for no other check.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_stalled: bool,
 }
 
 impl Bookmark {
     /// The bookmark of an earlier call, or the beginning of the list.
     pub(super) fn of(cx: &Cx<'_>) -> Self {
-        callback_context::read::<Bookmark>(cx).filter(|earlier| cx.since(earlier.at) < LONGEST_BREAK).unwrap_or_default()
+        let is_valid = |earlier: &Bookmark| earlier.position.is_empty() || cx.since(earlier.at) < LONGEST_BREAK;
+        callback_context::read(cx).filter(is_valid).unwrap_or_default()
     }
 
     /// The domains after the bookmark, in the order in which they have to be read.
@@ -50,6 +54,7 @@ impl Bookmark {
         if self.with_mappings.len() < MOST {
             self.position = digest(domain, POSITION);
             self.at = now;
+            self.is_stalled = false;
             self.with_mappings.extend(has_mapping.then(|| digest(domain, SHORT)));
         }
     }

@@ -80,6 +80,8 @@ impl Domains {
     /// A domain that no longer exists has no mappings.
     pub(super) async fn mappings(&self, domain: &Domain) -> Result<Arc<Vec<Mapping>>> {
         let read = async { if domain.is_regional { self.of_regional(domain).await } else { self.of_other(domain).await } };
+        // The SDK's futures are large, and each caller up to the check would have a copy on its stack.
+        let read = Box::pin(read);
         self.reads.in_turn(format!("the mappings of {}", domain.key()), read).await.map_err(ProviderError::of_another_resource)
     }
 

@@ -1,3 +1,5 @@
+mod in_sweep;
+
 use ebb_core::ports::blockers::{Action, Course};
 
 use super::{BASE_PATH, PRIVATE};
