@@ -41,12 +41,21 @@ impl ResourceTimeout {
 
     /// The timeout of a resource that has `own` without this option.
     pub fn of(&self, resource_type: &str, own: Millis) -> Millis {
+        self.chosen(resource_type, own, is_slow(resource_type, own))
+    }
+
+    /// The same while AWS says that the resource is in use. Only that shows that a function has replicas of Lambda@Edge.
+    pub(crate) fn while_in_use(&self, resource_type: &str, own: Millis) -> Millis {
+        self.chosen(resource_type, own, is_slow(resource_type, own) || own > USUAL)
+    }
+
+    fn chosen(&self, resource_type: &str, own: Millis, is_slow: bool) -> Millis {
         let given = |wanted: Option<&str>| {
             let mut last_first = self.0.iter().rev().filter_map(|value| Setting::parse(value).ok());
             last_first.find(|setting| setting.resource_type == wanted).map(|setting| setting.timeout)
         };
         let as_custom = || given(Some(CUSTOM_RESOURCE)).filter(|_| is_custom_resource(resource_type));
-        let for_all = || given(None).map(|timeout| if is_slow(resource_type, own) { timeout.max(own) } else { timeout });
+        let for_all = || given(None).map(|timeout| if is_slow { timeout.max(own) } else { timeout });
         given(Some(resource_type)).or_else(as_custom).or_else(for_all).unwrap_or(own)
     }
 

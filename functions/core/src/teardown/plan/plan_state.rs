@@ -53,7 +53,9 @@ impl<'a> PlanState<'a> {
     /// A delete that takes longer has failed.
     pub(super) fn timeout(&self, node: usize) -> crate::Millis {
         let resource_type = &self.graph.nodes()[node].row.resource_type;
-        let timeout = |own| self.record.run.options.resource_timeout.of(resource_type, own);
+        let given = &self.record.run.options.resource_timeout;
+        let is_in_use = self.row(node).and_then(|row| row.callback_context.error.as_ref()).is_some_and(|error| error.in_use);
+        let timeout = |own| if is_in_use { given.while_in_use(resource_type, own) } else { given.of(resource_type, own) };
         let own = timeout(self.critical_path.timeout(node));
         // The worker ends the wait for blockers, and the delete itself comes after it.
         let has_waited = self.row(node).and_then(|row| row.callback_context.blockers.as_ref()).is_some_and(|done| done.waited);

@@ -197,3 +197,29 @@ fn a_wait_for_blockers_does_not_count_for_the_timeout() {
         assert_eq!(bench.status("Subnet").outcome(), status, "{minutes}");
     }
 }
+
+#[test]
+fn only_a_timeout_for_its_type_shortens_the_wait_for_the_replicas_of_a_function() {
+    let (function, version) = ("AWS::Lambda::Function", "AWS::Lambda::Version");
+    for (resource_type, value, in_use, minutes) in [
+        (function, "10m", true, 720),
+        (version, "10m", true, 720),
+        (function, "10m", false, 10),
+        (function, "AWS::Lambda::Function=1h", true, 60),
+        (QUEUE, "10m", true, 10),
+    ] {
+        let mut bench = Bench::with(json!([["A", resource_type]]), json!({"resourceTimeout": value}));
+        bench.plan_after_checks();
+        let error = PassingError { in_use, reason: Reason::aws("Refused"), since: T, remedy: None, until: None };
+        for (after, status) in [(minutes - 1, Status::InFlight), (minutes, Status::Failed)] {
+            bench.now = T + after * 60_000;
+            let callback_context = Some(CallbackContext { error: Some(error.clone()), ..CallbackContext::default() });
+            bench.plan(&[TaskResult {
+                callback_context,
+                callback_delay_ms: Some(0),
+                ..bench.result("A", TaskOutcome::InProgress)
+            }]);
+            assert_eq!(bench.status("A"), status, "{resource_type} with {value} after {after} minutes");
+        }
+    }
+}
