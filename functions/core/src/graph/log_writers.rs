@@ -5,6 +5,7 @@
 //! the listed group while a cluster `orders` exists. The names are those in each service's guide, on its page about publishing
 //! logs to CloudWatch Logs.
 
+mod chosen;
 mod owner;
 #[cfg(test)]
 mod tests;
@@ -35,7 +36,7 @@ pub enum LogContents {
     Own,
     /// Logs that someone may need for an audit. Only `confirmResources` deletes it.
     Audit,
-    /// The logs of every function that names it. Only `confirmResources` deletes it.
+    /// The logs of every resource that names it. Only `confirmResources` deletes it.
     Shared,
 }
 
@@ -174,19 +175,24 @@ const AIRFLOW: [(&str, &str); 5] = [
     ("WorkerLogs", "Worker"),
 ];
 
-/// The groups that AWS makes for a resource: those with AWS's names, and the one that a function's `LoggingConfig` names.
+/// The groups that AWS makes for a resource: those with AWS's names, and those that its settings name.
 pub(crate) fn written_by(row: &Row) -> Vec<WrittenLog> {
+    let mut logs = named_by_aws(row);
+    for name in chosen::groups(row) {
+        if !name.is_empty() && name.chars().all(is_name_char) && logs.iter().all(|log| log.name != name) {
+            logs.push(WrittenLog { name: name.to_owned(), is_used: true, contents: LogContents::Shared });
+        }
+    }
+    logs
+}
+
+fn named_by_aws(row: &Row) -> Vec<WrittenLog> {
     let Some(writer) = WRITERS.iter().find(|writer| writer.types.contains(&row.resource_type.as_str())) else {
         return Vec::new();
     };
     let ends = row.physical_id.as_deref().filter(|id| !is_masked(id)).and_then(|id| (writer.ends)(row, id)).unwrap_or_default();
     let named = |End { text, is_used }| WrittenLog { name: [writer.start, &text].concat(), is_used, contents: writer.contents };
-    let mut logs: Vec<WrittenLog> = ends.into_iter().map(named).filter(|log| contents_by_name(&log.name).is_some()).collect();
-    let chosen = property(row, "LoggingConfig")["LogGroup"].as_str().filter(|_| row.resource_type == FUNCTION);
-    if let Some(name) = chosen.filter(|name| name.chars().all(is_name_char) && logs.iter().all(|log| log.name != *name)) {
-        logs.push(WrittenLog { name: name.to_owned(), is_used: true, contents: LogContents::Shared });
-    }
-    logs
+    ends.into_iter().map(named).filter(|log| contents_by_name(&log.name).is_some()).collect()
 }
 
 /// The group that the delete of this resource deletes.

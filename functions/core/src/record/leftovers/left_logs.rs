@@ -60,7 +60,7 @@ impl LogContents {
             LogContents::Own => None,
             LogContents::Audit => Some("it may hold audit logs, so Ebb deletes this leftover only if confirmResources names it"),
             LogContents::Shared => {
-                Some("other functions may write to it, so Ebb deletes this leftover only if confirmResources names it")
+                Some("other resources may write to it, so Ebb deletes this leftover only if confirmResources names it")
             }
         }
     }

@@ -93,3 +93,35 @@ fn a_retained_group_needs_delete_retained_until_a_teardown_has_deleted_it() {
     assert_eq!(live("2", json!({"resources": writers()})), [LeftBy::DeletionPolicy; 2]);
     assert_eq!(live("3", with_groups("Delete")), [LeftBy::MadeByAws, LeftBy::SparedLogs]);
 }
+
+#[test]
+fn a_group_that_a_project_or_a_container_creates_is_listed_and_needs_a_confirmation() {
+    let project = |status: &str| {
+        let logs = json!({"LogsConfig": {"CloudWatchLogs": {"Status": status, "GroupName": SHARED}}});
+        row("AWS::CodeBuild::Project", "web", "Delete", logs)
+    };
+    let container = |options: &Value| json!({"LogConfiguration": {"Options": options}});
+    let task = |options: Value| {
+        let containers = json!({"ContainerDefinitions": [{}, container(&options), container(&options)]});
+        row("AWS::ECS::TaskDefinition", "arn:aws:ecs:us-east-1:123456789012:task-definition/web:1", "Delete", containers)
+    };
+    let awslogs =
+        |creates: &str, region: &str| json!({"awslogs-group": SHARED, "awslogs-create-group": creates, "awslogs-region": region});
+    let job = json!({"ContainerProperties": container(&awslogs("true", "us-east-1"))});
+    for (writer, expected) in [
+        (project("ENABLED"), &[SHARED][..]),
+        (project("DISABLED"), &[]),
+        (task(awslogs("true", "us-east-1")), &[SHARED]),
+        (task(awslogs("false", "us-east-1")), &[]),
+        (task(awslogs("true", "eu-west-1")), &[]),
+        (task(json!({"log_group_name": SHARED, "auto_create_group": "true"})), &[SHARED]),
+        (task(json!({"log_group_name": "/ecs/$(ecs_cluster)", "auto_create_group": "true"})), &[]),
+        (row("AWS::Batch::JobDefinition", "job", "Delete", job), &[SHARED]),
+    ] {
+        let entries = listed(&json!({"resources": {"Writer": writer}}));
+        assert_eq!(entries.iter().map(|entry| &*entry.physical_id).collect::<Vec<_>>(), expected, "{writer}");
+        for entry in &entries {
+            assert!(entry.bar(&run_for_leftovers(None)).is_some() && entry.bar(&run_for_leftovers(Some(entry))).is_none());
+        }
+    }
+}
