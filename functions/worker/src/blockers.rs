@@ -1,19 +1,43 @@
-//! Reads what blocks the delete of a resource that stays, for the list of leftovers.
+//! Reads what blocks the delete of a resource that stays, or what a delete has left behind, for the list of leftovers.
 
 use std::sync::Arc;
 
-use ebb_core::ports::blockers::Findings;
-use ebb_core::{Context, Preflight, Provider, Resource};
+use ebb_core::ports::blockers::{Action, Findings};
+use ebb_core::{Context, Preflight, Provider, Resource, TaskOutcome};
 use ebb_providers::with_fence;
+use ebb_types::CDK_EKS_CLUSTER;
 
 use crate::fence::ReadOnly;
 use crate::outcome::redacted;
+
+/// Their deletes give up on a blocker that stays in use, so their checks cannot know what is left.
+const GIVE_UP: [&str; 2] = ["AWS::EKS::Cluster", CDK_EKS_CLUSTER];
+
+/// What is left when a delete has ended, if the check may have found something else.
+pub(crate) async fn after(
+    outcome: &TaskOutcome,
+    provider: &dyn Provider,
+    resource: &Resource,
+    ctx: &Context<'_>,
+) -> Option<Findings> {
+    match outcome {
+        TaskOutcome::Failed => staying(provider, resource, ctx).await,
+        TaskOutcome::Deleted if ctx.callback_context.blockers.is_some() && GIVE_UP.contains(&resource.resource_type.as_str()) => {
+            read(provider, resource, ctx).await.filter(|found| found.listed.iter().any(|one| one.action == Action::Leave))
+        }
+        _ => None,
+    }
+}
 
 /// `None` without an answer: then the record still has what the check has found.
 pub(crate) async fn staying(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Option<Findings> {
     if !ebb_types::find(&resource.resource_type).has_blockers || !ctx.has_time() {
         return None;
     }
+    read(provider, resource, ctx).await
+}
+
+async fn read(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Option<Findings> {
     let ctx = Context { fence: &ReadOnly, ..*ctx };
     let checked = with_fence(Arc::new(ReadOnly), provider.check(resource, &ctx)).await.ok()?;
     let has_answer = !matches!(checked.preflight, Preflight::Unknown { .. });

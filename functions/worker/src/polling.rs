@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ebb_core::teardown::call;
-use ebb_core::{CallbackContext, Context, Fence, Millis, Progress, Task, TaskOutcome, TaskResult};
+use ebb_core::{CallbackContext, Context, Fence, Millis, Progress, Task, TaskResult};
 use ebb_providers::with_fence;
 
-use crate::blockers::staying;
+use crate::blockers;
 use crate::delete::Subject;
 use crate::outcome::of_delete;
 use crate::redact::redact;
@@ -49,7 +49,7 @@ impl Polling<'_> {
             let (answer, next) = with_fence(self.fence.clone(), call::delete(provider, resource, &ctx)).await;
             let Ok(Progress::InProgress { callback_delay, ref message, .. }) = answer else {
                 let result = of_delete(blank, resource, answer, next);
-                let blockers = if result.outcome == TaskOutcome::Failed { staying(provider, resource, &ctx).await } else { None };
+                let blockers = blockers::after(&result.outcome, provider, resource, &ctx).await;
                 return TaskResult { blockers, ..result };
             };
             if let Some(error) = next.error.as_ref().filter(|error| error.reason.code().is_none()) {

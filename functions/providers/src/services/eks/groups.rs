@@ -16,7 +16,7 @@ pub(super) async fn of<'a>(cluster: Cluster<'_>, stay: bool, cx: &'a Cx<'a>) -> 
     let found = |owner: Owner, name: String| match owner {
         Owner::Other => None,
         Owner::Controller if !stay && cx.since(cx.started_at) < PATIENCE => {
-            Some(FoundBlocker::new(Class::MadeForIt(Needs::Nothing), name))
+            Some(FoundBlocker::new(Class::MadeForIt(Needs::Nothing), name).if_not_removed(Class::Released(PATIENCE)))
         }
         Owner::Controller | Owner::Guarded => Some(FoundBlocker::new(Class::LeftBehind, name)),
     };
@@ -28,7 +28,7 @@ pub(super) async fn of<'a>(cluster: Cluster<'_>, stay: bool, cx: &'a Cx<'a>) -> 
         let Some(blocker) = found(owner(TARGET_GROUP, &arn, &tags, cx).await?, name) else { continue };
         all.push(blocker.resource(TARGET_GROUP, &arn).removed_by(async move {
             let delete = cx.aws.elb().delete_target_group().target_group_arn(arn);
-            delete.send().await.ignore(&["ResourceInUse", "TargetGroupNotFound"]).map(drop)
+            delete.send().await.ignore(&["TargetGroupNotFound"]).map(drop)
         }));
     }
     let list = cx.aws.ec2().describe_security_groups().filters(Filter::builder().name("vpc-id").values(cluster.vpc).build());
@@ -66,5 +66,5 @@ async fn remove(group: String, admitting: Vec<String>, cx: &Cx<'_>) -> Result<()
         }
     }
     cx.fence.check().await?;
-    ec2.delete_security_group().group_id(group).send().await.ignore(&["DependencyViolation", "InvalidGroup.NotFound"]).map(drop)
+    ec2.delete_security_group().group_id(group).send().await.ignore(&["InvalidGroup.NotFound"]).map(drop)
 }

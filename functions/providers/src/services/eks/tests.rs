@@ -147,7 +147,9 @@ async fn a_security_group_goes_with_the_rules_that_name_it_and_does_not_keep_the
     let changes = first.changes();
     assert!(changes.len() == 2 && changes[0].contains("sgr-elb") && changes[1].contains("GroupId=sg-elb"), "{changes:?}");
     bench.pass(600);
-    assert!(matches!(bench.delete(&script()).await, Ok(Progress::Deleted { .. })));
+    assert_eq!(bench.delete(&script()).await, Ok(Progress::DELETED), "no note says that Ebb has removed the group");
+    assert!(bench.callback_context.blockers.is_some());
+    assert_eq!(found(&bench, &script()).await, [("the security group k8s-elb-a1b2".into(), Action::Leave)]);
 }
 
 #[tokio::test]
