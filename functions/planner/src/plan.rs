@@ -189,7 +189,9 @@ impl Planner<'_> {
         let (planned_step, had_begun, marked) = (record.step, record.has_begun(), outside_needs::count(&record));
         let adopted = record.traces.listed.adopted.clone();
         let context = PlanContext { now: clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
-        let results = Vec::from_iter(request.results.iter().cloned().map(ebb_core::compat::words::complete_result));
+        let completions =
+            request.results.iter().map(|result| ebb_store::results::complete(self.bucket, self.run, result.clone()));
+        let results = ebb_store::try_at_once(completions.collect::<Vec<_>>()).await?;
         let mut next = plan::advance(record.clone(), &graph, &critical_path, &results, context);
         if self.needs_neighbours(&record, &next) {
             if was_paused(&record, &next) {

@@ -10,8 +10,34 @@ use crate::{keys_under, try_at_once};
 /// Writes the result of a resource that was deleted. The first one stays: only it can name the final snapshot.
 pub async fn write(bucket: &dyn Bucket, run: &Run, result: &TaskResult) -> Result<(), BucketError> {
     let key = format!("{}{}/{}", run.key().results(&run.run_id), result.step, result.id);
+    write_first(bucket, &key, result).await
+}
+
+/// Writes a result whose list of what the delete leaves behind is too long for a payload.
+#[doc(hidden)]
+pub async fn write_uncut(bucket: &dyn Bucket, run: &Run, result: &TaskResult) -> Result<(), BucketError> {
+    write_first(bucket, &uncut_key(run, result), result).await
+}
+
+/// Gives a result the blockers that its payload had no room for, if its worker has written them.
+#[doc(hidden)]
+pub async fn complete(bucket: &dyn Bucket, run: &Run, result: TaskResult) -> Result<TaskResult, BucketError> {
+    let result = ebb_core::compat::words::complete_result(result);
+    if run.dry_run || result.blockers.as_ref().is_none_or(|found| found.more == 0) {
+        return Ok(result);
+    }
+    let object = bucket.get(&uncut_key(run, &result)).await?;
+    let uncut = object.and_then(|object| serde_json::from_slice::<TaskResult>(&object.body).ok()?.blockers);
+    Ok(TaskResult { blockers: uncut.or(result.blockers), ..result })
+}
+
+fn uncut_key(run: &Run, result: &TaskResult) -> String {
+    format!("{}uncut/{}/{}", run.key().results(&run.run_id), result.step, result.id)
+}
+
+async fn write_first(bucket: &dyn Bucket, key: &str, result: &TaskResult) -> Result<(), BucketError> {
     let body = serde_json::to_vec(result).unwrap_or_default();
-    match bucket.put(&key, Put::json(body), When::Absent).await {
+    match bucket.put(key, Put::json(body), When::Absent).await {
         Err(error) if error.kind != BucketErrorKind::Precondition => Err(error),
         _ => Ok(()),
     }
@@ -28,7 +54,8 @@ pub async fn deleted(bucket: &dyn Bucket, record: &RunRecord) -> Result<Vec<Task
     });
     let objects = try_at_once(keys.iter().map(|key| bucket.get(key))).await?;
     let results = objects.into_iter().flatten().filter_map(|object| serde_json::from_slice(&object.body).ok());
-    Ok(results.map(ebb_core::compat::words::complete_result).collect())
+    let completions: Vec<_> = results.map(|result| complete(bucket, &record.run, result)).collect();
+    try_at_once(completions).await
 }
 
 /// Deletes the results of a run. Returns a warning if it cannot.

@@ -63,7 +63,7 @@ pub async fn handle(request: DeleteRequest, deps: &Deps) -> Result<TaskResult, F
     let result = delete::work(&request, &key, logical_id, deps, started).await;
     let ended_at = deps.services.clock.now();
     let ms = ended_at.saturating_sub(started);
-    let result = TaskResult { ms, ended_at, retry: request.retry, ..result }.fit();
+    let result = fit(&request.run, TaskResult { ms, ended_at, retry: request.retry, ..result }, deps).await;
     if result.outcome == TaskOutcome::Deleted {
         keep(&request.run, &result, deps).await;
     }
@@ -81,6 +81,21 @@ pub async fn handle(request: DeleteRequest, deps: &Deps) -> Result<TaskResult, F
         "task done"
     );
     Ok(result)
+}
+
+/// Shortens the result for the payload. If that cuts off something that has to become a leftover, the bucket gets the whole result.
+async fn fit(run: &Run, uncut: TaskResult, deps: &Deps) -> TaskResult {
+    let result = uncut.clone().fit();
+    let left_behind = |result: &TaskResult| result.blockers.as_ref().map(|found| found.staying(true).count());
+    if !run.dry_run && left_behind(&result) < left_behind(&uncut) {
+        let write =
+            async { Ok::<_, RunError>(results::write_uncut(&*deps.services.accounts.bucket(run).await?, run, &uncut).await?) };
+        // The run then warns that its list of leftovers lacks something.
+        if let Err(error) = write.await {
+            tracing::warn!(run = %run.run_id, resource = %result.id, %error, "uncut result not written");
+        }
+    }
+    result
 }
 
 /// Writes the result into the bucket, because a state machine that was stopped does not take it.

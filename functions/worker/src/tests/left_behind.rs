@@ -1,7 +1,8 @@
 //! What a delete leaves behind reaches the planner.
 
 use ebb_core::ports::blockers::{Blocker, Class, Cleared, Identity, Permits, check};
-use ebb_core::{Preflight, Progress, TaskOutcome};
+use ebb_core::{Preflight, Progress, TaskMode, TaskOutcome};
+use ebb_store::results;
 use serde_json::json;
 
 use super::bench::{Fixture, fixture, row};
@@ -33,4 +34,15 @@ async fn a_delete_that_may_have_given_up_on_a_blocker_looks_again() {
         let found = result.blockers.unwrap_or_default();
         assert_eq!(found.staying(true).map(|(identity, _)| &*identity.physical_id).collect::<Vec<_>>(), expected);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_the_payload_has_no_room_for_goes_through_the_bucket() {
+    let mut fixture = cluster_leaving(40);
+    fixture.request.task.mode = TaskMode::Check;
+    let (result, bucket, run) = (fixture.delete().await, &fixture.store.memory, &fixture.request.run);
+    let found = results::complete(bucket, run, result).await.unwrap().blockers.unwrap();
+    assert_eq!((found.staying(true).count(), found.more), (40, 0));
+    assert_eq!(results::remove(bucket, run).await, None);
+    assert!(bucket.snapshot().keys().all(|key| !key.starts_with("ebb/")));
 }

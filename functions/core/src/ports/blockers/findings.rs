@@ -12,6 +12,8 @@ use crate::base::{page, text};
 const LONGEST_NAME: usize = 160;
 /// More never fit into the result of a task.
 const MOST: usize = 10;
+/// What a delete leaves behind becomes leftovers, so more of that reaches the record, through the bucket.
+const MOST_LEFT_BEHIND: usize = 500;
 
 /// The result of the check of a resource.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,8 +89,10 @@ impl Findings {
         };
         let mut listed: Vec<Finding> = blockers.iter().map(finding).filter(|found| found.action != Action::Nothing).collect();
         listed.sort_by_key(Finding::rank);
-        let more = listed.len().saturating_sub(MOST);
-        listed.truncate(MOST);
+        let up_to_last_left = listed.iter().rposition(|found| found.action == Action::Leave).map_or(0, |last| last + 1);
+        let most = up_to_last_left.clamp(MOST, MOST_LEFT_BEHIND);
+        let more = listed.len().saturating_sub(most);
+        listed.truncate(most);
         Findings { listed, more }
     }
 

@@ -1,4 +1,4 @@
-//! A delete that leaves more behind than the result of its check has room for.
+//! A delete that leaves more behind than the run record has room for.
 
 use serde_json::json;
 
@@ -8,7 +8,9 @@ use crate::{TaskOutcome, TaskResult};
 
 #[test]
 fn the_run_warns_of_what_the_list_of_leftovers_lacks() {
-    for (volumes, expected) in [(10, None), (13, Some("lacks up to 3 of the things that the delete of S/Server has left"))] {
+    for (volumes, expected) in
+        [(13, None), (500, None), (503, Some("lacks up to 3 of the things that the delete of S/Server has left"))]
+    {
         let mut bench = Bench::new(json!([["Server", "AWS::EC2::Instance"]]));
         let volume = |n| Blocker { name: format!("the volume {n}"), class: Class::LeftBehind, identity: None, explanation: None };
         let blockers = Some(check(&(0..volumes).map(volume).collect::<Vec<_>>(), Permits::default()).blockers);
