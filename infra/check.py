@@ -38,6 +38,7 @@ RETRIED = {
     ("sweep", "Mark as unreadable"): {"States.ALL"},
     ("sweep", "Authorize the sweep"): {"States.ALL"},
     ("sweep", "Next wave"): {"States.ALL"},
+    ("sweep", "Check a queued stack"): {"States.ALL"},
     ("sweep", "Record the result"): {"States.ALL"},
     ("sweep", "Record the failure"): {"States.ALL"},
     ("sweep", "Summarize"): {"States.ALL"},

@@ -5,12 +5,16 @@
 //! stacks are deleted, the next step starts that of `Network`. If the teardown of `Api` fails, `Network` is blocked, and the
 //! sweep does not touch it.
 
+mod wave;
+
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::payload::{Item, StackResult};
+#[doc(hidden)]
+pub use self::wave::Turn;
+use super::payload::StackResult;
 use super::plan::Binding;
 use super::select::{Excluded, Selection};
 use super::together::Check;
@@ -22,8 +26,8 @@ use crate::request::{PLAN_PREFIX, SWEEP_DRY_RUN_PREFIX};
 use crate::sweep::Chosen;
 use crate::{Millis, Refusal, Result, RunResult};
 
-/// How many teardowns one wave starts: as many as the state machine runs at the same time. A stack that had to wait there
-/// could be deployed again after the check of its state.
+/// How many teardowns a wave starts at once: as many as the state machine runs at the same time. A stack that has to wait there
+/// could be deployed again meanwhile, so it is checked when its turn comes.
 pub const MOST_ITEMS: usize = 5;
 /// An execution's name has at most 80 characters.
 const MOST_NAME: usize = 80;
@@ -61,6 +65,9 @@ pub struct Row {
     pub is_repeated: bool,
     /// Its dry run. A stack of a cycle has one before the first of them is torn down.
     pub check: Option<Check>,
+    /// Set if it has entered a wave behind the stacks that start at once.
+    #[doc(hidden)]
+    pub turn: Option<Turn>,
     /// `lastModified` of its state, and of its nested stacks' states, when the stack was chosen.
     pub written: BTreeMap<String, Option<Millis>>,
     pub status: Status,
@@ -97,6 +104,7 @@ impl Group {
                 needed_by,
                 is_repeated: false,
                 check: None,
+                turn: None,
                 written,
                 status: Status::Waiting,
                 blocked_by: None,
@@ -113,6 +121,10 @@ impl Group {
         let asked = self.step;
         for row in self.stacks.iter_mut().filter(|row| row.is_in_wave()) {
             let reported = results.iter().find(|result| result.n == row.n && result.step == asked).cloned();
+            if row.turn.take() == Some(Turn::Queued) && reported.is_none() {
+                (row.status, row.turn) = (Status::Waiting, Some(Turn::Missed));
+                continue;
+            }
             let is_needed_in_cycle = row.needed_by.iter().any(|n| !row.after.contains(n));
             if row.is_being_checked() {
                 row.check = Some(Check::of(reported.as_ref()));
@@ -139,13 +151,6 @@ impl Group {
         self.step += 1;
         self.block(dry_run);
         self
-    }
-
-    /// The stacks whose teardowns can start now, as many as fit into the wave. Their states must be checked first. A dry run
-    /// does not wait for consumers.
-    pub fn free(&self, dry_run: bool) -> Vec<&Row> {
-        let running = self.stacks.iter().filter(|row| row.is_in_wave()).count();
-        self.all_free(dry_run).take(MOST_ITEMS.saturating_sub(running)).collect()
     }
 
     /// For a caller that takes one stack after the other: the first that can start now, with the others of its cycle that can.
@@ -249,18 +254,6 @@ impl Group {
             let by = by.or_else(|| staying.iter().find(|other| together::stays_with(row, other, &self.stacks)))?;
             Some((at, place(&by.stack, &by.region)))
         })
-    }
-
-    /// The teardowns of this step. A repeated call returns the same ones.
-    pub fn items(&self, sweep: &Sweep, location: usize) -> Vec<Item> {
-        let running = self.stacks.iter().filter(|row| row.is_in_wave());
-        let item = |row: &Row| Item {
-            n: row.n,
-            step: self.step,
-            name: execution_name(sweep, location, row),
-            request: row.request(sweep, location, together::goes_with(row, &self.stacks, sweep.dry_run)),
-        };
-        running.map(item).collect()
     }
 }
 

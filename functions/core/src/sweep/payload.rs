@@ -1,6 +1,7 @@
 //! The requests and answers between the sweep's state machine and the planner. `docs/architecture.md` describes them.
 
-use serde::{Deserialize, Serialize};
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
 use super::excluded::is_meant_to_stay;
@@ -16,7 +17,7 @@ use crate::{FailState, Refusal, RunError, RunOutput, RunResult};
 /// The longest message of a location, and of a result that is too large, in bytes. One payload has all results of a wave.
 const MOST_MESSAGE: usize = 300;
 /// The largest result in bytes of JSON.
-const MOST_RESULT: usize = 2048;
+pub(super) const MOST_RESULT: usize = 2048;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SweepAnswer {
@@ -138,8 +139,26 @@ pub struct WaveRequest {
     pub group: GroupRef,
     /// The step that the machine knows, 0 at first.
     pub step: u64,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "without_missed_turns")]
     pub results: Vec<StackResult>,
+    /// Whether the state machine can ask for the turn of a queued stack. A sweep that began before an update has the old definition.
+    #[serde(default, rename = "canQueue")]
+    pub can_queue: bool,
+}
+
+/// A Map state has an output for each item, but a queued stack that did not start has no result.
+fn without_missed_turns<'de, D: Deserializer<'de>>(outputs: D) -> Result<Vec<StackResult>, D::Error> {
+    let results = Vec::<Value>::deserialize(outputs)?.into_iter().filter(|output| output.get("missedTurn").is_none());
+    results.map(|result| serde_json::from_value(result).map_err(D::Error::custom)).collect()
+}
+
+/// Asks whether a queued stack can start now. The answer is its item, with a request only if it can.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct TurnRequest {
+    pub sweep: Sweep,
+    pub at: GroupRef,
+    pub item: Item,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -163,6 +182,8 @@ pub struct Item {
     pub n: usize,
     pub step: u64,
     pub name: String,
+    /// The input of its teardown. A queued stack gets it when it has passed the check at its turn.
+    #[serde(default, skip_serializing_if = "Value::is_null")]
     pub request: Value,
 }
 

@@ -171,6 +171,7 @@ mod tests {
             needed_by: Vec::new(),
             is_repeated: false,
             check: Some(Check::Passed),
+            turn: None,
             written: BTreeMap::new(),
             status,
             blocked_by: None,

@@ -35,6 +35,9 @@ pub enum PlannerRequest {
     Authorize(Box<sweep::SelectedSweep>),
     /// Choose the stacks of a group that can be torn down now.
     Wave(Box<sweep::WaveRequest>),
+    /// Check a stack that has waited for a place in its wave.
+    #[doc(hidden)]
+    Turn(Box<sweep::TurnRequest>),
     ReadResult(Box<sweep::ReadResultRequest>),
     Summarize(Box<sweep::SelectedSweep>),
     /// Say which of today's stacks are protected. `infra/deploy` and `infra/configure` ask this.

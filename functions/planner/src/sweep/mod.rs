@@ -23,7 +23,7 @@ use ebb_core::base::json;
 use ebb_core::sweep::{BucketLocation, Location, RECORD_VERSION, Sweep};
 use ebb_core::{Bucket, Caller, Result, Run, RunResult};
 pub(crate) use summarize::summarize;
-pub(crate) use wave::wave;
+pub(crate) use wave::{turn, wave};
 
 use crate::Deps;
 

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use ebb_core::sweep::group::Row;
-use ebb_core::sweep::payload::{WaveAnswer, WaveNext, WaveRequest};
+use ebb_core::sweep::payload::{Item, TurnRequest, WaveAnswer, WaveNext, WaveRequest};
 use ebb_core::sweep::{Group, Location, Sweep};
 use ebb_core::{Bucket, Millis, Result, RunResult, StackKey, compat};
 use ebb_runtime::Failure;
@@ -23,7 +23,7 @@ use crate::retry::retry_transient;
 use crate::survey::is_invalid_state;
 
 pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswer, Failure> {
-    let WaveRequest { sweep, group, step, results } = request;
+    let WaveRequest { sweep, group, step, results, can_queue } = request;
     let bucket = within(FIRST_CALLS, bucket_of(deps, sweep, group.location)).await?;
     let key = sweep.group_key(group.location, group.group);
     let lost = |why: &str| RunResult::RunRecordLost.because(format!("{key} {why}"));
@@ -42,7 +42,11 @@ pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswe
         std::cmp::Ordering::Less => return Err(lost("is older than the sweep's last step").into()),
         std::cmp::Ordering::Equal => {
             let location = location_of(sweep, group.location)?;
-            let next = Box::pin(start_unchanged(record.advance(results, sweep.dry_run), sweep, location, &*bucket, deps)).await;
+            let mut next =
+                Box::pin(start_unchanged(record.advance(results, sweep.dry_run), sweep, location, &*bucket, deps)).await;
+            if *can_queue {
+                next.queue_rest(sweep, group.location);
+            }
             match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &next, etag.as_deref()).await {
                 Ok(_) => next,
                 // Another call has written this step: return its stacks.
@@ -60,40 +64,72 @@ pub(crate) async fn wave(request: &WaveRequest, deps: &Deps) -> Result<WaveAnswe
     Ok(WaveAnswer { next, step: record.step, items })
 }
 
+/// Gives a queued stack the same check as those that start at once. It writes nothing, because several turns can come at the same
+/// time: the next wave records why a stack stays.
+pub(crate) async fn turn(request: &TurnRequest, deps: &Deps) -> Result<Item, Failure> {
+    let TurnRequest { sweep, at, item } = request;
+    let bucket = within(FIRST_CALLS, bucket_of(deps, sweep, at.location)).await?;
+    let key = sweep.group_key(at.location, at.group);
+    let record = within(FIRST_CALLS, read(&*bucket, sweep, &key, compat::group)).await?;
+    let Some(group) = record.and_then(|(group, _)| group.at_turn_of(item.n, item.step)) else { return Ok(item.clone()) };
+    let round = Round { checked: vec![item.n], free: vec![item.n] };
+    let group = check_and_start(group, round, sweep, location_of(sweep, at.location)?, &*bucket, deps).await;
+    Ok(group.items(sweep, at.location).into_iter().find(|started| started.n == item.n).unwrap_or_else(|| item.clone()))
+}
+
 /// Starts the stacks that do not wait for others, have not changed and are not kept. In place of a stack that stays, another one
 /// starts.
 async fn start_unchanged(mut group: Group, sweep: &Sweep, location: &Location, bucket: &dyn Bucket, deps: &Deps) -> Group {
     loop {
-        let rows = group.to_check(sweep.dry_run);
-        if rows.is_empty() {
+        let numbers = |rows: Vec<&Row>| rows.iter().map(|row| row.n).collect();
+        let round = Round { checked: numbers(group.to_check(sweep.dry_run)), free: numbers(group.free(sweep.dry_run)) };
+        if round.checked.is_empty() {
             return group;
         }
-        let checks: Vec<_> = rows.iter().map(|row| check_unchanged(row, sweep, &location.prefix, bucket, deps)).collect();
-        let mut checks: BTreeMap<usize, _> = rows.iter().map(|row| row.n).zip(at_once(checks).await).collect();
-        // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
-        let may_wait = |row: &&Row| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
-        let asked: Vec<&Row> = rows.into_iter().filter(may_wait).collect();
-        let answers = new_neighbours::ask(&group, &asked, sweep, location, bucket, deps).await;
-        let answers: Vec<_> = asked.iter().map(|row| row.n).zip(answers).collect();
-        let free: Vec<usize> = group.free(sweep.dry_run).iter().map(|row| row.n).collect();
-        for (n, answer) in answers {
-            match answer {
-                Ok(None) => {}
-                Ok(Some(why)) => group.let_wait(n, &why),
-                Err(run_error) => drop(checks.insert(n, Err(run_error))),
-            }
-        }
-        checks.retain(|n, check| check.is_err() || free.contains(n));
-        for (n, run_error) in checks.iter().filter_map(|(n, check)| Some((n, check.as_ref().err()?))) {
-            tracing::warn!(sweep = %sweep.sweep_id, n, error = %run_error.run_result, cause = %run_error.message, "stack not started");
-        }
-        let mut passed = Vec::with_capacity(checks.len());
-        for (n, check) in checks {
-            let row = group.stacks.iter_mut().find(|row| row.n == n);
-            passed.push((n, check.map(|trimmed| row.into_iter().for_each(|row| row.written.extend(trimmed.clone())))));
-        }
-        group = group.start(passed, sweep.dry_run);
+        group = check_and_start(group, round, sweep, location, bucket, deps).await;
     }
+}
+
+/// The numbers of the stacks that are checked together.
+struct Round {
+    checked: Vec<usize>,
+    /// Those of them that start if they pass.
+    free: Vec<usize>,
+}
+
+async fn check_and_start(
+    mut group: Group,
+    round: Round,
+    sweep: &Sweep,
+    location: &Location,
+    bucket: &dyn Bucket,
+    deps: &Deps,
+) -> Group {
+    let rows: Vec<&Row> = group.stacks.iter().filter(|row| round.checked.contains(&row.n)).collect();
+    let checks: Vec<_> = rows.iter().map(|row| check_unchanged(row, sweep, &location.prefix, bucket, deps)).collect();
+    let mut checks: BTreeMap<usize, _> = rows.iter().map(|row| row.n).zip(at_once(checks).await).collect();
+    // Leftovers wait for no stack, and a stack that has begun cannot stay whole.
+    let may_wait = |row: &&Row| !sweep.dry_run && !sweep.is_of_leftovers() && !row.is_repeated && checks[&row.n].is_ok();
+    let asked: Vec<&Row> = rows.into_iter().filter(may_wait).collect();
+    let answers = new_neighbours::ask(&group, &asked, sweep, location, bucket, deps).await;
+    let answers: Vec<_> = asked.iter().map(|row| row.n).zip(answers).collect();
+    for (n, answer) in answers {
+        match answer {
+            Ok(None) => {}
+            Ok(Some(why)) => group.let_wait(n, &why),
+            Err(run_error) => drop(checks.insert(n, Err(run_error))),
+        }
+    }
+    checks.retain(|n, check| check.is_err() || round.free.contains(n));
+    for (n, run_error) in checks.iter().filter_map(|(n, check)| Some((n, check.as_ref().err()?))) {
+        tracing::warn!(sweep = %sweep.sweep_id, n, error = %run_error.run_result, cause = %run_error.message, "stack not started");
+    }
+    let mut passed = Vec::with_capacity(checks.len());
+    for (n, check) in checks {
+        let row = group.stacks.iter_mut().find(|row| row.n == n);
+        passed.push((n, check.map(|trimmed| row.into_iter().for_each(|row| row.written.extend(trimmed.clone())))));
+    }
+    group.start(passed, sweep.dry_run)
 }
 
 /// Checks that a stack is not kept, and that its states have not changed since it was chosen. A missing state is no error, and

@@ -8,6 +8,7 @@ mod night;
 mod plan;
 mod problems;
 mod reads;
+mod turns;
 mod waiting;
 
 use ebb_core::stays::kept::Kept;

@@ -4,6 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::RunError;
+use crate::sweep::payload::Item;
 use crate::sweep::testing::{NOW, Stack, begun, deployed_again, everything, selection, stack, sweep};
 
 /// Runs all groups wave by wave. `ends` gives the result of a stack's teardown. Returns the names of the stacks in each wave.
