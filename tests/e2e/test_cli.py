@@ -187,7 +187,7 @@ def test_a_lock_is_removed_only_if_it_is_the_one_that_was_shown(app, ebb):
     assert (listed["resources"], listed["status"][0]["lock"]["owner"]) == (2, "jo@build:7")
     with ebb.on_terminal("destroy", stack.name) as terminal:
         unasked = terminal.end()
-    assert unasked.code == 1 and "Refused (LockHeld). The stack is locked by jo@build:7" in unasked.out and "type Locked" not in unasked.out
+    assert unasked.code == 1 and "Refused. The stack is locked by jo@build:7" in unasked.out and "type Locked" not in unasked.out
     held = ebb("destroy", stack.name, "--yes")
     assert held.code == 1 and "LockHeld" in held.out and is_whole(stack)
     assert ebb("unlock", stack.name).code == 1 and app.lock(stack.name)

@@ -115,11 +115,13 @@ def test_a_command_names_no_default(scene, reader):
     assert reader.shell(command + " --yes").code == 0 and stack.survivors() == []
 
 
-def test_a_kept_stack_is_released_by_its_mail(scene, reader):
+def test_a_kept_stack_is_released_by_whoever_names_it_and_not_by_its_mail(scene, reader):
     stack = scene.stack("Held")
     scene.app.put(f"ebb/kept/{PREFIX}/Held/{REGION}.json", KEEP)
     scene.app.tear_down(stack.name, prefix=PREFIX)
-    assert reader.shell(commands(scene.mail("Held in"))["To release it"]).code == 0
+    assert commands(scene.mail(f"Held in {REGION}: stays on purpose")) == {}
+    named = reader("plan", stack.name, "--state-prefix", PREFIX, "--region", REGION, "--app-name", "team-ebb")
+    assert reader.shell(named.command("To release it")).code == 0
     scene.app.tear_down(stack.name, prefix=PREFIX)
     assert scene.is_gone(stack)
 
@@ -193,9 +195,9 @@ def test_a_notice_and_the_end_of_its_sweep_have_a_command_for_each_stack(scene, 
     mail, page = scene.mail("sweep night:"), scene.page(cause["locations"][0]["report"]).decode()
     watched = reader("watch", execution, "--region", REGION, "--app-name", "team-ebb").out
     for text in (mail, page, watched):
-        assert not re.search(r"\(cut\)|delete-?data|allow-?nested|force-unlock", text, re.IGNORECASE), text
+        assert not re.search(r"\(cut\)|delete-?data|allow-?nested|force-unlock|ebb release|ebb/kept", text, re.IGNORECASE), text
         assert "ebb plan 'Night-gone~Child' " in html.unescape(text)
-    for verb, stack in [("release", kept), ("unlock", locked), ("destroy", locked), ("destroy", failing), ("report", failing), ("plan", guarded)]:
+    for verb, stack in [("unlock", locked), ("destroy", locked), ("destroy", failing), ("report", failing), ("plan", guarded)]:
         assert of_stack(mail, verb, stack) == of_stack(page, verb, stack) == with_region(of_stack(watched, verb, stack))
 
     assert reader.shell(of_stack(mail, "report", failing) + " -o it.html").code == 0 and "Jobs" in (reader.home / "it.html").read_text()
@@ -204,7 +206,7 @@ def test_a_notice_and_the_end_of_its_sweep_have_a_command_for_each_stack(scene, 
     assert scene.is_gone(locked) and scene.is_gone(failing)
     ways_out = reader.shell(of_stack(mail, "plan", guarded))
     assert reader.shell(ways_out.command("To leave them in AWS") + " --yes").code == 0 and guarded.survivors() == ["Files"]
-    assert reader.shell(of_stack(mail, "release", kept)).code == 0 and app.keys(f"ebb/kept/{PREFIX}/{kept.name}/") == []
+    assert kept.survivors() == ["Jobs", "First"]
 
 
 def test_a_notice_has_the_command_that_stops_its_sweep(scene, reader):

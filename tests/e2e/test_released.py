@@ -157,6 +157,9 @@ def test_outputs_and_causes(replayed):
 
 def test_events_and_mails(replayed):
     then = {name: load(replayed.release, f"notifications/{name}.json") for name in replayed.executions}
+    if replayed.release == "d5b45fc":
+        # A wrong result of that release: a keep is no failure.
+        then["kept"]["subject"] = "ebb: Preview-kept in us-east-1: stays on purpose"
     now = {name: replayed.app.notification(execution["executionArn"]) for name, execution in replayed.executions.items()}
     assert list(differences(then, now)) == []
 

@@ -26,6 +26,9 @@ RECORDED = Recordings(RELEASE)
 for run in RECORDED.calls["history"]["reply"]["answer"]["runs"]:
     if corrected := {"not deleted (Kept)": "spared", "stopped": "settled"}.get(run["summary"]):
         run["attention"]["is"] = corrected
+# A run for leftovers does not delete the stack.
+RECORDED.notifications["leftovers"]["subject"] = "ebb: OldLeft in us-east-1: leftovers deleted"
+RECORDED.notifications["leftovers-sweep"]["subject"] = "ebb: sweep tidy: leftovers deleted"
 
 
 def needed(app, name, user, **fields):

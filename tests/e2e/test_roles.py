@@ -176,7 +176,8 @@ def test_the_action_tears_a_stack_down_and_succeeds_again(narrow, tmp_path):
     for dry_run, result, left in (("true", "DryRun", ["Setting"]), ("false", "Deleted", []), ("false", "NothingToDo", [])):
         code, outputs, summary = action(narrow, tmp_path, stack=stack.name, dry_run=dry_run)
         assert (code, outputs["result"], outputs["exit-code"], stack.survivors()) == (0, result, "0", left)
-        assert f"{result}</h3>" in summary and json.loads(outputs["json"])[0]["result"] == result
+        headline = {"DryRun": "would be deleted", "Deleted": "deleted", "NothingToDo": "nothing to delete"}[result]
+        assert f"<h3>Preview-7: {headline}</h3>" in summary and json.loads(outputs["json"])[0]["result"] == result
 
 
 def test_the_action_fails_with_the_reason_and_takes_its_inputs_as_data(narrow, tmp_path):

@@ -92,7 +92,7 @@ def test_a_stack_that_is_kept_blocks_only_its_producers(app: App, name: Callable
     found = app.sweep(asked("held", stacks=[net, web, other, other_web]))
     assert error(found) == ("FAILED", "Partial"), found
     assert fleet.results(found) == {web: "LockHeld", net: "Blocked", other_web: "Deleted", other: "Deleted"}
-    assert message(found) == "4 stacks: 2 deleted, 1 failed, 1 blocked by a stack that is not deleted"
+    assert message(found) == "4 stacks: 2 deleted, 1 refused, 1 blocked by a stack that is not deleted"
     wording = {one["stack"]: one.get("message", "") for one in found["output"]["stacks"]}
     assert "maria@build-7:1" in wording[web] and web in wording[net]
     unlock = json.loads(wording[web][wording[web].index("{"):])
@@ -249,7 +249,8 @@ def test_if_the_planner_fails_for_a_location_the_report_names_the_account_and_th
     assert (location["account"], location["regions"], location["error"]) == (ACCOUNT, [REGION], "Lambda.KMSDisabledException")
     wording = "the planner failed while it read the location, with Lambda.KMSDisabledException; see the log group /aws/lambda/ebb-planner"
     assert location["message"] == wording and message(found) == f"no stacks could be read in account {ACCOUNT}, region {REGION}, prefix cdkd: {wording}"
-    assert f"Could not be read:\n  account {ACCOUNT}, region {REGION}, prefix cdkd: Lambda.KMSDisabledException - " in fast_app.notification(found["executionArn"])["text"]
+    _, place, why = fast_app.notification(found["executionArn"])["text"].split("\nCould not be read")[1].splitlines()[:3]
+    assert place == f"  account {ACCOUNT}, region {REGION}, prefix cdkd" and why.endswith("(Lambda.KMSDisabledException).")
 
 
 BAD: dict[str, tuple[Any, str]] = {

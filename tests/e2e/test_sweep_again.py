@@ -95,9 +95,9 @@ def test_stacks_that_need_attention_fail_the_sweep_and_are_first_in_the_mail(fas
     sent = fast_app.notification(found["executionArn"])
     assert (sent["subject"], sent["detail"]["counts"]["problems"]) == ("ebb: sweep night: 4 stacks need attention", 4)
     first_list = sent["text"].split("\n\n")[2].splitlines()
-    assert first_list[0] == "Need attention:"
+    assert first_list[0] == "Needs attention: 4 stacks"
     for problem, stack in stuck.items():
-        assert any(line.startswith(f"  {stack.name} in {REGION}") and f": {problem} - " in line for line in first_list), first_list
+        assert first_list[first_list.index(f"  {stack.name}") + 1].endswith(f"({problem})."), first_list
 
     excluded = fast_app.sweep(asked(names, dueTag="teardown-after", exclude=names))
     assert outcome(excluded) == ("SUCCEEDED", "NothingToDo")

@@ -95,7 +95,7 @@ def test_an_age_takes_words_and_the_answers_repeat_it(app):
     assert fleet.deleted(stacks) == []
     found = app.sweep(asked(stacks, olderThan="3 days"))
     assert fleet.deleted(stacks) == ["Aged"]
-    assert "--older-than is 3 days" in app.notification(found["executionArn"])["text"]
+    assert "only what is older than 3 days" in app.notification(found["executionArn"])["text"]
 
 
 def test_a_sweep_sends_one_mail_and_each_mail_has_its_owners(app, topic_app):
@@ -116,5 +116,5 @@ def test_a_sweep_sends_one_mail_and_each_mail_has_its_owners(app, topic_app):
     attributes = {subject: mail.get("MessageAttributes", {}).get("owner", {}).get("Value") for subject, mail in mails.items()}
     assert json.loads(attributes.pop(swept)) == ["jo", "maria"]
     assert attributes == {single: "maria", f"ebb: Locked in {REGION}: not deleted (LockHeld)": "jo", f"ebb: Nobody in {REGION}: deleted": None}
-    assert "(owner maria): Deleted" in mails[swept]["Message"] and "\nOwner: maria\n" in mails[single]["Message"]
+    assert "(owner maria): deleted" in mails[swept]["Message"] and "\nOwner: maria\n" in mails[single]["Message"]
     assert set(maria.take()) == {swept, single}

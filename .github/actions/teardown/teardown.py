@@ -35,7 +35,7 @@ def main() -> int:
     append("GITHUB_STEP_SUMMARY", "".join(map(summary, outputs)))
     append("GITHUB_OUTPUT", f"result={worst['result']}\nexit-code={code}\njson={json.dumps(outputs)}\n")
     if code:
-        message = f"{worst['result']}: {worst.get('message', '')}"
+        message = f"{worst['result']}: {worst.get('view', worst).get('message', '')}"
         print("::error::" + message.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A"))
     return code
 
@@ -74,16 +74,17 @@ def run(command: list[str], external_id: str) -> tuple[int, list[Json]]:
 
 def summary(output: Json) -> str:
     """HTML for one teardown. GitHub reads no Markdown inside of HTML that has no empty line."""
-    title = ": ".join(filter(None, (output.get("stack"), output["result"])))
-    lines = [f"<h3>{text(title)}</h3>", f"<p>{text(output.get('message', ''))}</p>"]
-    plan = output.get("plan") or {}
-    if left := [*output.get("left", []), *plan.get("guarded", []), *plan.get("left", [])]:
-        rows = "".join("<tr>" + "".join(f"<td>{text(one.get(key, ''))}</td>" for key in ("id", "code", "reason")) + "</tr>" for one in left)
-        lines.append(f"<table><tr><th>Not deleted</th><th>Code</th><th>Why</th></tr>{rows}</table>")
-    lines += [f"<p>Warning: {text(warning)}</p>" for warning in output.get("warnings", [])]
-    if output.get("exitCode") and output.get("nextStep"):
-        lines.append(f"<p>{text(output['nextStep'])}</p>")
-    lines += [f"<p>{text(one['effect'])}<br><code>{text(one['command'])}</code></p>" for one in output.get("nextCommands", [])]
+    # An error before the first execution has no view.
+    view = output.get("view") or {"headline": "failed", "message": output.get("message", ""), "commands": output.get("nextCommands", [])}
+    title = ": ".join(filter(None, (output.get("stack"), view["headline"])))
+    lines = [f"<h3>{text(title)}</h3>", f"<p>{text(view['message'])}</p>"]
+    for group in view.get("problems", []):
+        entries = ("<br>".join(map(text, [one["stacks"] + one["text"], *one["details"]])) for one in group["entries"])
+        lines.append(f"<h4>{text(group['title'])}</h4><ul>{''.join(f'<li>{entry}</li>' for entry in entries)}</ul>")
+    lines += [f"<p>Warning: {text(warning)}</p>" for warning in view.get("warnings", [])]
+    if output.get("exitCode") and view.get("nextStep"):
+        lines.append(f"<p>{text(view['nextStep'])}</p>")
+    lines += [f"<p>{text(one['effect'])}<br><code>{text(one['command'])}</code></p>" for one in view["commands"]]
     if (url := (output.get("report") or {}).get("url", "")).startswith("https://"):
         lines.append(f'<p><a href="{text(url)}">Report</a></p>')
     return "\n".join(lines) + "\n\n"

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use ebb_core::StackRef;
 use ebb_core::request::command::{Ebb, InTerminal};
 pub(crate) use ebb_core::request::command::{NextCommand, with_flags};
-use ebb_core::{Refusal, RunOutput, RunResult, StackRef};
 use serde_json::Value;
 
 use crate::args::Global;
@@ -42,28 +42,15 @@ pub(crate) fn found_region(request: &Value, region: Option<&str>) -> Option<Stac
     Some(StackRef { stack: request["stack"].as_str()?.to_owned(), region: region.to_owned() })
 }
 
-/// The next step of a teardown that has failed, unless it only puts `commands` into words.
-pub(crate) fn next_step<'a>(output: &'a RunOutput, commands: &[NextCommand]) -> Option<&'a str> {
-    let is_repeated = match (output.result, output.refusal) {
-        // With counts, the step can also warn of deletes that AWS has not finished.
-        (RunResult::Interrupted, _) => output.counts.is_none(),
-        (RunResult::LockHeld, refusal) => refusal != Some(Refusal::FirstDeployment),
-        (_, refusal) => {
-            matches!(refusal, Some(Refusal::Kept | Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid))
-        }
-    };
-    output.next_step.as_deref().filter(|_| commands.is_empty() || !is_repeated)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::args::DEFAULT_APP;
     use crate::commands::{Args, Command};
     use clap::Parser;
-    use ebb_core::Options;
     use ebb_core::teardown::commands::after;
     use ebb_core::teardown::output::NextInput;
+    use ebb_core::{Options, RunOutput, RunResult};
     use serde_json::json;
 
     fn next_commands(global: &Global, request: &Value, output: &RunOutput) -> Vec<NextCommand> {

@@ -1,12 +1,12 @@
 //! The widget with the latest teardowns and sweeps that have ended. It renders the same list as `ebb history`.
 
 use ebb_core::base::links;
-use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LATEST_RUNS, RunKind};
+use ebb_core::tell::client::{HistoryFilter, HistoryRun, LATEST_RUNS, RunKind};
+use ebb_core::tell::view::{Outcome, causes};
 
 use crate::history::{self, Reach};
 use crate::prelude::*;
-
-const MAX_LEFT: usize = 3;
+use crate::widget::cause;
 
 pub(crate) async fn ended(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let filter = HistoryFilter { most: Some(LATEST_RUNS), ..HistoryFilter::default() };
@@ -28,14 +28,16 @@ pub(crate) async fn ended(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
 
 fn end(run: &HistoryRun, at: Millis, widget: &Widget<'_>) -> Markup {
     let (name, place) = name(run);
-    let class = tone(run).map_or("soft", Tone::class);
+    let settled = run.attention.as_ref().filter(|_| !run.is_open());
+    let class = run.outcome().filter(|_| settled.is_none()).map_or("soft", |outcome| outcome.tone().class());
+    let since = settled.filter(|_| run.outcome() != Some(Outcome::StaysOnPurpose)).map(|since| format!("; {}", since.in_words()));
     html! {
         div.end {
             i.dot.(class) {}
             div.what {
                 b { (name) } " " span.small.soft { (place) }
-                div.(class) { (sentence(&run.in_short())) }
-                @if run.is_open() { (why(run)) }
+                div.(class) { (sentence(&(run.headline() + &since.unwrap_or_default()))) }
+                @if run.is_open() { (cause(&causes(&name, &run.left, run.message.as_deref().unwrap_or_default()))) }
                 @if let Some(by) = &run.started_by { div.small.soft { "Started by " (by.to_string()) } }
             }
             div.links {
@@ -56,22 +58,6 @@ fn report(run: &HistoryRun, widget: &Widget<'_>) -> Markup {
     }
 }
 
-/// `None` for a failure that no longer needs attention.
-fn tone(run: &HistoryRun) -> Option<Tone> {
-    match (&run.attention, run.result?.outcome()) {
-        (None, _) => Some(Tone::Good),
-        (Some(Attention::Open), "partial") if stays_on_request(run) => Some(Tone::Note),
-        (Some(Attention::Open), "refused" | "interrupted") => Some(Tone::Note),
-        (Some(Attention::Open), _) => Some(Tone::Bad),
-        (Some(_), _) => None,
-    }
-}
-
-/// Whether only guarded resources are left, which the request has asked for.
-fn stays_on_request(run: &HistoryRun) -> bool {
-    run.counts.is_some_and(|counts| counts.failed == 0) && run.left.iter().any(|row| row.code.as_deref() == Some("Guarded"))
-}
-
 fn name(run: &HistoryRun) -> (String, String) {
     match (run.kind, &run.stack) {
         (RunKind::Sweep, _) => (format!("Sweep {}", run.sweep.as_deref().unwrap_or_default()), String::new()),
@@ -79,16 +65,5 @@ fn name(run: &HistoryRun) -> (String, String) {
         (RunKind::Teardown, Some(of)) => {
             (of.stack.clone(), Vec::from_iter([of.region.as_deref(), of.account.as_deref()].into_iter().flatten()).join(" · "))
         }
-    }
-}
-
-/// The first resources that could not be deleted with their reasons, or the message.
-fn why(run: &HistoryRun) -> Markup {
-    html! {
-        @if run.left.is_empty() { div.small.soft { (said(run.message.as_deref().unwrap_or_default())) } }
-        @for row in run.left.iter().take(MAX_LEFT) {
-            div.small.soft { (left_resource(row)) }
-        }
-        @if run.left.len() > MAX_LEFT { div.small.soft { "The report has all of them." } }
     }
 }

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use ebb_core::base::links;
 use ebb_core::base::reason::WayOut;
-use ebb_core::request::command::{Ebb, NextCommand, markup, with_flags};
+use ebb_core::request::command::{Ebb, markup, with_flags};
 use ebb_core::request::{DASHBOARD_PREFIX, PLAN_PREFIX, short_id};
-use ebb_core::teardown::commands::after;
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::{LeftResource, Plan};
+use ebb_core::tell::view::ResultView;
 use ebb_core::{Code, Request, RunOutput};
 use ebb_store::state_file;
 use serde_json::{Value, json};
@@ -53,8 +53,7 @@ struct DryRun {
     request: Request,
     started_at: Millis,
     output: RunOutput,
-    /// The ways out of a refusal.
-    commands: Vec<NextCommand>,
+    view: ResultView,
 }
 
 /// Shows the plan of a dry run, or says that it needs more time.
@@ -98,8 +97,8 @@ async fn read(name: &str, deps: &Deps) -> Result<Option<DryRun>> {
     }
     let answer = end.output.or(end.cause).and_then(|answer| serde_json::from_str::<RunOutput>(&answer).ok());
     let output = answer.ok_or_else(|| RunResult::Error.because("the plan could not be made. Try again"))?;
-    let commands = after(&ebb, &serde_json::from_str(&execution.input).unwrap_or_default(), &output);
-    Ok(Some(DryRun { request, started_at: execution.started_at, output, commands }))
+    let view = ResultView::of_teardown(&output, &serde_json::from_str(&execution.input).unwrap_or_default(), "", &ebb);
+    Ok(Some(DryRun { request, started_at: execution.started_at, output, view }))
 }
 
 /// What the person has chosen in a form that was not accepted, and what was wrong with it.
@@ -112,20 +111,23 @@ struct Form<'a> {
 
 /// The plan, with the form that starts the teardown.
 async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
-    let (stack, output) = (&dry_run.request.stack, &dry_run.output);
+    let (stack, output, view) = (&dry_run.request.stack, &dry_run.output, &dry_run.view);
     let is_of_leftovers = dry_run.request.options.only_leftovers.is_some();
     let Some(plan) = output.plan.as_ref().filter(|_| output.result == RunResult::DryRun) else {
         return Ok(html! {
             h2 { @if is_of_leftovers { "The leftovers of " (stack) " cannot be deleted now" } @else { (stack) " cannot be torn down now" } }
             div.card.note {
-                p { (said(&output.message)) }
-                @if let Some(next) = &output.next_step { p { (said(next)) } }
-                (markup(&dry_run.commands))
+                p { (view.message) }
+                @if let Some(next) = &view.next_step { p { (next) } }
+                (markup(&view.commands))
             }
         });
     };
+    let warnings = html! {
+        @if !view.warnings.is_empty() { div.card.note { h3 { "Warnings" } @for warning in &view.warnings { p { (warning) } } } }
+    };
     if is_of_leftovers {
-        return Ok(crate::leftovers::plan(name, stack, output, plan, form.wrong, widget));
+        return Ok(html! { (warnings) (crate::leftovers::plan(name, stack, output, plan, form.wrong, widget)) });
     }
     let region = dry_run.request.region.clone().unwrap_or_default();
     let contents = Contents::read(&StackRef { stack: stack.clone(), region }, deps).await?;
@@ -192,6 +194,7 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
             @if !deps.guardrails.denies_option("confirmResources") && plan.guarded.iter().chain(&plan.left).any(|row| code(row).and_then(Code::way_out) == Some(WayOut::Confirm)) {
                 p.small.soft { "To delete a resource that is not as the stack recorded it, use ebb destroy with --confirm-resource. For a vault's recovery points, add --delete-data." }
             }
+            (warnings)
             (effects::page(&output.effects, stack))
             (contents.types())
             label { "To delete it, type " (stack) input name="confirm" autocomplete="off"; }

@@ -2,17 +2,18 @@
 //! frames, and binds a `cwdb-action` to the element before it.
 
 use ebb_core::Millis;
-use ebb_core::base::page::{Tone, ago, construct_path, day_and_hour, nested_style, sentence};
+use ebb_core::base::page::{Tone, ago, day_and_hour, nested_style, sentence};
 use ebb_core::base::text;
-use ebb_core::request::command::with_flags;
-use ebb_core::request::label;
 use ebb_core::teardown::output::LeftResource;
+pub(crate) use ebb_core::tell::view::said;
+use ebb_core::tell::view::why_left;
 use maud::{Markup, PreEscaped, html};
 
 use crate::Settings;
 use crate::action::Action;
 
 const STYLE: &str = include_str!("widget.css");
+const MAX_CAUSE: usize = 140;
 
 pub(crate) struct Widget<'a> {
     pub(crate) settings: &'a Settings,
@@ -90,18 +91,18 @@ pub(crate) fn numbers(numbers: &[(String, &str)]) -> Markup {
     html! { div.numbers { @for (number, what) in numbers { div { b { (number) } " " span { (what) } } } } }
 }
 
-/// A message of a run as a sentence, with the flags of `ebb` in place of the fields of a request.
-pub(crate) fn said(message: &str) -> String {
-    sentence(&with_flags(message))
-}
-
 /// A resource that was not deleted, and why.
 pub(crate) fn left_resource(row: &LeftResource) -> Markup {
-    let (stack, name) = label::without_digits(&row.id).split_once('/').unwrap_or(("", &row.id));
-    let path =
-        row.construct_path.as_deref().map(|path| label::short_path(ebb_core::root_of(stack), path)).filter(|path| *path != name);
+    html! { (why_left(row, ebb_core::root_of(row.id.split('/').next().unwrap_or_default()))) }
+}
+
+/// The first of a run's `causes` in one line. The browser shows all of them under the pointer.
+pub(crate) fn cause(causes: &[String]) -> Markup {
+    let first = causes.first().and_then(|first| first.split_inclusive(". ").next()).unwrap_or_default();
     html! {
-        b { (text::display(name)) } (construct_path(path))
-        @if let Some(reason) = &row.reason { ": " (said(reason)) }
+        div.small.soft title=(causes.join("\n")) {
+            (text::cut(first.trim_end(), MAX_CAUSE))
+            @if causes.len() > 1 { " The report has more." }
+        }
     }
 }

@@ -103,7 +103,7 @@ fn ends(reason: &str, max: usize) -> String {
     text::cut(&reason, max - end.len()) + end
 }
 
-fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
+pub(crate) fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
     let retained = record.resources.iter().filter(|(_, row)| row.status == Status::Retained);
     let is_kept = |row: &ResourceRecord| row.status.is_settled() || record.run.options.skip_guarded && row.guard().is_some();
     let goes = |row: &ResourceRecord| !is_kept(row) && ebb_types::goes_with_contents(&row.resource_type);

@@ -75,7 +75,7 @@ mod tests {
         let notification = notify(ARN, SweepMails::Each, &fixture.deps).await.unwrap();
         assert_eq!(
             (notification.detail.result, notification.subject.as_str()),
-            (RunResult::Partial, "ebb: S in us-west-2: deleted in part")
+            (RunResult::Partial, "ebb: S in us-west-2: not finished")
         );
         assert_eq!(notify(ARN, SweepMails::Each, &fixture.deps).await.unwrap(), notification, "the second one is the same");
     }

@@ -1,11 +1,12 @@
 //! Prints the history: a line for each run, then the causes of the failures that need attention.
 
-use ebb_core::base::page::{count, sentence};
+use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
-use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, option_flags, with_flags};
+use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, option_flags};
 use ebb_core::sweep::commands::Commands;
-use ebb_core::teardown::commands::{after, for_others};
+use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
+use ebb_core::tell::view::{Outcome, ResultView, causes, said};
 use ebb_core::{Millis, RunResult};
 use serde_json::{Value, json};
 
@@ -13,7 +14,6 @@ use crate::problems::{self, Places, Problem};
 use crate::screen::{Screen, Tone};
 use crate::sweep::SweepInput;
 use crate::table::{Kind, Status, Table};
-use crate::teardown::show::{outcome, why_left};
 use crate::{advice, clock, schedule};
 
 /// Step Functions stores an execution so many days after its end.
@@ -82,9 +82,10 @@ fn name(run: &HistoryRun) -> String {
 }
 
 fn result(run: &HistoryRun, screen: &Screen) -> Status {
-    let summary = text::display(&run.summary);
+    let summary = run.headline();
     match (&run.attention, run.result) {
         (Some(Attention::Open), _) => Status::new(screen.paint(Tone::Bad, summary)),
+        _ if run.outcome() == Some(Outcome::StaysOnPurpose) => Status::new(summary),
         (Some(settled), _) => Status { short: summary, reason: settled.in_words().to_owned() },
         (None, None) => Status::new(screen.paint(Tone::Note, format!("running, started {}", clock::ago(run.started_at)))),
         (None, Some(_)) if run.dry_run => Status::new(summary),
@@ -129,43 +130,40 @@ fn problems_of(run: &HistoryRun, runs: &[HistoryRun], places: Places, has_comman
         let [region, account] = place(stack);
         places.of(region, account)
     };
-    let said = |words: &str| sentence(&with_flags(words));
     let of_stack = |left: &LeftStack| Problem {
         title: format!("left by the {}", name(run)),
-        tone: Tone::Note,
+        tone: Some(page::Tone::Note),
         name: left.stack.stack.clone(),
         place: place_of(&left.stack),
         owner: left.owner.clone(),
         details: vec![said(left.message.as_deref().unwrap_or(&left.code))],
         commands: commands_for_stack(left, run, ebb),
+        more_alike: 0,
     };
     let ways = ways_out(run, ebb);
-    let mut details = Vec::from_iter(run.left.iter().map(|left| why_left(left, &name(run))));
-    if details.is_empty() {
-        details.extend(run.message.as_deref().map(said));
-    }
+    let mut details = causes(&name(run), &run.left, run.message.as_deref().unwrap_or_default());
     details.extend((run.more > 0).then(|| format!("The report lists {} more.", run.more)));
-    let step = run.output.as_deref().map_or(run.next_step.as_deref(), |output| advice::next_step(output, &ways));
+    let step = view(run, ebb).map_or(run.next_step.as_deref().map(said), |view| view.next_step);
     // The step of a teardown introduces its commands.
-    details.extend(step.filter(|_| run.is_open() && (has_commands || run.kind == RunKind::Sweep)).map(said));
-    let title = match (run.kind, run.result) {
-        (_, None) => "running",
-        (RunKind::Sweep, Some(RunResult::Partial)) => "not finished",
-        (_, Some(result)) => outcome(result),
+    details.extend(step.filter(|_| run.is_open() && (has_commands || run.kind == RunKind::Sweep)));
+    let title = match run.outcome() {
+        Some(outcome) if run.attention.is_some() => outcome.words(false).to_owned(),
+        _ => run.headline(),
     };
     // The time tells two runs of a sweep apart, which would otherwise count as two stacks with the same problem.
     let own = Problem {
         title: if run.kind == RunKind::Sweep {
             format!("the {}, started {}: {title}", name(run), clock::when(run.started_at))
         } else {
-            title.to_owned()
+            title
         },
-        tone: if run.is_open() { Tone::Note } else { Tone::Strong },
+        tone: run.is_open().then_some(page::Tone::Note),
         name: run.sweep.clone().unwrap_or_else(|| name(run)),
         place: run.stack.as_ref().map_or_else(String::new, place_of),
         owner: run.owner.clone(),
         details,
         commands: [ways, commands_for_run(run, ebb)].concat(),
+        more_alike: 0,
     };
     untold(run, runs).into_iter().map(of_stack).chain([own]).collect()
 }
@@ -187,11 +185,16 @@ fn commands(run: &HistoryRun, runs: &[HistoryRun], ebb: &Ebb) -> Vec<NextCommand
     [commands, commands_for_run(run, ebb)].concat()
 }
 
+/// `None` unless it is a teardown that has failed.
+fn view(run: &HistoryRun, ebb: &Ebb) -> Option<ResultView> {
+    Some(ResultView::of_teardown(run.output.as_deref()?, &for_others(&run.request), &run.execution, ebb))
+}
+
 /// None for a failure that a later run has overtaken, because they may not fit the stack any more.
 fn ways_out(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
-    let Some(output) = run.output.as_deref().filter(|_| run.is_open() && run.request.is_object()) else { return Vec::new() };
+    let Some(view) = view(run, ebb).filter(|_| run.is_open() && run.request.is_object()) else { return Vec::new() };
     let request = for_others(&run.request);
-    let mut commands = after(ebb, &request, output);
+    let mut commands = view.commands;
     if commands.is_empty() {
         commands.extend(ebb.next("To see what stops it", "plan", option_flags(&request), &request));
     }

@@ -1,21 +1,21 @@
 //! The stacks that stay as they are until a person acts, with the reasons and the commands that help.
 
-use ebb_core::base::page::sentence;
+use ebb_core::base::page::{self, sentence};
 use ebb_core::base::warning::WarningKind;
 use ebb_core::request::command::Ebb;
 use ebb_core::teardown::commands::after;
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::client::{HeldLock, ListedStack, Place, Standing, Statement};
+use ebb_core::tell::view;
 use ebb_core::{RunOutput, RunResult};
 use serde_json::json;
 
 use super::Row;
-use crate::advice::{NextCommand, with_flags};
+use crate::advice::NextCommand;
 use crate::clock;
 use crate::problems::{self, Places, Problem};
 use crate::request::set_place;
 use crate::screen::{Screen, Tone};
-use crate::teardown::show::why_left;
 
 pub(super) fn show(rows: &[Row<'_>], ebb: &Ebb, screen: &Screen) {
     let places = Places::among(rows.iter().map(|row| [row.stack.region.as_str(), row.account.unwrap_or_default()]));
@@ -33,12 +33,12 @@ fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Eb
         stack.outlook(&clock::when).into_iter().partition(Statement::needs_attention);
     let problem = |statement: &Statement| Problem {
         title: statement.what.trim_start_matches("its ").to_owned(),
-        tone: Tone::Note,
+        tone: Some(page::Tone::Note),
         name: stack.stack.clone(),
         place: places.of(&stack.region, account.unwrap_or_default()),
         owner: stack.owner.clone(),
         details: causes(statement, stack),
-        commands: Vec::new(),
+        ..Problem::default()
     };
     let mut all = Vec::from_iter(bad.iter().map(problem));
     if let Some(first) = all.first_mut() {
@@ -53,9 +53,10 @@ fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Eb
 
 fn causes(statement: &Statement, stack: &ListedStack) -> Vec<String> {
     match stack.last_teardown.as_ref().filter(|_| statement.is_of_last_teardown).map(|last| &last.output) {
-        Some(last) if !last.left.is_empty() => last.left.iter().map(|left| why_left(left, &stack.stack)).collect(),
-        // Without the time of the refusal, stacks with the same cause have the same words.
-        Some(last) if last.result.outcome() == "refused" => vec![sentence(&with_flags(&last.message))],
+        // Without the time of the teardown, stacks with the same cause have the same words.
+        Some(last) if !last.left.is_empty() || last.result.outcome() == "refused" => {
+            view::causes(&stack.stack, &last.left, &last.message)
+        }
         _ => vec![sentence(&statement.why)],
     }
 }

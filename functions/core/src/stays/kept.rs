@@ -102,9 +102,9 @@ pub fn refuse_kept(key: &StackKey, body: &[u8], now: Millis) -> Result<()> {
 /// The same for any object that [`is_meant_for`] the stack.
 pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Millis) -> Result<()> {
     let stack = text::brief(&key.stack, 255);
-    let button = if object == key.kept() { "run `ebb release`, press Release in the dashboard, or " } else { "" };
+    let is_usual = object == key.kept();
     let object = text::display(object);
-    let (how, fix) = match Kept::read(body) {
+    let how = match Kept::read(body) {
         Ok(kept) if !kept.holds(now) => return Ok(()),
         Ok(Kept { until, who, why, .. }) => {
             let who = if who.is_empty() { "Somebody".to_owned() } else { text::brief(&who, 100) };
@@ -113,16 +113,15 @@ pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Millis) ->
             } else {
                 format!("the reason: {}", text::brief(&why, 300))
             };
-            (
-                format!(" until {}. {who} gave {reason}", page::in_utc(last_minute(until))),
-                format!("it, {button}delete {object} from the state bucket"),
-            )
+            // A sweep's mail repeats the message, so it has no way around the keep. But `ebb release` finds only the usual object.
+            let source = if is_usual { String::new() } else { format!(". The keep is the object {object} in the state bucket") };
+            format!(" until {}. {who} gave {reason}{source}", page::in_utc(last_minute(until)))
         }
         Err(why) => {
-            (format!(", but {object} in the state bucket cannot be read: {why}"), "the stack, delete that object".to_owned())
+            format!(", but {object} in the state bucket cannot be read: {why}. To release the stack, delete that object")
         }
     };
-    Err(Refusal::Kept.because(format!("Kept: {stack} is kept{how}. To release {fix}")))
+    Err(Refusal::Kept.because(format!("Kept: {stack} is kept{how}")))
 }
 
 #[cfg(test)]
@@ -141,8 +140,7 @@ mod tests {
         assert_eq!(check(&body, 20_000 * DAY), Ok(()));
         assert_eq!(
             check(&body, 20_000 * DAY - 1).unwrap_err(),
-            "Kept: Shop~Child is kept until Thu, 3 Oct 2024 at 23:59 UTC. Ana gave the reason: load  test. To release it, run `ebb release`, press Release \
-             in the dashboard, or delete ebb/kept/cdkd/Shop/us-east-1.json from the state bucket"
+            "Kept: Shop~Child is kept until Thu, 3 Oct 2024 at 23:59 UTC. Ana gave the reason: load  test"
         );
     }
 

@@ -5,18 +5,15 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::Sweep;
-use super::commands::Commands;
 use super::group::Status;
 use super::payload::Selected;
 use super::select::Excluded;
 use super::stuck::StuckLeftover;
 use crate::RunResult;
 use crate::base::fit::{More, fit, limit, shorten_longest};
-use crate::request::command::{Defaults, Ebb};
 
 mod location;
 mod outlook;
-mod page;
 mod stack;
 mod warnings;
 mod words;
@@ -182,7 +179,7 @@ pub struct SweepReport {
     pub stuck: Vec<StuckLeftover>,
     pub warnings: Vec<String>,
     #[serde(skip)]
-    sweep: Sweep,
+    pub(crate) sweep: Sweep,
 }
 
 impl SweepOutput {
@@ -237,7 +234,7 @@ impl SweepOutput {
         fit(&mut output, MAX_OUTPUT, |o, _| {
             let lists: &mut [(&str, &mut dyn crate::base::fit::List)] = &mut [
                 ("locations", &mut o.locations),
-                ("stacks", &mut o.stacks),
+                ("stacks", &mut stack::Folding(&mut o.stacks)),
                 ("excluded", &mut o.excluded),
                 ("stuck", &mut o.stuck),
                 ("warnings", &mut o.warnings),
@@ -249,6 +246,11 @@ impl SweepOutput {
 
     pub fn new(result: RunResult, message: impl Into<String>) -> Self {
         SweepOutput { result, exit_code: result.exit_code(), message: message.into(), ..SweepOutput::default() }
+    }
+
+    /// How many of the chosen stacks are not deleted as a whole, or would not be, without those that stay on purpose.
+    pub(crate) fn left(&self) -> usize {
+        self.counts.undone() - self.counts.spared + self.guarded + self.partly + self.would_wait
     }
 }
 
@@ -279,13 +281,16 @@ impl SweepReport {
         })
     }
 
-    pub fn page(&self) -> String {
-        self.page_with(None)
-    }
-
-    /// The same page, whose commands do not name the installation's defaults.
-    pub fn page_with(&self, defaults: Option<&Defaults>) -> String {
-        page::page(self, &Commands::new(Ebb::of_execution(&self.execution, defaults), &self.sweep))
+    /// The output that a sweep of only this location would have, if that had no limit.
+    pub(crate) fn as_output(&self) -> SweepOutput {
+        let Plans { refused: guarded, partly, waiting: would_wait, .. } = Plans::of(&self.sweep, &self.stacks);
+        let SweepReport { result, message, next_step, counts, stacks, excluded, stuck, warnings, sweep, .. } = self.clone();
+        let output = SweepOutput {
+            next_step: Some(next_step),
+            over_max_stacks: sweep.over_max_stacks,
+            ..SweepOutput::new(result, message)
+        };
+        SweepOutput { counts, guarded, partly, would_wait, stacks, excluded, stuck, warnings, ..output }
     }
 }
 
@@ -357,6 +362,8 @@ struct Plans {
     waiting: usize,
     /// Lists of leftovers of which nothing can be deleted.
     idle: usize,
+    /// Of the stacks that count as failed, those whose teardown has refused.
+    refusals: usize,
 }
 
 impl Plans {
@@ -365,7 +372,13 @@ impl Plans {
         let count = |outlook| planned().filter(|stack| stack.plan.outlook == Some(outlook)).count();
         let is_idle = |stack: &&StackReport| stack.plan.outlook == Some(Outlook::Goes) && stack.plan.forecast.resources == 0;
         let idle = if sweep.is_of_leftovers() { planned().filter(is_idle).count() } else { 0 };
-        Plans { refused: count(Outlook::Refused), partly: count(Outlook::Partly), waiting: count(Outlook::Waits), idle }
+        let has_refused = |stack: &&StackReport| {
+            matches!(stack.result, StackEnd::Teardown(result) if result.outcome() == "refused")
+                && !stack.is_done()
+                && !stack.is_spared()
+        };
+        let refusals = stacks.iter().filter(has_refused).count();
+        Plans { refused: count(Outlook::Refused), partly: count(Outlook::Partly), waiting: count(Outlook::Waits), idle, refusals }
     }
 }
 

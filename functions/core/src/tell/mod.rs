@@ -9,3 +9,5 @@ pub mod payload;
 pub mod schedule;
 #[cfg(test)]
 pub(crate) mod schemas;
+#[doc(hidden)]
+pub mod view;

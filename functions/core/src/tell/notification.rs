@@ -9,6 +9,7 @@ use crate::base::subject::{MAX_SUBJECT, subject_line};
 use crate::base::{links, text};
 use crate::request::command::{Defaults, Ebb};
 use crate::teardown::output::NextInput;
+use crate::tell::view::{Outcome, ResultView};
 use crate::{Execution, ExecutionArn, Millis, RunOutput, RunResult, compat};
 
 mod announcement;
@@ -97,9 +98,8 @@ pub struct Detail {
     /// The cause of a refusal whose result has several.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refusal: Option<crate::Refusal>,
-    /// Whether a person has nothing to do.
     #[serde(skip)]
-    pub(crate) is_done: bool,
+    pub(crate) view: ResultView,
     /// When it began.
     pub started_at: String,
     /// Pages in the AWS console.
@@ -159,7 +159,7 @@ pub fn notification_with(finished: &Finished, app: &str, known: &Known) -> Optio
 
 impl Detail {
     /// Of `end`, only the result, the message, what to do next and the crash count. `report` is a link.
-    fn new(finished: &Finished, app: &str, end: RunOutput, report: Option<String>, subject: Subject) -> Self {
+    fn new(finished: &Finished, app: &str, end: RunOutput, report: Option<String>, subject: Subject, view: ResultView) -> Self {
         let result = end.result;
         let mut message = text::display(if end.message.is_empty() { result.meaning() } else { &end.message });
         let (execution, dashboard) = (links::execution(&finished.execution), links::dashboard(&finished.execution, app));
@@ -176,9 +176,7 @@ impl Detail {
             exit_code: result.exit_code(),
             message,
             refusal: end.refusal,
-            is_done: result.succeeds()
-                && result != RunResult::DryRun
-                && (end.next_step.is_none() || matches!(&subject, Subject::Sweep(sweep) if sweep.counts.stuck == 0)),
+            view,
             next_step: end.next_step.map_or_else(|| result.next_step().to_owned(), |step| text::shorten(&step, text::MAX_TEXT)),
             next_inputs: end.next_inputs,
             started_at: text::iso(finished.started_at),
@@ -187,32 +185,14 @@ impl Detail {
         }
     }
 
-    /// How it ended, in a few words: `deleted`, `2 of 84 resources are left`, `not deleted (LockHeld)`.
+    /// The end of the mail's subject: `deleted`, `2 of 84 resources are left`, `not deleted (LockHeld)`. It is the headline, except
+    /// that mail filters look for the code of a failure.
     pub fn in_short(&self) -> String {
-        let left = match &self.subject {
-            Subject::Teardown(TeardownDetail { counts: Some(counts), .. }) => {
-                (counts.left(), counts.deleted + counts.retained + counts.left(), "resources")
-            }
-            Subject::Teardown(_) => (0, 0, ""),
-            Subject::Sweep(sweep) => {
-                (sweep.counts.chosen.saturating_sub(sweep.counts.deleted + sweep.counts.unchanged), sweep.counts.chosen, "stacks")
-            }
-        };
-        let problems = if let Subject::Sweep(sweep) = &self.subject { sweep.counts.problems } else { 0 };
-        let stuck = if let Subject::Sweep(sweep) = &self.subject { sweep.counts.stuck } else { 0 };
-        match (self.result, self.result.outcome()) {
-            (RunResult::NothingToDo | RunResult::LeftoversDeleted, _) if stuck > 0 => crate::sweep::stuck::need_attention(stuck),
-            (RunResult::Partial, _) if problems > 0 && left.0 == 0 => crate::sweep::summary::need_attention(problems),
-            (RunResult::DryRun, _) => "dry run, nothing was changed".to_owned(),
-            (RunResult::NothingToDo, _) => "nothing to delete".to_owned(),
-            (_, "completed") => "deleted".to_owned(),
-            (_, "interrupted") => "stopped".to_owned(),
-            (RunResult::Partial, _) if left.0 == 1 && left.1 == 1 => format!("its only {} is left", left.2.trim_end_matches('s')),
-            (RunResult::Partial, _) if left.0 == 1 => format!("1 of {} {} is left", left.1, left.2),
-            (RunResult::Partial, _) if left.0 > 1 => format!("{} of {} {} are left", left.0, left.1, left.2),
-            (RunResult::Partial, _) => "deleted in part".to_owned(),
-            (result, "refused") => format!("not deleted ({result})"),
-            (result, _) => format!("failed ({result})"),
+        match self.view.outcome {
+            _ if self.view.is_plan => "dry run, nothing was changed".to_owned(),
+            Outcome::Refused => format!("not deleted ({})", self.result),
+            Outcome::Failed => format!("failed ({})", self.result),
+            _ => self.view.headline.clone(),
         }
     }
 

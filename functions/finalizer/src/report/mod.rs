@@ -16,9 +16,10 @@ use ebb_core::base::compatibility::Compatibility;
 use ebb_core::base::{links, text};
 use ebb_core::record::Counts;
 use ebb_core::request::command::{Defaults, Ebb, NextCommand};
-use ebb_core::teardown::commands::{after, request_of};
+use ebb_core::teardown::commands::request_of;
 use ebb_core::teardown::effects::{self, EffectGroup};
 use ebb_core::teardown::output::NextInput;
+use ebb_core::tell::view::ResultView;
 use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, ReportFiles, RunOutput, RunRecord, RunResult, When};
 pub use leftovers::Leftover;
 pub use resource::ResourceReport;
@@ -46,6 +47,8 @@ pub struct Report {
     /// The page has these in place of the inputs.
     #[serde(skip)]
     pub next_commands: Vec<NextCommand>,
+    #[serde(skip)]
+    view: ResultView,
     pub counts: Counts,
     pub run: RunInfo,
     /// When the first step was planned.
@@ -114,15 +117,22 @@ impl Report {
         let run = &record.run;
         let advice = Advice::of(record, result);
         let run_error = error_of(record, result);
-        let ways = RunOutput {
+        let output = RunOutput {
             next_inputs: advice.inputs.clone(),
             choices: advice.choices,
             refusal: run_error.and_then(|run_error| run_error.refusal),
             used_by: run_error.and_then(|run_error| run_error.used_by.clone()),
-            ..RunOutput::new(result, "")
+            locked: run_error.and_then(|run_error| run_error.locked.clone()),
+            counts: Some(record.counts()),
+            plan: (result == RunResult::DryRun).then(|| crate::answer::plan(record, forecast)),
+            warnings: record.warnings.iter().map(|warning| text::display(warning)).collect(),
+            ..RunOutput::new(result, message)
         };
+        let view =
+            ResultView::of_teardown(&output, &request_of(run), &run.execution, &Ebb::of_execution(&run.execution, defaults));
         Report {
-            next_commands: after(&Ebb::of_execution(&run.execution, defaults), &request_of(run), &ways),
+            next_commands: view.commands.clone(),
+            view,
             report_version: REPORT_VERSION,
             result,
             exit_code: result.exit_code(),
@@ -153,7 +163,7 @@ impl Report {
             segments: record.segment,
             effects: effects::of(record),
             leftovers: leftovers::of(record, result),
-            warnings: record.warnings.iter().map(|warning| text::display(warning)).collect(),
+            warnings: output.warnings,
             states: record.stacks.iter().map(|(s, l)| StateReport { stack: text::display(s), removed: l.removed }).collect(),
             plan: forecast.cloned(),
             resources: resource::all(record),

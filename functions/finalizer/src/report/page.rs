@@ -8,6 +8,7 @@ use ebb_core::base::page::{Tone, bullets, construct_path, count, duration, headl
 use ebb_core::request::command::{markup, option_flags, with_flags};
 use ebb_core::request::label::short_type;
 use ebb_core::teardown::effects::page as effects_page;
+use ebb_core::tell::view::Outcome;
 use ebb_core::{RunResult, Status};
 use maud::{Markup, html};
 
@@ -21,13 +22,17 @@ const MAX_NAMES: usize = 12;
 const MAX_DEPTH: usize = 100;
 
 pub(super) fn page(report: &Report) -> String {
-    let run = &report.run;
+    let (run, view) = (&report.run, &report.view);
     let problems = problems(report);
-    let (badge, tone) = badge(report, &problems);
+    let (badge, tone) = (view.title(), view.outcome.tone());
     let message = match report.result {
         RunResult::Partial => format!("{}. It took {}", left(report, &problems), duration(report.duration_ms)),
-        result if run.dry_run || !result.succeeds() => with_flags(&report.message),
-        _ => format!("{}. It took {}", with_flags(&report.message).trim_end_matches('.'), duration(report.duration_ms)),
+        // The cards have the causes.
+        _ if view.outcome == Outcome::Refused && view.is_plan => {
+            "nothing was changed. These resources stop the teardown".to_owned()
+        }
+        result if run.dry_run || !result.succeeds() => view.message.clone(),
+        _ => format!("{} It took {}", view.message, duration(report.duration_ms)),
     };
     let location = format!("{}, account {} · {}", run.region, run.account, period(report.started_at, report.ended_at));
     let body = html! {
@@ -39,7 +44,7 @@ pub(super) fn page(report: &Report) -> String {
         (leftovers(report))
         @if !report.warnings.is_empty() {
             h2 { "Warnings" }
-            ul { @for warning in &report.warnings { li { (sentence(&with_flags(warning))) } } }
+            ul { @for warning in &view.warnings { li { (warning) } } }
         }
         (plan(report))
         (timeline::timeline(report))
@@ -48,17 +53,6 @@ pub(super) fn page(report: &Report) -> String {
         (about(report))
     };
     whole_page(&format!("{}: {badge}", run.stack), &body)
-}
-
-fn badge(report: &Report, problems: &[Problem<'_>]) -> (String, Tone) {
-    let left = report.resources.iter().filter(|row| row.is_left()).count();
-    match report.result {
-        RunResult::DryRun if problems.is_empty() => ("Dry run".to_owned(), Tone::Good),
-        RunResult::DryRun => (format!("Dry run: {left} need a decision"), Tone::Note),
-        RunResult::Partial => (format!("{left} left"), Tone::Bad),
-        result if result.succeeds() => (result.name().to_owned(), Tone::Good),
-        result => (result.name().to_owned(), Tone::Bad),
-    }
 }
 
 /// How much is deleted, and how much of the rest only waits.
@@ -83,6 +77,10 @@ struct Problem<'a> {
 /// A refusal leaves every resource. Only those with a code have caused it.
 fn is_problem(row: &ResourceReport, report: &Report) -> bool {
     row.is_left() && (row.code.is_some() || report.result.outcome() != "refused")
+}
+
+fn is_untouched(row: &ResourceReport, report: &Report) -> bool {
+    !is_problem(row, report) && (row.is_left() || row.outcome.is_none() && report.view.outcome == Outcome::Refused)
 }
 
 fn problems(report: &Report) -> Vec<Problem<'_>> {
@@ -155,7 +153,7 @@ fn labelled(name: &str, resource_type: &str, physical_id: &str) -> Markup {
 
 fn next(report: &Report) -> Markup {
     html! {
-        @if !report.next_steps.is_empty() {
+        @if !report.next_steps.is_empty() && report.view.outcome != Outcome::StaysOnPurpose {
             h2 { "What to do next" }
             @for step in &report.next_steps {
                 p { (sentence(&with_flags(step))) }
@@ -199,7 +197,7 @@ fn construct_paths(report: &Report) -> BTreeMap<&str, &str> {
 fn effects(report: &Report) -> Markup {
     html! {
         @if report.run.dry_run && !report.effects.is_empty() {
-            h2 { "What the teardown does" }
+            h2 { "What the teardown does" @if report.view.outcome == Outcome::Refused { " once nothing stops it" } }
             (effects_page(&report.effects, &report.run.stack))
         }
     }
@@ -233,7 +231,7 @@ fn resources(report: &Report) -> Markup {
                             tr {
                                 td { b { (row.name(&report.run.stack)) } (construct_path(row.construct_path.as_deref())) @if !row.physical_id.is_empty() { br; code.soft { (row.physical_id) } } }
                                 td { (row.resource_type) }
-                                td.bad[is_problem(row, report)] { @if row.is_left() && !is_problem(row, report) { "not touched" } @else { (outcome(row)) } @if let Some(code) = row.code.as_ref().filter(|code| !code.eq_ignore_ascii_case(outcome(row))) { " (" (code) ")" } }
+                                td.bad[is_problem(row, report)] { @if is_untouched(row, report) { "not touched" } @else { (outcome(row)) } @if let Some(code) = row.code.as_ref().filter(|code| !code.eq_ignore_ascii_case(outcome(row))) { " (" (code) ")" } }
                                 td.number { @if let Some(ms) = row.duration_ms { (duration(ms)) } }
                             }
                         }
@@ -288,6 +286,7 @@ fn about(report: &Report) -> Markup {
         .iter()
         .map(|state| format!("{} {}", state.stack, if state.removed { "(deleted)" } else { "(still there)" }));
     let facts = [
+        ("Result code", report.result.to_string()),
         ("Options", set.join(" ")),
         ("Role", run.role.clone().unwrap_or_default()),
         ("State", states.collect::<Vec<_>>().join(", ")),

@@ -4,9 +4,11 @@ use serde::{Deserialize, Serialize};
 
 use super::location::LocationOutcome;
 use super::outlook::{self, Outlook};
+use crate::base::fit::List;
 use crate::base::refusal::Locked;
 use crate::base::{links, text};
 use crate::sweep::excluded::is_meant_to_stay;
+use crate::sweep::failures::was_in_vain;
 use crate::sweep::group::{Row, Status, place};
 use crate::sweep::payload::StackResult;
 use crate::sweep::select::Forecast;
@@ -61,6 +63,36 @@ pub struct StackReport {
     pub report: Option<String>,
     /// The same page in the S3 console.
     pub url: Option<String>,
+    /// Whether the result is `LeftoversDeleted`, although each of its leftovers stays.
+    #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
+    pub is_unchanged: bool,
+    /// How many more stacks have ended in the same way, for which the output has no room.
+    #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
+    pub more_alike: usize,
+}
+
+/// Shortens a list of stacks so that many with one problem do not displace the only one with another.
+pub(super) struct Folding<'a>(pub(super) &'a mut Vec<StackReport>);
+
+impl List for Folding<'_> {
+    fn entries(&self) -> usize {
+        self.0.len()
+    }
+
+    fn keep(&mut self, entries: usize) {
+        for n in (0..self.0.len()).rev() {
+            if self.0.len() <= entries {
+                return;
+            }
+            if self.0[n].is_done() {
+                self.0.remove(n);
+            } else if let Some(first) = self.0[..n].iter().position(|other| other.has_ended_like(&self.0[n])) {
+                let folded = self.0.remove(n);
+                self.0[first].more_alike += 1 + folded.more_alike;
+            }
+        }
+        self.0.truncate(entries);
+    }
 }
 
 /// The forecast of a stack's teardown, and what a dry run found.
@@ -123,6 +155,12 @@ impl StackReport {
         self.refusal.is_some_and(is_meant_to_stay)
     }
 
+    /// The place counts, too, because one command may stand for both.
+    fn has_ended_like(&self, other: &StackReport) -> bool {
+        (self.result, self.plan.outlook, &self.message, &self.region, self.location)
+            == (other.result, other.plan.outlook, &other.message, &other.region, other.location)
+    }
+
     pub(crate) fn all(sweep: &Sweep, location: &LocationOutcome) -> Vec<Self> {
         let Some((selection, groups)) = &location.read else { return Vec::new() };
         let account = location.account(sweep);
@@ -176,6 +214,8 @@ impl StackReport {
             run_id: None,
             report: None,
             url: None,
+            is_unchanged: row.is_some_and(was_in_vain),
+            more_alike: 0,
         };
         let without =
             |why, message: String| StackReport { result: StackEnd::NoResult(why), message: Some(message), ..stack.clone() };

@@ -5,6 +5,7 @@ use crate::base::text;
 use crate::sweep::payload::StackResult;
 use crate::sweep::testing::{Stack, begun, deployed_again, everything, selection, stack, sweep};
 use crate::sweep::{Group, Select};
+use crate::tell::view::{Length, ResultView};
 
 fn swept(stacks: &[Stack], ends: impl Fn(&str) -> RunResult, dry_run: bool) -> LocationOutcome {
     swept_by(stacks, &everything(), |name: &str| StackResult::of(0, 0, ends(name), "because"), dry_run)
@@ -79,10 +80,7 @@ fn a_sweep_that_deleted_all_stacks_names_its_reports() {
         Some(&*format!("https://us-east-1.console.aws.amazon.com/s3/object/states?region=us-east-1&prefix={folder}/report.html"))
     );
     let output = SweepOutput::of(&sweep, &[swept(&[], |_| RunResult::Deleted, false)]);
-    assert_eq!(
-        (output.result, output.message.as_str()),
-        (RunResult::NothingToDo, "nothing to delete: none of 0 stacks was chosen")
-    );
+    assert_eq!((output.result, output.message.as_str()), (RunResult::NothingToDo, "none of 0 stacks was chosen"));
 }
 
 #[test]
@@ -93,7 +91,7 @@ fn every_end_of_a_sweep_has_its_own_message() {
         |name: &str| StackResult { guarded: Some(usize::from(name == "Web")), ..StackResult::of(0, 0, RunResult::DryRun, "") };
     type Ends<'a> = &'a dyn Fn(&str) -> StackResult;
     let cases: [(&Select, bool, Ends<'_>, usize, RunResult, &str); 5] = [
-        (&none, false, &gone, 0, RunResult::NothingToDo, "nothing to delete: none of 4 stacks was chosen"),
+        (&none, false, &gone, 0, RunResult::NothingToDo, "none of 4 stacks was chosen"),
         (&none, false, &gone, 1, RunResult::Partial, "none of 4 stacks was chosen: 1 location could not be read"),
         (&none, true, &planned, 0, RunResult::DryRun, "none of 4 stacks was chosen; nothing was changed"),
         (
@@ -179,7 +177,7 @@ fn stacks_that_are_not_deleted_come_first_with_a_reason() {
     let ends = |name: &str| if name == "Web" { RunResult::LockHeld } else { RunResult::Deleted };
     let output = SweepOutput::of(&sweep(everything(), false), &[swept(&pair(), ends, false)]);
     assert_eq!((output.result, output.exit_code), (RunResult::Partial, 2));
-    assert_eq!(output.message, "3 stacks: 1 deleted, 1 failed, 1 blocked by a stack that is not deleted");
+    assert_eq!(output.message, "3 stacks: 1 deleted, 1 refused, 1 blocked by a stack that is not deleted");
     let teardown = StackEnd::Teardown;
     assert_eq!(
         names(&output),
@@ -282,6 +280,17 @@ fn a_large_output_is_cut_and_counts_what_it_lacks() {
     assert_eq!((output.more["stacks"], output.counts.failed), (400 - shown, 400));
 }
 
+#[test]
+fn many_stacks_with_one_problem_are_all_counted_and_hide_no_other_problem() {
+    let stacks: Vec<Stack> = (0..200).map(|n| stack(&format!("Preview-{n:03}"))).collect();
+    let ends = |name: &str| if name == "Preview-199" { RunResult::Error } else { RunResult::Refused };
+    let output = SweepOutput::of(&sweep(everything(), false), &[swept(&stacks, ends, false)]);
+    assert!(output.more["stacks"] > 100);
+    let view = ResultView::of_sweep(&output, &json!({}), None, Length::Mail);
+    assert_eq!(view.problems.iter().map(|group| &group.title).collect::<Vec<_>>(), ["Refused: 199 stacks", "Failed"]);
+    assert_eq!(view.problems[0].entries[0].text, " and 179 more, which the report lists");
+}
+
 /// One stack of each end, another that was not chosen, and a warning.
 fn report(dry_run: bool) -> SweepReport {
     let select = Select { names: vec!["*".into()], exclude: vec!["Keep*".into()], ..Select::default() };
@@ -306,7 +315,7 @@ fn the_page_of_a_partial_sweep() {
 #[test]
 fn the_page_of_a_dry_run() {
     let page = report(true).page();
-    for text in ["Dry run: 2 to check", "Would be deleted", "Typical time", "again without --dry-run"] {
+    for text in ["Dry run, 2 stacks to check", "would be deleted", "Typical time", "again without --dry-run"] {
         assert!(page.contains(text), "{text}");
     }
 }

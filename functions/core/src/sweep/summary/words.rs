@@ -10,7 +10,6 @@ use crate::sweep::select::Problem;
 use crate::sweep::{Sweep, leftovers, stuck};
 
 const REST: &str = "a leftover that is needed, adopted or not allowed stays in its list";
-const SPARED: &str = "left on purpose (kept, protected or changed)";
 
 /// What happened. `unreadable` are the locations that could not be read.
 pub(super) fn message(sweep: &Sweep, counts: &Counts, result: RunResult, plans: Plans, unreadable: &[LocationReport]) -> String {
@@ -19,7 +18,7 @@ pub(super) fn message(sweep: &Sweep, counts: &Counts, result: RunResult, plans: 
         sweep.over_max_stacks.map(|max| format!("the sweep would be refused, because MaxStacks allows {}", count(max, "stack")));
     let chosen = about_chosen(counts, without_problems(counts, result, unreadable.len()), plans, unreadable);
     let chosen = if counts.chosen > 0 { [leftovers::of(&sweep.options), &chosen].concat() } else { chosen };
-    let age = sweep.age_in_words().map(|age| format!("`olderThan` is {age}"));
+    let age = sweep.age_in_words().map(|age| format!("the sweep takes only what is older than {age}"));
     let rest = (sweep.is_of_leftovers() && counts.chosen > 0).then(|| REST.to_owned());
     let stuck = (counts.stuck > 0).then(|| stuck::need_attention(counts.stuck));
     problems.into_iter().chain(too_many).chain([chosen]).chain(stuck).chain(rest).chain(age).collect::<Vec<_>>().join("; ")
@@ -56,13 +55,14 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
     let all = count(counts.chosen + counts.excluded, "stack");
     let locations =
         (unreadable.len(), if unreadable.len() == 1 { "location could not be read" } else { "locations could not be read" });
+    let spared = (counts.spared, if counts.spared == 1 { "stays on purpose" } else { "stay on purpose" });
     let is_whole = counts.spared + counts.unchanged == 0;
     let parts = match result {
         RunResult::Deleted if counts.excluded > 0 && is_whole => {
             return format!("{} deleted, {} not chosen", count(counts.chosen, "stack"), counts.excluded);
         }
         RunResult::Deleted if is_whole => return format!("{} deleted", count(counts.chosen, "stack")),
-        RunResult::NothingToDo if is_whole => return format!("nothing to delete: none of {all} was chosen"),
+        RunResult::NothingToDo if is_whole => return format!("none of {all} was chosen"),
         RunResult::DryRun => vec![
             (counts.planned.saturating_sub(plans.refused + plans.partly + plans.waiting + plans.idle), "would be deleted"),
             (plans.idle, "would be checked, with nothing to delete"),
@@ -70,7 +70,7 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
             (plans.refused, "would be refused because of protected resources or data"),
             (counts.failed, "would be refused"),
             (plans.waiting, "would stay for a lock or another stack"),
-            (counts.spared, SPARED),
+            spared,
             (counts.deleted, "already deleted"),
             (counts.waiting, "not checked"),
             locations,
@@ -78,8 +78,9 @@ fn about_chosen(counts: &Counts, result: RunResult, plans: Plans, unreadable: &[
         RunResult::Partial | RunResult::Deleted | RunResult::NothingToDo => vec![
             (counts.deleted, "deleted"),
             (counts.unchanged, "checked, with nothing to delete"),
-            (counts.failed, "failed"),
-            (counts.spared, SPARED),
+            (plans.refusals, "refused"),
+            (counts.failed.saturating_sub(plans.refusals), "failed"),
+            spared,
             (counts.blocked, "blocked by a stack that is not deleted"),
             (counts.waiting, "not started, or without a known result"),
             locations,

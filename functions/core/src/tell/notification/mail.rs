@@ -4,31 +4,48 @@
 use super::Detail;
 use crate::RunResult;
 use crate::base::page::sentence;
-use crate::request::command::NextCommand;
+use crate::tell::view::ProblemGroup;
 
 /// How many entries of a list a mail has. The report has all of them.
-pub(super) const MAX_ENTRIES: usize = 20;
+const MAX_ENTRIES: usize = 20;
+/// How many bytes its problems can take. A mail has to fit twice into the payload of a state machine.
+const MAX_PROBLEMS: usize = 40 * 1024;
 
 pub(super) struct Mail {
     lines: Vec<String>,
 }
 
 impl Mail {
-    /// Begins with what happened, and then says what to do. The subject has the name and the result.
-    pub(super) fn new(what: &str, detail: &Detail, step: &str, message: &str) -> Self {
-        let step = match detail.is_done {
-            true => "You have nothing to do.".to_owned(),
-            false => format!("What to do: {}", sentence(step)),
+    /// Begins with what happened and what to do, and continues with the problems, the warnings and the commands.
+    pub(super) fn new(what: &str, detail: &Detail) -> Self {
+        let view = &detail.view;
+        // Whoever has to mend a request needs the names of its fields.
+        let (message, step) = match detail.result {
+            RunResult::InvalidRequest if view.commands.is_empty() => {
+                (sentence(&detail.message), Some(sentence(&detail.next_step)))
+            }
+            _ => (view.message.clone(), view.next_step.clone()),
         };
-        let refused = if detail.outcome == "refused" { "Refused. " } else { "" };
-        Mail { lines: vec![format!("{what}: {refused}{}", sentence(message)), String::new(), step] }
-    }
-
-    pub(super) fn commands(&mut self, commands: &[NextCommand]) {
-        for next in commands {
-            self.gap();
-            self.lines.push(lines("", next));
+        let mut mail = Mail { lines: vec![format!("{what}: {}. {message}", view.title())] };
+        match step {
+            Some(step) => mail.lines.push(format!("\nWhat to do: {step}")),
+            None if view.commands.is_empty() => mail.lines.push("\nYou have nothing to do.".to_owned()),
+            None => {}
         }
+        let mut bytes = 0;
+        for line in view.problems.iter().flat_map(lines) {
+            bytes += line.len();
+            if bytes > MAX_PROBLEMS {
+                mail.lines.push("\nThe reports have the rest.".to_owned());
+                break;
+            }
+            mail.lines.push(line);
+        }
+        if !view.warnings.is_empty() {
+            mail.lines.push(format!("\nWarnings:\n  {}", view.warnings.join("\n  ")));
+        }
+        mail.lines.extend(view.commands.iter().map(|next| format!("\n{}:\n  {}", next.effect, next.command)));
+        mail
     }
 
     /// Adds a title and a line for each entry, but nothing for an empty list. `all` is the number of entries before any were cut.
@@ -55,10 +72,6 @@ impl Mail {
         }
     }
 
-    pub(super) fn line(&mut self, line: &str) {
-        self.lines.push(line.to_owned());
-    }
-
     pub(super) fn gap(&mut self) {
         self.lines.push(String::new());
     }
@@ -81,6 +94,15 @@ impl Mail {
 }
 
 /// A command has a line of its own, so that a person can copy it.
-pub(super) fn lines(indent: &str, next: &NextCommand) -> String {
-    format!("{indent}{}:\n{indent}  {}", next.effect, next.command)
+fn lines(group: &ProblemGroup) -> Vec<String> {
+    let mut lines = vec![format!("\n{}", group.title)];
+    for entry in &group.entries {
+        lines.push(format!("  {}{}", entry.stacks, entry.text));
+        lines.extend(entry.details.iter().map(|line| format!("    {line}")));
+    }
+    for way in &group.ways {
+        lines.push(format!("{}:", way.effect));
+        lines.extend(way.commands.iter().map(|command| format!("  {command}")));
+    }
+    lines
 }

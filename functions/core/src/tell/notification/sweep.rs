@@ -3,13 +3,13 @@
 use serde::Serialize;
 use serde_json::Value;
 
-use super::mail::{MAX_ENTRIES, Mail, lines};
+use super::mail::Mail;
 use super::{Detail, Finished, Notification, Subject, interrupted, output, owners, request, subject};
 use crate::base::text;
-use crate::request::command::{Ebb, NextCommand, with_flags};
+use crate::request::command::Ebb;
 use crate::sweep::commands::Commands;
-use crate::sweep::select::Excluded;
-use crate::sweep::summary::{Counts, LocationReport, StackReport, SweepOutput};
+use crate::sweep::summary::{Counts, LocationReport, SweepOutput};
+use crate::tell::view::{Length, ResultView, StackLine};
 use crate::{RunOutput, RunResult, run_id};
 
 /// The next step after a sweep that did not finish.
@@ -67,65 +67,25 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value) -> Not
     let only_report = reports.pop().filter(|_| reports.is_empty());
     let detail = SweepDetail { sweep_id, name, counts, locations, owners, accounts_without_bucket, unreadable_accounts };
     let end = RunOutput { next_step, crash, ..RunOutput::new(result, message) };
-    let detail = Detail::new(finished, &ebb.name, end, only_report, Subject::Sweep(detail));
     let commands = Commands::of_input(ebb.clone(), &finished.input, &finished.execution, finished.started_at);
+    let view = ResultView::of_sweep(&output, request(input), commands.as_ref(), Length::Mail);
+    let detail = Detail::new(finished, &ebb.name, end, only_report, Subject::Sweep(detail), view);
     Notification {
         detail_type: "Ebb Sweep Ended",
         subject: subject(&what, &detail),
-        text: mail(&what, &detail, &output, commands.as_ref()),
+        text: mail(&what, &detail, &output),
         detail,
         attributes: owners::attributes(&output.owners),
         skips_mail: false,
     }
 }
 
-/// Problems come first: stacks that need attention, locations that could not be read, then stacks that are not deleted.
-fn mail(what: &str, detail: &Detail, output: &SweepOutput, commands: Option<&Commands>) -> String {
+fn mail(what: &str, detail: &Detail, output: &SweepOutput) -> String {
     let more = |name: &str| output.more.get(name).copied().unwrap_or(0);
-    let (left, done): (Vec<&StackReport>, Vec<&StackReport>) = output.stacks.iter().partition(|stack| !stack.is_done());
     let (unread, read): (Vec<&LocationReport>, Vec<&LocationReport>) =
         output.locations.iter().partition(|location| location.error.is_some());
-    let counts = &output.counts;
-    let not_whole = output.guarded + output.partly + output.would_wait;
-    let undone = counts.undone() + not_whole;
-    let (left_title, done_title) =
-        if output.dry_run { ("Would not be deleted", "Would be deleted") } else { ("Not deleted", "Deleted") };
-
-    // The event's next step is shortened. Who has to mend a request needs the names of its fields.
-    let step = output.next_step.as_deref().filter(|_| commands.is_some()).map_or_else(|| detail.next_step.clone(), with_flags);
-    let with_commands = |line: String, next: Option<Vec<NextCommand>>| {
-        next.iter().flatten().fold(line, |line, next| format!("{line}\n{}", lines("    ", next)))
-    };
-    let message = if commands.is_some() { with_flags(&detail.message) } else { detail.message.clone() };
-    let mut mail = Mail::new(what, detail, &step, &message);
-    let problems: Vec<&Excluded> = output.excluded.iter().filter(|stack| stack.problem.is_some()).collect();
-    mail.list("Need attention", &problems, counts.problems, |stack| {
-        with_commands(problem_line(stack), commands.map(|commands| commands.for_problem(stack)))
-    });
-    mail.list("Leftovers that need attention", &output.stuck, counts.stuck, |left| {
-        let owner = owners::in_brackets(left.owner.as_ref());
-        let place = format!("{} in {} of account {}{owner}", left.stack, left.region, left.account);
-        with_commands(with_reason(place, &left.name, Some(&left.reason)), commands.map(|commands| commands.for_stuck(left)))
-    });
-    mail.list("Could not be read", &unread, output.unreadable, |location| {
-        with_reason(location.place(), location.error.as_deref().unwrap_or_default(), location.message.as_deref())
-    });
-    if output.unreadable > unread.len().min(MAX_ENTRIES) {
-        mail.all("Accounts that could not be read", &output.unreadable_accounts);
-    }
-    mail.list(left_title, &left, undone, |stack| {
-        with_commands(stack_line(stack), commands.map(|commands| commands.for_stack(stack)))
-    });
-    if undone > left.len().min(MAX_ENTRIES) || counts.problems > problems.len().min(MAX_ENTRIES) {
-        mail.gap();
-        mail.line("The reports have the other stacks, each with its commands.");
-    }
-    let waiting: Vec<&Excluded> = output.excluded.iter().filter(|stack| stack.waits() && stack.problem.is_none()).collect();
-    mail.list("Wait for other stacks", &waiting, output.waiting_for_others, |stack| {
-        format!("{} in {}{}: {}", stack.stack, stack.region, owners::in_brackets(stack.owner.as_ref()), stack.reason)
-    });
-    mail.list(done_title, &done, (counts.deleted + counts.planned).saturating_sub(not_whole), stack_line);
-    mail.list("Warnings", &output.warnings, output.warnings.len() + more("warnings"), |warning| with_flags(warning));
+    let mut mail = Mail::new(what, detail);
+    mail.list("Stacks", &detail.view.stacks, output.stacks.len() + more("stacks"), stack_line);
     mail.all("Nothing to do, because they have no state bucket of cdkd", &output.accounts_without_bucket);
     let unread_more = output.unreadable.saturating_sub(unread.len());
     let reports: Vec<&LocationReport> = read.into_iter().filter(|location| location.report.is_some()).collect();
@@ -141,29 +101,10 @@ fn mail(what: &str, detail: &Detail, output: &SweepOutput, commands: Option<&Com
     mail.end()
 }
 
-fn problem_line(stack: &&Excluded) -> String {
-    let region = if stack.region.is_empty() { "an unknown region" } else { &stack.region };
-    let account = stack.account.as_ref().map(|account| format!(" of account {account}")).unwrap_or_default();
-    let problem = stack.problem.map(|problem| problem.to_string()).unwrap_or_default();
-    let owner = owners::in_brackets(stack.owner.as_ref());
-    with_reason(format!("{} in {region}{account}{owner}", stack.stack), &problem, Some(&stack.reason))
-}
-
-fn stack_line(stack: &&StackReport) -> String {
+fn stack_line(StackLine { words, stack, .. }: &StackLine) -> String {
     let account = if stack.account.is_empty() { String::new() } else { format!(" of account {}", stack.account) };
-    let end = stack.result.to_string();
-    let owner = owners::in_brackets(stack.owner.as_ref());
-    let line = with_reason(format!("{} in {}{account}{owner}", stack.stack, stack.region), &end, stack.message.as_deref());
-    match stack.url.as_ref().filter(|_| !stack.is_done()) {
-        Some(url) => format!("{line}\n    {url}"),
-        None => line,
-    }
-}
-
-fn with_reason(what: String, name: &str, reason: Option<&str>) -> String {
-    let reason =
-        reason.filter(|reason| !reason.is_empty()).map(|reason| format!(" - {}", with_flags(reason))).unwrap_or_default();
-    format!("{what}: {name}{reason}")
+    let url = stack.url.as_ref().filter(|_| !stack.is_done()).map(|url| format!("\n    {url}")).unwrap_or_default();
+    format!("{} in {}{account}{}: {words}{url}", stack.stack, stack.region, owners::in_brackets(stack.owner.as_ref()))
 }
 
 /// A stopped execution has no output, so its sweep id is derived the same way as at its start.

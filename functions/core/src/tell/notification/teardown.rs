@@ -6,12 +6,11 @@ use serde_json::Value;
 use super::mail::Mail;
 use super::{Detail, Finished, Notification, Subject, interrupted, output, owners, request, subject};
 use crate::base::fit::More;
-use crate::base::text;
 use crate::record::Counts;
-use crate::request::command::{Ebb, NextCommand, with_flags};
-use crate::request::label;
-use crate::teardown::commands::{after, for_others};
+use crate::request::command::Ebb;
+use crate::teardown::commands::for_others;
 use crate::teardown::output::LeftResource;
+use crate::tell::view::ResultView;
 use crate::{ReportFiles, Request, RunOutput, RunResult, account_of_role, is_account, is_region, is_stack_name, run_id};
 
 /// The members that only the event of a teardown has.
@@ -49,7 +48,7 @@ pub struct TeardownDetail {
 pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, owner: Option<&String>) -> Notification {
     let mut output = teardown_output(finished);
     output.owner = output.owner.or_else(|| owner.cloned());
-    let commands = commands(finished, ebb, input, &output);
+    let view = ResultView::of_teardown(&output, &repeatable(finished, ebb, input, &output), &finished.execution, ebb);
     let detail = TeardownDetail {
         run_id: output.run_id.clone(),
         counts: output.counts,
@@ -66,12 +65,11 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, owner:
     };
     let report = output.report.as_ref().and_then(|report| report.url.clone());
     let attributes = owners::attributes(&output.owner);
-    let warnings = output.warnings.clone();
-    let detail = Detail::new(finished, &ebb.name, output, report, Subject::Teardown(detail));
+    let detail = Detail::new(finished, &ebb.name, output, report, Subject::Teardown(detail), view);
     Notification {
         detail_type: "Ebb Teardown Ended",
         subject: subject(&what, &detail),
-        text: mail(&what, &detail, &warnings, &commands),
+        text: mail(&what, &detail),
         detail,
         attributes,
         skips_mail: false,
@@ -83,30 +81,19 @@ pub(crate) fn teardown_output(finished: &Finished) -> RunOutput {
     output(finished).unwrap_or_else(|| without_output(finished, &serde_json::from_str(&finished.input).unwrap_or_default()))
 }
 
-/// None for a request that is not valid. Nor for an event from another account without `target`: its sender does not mean the
-/// stack of that name in the app's account.
-fn commands(finished: &Finished, ebb: &Ebb, input: &Value, output: &RunOutput) -> Vec<NextCommand> {
+/// The request that commands may repeat. It is null if it is not valid, and for an event from another account without `target`:
+/// its sender does not mean the stack of that name in the app's account.
+fn repeatable(finished: &Finished, ebb: &Ebb, input: &Value, output: &RunOutput) -> Value {
     let is_clear = |request: Request| request.target.is_some() || request.requested_by.is_none_or(|sender| sender == ebb.home);
     match Request::parse(&finished.input).is_ok_and(is_clear) || !output.next_inputs.is_empty() {
-        true => after(ebb, &for_others(request(input)), output),
-        false => Vec::new(),
+        true => for_others(request(input)),
+        false => Value::Null,
     }
 }
 
-fn mail(what: &str, detail: &Detail, warnings: &[String], commands: &[NextCommand]) -> String {
-    // Without a command, the reader has to mend the request, and needs the names of its fields.
-    let said: fn(&str) -> String = if commands.is_empty() { text::display } else { with_flags };
-    let mut mail = Mail::new(what, detail, &said(&detail.next_step), &said(&detail.message));
+fn mail(what: &str, detail: &Detail) -> String {
+    let mut mail = Mail::new(what, detail);
     if let Subject::Teardown(teardown) = &detail.subject {
-        mail.list("Not deleted", &teardown.left, teardown.left.len() + teardown.more.get("left").unwrap_or(&0), |resource| {
-            let name =
-                label::resource(teardown.stack.as_deref().unwrap_or_default(), &resource.id, resource.construct_path.as_deref());
-            let parts = [Some(name.as_str()), resource.code.as_deref(), resource.reason.as_deref()];
-            let step = resource.next_step.as_ref().map(|step| format!(". {step}"));
-            parts.into_iter().flatten().map(said).collect::<Vec<_>>().join(": ") + &said(&step.unwrap_or_default())
-        });
-        mail.list("Warnings", warnings, warnings.len(), |warning| said(warning));
-        mail.commands(commands);
         mail.gap();
         mail.fact("Report", detail.links.report.as_ref().or(teardown.report.as_ref().and_then(|report| report.html.as_ref())));
         mail.links(detail);

@@ -38,7 +38,7 @@ fn detail(finished: &Finished) -> Value {
 fn the_mail_of_a_teardown_has_its_warnings() {
     let output = json!({"result": "Deleted", "warnings": ["the next deployment will fail"]}).to_string();
     let mail = notify(&Finished { output: Some(output), ..finished("teardown", "SUCCEEDED", request()) }).text;
-    assert!(mail.contains("\nWarnings:\n  the next deployment will fail\n"), "{mail}");
+    assert!(mail.contains("\nWarnings:\n  The next deployment will fail.\n"), "{mail}");
 }
 
 /// Other programs rely on these members. A change here needs a new version of the detail.
@@ -65,7 +65,7 @@ fn a_clean_teardown_is_reported_with_its_counts_and_links() {
     assert_eq!(
         notification.text,
         format!(
-            "OrdersApi in us-west-2: 4 resources deleted.\n\nYou have nothing to do.\n\nReport: https://page\nDashboard: {DASHBOARD}\n\
+            "OrdersApi in us-west-2: Deleted. 4 resources deleted.\n\nYou have nothing to do.\n\nReport: https://page\nDashboard: {DASHBOARD}\n\
              Execution: {CONSOLE}/states/home?region=us-east-1#/v2/executions/details/{TEARDOWN}\nAccount: 210987654321\nRun: r-1"
         )
     );
@@ -83,12 +83,13 @@ fn a_partial_teardown_names_what_is_left() {
     let Notification { subject, text, .. } = notify(&ended);
     assert_eq!(subject, "ebb: OrdersApi in us-west-2: 7 of 9 resources are left");
     assert!(
-        text.starts_with("OrdersApi in us-west-2: 2 of 9 resources deleted; ") && text.contains(".\n\nWhat to do: Fix it.\n"),
+        text.starts_with("OrdersApi in us-west-2: 7 of 9 resources are left. 2 of 9 resources deleted; ")
+            && text.contains(".\n\nWhat to do: Fix it.\n"),
         "{text}"
     );
     let flags = "--stack-region us-west-2 --role-arn arn:aws:iam::210987654321:role/t --external-id \"$EBB_EXTERNAL_ID\" --region us-east-1";
     let rest = format!(
-        "\n\nNot deleted:\n  Group: DependencyViolation: it has a dependent object\n  and 6 more\n\n\
+        "\n\nNot deleted\n  Group: it has a dependent object (DependencyViolation).\n  and 6 more, which the report lists\n\n\
          To continue:\n  ebb destroy OrdersApi {flags}\n\nTo keep it:\n  ebb destroy Other {flags}\n\nDashboard: "
     );
     assert!(text.contains(&rest) && !text.contains('{'), "{text}");
@@ -141,7 +142,7 @@ fn a_region_that_the_request_left_out_is_reported() {
     };
     let clean = Finished { output: output("Deleted"), ..finished("teardown", "SUCCEEDED", input.clone()) };
     let failed = Finished { cause: output("Partial"), ..finished("teardown", "FAILED", input.clone()) };
-    for (ended, result) in [(clean, "deleted"), (failed, "deleted in part")] {
+    for (ended, result) in [(clean, "deleted"), (failed, "not finished")] {
         let detail = detail(&ended);
         assert_eq!((&detail["region"], &detail["account"]), (&json!("eu-west-1"), &json!("123456789012")));
         assert_eq!(notify(&ended).subject, format!("ebb: OrdersApi in eu-west-1: {result}"));
@@ -245,11 +246,12 @@ fn a_mail_about_a_sweep_begins_with_the_problems() {
     assert_eq!(
         notification.text,
         format!(
-            "sweep old: 3 stacks: 1 deleted, 2 failed.\n\nWhat to do: Fix it.\n\n\
-             Could not be read:\n  account 210987654321, regions eu-west-1 us-east-1, bucket theirs: AccessDenied - sts:AssumeRole\n\n\
-             Not deleted:\n  Web in us-east-1 of account 123456789012: LockHeld - held by jo\n    https://web\n  \
-             Late in us-east-1 of account 123456789012: NotStarted - start it again\n\n\
-             Deleted:\n  Job in us-east-1 of account 123456789012: Deleted\n\n\
+            "sweep old: 2 of 3 stacks are left. 3 stacks: 1 deleted, 2 failed.\n\nWhat to do: Fix it.\n\n\
+             Could not be read\n  account 210987654321, regions eu-west-1 us-east-1, bucket theirs\n    sts:AssumeRole (AccessDenied).\n\n\
+             Refused\n  Web of account 123456789012\n    Held by jo.\n\n\
+             Not started\n  Late of account 123456789012\n    Start it again.\n\n\
+             Stacks:\n  Web in us-east-1 of account 123456789012: refused\n    https://web\n  \
+             Late in us-east-1 of account 123456789012: not started\n  Job in us-east-1 of account 123456789012: deleted\n\n\
              Reports:\n  account 123456789012: https://page\n\n\
              Dashboard: {DASHBOARD}\nExecution: {CONSOLE}/states/home?region=us-east-1#/v2/executions/details/{execution}\nSweep: s-1"
         )
@@ -273,10 +275,8 @@ fn a_mail_counts_what_it_leaves_out_of_a_long_sweep() {
         let rest = text.split_once(&format!("\n{heading}:\n")).unwrap().1;
         rest.lines().find(|line| line.starts_with("  and ") || !line.starts_with("  ")).unwrap()
     };
-    assert_eq!(
-        (after("Could not be read"), after("Not deleted"), after("Deleted")),
-        ("  and 2 more", "  and 12 more", "  and 6 more")
-    );
+    assert_eq!((text.matches("No (AccessDenied).").count(), after("Stacks")), (22, "  and 21 more"));
+    assert!(text.contains("Partial19 and 5 more, which the report lists") && text.contains("has 7 more problems"), "{text}");
     assert_eq!(after("Reports"), "  and 4 more");
 }
 
@@ -286,11 +286,11 @@ fn a_dry_run_and_a_refused_sweep_have_lists_of_their_own() {
         "nextStep": "confirm it", "counts": {"planned": 3, "failed": 1}, "guarded": 1, "partly": 1, "locations": [],
         "stacks": [
             {"stack": "A", "region": "r", "result": "Refused", "message": "denied"},
-            {"stack": "G", "region": "r", "result": "DryRun", "message": "1 guarded", "plan": {"resources": 1, "waves": 1, "seconds": 1, "guarded": 1}},
+            {"stack": "G", "region": "r", "result": "DryRun", "message": "1 guarded", "plan": {"resources": 1, "waves": 1, "seconds": 1, "guarded": 1, "outlook": "Refused"}},
             {"stack": "L", "region": "r", "result": "DryRun", "message": "1 left", "plan": {"resources": 1, "waves": 1, "seconds": 1, "guarded": 0, "left": 1}},
             {"stack": "B", "region": "r", "result": "DryRun"}]});
     let text = of_sweep(&dry_run).text;
-    let lists = "\nWould not be deleted:\n  A in r: Refused - denied\n  G in r: DryRun - 1 guarded\n  L in r: DryRun - 1 left\n\nWould be deleted:\n  B in r: DryRun\n";
+    let lists = "\nStacks:\n  A in r: would be refused\n  G in r: would be refused\n  L in r: would be deleted in part\n  B in r: would be deleted\n";
     assert!(text.contains(lists) && text.lines().nth(2) == Some("What to do: Confirm it."), "{text}");
     let refused = json!({"result": "Refused", "message": "MaxStacks: 9 stacks", "nextStep": "t", "selections": ["s3://b/s"], "more": {"selections": 80}});
     let text = of_sweep(&refused).text;
@@ -380,7 +380,7 @@ fn the_mail_of_a_sweep_has_the_commands_for_a_leftover_that_needs_attention() {
     assert_eq!((mail.subject.as_str(), mail.detail.exit_code), ("ebb: sweep tidy: 1 leftover needs attention", 0));
     for line in [
         "What to do: Look.",
-        "Pr-1 in us-west-2 of account 123456789012: alerts - nothing proves it",
+        "Leftovers that need attention\n  Pr-1\n    Leftover: alerts\n    Nothing proves it.",
         "ebb leftovers delete Pr-1 --delete-data --delete-retained --confirm-resource Topic@left-1a --stack-region us-west-2",
         "ebb leftovers dismiss Pr-1 --name alerts --stack-region us-west-2",
     ] {

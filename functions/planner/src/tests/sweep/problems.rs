@@ -139,10 +139,11 @@ async fn a_problem_makes_the_sweep_partial_comes_first_in_the_mail_and_counts_in
         assert_eq!(subject, "ebb: sweep old: 1 stack needs attention");
         let paragraphs: Vec<&str> = mail.split("\n\n").collect();
         assert!(paragraphs[1].starts_with(&format!("What to do: For {}, ", case.problem)), "{mail}");
-        let named = format!("Need attention:\n  Stuck in us-east-1 of account 123456789012: {} - ", case.problem);
-        assert!(paragraphs[2].starts_with(&named) && paragraphs[2].contains(case.says), "{mail}");
-        assert!(paragraphs[3].starts_with("Deleted:\n  Fine"), "{mail}");
-        assert!(page.find("Stuck").unwrap() < page.find("Fine").unwrap() && page.contains("1 left"), "{page}");
+        let said = paragraphs[2].to_lowercase();
+        assert!(paragraphs[2].starts_with("Needs attention\n  Stuck\n") && said.contains(&case.says.to_lowercase()), "{mail}");
+        assert!(paragraphs[2].contains(&format!("({}).", case.problem)), "{mail}");
+        assert!(mail.contains("\nStacks:\n  Fine in us-east-1 of account 123456789012: deleted\n"), "{mail}");
+        assert!(page.find("Stuck").unwrap() < page.find("Fine").unwrap() && page.contains(">1 stack needs attention<"), "{page}");
     }
 }
 
@@ -156,7 +157,7 @@ async fn a_problem_is_told_when_no_stack_is_chosen_and_in_a_dry_run() {
             put(&fixture, &case.state("Stuck"));
             let night = night(&fixture, input).await;
             assert_eq!((&night.output["result"], &night.event["counts"]["problems"]), (&json!(result), &json!(1)));
-            assert!(night.mail.contains("Need attention:\n  Stuck"), "{}", night.mail);
+            assert!(night.mail.contains("Needs attention\n  Stuck"), "{}", night.mail);
         }
     }
 }

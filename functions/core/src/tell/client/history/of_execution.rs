@@ -12,6 +12,7 @@ use crate::sweep::summary::{StackReport, SweepOutput};
 use crate::sweep::{Location, Sweep, SweepRequest};
 use crate::tell::client::Place;
 use crate::tell::notification::{Detail, Finished, Subject, TeardownDetail, teardown_output};
+use crate::tell::view::Outcome;
 use crate::{
     Execution, ExecutionArn, Guardrails, Millis, Request, RunOutput, RunResult, account_of_role, compat, is_account, is_region,
     is_stack_name, run_id,
@@ -79,7 +80,7 @@ impl HistoryRun {
             Subject::Teardown(teardown) => self.end_teardown(teardown, teardown_output(finished)),
             Subject::Sweep(sweep) => {
                 self.reports = sweep.locations.iter().filter_map(|location| location.report.as_ref()?.html.clone()).collect();
-                if !has_failed && sweep.counts.deleted > 0 {
+                if !has_failed && !self.dry_run && sweep.counts.deleted > 0 && sweep.counts.stuck == 0 {
                     let of = if self.only_leftovers { "the leftovers of " } else { "" };
                     self.summary = format!("deleted {of}{} of {}", sweep.counts.deleted, count(sweep.counts.chosen, "stack"));
                 }
@@ -88,6 +89,24 @@ impl HistoryRun {
                     self.leave_stacks(&output, finished, &guardrails.default_prefix);
                 }
             }
+        }
+    }
+
+    /// `None` while it runs.
+    #[doc(hidden)]
+    pub fn outcome(&self) -> Option<Outcome> {
+        let of_output = self.output.as_ref().map(|output| Outcome::of_teardown(output, &self.request, &self.execution));
+        of_output.or(self.result.map(|result| Outcome::of_result(result, None, false)))
+    }
+
+    /// How it ended, for people. For a refusal or a failure, `summary` has a code, which programs read.
+    #[doc(hidden)]
+    pub fn headline(&self) -> String {
+        match self.outcome() {
+            Some(outcome @ (Outcome::Refused | Outcome::Failed | Outcome::StaysOnPurpose)) => {
+                outcome.words(self.dry_run).to_owned()
+            }
+            _ => text::display(&self.summary),
         }
     }
 
@@ -111,10 +130,6 @@ impl HistoryRun {
         let counts = teardown.counts.unwrap_or_default();
         match (output.result, output.refusal) {
             (_, Some(refusal)) if output.result.outcome() == "refused" => self.summary = format!("not deleted ({refusal})"),
-            (RunResult::LeftoversDeleted, _) if teardown.counts.is_some() && counts.deleted == 0 => {
-                self.summary = "no leftover could be deleted".to_owned()
-            }
-            (RunResult::LeftoversDeleted, _) => self.summary = "leftovers deleted".to_owned(),
             (RunResult::Deleted, _) if counts.retained > 0 => {
                 self.summary = format!("deleted, {} retained", count(counts.retained, "resource"));
             }

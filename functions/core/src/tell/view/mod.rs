@@ -1,0 +1,80 @@
+//! The result of a teardown, a sweep or a plan, as people read it. The terminal, the mails, the reports, the dashboard and the
+//! GitHub Action only lay it out, so they all say the same. It is computed from an output, and never stored.
+
+mod outcome;
+mod page;
+mod problems;
+mod sweep;
+mod teardown;
+#[cfg(test)]
+mod tests;
+
+pub use outcome::Outcome;
+pub use problems::{Entry, Length, Places, Problem, ProblemGroup, Way, group};
+use serde::Serialize;
+pub use sweep::StackLine;
+pub use teardown::{causes, why_left};
+
+use crate::RunResult;
+use crate::base::crash::Crash;
+use crate::base::page::sentence;
+use crate::request::command::{NextCommand, with_flags};
+
+/// Its texts are safe to display, and name the flags of `ebb` in place of the fields of a request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ResultView {
+    /// The stack, or the sweep.
+    pub name: String,
+    /// For a plan, what the run would do.
+    pub outcome: Outcome,
+    pub is_plan: bool,
+    /// A few words without a code, such as `deleted` or `2 of 9 resources are left`.
+    pub headline: String,
+    /// Whole sentences with the counts or the cause.
+    pub message: String,
+    /// The stacks that a sweep has chosen. The JSON of a sweep has them already.
+    #[serde(skip)]
+    pub stacks: Vec<StackLine>,
+    pub problems: Vec<ProblemGroup>,
+    /// Whole sentences, the most important first.
+    pub warnings: Vec<String>,
+    /// `None` if there is nothing to do, or if the commands say it all.
+    pub next_step: Option<String>,
+    pub commands: Vec<NextCommand>,
+}
+
+impl ResultView {
+    /// The headline with a capital letter.
+    pub fn title(&self) -> String {
+        title(&self.headline)
+    }
+}
+
+/// A message of a run as a sentence for people.
+pub fn said(message: &str) -> String {
+    sentence(&with_flags(message))
+}
+
+fn title(words: &str) -> String {
+    let mut letters = words.chars();
+    letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
+}
+
+fn message(result: RunResult, message: &str, crash: Option<&Crash>) -> String {
+    let message = if message.is_empty() { result.meaning() } else { message };
+    said(&crash.map_or_else(|| message.to_owned(), |crash| format!("{message}: {crash}")))
+}
+
+/// The headline of a run that has deleted only a part.
+fn are_left(left: usize, all: usize, noun: &str) -> String {
+    match (left, all) {
+        (1, 1) => format!("its only {noun} is left"),
+        (1, _) => format!("1 of {all} {noun}s is left"),
+        _ => format!("{left} of {all} {noun}s are left"),
+    }
+}
+
+fn is_of_leftovers(request: &serde_json::Value) -> bool {
+    request["onlyLeftovers"] == true || request["onlyLeftovers"].is_string()
+}

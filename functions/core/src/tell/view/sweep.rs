@@ -1,0 +1,195 @@
+//! The view of a sweep and of its plan.
+
+use serde_json::Value;
+
+use super::{Entry, Length, Outcome, Places, Problem, ProblemGroup, ResultView, are_left, group, is_of_leftovers, message, said};
+use crate::RunResult;
+use crate::base::page::{Tone, count};
+use crate::base::text;
+use crate::request::label;
+use crate::sweep::commands::Commands;
+use crate::sweep::select::Excluded;
+use crate::sweep::stuck::{self, StuckLeftover};
+use crate::sweep::summary::{Outlook, StackReport, SweepOutput, need_attention};
+
+/// A stack that the sweep has chosen.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StackLine {
+    pub outcome: Outcome,
+    pub words: &'static str,
+    pub stack: StackReport,
+}
+
+impl ResultView {
+    pub fn of_sweep(output: &SweepOutput, request: &Value, commands: Option<&Commands>, length: Length) -> ResultView {
+        let (outcome, is_plan) = (Outcome::of_sweep(output, request), output.result == RunResult::DryRun);
+        let line = |stack: &StackReport| {
+            let outcome = Outcome::of_stack(stack, request);
+            StackLine { outcome, words: outcome.words(is_plan), stack: stack.clone() }
+        };
+        let stacks: Vec<StackLine> = output.stacks.iter().map(line).collect();
+        let is_done = output.result.succeeds() && !is_plan && output.counts.stuck == 0;
+        ResultView {
+            name: text::display_value(request.get("name")),
+            outcome,
+            is_plan,
+            headline: headline(outcome, output, request),
+            message: message(output.result, &output.message, output.crash.as_ref()),
+            problems: Problems { output, places: places(output), commands }.all(&stacks, length),
+            stacks,
+            warnings: warnings(output),
+            next_step: (!is_done).then(|| said(output.next_step.as_deref().unwrap_or(output.result.next_step()))),
+            commands: Vec::new(),
+        }
+    }
+}
+
+fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> String {
+    let (counts, left) = (&output.counts, output.left());
+    let chosen = count(counts.chosen, "stack");
+    match outcome {
+        _ if output.result == RunResult::DryRun => match left + counts.problems {
+            0 => "dry run".to_owned(),
+            stacks => format!("dry run, {} to check", count(stacks, "stack")),
+        },
+        _ if output.result.succeeds() && counts.stuck > 0 => stuck::need_attention(counts.stuck),
+        Outcome::Partial if left > 0 && is_of_leftovers(request) => format!("leftovers of {left} of {chosen} are left"),
+        Outcome::Partial if left > 0 => are_left(left, counts.chosen, "stack"),
+        Outcome::Partial if counts.problems > 0 => need_attention(counts.problems),
+        Outcome::Deleted if counts.deleted < counts.chosen => format!("deleted {} of {chosen}", counts.deleted),
+        Outcome::StaysOnPurpose if counts.spared == 1 => "1 stack stays on purpose".to_owned(),
+        Outcome::StaysOnPurpose => format!("{} stacks stay on purpose", counts.spared),
+        _ => outcome.words(false).to_owned(),
+    }
+}
+
+fn warnings(output: &SweepOutput) -> Vec<String> {
+    let more = output.more.get("warnings").map(|more| format!("The report has {}.", count(*more, "more warning")));
+    output.warnings.iter().map(|warning| said(warning)).chain(more).collect()
+}
+
+fn places(output: &SweepOutput) -> Places {
+    let chosen = output.stacks.iter().map(|one| [one.region.as_str(), one.account.as_str()]);
+    let excluded = output.excluded.iter().filter(|one| one.is_notable()).map(|one| [one.region.as_str(), ""]);
+    let stuck = output.stuck.iter().map(|one| [one.region.as_str(), ""]);
+    Places::among(chosen.chain(excluded).chain(stuck).chain(output.locations.iter().map(|one| ["", one.account.as_str()])))
+}
+
+impl Problem {
+    pub fn not_chosen(stack: &Excluded, places: Places) -> Problem {
+        let (title, tone) = match stack.problem {
+            Some(_) => ("needs attention", Some(Tone::Bad)),
+            None if stack.waits() => ("waits for another stack", None),
+            None => ("not chosen", None),
+        };
+        // The sweep's next step refers to the code.
+        let code = stack.problem.map(|problem| format!(" ({problem})")).unwrap_or_default();
+        Problem {
+            title: title.to_owned(),
+            tone,
+            name: stack.stack.clone(),
+            place: places.of(&stack.region, stack.account.as_deref().unwrap_or_default()),
+            owner: stack.owner.clone(),
+            details: vec![said(&format!("{}{code}", stack.reason))],
+            ..Problem::default()
+        }
+    }
+}
+
+struct Problems<'a> {
+    output: &'a SweepOutput,
+    places: Places,
+    commands: Option<&'a Commands>,
+}
+
+impl Problems<'_> {
+    /// What a plan would do to data comes first, and always names every stack. Then comes what needs a person.
+    fn all(&self, stacks: &[StackLine], length: Length) -> Vec<ProblemGroup> {
+        let output = self.output;
+        let effects = [
+            self.effect("data that is lost", Some(Tone::Note), |stack| &stack.lost_data),
+            self.effect("deletion protection that is switched off", Some(Tone::Note), |stack| &stack.safeguards.unprotected),
+            self.effect("deleted after a final snapshot", None, |stack| &stack.safeguards.final_snapshots),
+        ];
+        let mut problems: Vec<Problem> =
+            output.excluded.iter().filter(|one| one.is_notable()).map(|one| self.excluded(one)).collect();
+        problems.extend(output.stuck.iter().map(|left| self.stuck(left)));
+        let has_cause =
+            |line: &&StackLine| line.outcome.tone() != Tone::Good && (!line.stack.is_done() || line.stack.message.is_some());
+        problems.extend(stacks.iter().filter(has_cause).map(|line| self.not_deleted(line)));
+        problems.sort_by_key(|problem| (problem.tone != Some(Tone::Bad), problem.tone.is_none()));
+
+        let mut groups = group(&effects.concat(), Length::Whole);
+        groups.extend(self.unreadable());
+        groups.extend(group(&problems, length));
+        groups.extend(self.unlisted());
+        groups
+    }
+
+    fn about(&self, stack: &StackReport, title: &str, tone: Option<Tone>) -> Problem {
+        let (name, place) = (stack.stack.clone(), self.places.of(&stack.region, &stack.account));
+        Problem { title: title.to_owned(), tone, name, place, owner: stack.owner.clone(), ..Problem::default() }
+    }
+
+    fn effect(&self, title: &str, tone: Option<Tone>, resources: fn(&StackReport) -> &Vec<String>) -> Vec<Problem> {
+        let is_affected =
+            |stack: &&StackReport| !resources(stack).is_empty() && stack.plan.outlook.is_some_and(Outlook::is_torn_down);
+        let effect = |stack: &StackReport| {
+            let names: Vec<_> =
+                resources(stack).iter().map(|path| text::display(label::short_path(&stack.stack, path))).collect();
+            Problem { details: vec![format!("Resources: {}", names.join(", "))], ..self.about(stack, title, tone) }
+        };
+        self.output.stacks.iter().filter(is_affected).map(effect).collect()
+    }
+
+    fn not_deleted(&self, StackLine { outcome, words, stack }: &StackLine) -> Problem {
+        let commands = self.commands.filter(|_| *outcome != Outcome::StaysOnPurpose);
+        Problem {
+            details: stack.message.iter().map(|message| said(message)).collect(),
+            commands: commands.map(|commands| commands.for_stack(stack)).unwrap_or_default(),
+            more_alike: stack.more_alike,
+            ..self.about(stack, words, Some(outcome.tone()))
+        }
+    }
+
+    fn excluded(&self, stack: &Excluded) -> Problem {
+        let commands = self.commands.map(|commands| commands.for_problem(stack)).unwrap_or_default();
+        Problem { commands, ..Problem::not_chosen(stack, self.places) }
+    }
+
+    fn stuck(&self, left: &StuckLeftover) -> Problem {
+        Problem {
+            title: "leftovers that need attention".to_owned(),
+            tone: Some(Tone::Bad),
+            name: left.stack.clone(),
+            place: self.places.of(&left.region, &left.account),
+            owner: left.owner.clone(),
+            details: vec![text::display(&format!("Leftover: {}", left.name)), said(&left.reason)],
+            commands: self.commands.map(|commands| commands.for_stuck(left)).unwrap_or_default(),
+            more_alike: 0,
+        }
+    }
+
+    fn unreadable(&self) -> Option<ProblemGroup> {
+        let mut entries = Vec::new();
+        for location in &self.output.locations {
+            let Some(error) = &location.error else { continue };
+            let why = said(&format!("{} ({error})", location.message.as_deref().unwrap_or_default()));
+            entries.push(Entry { details: vec![why], ..Entry::plain(location.place()) });
+        }
+        if self.output.unreadable > entries.len() {
+            entries.push(Entry::plain(format!("All such accounts: {}", self.output.unreadable_accounts.join(" "))));
+        }
+        (!entries.is_empty()).then(|| ProblemGroup::list("Could not be read", Tone::Bad, entries))
+    }
+
+    /// Counts what needs a person, and has no room in the output.
+    fn unlisted(&self) -> Option<ProblemGroup> {
+        let SweepOutput { counts, stacks, excluded, stuck, .. } = self.output;
+        let listed: usize = stacks.iter().filter(|one| !one.is_done() && !one.is_spared()).map(|one| 1 + one.more_alike).sum();
+        let listed = listed + excluded.iter().filter(|one| one.problem.is_some()).count() + stuck.len();
+        let more = (self.output.left() + counts.problems + counts.stuck).saturating_sub(listed);
+        let entry = Entry::plain(format!("The report has {}, with the commands that help.", count(more, "more problem")));
+        (more > 0).then(|| ProblemGroup::list("Not shown", Tone::Bad, vec![entry]))
+    }
+}

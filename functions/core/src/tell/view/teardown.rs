@@ -1,0 +1,128 @@
+//! The view of a teardown, of a run for leftovers, and of their plans.
+
+use serde_json::Value;
+
+use super::outcome::is_in_sweep;
+use super::{Entry, Outcome, ProblemGroup, ResultView, are_left, is_of_leftovers, message, said};
+use crate::base::page::{Tone, count};
+use crate::base::text;
+use crate::request::command::{Ebb, NextCommand, with_flags};
+use crate::request::label;
+use crate::teardown::commands::after;
+use crate::teardown::output::LeftResource;
+use crate::{Code, Refusal, RunOutput, RunResult};
+
+impl ResultView {
+    /// It has no commands if `request` is null.
+    pub fn of_teardown(output: &RunOutput, request: &Value, execution: &str, ebb: &Ebb) -> ResultView {
+        let name = text::display(output.stack.as_deref().or(request["stack"].as_str()).unwrap_or_default());
+        let outcome = Outcome::of_teardown(output, request, execution);
+        let is_plan = output.result == RunResult::DryRun;
+        // Only a person who has named the stack learns how to continue. For all others, an objection is the end of the matter.
+        let is_settled = match outcome {
+            Outcome::StaysOnPurpose => ebb.in_terminal.is_none() || is_in_sweep(execution),
+            Outcome::NothingToDelete => !output.result.succeeds(),
+            _ => false,
+        };
+        let commands = if is_settled { Vec::new() } else { after(ebb, request, output) };
+        let more = output.more.get("warnings").map(|more| format!("The report has {}.", count(*more, "more warning")));
+        let mut view = ResultView {
+            outcome,
+            is_plan,
+            headline: headline(outcome, is_plan, output, request),
+            message: message(output.result, &output.message, output.crash.as_ref()),
+            stacks: Vec::new(),
+            problems: Vec::new(),
+            warnings: output.warnings.iter().map(|warning| said(warning)).chain(more).collect(),
+            next_step: next_step(output, &commands).filter(|_| !is_settled).map(said),
+            commands,
+            name,
+        };
+        view.add_problems(output, request);
+        view
+    }
+
+    fn add_problems(&mut self, output: &RunOutput, request: &Value) {
+        // The message has room for only a few uses.
+        if let Some(used_by) = output.used_by.as_ref().filter(|used_by| used_by.uses.len() > 1) {
+            let more = used_by.more.get("uses").map(|more| format!("and {more} more"));
+            let uses = used_by.uses.iter().map(|one| text::display(one)).chain(more);
+            self.problems.push(ProblemGroup::list("Used by other stacks", Tone::Note, uses.map(Entry::plain).collect()));
+        }
+        self.add_resources("Not deleted", &output.left, output.more.get("left"));
+        let Some(plan) = &output.plan else { return };
+        let more = plan.more.get("guarded");
+        match plan.guarded.first().filter(|_| self.outcome == Outcome::Refused) {
+            None => self.add_resources("These stay in the stack, with everything that they need", &plan.guarded, more),
+            Some(first) => {
+                let cause = match plan.guarded.len() + more.unwrap_or(&0) {
+                    1 => [why_left(first, &self.name), said(first.next_step.as_deref().unwrap_or_default())].join(" "),
+                    all => {
+                        self.add_resources("These stop the teardown", &plan.guarded, more);
+                        format!("{all} resources.")
+                    }
+                };
+                let of = if is_of_leftovers(request) { "the leftovers of " } else { "" };
+                self.message = format!("Ebb refuses to tear down {of}{} because of {}", self.name, cause.trim_end());
+            }
+        }
+        self.add_resources("These cannot be deleted, and stay in the stack", &plan.left, plan.more.get("left"));
+    }
+
+    /// Resources with the same fix stand together, and the fix follows the last of them.
+    fn add_resources(&mut self, title: &str, resources: &[LeftResource], more: Option<&usize>) {
+        let mut resources: Vec<&LeftResource> = resources.iter().collect();
+        resources.sort_by_key(|resource| (resource.next_step.is_none(), &resource.next_step));
+        let mut entries = Vec::new();
+        for (n, resource) in resources.iter().enumerate() {
+            let is_last = resources.get(n + 1).is_none_or(|next| next.next_step != resource.next_step);
+            let details = resource.next_step.iter().filter(|_| is_last).map(|step| said(step)).collect();
+            entries.push(Entry { details, ..Entry::plain(why_left(resource, &self.name)) });
+        }
+        entries.extend(more.map(|more| Entry::plain(format!("and {more} more, which the report lists"))));
+        if !entries.is_empty() {
+            self.problems.push(ProblemGroup::list(title, Tone::Note, entries));
+        }
+    }
+}
+
+fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Value) -> String {
+    let counts = output.counts.filter(|_| !is_plan).unwrap_or_default();
+    let noun = if is_of_leftovers(request) { "leftover" } else { "resource" };
+    match (outcome, counts.left()) {
+        (Outcome::Partial, left @ 1..) => are_left(left, counts.deleted + counts.retained + left, noun),
+        (Outcome::Stopped, left @ 1..) => format!("stopped, {} left", count(left, noun)),
+        _ => outcome.words(is_plan).to_owned(),
+    }
+}
+
+/// The next step, unless it only puts `commands` into words.
+fn next_step<'a>(output: &'a RunOutput, commands: &[NextCommand]) -> Option<&'a str> {
+    let is_repeated = match (output.result, output.refusal) {
+        // With counts, the step can also warn of deletes that AWS has not finished.
+        (RunResult::Interrupted, _) => output.counts.is_none(),
+        (RunResult::LockHeld, refusal) => refusal != Some(Refusal::FirstDeployment),
+        (_, refusal) => {
+            matches!(refusal, Some(Refusal::Kept | Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid))
+        }
+    };
+    let usual = (!output.result.succeeds()).then(|| output.result.next_step());
+    output.next_step.as_deref().or(usual).filter(|_| commands.is_empty() || !is_repeated)
+}
+
+/// For a list of runs or stacks: a line for each resource that a run has `left`, or else its message.
+pub fn causes(stack: &str, left: &[LeftResource], message: &str) -> Vec<String> {
+    if left.is_empty() { vec![said(message)] } else { left.iter().map(|resource| why_left(resource, stack)).collect() }
+}
+
+/// A resource that was not deleted, and why: `Api/Jobs (Jobs4F2A): the role may not delete it (AccessDenied).`
+pub fn why_left(resource: &LeftResource, stack: &str) -> String {
+    let name = label::resource(stack, &resource.id, resource.construct_path.as_deref());
+    let reason = resource.reason.as_deref().map(with_flags);
+    // People search for the code. The reason of a guarded resource has a finer one.
+    let is_new = |code: &&str| reason.iter().all(|words| !words.contains(code) && *code != Code::Guarded.name());
+    match (&reason, resource.code.as_deref().filter(is_new).map(text::display)) {
+        (Some(reason), Some(code)) => format!("{name}: {} ({code}).", reason.trim_end_matches('.')),
+        (_, code) => format!("{name}: {}.", reason.or(code).unwrap_or_default().trim_end_matches('.')),
+    }
+}
