@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+from urllib.parse import unquote
 
 import pytest
 
@@ -150,6 +151,15 @@ def test_a_guardrail_that_refuses_by_the_name_alone_reaches_the_owner(scene):
     assert (detail["refusal"], detail["owner"]) == ("DenyStacks", "ana")
 
 
+def test_a_refusal_reaches_an_owner_who_is_tagged_only_in_a_nested_stack(scene):
+    seed.StackBuilder(scene.app.emulator, "Prod-Shell").write(prefix=PREFIX)
+    child = seed.StackBuilder(scene.app.emulator, "Prod-Shell~Child")
+    child.rows[seed.parameter(child, "Inner")]["properties"]["Tags"] = {"owner": "ana"}
+    child.write(prefix=PREFIX, parentStack="Prod-Shell", parentLogicalId="Child", parentRegion=REGION)
+    scene.app.tear_down("Prod-Shell", prefix=PREFIX)
+    assert "\nOwner: ana" in scene.mail("Prod-Shell in")
+
+
 def test_a_stopped_teardown_reaches_its_owner_and_is_the_one_that_a_refusal_lets_watch(scene, reader):
     app, stack = scene.app, scene.stack("Slow")
     delete = app.hold_delete(stack, "First")
@@ -165,6 +175,8 @@ def test_a_stopped_teardown_reaches_its_owner_and_is_the_one_that_a_refusal_lets
     delete.release()
     app.wait_for_segments(execution)
     until(lambda: app.read(f"{PREFIX}/Slow/{REGION}/lock.json") is None)
+    (report,) = re.findall(r"Report, in a few minutes: https://\S+&prefix=(\S+)", mail)
+    assert b"Slow: Stopped" in until(lambda: app.read(unquote(report)))
     assert reader.shell(commands(mail)["To continue, once the lock is released"] + " --yes --if-exists").code == 0
     assert scene.is_gone(stack)
 
@@ -216,4 +228,5 @@ def test_a_notice_has_the_command_that_stops_its_sweep(scene, reader):
         execution = app.emulator.start(app.outputs["SweepStateMachineArn"], {"noticeHours": 1, "request": request})
         assert reader.shell(scene.mail("will be deleted").splitlines()[-1]).code == 0
         assert app.emulator.wait(execution)["status"] == "ABORTED"
+    assert "it starts no more teardowns" in scene.mail("sweep spared: stopped"), "the owner hears of the stop"
     assert stack.survivors() == ["Jobs", "First"]

@@ -1,10 +1,12 @@
 //! `notify` writes the notification about an execution that has ended. The state machine sends it. If an event asked for
 //! an answer, `notify` writes that, too.
 
+use ebb_core::base::links;
 use ebb_core::request::is_dry_run_name;
 use ebb_core::tell::answer::{Address, Answer};
 use ebb_core::tell::notification::{Finished, Known, Notification, Subject, SweepMails, notification_with};
-use ebb_core::{ExecutionArn, Request, RunResult, run_id};
+use ebb_core::{ExecutionArn, Request, Run, RunResult, run_id};
+use ebb_runtime::runs::run_in;
 use ebb_runtime::{Failure, answers};
 
 use crate::{Deps, owner};
@@ -15,18 +17,45 @@ pub(crate) async fn notify(execution_arn: &str, sweep_mails: SweepMails, deps: &
     let finished =
         finished.ok_or(RunResult::Error.because("DescribeExecution does not know yet that the execution has ended"))?;
     let invalid = RunResult::InvalidRequest.because("`execution` is not the ARN of an execution");
-    let mut known = Known { defaults: deps.services.defaults.clone(), owner: None };
+    let known = Known { defaults: deps.services.defaults.clone(), ..Known::default() };
     let mut notification = notification_with(&finished, &deps.app, &known).ok_or(invalid)?;
     if let Some(sender) = deps.guardrails.as_ref().and_then(|guardrails| Address::of(&finished.input, guardrails)) {
         answers::send(&deps.services, &sender, &run_id(execution_arn, finished.started_at), &Answer::ended(&finished)).await;
     }
-    if lacks_owner(&notification) {
-        known.owner = owner::find(&finished, deps).await;
+    if let Some(known) = Box::pin(look_up(&notification, &finished, known, deps)).await {
         notification = notification_with(&finished, &deps.app, &known).unwrap_or(notification);
     }
     tracing::info!(execution = %execution_arn, outcome = %notification.detail.result, "notification written");
     let skips_mail = is_only_a_look(&finished) || sweep_mails == SweepMails::One && is_in_mail_of_sweep(&finished, deps).await;
     Ok(Notification { skips_mail, ..notification })
+}
+
+/// Adds what the output lacks. `None` if it lacks nothing.
+async fn look_up(notification: &Notification, finished: &Finished, known: Known, deps: &Deps) -> Option<Known> {
+    if matches!(notification.detail.subject, Subject::Sweep(_)) && finished.may_lack_owners() {
+        return Some(Known { owners: owner::of_sweep(finished, deps).await?, ..known });
+    }
+    if !lacks_owner(notification) {
+        return None;
+    }
+    let arn = ExecutionArn::parse(&finished.execution)?;
+    // The run knows the owner also if the resources with the tag are deleted by now.
+    let keeper = deps.services.executions.describe(&arn.keeper()).await.ok().flatten();
+    let Some(run) = keeper.as_ref().and_then(run_in).filter(|run| run.is_of(&arn, &finished.execution, finished.started_at))
+    else {
+        return Some(Known { owner: owner::in_states(finished, arn.account, deps).await, ..known });
+    };
+    let is_unfinished =
+        matches!(notification.detail.result, RunResult::Interrupted | RunResult::Error) && notification.detail.report().is_none();
+    let coming_report = if is_unfinished { coming_report(&run, deps).await } else { None };
+    Some(Known { owner: run.stack_owner, coming_report, ..known })
+}
+
+/// The keeper writes a report only for a run that has a record.
+async fn coming_report(run: &Run, deps: &Deps) -> Option<String> {
+    let (bucket, key) = (deps.services.accounts.bucket(run).await.ok()?, run.key());
+    bucket.get(&key.run_record(&run.run_id)).await.ok()??;
+    links::object(&run.execution, &run.bucket_region, &format!("s3://{}/{}", run.bucket, key.report_html(&run.run_id)))
 }
 
 fn lacks_owner(Notification { detail, .. }: &Notification) -> bool {

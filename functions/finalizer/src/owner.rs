@@ -1,25 +1,47 @@
-//! Finds the owner of a stack whose teardown does not name one: it was refused before it had read the state, or it was stopped.
+//! Finds the owners that an output does not name, for example because its execution was stopped. What cannot be read is left out:
+//! a notification without an owner is better than none.
+
+use std::collections::BTreeSet;
 
 use ebb_core::cdkd::owner::owner_of;
+use ebb_core::sweep::{Selection, Sweep, SweepRequest};
+use ebb_core::tell::client::Place;
 use ebb_core::tell::notification::Finished;
-use ebb_core::{ExecutionArn, Request, account_of_role};
-use ebb_runtime::runs::{new_run, run_in};
-use ebb_store::state_file;
+use ebb_core::{Request, account_of_role, compat};
+use ebb_runtime::places::OpenPlace;
+use ebb_runtime::runs::new_run;
+use ebb_store::at_once;
+use ebb_store::state_file::tree;
 
 use crate::Deps;
 
-/// `None` also if something cannot be read: a notification without its owner is better than none.
-pub(crate) async fn find(teardown: &Finished, deps: &Deps) -> Option<String> {
-    let arn = ExecutionArn::parse(&teardown.execution)?;
-    // The run knows the owner also if the resources with the tag are deleted by now.
-    let keeper = deps.services.executions.describe(&arn.keeper()).await.ok().flatten();
-    match keeper.as_ref().and_then(run_in).filter(|run| run.is_of(&arn, &teardown.execution, teardown.started_at)) {
-        Some(run) => run.stack_owner,
-        None => in_state(teardown, arn.account, deps).await,
+/// The mail with its attributes has to fit into the payload of a state machine.
+const MAX_OWNERS: usize = 500;
+
+/// The owners of the stacks that a sweep has chosen, or that need attention.
+pub(crate) async fn of_sweep(finished: &Finished, deps: &Deps) -> Option<Vec<String>> {
+    let (request, prefix) = (SweepRequest::parse(&finished.input).ok()?, &deps.guardrails.as_ref()?.default_prefix);
+    let sweep = Sweep::begin(request, &finished.execution, finished.started_at, prefix).ok()?;
+    let reads: Vec<_> = (0..sweep.locations.len()).map(|n| selection(&sweep, n, deps)).collect();
+    let mut owners = BTreeSet::new();
+    for Selection { chosen, excluded, stuck, .. } in at_once(reads).await.into_iter().flatten() {
+        owners.extend(chosen.into_iter().filter_map(|stack| stack.owner));
+        owners.extend(excluded.into_iter().filter_map(|stack| stack.problem.and(stack.owner)));
+        owners.extend(stuck.into_iter().filter_map(|left| left.owner));
     }
+    Some(owners.into_iter().take(MAX_OWNERS).collect())
 }
 
-async fn in_state(teardown: &Finished, home: &str, deps: &Deps) -> Option<String> {
+async fn selection(sweep: &Sweep, n: usize, deps: &Deps) -> Option<Selection> {
+    let location = sweep.locations.get(n)?;
+    let place = Place { bucket: location.bucket.clone(), prefix: Some(location.prefix.clone()), target: location.target.clone() };
+    let region = location.select.regions.first().map(String::as_str);
+    let open = OpenPlace::of(&place, region, &sweep.sweep_id, &deps.services, deps.guardrails.as_ref()?).await.ok()?;
+    compat::selection(&open.bucket.get(&sweep.selection_key(n)).await.ok()??.body)
+}
+
+/// The owner of a stack whose teardown was refused before it had read the states.
+pub(crate) async fn in_states(teardown: &Finished, home: &str, deps: &Deps) -> Option<String> {
     let (guardrails, request) = (deps.guardrails.as_ref()?, Request::parse(&teardown.input).ok()?);
     // A refused request must not make Ebb assume a role, or read for a sender, that the guardrails do not allow.
     guardrails.check_target(request.target.as_ref()).ok()?;
@@ -27,6 +49,6 @@ async fn in_state(teardown: &Finished, home: &str, deps: &Deps) -> Option<String
     guardrails.check_requester(request.requested_by.as_deref(), account).ok()?;
     let run = new_run(&deps.services, guardrails, &request, &teardown.execution, teardown.started_at).await.ok()?;
     let bucket = deps.services.accounts.bucket(&run).await.ok()?;
-    let state = state_file::read_only(&*bucket, &run.key()).await.ok()??;
-    owner_of(std::iter::once(&state))
+    let keys = tree::keys(&*bucket, &run).await.ok()?;
+    owner_of(tree::read(&*bucket, &keys).await.ok()?.values())
 }

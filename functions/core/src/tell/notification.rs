@@ -144,6 +144,12 @@ pub struct Known {
     pub defaults: Option<Defaults>,
     /// The owner of a teardown's stack, if its output names none.
     pub owner: Option<String>,
+    /// The owners of a sweep's stacks, if its output does not name them all.
+    #[doc(hidden)]
+    pub owners: Vec<String>,
+    /// The link to the report that the keeper writes for a stopped teardown.
+    #[doc(hidden)]
+    pub coming_report: Option<String>,
 }
 
 /// The same with what the app knows.
@@ -152,8 +158,8 @@ pub fn notification_with(finished: &Finished, app: &str, known: &Known) -> Optio
     let input: Value = serde_json::from_str(&finished.input).unwrap_or_default();
     let ebb = Ebb { name: app.to_owned(), ..Ebb::of_execution(&finished.execution, known.defaults.as_ref()) };
     Some(match arn.machine == format!("{app}-sweep") {
-        true => sweep::notification(finished, &ebb, &input),
-        false => teardown::notification(finished, &ebb, &input, known.owner.as_ref()),
+        true => sweep::notification(finished, &ebb, &input, known),
+        false => teardown::notification(finished, &ebb, &input, known),
     })
 }
 

@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::mail::Mail;
-use super::{Detail, Finished, Notification, Subject, interrupted, output, owners, request, subject};
+use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, request, subject};
 use crate::base::text;
 use crate::request::command::Ebb;
 use crate::sweep::commands::Commands;
@@ -41,7 +41,15 @@ pub struct SweepDetail {
     pub unreadable_accounts: Vec<String>,
 }
 
-pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value) -> Notification {
+impl Finished {
+    /// For a sweep: whether it can have stacks whose owners its output does not name.
+    #[doc(hidden)]
+    pub fn may_lack_owners(&self) -> bool {
+        output::<SweepOutput>(self).is_none_or(|output| output.crash.is_some() || output.more.contains_key("owners"))
+    }
+}
+
+pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known: &Known) -> Notification {
     let mut output = output(finished).unwrap_or_else(|| without_output(finished, input));
     if output.sweep_id.is_none() && output.result == RunResult::Error {
         // The crash does not name the sweep, but the sweep's files are under this id.
@@ -75,7 +83,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value) -> Not
         subject: subject(&what, &detail),
         text: mail(&what, &detail, &output),
         detail,
-        attributes: owners::attributes(&output.owners),
+        attributes: owners::attributes(output.owners.iter().chain(&known.owners)),
         skips_mail: false,
     }
 }

@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::mail::Mail;
-use super::{Detail, Finished, Notification, Subject, interrupted, output, owners, request, subject};
+use super::{Detail, Finished, Known, Notification, Subject, interrupted, output, owners, request, subject};
 use crate::base::fit::More;
 use crate::record::Counts;
 use crate::request::command::Ebb;
@@ -45,9 +45,9 @@ pub struct TeardownDetail {
     pub report: Option<ReportFiles>,
 }
 
-pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, owner: Option<&String>) -> Notification {
+pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, known: &Known) -> Notification {
     let mut output = teardown_output(finished);
-    output.owner = output.owner.or_else(|| owner.cloned());
+    output.owner = output.owner.or_else(|| known.owner.clone());
     let view = ResultView::of_teardown(&output, &repeatable(finished, ebb, input, &output), &finished.execution, ebb);
     let detail = TeardownDetail {
         run_id: output.run_id.clone(),
@@ -69,7 +69,7 @@ pub(super) fn notification(finished: &Finished, ebb: &Ebb, input: &Value, owner:
     Notification {
         detail_type: "Ebb Teardown Ended",
         subject: subject(&what, &detail),
-        text: mail(&what, &detail),
+        text: mail(&what, &detail, known),
         detail,
         attributes,
         skips_mail: false,
@@ -91,11 +91,12 @@ fn repeatable(finished: &Finished, ebb: &Ebb, input: &Value, output: &RunOutput)
     }
 }
 
-fn mail(what: &str, detail: &Detail) -> String {
+fn mail(what: &str, detail: &Detail, known: &Known) -> String {
     let mut mail = Mail::new(what, detail);
     if let Subject::Teardown(teardown) = &detail.subject {
         mail.gap();
         mail.fact("Report", detail.links.report.as_ref().or(teardown.report.as_ref().and_then(|report| report.html.as_ref())));
+        mail.fact("Report, in a few minutes", known.coming_report.as_ref());
         mail.links(detail);
         mail.fact("Account", teardown.account.as_ref());
         mail.fact("Owner", teardown.owner.as_ref());
