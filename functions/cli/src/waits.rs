@@ -3,9 +3,7 @@
 use std::collections::HashSet;
 
 use ebb_core::Millis;
-use ebb_core::base::text;
-use ebb_core::request::label;
-use ebb_core::tell::client::{Awaited, HeldLock, Question, ResourceProgress, ResourceWait, Wait};
+use ebb_core::tell::client::{Awaited, Question, ResourceProgress, ResourceWait, Wait};
 
 use crate::app::App;
 use crate::clock;
@@ -16,21 +14,7 @@ pub(crate) const ASK_EVERY: Millis = 15_000;
 /// What the teardown waits for. `None` also if the installation cannot say it: that only hides the reason.
 pub(crate) async fn of(execution: &str, app: &App) -> Option<String> {
     let wait: Option<Wait> = app.ask(&Question::Wait { execution: execution.to_owned() }).await.ok()?;
-    wait.map(|wait| in_words(&wait))
-}
-
-/// The words stay the same while the wait does, so that they are printed once.
-fn in_words(wait: &Wait) -> String {
-    let Wait::Lock { stack, lock: HeldLock { owner, operation, is_of_ebb, .. }, until } = wait else {
-        return "Waiting because Ebb is paused, until someone runs `infra/configure Paused=false`".to_owned();
-    };
-    let holder = match (owner.as_str(), operation.as_str()) {
-        _ if *is_of_ebb => format!("another teardown holds it ({owner})"),
-        ("", _) => "its holder is not known".to_owned(),
-        (_, "") => format!("{owner} holds it"),
-        _ => format!("{owner} holds it for {operation}"),
-    };
-    text::display(&format!("Waiting for the lock of {stack}, at most until {}: {holder}", clock::when(*until)))
+    wait.map(|wait| wait.in_words(&clock::when))
 }
 
 /// An error that passes sooner is not worth a line, and neither is a delete that AWS finishes sooner.
@@ -66,34 +50,18 @@ pub(crate) fn worth_telling(resources: &[ResourceProgress]) -> Vec<&ResourceProg
     waiting
 }
 
-/// Why a resource of `stack` waits, until when, and what a person can do. `None` if it does not wait.
 pub(crate) fn of_resource(stack: &str, resource: &ResourceProgress) -> Option<String> {
-    let (wait, name) = (resource.wait?, label::logical_id(stack, &resource.id));
-    let what = match wait.awaited {
-        Awaited::EndOfUse => format!("{name} cannot be deleted yet"),
-        Awaited::Release => format!("{name} waits for AWS"),
-        Awaited::EndOfError => format!("Ebb retries the delete of {name}"),
-        Awaited::Check => format!("Ebb repeats the check of {name}"),
-        Awaited::Delete => format!("{name} is still being deleted"),
-    };
-    let why = resource.why.as_ref().map(|why| format!(" ({why})")).unwrap_or_default();
-    let help = match wait.awaited {
-        Awaited::EndOfUse => ". If you remove what uses it before then, the teardown can finish",
-        _ => "",
-    };
-    Some(text::display(&format!("{what}{why}. Ebb waits {}{help}", end(wait))))
+    resource.wait_in_words(stack, &clock::when)
 }
 
-/// Completes "Ebb waits".
 pub(crate) fn end(wait: ResourceWait) -> String {
-    match wait.until {
-        Some(until) => format!("at most until {}", clock::when(until)),
-        None => "until it has deleted the rest".to_owned(),
-    }
+    wait.end_in_words(&clock::when)
 }
 
 #[cfg(test)]
 mod tests {
+    use ebb_core::tell::client::HeldLock;
+
     use super::*;
 
     fn waiting(id: &str, awaited: Awaited, ms: Millis) -> ResourceProgress {
@@ -131,7 +99,7 @@ mod tests {
             ("", "deploy", false, ": its holder is not known"),
         ] {
             let lock = HeldLock { owner: owner.into(), operation: operation.into(), is_of_ebb, ..HeldLock::default() };
-            let words = in_words(&Wait::Lock { stack: "Shop~Db".into(), lock, until: 0 });
+            let words = Wait::Lock { stack: "Shop~Db".into(), lock, until: 0 }.in_words(&clock::when);
             assert!(words.starts_with("Waiting for the lock of Shop~Db, at most until ") && words.ends_with(end), "{words}");
         }
     }

@@ -3,10 +3,11 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use ebb_core::tell::client::{Deleting, HowFar, RunProgress};
+use ebb_core::lock::{Identity, Reading};
+use ebb_core::tell::client::{Awaited, Deleting, HeldLock, HowFar, ResourceProgress, RunProgress, Wait};
 use ebb_core::{ExecutionArn, Graph, Run};
 use ebb_runtime::runs::run_in;
-use ebb_store::{record_file, state_file};
+use ebb_store::{lock, record_file, state_file};
 
 use crate::prelude::*;
 use crate::site::Site;
@@ -26,6 +27,8 @@ pub(crate) struct Progress {
     pub(crate) how_far: HowFar,
     /// The deletes in progress, the longest first.
     pub(crate) active: Vec<Active>,
+    /// The resources that wait for more than the end of their delete.
+    pub(crate) waiting: Vec<ResourceProgress>,
 }
 
 pub(crate) struct Active {
@@ -77,6 +80,25 @@ pub(crate) async fn run_of(execution: &str, started_at: Millis, deps: &Deps) -> 
     Ok(Some(run))
 }
 
+/// What the run waits for, other than AWS.
+pub(crate) async fn wait(run: &Run, deps: &Deps) -> Result<Option<Wait>> {
+    if deps.guardrails.paused {
+        return Ok(Some(Wait::Pause));
+    }
+    if run.options.lock_wait == 0 {
+        return Ok(None);
+    }
+    let (bucket, identity) = (deps.services.accounts.bucket(run).await?, Identity::of(run));
+    let until = run.timestamp.saturating_add(run.options.lock_wait.saturating_mul(1000));
+    for key in std::iter::once(run.key()).chain(lock::tree(&*bucket, run).await?) {
+        let Some(object) = bucket.get(&key.lock()).await? else { continue };
+        if !matches!(Reading::of(&object.body), Reading::Lock(held) if held.is(&identity)) {
+            return Ok(Some(Wait::Lock { stack: key.stack, lock: HeldLock::of(&object, deps.services.clock.now()), until }));
+        }
+    }
+    Ok(None)
+}
+
 async fn progress(run: &Run, site: &Site, deps: &Deps) -> Result<Option<Progress>> {
     let bucket = &*site.bucket;
     if run.bucket != bucket.name() {
@@ -88,6 +110,7 @@ async fn progress(run: &Run, site: &Site, deps: &Deps) -> Result<Option<Progress
     let RunProgress { resources, left_ms, .. } = RunProgress::of(&record, graph.as_ref(), deps.services.clock.now());
     let usual: HashMap<&str, Millis> = graph.iter().flat_map(Graph::nodes).map(|node| (node.id.as_str(), usual(node))).collect();
     let own = format!("{}/", run.stack);
+    let waiting = resources.iter().filter(|one| one.wait.is_some_and(|wait| wait.awaited != Awaited::Delete)).cloned().collect();
     let mut active = Vec::new();
     for ((id, row), resource) in record.resources.iter().zip(resources) {
         let Some(ms) = resource.ms.filter(|_| row.is_being_deleted()) else { continue };
@@ -101,7 +124,7 @@ async fn progress(run: &Run, site: &Site, deps: &Deps) -> Result<Option<Progress
     }
     active.sort_by(|a, b| (b.ms, &a.name).cmp(&(a.ms, &b.name)));
     let how_far = HowFar { deleted: record.counts().deleted, resources: record.resources.len(), left_ms };
-    Ok(Some(Progress { how_far, active }))
+    Ok(Some(Progress { how_far, active, waiting }))
 }
 
 /// Nine of ten deletes of such a resource take less time. A few seconds more or less are nothing to tell a person about.

@@ -3,9 +3,10 @@
 use ebb_core::base::links;
 use ebb_core::request::label;
 use ebb_planner::Announcement;
+use ebb_store::at_once;
 
 use crate::prelude::*;
-use crate::progress::{Progress, Teardown, bar, teardowns};
+use crate::progress::{Progress, Teardown, bar, teardowns, wait};
 use crate::stop;
 use crate::view::still_announced;
 
@@ -15,10 +16,11 @@ const MAX_STACKS: usize = 10;
 pub(crate) async fn running(widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let site = deps.location().await?;
     let (teardowns, announced) = tokio::try_join!(teardowns(site, deps), still_announced(site, deps))?;
+    let waits = at_once(teardowns.iter().map(|teardown| waits(teardown, widget, deps)).collect::<Vec<_>>()).await;
     Ok(html! {
         @if teardowns.is_empty() && announced.is_empty() { p.soft { "Nothing is being deleted, and no sweep has announced anything." } }
         @for sweep in &announced { (notice(sweep, widget)) }
-        @for teardown in &teardowns { (card(teardown, widget)) }
+        @for (teardown, waits) in teardowns.iter().zip(&waits) { (card(teardown, waits, widget)) }
     })
 }
 
@@ -40,7 +42,19 @@ fn notice(sweep: &Announcement, widget: &Widget<'_>) -> Markup {
     }
 }
 
-fn card(teardown: &Teardown, widget: &Widget<'_>) -> Markup {
+/// Why a teardown waits. The dashboard may assume no role, so it does not see the lock in another account.
+async fn waits(Teardown { run, progress, .. }: &Teardown, widget: &Widget<'_>, deps: &Deps) -> Vec<String> {
+    let of_run = if run.target.is_none() { wait(run, deps).await.ok().flatten() } else { None };
+    let when = |at| widget.when(at);
+    let resources = progress.iter().flat_map(|progress| &progress.waiting).take(MAX_ACTIVE);
+    of_run
+        .iter()
+        .map(|wait| wait.in_words(&when))
+        .chain(resources.filter_map(|one| one.wait_in_words(&run.stack, &when)))
+        .collect()
+}
+
+fn card(teardown: &Teardown, waits: &[String], widget: &Widget<'_>) -> Markup {
     let run = &teardown.run;
     html! {
         div.card {
@@ -52,6 +66,7 @@ fn card(teardown: &Teardown, widget: &Widget<'_>) -> Markup {
             } @else {
                 div.small.soft { "Its execution shows how far it is." }
             }
+            @for wait in waits { p.small.note { (sentence(wait)) } }
             p.links {
                 @if widget.settings.operates { (stop::button(&run.execution, &text::display(&run.stack), widget)) }
                 (execution(&run.execution))
@@ -80,4 +95,33 @@ fn active(progress: &Progress) -> Markup {
 
 fn execution(arn: &str) -> Markup {
     html! { @if let Some(link) = links::execution(arn) { a href=(link) target="_blank" { "Execution" } } }
+}
+
+#[cfg(test)]
+mod tests {
+    use ebb_core::record::RECORD_VERSION;
+    use ebb_core::{Code, ResourceRecord, RunRecord, Status};
+    use serde_json::json;
+
+    use crate::testing::{Fixture, T, run};
+
+    #[tokio::test(start_paused = true)]
+    async fn a_running_teardown_says_what_it_waits_for() {
+        let mut fixture = Fixture::new();
+        fixture.deps.guardrails.paused = true;
+        let run = run(&fixture.machines.run("x", "Shop"), "Shop");
+        let subnet = ResourceRecord {
+            status: Status::InProgress,
+            started_at: T,
+            waits_until: T + 1_200_000,
+            reason: Some(Code::NotReleased.into()),
+            message: Some("eni-1 is in it".into()),
+            ..ResourceRecord::default()
+        };
+        let (key, resources) = (run.key().run_record(&run.run_id), [("Shop/Subnet".to_owned(), subnet)].into());
+        fixture.put(&key, &json!(RunRecord { record_version: RECORD_VERSION, run, resources, ..RunRecord::default() }));
+        let page = fixture.call(json!({"action": "running"}), json!({})).await;
+        assert!(page.contains("Subnet waits for AWS (eni-1 is in it). Ebb waits at most until today at 13:51 UTC."), "{page}");
+        assert!(page.contains("Waiting because Ebb is paused"), "{page}");
+    }
 }

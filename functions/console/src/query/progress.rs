@@ -1,10 +1,9 @@
 //! The resources of a run, how far each is, and what the run waits for.
 
-use ebb_core::lock::{Identity, Reading};
-use ebb_core::tell::client::{HeldLock, Place, RunProgress, Wait};
+use ebb_core::tell::client::{Place, RunProgress, Wait};
 use ebb_core::{ExecutionArn, Result, Run, RunRecord, RunResult, StackRef};
 use ebb_runtime::runs::run_in;
-use ebb_store::{lock, record_file, state_file};
+use ebb_store::{record_file, state_file};
 
 use super::open;
 use crate::Deps;
@@ -21,21 +20,7 @@ async fn run_of(execution: &str, deps: &Deps) -> Result<Option<Run>> {
 
 pub(super) async fn wait(execution: &str, deps: &Deps) -> Result<Option<Wait>> {
     let Some(run) = run_of(execution, deps).await? else { return Ok(None) };
-    if deps.guardrails.paused {
-        return Ok(Some(Wait::Pause));
-    }
-    if run.options.lock_wait == 0 {
-        return Ok(None);
-    }
-    let (bucket, identity) = (deps.services.accounts.bucket(&run).await?, Identity::of(&run));
-    let until = run.timestamp.saturating_add(run.options.lock_wait.saturating_mul(1000));
-    for key in std::iter::once(run.key()).chain(lock::tree(&*bucket, &run).await?) {
-        let Some(object) = bucket.get(&key.lock()).await? else { continue };
-        if !matches!(Reading::of(&object.body), Reading::Lock(held) if held.is(&identity)) {
-            return Ok(Some(Wait::Lock { stack: key.stack, lock: HeldLock::of(&object, deps.services.clock.now()), until }));
-        }
-    }
-    Ok(None)
+    crate::progress::wait(&run, deps).await
 }
 
 pub(super) async fn of_teardown(execution: &str, deps: &Deps) -> Result<Option<RunProgress>> {

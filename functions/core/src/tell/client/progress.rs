@@ -113,12 +113,14 @@ impl RunProgress {
             started if row.is_being_deleted() => Some(now.saturating_sub(started)),
             started => (row.status == Status::Deleted).then(|| row.ended_at.saturating_sub(started)),
         };
+        // The first wave can find that the data of a marked key is gone. The run then deletes what it was going to leave.
+        let is_decided = record.run.dry_run || record.has_begun() || record.ended.is_some();
         let resource = |(id, row): (&String, &ResourceRecord)| ResourceProgress {
             id: text::display(id),
             resource_type: text::display(&row.resource_type),
             physical_id: record.run.dry_run.then(|| text::brief(&row.physical_id, MAX_WHY)),
             construct_path: row.construct_path.clone().filter(|_| record.run.dry_run),
-            status: if row.status.is_settled() || row.is_being_deleted() { row.status } else { Status::Waiting },
+            status: if is_decided && row.status.is_settled() || row.is_being_deleted() { row.status } else { Status::Waiting },
             ms: spent(row),
             is_guarded: row.guard().is_some(),
             why: why(row).map(|why| text::brief(why, MAX_WHY)),

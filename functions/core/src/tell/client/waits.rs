@@ -2,8 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::HeldLock;
+use super::{Awaited, HeldLock, ResourceProgress, ResourceWait};
 use crate::Millis;
+use crate::base::text;
+use crate::request::label;
 
 /// Why a teardown does not go on, other than for AWS.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -13,6 +15,54 @@ pub enum Wait {
     Lock { stack: String, lock: HeldLock, until: Millis },
     /// The parameter `Paused` is true.
     Pause,
+}
+
+impl Wait {
+    /// The words stay the same while the wait does, so that they are printed once.
+    #[doc(hidden)]
+    pub fn in_words(&self, when: &dyn Fn(Millis) -> String) -> String {
+        let Wait::Lock { stack, lock: HeldLock { owner, operation, is_of_ebb, .. }, until } = self else {
+            return "Waiting because Ebb is paused, until someone runs `infra/configure Paused=false`".to_owned();
+        };
+        let holder = match (owner.as_str(), operation.as_str()) {
+            _ if *is_of_ebb => format!("another teardown holds it ({owner})"),
+            ("", _) => "its holder is not known".to_owned(),
+            (_, "") => format!("{owner} holds it"),
+            _ => format!("{owner} holds it for {operation}"),
+        };
+        text::display(&format!("Waiting for the lock of {stack}, at most until {}: {holder}", when(*until)))
+    }
+}
+
+impl ResourceProgress {
+    /// Why a resource of `stack` waits, until when, and what a person can do. `None` if it does not wait.
+    #[doc(hidden)]
+    pub fn wait_in_words(&self, stack: &str, when: &dyn Fn(Millis) -> String) -> Option<String> {
+        let (wait, name) = (self.wait?, label::logical_id(stack, &self.id));
+        let what = match wait.awaited {
+            Awaited::EndOfUse => format!("{name} cannot be deleted yet"),
+            Awaited::Release => format!("{name} waits for AWS"),
+            Awaited::EndOfError => format!("Ebb retries the delete of {name}"),
+            Awaited::Check => format!("Ebb repeats the check of {name}"),
+            Awaited::Delete => format!("{name} is still being deleted"),
+        };
+        let why = self.why.as_ref().map(|why| format!(" ({why})")).unwrap_or_default();
+        let help = match wait.awaited {
+            Awaited::EndOfUse => ". If you remove what uses it before then, the teardown can finish",
+            _ => "",
+        };
+        Some(text::display(&format!("{what}{why}. Ebb waits {}{help}", wait.end_in_words(when))))
+    }
+}
+
+impl ResourceWait {
+    /// Completes "Ebb waits".
+    pub fn end_in_words(self, when: &dyn Fn(Millis) -> String) -> String {
+        match self.until {
+            Some(until) => format!("at most until {}", when(until)),
+            None => "until it has deleted the rest".to_owned(),
+        }
+    }
 }
 
 /// The stacks that a running sweep has chosen.

@@ -67,3 +67,13 @@ fn the_interfaces_of_a_deleted_function_count_until_their_twenty_minutes_are_ove
     let minutes_left = |after: Millis| RunProgress::of(&record, Some(&rest), START + after * MINUTE).left_ms.unwrap() / MINUTE;
     assert_eq!([0, 15, 25].map(minutes_left), [20, 5, 0]);
 }
+
+#[test]
+fn nothing_is_called_retained_while_the_first_wave_can_still_change_that() {
+    let graph = graph(json!([["Key", "AWS::KMS::Key"], ["Queue", "AWS::SQS::Queue"]]));
+    let mut record = plan::begin(Run::default(), &graph, BTreeMap::new(), Vec::new(), START);
+    record.resources.get_mut("S/Key").unwrap().status = Status::Retained;
+    assert_eq!(RunProgress::of(&record, None, START).resources[0].status, Status::Waiting);
+    record.resources.get_mut("S/Queue").unwrap().status = Status::Deleted;
+    assert_eq!(RunProgress::of(&record, None, START).resources[0].status, Status::Retained);
+}
