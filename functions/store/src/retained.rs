@@ -36,8 +36,9 @@ pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Re
                     mark.add(&request);
                 }
             };
-            return marks::change(bucket, &path, add).await;
+            marks::change(bucket, &path, add).await?;
         }
+        // A request does not count against a later template of its own stack, but the need of the data does.
         let Some(mut holders) = for_data.get(&node.id).cloned() else { return Ok(()) };
         // The aliases of a key may be deleted before the next run, and the way to their marks with them.
         let of_key = rule::key_of(&node.row).filter(|_| ebb_types::is_kms_key(&node.row.resource_type));

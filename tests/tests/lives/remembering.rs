@@ -232,3 +232,13 @@ fn what_cloudformation_has_owned_is_no_leftover_any_more_and_holds_its_key() {
     story.tidy_for_weeks(2);
     story.is_gone(&[&key]);
 }
+
+#[test]
+fn a_password_that_a_request_has_retained_also_stays_for_its_database() {
+    let (mut story, password, control) = (Story::default(), secret("Password"), secret("Control"));
+    story.deploy("Preview1", &[&password, &control, &database("Db").password(&password).retained()]);
+    story.tear_down("Preview1", json!({"retainResources": [password.logical_id, control.logical_id]}));
+    leave(&mut story, "Preview1", &[&password, &control]);
+    story.stays(&[&password]);
+    story.is_gone(&[&control]);
+}
