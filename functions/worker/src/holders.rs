@@ -65,11 +65,11 @@ impl Holders<'_> {
 
     async fn question(&self, holder: &Holder) -> Option<Question> {
         let (bucket, mut list, mut lives) = (&**self.bucket, List::default(), Lives::default());
-        // No run can change the answer for data that leaves no snapshot. A sweep may hold its stack's lock at every weekly check.
+        // No run can change the answer for data that leaves no snapshot.
         let needs_no_list = holder.kind == HolderKind::Resource && holder.to_ask(&holder.region).is_some();
         if let Some(key) = holder.stack().filter(|_| !needs_no_list) {
             // The lock comes first: a teardown writes its list before it releases its lock.
-            if self.is_torn_down(&key).await? {
+            if self.is_its_run_active(holder, &key).await? {
                 return None;
             }
             list = leftovers::read(bucket, &key).await.ok()?;
@@ -78,17 +78,21 @@ impl Holders<'_> {
         holder.question(self.ctx.run, &holder.entries_among(&list.entries), &lives)
     }
 
-    /// Whether another run has the lock of this stack. It may be about to leave a snapshot.
-    async fn is_torn_down(&self, key: &StackKey) -> Option<bool> {
+    /// Whether the run that has written the entry still has the lock of its stack, and so may be about to leave a snapshot. Any other
+    /// run writes an entry of its own first. Its lock must not count, because one sweep can hold it at every weekly check.
+    async fn is_its_run_active(&self, holder: &Holder, key: &StackKey) -> Option<bool> {
         if *key == self.ctx.run.key() {
             return Some(false);
         }
         match self.bucket.get(&key.lock()).await {
             // Under another prefix, Ebb may be allowed to read only the states. Then it tears nothing down there.
             Err(error) if error.kind == BucketErrorKind::Denied && key.prefix != self.ctx.run.prefix => Some(false),
-            lock => {
-                Some(lock.ok()?.is_some_and(|lock| Reading::of(&lock.body).is_of_a_teardown(self.ctx.clock.now(), lock.date)))
-            }
+            lock => Some(lock.ok()?.is_some_and(|lock| {
+                let reading = Reading::of(&lock.body);
+                let started_at = if let Reading::Lock(info) = &reading { info.timestamp } else { None };
+                reading.is_of_a_teardown(self.ctx.clock.now(), lock.date)
+                    && started_at.is_none_or(|at| holder.is_of_run_started_at(at))
+            })),
         }
     }
 

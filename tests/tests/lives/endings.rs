@@ -1,5 +1,6 @@
 //! Once the data is gone and the waiting periods are over, the guide's schedule alone leaves no list, row or mark.
 
+use ebb_core::lock::{Identity, LockBody};
 use ebb_tests::sim::lives::Story;
 use ebb_tests::sim::lives::parts::{alias, attachment, bucket, database, key, secret, table};
 use serde_json::json;
@@ -123,6 +124,25 @@ fn a_mark_ends_although_each_sweep_also_starts_a_run_for_the_stack_of_the_data()
     story.tear_down("Preview2", json!({}));
     story.tidy_for_weeks(5);
     story.is_gone(&[&files, &old]);
+}
+
+#[test]
+fn the_mark_of_a_database_ends_while_a_later_run_has_the_lock_of_its_stack() {
+    for is_later in [true, false] {
+        let (mut story, key) = (Story::default(), key("Key"));
+        let database = database("Db").encrypted(&key);
+        story.deploy("Preview1", &[&key]);
+        story.deploy("Preview2", &[&database]);
+        let started_at = story.now();
+        story.tear_down("Preview2", json!({}));
+        story.tear_down("Preview1", json!({}));
+        story.delete_id_by_hand(&story.snapshots(&database)[0]);
+
+        let run = Identity { owner: "ebb".to_owned(), timestamp: if is_later { story.now() } else { started_at } };
+        story.put_object("cdkd/Preview2/us-east-1/lock.json", &json!(LockBody::open(&run, story.now())));
+        story.delete_leftovers("Preview1", data());
+        story.check(story.exists(&key) != is_later, "the key waits only for the run that has marked it");
+    }
 }
 
 #[test]

@@ -293,7 +293,7 @@ impl Story {
         self.sim.account.get().expect("set by Story::of")
     }
 
-    pub(super) fn now(&self) -> Millis {
+    pub fn now(&self) -> Millis {
         let _inside = self.runtime.enter();
         self.sim.now()
     }

@@ -16,7 +16,7 @@ use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::identity::{identity_hashes, unique_id_attribute};
 use crate::record::leftovers::{Entry, Kind, Lives};
 use crate::record::same::{Known, Sameness, main_type};
-use crate::{Current, Node, Row, Run, StackKey, root_of};
+use crate::{Current, Millis, Node, Row, Run, StackKey, root_of};
 
 /// What the run that wrote an entry saw, if its kind does not tell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -208,6 +208,12 @@ impl Holder {
     #[doc(hidden)]
     pub fn stack(&self) -> Option<StackKey> {
         Some(StackKey::new(self.prefix.as_ref()?, self.list.as_ref()?, &self.region))
+    }
+
+    /// Whether a run that started at this time has written it. The ID of a run begins with its start.
+    #[doc(hidden)]
+    pub fn is_of_run_started_at(&self, time: Millis) -> bool {
+        self.run_id.split('-').next() == run_id("", time).split('-').next()
     }
 
     /// A person who has deleted a retained database by hand may be about to restore it, and then needs its key. So only a run with
