@@ -7,8 +7,8 @@ use ebb_core::cdkd::state::{Proof, Schemas};
 use ebb_core::record::leftovers::{Bar, Entry, List, Lives};
 use ebb_core::stays::leftovers::whole_of;
 use ebb_core::{
-    Bucket, Code, Context, DeleteError, ErrorKind, Guardrails, Preflight, Provider, Resource, Row, Run, RunError, Task, TaskMode,
-    TaskOutcome, TaskResult,
+    Bucket, Code, Context, DeleteError, ErrorKind, Guardrails, Millis, Preflight, Provider, Resource, Row, Run, RunError, Task,
+    TaskMode, TaskOutcome, TaskResult,
 };
 use ebb_providers::with_fence;
 use ebb_store::{leftovers, saved_rows};
@@ -106,20 +106,21 @@ impl Check<'_> {
             }
         };
         let resource_of = |row: &Row| row.to_resource(&run.key(), true).ok();
+        let left_at = found.as_ref().map_or(0, |found| found.entry.left_at);
         let part = found.and_then(|found| Some((resource_of(&found.row)?, resource_of(found.whole.as_ref()?)?)));
-        match (self.standing(resource).await, part) {
+        match (self.standing(resource, left_at).await, part) {
             // A part often has no ARN, and so no tags of its own.
             (
                 None | Some(Stop { preflight: Preflight::Refuses { reason: Code::MissingAddress, .. }, .. }),
                 Some((part, whole)),
-            ) => self.of_part(&part, &whole).await.map(Stop::from),
+            ) => self.of_part(&part, &whole, left_at).await.map(Stop::from),
             (standing, _) => standing,
         }
     }
 
     /// A part stays with a whole that someone else has. It needs a proof of its own only if its whole has none.
-    async fn of_part(self, part: &Resource, whole: &Resource) -> Option<Preflight> {
-        let has_proof = match self.standing(whole).await.map(|stop| stop.preflight) {
+    async fn of_part(self, part: &Resource, whole: &Resource, left_at: Millis) -> Option<Preflight> {
+        let has_proof = match self.standing(whole, left_at).await.map(|stop| stop.preflight) {
             None => self.prove(whole).await.is_ok(),
             Some(Preflight::Refuses { reason: Code::RecordGone, .. }) => false,
             Some(Preflight::Refuses { reason, message }) => {
@@ -143,8 +144,8 @@ impl Check<'_> {
         current.check(resource, self.ctx).and_then(|()| current.prove(resource))
     }
 
-    /// Whether it is gone, or someone else has it.
-    async fn standing(self, resource: &Resource) -> Option<Stop> {
+    /// Whether it is gone, or someone else has had it since it was left.
+    async fn standing(self, resource: &Resource, left_at: Millis) -> Option<Stop> {
         // If AWS does not say, the next questions do.
         if self.provider.exists(resource, self.ctx).await == Ok(false) {
             return Some(gone().into());
@@ -156,6 +157,11 @@ impl Check<'_> {
         };
         if let Some(claim) = standing.claim {
             return Some(Stop { preflight: stays(Bar::new(Code::Shared, claim)), is_adopted: standing.is_in_cloudformation });
+        }
+        // No run may have seen that stack. Its template has retained the resource, so the entry ends as it would have then.
+        if standing.let_go_at.is_some_and(|at| at > left_at) {
+            let why = "a CloudFormation stack has had it since, and has retained it";
+            return Some(Stop { preflight: stays(Bar::new(Code::Shared, why)), is_adopted: true });
         }
         let tag = self.guardrails.protect_tags.in_aws(&standing.tags)?;
         Some(stays(Bar::new(Code::Guardrail, format!("it has the tag {tag} in AWS, which protects it"))).into())

@@ -242,3 +242,19 @@ fn a_password_that_a_request_has_retained_also_stays_for_its_database() {
     story.stays(&[&password]);
     story.is_gone(&[&control]);
 }
+
+#[test]
+fn what_cloudformation_has_owned_only_while_its_list_was_young_stays() {
+    let (mut story, key, migrated) = (Story::default(), key("Key"), table("Migrated").retained());
+    let files = bucket("Files").encrypted(&key).retained();
+    story.deploy("Preview1", &[&key, &files, &migrated]);
+    story.release_from_cloudformation(&migrated);
+    story.tear_down("Preview1", json!({}));
+    story.import_into_cloudformation("Prod", &files);
+    story.tidy_for_weeks(1);
+    story.release_from_cloudformation(&files);
+    story.tidy_for_weeks(3);
+    story.stays(&[&files, &key]);
+    story.is_gone(&[&migrated]);
+    story.check(!story.lists("Preview1", &files), "the entry has ended");
+}

@@ -11,6 +11,9 @@ pub struct Standing {
     pub claim: Option<String>,
     /// Whether CloudFormation says that one of its stacks has this very resource. A claim alone can also mean that it may.
     pub is_in_cloudformation: bool,
+    /// When a CloudFormation stack last retained this very resource and let go of it, if CloudFormation still tells.
+    #[doc(hidden)]
+    pub let_go_at: Option<crate::Millis>,
     /// Its tags in AWS. With a claim, they may be missing.
     #[debug(skip)]
     pub tags: Tags,

@@ -90,6 +90,8 @@ pub struct Thing {
     pub source_id: Option<String>,
     /// The CloudFormation stack that has imported it.
     pub cloudformation_stack: Option<String>,
+    /// When such a stack was deleted, and has retained it.
+    pub let_go_at: Option<Millis>,
 }
 
 impl Thing {

@@ -129,7 +129,11 @@ impl Provider for AccountProvider {
         }
         let function = id.physical_id.strip_prefix("/aws/lambda/").filter(|_| id.is(LOG_GROUP));
         let has_owner = function.is_some_and(|name| self.account().contents().things.contains_key(&Id::plain(FUNCTION, name)));
-        Ok(Standing { claim: has_owner.then(|| "its function exists".to_owned()), ..Standing::default() })
+        Ok(Standing {
+            claim: has_owner.then(|| "its function exists".to_owned()),
+            let_go_at: thing.let_go_at,
+            ..Standing::default()
+        })
     }
 
     async fn preflight(&self, _: &Resource, _: &Context<'_>) -> Result<Preflight, DeleteError> {

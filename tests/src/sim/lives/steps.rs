@@ -107,7 +107,9 @@ impl Story {
     /// Its CloudFormation stack retains it, and is deleted.
     pub fn release_from_cloudformation(&mut self, part: &Part) {
         self.tell(format!("CloudFormation lets go of {:?}", part.id()));
-        self.account().contents().things.get_mut(&part.id()).expect("it exists").cloudformation_stack = None;
+        let (now, mut contents) = (self.now(), self.account().contents());
+        let thing = contents.things.get_mut(&part.id()).expect("it exists");
+        (thing.cloudformation_stack, thing.let_go_at) = (None, Some(now));
     }
 
     /// The guide's schedule runs after each of these weeks.

@@ -33,15 +33,16 @@ pub(crate) async fn standing(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
         name if ebb_types::copies::is_copy(name) => return copies::standing(r, cx).await,
         _ => {}
     }
-    if let Some(standing) = in_cloudformation(r, cx).await.map_err(ProviderError::of_another_resource)? {
-        return Ok(standing);
+    let of_stack = in_cloudformation(r, cx).await.map_err(ProviderError::of_another_resource)?;
+    if of_stack.claim.is_some() {
+        return Ok(of_stack);
     }
     let claim = match r.resource_type.as_str() {
         "AWS::Logs::LogGroup" => log_owner::existing(r, cx).await?,
         _ => shared_with(&sharing::other_accounts(r, cx).await?),
     };
     let tags = if claim.is_some() { Tags::new() } else { tags::of(r, cx).await? };
-    Ok(Standing { claim, tags, ..Standing::default() })
+    Ok(Standing { claim, tags, ..of_stack })
 }
 
 fn shared_with(accounts: &[String]) -> Option<String> {
@@ -50,23 +51,25 @@ fn shared_with(accounts: &[String]) -> Option<String> {
 
 /// `cdk import` and `cdkd export` give a resource to CloudFormation. The answer has the first 100 resources of the stack, also of
 /// a deleted one: https://docs.aws.amazon.com/sdk-for-python/v4/reference/clients/cloudformation/operations/describe_stack_resources/
-async fn in_cloudformation(r: &Resource, cx: &Cx<'_>) -> Result<Option<Standing>> {
+async fn in_cloudformation(r: &Resource, cx: &Cx<'_>) -> Result<Standing> {
     let id = unmasked_id(r)?;
     // CloudFormation may have the ID as the service stores it.
     let stored = folded(&r.resource_type, id);
-    match stack_with(r, id, cx).await? {
-        None if stored != id => stack_with(r, &stored, cx).await,
-        found => Ok(found),
+    let found = stack_with(r, id, cx).await?;
+    if found.claim.is_some() || stored == id {
+        return Ok(found);
     }
+    let other = stack_with(r, &stored, cx).await?;
+    Ok(Standing { let_go_at: other.let_go_at.max(found.let_go_at), ..other })
 }
 
-async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Option<Standing>> {
+async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Standing> {
     let found = match cx.aws.cloudformation().describe_stack_resources().physical_resource_id(id).send().await {
         Ok(found) => found,
         Err(error) => {
             let error = CallError::from(error);
             let has_none = error.is(&["ValidationError"]) && error.message.contains("does not exist");
-            return if has_none { Ok(None) } else { Err(error.into()) };
+            return if has_none { Ok(Standing::default()) } else { Err(error.into()) };
         }
     };
     let resources = found.stack_resources();
@@ -74,15 +77,16 @@ async fn stack_with(r: &Resource, id: &str, cx: &Cx<'_>) -> Result<Option<Standi
     let status = own.and_then(|own| own.resource_status());
     let has_let_go = matches!(status, Some(ResourceStatus::DeleteComplete | ResourceStatus::DeleteSkipped));
     let stack = resources.first().filter(|_| !has_let_go).map(|any| any.stack_name().unwrap_or("without a name"));
-    Ok(stack.map(|stack| Standing {
-        claim: Some(format!("the CloudFormation stack {stack} has it")),
+    let retained = own.filter(|own| status == Some(&ResourceStatus::DeleteSkipped) && is_same_resource(r, own));
+    Ok(Standing {
+        claim: stack.map(|stack| format!("the CloudFormation stack {stack} has it")),
         is_in_cloudformation: own.is_some_and(|own| is_owned(r, own)),
+        let_go_at: retained.and_then(StackResource::timestamp).and_then(millis),
         ..Standing::default()
-    }))
+    })
 }
 
-/// CloudFormation looks an ID up without its type, so a queue and a table with one name find the same stack. A resource that it is
-/// creating, importing or deleting may still drop out of the stack.
+/// A resource that CloudFormation is creating, importing or deleting may still drop out of the stack.
 fn is_owned(r: &Resource, found: &StackResource) -> bool {
     use ResourceStatus::{
         CreateComplete, ImportComplete, UpdateComplete, UpdateFailed, UpdateInProgress, UpdateRollbackComplete,
@@ -91,8 +95,13 @@ fn is_owned(r: &Resource, found: &StackResource) -> bool {
         found.resource_status(),
         Some(CreateComplete | ImportComplete | UpdateComplete | UpdateFailed | UpdateInProgress | UpdateRollbackComplete)
     );
+    is_settled && is_same_resource(r, found)
+}
+
+/// CloudFormation looks an ID up without its type, so a queue and a table with one name find the same stack.
+fn is_same_resource(r: &Resource, found: &StackResource) -> bool {
     let is_same_type = found.resource_type().is_some_and(|name| usual_name(name) == usual_name(&r.resource_type));
-    is_settled && is_same_type && is_whole_address(&r.resource_type)
+    is_same_type && is_whole_address(&r.resource_type)
 }
 
 /// `Table` and `GlobalTable` name one thing.

@@ -36,6 +36,23 @@ async fn only_a_settled_resource_of_the_same_type_belongs_to_cloudformation() {
     }
 }
 
+#[tokio::test]
+async fn a_deleted_stack_tells_when_it_has_retained_the_same_resource() {
+    for (found, status, expected) in [
+        ("AWS::EC2::VPC", "DELETE_SKIPPED", Some(86_400_000)),
+        ("AWS::EC2::VPC", "DELETE_COMPLETE", None),
+        ("Custom::Lookup", "DELETE_SKIPPED", None),
+    ] {
+        let answer = format!(
+            "<StackResources><member><ResourceType>{found}</ResourceType><PhysicalResourceId>vpc-1</PhysicalResourceId>\
+             <ResourceStatus>{status}</ResourceStatus><Timestamp>1970-01-02T00:00:00Z</Timestamp></member></StackResources>"
+        );
+        let script = Script::new().query(STACK, "DescribeStackResources", &answer).json(&["GetResources"], 200, json!({}));
+        let standing = Bench::new("AWS::EC2::VPC", "vpc-1", json!({})).standing(&script).await.unwrap();
+        assert_eq!((standing.claim, standing.let_go_at), (None, expected), "{found} {status}");
+    }
+}
+
 /// The forms of the ARNs are those of AWS's Service Authorization Reference.
 #[tokio::test]
 async fn the_tags_of_a_network_are_read_by_the_arn_that_its_id_gives() {
