@@ -56,7 +56,7 @@ impl Id {
                 Some(Id(format!("{service}:{}:{}:{resource}", region.unwrap_or_default(), account.unwrap_or_default())))
             }
             Form::Word => Some(Id(format!("{}/{word}", region.unwrap_or(of_state)))),
-            Form::Address { .. } | Form::Host | Form::Name { .. } | Form::Domain => None,
+            Form::Address { .. } | Form::Host | Form::Name { .. } | Form::Domain | Form::Folder => None,
         }
     }
 }

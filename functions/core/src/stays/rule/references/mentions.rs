@@ -41,6 +41,8 @@ pub(super) enum Form<'a> {
     },
     /// The domain of a hosted zone.
     Domain,
+    /// A folder of SSM parameters.
+    Folder,
 }
 
 impl<'a> Mention<'a> {

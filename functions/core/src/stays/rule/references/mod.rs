@@ -5,6 +5,7 @@
 //! the word because the variable's name says that it is a table. `TEAM=orders` would name nothing. An ARN or a generated ID
 //! counts in any property.
 
+mod folders;
 mod id;
 mod mentions;
 mod nouns;
@@ -110,6 +111,7 @@ impl IdentifierIndex {
             Form::Name { said } if words.all(|indexed| indexed.kind == Kind::Chosen) && !at.text.contains("{{resolve:") => {
                 Evidence::Name { word: mention.word, key: if at.text.contains('"') && !said.is_empty() { said } else { at.key } }
             }
+            Form::Folder if folders::in_variable(&at).is_some() => Evidence::Name { word: mention.word, key: at.key },
             _ => Evidence::Id,
         }
     }
@@ -150,6 +152,10 @@ impl IdentifierIndex {
             let named = texts.iter().filter(|at| has_name(&searched(resource_type, at.text), &word) && !is_own(&word));
             references.extend(named.map(|at| at.reference(target, evidence)));
         }
+        for folder in words.iter().filter(|indexed| indexed.kind == Kind::Folder && !is_own(&indexed.word)) {
+            let named = texts.iter().filter(|at| folders::in_variable(at) == Some(folder.word.as_str()));
+            references.extend(named.map(|at| at.reference(target, Evidence::Word)));
+        }
         references
     }
 
@@ -166,7 +172,7 @@ impl IdentifierIndex {
         let is_named = |indexed: &words::IndexedWord| match indexed.kind {
             Kind::Generated | Kind::Host => text.contains(&word(indexed)),
             Kind::Chosen => [':', '/'].iter().any(|before| text.contains(&format!("{before}{}\"", word(indexed)))),
-            Kind::Within(_) | Kind::Domain => false,
+            Kind::Within(_) | Kind::Domain | Kind::Folder => false,
         };
         of.words.iter().any(is_named)
     }
@@ -253,6 +259,7 @@ fn in_texts<'a>(texts: &[Text<'a>]) -> Vec<PlacedMention<'a>> {
         if at.property == "ResourceId" {
             mentions::in_resource_id(at.text, &mut mentions);
         }
+        folders::add(&at, &mut mentions);
         all.extend(mentions.drain(..).map(|mention| PlacedMention { mention, at }));
     }
     all

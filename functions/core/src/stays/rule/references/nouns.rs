@@ -10,7 +10,7 @@ const SHORTEST_IN_A_WORD: usize = 5;
 /// Words in the names of variables that are about a database.
 const DATABASES: [&str; 13] =
     ["database", "db", "mariadb", "mongo", "mongodb", "mysql", "oracle", "pg", "postgres", "postgresql", "rds", "redis", "sql"];
-const PARAMETER: &str = "AWS::SSM::Parameter";
+pub(super) const PARAMETER: &str = "AWS::SSM::Parameter";
 /// What else people call a parameter of SSM.
 const OF_PARAMETERS: [&str; 2] = ["param", "ssm"];
 /// Words in the names of variables that say where a program finds its settings.
@@ -39,7 +39,7 @@ pub(super) fn is_path_of_settings(key: &str, at: &Text<'_>, name: &str, resource
     resource_type == PARAMETER && at.is_variable() && is_about_settings(key) && is_path()
 }
 
-fn is_about_settings(key: &str) -> bool {
+pub(super) fn is_about_settings(key: &str) -> bool {
     key == "ValueFrom" || OF_SETTINGS.iter().any(|noun| has_noun(key, noun))
 }
 

@@ -4,8 +4,9 @@ use ebb_types::PhysicalId;
 use ebb_types::holds::{Named, held};
 use serde_json::Value;
 
+use super::folders;
 use super::mentions::{self, Form, Mention, looks_generated, own_host};
-use super::nouns::{is_everyday_word, is_path_of_settings, means};
+use super::nouns::{PARAMETER, is_everyday_word, is_path_of_settings, means};
 use super::texts::{Text, is_own_name};
 use crate::base::json;
 use crate::cdkd::id_case::is_same_id;
@@ -44,6 +45,8 @@ pub(super) enum Kind {
     Within(Vec<String>),
     Host,
     Domain,
+    /// A folder in which the parameter is.
+    Folder,
 }
 
 /// What is known of a resource that others may name.
@@ -69,6 +72,10 @@ impl Target {
         if let Some(id) = own_id(row) {
             target.add_id(row, id);
             target.add_attributes(row);
+            if row.resource_type == PARAMETER {
+                let folders = folders::of_parameter(id).into_iter();
+                target.words.extend(folders.map(|folder| IndexedWord { word: folder.to_owned(), kind: Kind::Folder }));
+            }
             // A global table has its name in the region of each replica.
             let replicas = row.properties.get("Replicas").into_iter().flat_map(json::items);
             target.regions.extend(replicas.filter_map(|replica| Some(replica["Region"].as_str()?.to_owned())));
@@ -159,7 +166,10 @@ impl Target {
         let is_generated = indexed.kind == Kind::Generated;
         let has_form = match (mention.form, &indexed.kind) {
             (Form::Host, Kind::Host) | (Form::Domain, Kind::Domain) => return true,
-            (Form::Host | Form::Domain, _) | (_, Kind::Host | Kind::Domain | Kind::Within(_)) => false,
+            (Form::Folder, Kind::Folder) => true,
+            (Form::Host | Form::Domain | Form::Folder, _) | (_, Kind::Host | Kind::Domain | Kind::Folder | Kind::Within(_)) => {
+                false
+            }
             (Form::Arn { service, .. }, _) if self.arns.iter().all(|own| own.0 != service) => is_generated || self.is_of(service),
             (Form::Arn { service, resource }, _) => {
                 self.arns.iter().any(|own| own.0 == service && is_same_id(&self.resource_type, &own.1, resource))

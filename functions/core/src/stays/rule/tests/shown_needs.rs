@@ -106,6 +106,35 @@ fn the_path_of_a_parameter_counts_in_a_variable_whose_name_hints_at_it() {
 }
 
 #[test]
+fn a_folder_names_the_parameters_in_it_with_a_hint_or_a_grant() {
+    for (variable, value, granted, own, expected) in [
+        ("SSM_PATH", "/shop/", "/other", "/job/url", &["Property Flags"][..]),
+        ("CONFIG_PREFIX", "/shop", "/other", "/job/url", &["Property Flags"]),
+        ("PARAMS", "/shop/pr-7/*", "/other", "/job/url", &["Property Host"]),
+        ("PARAMS", "/shop/pr-7/db", "/other", "/job/url", &["Property Host"]),
+        ("PREFIX", "/shop/", "/shop/*", "/job/url", &["Property Flags"]),
+        ("FLAGS", "/shop/flags", "/shop/*", "/job/url", &["Property Flags"]),
+        ("PREFIX", "/shop/", "/shop-*", "/job/url", &[]),
+        ("ROUTE", "/shop/", "/other", "/job/url", &[]),
+        ("SSM_PATH", "/", "/*", "/job/url", &[]),
+        ("SSM_PATH", "/shop/pr-70/", "/other", "/job/url", &[]),
+        // Previews that put their parameters into one folder do not need each other.
+        ("SSM_PATH", "/shop/", "/shop/*", "/shop/job-url", &[]),
+    ] {
+        let mut team = Bucket::of("team");
+        for (stack, id, name) in
+            [("Platform", "Flags", "/shop/flags"), ("Platform", "Host", "/shop/pr-7/db/host"), ("Job", "Own", own)]
+        {
+            team.plant(stack, id, "AWS::SSM::Parameter", name, json!({"Name": name}));
+        }
+        let statement = json!({"Effect": "Allow", "Resource": format!("arn:aws:ssm:us-east-1:000000000000:parameter{granted}")});
+        team.plant("Job", "Access", "AWS::IAM::Policy", "access", json!({"PolicyDocument": {"Statement": [statement]}}));
+        team.plant("Job", "Planted", "AWS::Lambda::Function", "job", json!({"Environment": {"Variables": {variable: value}}}));
+        assert_eq!(team.named_by_planted("Platform"), expected, "{variable}={value} {granted} {own}");
+    }
+}
+
+#[test]
 fn a_container_and_a_build_can_name_a_parameter_without_a_variable() {
     let of_build = |kind: &str| json!({"EnvironmentVariables": [{"Name": "POOL", "Type": kind, "Value": "/platform/pool"}]});
     for (properties, count) in [
