@@ -11,8 +11,8 @@ use ebb_core::cdkd::keys::{needed_key, retained_mark};
 use ebb_core::record::leftovers::{Entry, Kind};
 use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark};
 use ebb_core::stays::marks::{self as rule, Marked, MarkedNeed, OwnHolders, key_marks, own_key_mark};
-use ebb_core::stays::rule::{data_holders, keys_of_deleted_databases};
-use ebb_core::teardown::plan::disposition::{Marks, emptied_elsewhere, released};
+use ebb_core::stays::rule::{data_holders, emptied_elsewhere, keys_of_deleted_databases};
+use ebb_core::teardown::plan::disposition::{Marks, released};
 use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status};
 
 use crate::stacks::PAGE;
@@ -165,9 +165,17 @@ impl Listed {
     /// `retainResources`. A handler that `confirmResources` names is not among them.
     #[doc(hidden)]
     pub async fn chosen_elsewhere(&self, bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Marks> {
-        let mut targets = emptied_elsewhere(nodes);
-        targets.retain(|target| keys_of(run, target).iter().any(|path| self.may_have(path)));
-        Ok(read_among(bucket, run, &targets, 0..targets.len(), &Gone::default()).await?.chosen)
+        let mut emptied = emptied_elsewhere(nodes, &run.region);
+        emptied.retain(|one| keys_of(run, &one.store).iter().any(|path| self.may_have(path)));
+        let stores: Vec<Node> = emptied.iter().map(|one| one.store.clone()).collect();
+        let chosen = read_among(bucket, run, &stores, 0..stores.len(), &Gone::default()).await?.chosen;
+        let mut spared = Marks::new();
+        for one in emptied {
+            let Some(why) = chosen.get(&one.store.id) else { continue };
+            let handlers = one.handlers.iter().filter(|handler| !run.confirms_id(&handler.stack, &handler.row.logical_id));
+            spared.extend(handlers.map(|handler| (handler.id.clone(), why.clone())));
+        }
+        Ok(spared)
     }
 
     /// What is `gone` does not count in a mark.

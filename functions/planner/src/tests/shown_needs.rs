@@ -315,10 +315,12 @@ async fn no_handler_empties_a_retained_resource_that_a_person_has_chosen_in_an_e
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_handler_of_cdk_empties_a_chosen_resource_that_its_stack_does_not_record() {
+async fn no_handler_empties_a_chosen_resource_that_its_stack_does_not_record() {
     let kinds = [
         ("AWS::S3::Bucket", "Custom::S3AutoDeleteObjects", "BucketName"),
         ("AWS::S3::Bucket", "Custom::CDKBucketDeployment", "DestinationBucketName"),
+        ("AWS::S3::Bucket", "Custom::Cleaner", "Target"),
+        (TABLE, "AWS::CloudFormation::CustomResource", "Target"),
         ("AWS::ECR::Repository", "Custom::ECRAutoDeleteImages", "RepositoryName"),
     ];
     let cases = [
@@ -345,5 +347,30 @@ async fn no_handler_of_cdk_empties_a_chosen_resource_that_its_stack_does_not_rec
             let record = tear_down(&fixture, Run { confirm_resources, ..run_of("Site") }, &[]).await;
             assert_eq!((result(&record), &deleted(&record)[..]), (RunResult::Deleted, expected), "{handler} {choice:?}");
         }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_handler_can_know_a_chosen_bucket_from_its_function_or_its_role() {
+    for (function, granted, is_called) in [
+        (json!({"Environment": {"Variables": {"BUCKET_NAME": "files"}}}), "other", false),
+        (json!({"Environment": {"Variables": {"TARGET": "s3://files/site"}}}), "other", false),
+        (json!({}), "files", false),
+        (json!({"Environment": {"Variables": {"TEAM": "files"}}}), "other", true),
+        (json!({"Code": {"S3Bucket": "files"}}), "other", true),
+    ] {
+        let fixture = fixture();
+        deploy(&fixture, "Shop", json!({"Files": row("AWS::S3::Bucket", "files", json!({}), &[])}));
+        tear_down(&fixture, Run { retain_resources: vec!["Files".into()], ..run_of("Shop") }, &[]).await;
+        let policy = json!({"Statement": [{"Effect": "Allow", "Resource": format!("arn:aws:s3:::{granted}/*")}]});
+        let token = json!({"ServiceToken": "arn:aws:lambda:us-east-1:123456789012:function:Handler"});
+        let resources = json!({
+            "Role": row("AWS::IAM::Role", "cleans", json!({"Policies": [{"PolicyDocument": policy}]}), &[]),
+            "Handler": row("AWS::Lambda::Function", "Handler", function.clone(), &["Role"]),
+            "Cleaner": row("Custom::Cleaner", "x", token, &["Handler"]),
+        });
+        deploy(&fixture, "Site", resources);
+        let record = tear_down(&fixture, run_of("Site"), &[]).await;
+        assert_eq!((result(&record), deleted(&record).contains(&"Cleaner")), (RunResult::Deleted, is_called), "{function}");
     }
 }

@@ -240,7 +240,7 @@ impl<'a> Links<'a> {
         self.needed(node, |_, _| true)
     }
 
-    fn identifiers(&self) -> &IdentifierIndex {
+    pub(super) fn identifiers(&self) -> &IdentifierIndex {
         self.identifiers.get_or_init(|| IdentifierIndex::of(self.nodes.iter().map(|node| &node.row), &self.region))
     }
 
@@ -365,6 +365,11 @@ impl<'a> Links<'a> {
         let names = |identifiers: &IdentifierIndex| {
             !identifiers.by_name(self.row(custom), &self.region, [node].into_iter(), None).is_empty()
         };
+        self.reached_by(custom)[node] || self.identifiers.get().is_some_and(names)
+    }
+
+    /// For each node: whether `custom` names it or depends on it, also through others.
+    pub(super) fn reached_by(&self, custom: usize) -> Vec<bool> {
         let (mut seen, mut next) = (vec![false; self.nodes.len()], vec![custom]);
         while let Some(by) = next.pop() {
             if !std::mem::replace(&mut seen[by], true) {
@@ -372,7 +377,7 @@ impl<'a> Links<'a> {
                 next.extend(named.chain(self.dependencies(by)));
             }
         }
-        seen[node] || self.identifiers.get().is_some_and(names)
+        seen
     }
 
     fn old_copies(&self, node: usize) -> Vec<usize> {

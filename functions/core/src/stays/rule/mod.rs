@@ -11,6 +11,7 @@
 //! `docs/neighbours.md` has both tables for users.
 
 pub(crate) mod between;
+mod emptied_elsewhere;
 mod emptiers;
 mod keys;
 mod links;
@@ -24,6 +25,8 @@ mod walk;
 #[cfg(test)]
 mod tests;
 
+#[doc(hidden)]
+pub use emptied_elsewhere::{EmptiedElsewhere, emptied_elsewhere};
 pub(crate) use emptiers::emptiers;
 #[doc(hidden)]
 pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders};

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::cdkd::state::bare_row;
 use crate::graph::fate::{Fate, Retention, spared_by_type};
 use crate::stays::rule::{Cause, Effect, Link, Links, Stay, Survivor, walk};
 use crate::{Code, Node, Run, RunRecord, Status};
@@ -54,19 +53,7 @@ pub fn spare_contents(nodes: &mut [Node], run: &Run, chosen: &Marks) {
     }
 }
 
-/// The buckets and repositories that CDK's handlers would empty, and that no node records. Each has the ID of its handler.
-#[doc(hidden)]
-pub fn emptied_elsewhere(nodes: &[Node]) -> Vec<Node> {
-    let emptied_by = |Node { stack, row, .. }: &Node| {
-        let target = ebb_types::helpers::emptied_target(&row.resource_type, &row.properties)?;
-        let name = row.properties.get(target.property)?.as_str()?;
-        let is_it = |node: &Node| node.row.resource_type == target.resource_type && node.row.physical_id.as_deref() == Some(name);
-        (!nodes.iter().any(is_it)).then(|| Node::new(stack, bare_row(&row.logical_id, target.resource_type, name)))
-    };
-    nodes.iter().filter_map(emptied_by).collect()
-}
-
-/// Like [`spare_contents`], for those of [`emptied_elsewhere`] that a person has `chosen`.
+/// Like [`spare_contents`]. `chosen` has the handlers that could empty such a resource outside the run.
 #[doc(hidden)]
 pub fn spare_contents_elsewhere(nodes: &mut [Node], chosen: &Marks) {
     for node in nodes.iter_mut().filter(|node| !node.fate.is_retained()) {

@@ -243,6 +243,14 @@ pub(crate) fn words_in(value: &Value) -> Vec<Hash> {
     in_texts(&texts::of_value("", value)).iter().map(|found| hash_of(found.mention.word)).collect()
 }
 
+/// The words with which `row` may name something that it works on. The place of a function's code is not among them.
+pub(crate) fn names_in(row: &Row) -> BTreeSet<&str> {
+    let mut texts = texts::of(row);
+    let is_code = |at: &Text<'_>| row.resource_type.starts_with("AWS::Lambda::") && ["Code", "Content"].contains(&at.property);
+    texts.retain(|at| at.sense != Sense::Watches && !is_code(at));
+    in_texts(&texts).iter().map(|found| found.mention.word).collect()
+}
+
 pub(crate) fn hash_of(word: &str) -> Hash {
     hash([word.to_ascii_lowercase().as_str()])
 }
