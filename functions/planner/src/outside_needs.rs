@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::record::leftovers::{List, Lives};
 use ebb_core::record::mark::Holder;
+use ebb_core::stays::marks::needs_inside;
 use ebb_core::stays::neighbours::Outside;
 use ebb_core::teardown::plan;
 use ebb_core::{Graph, Layout, Node, Result, Run, RunRecord, StackKey, StateDoc};
@@ -40,9 +41,18 @@ pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>)
     write(at, &record, &graph).await.map(drop)
 }
 
+/// That includes the run's own leftovers, which another stack can import.
+pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<Seen>> {
+    let mut needs = in_other_stacks(at, record, graph).await?;
+    for (node, holder) in needs_inside(record, graph) {
+        needs.extend(mark(at, record, &at.run.key(), node, vec![holder]));
+    }
+    Ok(needs)
+}
+
 /// A state or a list that Ebb cannot read gets no marks, but Ebb deletes nothing of it either. A sweep of leftovers adds them once it
 /// is repaired.
-pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<Seen>> {
+async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<Seen>> {
     let Some(outside) = Outside::of(record, graph) else { return Ok(Vec::new()) };
     // The states come first: a resource that leaves one meanwhile is in a list by then.
     let states = at.states().await?.states;

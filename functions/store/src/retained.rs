@@ -217,6 +217,7 @@ async fn read_among(
             HolderKind::Dismissal | HolderKind::Resource | HolderKind::Dependent => false,
         };
         holders.retain(|holder| !holder.is_about_another(row, &run.region));
+        holders.retain(|holder| !holder.is_left_with_it() || own.find(holder).is_none());
         if run.confirms_id(stack, &row.logical_id) {
             holders.retain(|holder| holder.is_unread() && released.contains(&n));
         } else if let Some(holder) = holders.iter().find(is_requested) {

@@ -1,8 +1,8 @@
 //! What a leftover needs stays, wherever it lies and in whichever order the stacks end.
 
 use ebb_tests::sim::lives::parts::{
-    alias, bucket, database, function, glue_database, glue_table, key, pool, record, secret, security_group, subscription, table,
-    topic, zone,
+    alias, bucket, database, function, glue_database, glue_table, key, pool, record, role, secret, security_group, subscription,
+    table, topic, zone,
 };
 use ebb_tests::sim::lives::{Part, Story};
 use serde_json::json;
@@ -243,4 +243,55 @@ fn a_sweep_deletes_two_stacks_that_retain_tables_with_each_others_keys() {
     story.pass_days(15);
     story.tidy_for_weeks(4);
     story.is_gone(&[&first, &second, &orders, &users]);
+}
+
+#[test]
+fn a_stack_that_imports_what_a_leftover_needs_of_its_own_list_retains_it() {
+    for (policy, is_used_later) in [("Delete", false), ("Retain", false), ("Retain", true)] {
+        let (mut story, orders, runs_as, control) = (Story::default(), table("Orders"), role("Runs"), table("Control"));
+        let api = function("Api").using(&orders).naming(&runs_as, "Role", runs_as.arn()).retained();
+        story.deploy("Preview1", &[&api, &orders.policy(policy), &runs_as.policy(policy), &control.retained()]);
+        if is_used_later {
+            story.tear_down("Preview1", json!({}));
+            story.start_using("Prod", &api);
+            story.tidy();
+        } else {
+            story.start_using("Prod", &api);
+            story.tear_down("Preview1", json!({}));
+        }
+        leave(&mut story, "Preview2", &[&orders, &runs_as, &control]);
+        story.delete_leftovers("Preview2", all());
+        story.stays(&[&orders, &runs_as]);
+        story.is_gone(&[&control]);
+
+        story.stop_using("Prod");
+        story.delete_by_hand(&api);
+        story.tidy_for_weeks(6);
+        story.is_gone(&[&orders, &runs_as]);
+        story.stores_nothing();
+    }
+}
+
+#[test]
+fn an_imported_container_or_network_stays_for_what_was_left_in_it() {
+    for (outer, inner) in containers() {
+        let mut story = Story::default();
+        leave(&mut story, "Preview1", &[&outer.retained(), &inner.retained()]);
+        story.import("Base", &outer);
+        let output = story.tear_down("Base", data());
+        story.stays(&[&outer, &inner]);
+        story.check(output["counts"]["blocked"] == 1, "Ebb does not try the delete");
+
+        story.delete_by_hand(&inner);
+        story.tear_down("Base", data());
+        story.is_gone(&[&outer]);
+    }
+}
+
+#[test]
+fn leftovers_that_no_one_uses_get_no_marks() {
+    let (mut story, orders) = (Story::default(), table("Orders").retained());
+    leave(&mut story, "Preview1", &[&orders, &bucket("Files").retained(), &function("Api").using(&orders).retained()]);
+    story.tidy();
+    story.check(story.stored().iter().all(|path| !path.starts_with("ebb/retained/")), "there is no mark");
 }

@@ -32,6 +32,8 @@ pub(super) enum FoundAs {
     Deployed,
     /// A resource that a stack has adopted, and that needs the marked one only to continue working.
     InUse,
+    /// A resource that is left in the same list as the marked one.
+    LeftWithIt,
 }
 
 /// What AWS has to say before an entry ends.
@@ -92,6 +94,16 @@ impl Holder {
     #[doc(hidden)]
     pub fn behind_alias(self) -> Holder {
         Holder { key: None, alias_regions: BTreeSet::new(), ..self }
+    }
+
+    pub(crate) fn left_with_it(self) -> Holder {
+        Holder { found_as: FoundAs::LeftWithIt, ..self }
+    }
+
+    /// Whether it only repeats for other stacks what one list shows. A run that has both resources decides by their rows.
+    #[doc(hidden)]
+    pub fn is_left_with_it(&self) -> bool {
+        self.found_as == FoundAs::LeftWithIt
     }
 
     pub(crate) fn while_in_use(self) -> Holder {

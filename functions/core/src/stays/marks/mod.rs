@@ -6,8 +6,11 @@
 //! also records the database and deletes it, the password is deleted after it.
 
 mod in_teardown;
+mod inside;
 
 pub use in_teardown::{MarkedNeed, OwnHolders, graph_with_holders, keep_for_holders, keep_for_marks};
+#[doc(hidden)]
+pub use inside::needs_inside;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -53,7 +56,10 @@ impl<'a> Marked<'a> {
             let is_for_its_key = self.key_id.is_none_or(|key| holder.needs_key(key, &self.run.region));
             holder.is_unread() || is_for_it && is_for_its_key && !self.is_confirmed && !gone.contains(holder)
         };
-        holders.iter().filter(|holder| !holder.kind.is_choice()).filter(counts).collect()
+        let is_shown_by_list = |holder: &Holder| {
+            holder.is_left_with_it() && self.run.options.only_leftovers.is_some() && holder.stack() == Some(self.run.key())
+        };
+        holders.iter().filter(|holder| !holder.kind.is_choice() && !is_shown_by_list(holder)).filter(counts).collect()
     }
 }
 

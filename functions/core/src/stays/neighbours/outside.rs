@@ -34,15 +34,20 @@ impl<'a> Outside<'a> {
     /// `None` if there is none, as in most runs.
     pub fn of(record: &'a RunRecord, graph: &'a Graph) -> Option<Self> {
         let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
+        let survivors = Outside::survivors(record, nodes, &links);
+        let needing = survivors.iter().filter(|survivor| !ebb_types::is_custom_resource(&nodes[survivor.node].row.resource_type));
+        let words: BTreeSet<Hash> = needing.flat_map(|survivor| links.needed_outside(survivor.node)).collect();
+        (!words.is_empty()).then_some(Outside { record, nodes, survivors, words })
+    }
+
+    /// All retained resources, with each of their causes.
+    pub(crate) fn survivors(record: &RunRecord, nodes: &[Node], links: &Links<'_>) -> BTreeSet<Survivor> {
         let cause = |node: usize| {
             let is_copy = record.traces.listed.entries.get(&nodes[node].id).is_some_and(Entry::is_copy);
             record.resources.get(&nodes[node].id).filter(|_| !is_copy).and_then(cause_of)
         };
         let retained = (0..nodes.len()).filter_map(|node| Some(Survivor { node, cause: cause(node)? }));
-        let survivors = with_all_causes(&links, retained.collect(), |node| cause(node).is_some());
-        let needing = survivors.iter().filter(|survivor| !ebb_types::is_custom_resource(&nodes[survivor.node].row.resource_type));
-        let words: BTreeSet<Hash> = needing.flat_map(|survivor| links.needed_outside(survivor.node)).collect();
-        (!words.is_empty()).then_some(Outside { record, nodes, survivors, words })
+        with_all_causes(links, retained.collect(), |node| cause(node).is_some())
     }
 
     /// The index has the names of a state's data stores, and of the others only the types.

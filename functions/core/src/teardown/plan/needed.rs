@@ -54,7 +54,8 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
         let with = keep_with(&links, &mut record.resources, kept, ending, record.at);
         retained.extend(with.into_iter().chain([survivor]).filter(|_| ending == Ending::NEEDED));
     }
-    for node in retained.into_iter().filter(|&node| !links.needed_outside(node).is_empty()) {
+    for node in retained.into_iter().filter(|&node| !links.all_needed(node).is_empty() || !links.needed_outside(node).is_empty())
+    {
         record.resources.entry(graph.nodes()[node].id.clone()).and_modify(|row| row.needs_outside = true);
     }
     if asks {

@@ -1,0 +1,63 @@
+//! Finds what the leftovers of one stack need of each other. Their list shows that, but a stack that imports one of them does not
+//! read the list. So these needs get the marks that they would get between two stacks.
+//!
+//! For example, a preview retains a function and its table, because `Prod` calls the function. Another stack imports the table with
+//! the policy `Delete`. Its teardown reads the table's mark, and retains the table.
+//!
+//! What CDK retains by default needs only keys, so an ordinary preview writes no such mark.
+
+use std::collections::BTreeMap;
+
+use ebb_types::Method;
+
+use crate::cdkd::kms::is_data;
+use crate::record::leftovers::Kind;
+use crate::record::mark::{Holder, HolderKind};
+use crate::stays::neighbours::Outside;
+use crate::stays::rule::{Cause, Effect, Link, Links, SECRET, Survivor, steps};
+use crate::{Graph, Node, RunRecord};
+
+/// The retained resources of the run that others of them need, each with an entry for its mark.
+pub fn needs_inside<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, Holder)> {
+    let (nodes, links, listed) = (graph.nodes(), Links::of(graph, &record.run.region), &record.traces.listed);
+    let is_left_in_aws = |Node { id, row, .. }: &Node| {
+        matches!(ebb_types::find(&row.resource_type).method, Method::Provider | Method::CloudControl)
+            && record.resources.get(id).is_some_and(|row| row.is_retained())
+            && listed.entries.get(id).is_none_or(|entry| entry.kind == Kind::Retained)
+    };
+    // For the marked resource and the one that needs it: whether the first stays in its state.
+    let mut needs: BTreeMap<(usize, usize), bool> = BTreeMap::new();
+    for survivor in Outside::survivors(record, nodes, &links) {
+        let by = &nodes[survivor.node];
+        // An adoption writes marks of its own.
+        if !is_left_in_aws(by) || listed.adopted.contains(&by.id) {
+            continue;
+        }
+        for step in steps(&links, survivor, |_| true) {
+            let needed = &nodes[step.node];
+            let is_need = !step.link.is_part() && !only_serves(&links, survivor, step.node, step.link);
+            if is_need && is_left_in_aws(needed) && !has_mark_of_data(by, needed) {
+                *needs.entry((step.node, survivor.node)).or_default() |= step.effect == Effect::Held;
+            }
+        }
+    }
+    let entry = |((marked, by), is_inside): ((usize, usize), bool)| {
+        let why = format!("{} is retained and needs it", nodes[by].id);
+        let mut holder =
+            Holder::of(HolderKind::Dependent, &record.run, &nodes[by], &why).needing(&nodes[marked].row).left_with_it();
+        holder.is_inside = is_inside;
+        (&nodes[marked], holder)
+    };
+    needs.into_iter().map(entry).collect()
+}
+
+/// Keys and passwords have their marks already.
+fn has_mark_of_data(by: &Node, needed: &Node) -> bool {
+    needed.row.resource_type.starts_with("AWS::KMS::") || needed.row.resource_type == SECRET && is_data(&by.row.resource_type)
+}
+
+/// The policy of a bucket stays for the bucket, and not the other way round. But someone can use the stage of an API.
+fn only_serves(links: &Links<'_>, part: Survivor, whole: usize, link: Link) -> bool {
+    let is = |kind| links.from(whole, kind).contains(&part.node);
+    part.cause != Cause::Request && (is(Link::Setting) || is(Link::SecretPart) || link == Link::Uses && is(Link::Configures))
+}
