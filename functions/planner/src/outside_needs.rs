@@ -50,14 +50,17 @@ pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Grap
     Ok(needs)
 }
 
-/// A state or a list that Ebb cannot read gets no marks, but Ebb deletes nothing of it either. A sweep of leftovers adds them once it
-/// is repaired.
+/// A state or a list that Ebb cannot read gets marks only for its passwords, but Ebb deletes nothing of it either. A sweep of
+/// leftovers adds the others once it is repaired.
 async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<Seen>> {
     let Some(outside) = Outside::of(record, graph) else { return Ok(Vec::new()) };
     // The states come first: a resource that leaves one meanwhile is in a list by then.
     let states = at.states().await?.states;
-    let may_be_needed =
-        |state: &IndexedState| matches!(&state.content, Content::Summary(entry) if outside.may_need(&entry.summary));
+    let may_be_needed = |state: &IndexedState| match &state.content {
+        Content::Summary(entry) => outside.may_need(&entry.summary),
+        Content::Unparsed(_) => true,
+        Content::Streamed(_) | Content::Withheld(_) => false,
+    };
     let others = states.iter().filter(|(_, state)| may_be_needed(state));
     let in_states =
         try_at_once(Vec::from_iter(others.map(|(prefix, state)| in_state(at, record, &outside, prefix, state)))).await?;
@@ -66,8 +69,23 @@ async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, graph: &Grap
     lists.retain(|(key, _)| Source::of(at.run) == Source::States || *key != at.run.key());
     let in_lists = try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list)))).await?;
     // A need between two deployed stacks shows in their states.
-    let in_states = in_states.into_iter().flatten().filter(|need| !record.traces.listed.adopted.contains(&need.id));
+    let in_states = in_states
+        .into_iter()
+        .flatten()
+        .chain(of_passwords(at, record, &outside))
+        .filter(|need| !record.traces.listed.adopted.contains(&need.id));
     Ok(in_states.chain(in_lists.into_iter().flatten()).collect())
+}
+
+fn of_passwords(at: Neighbourhood<'_>, record: &RunRecord, outside: &Outside<'_>) -> Vec<Seen> {
+    let mut needs = Vec::new();
+    for (region, secret) in outside.passwords_by_arn() {
+        let key = StackKey { region, ..at.run.key() };
+        for (node, holders) in outside.needed_in(&[secret], &key.region) {
+            needs.extend(mark(at, record, &key, node, holders));
+        }
+    }
+    needs
 }
 
 async fn in_state(
@@ -80,7 +98,8 @@ async fn in_state(
     let (listed, mut needs) = (&state.listed, Vec::new());
     let Some(object) = at.index.object(at.bucket, state).await? else { return Ok(needs) };
     let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
-    let Ok(doc) = StateDoc::parse_to_read(&object.body, layout) else { return Ok(needs) };
+    let doc = StateDoc::parse_to_read(&object.body, layout).ok().or_else(|| StateDoc::recognised_in(&object.body));
+    let Some(doc) = doc else { return Ok(needs) };
     let key = StackKey::new(prefix, &listed.stack, listed.region.as_ref().unwrap_or(&at.run.region));
     let nodes = Node::all([(listed.stack.as_str(), &doc)]);
     for (node, holders) in outside.needed_in(&nodes, &key.region) {

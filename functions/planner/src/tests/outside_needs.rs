@@ -119,3 +119,21 @@ async fn only_what_can_name_a_leftover_makes_a_teardown_read_the_lists_of_other_
         assert_eq!(fixture.calls().contains(&format!("GET {other}")), reads_it, "{resource}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_password_is_marked_although_ebb_cannot_read_its_state() {
+    let secrets =
+        json!({"Secret": row("AWS::SecretsManager::Secret", SECRET, json!({}), &[]), "Api": function("api", json!({}))});
+    let of_newer_cdkd = json!({"version": 99, "resources": [secrets["Secret"]]}).to_string();
+    for (unreadable, named) in [(r#"{"version": 11, "resources": ["#, SECRET), (of_newer_cdkd.as_str(), "db")] {
+        let fixture = Fixture::new();
+        fixture.put("cdkd/Secrets/us-east-1/state.json", unreadable);
+        let password = format!("{{{{resolve:secretsmanager:{named}:SecretString:password::}}}}");
+        let database = row("AWS::RDS::DBCluster", "orders", json!({"MasterUserPassword": password}), &[]);
+        deploy(&fixture, "Data", json!({"Db": retained(database)}));
+        tear_down(&fixture, run_of("Data"), &[]).await;
+        assert_eq!(fixture.object("cdkd/Data/us-east-1/state.json"), None);
+        deploy(&fixture, "Secrets", secrets.clone());
+        assert_eq!(deleted(&tear_down(&fixture, run_of("Secrets"), &[]).await), ["Api"], "{named}");
+    }
+}

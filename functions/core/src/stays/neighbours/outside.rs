@@ -11,12 +11,13 @@ use ebb_types::parts::is_store;
 
 use super::needs::{How, Naming, Needable};
 use crate::cdkd::identity::Hash;
+use crate::cdkd::kms::is_data;
 use crate::cdkd::state::bare_row;
 use crate::record::leftovers::{Entry, Kind, List, Listed, Lives};
 use crate::record::mark::{Holder, HolderKind};
 use crate::stays::leftovers::words;
-use crate::stays::rule::{Cause, Effect, Link, Links, Survivor, follows, steps, with_all_causes};
-use crate::{Graph, Node, ResourceRecord, Row, RunRecord, StateSummary};
+use crate::stays::rule::{Cause, Effect, Link, Links, SECRET, Survivor, follows, steps, with_all_causes};
+use crate::{Arn, Graph, Node, ResourceRecord, Row, RunRecord, StateSummary};
 
 const GATEWAY_ATTACHMENT: &str = "AWS::EC2::VPCGatewayAttachment";
 
@@ -72,6 +73,23 @@ impl<'a> Outside<'a> {
             Link::possible(own, name).any(|link| follows(*cause, link).is_some())
         };
         !name.starts_with("AWS::KMS::") && self.survivors.iter().any(may_need)
+    }
+
+    /// The secrets that retained data names by their whole ARNs, each with its region. As the ID of a key does, that ARN leads to
+    /// the mark without a state or a list, which Ebb may be unable to read.
+    #[doc(hidden)]
+    pub fn passwords_by_arn(&self) -> Vec<(String, Node)> {
+        let rows = self.survivors.iter().map(|survivor| &self.nodes[survivor.node].row).filter(|row| is_data(&row.resource_type));
+        let texts: BTreeSet<&str> = rows.flat_map(|row| row.properties.values()).filter_map(|value| value.as_str()).collect();
+        let secret = |text: &str| {
+            let reference = text.trim_start_matches("{{resolve:secretsmanager:").trim_end_matches('}');
+            let id = reference.split(':').take(7).collect::<Vec<_>>().join(":");
+            let arn = Arn::parse(&id).filter(|arn| arn.service == "secretsmanager" && arn.account == self.record.run.account)?;
+            // Secrets Manager ends a whole ARN with a hyphen and six characters.
+            let is_whole = crate::is_region(arn.region) && id.rsplit_once('-').is_some_and(|(_, end)| end.len() == 6);
+            is_whole.then(|| (arn.region.to_owned(), Node::new("", bare_row("Password", SECRET, &id))))
+        };
+        texts.into_iter().filter_map(secret).collect()
     }
 
     /// The entries of a list in `region` that they may need. Their rows decide.
