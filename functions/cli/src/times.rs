@@ -3,7 +3,7 @@
 
 use ebb_core::Millis;
 use ebb_core::base::age;
-use ebb_core::base::duration::{self, HOUR, MINUTE, Reading, SECOND};
+use ebb_core::base::duration::{self, HOUR, MINUTE, Reading, SECOND, Unreadable};
 
 fn read(text: &str, reading: Reading) -> Result<Millis, String> {
     duration::millis(text, reading).map_err(|why| why.to_string())
@@ -44,6 +44,8 @@ pub(crate) fn older_than(text: &str) -> Result<String, String> {
             true => Ok(age::in_words(written.millis / SECOND)),
             false => Err("write a time that is a whole number of minutes".to_owned()),
         },
+        // The words of the request's check would not allow the fractions that the flag takes.
+        Err(Unreadable::NotADuration) => Err("write one number and its unit, such as 90min, 1.5h, 3d or 2 weeks".to_owned()),
         // The check of the request says what is wrong with it.
         _ => Ok(text.to_owned()),
     }
@@ -95,6 +97,7 @@ mod tests {
     #[test]
     fn a_request_gets_a_form_that_the_first_release_reads() {
         assert_eq!(older_than("1.5d"), Ok("36 hours".to_owned()));
+        assert!(older_than("3").is_err_and(|why| why.contains("1.5h")));
         let values = ["1.5h", "1d", "AWS::SQS::Queue=45 Minutes", "90 sec", "soon"];
         assert_eq!(values.map(resource_timeout), ["1.5h", "24h", "AWS::SQS::Queue=45m", "90s", "soon"]);
     }

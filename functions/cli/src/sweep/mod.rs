@@ -2,6 +2,7 @@
 
 mod choice;
 mod confirm;
+pub(crate) mod doubts;
 mod notice;
 mod progress;
 pub(crate) mod show;
@@ -47,6 +48,9 @@ pub(crate) struct Args {
 
 pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Result<ExitCode> {
     let mut input = args.choice.input(&args.name)?;
+    for doubt in doubts::of_ages(&input.request) {
+        screen.warn(doubt);
+    }
     let (app, only_plans) = (&App::find(global).await?, args.dry_run || input.request["dryRun"] == true);
     if input.notice_hours > 0 && !app.installation.has_result_topic {
         screen.warn(NOTICE_WITHOUT_TOPIC);
@@ -75,6 +79,8 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         let of = ebb_core::sweep::leftovers::of(&show::options(&input.request));
         screen.confirm(&format!("tear down {of}{stacks}"), &stacks).await?;
         screen.line("");
+    } else {
+        doubts::warn_of_exclusions(&input.request, app, screen).await;
     }
     let execution = Execution::new(app, Machine::Sweep, &input.json());
     let wait = if args.no_wait { Wait::UntilStarted } else { Wait::UntilEnded };
