@@ -33,6 +33,8 @@ def test_a_schedule_starts_a_teardown() -> None:
         ended = emulator.wait(emulator.fire_schedule("ebb-nightly"))
         assert (ended["stateMachineArn"], ended["status"]) == (app.outputs["TeardownStateMachineArn"], "SUCCEEDED")
         assert stack.survivors() == []
+        next_night = emulator.wait(emulator.fire_schedule("ebb-nightly"))
+        assert (next_night["status"], next_night["output"]["result"]) == ("SUCCEEDED", "NothingToDo")
 
 
 def test_a_schedule_starts_a_sweep() -> None:

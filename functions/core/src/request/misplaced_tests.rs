@@ -57,3 +57,13 @@ fn one_field_of_the_other_input_is_only_an_unknown_field() {
     let sweep = SweepRequest::parse(&with(SWEEP, &json!({"stack": "A"})).to_string());
     assert!(sweep.unwrap_err().message.starts_with("`stack` is not a field here"));
 }
+
+#[test]
+fn a_notice_in_the_request_gets_a_wrapper_that_works() {
+    let inside = with(SWEEP, &json!({"noticeHours": 24}));
+    for input in [json!({"noticeHours": 0, "request": inside}), inside] {
+        let message = SweepRequest::parse(&input.to_string()).unwrap_err().message;
+        let shown = &message[message.find('{').unwrap()..=message.rfind('}').unwrap()];
+        assert_eq!(SweepRequest::parse(shown).unwrap().notice_hours, 24, "{message}");
+    }
+}

@@ -124,6 +124,10 @@ impl SweepRequest {
             let rule = "is not possible in a sweep, because it names resources of one stack: start a teardown of that stack";
             require(input.take(field).is_none(), field, rule)?;
         }
+        let rule = format!(
+            r#"stands beside the request, not in it. Write {{"noticeHours": 24, "request": {EXAMPLE}}}. For the parameter ScheduleInput, set ScheduleNoticeHours instead"#
+        );
+        require(input.take("noticeHours").is_none(), "noticeHours", rule)?;
         let options: Options = input.part()?;
         let request = SweepRequest { options, ..input.rest()? };
         let rule = "must be 1 to 64 letters, digits, dots, hyphens and underscores, and begin with a letter or digit";
