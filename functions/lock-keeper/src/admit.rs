@@ -6,6 +6,7 @@ use ebb_core::{Execution, ExecutionArn, Guardrails, Refusal, Request, Result, Ru
 use ebb_runtime::Failure;
 use ebb_runtime::runs::started;
 use ebb_store::kept_file::check_kept;
+use ebb_store::resource_names::with_exact_ids;
 use ebb_store::state_file;
 
 use crate::Deps;
@@ -25,7 +26,7 @@ pub(crate) async fn turn_away(run: &Run, deps: &Deps) -> Result<Option<AcquireAn
         Err(run_error) => return Ok(refuse(run_error)),
     };
     let (execution, state) = tokio::join!(started(&deps.services, &run.execution), check_state(run, deps));
-    match check_execution(run, &arn, &execution?, guardrails).and(state) {
+    match check_execution(run, &arn, &execution?, deps).await.and(state) {
         // The bucket did not answer. The state machine tries again.
         Err(run_error) if run_error.run_result == RunResult::Error => Err(run_error.into()),
         Err(run_error) => Ok(refuse(run_error)),
@@ -43,7 +44,8 @@ fn check_names<'a>(run: &'a Run, guardrails: &Guardrails) -> Result<ExecutionArn
     arn.ok_or_else(|| no_teardown("the run's execution is not a teardown of this installation"))
 }
 
-fn check_execution(run: &Run, arn: &ExecutionArn<'_>, execution: &Execution, guardrails: &Guardrails) -> Result<()> {
+async fn check_execution(run: &Run, arn: &ExecutionArn<'_>, execution: &Execution, deps: &Deps) -> Result<()> {
+    let guardrails = &deps.guardrails;
     if !execution.running {
         return Err(no_teardown("the run's execution has ended"));
     }
@@ -51,7 +53,23 @@ fn check_execution(run: &Run, arn: &ExecutionArn<'_>, execution: &Execution, gua
     if !run.is_of(arn, &run.execution, execution.started_at) || !asks_for(&request, run, guardrails) {
         return Err(no_teardown("the run is not the one that its execution asked for"));
     }
-    guardrails.check_requester(request.requested_by.as_deref(), &run.account)
+    guardrails.check_requester(request.requested_by.as_deref(), &run.account)?;
+    Box::pin(check_named_resources(request, run, deps)).await
+}
+
+/// The check has turned the names of the request into IDs. They must still mean these resources after a wait for the lock.
+async fn check_named_resources(request: Request, run: &Run, deps: &Deps) -> Result<()> {
+    let asked = Run { retain_resources: request.retain_resources, confirm_resources: request.confirm_resources, ..run.clone() };
+    if asked == *run {
+        return Ok(());
+    }
+    let bucket = deps.services.accounts.bucket(run).await?;
+    if with_exact_ids(&*bucket, &asked).await? == *run {
+        return Ok(());
+    }
+    Err(RunResult::InvalidRequest.because(
+        "the stack has changed, and a name in `retainResources` or `confirmResources` no longer means the same resource: make a new plan",
+    ))
 }
 
 fn asks_for(request: &Request, run: &Run, guardrails: &Guardrails) -> bool {
@@ -63,8 +81,8 @@ fn asks_for(request: &Request, run: &Run, guardrails: &Guardrails) -> bool {
         && bucket.is_none_or(|bucket| bucket == run.bucket)
         && request.target == run.target
         && request.options == run.options
-        && request.retain_resources == run.retain_resources
-        && request.confirm_resources == run.confirm_resources
+        && request.retain_resources.len() == run.retain_resources.len()
+        && request.confirm_resources.len() == run.confirm_resources.len()
         && request.goes_with == run.goes_with
         && request.expected_last_modified == run.expected_last_modified
         && request.plan == run.plan

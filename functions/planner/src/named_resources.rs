@@ -6,14 +6,13 @@ use std::collections::BTreeSet;
 use ebb_core::base::nearest::nearest;
 use ebb_core::base::text;
 use ebb_core::cdkd::state::Schemas;
-use ebb_core::request::{short_id, split_id};
+use ebb_core::request::{label, short_id, split_id};
 use ebb_core::{Bucket, Node, Result, Run, RunError, RunRecord, RunResult};
-use ebb_store::{keys_under, state_file};
+use ebb_store::resource_names::record_keys;
+use ebb_store::state_file;
 
 use crate::survey::is_invalid_state;
 
-/// How many of the stack's run records are read at most, the newest first.
-const MAX_RECORDS: usize = 50;
 /// How many IDs an error names if none is similar.
 const NAMED: usize = 8;
 /// The length of the hash with which CDK ends a logical ID.
@@ -71,14 +70,6 @@ async fn is_in_unread_stack(bucket: &dyn Bucket, run: &Run, nodes: &[Node], name
     }
 }
 
-/// The keys of the stack's newest run records. Their IDs sort by time.
-async fn record_keys(bucket: &dyn Bucket, run: &Run) -> Result<Vec<String>> {
-    let mut keys = keys_under(bucket, &run.key().run_records()).await?;
-    keys.retain(|key| key.ends_with(".json") && !key.ends_with(".report.json"));
-    keys.sort_unstable();
-    Ok(keys.into_iter().rev().take(MAX_RECORDS).collect())
-}
-
 /// Whether the stack has got no resource since that run. If it has, the resource that an ID meant may have another ID now.
 fn is_of_same_resources(earlier: &RunRecord, nodes: &[Node]) -> bool {
     let mut of_its_stacks = nodes.iter().filter(|node| earlier.stacks.contains_key(&node.stack));
@@ -106,8 +97,12 @@ fn not_found(named: &RequestedId<'_>, run: &Run, nodes: &[Node]) -> RunError {
     let begins = logical_ids.iter().copied().filter(is_meant);
     let near = begins.chain(nearest(named.logical_id, logical_ids.iter().copied())).next();
     let of_that_name = nodes.iter().filter(|node| Some(node.row.logical_id.as_str()) == near);
-    let hint = match of_that_name.min_by_key(|node| node.stack != named.stack) {
-        Some(node) => format!("did you mean {}?", shown(&node.id)),
+    let paths =
+        nodes.iter().filter_map(|node| node.row.construct_path.as_deref()).map(|path| label::short_path(&run.stack, path));
+    let near_path = nearest(&shown(&named.id()), paths).first().map(|path| text::display(path));
+    let near_id = of_that_name.min_by_key(|node| node.stack != named.stack).map(|node| shown(&node.id));
+    let hint = match near_path.or(near_id) {
+        Some(name) => format!("did you mean {name}?"),
         None if nodes.is_empty() => "it has no resources".to_owned(),
         None => format!("it has {}", text::first(&Vec::from_iter(nodes.iter().map(|node| shown(&node.id))), NAMED, ", ")),
     };

@@ -9,6 +9,7 @@ use ebb_core::base::text;
 use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::leftovers::{Entry, Kind, LOG_GROUP, List, Lives, NamedLogs};
 use ebb_core::record::mark::Gone;
+use ebb_core::request::split_id;
 use ebb_core::stays::leftovers::{Choice, graph};
 use ebb_core::stays::neighbours::{Need, Verdict};
 use ebb_core::stays::self_protection::SelfProtection;
@@ -127,13 +128,14 @@ fn refuse_unknown_names(choice: &Choice, run: &Run) -> Result<()> {
     let entries = || choice.listed.entries.values();
     let retained =
         |id: &&String| !entries().any(|entry| entry.is_named_by(&Run { retain_resources: vec![(*id).clone()], ..run.clone() }));
-    let confirmed = |id: &&String| !entries().any(|entry| id.rsplit('/').next() == Some(&entry.name_in_run()));
+    let confirmed =
+        |id: &&String| !entries().any(|entry| split_id(&run.stack, id) == (run.stack.as_str(), entry.name_in_run().as_str()));
     let unknown = run.retain_resources.iter().find(retained).map(|id| ("retainResources", id));
     let Some((field, id)) = unknown.or(run.confirm_resources.iter().find(confirmed).map(|id| ("confirmResources", id))) else {
         return Ok(());
     };
     Err(RunResult::InvalidRequest.because(format!(
-        "`{field}` has {id}, which is no leftover of the stack: take the ID from a dry run. `ebb` shows it with --verbose"
+        "`{field}` has {id}, which is no leftover of the stack: take its name from a dry run, or from `ebb leftovers`"
     )))
 }
 

@@ -21,6 +21,8 @@ pub mod pieces;
 pub mod prefixes;
 pub mod reconcile;
 pub mod record_file;
+#[doc(hidden)]
+pub mod resource_names;
 pub mod results;
 pub mod retained;
 pub mod s3;

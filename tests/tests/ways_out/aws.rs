@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use ebb_core::ports::standing::Standing;
 use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress, Provider, Reason, Resource, Result, Run};
 use ebb_core::{ErrorKind, Millis, Remedy};
 use ebb_worker::ProviderFactory;
@@ -95,6 +96,10 @@ impl Provider for Aws {
             Some(Trouble::Changed) => Current::setting([json!({"PolicyDocument": "another one"})]),
             _ => Current::default(),
         })
+    }
+
+    async fn standing(&self, _: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
+        Ok(Standing::default())
     }
 
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {

@@ -13,3 +13,4 @@ mod last_failure;
 mod named_resources;
 mod remnants;
 mod shared;
+mod shown_names;

@@ -1,7 +1,9 @@
-//! What people read in place of the ID of a resource. They know it by its place in their CDK app, and flags take its logical ID.
+//! What people read in place of the ID of a resource. They know it by its place in their CDK app, and a leftover by its name in
+//! AWS. A request takes every name that this module prints.
 
 use super::short_id;
 use crate::base::text;
+use crate::root_of;
 
 /// Follows the logical ID of a leftover in a run, as in `Orders@left-1a2b3c4d5e6f`.
 const LEFTOVER: &str = "@left-";
@@ -41,6 +43,37 @@ pub fn resource(stack: &str, id: &str, construct_path: Option<&str>) -> String {
     })
 }
 
+/// All that names a resource or a leftover.
+#[derive(Clone, Copy, Debug)]
+pub struct Named<'a> {
+    /// `stack/LogicalId`, with or without the digits of a leftover.
+    pub id: &'a str,
+    pub construct_path: Option<&'a str>,
+    /// Only for a leftover. In a stack, a bucket and its policy have the same one.
+    pub name_in_aws: Option<&'a str>,
+}
+
+impl Named<'_> {
+    /// The one name for a list. It is safe to display.
+    pub fn name(&self, stack: &str) -> String {
+        let in_aws = self.name_in_aws.filter(|name| !name.is_empty());
+        let path = self.construct_path.map(|path| short_path(stack, path));
+        text::display(in_aws.or(path).unwrap_or_else(|| logical_id(stack, self.id)))
+    }
+
+    /// Whether `typed` is one of the names under which Ebb shows it. Several resources can answer to the same one.
+    pub fn answers_to(&self, stack: &str, typed: &str) -> bool {
+        let id = without_digits(self.id);
+        let ids = [self.id, id, short_id(stack, self.id), short_id(stack, id)];
+        // A message has `Child/Role` for `Shop~Child/Role`.
+        let nested = id.strip_prefix(stack).and_then(|rest| rest.strip_prefix('~'));
+        let paths =
+            self.construct_path.into_iter().flat_map(|path| [path, short_path(stack, path), short_path(root_of(stack), path)]);
+        let mut names = ids.into_iter().chain(nested).chain(paths).chain(self.name_in_aws);
+        !typed.is_empty() && names.any(|name| name == typed || text::display(name) == typed)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -61,6 +94,24 @@ mod tests {
             ("Shop/Orders@left-1a2b3c4d5e6f", None, "Orders"),
         ] {
             assert_eq!(resource("Shop", id, path), expected);
+        }
+    }
+
+    #[test]
+    fn a_resource_answers_to_the_name_that_a_list_has() {
+        for (id, construct_path, name_in_aws, expected) in [
+            ("Shop/Uploads0F311359", Some("Shop/Uploads/Resource"), None, "Uploads"),
+            ("Shop~Db/Table", None, None, "Shop~Db/Table"),
+            ("Shop/Handler0BB4C52B@left-0b95675727cf", None, Some("/aws/lambda/api"), "/aws/lambda/api"),
+            ("Shop/Handler0BB4C52B@left-0b95675727cf", None, Some(""), "Handler0BB4C52B"),
+        ] {
+            let named = Named { id, construct_path, name_in_aws };
+            assert_eq!(named.name("Shop"), expected);
+            assert!(named.answers_to("Shop", expected) && named.answers_to("Shop", id), "{id}");
+            assert!(
+                ["", "Shop", "uploads", "Table", "Handler", "api"].iter().all(|part| !named.answers_to("Shop", part)),
+                "{id}"
+            );
         }
     }
 }

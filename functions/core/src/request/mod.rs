@@ -10,6 +10,8 @@ mod names;
 mod only_leftovers;
 mod options;
 mod resource_ids;
+#[doc(hidden)]
+pub mod resource_names;
 mod resource_timeout;
 pub mod run;
 
@@ -62,7 +64,7 @@ pub struct Request {
     #[cfg_attr(test, schemars(!skip, flatten))]
     pub options: Options,
     /// Resources that stay in AWS, as if their `DeletionPolicy` were `Retain`: logical IDs, or `Stack~Child/LogicalId` in a nested
-    /// stack. Later runs retain them, too.
+    /// stack. The name that a plan shows works as well, if only one resource has it. Later runs retain them, too.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub retain_resources: Vec<String>,

@@ -30,14 +30,17 @@ pub fn is_resource_id(id: &str) -> bool {
         && id.bytes().all(|c| c.is_ascii_graphic() && !b"\"\\".contains(&c))
 }
 
+/// The name of a construct can have spaces, and that of a log group begins with a slash.
+fn is_name(name: &str) -> bool {
+    is_resource_id(name) || !name.is_empty() && text::display(name) == name && !name.contains(['"', '\\'])
+}
+
 pub(super) fn check(stack: &str, retain: &[String], confirm: &[String]) -> Result<()> {
     for (field, ids) in [("retainResources", retain), ("confirmResources", confirm)] {
         require(ids.len() <= MAX_IDS, field, format_args!("must be a list of at most {MAX_IDS}"))?;
         for (n, id) in ids.iter().enumerate() {
-            let is_within =
-                split_id(stack, id).0.strip_prefix(stack).is_some_and(|rest| rest.is_empty() || rest.starts_with('~'));
-            let rule = format_args!("must be a logical ID, or {stack}~Child/LogicalId for a resource of a nested stack");
-            require(is_resource_id(id) && is_within, format_args!("{field}[{n}]"), rule)?;
+            let rule = "must be a logical ID, or the name that a plan shows for the resource";
+            require(is_name(id), format_args!("{field}[{n}]"), rule)?;
         }
     }
     let bytes: usize = retain.iter().chain(confirm).map(String::len).sum();
@@ -66,7 +69,11 @@ pub(super) fn check_goes_with(request: &Request) -> Result<()> {
             "must be a stack that is not nested, such as Orders or us-west-2/Orders",
         )?;
     }
-    let bytes: usize = goes_with.iter().chain(retain_resources).chain(confirm_resources).map(String::len).sum();
+    check_room(goes_with, retain_resources, confirm_resources)
+}
+
+pub(super) fn check_room(goes_with: &[String], retain: &[String], confirm: &[String]) -> Result<()> {
+    let bytes: usize = goes_with.iter().chain(retain).chain(confirm).map(String::len).sum();
     let rule = format_args!("and the lists of resources have {bytes} characters, but {MAX_ID_BYTES} is the most: name fewer");
     require(bytes <= MAX_ID_BYTES, "goesWith", rule)
 }
@@ -98,10 +105,10 @@ mod tests {
         let cases = [
             (json!({"retainResources": []}), "`retainResources` must be a list with at least one element"),
             (json!({"retainResources": "Table"}), "`retainResources` must be a list"),
-            (json!({"retainResources": ["A", ""]}), "`retainResources[1]` must be a logical ID, or Shop~Child/LogicalId"),
-            (json!({"confirmResources": ["Child/Table"]}), "`confirmResources[0]` must be a logical ID"),
-            (json!({"confirmResources": ["Shopping/Table"]}), "`confirmResources[0]` must be a logical ID"),
-            (json!({"retainResources": ["A, B"]}), "`retainResources[0]` must be a logical ID"),
+            (json!({"retainResources": ["A", ""]}), "`retainResources[1]` must be a logical ID, or the name that a plan shows"),
+            (json!({"confirmResources": ["Table\n"]}), "`confirmResources[0]` must be a logical ID"),
+            (json!({"confirmResources": [" "]}), "`confirmResources[0]` must be a logical ID"),
+            (json!({"retainResources": ["\"A\", \"B\""]}), "`retainResources[0]` must be a logical ID"),
             (json!({"retainResources": vec!["A"; MAX_IDS + 1]}), "`retainResources` must be a list of at most 100"),
             (json!({"retainResources": vec!["A".repeat(255); 20]}), "name fewer resources"),
             (json!({"retainResources": ["Table"], "confirmResources": ["Shop/Table"]}), "both name Table: remove it from one"),

@@ -61,10 +61,10 @@ pub struct Run {
     pub plan: Option<String>,
     #[serde(default)]
     pub options: Options,
-    /// The IDs as the request has them; see [`Run::retains`].
+    /// Exact IDs, also where the request has names; see [`Run::retains`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub retain_resources: Vec<String>,
-    /// The IDs as the request has them; see [`Run::confirms`].
+    /// Exact IDs, also where the request has names; see [`Run::confirms`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub confirm_resources: Vec<String>,
     /// What the parameters `DenyOptions` and `AllowDeleteRetained` forbade when the run began. Its advice offers none of these.

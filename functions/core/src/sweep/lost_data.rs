@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::base::text;
-use crate::request::short_id;
-use crate::teardown::effects::{EffectGroup, EffectKind};
+use crate::request::label;
+use crate::teardown::effects::{Affected, EffectGroup, EffectKind};
 
 /// How many resources are named. The report of the stack's dry run has all.
 const NAMED: usize = 5;
@@ -40,11 +40,17 @@ pub fn lost_data(stack: &str, effects: &[EffectGroup]) -> Vec<String> {
 fn names(stack: &str, effects: &[EffectGroup], is_meant: impl Fn(EffectKind) -> bool, most: usize) -> Vec<String> {
     let groups = || effects.iter().filter(|group| is_meant(group.kind));
     let named = groups().flat_map(|group| &group.resources).take(most);
-    let mut names: Vec<String> =
-        named.map(|one| text::brief(one.construct_path.as_deref().unwrap_or(short_id(stack, &one.id)), MAX_NAME)).collect();
+    let mut names: Vec<String> = named.map(|one| text::brief(name(stack, one), MAX_NAME)).collect();
     let more = groups().map(|group| group.count).sum::<usize>().saturating_sub(names.len());
     names.extend((more > 0).then(|| format!("{more} more")));
     names
+}
+
+/// A name that is cut would be no use in a flag, so a long path gives way to the logical ID.
+fn name<'a>(stack: &'a str, one: &'a Affected) -> &'a str {
+    let in_aws = one.name.as_deref().filter(|_| label::is_leftover(&one.id));
+    let mut names = one.construct_path.as_deref().into_iter().chain(in_aws);
+    names.find(|name| (1..=MAX_NAME).contains(&name.len())).unwrap_or_else(|| label::logical_id(stack, &one.id))
 }
 
 #[cfg(test)]
@@ -73,5 +79,16 @@ mod tests {
         let effects: Vec<EffectGroup> = serde_json::from_value(effects).unwrap();
         let expected = json!({"unprotected": ["Orders"], "finalSnapshots": ["A", "B", "2 more"]});
         assert_eq!((json!(Safeguards::of("Shop", &effects)), lost_data("Shop", &effects).len()), (expected, 0));
+    }
+
+    #[test]
+    fn every_name_is_one_that_a_flag_takes() {
+        let resources = json!([
+            {"id": "Shop/Handler0BB4C52B@left-0b95675727cf", "name": "/aws/lambda/api"},
+            {"id": "Shop/Orders@left-0b95675727cf", "name": ""},
+            {"id": "Shop/CartsA1B2", "constructPath": "Shop/Carts".repeat(9)},
+        ]);
+        let group = serde_json::from_value(json!({"kind": "dataLost", "what": "", "count": 3, "resources": resources})).unwrap();
+        assert_eq!(lost_data("Shop", &[group]), ["/aws/lambda/api", "Orders", "CartsA1B2"]);
     }
 }

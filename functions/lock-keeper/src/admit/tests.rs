@@ -116,3 +116,17 @@ async fn a_lock_is_renewed_whatever_the_guardrails_say() {
     assert_eq!(renewed["next"], "held");
     assert_ne!(fixture.lock("S").unwrap(), before);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_name_must_still_mean_the_id_that_the_run_has() {
+    let queue =
+        |path: &str| json!({"resourceType": "AWS::SQS::Queue", "physicalId": path, "properties": {}, "constructPath": path});
+    let (fixture, mut request) = (fixture(), request());
+    fixture.put(STATE, &json!({"resources": {"Jobs1": queue("S/Old/Resource"), "Jobs2": queue("S/Jobs/Resource")}}).to_string());
+    request["retainResources"] = json!(["Jobs"]);
+    fixture.executes_with(&request, true);
+    let retaining = |id: &str| Run { retain_resources: vec![id.into()], ..run() };
+    assert_eq!(acquire(&fixture, &retaining("Jobs1")).await.unwrap()["error"], "InvalidRequest");
+    assert_eq!(fixture.lock("S"), None);
+    assert_eq!(acquire(&fixture, &retaining("Jobs2")).await.unwrap()["next"], "segment");
+}

@@ -1,0 +1,94 @@
+//! Reads what the names in `retainResources` and `confirmResources` can mean. `ebb_core::request::resource_names` has the rule.
+
+use std::collections::BTreeSet;
+
+use ebb_core::record::leftovers::{Entry, Kind, Lives};
+use ebb_core::request::resource_names::{Candidate, LeftoverNames, are_known, resolve};
+use ebb_core::{Bucket, Result, Run, RunRecord};
+
+use crate::state_file::tree;
+use crate::{keys_under, leftovers, lock, saved_rows};
+
+/// How many of the stack's run records are read at most.
+const MAX_RECORDS: usize = 50;
+
+/// The run with exact IDs in place of names.
+pub async fn with_exact_ids(bucket: &dyn Bucket, run: &Run) -> Result<Run> {
+    if run.options.only_leftovers.is_some() {
+        return resolve(run, &of_leftovers(bucket, run).await?);
+    }
+    let mut candidates = of_states(bucket, run).await?;
+    if !candidates.is_empty() && !are_known(run, &candidates) {
+        add_settled(bucket, run, &mut candidates).await?;
+    }
+    resolve(run, &candidates)
+}
+
+/// The keys of the stack's newest run records, the newest first. Their IDs sort by time.
+pub async fn record_keys(bucket: &dyn Bucket, run: &Run) -> Result<Vec<String>> {
+    let mut keys = keys_under(bucket, &run.key().run_records()).await?;
+    keys.retain(|key| key.ends_with(".json") && !key.ends_with(".report.json"));
+    keys.sort_unstable();
+    Ok(keys.into_iter().rev().take(MAX_RECORDS).collect())
+}
+
+async fn of_states(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
+    let mut candidates = Vec::new();
+    // One after the other, because nothing has checked yet that all states fit into memory.
+    for key in lock::tree(bucket, run).await? {
+        for (stack, state) in tree::read(bucket, &[key]).await? {
+            candidates.extend(state.rows().map(|row| Candidate {
+                id: format!("{stack}/{}", row.logical_id),
+                resource_type: row.resource_type,
+                construct_path: row.construct_path,
+                leftover: None,
+            }));
+        }
+    }
+    Ok(candidates)
+}
+
+/// The same request can be started again after a run that has taken some of its resources out of the state.
+async fn add_settled(bucket: &dyn Bucket, run: &Run, candidates: &mut Vec<Candidate>) -> Result<()> {
+    let mut known: BTreeSet<String> = candidates.iter().map(|one| one.id.clone()).collect();
+    for key in record_keys(bucket, run).await? {
+        let record = bucket.get(&key).await?.and_then(|object| RunRecord::parse(&object.body).ok());
+        let Some(record) = record.filter(|record| !record.run.dry_run && record.run.options.only_leftovers.is_none()) else {
+            continue;
+        };
+        // This run has deleted the stack, so it and all before it had the resources of another deployment.
+        if record.stacks.get(&run.stack).is_some_and(|state| state.removed) {
+            break;
+        }
+        for (id, row) in record.resources {
+            if row.status.is_settled() && known.insert(id.clone()) {
+                candidates.push(Candidate {
+                    id,
+                    resource_type: row.resource_type,
+                    construct_path: row.construct_path,
+                    leftover: None,
+                });
+            }
+        }
+        if are_known(run, candidates) {
+            break;
+        }
+    }
+    Ok(())
+}
+
+async fn of_leftovers(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> {
+    let (key, mut lives) = (run.key(), Lives::default());
+    let list = leftovers::read(bucket, &key).await.map_err(leftovers::unusable)?;
+    saved_rows::read(bucket, &key, &list.entries, &mut lives).await?;
+    let candidate = |entry: &Entry| {
+        let row = entry.row_in(&lives);
+        Candidate {
+            id: format!("{}/{}", run.stack, row.logical_id),
+            resource_type: row.resource_type,
+            construct_path: row.construct_path,
+            leftover: Some(LeftoverNames { origin: entry.id.clone(), in_aws: entry.physical_id.clone() }),
+        }
+    };
+    Ok(list.entries.iter().filter(|entry| entry.kind != Kind::PendingDeletion).map(candidate).collect())
+}

@@ -1,0 +1,97 @@
+//! A request takes the names that a plan or a list shows.
+
+use ebb_core::{Code, RunResult};
+use serde_json::{Value, json};
+
+use crate::app::{App, QUEUE, STACK, TABLE, row};
+use crate::aws::Trouble;
+
+fn at(resource_type: &str, path: &str) -> Value {
+    row(resource_type, json!({"constructPath": path}))
+}
+
+fn shop() -> App {
+    let app = App::with(json!({
+        "Orders1A2B3C4D": at(TABLE, "S/Orders/Resource"),
+        "ApiJobs4F2A": at(QUEUE, "S/Api/Slow jobs/Resource"),
+        "Child": at(STACK, "S/Db.NestedStack/Db.NestedStackResource"),
+    }));
+    app.deploy("S~Child", json!({"Carts9E8D": at(TABLE, "S/Db/Carts/Resource")}));
+    app
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_retained_name_is_not_deleted() {
+    for (name, stays) in [
+        ("Orders", "Orders1A2B3C4D"),
+        ("S/Orders/Resource", "Orders1A2B3C4D"),
+        ("Api/Slow jobs", "ApiJobs4F2A"),
+        ("Db/Carts", "Carts9E8D"),
+        ("Child/Carts9E8D", "Carts9E8D"),
+        ("Db.NestedStack/Db.NestedStackResource", "Carts9E8D"),
+    ] {
+        let app = shop();
+        assert_eq!(app.tear_down(json!({"retainResources": [name]})).await.result, RunResult::Deleted, "{name}");
+        assert_eq!(app.existing(), [stays]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_doubtful_name_deletes_nothing() {
+    let app = shop();
+    for (fields, expected) in [
+        (json!({"retainResources": ["Ordres"]}), "did you mean Orders?"),
+        (json!({"retainResources": ["Api"]}), "which is not a resource of the stack"),
+        (json!({"retainResources": ["Other/Orders1A2B3C4D"]}), "which is not a resource of the stack"),
+        (json!({"retainResources": ["Orders, Db/Carts"]}), "which is not a resource of the stack"),
+        (json!({"retainResources": ["Orders"], "confirmResources": ["Orders1A2B3C4D"]}), "both name Orders1A2B3C4D"),
+    ] {
+        let output = app.tear_down(fields).await;
+        assert!(output.result == RunResult::InvalidRequest && output.message.contains(expected), "{}", output.message);
+    }
+    assert_eq!(app.existing().len(), 3);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_exact_id_wins_and_an_ambiguous_name_lists_the_candidates() {
+    let app = App::with(json!({
+        "Data": at(QUEUE, "S/Renamed/Resource"), "Data1A": at(TABLE, "S/Data/Resource"),
+        "Jobs1A": at(QUEUE, "S/Jobs/Resource"), "Jobs2B": at(TABLE, "S/Jobs"),
+    }));
+    let expected = "`retainResources` names Jobs, but 2 resources have that name. Write the ID of each that you mean: \
+                    Jobs1A (SQS::Queue), Jobs2B (DynamoDB::Table)";
+    assert_eq!(app.tear_down(json!({"retainResources": ["Jobs"]})).await.message, expected);
+    assert_eq!(app.tear_down(json!({"retainResources": ["Data", "Jobs2B"]})).await.result, RunResult::Deleted);
+    assert_eq!(app.existing(), ["Data", "Jobs2B"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_same_names_work_in_a_plan_in_its_teardown_and_after_a_partial_run() {
+    let app = shop();
+    app.trouble("Orders1A2B3C4D", Trouble::CreatedAgain);
+    app.trouble("ApiJobs4F2A", Trouble::Fails(Code::Denied.into()));
+    let with = |field: &str, value: Value| json!({"confirmResources": ["Orders"], "retainResources": ["Db/Carts"], field: value});
+    let plan = app.tear_down(with("dryRun", json!(true))).await.run_id;
+    assert_eq!(app.tear_down(with("plan", json!(plan))).await.result, RunResult::Partial);
+    app.repair();
+    assert_eq!(app.tear_down(with("dryRun", json!(false))).await.result, RunResult::Deleted);
+    assert_eq!(app.existing(), ["Carts9E8D"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_leftover_has_its_path_its_logical_id_and_its_name_in_aws() {
+    let table = |name: &str| json!({"Orders1A": row(TABLE, json!({"constructPath": "S/Orders/Resource", "physicalId": name}))});
+    let confirming = |name: &str| json!({"onlyLeftovers": true, "deleteData": true, "confirmResources": [name]});
+    for name in ["Orders", "Orders1A"] {
+        let app = App::with(table("first"));
+        app.tear_down(json!({"retainResources": ["Orders"]})).await;
+        app.deploy("S", table("second"));
+        app.tear_down(json!({"retainResources": ["Orders"]})).await;
+        let message = app.tear_down(confirming(name)).await.message;
+        assert!(message.contains("(DynamoDB::Table first)") && message.contains("(DynamoDB::Table second)"), "{message}");
+        let output = app.tear_down(confirming("first")).await;
+        assert_eq!(app.existing(), ["second"], "{}", output.message);
+        app.tear_down(confirming(name)).await;
+        assert_eq!(app.existing(), [""; 0]);
+    }
+}
