@@ -233,7 +233,7 @@ def samples(app):
     names = [*client("sqs").list_queues().get("QueueUrls", []), *(one["Name"] for one in client("ssm").describe_parameters()["Parameters"]),
              *(group["Name"] for group in client("scheduler").list_schedule_groups()["ScheduleGroups"]), *app.keys("cdkd/")]
     # As after cdkd's destroy, events and the list of retained resources outlive a stack.
-    return [name for name in names if "Doctor" in name and "/deployments/" not in name and not name.endswith("/retained.json")]
+    return [name for name in names if "Doctor" in name and "/deployments/" not in name]
 
 
 def statuses(ran):
@@ -249,7 +249,8 @@ def test_the_doctor_lets_ebb_tear_down_a_stack_of_its_own(app, ebb):
     assert samples(app) == [] and app.keys("ebb/selftest/") == []
     deletes = {(call["agent"], call["action"]) for call in app.changes(mark) if call["action"].startswith("Delete")}
     assert deletes == {("rust", "DeleteQueue"), ("rust", "DeleteParameter"), ("rust", "DeleteResource")}
-    assert not [call for call in app.emulator.journal(agent="cli", since=mark) if call["action"].startswith("Delete")]
+    (own_delete,) = [call for call in app.emulator.journal(agent="cli", since=mark) if call["action"].startswith("Delete")]
+    assert "/retained.json" in str(own_delete)
 
 
 @pytest.mark.parametrize(("fault", "flags", "said"), [

@@ -184,6 +184,13 @@ def test_the_doctor_of_another_account_tears_down_by_event(app, tmp_path):
     assert not app.emulator.client("sqs", account=OTHER).list_queues().get("QueueUrls")
 
 
+def test_the_doctor_fails_if_a_target_role_refuses_ebb(app, tmp_path):
+    pipeline = signed_in(app, tmp_path, ACCOUNT, f"ebb-{REGION}-pipeline")
+    ran = pipeline("doctor", "--external-id", "another-one", "--json")
+    assert (ran.code, [check["check"] for check in ran.json["checks"] if check["status"] == "failed"]) == (1, ["target roles"]), ran
+    assert pipeline("doctor", "--role-arn", ROLE, "--external-id", EXTERNAL_ID).code == 0
+
+
 def test_the_doctor_passes_when_each_call_takes_200_ms(app, tmp_path):
     app.emulator.client("s3", account=OTHER).put_bucket_versioning(Bucket=STATE, VersioningConfiguration={"Status": "Enabled"})
     app.emulator.add_faults({"agent": "rust", "delay_ms": 200, "forever": True})

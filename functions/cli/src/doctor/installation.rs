@@ -133,7 +133,8 @@ async fn target_roles(app: &App, flags: &PlaceFlags, findings: &mut Findings<'_>
             Err(error) if matches!(error.result, RunResult::AccessDenied | RunResult::BucketNotFound) => {
                 findings.add(
                     CHECK,
-                    Warning,
+                    // An account in which cdkd has deployed nothing yet has no bucket.
+                    if error.result == RunResult::BucketNotFound { Warning } else { Failed },
                     format!(
                         "Ebb cannot use {role}: {error}. If the role needs --external-id or --state-bucket, add them to `{again}`"
                     ),

@@ -88,6 +88,16 @@ impl<'a> Trial<'a> {
                 self.clean_up(findings).await;
             }
         }
+        // A teardown leaves this file for the stack's next deployment, and a test stack has none.
+        if self.may_have_state
+            && let Err(error) = self.bucket.delete(&self.key.retained()).await
+        {
+            findings.add(
+                "clean-up",
+                Health::Warning,
+                format!("a file of the test stack may be left in the state bucket: {error}"),
+            );
+        }
     }
 
     async fn prove(&mut self, findings: &mut Findings<'_>) -> Result<String> {
