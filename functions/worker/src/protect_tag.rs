@@ -3,6 +3,7 @@
 
 use std::borrow::Cow;
 
+use ebb_core::base::reason::may_empty_foreign_bucket;
 use ebb_core::ports::blockers::Action;
 use ebb_core::teardown::effects;
 use ebb_core::{
@@ -14,7 +15,6 @@ use crate::outcome::{after, of_preflight};
 
 /// The time until the next try after an error that can pass.
 const READ_AGAIN: u64 = 10_000;
-const BUCKET_DEPLOYMENT: &str = "Custom::CDKBucketDeployment";
 
 /// What the delete of a resource may empty.
 struct Emptied<'a> {
@@ -82,7 +82,7 @@ pub(crate) async fn check(
         return Some(Preflight::Unknown { reason: error.reason, message: error.message });
     }
     // S3 also denies the tags of another account's bucket, and no right helps then.
-    let may_be_foreign = error.kind == ErrorKind::Denied && resource.resource_type == BUCKET_DEPLOYMENT;
+    let may_be_foreign = error.kind == ErrorKind::Denied && may_empty_foreign_bucket(&resource.resource_type);
     if may_be_foreign && ctx.run.confirms(resource) {
         return None;
     }

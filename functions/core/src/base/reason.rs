@@ -188,6 +188,13 @@ impl WayOut {
     }
 }
 
+/// Whether a resource of this type can work on a bucket of another account. No right and no retry lets Ebb read the tags of that
+/// bucket, so only `confirmResources` helps after `NotChecked`.
+#[doc(hidden)]
+pub fn may_empty_foreign_bucket(resource_type: &str) -> bool {
+    resource_type == "Custom::CDKBucketDeployment"
+}
+
 impl Code {
     /// The option of a request that lets Ebb delete the resource nevertheless.
     pub fn option(self) -> Option<&'static str> {

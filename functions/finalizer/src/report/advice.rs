@@ -9,7 +9,7 @@ use ebb_core::teardown::output::NextInput;
 use ebb_core::{Code, Options, Refusal, Remedy, ResourceRecord, Run, RunError, RunRecord, RunResult, Status, is_custom_resource};
 
 use super::next_input::NextRequest;
-use super::obstacles::{Obstacle, code_of, needed_by_guarded, obstacles, with_held};
+use super::obstacles::{Obstacle, code_of, guarded_behind, needed_by_guarded, obstacles, with_held};
 use crate::verdict::error_of;
 
 /// How many resources a step names.
@@ -47,7 +47,7 @@ impl Advice {
         };
         advice.choices.extend(run_error.into_iter().flat_map(|run_error| run_error.choices.clone()));
         if !advice.inputs.is_empty() {
-            advice.choices.extend(confirming(record, &obstacles));
+            advice.choices.extend(confirming(record, &obstacles).map(|choice| past_other_guards(choice, record, &obstacles)));
             advice.steps.extend(what_to_confirm(record, &obstacles));
             advice.steps.extend(what_to_repeat(record));
             advice.steps.extend(what_is_denied(record, &obstacles));
@@ -133,7 +133,10 @@ fn when_to_continue(obstacles: &[Obstacle<'_>]) -> String {
 }
 
 fn retaining<'a>(record: &'a RunRecord, same: &NextRequest<'a>, ids: impl Iterator<Item = &'a str>) -> Option<NextInput> {
-    same.retaining(with_held(record, ids).into_iter())?.input("To leave them in AWS for good and delete the rest of the stack")
+    let mut ids = ids.peekable();
+    ids.peek()?;
+    same.retaining(with_held(record, ids.chain(guarded_behind(record))).into_iter())?
+        .input("To leave them in AWS for good and delete the rest of the stack")
 }
 
 /// The input with the options that delete guarded resources. It retains those for which neither an option nor a retry helps.
@@ -174,6 +177,18 @@ fn confirming(record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Option<Choice> 
     // The request may name the vault already.
     let only_data = || (!record.run.options.delete_data).then(|| Choice::new(effect, "deleteData", true));
     choice.map(|choice| choice.and("deleteData", true)).or_else(only_data)
+}
+
+/// A guard that the `choice` does not lift would refuse it.
+fn past_other_guards(choice: Choice, record: &RunRecord, obstacles: &[Obstacle<'_>]) -> Choice {
+    let is_lifted =
+        |way_out: WayOut| way_out == WayOut::Confirm || choice.options().any(|option| way_out.option() == Some(option));
+    if record.run.options.skip_guarded
+        || obstacles.iter().all(|obstacle| obstacle.row.guard().is_none() || is_lifted(obstacle.way_out))
+    {
+        return choice;
+    }
+    Choice { effect: format!("{}, and the others stay in the stack", choice.effect), ..choice }.and("skipGuarded", true)
 }
 
 fn what_to_repeat(record: &RunRecord) -> Option<String> {
@@ -268,5 +283,16 @@ mod tests {
         let mut record = record();
         record.run.prefix = "c\u{202e}dkd".into();
         assert_eq!(Advice::of(&record, RunResult::DryRun).inputs, []);
+    }
+
+    #[test]
+    fn a_bucket_that_may_be_another_accounts_has_a_confirmation_and_no_plain_retry() {
+        for (resource_type, is_offered) in [("Custom::CDKBucketDeployment", true), ("Custom::S3AutoDeleteObjects", false)] {
+            let (mut record, row) = (record(), crate::testing::resource(resource_type, Status::Failed));
+            record.resources.insert("S/Site".into(), ResourceRecord { reason: Some(Code::NotChecked.into()), ..row });
+            let advice = Advice::of(&record, RunResult::Partial);
+            assert_eq!(advice.choices.iter().any(|choice| choice.set["confirmResources"] == json!(["Site"])), is_offered);
+            assert_eq!(advice.inputs[0].effect == "To continue", !is_offered);
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::base::reason::WayOut;
+use ebb_core::base::reason::{WayOut, may_empty_foreign_bucket};
 use ebb_core::{Code, Preflight, Reason, ResourceRecord, RunRecord, Status};
 
 pub(super) struct Obstacle<'a> {
@@ -32,11 +32,16 @@ pub(super) fn obstacles(record: &RunRecord) -> Vec<Obstacle<'_>> {
 
 /// The resources that stay because a guarded one needs them. Whoever keeps that one wants it to go on working.
 pub(super) fn needed_by_guarded(record: &RunRecord) -> impl Iterator<Item = &str> {
-    let is_needed = |row: &ResourceRecord| {
-        let cause = row.waited_for.as_ref().and_then(|id| record.resources.get(id));
-        row.status == Status::Blocked && !is_nested_stack(row) && cause.is_some_and(|cause| cause.has_reason(Code::Guarded))
-    };
-    record.resources.iter().filter(move |(_, row)| is_needed(row)).map(|(id, _)| id.as_str())
+    let guarded = record.resources.values().filter(|row| row.has_reason(Code::Guarded));
+    let needed: BTreeSet<&String> = guarded.flat_map(|row| &row.held_if_retained).collect();
+    needed.into_iter().map(String::as_str)
+}
+
+/// The blocked resources whose own guards would refuse the request that unblocks them.
+pub(super) fn guarded_behind(record: &RunRecord) -> impl Iterator<Item = &str> {
+    let is_guarded =
+        |row: &ResourceRecord| row.status == Status::Blocked && matches!(row.preflight_result, Some(Preflight::Refuses { .. }));
+    record.resources.iter().filter(move |(_, row)| is_guarded(row)).map(|(id, _)| id.as_str())
 }
 
 /// These resources, each once and each followed by what it would keep in the state if it were retained.
@@ -56,6 +61,9 @@ pub(super) fn with_held<'a>(record: &'a RunRecord, ids: impl Iterator<Item = &'a
 
 /// `None` if the resource is no obstacle.
 fn way_out(row: &ResourceRecord) -> Option<WayOut> {
+    if code_of(row) == Some(Code::NotChecked) && may_empty_foreign_bucket(&row.resource_type) {
+        return Some(WayOut::Confirm);
+    }
     if let Some((code, _)) = row.guard() {
         return code.way_out();
     }

@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 
 use super::plan_state::PlanState;
-use crate::Status;
 use crate::stays::rule::{Cause, Effect, Survivor, walk};
+use crate::{Code, Status};
 
 /// A request can retain only a hundred resources, so it is enough to look at the first ones.
 const MOST: usize = 400;
@@ -19,7 +19,7 @@ pub(super) fn note(state: &mut PlanState<'_>) {
     let mut seen = BTreeSet::new();
     while let Some(node) = next.pop().filter(|_| seen.len() < MOST) {
         if seen.insert(node) {
-            let held = held_by(state, node);
+            let held = &held_by(state, node) | &needed_by_guarded(state, node);
             let ids = held.iter().map(|&held| state.id(held).to_owned()).collect();
             if let Some(row) = state.row_mut(node) {
                 row.held_if_retained = ids;
@@ -31,6 +31,20 @@ pub(super) fn note(state: &mut PlanState<'_>) {
 
 fn is_left(status: Status) -> bool {
     matches!(status, Status::Failed | Status::Skipped | Status::Blocked)
+}
+
+/// What has stayed so that a guarded resource continues to work. CDK's helper that empties a bucket stays with the bucket, but no
+/// one calls it again, so its handler and that one's role are not needed.
+fn needed_by_guarded(state: &PlanState<'_>, node: usize) -> BTreeSet<usize> {
+    if !state.row(node).is_some_and(|row| row.has_reason(Code::Guarded)) {
+        return BTreeSet::new();
+    }
+    let row = |node: usize| &state.graph.nodes()[node].row;
+    let is_emptier = |node: usize| ebb_types::helpers::emptied_target(&row(node).resource_type, &row(node).properties).is_some();
+    let is_needed = |node: usize| state.status(node) != Some(Status::Deleted) && !is_emptier(node);
+    let stays = walk(&state.links, &[Survivor { node, cause: Cause::Guard }], Effect::Held, is_needed);
+    let is_blocked = |node: &usize| state.status(*node) == Some(Status::Blocked) && !row(*node).is_nested_stack();
+    stays.into_iter().map(|stay| stay.node).filter(is_blocked).collect()
 }
 
 /// It does not list what Ebb retains with the resource by itself, but what that blocks.
