@@ -131,10 +131,11 @@ mod tests {
             commands(json!({"stack": "S", "deleteData": true}), output)
         };
         let retain = "ebb destroy S --delete-data --retain-resource Orders --stack-region x";
+        let then = "ebb destroy S --delete-data --stack-region x";
         let near = json!([{"stack": "A", "region": "x"}, {"stack": "B", "region": "x"}]);
-        assert_eq!(of(near), ["ebb destroy A B --stack-region x", "ebb destroy A B S --stack-region x", retain]);
-        assert_eq!(of(json!([{"stack": "A", "region": "y"}])), ["ebb destroy A --stack-region y", "ebb destroy A S", retain]);
+        assert_eq!(of(near), ["ebb destroy A B --stack-region x", then, retain]);
+        assert_eq!(of(json!([{"stack": "A", "region": "y"}])), ["ebb destroy A --stack-region y", then, retain]);
         let far = json!([{"stack": "A", "region": "x", "prefix": "team"}]);
-        assert_eq!(of(far), ["ebb destroy A --stack-region x --state-prefix team", retain]);
+        assert_eq!(of(far), ["ebb destroy A --stack-region x --state-prefix team", then, retain]);
     }
 }

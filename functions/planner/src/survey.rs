@@ -21,7 +21,9 @@ use ebb_store::unfinished::Unfinished;
 
 use crate::journals::{Journals, left_on_purpose};
 use crate::neighbours::{Inside, NeighbourFindings, Neighbourhood};
-use crate::{cycle, named_resources, only_leftovers, strays};
+use crate::{named_resources, only_leftovers, strays};
+
+pub(crate) mod advice;
 
 /// How many levels deep stacks may be nested. More than two are rare.
 const MAX_DEPTH: usize = 5;
@@ -75,7 +77,7 @@ impl Survey {
 /// must if the state contains none.
 pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
     match survey_without(at, guardrails, region_given, &Gone::default()).await {
-        Err(refusal) => Err(Box::pin(cycle::advise(at, refusal)).await),
+        Err(refusal) => Err(Box::pin(advice::tried(at, refusal)).await),
         surveyed => surveyed,
     }
 }
@@ -122,7 +124,9 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     if root.doc.check_region(&run.region)? == RegionNote::Regionless {
         check_location(&root.doc, run, region_given)?;
     }
-    root.doc.refuse_nested(run.options.allow_nested_child)?;
+    if let Err(refusal) = root.doc.refuse_nested(run.options.allow_nested_child) {
+        return Err(Box::pin(of_nested_stack(at, refusal)).await);
+    }
     let mut journals = Journals::default();
     let root = journals.add(&unfinished?, root)?;
     // An outermost stack that cannot be read may be protected, and has no parent whose request could retain it.
@@ -194,6 +198,19 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
         choice: None,
         lives: Lives::default(),
     }))
+}
+
+/// The `refusal` advises the teardown of the parent. That deletes a nested stack only if the parent still lists it.
+async fn of_nested_stack(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
+    let Some((parent, logical_id)) = at.run.stack.rsplit_once('~') else { return refusal };
+    let why = match state_file::read_only(at.bucket, &at.run.key().sibling(parent)).await {
+        Ok(None) => "which is gone",
+        Ok(Some(state)) if !state.contains(logical_id) => "which does not list it",
+        Ok(Some(_)) | Err(_) => return refusal,
+    };
+    let message =
+        format!("NESTED_STACK_CHILD_DIRECT_DESTROY: this is a nested stack of {parent}, {why}; it needs a teardown of its own");
+    RunError { message, refusal: Some(Refusal::NoParent), ..refusal }
 }
 
 /// Refuses a state without a region, unless the ARN or URL of one of its resources has the run's account and region,

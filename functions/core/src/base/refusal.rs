@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::base::fit::More;
+use crate::base::fit::{List, More, fit, shorten_longest};
 use crate::base::text;
 
 macro_rules! refusals {
@@ -71,6 +71,8 @@ refusals! {
     MaxStacks => "set totalLimit or choose fewer stacks, or let Ebb's administrator raise the parameter MaxStacks",
     /// cdkd has begun something that only cdkd can finish.
     NeedsCdkd => "let cdkd finish what the message names, then start again",
+    /// The stack is a nested one, and its parent is gone or does not list it.
+    NoParent => "check that no one needs the nested stack any more",
     /// One of Ebb's functions was called by something other than a running teardown of this installation.
     NotAdmitted => "start a teardown with Ebb's state machine",
     /// The stack has a resource that Ebb needs for its own work.
@@ -164,7 +166,7 @@ pub struct Locked {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct UsedBy {
-    /// The stacks to tear down first.
+    /// The stacks to tear down first, in this order. They include the stacks that use these in turn.
     pub stacks: Vec<User>,
     /// Their imports form a cycle, so that no order tears them down. The message has the way out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -179,6 +181,20 @@ pub struct UsedBy {
     pub more: More,
 }
 
+impl UsedBy {
+    /// In bytes of JSON. The Cause of an execution has 32 KiB.
+    const ROOM: usize = 12 * 1024;
+
+    pub(crate) fn fit(&mut self) {
+        fit(self, Self::ROOM, |used_by, _| {
+            // The stacks are what a person needs most.
+            let list: (&str, &mut dyn List) =
+                if used_by.uses.is_empty() { ("stacks", &mut used_by.stacks) } else { ("uses", &mut used_by.uses) };
+            shorten_longest(&mut [list], &mut used_by.more)
+        });
+    }
+}
+
 /// A stack that uses another one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -188,7 +204,7 @@ pub struct User {
     pub stack: String,
     /// Its region; empty if it is not known.
     pub region: String,
-    /// A keep or a guardrail would refuse its teardown.
+    /// Ebb would refuse its teardown, for example because of a keep or a guardrail.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_held: bool,
     /// Its prefix, if it is not that of the refused stack.
@@ -197,4 +213,11 @@ pub struct User {
     /// Only a name that a person chose shows the use, and that may mean something else in this stack.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub by_name: bool,
+}
+
+impl User {
+    #[doc(hidden)]
+    pub fn is_same(&self, other: &User) -> bool {
+        (&self.stack, &self.region, &self.prefix) == (&other.stack, &other.region, &other.prefix)
+    }
 }

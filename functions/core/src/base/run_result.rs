@@ -166,6 +166,9 @@ impl RunError {
         if self.used_by.as_ref().is_some_and(|used_by| used_by.is_stuck || !used_by.together.is_empty()) {
             return "resolve the cycle as the message says";
         }
+        if self.used_by.iter().flat_map(|used_by| &used_by.stacks).any(|user| user.is_held) {
+            return "deploy the other stacks without the values of this one, or wait until they can be torn down";
+        }
         self.refusal.map_or(self.run_result.next_step(), Refusal::next_step)
     }
 

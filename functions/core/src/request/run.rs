@@ -130,6 +130,18 @@ impl Run {
         (fits && !new.is_empty() && self.may_offer(field)).then(|| Choice::new(effect, field, all))
     }
 
+    /// The run of the same request with this choice.
+    #[doc(hidden)]
+    pub fn with_choice(&self, choice: &Choice) -> Option<Run> {
+        let mut run = json!(self);
+        // A field belongs either to the run or to its options, and the other one ignores it.
+        for (field, value) in &choice.set {
+            run[field] = value.clone();
+            run["options"][field] = value.clone();
+        }
+        serde_json::from_value(run).ok()
+    }
+
     /// How its execution fails with the error. It has no choice that the installation would refuse.
     pub fn fail(&self, run_error: &RunError) -> crate::FailState {
         let mut run_error = run_error.clone();

@@ -1,6 +1,8 @@
 //! Decides what a teardown does not delete: whole stacks that a guardrail or a keep protects, and single resources that something
 //! else needs. [`rule`] is the place to begin.
 
+#[doc(hidden)]
+pub mod advice;
 pub mod guardrails;
 pub mod kept;
 pub mod leftovers;

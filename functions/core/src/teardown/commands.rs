@@ -1,6 +1,6 @@
 //! The commands that can follow a teardown or its dry run.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
@@ -8,10 +8,11 @@ use crate::base::json::items;
 use crate::base::refusal::{Locked, UsedBy, User};
 use crate::base::warning::WarningKind;
 use crate::request::command::{Ebb, NextCommand, option_flags};
-use crate::{Refusal, Run, RunOutput, RunResult, root_of};
+use crate::{Refusal, Run, RunOutput, RunResult, is_stack_name, root_of};
 
 /// As long as cdkd's lock lasts without a renewal, in seconds.
 const LOCK_WAIT: u64 = 1800;
+const ALL: &str = "To tear all of them down, also if they use each other";
 
 /// The request for a reader of a mail or a report. It lacks what no next input has: only who has decided that repeats it.
 pub fn for_others(request: &Value) -> Value {
@@ -152,42 +153,72 @@ impl Ways<'_> {
             let mut request = self.with("stack", user.stack.as_str());
             request["region"] = user.region.as_str().into();
             user.prefix.iter().for_each(|prefix| request["prefix"] = prefix.as_str().into());
-            self.ebb.next("To see why a stack that uses it is kept or protected", "plan", Vec::new(), &request)
+            self.ebb.next("To see why a stack that uses it cannot be torn down", "plan", Vec::new(), &request)
         };
         used_by.stacks.iter().filter(|user| user.is_held).filter_map(plan).collect()
     }
 
     fn for_free_users(&self, used_by: &UsedBy) -> Vec<NextCommand> {
-        let mut by_place: BTreeMap<(bool, Option<&str>, &str), Vec<&str>> = BTreeMap::new();
-        // In a cycle, each of these commands would be refused.
-        for user in used_by.stacks.iter().filter(|_| used_by.together.is_empty()) {
-            by_place.entry((user.by_name, user.prefix.as_deref(), user.region.as_str())).or_default().push(&user.stack);
+        if !used_by.together.is_empty() {
+            return self.for_cycle(&used_by.together);
         }
-        let destroy = |effect: &str, stacks: &[&str], region: Option<&str>, prefix: Option<&str>| {
-            let mut place = self.with("region", region);
-            prefix.into_iter().for_each(|prefix| place["prefix"] = prefix.into());
-            let (first, others) = stacks.split_first().filter(|_| stacks.iter().all(|stack| crate::is_stack_name(stack)))?;
-            place["stack"] = (*first).into();
-            self.ebb.next(effect, "destroy", others.iter().map(|stack| (*stack).to_owned()).collect(), &place)
-        };
         let mut commands = Vec::new();
-        for ((by_name, prefix, region), stacks) in by_place {
-            let effect = if by_name {
-                "To tear down first what has the name, if that means it"
-            } else {
-                "To tear down first what uses it"
+        for users in used_by.stacks.chunk_by(|a, b| (a.by_name, &a.prefix, &a.region) == (b.by_name, &b.prefix, &b.region)) {
+            let effect = match users[0].by_name {
+                true => "To tear down first what has the name, if that means it",
+                false => "To tear down first what uses it",
             };
-            commands.extend(destroy(effect, &stacks, Some(region), prefix));
+            commands.extend(self.destroy_all(effect, users, Vec::new()));
         }
-        // One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
-        let users = if used_by.together.is_empty() { &used_by.stacks } else { &used_by.together };
-        let all = Vec::from_iter(users.iter().map(|user| user.stack.as_str()).chain([self.stack()]));
-        let is_clear = BTreeSet::from_iter(&all).len() == all.len() && !used_by.more.contains_key("stacks");
-        if is_clear && users.iter().all(|user| user.prefix.is_none()) {
-            let region = self.request["region"].as_str().filter(|region| users.iter().all(|user| user.region == *region));
-            commands.extend(destroy("To tear all of them down, also if they use each other", &all, region, None));
+        // Without its flags, the command for all would be refused, or would delete what the request retains.
+        if !self.own_flags().is_empty() {
+            commands.extend(self.destroy("To tear it down after them", &self.request));
+        } else if !used_by.more.contains_key("stacks") {
+            commands.extend(self.destroy_all(ALL, &self.and_own(&used_by.stacks), Vec::new()));
         }
         commands
+    }
+
+    /// No stack of a cycle can be deleted first, so the flags that one of them needs apply to all.
+    fn for_cycle(&self, others: &[User]) -> Vec<NextCommand> {
+        if ["retainResources", "confirmResources"].iter().all(|field| items(&self.request[field]).is_empty()) {
+            let flags = self.own_flags();
+            let effect = if flags.is_empty() { ALL } else { "To tear all of them down, each with these flags" };
+            return self.destroy_all(effect, &self.and_own(others), flags).into_iter().collect();
+        }
+        // A command for several stacks cannot name the resources of one.
+        let names: Vec<String> = others.iter().map(|user| format!("{}/{}", user.region, user.stack)).collect();
+        let first = self.destroy("To begin with this stack, unless the others import from it", &self.with("goesWith", names));
+        first.into_iter().chain(self.destroy_all("To tear down the others after it", others, Vec::new())).collect()
+    }
+
+    /// The flags of the request that say what happens to its stack.
+    fn own_flags(&self) -> Vec<String> {
+        let mut request = self.request.clone();
+        for field in ["ifExists", "lockWait", "goesWith"] {
+            request[field] = Value::Null;
+        }
+        option_flags(&request)
+    }
+
+    fn and_own(&self, users: &[User]) -> Vec<User> {
+        let region = self.request["region"].as_str().unwrap_or_default().to_owned();
+        users.iter().cloned().chain([User { stack: self.stack().to_owned(), region, ..User::default() }]).collect()
+    }
+
+    /// One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
+    fn destroy_all(&self, effect: &str, stacks: &[User], flags: Vec<String>) -> Option<NextCommand> {
+        let (first, others) = stacks.split_first()?;
+        let names: BTreeSet<&str> = stacks.iter().map(|user| user.stack.as_str()).filter(|name| is_stack_name(name)).collect();
+        if names.len() < stacks.len() || others.iter().any(|user| user.prefix != first.prefix) {
+            return None;
+        }
+        let mut place = self.with("stack", first.stack.as_str());
+        place["region"] = others.iter().all(|user| user.region == first.region).then_some(first.region.as_str()).into();
+        if let Some(prefix) = &first.prefix {
+            place["prefix"] = prefix.as_str().into();
+        }
+        self.ebb.next(effect, "destroy", others.iter().map(|user| user.stack.clone()).chain(flags).collect(), &place)
     }
 }
 
@@ -252,5 +283,19 @@ mod tests {
             "retainResources": ["C"]});
         let stopped = commands(&for_others(&request), json!({"result": "Interrupted"}));
         assert_eq!(stopped, ["ebb destroy S --delete-data --retain-resource C"]);
+    }
+
+    #[test]
+    fn no_command_for_several_stacks_drops_a_flag_of_the_request() {
+        let of = |request: Value, list: &str| {
+            let used_by = json!({list: [{"stack": "A", "region": "r"}]});
+            let found = commands(&request, json!({"result": "ActiveImports", "region": "r", "usedBy": used_by}));
+            found.join("; ").replace(" --stack-region r", "")
+        };
+        let retaining = || json!({"stack": "S", "retainResources": ["Orders"]});
+        assert_eq!(of(json!({"stack": "S"}), "stacks"), "ebb destroy A; ebb destroy A S");
+        assert_eq!(of(retaining(), "stacks"), "ebb destroy A; ebb destroy S --retain-resource Orders");
+        assert_eq!(of(retaining(), "together"), "ebb destroy S --retain-resource Orders --goes-with r/A; ebb destroy A");
+        assert_eq!(of(json!({"stack": "S", "deleteData": true}), "together"), "ebb destroy A S --delete-data");
     }
 }

@@ -211,7 +211,9 @@ async fn a_teardown_names_a_nested_stack_that_has_only_a_journal() {
         assert!(record.warnings.iter().any(|warning| warning.contains("its rollback journal records resources")));
 
         assert!(refusal(&fixture, "Shop", json!({"ifExists": true})).await.unwrap().contains("Shop~Data in us-east-1"));
-        assert!(refusal(&fixture, "Shop~Data", json!({})).await.unwrap().contains("this is the nested stack Data of Shop"));
+        assert!(
+            refusal(&fixture, "Shop~Data", json!({})).await.unwrap().contains("this is a nested stack of Shop, which is gone")
+        );
         let alone = run("Shop~Data", REGION, json!({"allowNestedChild": true}));
         assert_eq!(deleted(&tear_down(&fixture, alone, &[]).await).len(), 1);
         assert_eq!(fixture.object("cdkd/Shop~Data/us-east-1/rollback-journal.json"), None);

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::needs::Word;
 use super::verdict::{Judge, JudgedUse};
-use crate::base::fit::{List, fit, shorten_longest};
 use crate::base::refusal::{UsedBy, User};
 use crate::base::text;
 use crate::request::short_id;
@@ -15,8 +14,6 @@ use crate::{Result, Run, RunError, RunResult, root_of};
 /// A message has 1 KiB, and the ways out are at its end.
 const ROOM_OF_A_LIST: usize = 110;
 const ROOM_OF_THE_USES: usize = 340;
-/// The room for the whole lists, in bytes of JSON. The Cause of an execution has 32 KiB.
-const ROOM_OF_THE_DATA: usize = 12 * 1024;
 
 pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> Result<()> {
     let (mut uses, mut first, mut has_import) = (BTreeSet::new(), BTreeMap::new(), false);
@@ -133,12 +130,7 @@ fn uses_in_words(run: &Run, used_by: &UsedBy) -> String {
 
 fn used_by(stacks: BTreeSet<User>, uses: BTreeSet<String>) -> UsedBy {
     let mut used_by = UsedBy { stacks: Vec::from_iter(stacks), uses: Vec::from_iter(uses), ..UsedBy::default() };
-    fit(&mut used_by, ROOM_OF_THE_DATA, |used_by, _| {
-        // The stacks are what a person needs most.
-        let list: (&str, &mut dyn List) =
-            if used_by.uses.is_empty() { ("stacks", &mut used_by.stacks) } else { ("uses", &mut used_by.uses) };
-        shorten_longest(&mut [list], &mut used_by.more)
-    });
+    used_by.fit();
     used_by
 }
 
