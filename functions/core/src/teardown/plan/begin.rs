@@ -7,6 +7,7 @@ use crate::base::text;
 use crate::cdkd::resource::holds_mask;
 use crate::cdkd::service_token;
 use crate::cdkd::state::NoAddress;
+use crate::cdkd::state::Origin;
 use crate::graph::final_snapshot;
 use crate::record::{RECORD_VERSION, StateDigests};
 use crate::stays::rule::{Links, retain_with_survivors};
@@ -91,15 +92,15 @@ fn first_record(run: &Run, graph: &Graph, links: &Links<'_>, n: usize, now: Mill
 fn check(run: &Run, Node { stack, row, fate, .. }: &Node) -> Result<Option<Preflight>, (Status, Code, String)> {
     let no_address = |no: NoAddress| (if no.is_skipped { Status::Skipped } else { Status::Failed }, no.code, no.reason.into());
     let is_custom = is_custom_resource(&row.resource_type);
+    let policy = if row.origin() == Some(Origin::Superseded) { "UpdateReplacePolicy" } else { "DeletionPolicy" };
     match fate {
+        Fate::Retain(why @ crate::Retention::Policy) => Err((Status::Retained, why.code(), format!("retained by its {policy}"))),
         Fate::Retain(why) => {
             let offer = run.offer("confirmResources", ". With confirmResources, a teardown deletes it");
             let offer = if matches!(why, crate::Retention::Marked(_)) { offer } else { "" };
             Err((Status::Retained, why.code(), text::display(&(why.message() + offer))))
         }
-        Fate::Unknown(name) => {
-            Err((Status::Failed, Code::UnknownDeletionPolicy, format!("the DeletionPolicy {name} is not known")))
-        }
+        Fate::Unknown(name) => Err((Status::Failed, Code::UnknownDeletionPolicy, format!("the {policy} {name} is not known"))),
         // Ebb finds a nested stack by name and logical id. cdkd makes up its physical id.
         _ if row.is_nested_stack() => Ok(None),
         // Most resources need no copy of their properties, which can be long.
