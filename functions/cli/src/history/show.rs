@@ -2,7 +2,7 @@
 
 use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
-use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, option_flags};
+use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, hiding_external_id, option_flags};
 use ebb_core::sweep::commands::Commands;
 use ebb_core::teardown::commands::for_others;
 use ebb_core::tell::client::{Attention, HistoryFilter, HistoryRun, LeftStack, RunKind, Shown, StackAt, SweepEntry};
@@ -220,15 +220,17 @@ fn commands_for_run(run: &HistoryRun, ebb: &Ebb) -> Vec<NextCommand> {
     commands
 }
 
-/// The command plans and asks first. `None` if flags cannot say the request, or if it has an external ID, which no answer tells.
+/// The command plans and asks first. `None` if flags cannot say the request.
 fn sweep_again(run: &HistoryRun, ebb: &Ebb) -> Option<NextCommand> {
     let mut request = for_others(&run.request);
-    let has_external_id = request["externalId"].is_string() || request["target"]["externalId"].is_string();
-    let name = run.sweep.as_deref().filter(|_| run.is_open() && run.request.is_object() && !has_external_id)?;
+    let name = run.sweep.as_deref().filter(|_| run.is_open() && run.request.is_object())?;
     request.as_object_mut()?.retain(|field, _| field != "plan");
     let input = SweepInput { request, notice_hours: run.notice_hours }.json();
     let words = ["sweep".to_owned()].into_iter().chain(schedule::again::flags(name, &input)?).chain(flag("--name", Some(name)));
-    Some(NextCommand { effect: "To start the same sweep again".to_owned(), command: ebb.command(words) })
+    Some(NextCommand {
+        effect: "To start the same sweep again".to_owned(),
+        command: ebb.command(hiding_external_id(words.collect())),
+    })
 }
 
 /// The commands stand in place of what they are made from.

@@ -9,8 +9,8 @@ use ebb_core::tell::client::Question;
 use ebb_core::tell::schedule::{Definition, Listed, Preview, Starts};
 use serde_json::json;
 
-use super::settings::{Change, Schedule};
-use super::{all, name, print_preview};
+use super::settings::{Change, Schedule, Setting, changed_ids};
+use super::{all, name, print_preview, switch};
 use crate::app::{App, Machine};
 use crate::error::{Error, Result};
 use crate::screen::{Screen, Tone};
@@ -116,9 +116,8 @@ pub(super) async fn add(args: &Args, app: &App, screen: &Screen) -> Result<()> {
 
 /// Prints what `new` changes. `None` if the old settings cannot be read.
 async fn changes(old: &Listed, new: &Definition, app: &App, screen: &Screen) -> Option<Vec<Change>> {
-    let old = Schedule::read(old, app).await;
-    let old = old.inspect_err(|error| screen.warn(format!("the difference cannot be shown: {error}"))).ok()?;
-    let changes = old.changes(&Schedule::of(new));
+    let changes = difference(old, new, app).await;
+    let changes = changes.inspect_err(|error| screen.warn(format!("the difference cannot be shown: {error}"))).ok()?;
     if changes.is_empty() {
         screen.line("The settings stay the same.");
     } else {
@@ -127,6 +126,16 @@ async fn changes(old: &Listed, new: &Definition, app: &App, screen: &Screen) -> 
     }
     screen.line("");
     Some(changes)
+}
+
+async fn difference(listed: &Listed, new: &Definition, app: &App) -> Result<Vec<Change>> {
+    let old = Schedule::read(listed, app).await?;
+    let mut changes = old.changes(&Schedule::of(new));
+    // The installation never tells an external ID, so the caller's own rights read it.
+    if old.all().iter().any(Setting::is_hidden) {
+        changes.extend(changed_ids(&switch::definition(&switch::get(listed, app).await?, listed.starts), new));
+    }
+    Ok(changes)
 }
 
 async fn put(name: &str, definition: &Definition, preview: &Preview, old: Option<&Listed>, app: &App) -> Result<()> {

@@ -2,6 +2,7 @@
 
 use clap::{Args, FromArgMatches};
 use ebb_core::base::text;
+use ebb_core::request::command::hiding_external_id;
 use ebb_core::tell::schedule::{Listed, Preview, Starts};
 use serde_json::Value;
 
@@ -36,15 +37,15 @@ pub(super) fn command(listed: &Listed, schedule: &Schedule, app: &App) -> Option
     Some(if listed.enabled { command } else { format!("{command} && {disable}") })
 }
 
-/// A preview has not asked AWS. This prints the command that does, unless flags cannot say the input or it has an external ID.
+/// A preview has not asked AWS. This prints the command that does, unless flags cannot say the input.
 pub(super) fn show_dry_run(preview: &Preview, input: &str, app: &App, screen: &Screen) {
-    if preview.deletes.is_empty() || preview.starts != Starts::Sweep || input.contains("externalId") {
+    if preview.deletes.is_empty() || preview.starts != Starts::Sweep {
         return;
     }
     let input: Value = serde_json::from_str(input).unwrap_or_default();
     let request = input.get("request").unwrap_or(&input);
     let Some(flags) = request["name"].as_str().and_then(|name| flags(name, request)) else { return };
-    let words = ["sweep".to_owned()].into_iter().chain(flags).chain(["--dry-run".to_owned()]);
+    let words = ["sweep".to_owned()].into_iter().chain(hiding_external_id(flags)).chain(["--dry-run".to_owned()]);
     screen.command("To check those that it would choose now", &advice::command(&app.global, words));
 }
 

@@ -2,7 +2,7 @@
 
 use ebb_core::base::{age, text};
 use ebb_core::sweep::Select;
-use ebb_core::tell::schedule::{Definition, Listed, Settings, Starts};
+use ebb_core::tell::schedule::{Definition, HIDDEN_ID, Listed, Settings, Starts};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -74,6 +74,22 @@ impl Schedule {
     }
 }
 
+/// The external IDs that both inputs have, with different values. [`Schedule::changes`] sees only that there is one.
+pub(super) fn changed_ids(old: &Definition, new: &Definition) -> Vec<Change> {
+    let values = |definition: &Definition, field: &str| {
+        let all = of_input(&serde_json::from_str(&definition.input).unwrap_or_default());
+        all.into_iter().find(|one| one.field == field).map(|one| one.values)
+    };
+    let schedule = Schedule::of(new);
+    let is_changed = |one: &Setting| values(old, &one.field).is_some_and(|before| Some(before) != values(new, &one.field));
+    let change = |one: Setting| Change {
+        setting: one.name(schedule.starts),
+        before: Some(HIDDEN_ID.to_owned()),
+        after: Some("<another external ID>".to_owned()),
+    };
+    schedule.all().into_iter().filter(Setting::is_hidden).filter(is_changed).map(change).collect()
+}
+
 /// Two inputs that mean the same have the same settings, though maybe in another order.
 pub(super) fn of_input(input: &Value) -> Vec<Setting> {
     let mut request = input.get("request").unwrap_or(input).clone();
@@ -132,6 +148,10 @@ impl Setting {
         Some(format!("--{}", name.chars().map(kebab).collect::<String>()))
     }
 
+    pub(super) fn is_hidden(&self) -> bool {
+        self.values == [HIDDEN_ID]
+    }
+
     pub(super) fn is_pattern(&self) -> bool {
         ["select.stacks", "select.names"].contains(&self.field.as_str())
     }
@@ -184,5 +204,13 @@ mod tests {
         ];
         assert_eq!(Vec::from_iter(changes.iter().map(Change::row)), expected);
         assert!(schedule("", &new).changes(&schedule("UTC", &new)).is_empty());
+    }
+
+    #[test]
+    fn another_external_id_is_a_difference_that_shows_neither() {
+        let with = |id: &str| Definition { input: json!({"name": "n", "externalId": id}).to_string(), ..Definition::default() };
+        let rows: Vec<_> = changed_ids(&with("one"), &with("two")).iter().map(Change::row).collect();
+        assert_eq!(rows, [["--external-id", "<external ID>", "<another external ID>"]]);
+        assert_eq!(changed_ids(&with("one"), &with("one")), []);
     }
 }

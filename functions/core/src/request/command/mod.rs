@@ -145,6 +145,23 @@ impl Ebb {
     }
 }
 
+/// The words of a command, with the shell's variable in place of an external ID.
+#[doc(hidden)]
+pub fn hiding_external_id(words: Vec<String>) -> Vec<String> {
+    let (mut hidden, mut words) = (Vec::new(), words.into_iter());
+    while let Some(word) = words.next() {
+        if word.split('=').next() != Some(EXTERNAL_ID[0]) {
+            hidden.push(word);
+            continue;
+        }
+        if word == EXTERNAL_ID[0] {
+            words.next();
+        }
+        hidden.extend(EXTERNAL_ID.map(str::to_owned));
+    }
+    hidden
+}
+
 /// Commands on a page.
 pub fn markup(commands: &[NextCommand]) -> Markup {
     html! { @for next in commands { p { (next.effect) ":" } pre { (next.command) } } }

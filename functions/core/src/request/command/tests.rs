@@ -94,3 +94,12 @@ fn only_the_terminal_leaves_out_a_flag_and_only_if_the_command_means_the_same_wi
     let request = json!({"stack": "S", "region": "r", "target": {"roleArn": usual}});
     assert_eq!(for_mail.about(["plan"], &request), format!("ebb plan --stack-region r --role-arn {usual} --app-name my-ebb"));
 }
+
+#[test]
+fn the_shell_puts_the_external_id_in() {
+    for id in ["hunter2", "-hunter=2"] {
+        let words = [vec!["sweep".to_owned()], flag("--external-id", Some(id)), vec!["--dry-run".to_owned()]].concat();
+        let command = Ebb { name: "ebb".into(), ..Ebb::default() }.command(hiding_external_id(words));
+        assert_eq!(command, r#"ebb sweep --external-id "$EBB_EXTERNAL_ID" --dry-run"#);
+    }
+}
