@@ -27,9 +27,7 @@ pub(crate) async fn note(
         // The neighbours do not include nested stacks that the run does not read, such as a retained one.
         let is_read = |other: &StackRef| other.region == at.run.region && states.contains_key(other.stack.as_str());
         let key = at.run.key();
-        // The list retains log groups only for a stack that is torn down in part.
-        let needs_list = at.run.options.delete_logs || files.all().any(|file| file.before_teardown.is_some());
-        let list = async { if needs_list { leftovers::read(at.bucket, &key).await } else { Ok(Default::default()) } };
+        let list = leftovers::read(at.bucket, &key);
         let names = traces.log_groups.keys().map(String::as_str).collect();
         let marked = async { retained::Listed::read(at.bucket).await?.chosen_log_groups(at.bucket, at.run, names).await };
         let (unread, list, marked) = tokio::join!(at.index.states(at.bucket, &at.run.prefix, is_read), list, marked);

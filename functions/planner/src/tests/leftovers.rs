@@ -74,14 +74,30 @@ fn listed(fixture: &Fixture) -> Vec<String> {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stack_that_leaves_nothing_and_a_dry_run_make_no_request_for_the_list() {
+async fn a_stack_that_leaves_nothing_makes_no_request_for_the_list_and_a_dry_run_only_reads_it() {
     let fixture = Fixture::new();
     put_state(&fixture, "S", "us-east-1", json!({"Queue": row("AWS::SQS::Queue", "q", "Delete")}));
     assert_eq!(tear_down(&fixture, "1", json!({}), &[]).await.output["result"], "Deleted");
     put_state(&fixture, "S", "us-east-1", json!({"Fn": function(), "Table": row("AWS::DynamoDB::Table", "S-Table", "Retain")}));
     let dry = tear_down(&fixture, "2", json!({"dryRun": true}), &[]).await.output;
     assert!(dry["warnings"][0].as_str().unwrap().contains("retained resources still have: Table."), "{dry}");
-    assert!(!fixture.calls().iter().any(|call| call.contains("ebb/leftovers/")));
+    let calls: Vec<String> = fixture.calls().into_iter().filter(|call| call.contains("ebb/leftovers/")).collect();
+    assert_eq!(calls, [format!("GET {LIST}")]);
+}
+
+/// A partial teardown has removed what retained the group, and the stack was deployed again since.
+#[tokio::test(start_paused = true)]
+async fn a_plan_offers_no_option_for_a_log_group_that_the_list_retains() {
+    let fixture = Fixture::new();
+    put_state(&fixture, "S", "us-east-1", json!({"Fn": function()}));
+    let group = |output: Value| output["effects"][0]["resources"][0].clone();
+    let free = group(tear_down(&fixture, "1", json!({"dryRun": true}), &[]).await.output);
+    assert_eq!(free["option"], "deleteLogs");
+    let mut list = List::default();
+    list.retained_logs.insert(free["name"].as_str().unwrap().to_owned());
+    fixture.put(LIST, &json!(list).to_string());
+    let retained = group(tear_down(&fixture, "2", json!({"dryRun": true}), &[]).await.output);
+    assert_eq!((&retained["name"], retained.get("option")), (&free["name"], None));
 }
 
 #[tokio::test(start_paused = true)]
