@@ -25,7 +25,6 @@ use crate::only_leftovers;
 use crate::source::Source;
 
 mod bad_states;
-mod held_users;
 mod journals;
 
 /// The states of the nested stacks that stay when the run ends, by stack.
@@ -129,10 +128,7 @@ impl Neighbourhood<'_> {
         seen.extend(self.see_journals(claims, &journals).await?);
         let log_groups = named_logs(states.iter().map(|(_, state)| state));
         let mut verdict = match Source::of(run) {
-            Source::States => match neighbours::judge(run, nodes, exports, &seen) {
-                Ok(verdict) => verdict,
-                Err(refusal) => return Err(self.with_held_users(refusal, &seen).await),
-            },
+            Source::States => neighbours::judge(run, nodes, exports, &seen)?,
             Source::Leftovers => {
                 let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
                 verdict.users = Some(neighbours::Users::among(&seen, &run.prefix, has_all_states));
