@@ -10,6 +10,7 @@ use crate::base::text;
 use crate::cdkd::id_case::is_same_id;
 use crate::cdkd::identity::{Hash, identity_hashes};
 use crate::record::same::{Known, Sameness, main_type};
+use crate::request::label::Named;
 
 const DAY: Millis = 86_400_000;
 /// AWS deletes a key at the latest after this time.
@@ -78,6 +79,12 @@ impl Entry {
     pub fn key(&self) -> String {
         let parts = format!("{}\n{:?}\n{}\n{}", self.run_id, self.kind, self.id, self.physical_id);
         text::digest(parts.as_bytes()).chars().take(16).collect()
+    }
+
+    /// The names that lists print and flags take.
+    #[doc(hidden)]
+    pub fn named(&self) -> Named<'_> {
+        Named { id: &self.id, construct_path: self.facts.construct_path.as_deref(), name_in_aws: Some(&self.physical_id) }
     }
 
     /// Whether people still need to see it.

@@ -41,6 +41,8 @@ pub enum LeftBy {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", default)]
 pub struct Facts {
+    /// The place of its resource in the CDK app.
+    pub construct_path: Option<String>,
     /// For a resource. `None` if Ebb cannot address it, or if it may have become someone else's before the teardown.
     pub identifier: Option<Identifier>,
     /// The physical IDs of what stays as long as it does, such as the keys of its data. A key can also have an alias here.

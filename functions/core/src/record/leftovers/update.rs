@@ -170,10 +170,11 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         Kind::PendingDeletion => (LeftBy::WaitingPeriod, Facts::default()),
         Kind::LogGroup => (LeftBy::MadeByAws, Facts { confirmable: true, ..Facts::default() }),
     };
+    let construct_path = of.and_then(|row| row.construct_path.as_deref()).map(text::display);
     Entry {
         kind,
         cause: Some(cause),
-        facts,
+        facts: Facts { construct_path, ..facts },
         // What a leftover leaves belongs to the same resource of the template.
         id: text::display(record.traces.listed.entries.get(id).map_or(id, |leftover| &leftover.id)),
         resource_type: text::display(resource_type),

@@ -5,10 +5,9 @@ use globset::GlobSet;
 use serde::{Deserialize, Serialize};
 
 use super::{Leftover, Leftovers};
+use crate::base::glob;
 use crate::base::json::is_default;
-use crate::base::{glob, text};
 use crate::record::leftovers::{Entry, Kind, LOG_GROUP};
-use crate::request::label;
 use crate::{Millis, Result, RunResult};
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -21,7 +20,7 @@ pub struct LeftoverFilter {
     pub left_until: Option<Millis>,
     /// `logGroup` also means a log group that its template retains.
     pub kinds: Vec<Kind>,
-    /// Names in AWS, or logical IDs.
+    /// Names in AWS, construct paths or logical IDs.
     pub names: Vec<String>,
 }
 
@@ -68,9 +67,9 @@ fn is_of_kind(entry: &Entry, kind: Kind) -> bool {
 }
 
 impl Leftover {
-    /// Whether `name` is its name in AWS or its logical ID.
+    /// Whether `name` is its name in AWS, its construct path or its logical ID.
     #[doc(hidden)]
     pub fn has_name(&self, name: &str) -> bool {
-        self.entry.physical_id == name || text::display(label::logical_id(&self.stack.stack, &self.entry.id)) == name
+        self.entry.named().answers_to(&self.stack.stack, name)
     }
 }
