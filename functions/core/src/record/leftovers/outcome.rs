@@ -69,8 +69,10 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
         (Some(code), _) => code.option(),
         (None, Code::StillNeeded) if listed.unasked.contains(id) => Some(CONFIRM),
         (None, Code::NotChecked) => None,
-        // A template retains such a log group, or others write to it.
-        (None, _) if entry.cause == Some(LeftBy::SparedLogs) => return None,
+        // No sweep deletes such a log group, so it would stay for ever. Many that Ebb lists have never existed.
+        (None, _) if entry.cause == Some(LeftBy::SparedLogs) => {
+            Some((entry.facts.confirmable && row.existence == Some(Existence::Exists)).then_some(CONFIRM)?)
+        }
         // Ebb only expects it to exist, and the next run asks AWS again.
         (None, _) if entry.unverified && row.existence == Some(Existence::Unknown) => return None,
         (None, _) if entry.never().is_some() => None,
@@ -102,6 +104,23 @@ mod tests {
         record.traces.listed.unasked.extend(is_unasked.then(|| "S/T".to_owned()));
         Outcome::of(&record, "S/T", &entry).unwrap().apply(&mut entry.notes);
         entry.notes
+    }
+
+    #[test]
+    fn a_log_group_that_only_a_confirmation_deletes_needs_attention_if_it_exists_and_nothing_uses_it() {
+        let entry = json!({
+            "kind": "logGroup", "cause": "sparedLogs", "confirmable": true, "id": "S/Db", "type": "AWS::Logs::LogGroup",
+            "physicalId": "/aws/rds/cluster/orders/audit", "why": "", "leftAt": 1, "runId": "1",
+        });
+        let entry: Entry = serde_json::from_value(entry).unwrap();
+        for (existence, needs_outside, way_out) in
+            [(Existence::Exists, false, Some(CONFIRM)), (Existence::Unknown, false, None), (Existence::Exists, true, None)]
+        {
+            let (reason, existence) = (Some(Code::Retained.into()), Some(existence));
+            let row = ResourceRecord { status: Status::Retained, reason, existence, needs_outside, ..ResourceRecord::default() };
+            let found = stuck(&RunRecord::default(), "S/Db", &row, &entry);
+            assert_eq!(found.map(|stuck| stuck.way_out.unwrap()).as_deref(), way_out);
+        }
     }
 
     #[test]
