@@ -50,6 +50,8 @@ use neighbours::Neighbourhood;
 use serde_json::Value;
 #[doc(hidden)]
 pub use sweep::announced::{Announcement, earlier_sweeps, running_sweeps};
+#[doc(hidden)]
+pub use sweep::forecast;
 pub use sweep::forecast::{Choice, Forecaster};
 
 /// The planner's dependencies, and what a warm container remembers.

@@ -77,6 +77,18 @@ impl StateIndex {
         StateIndex { is_read_only: true, ..StateIndex::default() }
     }
 
+    /// A copy of what it knows, for a caller whose listings leave out states that exist.
+    #[doc(hidden)]
+    pub fn fork(&self) -> Self {
+        StateIndex { known: Mutex::new(self.known().clone()), leftovers: self.leftovers.fork(), ..StateIndex::read_only() }
+    }
+
+    /// The object that a listing has just shown with this ETag, from memory if it is there.
+    #[doc(hidden)]
+    pub async fn listed_object(&self, bucket: &dyn Bucket, key: &str, etag: &str) -> Result<Option<Object>, BucketError> {
+        self.fetched.get(bucket, key, etag).await
+    }
+
     /// Every state under `prefix`, sorted by name and region, except those for which `is_own` is true. A legacy state is left out
     /// if the stack has a regional one in the same region.
     pub async fn states(

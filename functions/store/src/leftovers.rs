@@ -220,6 +220,10 @@ pub struct Lists {
 }
 
 impl Lists {
+    pub(crate) fn fork(&self) -> Lists {
+        Lists { known: Mutex::new(self.known.lock().unwrap_or_else(PoisonError::into_inner).clone()) }
+    }
+
     /// The lists of the stacks under `prefix`, sorted by their keys.
     pub async fn all(&self, bucket: &dyn Bucket, prefix: &str) -> Result<Vec<StackList>, BucketError> {
         self.among(bucket, prefix, "", |_| true).await

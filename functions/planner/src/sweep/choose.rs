@@ -1,13 +1,14 @@
 //! Chooses the stacks of a location. Reads all states once, and once more those of the candidates and of the stacks that
 //! may need them. A stack whose state cannot be read is left for another sweep.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 use ebb_core::sweep::payload::{SelectRequest, Selected};
 use ebb_core::sweep::select::{Judged, pick, settle_claims, stray};
 use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, Tree, trees};
-use ebb_core::{Bucket, Caller, Result, RunResult, compat};
+use ebb_core::teardown::plan::LeftoverFates;
+use ebb_core::{Bucket, Caller, Result, RunResult, StackRef, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::listed_state_accepting;
@@ -60,7 +61,7 @@ async fn chosen(sweep: &Sweep, n: usize, deps: &Deps) -> Result<(BucketLocation,
     if let Some((selection, _)) = within(FIRST_CALLS, read(&*bucket, sweep, &key, compat::selection)).await? {
         return Ok((bucket_location, selection));
     }
-    let selection = select(sweep, n, &bucket_location, &*bucket, Purpose::Sweep, deps).await?;
+    let selection = examine(sweep, n, &bucket_location, &*bucket, Purpose::Sweep, deps).await?.selection;
     match if_unchanged::write_json(&*bucket, &*deps.services.clock, &key, &selection, None).await {
         Ok(_) => Ok((bucket_location, selection)),
         // Another call has written its selection first. Use that one, because the stacks may have changed in between.
@@ -89,14 +90,20 @@ pub(super) enum Purpose {
     Preview,
 }
 
-pub(super) async fn select(
+pub(super) struct Examined {
+    pub(super) selection: Selection,
+    /// In a sweep of leftovers: what the run for each list would do, also if the list is not chosen.
+    pub(super) leftovers: BTreeMap<StackRef, LeftoverFates>,
+}
+
+pub(super) async fn examine(
     sweep: &Sweep,
     n: usize,
     found: &BucketLocation,
     bucket: &dyn Bucket,
     purpose: Purpose,
     deps: &Deps,
-) -> Result<Selection> {
+) -> Result<Examined> {
     let location = location_of(sweep, n)?;
     let earlier = earlier::read(sweep, n, bucket, &*deps.services.clock).await?;
     if sweep.is_of_leftovers() {
@@ -122,7 +129,7 @@ pub(super) async fn select(
         }
     }
     Problems { sweep, prefix: &location.prefix, bucket, deps }.drop_held(&mut selection.excluded, &trees).await;
-    Ok(selection)
+    Ok(Examined { selection, leftovers: BTreeMap::new() })
 }
 
 /// What lies under the prefix of a location.

@@ -1,6 +1,10 @@
 //! What a sweep would choose at a later time. It runs the code of a sweep with a clock that shows that time, and stores no
 //! selection.
 
+mod moments;
+mod rehearsal;
+mod sandbox;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,8 +14,10 @@ use ebb_core::sweep::{Location, Selection, Sweep};
 use ebb_core::{Clock, Guardrails, Millis, Result};
 use ebb_store::{StateIndex, at_once};
 
+pub use self::moments::Due;
+pub use self::rehearsal::{Rehearsal, Round, Subject, Verdict};
 use super::authorize::check_sweep;
-use super::choose::{Purpose, find, select};
+use super::choose::{Purpose, examine, find};
 use super::open;
 use crate::Deps;
 
@@ -30,10 +36,7 @@ pub struct Forecaster<'a> {
 impl Forecaster<'_> {
     /// The choices at `sweep.timestamp` in the locations that are `wanted`, or why the whole sweep would be refused.
     pub async fn choices(&self, sweep: &Sweep, wanted: impl Fn(&Location) -> bool) -> Result<Vec<Choice>> {
-        let clock = self.services.clock.clone();
-        let ahead = Ahead { by: sweep.timestamp.saturating_sub(clock.now()), clock };
-        let services = Services { clock: Arc::new(ahead), ..self.services.clone() };
-        let deps = &Deps { index: self.index.clone(), ..Deps::new(services, self.guardrails.clone()) };
+        let deps = &self.deps_at(sweep.timestamp);
         check_sweep(sweep, deps)?;
         let locations = sweep.locations.iter().enumerate().filter(|(_, location)| wanted(location));
         let choices: Vec<_> = locations.map(|(n, location)| choice(sweep, n, location, deps)).collect();
@@ -49,13 +52,21 @@ impl Forecaster<'_> {
             _ => Ok(choices),
         }
     }
+
+    /// With a clock that shows this time, unless it is over.
+    fn deps_at(&self, time: Millis) -> Deps {
+        let clock = self.services.clock.clone();
+        let ahead = Ahead { by: time.saturating_sub(clock.now()), clock };
+        let services = Services { clock: Arc::new(ahead), ..self.services.clone() };
+        Deps { index: self.index.clone(), ..Deps::new(services, self.guardrails.clone()) }
+    }
 }
 
 async fn choice(sweep: &Sweep, n: usize, location: &Location, deps: &Deps) -> Choice {
     let selection = async {
         let found = find(sweep, location, deps).await?;
         let bucket = open(deps, sweep, location, &found).await?;
-        select(sweep, n, &found, &*bucket, Purpose::Preview, deps).await
+        examine(sweep, n, &found, &*bucket, Purpose::Preview, deps).await.map(|examined| examined.selection)
     };
     let selection = match selection.await {
         Err(run_error) if sweep.has_nothing_to_do(location, &run_error) => Ok(Selection::default()),

@@ -16,7 +16,8 @@ use ebb_core::sweep::select::{Earlier, Judged, settle_claims};
 use ebb_core::sweep::stuck::StuckLeftover;
 use ebb_core::sweep::summary::LocationOutcome;
 use ebb_core::sweep::terms::Term;
-use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, Tree};
+use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree};
+use ebb_core::teardown::plan::LeftoverFates;
 use ebb_core::{Bucket, Result, Run, RunError, StackRef};
 use ebb_store::at_once;
 use ebb_store::leftovers::{self, unusable};
@@ -25,7 +26,7 @@ use ebb_store::still_left::StillLeft;
 use tokio::sync::OnceCell;
 
 use self::look::Prospect;
-use super::choose::Purpose;
+use super::choose::{Examined, Purpose};
 use super::problems::Problems;
 use super::read_once::ReadOnce;
 use super::{location_of, run_of};
@@ -54,6 +55,8 @@ struct Listed {
     /// The keys of the open entries that no state records again.
     still_left: BTreeSet<String>,
     prospect: Prospect,
+    /// As far as the look tells.
+    fates: Option<LeftoverFates>,
 }
 
 pub(super) async fn select(
@@ -64,7 +67,7 @@ pub(super) async fn select(
     bucket: &dyn Bucket,
     purpose: Purpose,
     deps: &Deps,
-) -> Result<Selection> {
+) -> Result<Examined> {
     let (location, writable) = (location_of(sweep, n)?, (purpose == Purpose::Sweep && !sweep.dry_run).then_some(bucket));
     let (states, around) = (OnceCell::new(), OnceCell::new());
     let lists = Lists { sweep, n, location, found, bucket: &ReadOnce::of(bucket), writable, deps, states, around };
@@ -88,7 +91,10 @@ pub(super) async fn select(
     problems.drop_held(&mut selection.excluded, &trees).await;
     let stuck: Vec<_> = picked.iter().map(|&at| lists.stuck(&all[at], &trees[at], &problems)).collect();
     selection.stuck = at_once(stuck).await.concat();
-    Ok(selection)
+    let looked = all.into_iter().filter_map(|listed| Some((listed.stack, listed.fates?)));
+    let mut leftovers: BTreeMap<StackRef, LeftoverFates> = looked.collect();
+    leftovers.extend(forecasts.fates);
+    Ok(Examined { selection, leftovers })
 }
 
 /// Reads again which leftovers need attention in the lists for which the sweep has started a run. A list that cannot be read
@@ -144,6 +150,7 @@ impl Lists<'_> {
                 list: of.list.map_err(unusable),
                 stack: of.stack,
                 prospect: Prospect::Unknown,
+                fates: None,
             });
             Ok(listed.collect())
         };

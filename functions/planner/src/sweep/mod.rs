@@ -5,7 +5,7 @@ mod authorize;
 mod choose;
 mod claims;
 mod earlier;
-pub(crate) mod forecast;
+pub mod forecast;
 mod leftovers;
 mod lost_tags;
 mod new_neighbours;

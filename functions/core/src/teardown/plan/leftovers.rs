@@ -91,7 +91,7 @@ pub(super) fn settle(state: &mut PlanState<'_>) {
     }
 }
 
-fn settle_guarded(state: &mut PlanState<'_>) {
+pub(super) fn settle_guarded(state: &mut PlanState<'_>) {
     for node in 0..state.graph.nodes().len() {
         let Some((code, why)) = state.row(node).and_then(ResourceRecord::guard) else { continue };
         // It stays in both cases. But if Ebb could not ask, the run must not look complete.

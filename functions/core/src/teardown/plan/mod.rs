@@ -24,6 +24,7 @@ mod frontier;
 mod held_if_retained;
 mod helpers;
 mod last_call;
+mod leftover_fates;
 mod leftovers;
 mod log_deletes;
 mod needed;
@@ -50,6 +51,8 @@ pub use begin::begin;
 pub use contents::count_within;
 pub use critical_path::CriticalPath;
 pub use frontier::MAX_TASKS;
+#[doc(hidden)]
+pub use leftover_fates::{LeftoverFate, LeftoverFates, leftover_fates};
 #[doc(hidden)]
 pub use leftovers::expect_last_answers;
 pub use leftovers::keep_leftovers;

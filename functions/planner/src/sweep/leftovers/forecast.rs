@@ -9,7 +9,7 @@ use ebb_core::sweep::Tree;
 use ebb_core::sweep::leftovers::{all_needed, is_time_to_ask, kept_by_aws, nothing_due, with_data};
 use ebb_core::sweep::room::Room;
 use ebb_core::sweep::select::{Earlier, Excluded, Forecast};
-use ebb_core::teardown::plan::{expect_last_answers, leftovers_that_may_go};
+use ebb_core::teardown::plan::{LeftoverFate, LeftoverFates, expect_last_answers, leftover_fates, leftovers_that_may_go};
 use ebb_core::{Graph, Result, RunRecord, StackRef};
 use ebb_store::at_once;
 use ebb_store::leftovers::check_stack;
@@ -25,6 +25,7 @@ pub(super) struct Forecasts {
     pub(super) verdicts: Vec<(usize, Result<Forecast>)>,
     pub(super) excluded: Vec<Excluded>,
     pub(super) lost_data: BTreeMap<StackRef, Vec<String>>,
+    pub(super) fates: BTreeMap<StackRef, LeftoverFates>,
 }
 
 /// What the run with a first record would delete.
@@ -33,18 +34,20 @@ pub(super) struct Going {
     at_most: Vec<Entry>,
     /// How many of them, if AWS answers the checks as it did last time.
     expected: usize,
+    /// With those answers.
+    pub(super) fates: LeftoverFates,
 }
 
 impl Going {
     pub(super) fn of(mut record: RunRecord, graph: &Graph, listed: &Listed) -> Going {
-        let going = |record: RunRecord| {
-            let mut going = leftovers_that_may_go(record, graph);
-            going.retain(|entry| listed.still_left.contains(&entry.key()));
-            going
-        };
-        let at_most = going(record.clone());
-        let expected = if expect_last_answers(&mut record) { going(record).len() } else { at_most.len() };
-        Going { at_most, expected }
+        let mut at_most = leftovers_that_may_go(record.clone(), graph);
+        at_most.retain(|entry| listed.still_left.contains(&entry.key()));
+        expect_last_answers(&mut record);
+        let mut fates = leftover_fates(record, graph);
+        fates.retain(|key, _| listed.still_left.contains(key));
+        let expected =
+            fates.values().filter(|fate| matches!(fate, LeftoverFate::Deleted { .. } | LeftoverFate::Deferred)).count();
+        Going { at_most, expected, fates }
     }
 
     pub(super) fn prospect(&self) -> Prospect {
@@ -152,6 +155,7 @@ impl Examination<'_> {
                 return false;
             }
         };
+        self.found.fates.insert(self.all[at].stack.clone(), going.fates.clone());
         if let Some(why) = why_idle(going.prospect(), &self.trees[at]).filter(|_| !asks) {
             self.found.excluded.push(why);
             return false;

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use ebb_core::record::leftovers::{List, Update};
 use ebb_core::sweep::Tree;
 use ebb_core::sweep::leftovers::pick_lists;
+use ebb_core::teardown::plan::LeftoverFates;
 use ebb_core::{Graph, Result, Run, RunRecord, RunResult};
 use ebb_store::{at_once, leftovers, retained};
 
@@ -32,6 +33,7 @@ pub(super) enum Prospect {
 
 struct Seen {
     prospect: Prospect,
+    fates: LeftoverFates,
     /// The list with what the sweep has noted, if that is anything. A dry run decides by it, too.
     noted: Option<List>,
     warnings: Vec<String>,
@@ -48,7 +50,7 @@ impl Lists<'_> {
             let listed = &mut all[at];
             match seen {
                 Ok(seen) => {
-                    listed.prospect = seen.prospect;
+                    (listed.prospect, listed.fates) = (seen.prospect, Some(seen.fates));
                     if let Some(noted) = seen.noted {
                         listed.list = Ok(Arc::new(noted));
                     }
@@ -71,10 +73,12 @@ impl Lists<'_> {
         let list = listed.list.as_ref().map_err(Clone::clone)?;
         let run = Run { dry_run: self.writable.is_none(), ..self.run(&listed.stack) };
         let (clock, mut update, mut prospect) = (&*self.deps.services.clock, Update::default(), Prospect::Nothing);
-        let mut warnings = Vec::new();
+        let (mut warnings, mut fates) = (Vec::new(), LeftoverFates::new());
         if listed.entries().next().is_some() {
             let (record, graph) = self.first_record_with_marks(&run, list, &mut warnings).await?;
-            (update, prospect) = (Update::of_look(&record), Going::of(record, &graph, listed).prospect());
+            update = Update::of_look(&record);
+            let going = Going::of(record, &graph, listed);
+            (prospect, fates) = (going.prospect(), going.fates);
         }
         if let Some(bucket) = self.writable {
             let key = run.key();
@@ -85,7 +89,7 @@ impl Lists<'_> {
             noted.apply(&update, clock.now());
             noted
         });
-        Ok(Seen { prospect, noted, warnings })
+        Ok(Seen { prospect, fates, noted, warnings })
     }
 
     /// The first record of a run for the list. Its `adopted` has only the entries that may end, because their marks are written.
