@@ -54,7 +54,7 @@ class Upgrade:
         wait_until_idle(self.emulator)
 
     def _check_sweeps(self, folder: Path) -> None:
-        expect("will be deleted" in self.reader.runs(folder, "./ebb list Test-1"), "the list does not know the announced sweep")
+        expect("announced by the sweep" in self.reader.runs(folder, "./ebb list Test-1"), "the list does not know the announced sweep")
         late = fleet.stack(self.emulator, "Test-3")
         self.notice.release()
         expect(self.emulator.wait(self.sweep)["status"] == "SUCCEEDED", "the announced sweep fails")

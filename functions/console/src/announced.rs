@@ -14,7 +14,11 @@ pub(crate) async fn sweeps(deps: &Deps) -> Result<Vec<Sweep>> {
 
 /// The earliest first. A sweep whose notice is over can delete each of its stacks at any moment, so its time is now.
 pub(crate) async fn announced(site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
-    let (mut sweeps, now) = (sweeps(deps).await?, deps.services.clock.now());
+    announced_by(sweeps(deps).await?, site, deps).await
+}
+
+pub(crate) async fn announced_by(mut sweeps: Vec<Sweep>, site: &Site, deps: &Deps) -> Result<Vec<Announcement>> {
+    let now = deps.services.clock.now();
     sweeps.iter_mut().for_each(|sweep| sweep.notice_until = sweep.notice_until.map(|until| until.max(now)));
     Announcement::all(&sweeps, &site.account, &*site.bucket, &site.prefix).await
 }

@@ -1,10 +1,12 @@
 //! Keeps a stack until a date, and releases it.
 
 use ebb_core::stays::kept::Kept;
-use ebb_core::tell::client::{Keeping, Released};
+use ebb_core::tell::client::{Keeping, Next, Released};
 use ebb_store::kept_file;
 
 use crate::prelude::*;
+use crate::site::Site;
+use crate::view::still_announced;
 
 const DAYS: [u64; 5] = [1, 3, 7, 14, 30];
 const USUAL: u64 = 7;
@@ -44,7 +46,7 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
     let location = deps.location().await?;
     let kept = Kept::new(widget.now + days * DAY, who, why, widget.now);
     let name = &stack.stack;
-    Ok(match kept_file::keep(&*location.bucket, &*deps.services.clock, &location.key(stack), kept).await? {
+    let done = match kept_file::keep(&*location.bucket, &*deps.services.clock, &location.key(stack), kept).await? {
         Keeping::Kept(kept) => widget.message(Tone::Good, &format!("{name} is kept until {}", widget.when(kept.last_minute()))),
         // Another person may have kept the stack since this form was opened.
         Keeping::KeptLonger(longer) => {
@@ -55,7 +57,19 @@ pub(crate) async fn keep(stack: &StackRef, context: &Context, widget: &Widget<'_
             let message = format!("a teardown of {name} has already begun. To save what is left, stop it in the dashboard");
             widget.message(Tone::Bad, &message)
         }
-    })
+    };
+    let warning = despite_keep(stack, location, widget, deps).await;
+    Ok(html! { (done) @if let Some(warning) = warning { (widget.message(Tone::Bad, &warning)) } })
+}
+
+async fn despite_keep(stack: &StackRef, site: &Site, widget: &Widget<'_>, deps: &Deps) -> Option<String> {
+    let sweeps = match still_announced(site, deps).await {
+        Ok(sweeps) => sweeps,
+        Err(error) => return Some(format!("Ebb cannot tell whether the keep outlasts the notice of a sweep: {}", error.message)),
+    };
+    let sweep =
+        sweeps.into_iter().find(|sweep| sweep.stacks.iter().any(|row| row.stack == stack.stack && row.region == stack.region))?;
+    Next::Announced { sweep: sweep.name, at: sweep.until }.despite_keep(&stack.stack, &|at| widget.when(at))
 }
 
 pub(crate) async fn release(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {

@@ -8,11 +8,13 @@ use ebb_core::record::leftovers::{Entry, Kind, is_console_link};
 use ebb_core::request::{OnlyLeftovers, label};
 use ebb_core::teardown::effects;
 use ebb_core::teardown::output::Plan;
+use ebb_core::tell::client::{Leftover, Statement};
 use ebb_core::{Options, is_region, is_stack_name};
 use ebb_store::leftovers;
 use serde::{Deserialize, Serialize};
 
 use crate::prelude::*;
+use crate::view::forecast_leftovers;
 
 /// How many entries the widget has. The search field finds the others.
 const MAX_ROWS: usize = 200;
@@ -68,7 +70,7 @@ struct Teardown<'a> {
     stack: &'a StackRef,
     /// Any of its entries, for what they have in common.
     first: &'a Entry,
-    found: Vec<&'a Entry>,
+    found: Vec<&'a Leftover>,
     /// Whether the search or the length of the list hides some.
     has_more: bool,
 }
@@ -77,10 +79,13 @@ pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>,
     let location = deps.location().await?;
     let lists = deps.index.leftovers.all(&*location.bucket, &location.prefix).await?;
     let all = deps.still_left(&*location.bucket, &location.prefix).among(&lists, widget.now).await?;
+    let mut all: Vec<Leftover> = all.into_iter().map(|(stack, entry)| Leftover { stack, entry, next: None }).collect();
+    let notes = forecast_leftovers(&mut all, location, deps).await?;
     let mut teardowns = teardowns(&all, show, &context.field("find").to_lowercase());
     let hidden = shorten(&mut teardowns);
     Ok(html! {
         @for error in lists.iter().filter_map(|of| of.list.as_ref().err()) { (widget.message(Tone::Bad, &text::display(&format!("a list is missing here: {error}")))) }
+        @for note in &notes { (widget.message(Tone::Note, &said(note))) }
         (tabs(show, &all, context.field("find"), widget))
         @if all.is_empty() { p.soft { "Nothing is listed. Retained resources, final snapshots, keys and log groups appear here after a teardown." } }
         @else if teardowns.is_empty() { p.soft { "No entry matches." } }
@@ -131,15 +136,20 @@ pub(crate) fn plan(name: &str, stack: &str, output: &RunOutput, plan: &Plan, wro
     }
 }
 
-fn teardowns<'a>(all: &'a [(StackRef, Entry)], show: Tab, find: &str) -> Vec<Teardown<'a>> {
+fn teardowns<'a>(all: &'a [Leftover], show: Tab, find: &str) -> Vec<Teardown<'a>> {
     let mut by_run: BTreeMap<_, Teardown<'a>> = BTreeMap::new();
-    for (stack, entry) in all.iter().filter(|(_, entry)| show.has(entry)) {
+    for left @ Leftover { stack, entry, .. } in all.iter().filter(|left| show.has(&left.entry)) {
         let new = || Teardown { stack, first: entry, found: Vec::new(), has_more: false };
         let teardown = by_run.entry((Reverse(&entry.run_id), stack)).or_insert_with(new);
         let Entry { id, resource_type, physical_id, owner, .. } = entry;
-        let words = format!("{id} {} {resource_type} {physical_id} {}", stack.region, owner.as_deref().unwrap_or_default());
+        let words = format!(
+            "{id} {} {} {resource_type} {physical_id} {}",
+            origin(entry, stack),
+            stack.region,
+            owner.as_deref().unwrap_or_default()
+        );
         match words.to_lowercase().contains(find) {
-            true => teardown.found.push(entry),
+            true => teardown.found.push(left),
             false => teardown.has_more = true,
         }
     }
@@ -150,7 +160,7 @@ fn teardowns<'a>(all: &'a [(StackRef, Entry)], show: Tab, find: &str) -> Vec<Tea
 fn shorten(teardowns: &mut Vec<Teardown<'_>>) -> usize {
     let (mut room, mut hidden) = (MAX_ROWS, 0);
     for teardown in teardowns.iter_mut() {
-        teardown.found.sort_by_key(|entry| (entry.kind, &entry.id));
+        teardown.found.sort_by_key(|left| (left.entry.kind, &left.entry.id));
         let too_many = teardown.found.len().saturating_sub(room);
         teardown.found.truncate(room);
         teardown.has_more |= too_many > 0;
@@ -160,9 +170,9 @@ fn shorten(teardowns: &mut Vec<Teardown<'_>>) -> usize {
     hidden
 }
 
-fn tabs(show: Tab, all: &[(StackRef, Entry)], find: &str, widget: &Widget<'_>) -> Markup {
+fn tabs(show: Tab, all: &[Leftover], find: &str, widget: &Widget<'_>) -> Markup {
     let tab = |label: &str, of: Tab| {
-        let label = format!("{label} {}", all.iter().filter(|(_, entry)| of.has(entry)).count());
+        let label = format!("{label} {}", all.iter().filter(|left| of.has(&left.entry)).count());
         widget.link(&label, if of == show { "tab on" } else { "tab" }, &Action::Leftovers { show: of }, Display::Widget)
     };
     html! {
@@ -187,7 +197,7 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Deps) ->
         html! { @if may { (widget.in_place_after_question(label, &action, &question)) } }
     };
     let delete = |label: &str, with_data: bool| {
-        let is_meant = |entry: &&Entry| entry.never().is_none() && entry.option().is_some() == with_data;
+        let is_meant = |left: &&Leftover| left.entry.never().is_none() && left.entry.option().is_some() == with_data;
         let may = widget.settings.operates && !deps.guardrails.denies_option("onlyLeftovers") && found.iter().any(is_meant);
         let action = Action::AskDeleteLeftovers(Deletion { stack: (*stack).clone(), with_data });
         html! { @if may { (widget.link(label, "", &action, Display::Popup)) } }
@@ -208,14 +218,26 @@ fn card(teardown: &Teardown<'_>, show: Tab, widget: &Widget<'_>, deps: &Deps) ->
                     @if found.len() > 1 && !has_more { (dismiss("Dismiss all", None, &format!("{} entries", found.len()))) }
                 }
             }
-            @for entry in found {
+            @for left in found {
+                @let entry = &left.entry;
                 div.entry {
                     div { (name(entry, stack)) div.small.soft { (kind(entry)) " · " (origin(entry, stack)) } }
-                    div.why { (said(&entry.why)) @if entry.unverified { " " span.soft { "Ebb has not checked that it exists." } }
-                        @if let Some(stuck) = entry.stuck() { " " b { "Needs attention: " } (said(&stuck.why)) } }
+                    div.why { (outlook(left, widget)) }
                     div.links { (dismiss("Dismiss", Some(entry), shown_name(entry))) }
                 }
             }
+        }
+    }
+}
+
+fn outlook(left: &Leftover, widget: &Widget<'_>) -> Markup {
+    let Statement { what, why, tone, .. } = left.outlook(&|at| widget.when(at));
+    let what = sentence(&what);
+    html! {
+        @if let Some(tone) = tone { b.(tone.class()) { (what.trim_end_matches('.')) } } @else { (what.trim_end_matches('.')) }
+        div.small.soft {
+            (sentence(&why)) " Its teardown said: " (said(&left.entry.why))
+            @if left.entry.unverified { " Ebb has not checked that it exists." }
         }
     }
 }
@@ -243,7 +265,7 @@ fn kind(entry: &Entry) -> String {
     }
 }
 
-/// `Table`, or `Child/Table` in a nested stack.
+/// Its construct path, or else its logical ID.
 fn origin(entry: &Entry, stack: &StackRef) -> String {
-    text::display(entry.id.strip_prefix(&stack.stack).and_then(|name| name.strip_prefix(['/', '~'])).unwrap_or(&entry.id))
+    label::Named { name_in_aws: None, ..entry.named() }.name(&stack.stack)
 }

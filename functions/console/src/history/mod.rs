@@ -1,12 +1,12 @@
 //! Reads the history from Step Functions, for the dashboard and for `ebb history`.
 
+mod latest;
 mod listing;
 mod since;
 
 #[cfg(test)]
 mod tests;
 
-use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -16,11 +16,12 @@ use ebb_core::tell::client::{DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryR
 use ebb_core::tell::notification::{Finished, notification};
 use ebb_core::{Millis, Result, RunResult};
 use ebb_store::try_at_once;
+pub(crate) use latest::Latest;
 use listing::Listing;
 pub(crate) use since::is_about_its_stack;
 
 use crate::Deps;
-use crate::machines::{Listed, Machine};
+use crate::machines::Listed;
 use crate::stopped::{self, Knowledge};
 
 /// So many executions are read at the same time.
@@ -77,17 +78,6 @@ pub(crate) async fn page(filter: &HistoryFilter, after: Option<&Position>, reach
     page.usual.prefix = Some(deps.guardrails.default_prefix.clone());
     page.usual.bucket = deps.guardrails.bucket(None, None).map(str::to_owned);
     Ok(page)
-}
-
-/// The latest teardowns that have failed and may be of these `stacks`, the latest first. It takes one page of the listing.
-pub(crate) async fn failures(stacks: &[&str], deps: &Deps) -> Result<Vec<HistoryRun>> {
-    let mut listed = deps.machines.page(Machine::Teardown, None).await?.executions;
-    let may_matter = |name: &str| NameInSweep::parse(name).is_none_or(|name| stacks.iter().any(|stack| name.may_be_of(stack)));
-    listed.retain(|one| one.failed && !stacks.is_empty() && !is_dry_run_name(&one.name) && may_matter(&one.name));
-    listed.sort_by_key(|one| Reverse(one.ended_at));
-    let reads: Vec<_> = listed.iter().take(MAX_DESCRIBED).map(|listed| read(listed, deps)).collect();
-    let found = try_at_once(reads).await?.into_iter().flatten();
-    Ok(found.filter(|known| known.run.attention.is_some()).map(|known| known.run.clone()).collect())
 }
 
 async fn next_batch(listing: &mut Listing<'_>, filter: &HistoryFilter) -> Result<Vec<Listed>> {

@@ -5,15 +5,16 @@ use std::cmp::Reverse;
 use ebb_core::base::text;
 use ebb_core::tell::client::{Leftover, LeftoverFilter, Leftovers};
 use ebb_core::{Result, StackRef};
-use ebb_runtime::places::OpenPlace;
 
 use crate::Deps;
+use crate::site::Site;
+use crate::view::forecast_leftovers;
 
 /// The most leftovers in an answer, which can have 6 MB.
 const MAX_LEFTOVERS: usize = 3000;
 
 pub(super) async fn of(
-    place: &OpenPlace,
+    site: &Site,
     stack: Option<&str>,
     region: Option<&str>,
     filter: &LeftoverFilter,
@@ -24,11 +25,12 @@ pub(super) async fn of(
         stack.is_none_or(|stack| stack == of.stack) && region.is_none_or(|region| region == of.region) && stacks.has(&of.stack)
     };
     let start = stack.map_or_else(|| filter.start_of_stacks().to_owned(), |stack| format!("{stack}/"));
-    let lists = deps.index.leftovers.among(&*place.bucket, &place.prefix, &start, is_meant).await?;
+    let lists = deps.index.leftovers.among(&*site.bucket, &site.prefix, &start, is_meant).await?;
     answer.errors.extend(lists.iter().filter_map(|of| of.list.as_ref().err()).map(|error| text::display(&error.to_string())));
-    let left = deps.still_left(&*place.bucket, &place.prefix).among(&lists, deps.services.clock.now()).await?;
-    answer.leftovers.extend(left.into_iter().map(|(stack, entry)| Leftover { stack, entry }));
+    let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
+    answer.leftovers.extend(left.into_iter().map(|(stack, entry)| Leftover { stack, entry, next: None }));
     filter.apply(&mut answer)?;
+    answer.notes = forecast_leftovers(&mut answer.leftovers, site, deps).await?;
     // What needs attention is old, and must not be cut off.
     answer.leftovers.sort_by_cached_key(|left| (left.entry.stuck().is_none(), Reverse(left.entry.run_id.clone())));
     answer.more = answer.leftovers.len().saturating_sub(MAX_LEFTOVERS);

@@ -20,6 +20,7 @@ use ebb_store::conformance;
 use serde_json::{Value, json};
 
 use crate::history::{self, Reach};
+use crate::site::Site;
 use crate::{Deps, schedule};
 
 /// What the template tells the function. `None` for the functions of the dashboards.
@@ -61,8 +62,8 @@ async fn answer(question: Question, installation: &Installation, deps: &Deps) ->
         Question::Progress { execution } => json!(progress::of_teardown(&execution, deps).await?),
         Question::Plan { place, stack, run_id } => json!(progress::of_dry_run(&place, &stack, &run_id, deps).await?),
         Question::Leftovers { place, stack, region, filter } => {
-            let place = open(&place, region.as_deref(), deps).await?;
-            json!(leftovers::of(&place, stack.as_deref(), region.as_deref(), &filter, deps).await?)
+            let site = Site::of(&place, open(&place, region.as_deref(), deps).await?, deps);
+            json!(leftovers::of(&site, stack.as_deref(), region.as_deref(), &filter, deps).await?)
         }
         Question::SweepPlan { input, sweep_id } => json!(sweep_plan::stacks(&input, &sweep_id, deps).await?),
         Question::SweepChoice { execution } => json!(sweep_choice::of(&execution, deps).await?),

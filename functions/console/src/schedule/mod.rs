@@ -4,6 +4,7 @@ mod fates;
 mod preview;
 mod scheduler;
 mod start;
+mod timeline;
 mod when;
 
 use ebb_core::tell::schedule::{Listed, RunningSweep, Schedules, Settings, Starts};
@@ -12,6 +13,7 @@ pub(crate) use fates::Fates;
 pub(crate) use preview::{check, preview};
 pub use scheduler::{AwsScheduler, Found, Scheduler, Stored};
 use start::Start;
+pub(crate) use timeline::{Subjects, Timeline};
 use when::When;
 
 use crate::{Deps, announced};
@@ -51,7 +53,7 @@ async fn refusal(at: Millis, stored: &Stored, deps: &Deps) -> Result<()> {
     Start::at(at, &stored.definition, deps)?.choices(|location| location.target.is_none(), deps).await.map(drop)
 }
 
-async fn find(deps: &Deps) -> Result<Found> {
+pub(crate) async fn find(deps: &Deps) -> Result<Found> {
     match &deps.scheduler {
         Some(scheduler) => scheduler.find().await,
         None => Ok(Found::default()),

@@ -15,9 +15,10 @@ use ebb_store::at_once;
 
 use super::start::Start;
 use super::when::When;
+use crate::Deps;
+use crate::history::Latest;
 use crate::site::Site;
 use crate::view::Today;
-use crate::{Deps, history};
 
 /// How many stacks the lines name: as many as a sweep can delete.
 const MAX_LINES: usize = ebb_core::request::MAX_STACKS;
@@ -118,7 +119,8 @@ async fn open_failures(sweep: &Sweep, choices: &[Choice], deps: &Deps) -> Vec<Fa
     if names.is_empty() {
         return vec![Failures::new(); choices.len()];
     }
-    let runs = history::failures(&Vec::from_iter(names.iter().map(String::as_str)), deps).await.unwrap_or_default();
+    let names: Vec<&str> = names.iter().map(String::as_str).collect();
+    let runs = async { Latest::list(deps).await?.failures(&names, deps).await }.await.unwrap_or_default();
     let reads: Vec<_> = sweep.locations.iter().zip(choices).map(|(at, choice)| failures_in(at, choice, &runs, deps)).collect();
     at_once(reads).await.into_iter().map(Option::unwrap_or_default).collect()
 }

@@ -22,7 +22,7 @@ impl Start {
     /// Reads the input. Ages and dates are judged at the latest moment of the start, so that no stack is deleted that was said to stay.
     pub(super) fn at(at: Millis, definition: &Definition, deps: &Deps) -> Result<Start> {
         let starts = definition.starts.unwrap_or_else(|| Starts::of(&definition.input));
-        let latest = at + definition.window_minutes.min(1_440) * 60_000 + PRECISION;
+        let latest = at + lateness(definition);
         let execution = format!("{}:forecast", deps.settings.sweep_machine.replacen(":stateMachine:", ":execution:", 1));
         let prefix = &deps.guardrails.default_prefix;
         refuse_plan(&definition.input)?;
@@ -59,16 +59,27 @@ impl Start {
         let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
         let choices = forecaster.choices(&self.sweep, wanted).await?;
         let chosen = choices.iter().filter_map(|choice| choice.selection.as_ref().ok()).map(|selection| selection.chosen.len());
-        if self.request.is_some() && chosen.sum::<usize>() > 1 {
+        self.check_chosen(chosen.sum())?;
+        Ok(choices)
+    }
+
+    /// A teardown means one stack.
+    pub(super) fn check_chosen(&self, stacks: usize) -> Result<()> {
+        if self.request.is_some() && stacks > 1 {
             return Err(RunResult::InvalidRequest.because("the stack is in several regions: set `region`"));
         }
-        Ok(choices)
+        Ok(())
     }
 
     /// Whether it tears down a nested stack alone, which no sweep does.
     pub(super) fn is_of_nested_stack(&self) -> bool {
         self.request.as_ref().is_some_and(|request| request.stack.contains('~'))
     }
+}
+
+/// How long after its time a start can come.
+pub(super) fn lateness(definition: &Definition) -> Millis {
+    definition.window_minutes.min(1_440) * 60_000 + PRECISION
 }
 
 fn refuse_plan(input: &str) -> Result<()> {

@@ -47,12 +47,14 @@ impl When {
 
     /// The first start from `now` on. No start is before `first`, and a rate counts from it.
     pub(super) fn next(&self, now: Millis, first: Millis) -> Option<Millis> {
-        let from = now.max(first);
+        // No calendar has a later time, and sums with it could overflow.
+        let from = Some(now.max(first)).filter(|from| *from < Timestamp::MAX.as_millisecond().unsigned_abs())?;
         match &self.times {
             Times::Rate(period) => first.checked_add((from - first).div_ceil(*period).checked_mul(*period)?),
             Times::At(time) => self.instant(*time).filter(|at| *at >= now),
             Times::Cron(cron) => {
-                let local = self.zone.to_datetime(Timestamp::from_millisecond(from.try_into().ok()?).ok()?);
+                // The search leaves out the second in which it begins.
+                let local = self.zone.to_datetime(Timestamp::from_second(i64::try_from(from / 1000).ok()? - 1).ok()?);
                 cron.iter_after(local).take(MAX_SKIPPED).filter_map(|time| self.instant(time)).find(|at| *at >= from)
             }
         }
@@ -120,6 +122,7 @@ mod tests {
         for (expression, zone, now, next) in [
             ("cron(0 22 ? * MON-FRI *)", "UTC", "2026-12-25T12:00Z", Some("2026-12-25T22:00Z")),
             ("cron(0 22 ? * MON-FRI *)", "Europe/Berlin", "2026-12-25T21:30Z", Some("2026-12-28T21:00Z")),
+            ("cron(0 22 * * ? *)", "", "2026-12-25T22:00Z", Some("2026-12-25T22:00Z")),
             ("cron(0 22 ? * 1 *)", "", "2026-12-25T12:00Z", Some("2026-12-27T22:00Z")),
             ("cron(0 22 ? * L *)", "", "2026-12-25T12:00Z", Some("2026-12-26T22:00Z")),
             ("cron(0/15 * * * ? *)", "", "2026-12-25T12:01:30Z", Some("2026-12-25T12:15Z")),

@@ -2,38 +2,51 @@
 //! will run, and the teardowns that have left no record.
 
 mod last_teardown;
+mod leftovers;
 mod stored;
 mod today;
 
 use ebb_core::stays::guardrails::Protection;
 use ebb_core::sweep::Tree;
-use ebb_core::tell::client::{ListedStack, Next, Stacks, Standing};
+use ebb_core::tell::client::{ListedStack, Stacks, Standing};
 use ebb_planner::Announcement;
+use ebb_planner::forecast::Subject;
+pub(crate) use leftovers::forecast_leftovers;
 pub(crate) use stored::root;
 use stored::{Stored, stack_of};
 pub(crate) use today::Today;
 
 use crate::announced::announced;
-use crate::history;
+use crate::history::Latest;
 use crate::prelude::*;
 use crate::progress::{Teardown, teardowns};
-use crate::schedule::Fates;
+use crate::schedule::{self, Fates, Found, Subjects, Timeline};
 use crate::site::Site;
 
 /// All stacks, by name and region.
 pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
-    let (today, running, announced) = tokio::join!(Today::read(site, deps), teardowns(site, deps), announced(site, deps));
+    let (today, running, announced, schedules, latest) = tokio::join!(
+        Today::read(site, deps),
+        teardowns(site, deps),
+        announced(site, deps),
+        schedule::find(deps),
+        Latest::list(deps)
+    );
     let today = today?;
-    let failures = history::failures(&Vec::from_iter(today.stored.trees.iter().map(|tree| tree.stack.as_str())), deps).await;
-    // After the states, so that each schedule finds them in the index.
-    let (mut fates, lasts) = tokio::join!(Fates::read(site, deps), today.open_failures(failures.as_deref().unwrap_or_default()));
+    let names: Vec<&str> = today.stored.trees.iter().map(|tree| tree.stack.as_str()).collect();
+    let past = async {
+        let failures = async { latest?.failures(&names, deps).await }.await;
+        (today.open_failures(failures.as_deref().unwrap_or_default()).await, failures)
+    };
+    let future = Box::pin(fates(&today.stored, announced.as_deref().unwrap_or_default(), &schedules, site, deps));
+    let (mut fates, (lasts, failures)) = tokio::join!(future, past);
     let stored = today.stored;
     if deps.guardrails.check_start().is_err() {
         // Each of them would say that Ebb is paused.
         fates.notes.clear();
     }
     if let Err(error) = &announced {
-        fates = fates.uncertain(format!("Ebb cannot tell what the running sweeps have announced: {}", error.message));
+        fates.doubt(not_announced(error));
     }
     if let Err(error) = &failures {
         fates.notes.push(format!("Ebb cannot tell which teardowns were refused: {}", error.message));
@@ -42,7 +55,7 @@ pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
     fates
         .notes
         .extend(running.as_ref().err().map(|error| format!("Ebb cannot tell how far the teardowns are: {}", error.message)));
-    let (running, announced) = (running.unwrap_or_default(), announced.unwrap_or_default());
+    let running = running.unwrap_or_default();
     let mut stacks = Vec::new();
     for (tree, last_teardown) in stored.trees.iter().zip(lasts) {
         let (stack, facts) = (stack_of(tree), tree.facts.as_ref().ok());
@@ -54,7 +67,7 @@ pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
             resources: facts.map(|facts| facts.resources),
             last_modified: facts.and_then(|facts| facts.last_modified),
             status: status(tree, &stored),
-            next: Some(next(tree, &stored, &announced, &fates)),
+            next: Some(fates.of(&Subject { stack: stack.clone(), entry: None })),
             deleting: running.iter().find(|teardown| teardown.is_of(&stack)).map(Teardown::deleting),
             last_teardown,
         });
@@ -83,17 +96,19 @@ fn status(tree: &Tree, stored: &Stored) -> Vec<Standing> {
     all.into_iter().flatten().collect()
 }
 
-/// The earliest deletion, or why there is none.
-fn next(tree: &Tree, stored: &Stored, announced: &[Announcement], fates: &Fates) -> Next {
-    let stack = stack_of(tree);
-    let scheduled = fates.of(&stack);
-    let sweeps = announced.iter().filter(|sweep| sweep.deletes(tree) && !is_spared(&stack, stored, sweep.until));
-    match sweeps.min_by_key(|sweep| sweep.until) {
-        Some(sweep) if scheduled.deletes_at().is_none_or(|at| sweep.until <= at) => {
-            Next::Announced { sweep: text::display(&sweep.name), at: sweep.until }
+async fn fates(stored: &Stored, announced: &[Announcement], schedules: &Result<Found>, site: &Site, deps: &Deps) -> Fates {
+    let mut timeline = Timeline::new(&stored.objects, site, deps);
+    for tree in &stored.trees {
+        let stack = stack_of(tree);
+        if let Some(sweep) = announced.iter().find(|sweep| sweep.deletes(tree) && !is_spared(&stack, stored, sweep.until)) {
+            timeline.announce(Subject { stack, entry: None }, sweep);
         }
-        _ => scheduled,
     }
+    timeline.follow(schedules, Subjects::Stacks).await
+}
+
+fn not_announced(error: &RunError) -> String {
+    format!("Ebb cannot tell what the running sweeps have announced: {}", error.message)
 }
 
 /// Whether a keep or a guardrail that came after a notice applies when the notice ends. A sweep that has chosen a stack with

@@ -20,6 +20,8 @@ pub(super) struct Stored {
     pub(super) trees: Vec<Tree>,
     /// About guardrails that may not protect what Ebb's administrator thinks.
     pub(super) warnings: Vec<String>,
+    /// The keys and ETags of all objects under the prefix.
+    pub(super) objects: Vec<(String, String)>,
     protections: BTreeMap<StackRef, Protection>,
     /// Without the expired ones.
     locks: BTreeMap<StackRef, HeldLock>,
@@ -35,7 +37,7 @@ impl Stored {
         let (objects, keeps) = tokio::try_join!(objects_under(bucket, &folder), keys_under(bucket, &kept_folder))?;
         let runs = runs(&objects, &folder);
         let locks = objects.iter().map(|(key, _)| key).filter(|key| key.ends_with("/lock.json")).cloned().collect();
-        let states = deps.index.stacks_among(objects, bucket, &site.prefix);
+        let states = deps.index.stacks_among(objects.clone(), bucket, &site.prefix);
         let (states, locks, keeps) = tokio::join!(states, read_all(site, locks), read_all(site, keeps));
         let (locks, keeps) = (locks?, keeps?);
         let mut stored = Stored {
@@ -45,6 +47,7 @@ impl Stored {
             locks: BTreeMap::new(),
             keeps: BTreeMap::new(),
             runs,
+            objects,
         };
         for stack in stored.trees.iter().map(stack_of) {
             let key = site.key(&stack);

@@ -1,9 +1,10 @@
 //! What happens next to a stack, in the words that the dashboard and `ebb list` both show.
 
-use super::{HeldLock, HowFar, LastTeardown, ListedStack, NO_REASON, Next, Standing};
+use super::{HeldLock, HowFar, LastTeardown, Leftover, ListedStack, NO_REASON, Next, Standing};
 use crate::base::page::{Tone, count, roughly};
 use crate::base::text;
 use crate::lock::CLOSED;
+use crate::record::leftovers::Kind;
 use crate::request::command::with_flags;
 use crate::stays::kept::Kept;
 use crate::{Millis, RunResult};
@@ -107,25 +108,61 @@ impl ListedStack {
 
     fn of_next(&self, next: &Next, when: When<'_>) -> Option<Statement> {
         let says_why = |standing: &Standing| !matches!(standing, Standing::Locked { .. } | Standing::DeletedInPart);
-        let note = Some(Tone::Note);
+        if matches!(next, Next::Stays { .. }) && self.status.iter().any(says_why) {
+            return None;
+        }
         // What has failed can fail again. A stop says nothing about the next try.
         let has_failed = self.last_teardown.as_ref().is_some_and(|last| last.output.result != RunResult::Interrupted);
-        let starts =
-            |first_try: &str, at: Millis| format!("{} {}", if has_failed { "will be tried again" } else { first_try }, when(at));
-        Some(match next {
-            Next::Announced { sweep, at } => {
-                Statement::new(note, starts("will be deleted", *at), format!("announced by the sweep {sweep}"))
+        Some(next.statement(if has_failed { "will be tried again" } else { "teardown starts" }, when))
+    }
+}
+
+impl Leftover {
+    /// What happens next to it.
+    #[doc(hidden)]
+    pub fn outlook(&self, when: When<'_>) -> Statement {
+        let next = self.next.as_ref().unwrap_or(&Next::Unknown);
+        match self.entry.stuck() {
+            _ if self.entry.kind == Kind::PendingDeletion => {
+                Statement::new(None, "AWS deletes it", "after its waiting period of 7 to 30 days")
             }
+            Some(stuck) if next.deletes_at().is_none() => {
+                Statement::new(Some(Tone::Bad), "needs attention", with_flags(&stuck.why))
+            }
+            _ => next.statement("delete starts", when),
+        }
+    }
+}
+
+impl Next {
+    /// The warning for a person who has just kept `what`, if a sweep still deletes it as announced.
+    #[doc(hidden)]
+    pub fn despite_keep(&self, what: &str, when: When<'_>) -> Option<String> {
+        let Next::Announced { sweep, at } = self else { return None };
+        Some(text::display(&format!(
+            "the keep expires before {}, when the sweep {sweep} starts to delete {what} as announced. To prevent that, keep the stack for longer",
+            when(*at)
+        )))
+    }
+
+    /// Neither a notice nor the forecast has asked AWS, so `starts` must not promise that the delete succeeds.
+    fn statement(&self, starts: &str, when: When<'_>) -> Statement {
+        let starts = |at: &Millis, why: String| Statement::new(Some(Tone::Note), format!("{starts} {}", when(*at)), why);
+        match self {
+            Next::Announced { sweep, at } => starts(at, format!("announced by the sweep {sweep}")),
             Next::Scheduled { schedule, at, announced_at } => {
                 let notice = announced_at.map_or_else(String::new, |at| format!(", which announces it {}", when(at)));
-                // The forecast has not asked AWS whether the teardown would be refused.
-                Statement::new(note, starts("teardown starts", *at), format!("by the schedule {schedule}{notice}"))
+                starts(at, format!("by the schedule {schedule}{notice}"))
             }
-            Next::Stays { .. } if self.status.iter().any(says_why) => return None,
+            Next::Needed { schedule, why } => Statement::new(
+                None,
+                "waits until nothing needs it",
+                format!("{}; then the schedule {schedule} deletes it", with_flags(why)),
+            ),
             Next::Stays { why, is_problem: true } => Statement::new(Some(Tone::Bad), "cannot be swept", with_flags(why)),
             Next::Stays { why, .. } => Statement::new(None, "stays", with_flags(why)),
             Next::Unknown => Statement::new(None, "is not known", "a schedule may delete it"),
-        })
+        }
     }
 }
 

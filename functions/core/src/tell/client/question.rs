@@ -120,6 +120,9 @@ pub struct Leftovers {
     pub errors: Vec<String>,
     /// How many entries of these stacks the filter leaves out for their age or their kind.
     pub hidden: usize,
+    /// Schedules of leftovers that delete nothing, and what Ebb could not find out about them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
 }
 
 /// An entry of a kind that only a newer release knows must not hide the others.
@@ -130,15 +133,17 @@ struct SentLeftovers {
     errors: Vec<String>,
     #[serde(default)]
     hidden: usize,
+    #[serde(default)]
+    notes: Vec<String>,
 }
 
 impl From<SentLeftovers> for Leftovers {
-    fn from(SentLeftovers { leftovers: sent, more, mut errors, hidden }: SentLeftovers) -> Self {
+    fn from(SentLeftovers { leftovers: sent, more, mut errors, hidden, notes }: SentLeftovers) -> Self {
         let leftovers = Vec::from_iter(sent.iter().filter_map(|one| Leftover::deserialize(one).ok()));
         if let unread @ 1.. = sent.len() - leftovers.len() {
             errors.push(format!("only a newer `ebb` can read {}", count(unread, "leftover")));
         }
-        Leftovers { leftovers, more, errors, hidden }
+        Leftovers { leftovers, more, errors, hidden, notes }
     }
 }
 
@@ -148,6 +153,9 @@ pub struct Leftover {
     pub stack: StackRef,
     #[serde(flatten)]
     pub entry: Entry,
+    /// What sweeps and schedules do with it. An installation before 0.4.0 does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<super::Next>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -47,9 +47,11 @@ pub struct ListedStack {
 pub enum Next {
     /// A sweep has named it in its notice, and deletes it unless it is kept or changed before.
     Announced { sweep: String, at: Millis },
-    /// The next start of a schedule chooses it.
+    /// The first start of a schedule that chooses it, if nothing changes until then.
     Scheduled { schedule: String, at: Millis, announced_at: Option<Millis> },
-    /// `is_problem` if a schedule leaves it although nobody has decided that.
+    /// Only for a leftover: the schedule deletes it when nothing needs it any more, and Ebb cannot tell when that is.
+    Needed { schedule: String, why: String },
+    /// No schedule will choose it. `is_problem` if a sweep leaves it although nobody has decided that.
     Stays { why: String, is_problem: bool },
     /// Ebb cannot tell what a schedule does, or a newer app says something else.
     #[serde(other)]
@@ -60,7 +62,7 @@ impl Next {
     pub fn deletes_at(&self) -> Option<Millis> {
         match self {
             Next::Announced { at, .. } | Next::Scheduled { at, .. } => Some(*at),
-            Next::Stays { .. } | Next::Unknown => None,
+            Next::Needed { .. } | Next::Stays { .. } | Next::Unknown => None,
         }
     }
 }

@@ -1,0 +1,264 @@
+//! Rehearses the coming starts of all schedules in the order of time, as if nobody deployed or kept anything, and each teardown
+//! succeeded. It passes over a start that can only repeat the one before it.
+//!
+//! For example, a nightly sweep takes what is older than three days, and a preview is one day old. Tonight's start leaves it.
+//! Tomorrow's is passed over, and the one after that chooses it.
+
+use std::collections::BTreeSet;
+
+use ebb_core::base::page::in_utc;
+use ebb_core::base::text;
+use ebb_core::sweep::select::Problem;
+use ebb_core::sweep::{Location, Sweep};
+use ebb_core::tell::client::Next;
+use ebb_core::{Millis, Result, RunError, StackRef};
+use ebb_planner::forecast::{Due, Rehearsal, Round, Subject, Verdict};
+use ebb_planner::{Announcement, Forecaster};
+
+use super::fates::{Fates, left_because};
+use super::start::{Start, lateness};
+use super::{Found, INCOMPLETE, Stored};
+use crate::Deps;
+use crate::site::Site;
+
+/// No further start is rehearsed after this time. The function has a minute.
+const MAX_TIME: Millis = 20_000;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Subjects {
+    Stacks,
+    Leftovers,
+}
+
+pub(crate) struct Timeline<'a> {
+    pub(crate) rehearsal: Rehearsal<'a>,
+    pub(crate) fates: Fates,
+    /// What is chosen and not yet removed, each with the time of its teardown.
+    leaving: Vec<(Millis, Subject)>,
+    /// The times of all teardowns.
+    teardowns: BTreeSet<Millis>,
+    ends_of_keeps: BTreeSet<Millis>,
+    site: &'a Site,
+    deps: &'a Deps,
+}
+
+/// A schedule that deletes in the site.
+struct Track<'a> {
+    stored: &'a Stored,
+    name: String,
+    locations: Vec<Location>,
+    first: Millis,
+    /// The last start that was rehearsed.
+    last: Option<Millis>,
+    /// What a later start may still choose.
+    dues: Vec<Due>,
+    /// The note about the first start that `MaxStacks` refuses.
+    too_many: Option<String>,
+}
+
+impl<'a> Timeline<'a> {
+    /// `objects` are the keys and ETags of all objects under the site's prefix.
+    pub(crate) fn new(objects: &[(String, String)], site: &'a Site, deps: &'a Deps) -> Self {
+        let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
+        Timeline {
+            rehearsal: Rehearsal::new(&forecaster, &*site.bucket, &site.prefix, objects),
+            fates: Fates::default(),
+            leaving: Vec::new(),
+            teardowns: BTreeSet::new(),
+            ends_of_keeps: BTreeSet::new(),
+            site,
+            deps,
+        }
+    }
+
+    pub(crate) fn announce(&mut self, subject: Subject, by: &Announcement) {
+        self.delete(subject, by.until, Next::Announced { sweep: text::display(&by.name), at: by.until });
+    }
+
+    /// A sweep announces lists. Its runs decide about the entries when the notice ends.
+    pub(crate) async fn announce_leftovers(&mut self, sweep: &Sweep, announced: &Announcement) -> Result<()> {
+        let lists =
+            announced.stacks.iter().map(|row| StackRef { stack: row.stack.clone(), region: row.region.clone() }).collect();
+        let sweep = Sweep { locations: self.locate(sweep).await?, plan: None, ..sweep.clone() };
+        for (subject, verdict) in self.rehearsal.start(sweep, announced.until, Some(&lists)).await?.verdicts {
+            if matches!(verdict, Verdict::Chosen) && lists.contains(&subject.stack) {
+                self.announce(subject, announced);
+            }
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn follow(mut self, schedules: &Result<Found>, subjects: Subjects) -> Fates {
+        let mut tracks = Vec::new();
+        match schedules {
+            Ok(found) => {
+                if found.is_incomplete {
+                    self.fates.doubt(INCOMPLETE.to_owned());
+                }
+                for stored in &found.schedules {
+                    match self.track(stored, subjects).await {
+                        Ok(track) => tracks.extend(track),
+                        Err(error) => self.cannot_tell(stored, &error),
+                    }
+                }
+            }
+            Err(error) => self.fates.doubt(format!("the schedules cannot be read: {}", error.message)),
+        }
+        let deadline = self.deps.services.clock.now() + MAX_TIME;
+        while let Some((at, n)) = self.earliest(&tracks) {
+            if self.deps.services.clock.now() > deadline {
+                self.fates.doubt(format!("Ebb had no time to find out what the schedules delete from {} on", in_utc(at)));
+                return self.fates;
+            }
+            if let Err(error) = self.rehearse(at, n, &mut tracks).await {
+                self.cannot_tell(tracks.remove(n).stored, &error);
+            }
+        }
+        for track in &tracks {
+            for due in track.dues.iter().filter(|due| due.at > track.judged_until()) {
+                let why = format!("the schedule {} does not start any more when it is due", track.name);
+                self.fates.leaves(due.subject.clone(), &track.name, Next::Stays { why, is_problem: false });
+            }
+        }
+        self.fates
+    }
+
+    /// `None` for a schedule that deletes none of the `subjects` here.
+    async fn track<'s>(&mut self, stored: &'s Stored, subjects: Subjects) -> Result<Option<Track<'s>>> {
+        let (name, now) = (text::display(&stored.name), self.deps.services.clock.now());
+        let start = Start::at(now, &stored.definition, self.deps);
+        let is_of_leftovers = start.as_ref().is_ok_and(|start| start.sweep.is_of_leftovers());
+        // The list of stacks tells of every schedule that is off or broken.
+        if subjects == Subjects::Leftovers && !is_of_leftovers {
+            return Ok(None);
+        }
+        let Some(first) = stored.next(now)? else {
+            // A sweep that it has started continues.
+            let why = if stored.enabled { "its last start is over" } else { "it is disabled" };
+            self.fates.notes.push(format!("the schedule {name} starts nothing new: {why}"));
+            return Ok(None);
+        };
+        let why = match start {
+            Err(invalid) => format!("its input is not valid: {}", invalid.message),
+            Ok(start) if start.sweep.dry_run => "it starts a dry run".to_owned(),
+            Ok(_) if subjects == Subjects::Stacks && is_of_leftovers => return Ok(None),
+            Ok(start) => match self.rehearsal.check(&start.sweep) {
+                Err(refusal) => refusal.message,
+                Ok(()) => {
+                    let locations = self.locate(&start.sweep).await?;
+                    let track = Track { stored, name, locations, first, last: None, dues: Vec::new(), too_many: None };
+                    return Ok(Some(track).filter(|track| !track.locations.is_empty()));
+                }
+            },
+        };
+        self.fates.notes.push(format!("the next start of the schedule {name} deletes nothing: {why}"));
+        Ok(None)
+    }
+
+    async fn locate(&self, sweep: &Sweep) -> Result<Vec<Location>> {
+        self.rehearsal.locate(sweep, |at| self.site.lists(at.target.as_ref(), at.bucket.as_deref(), &at.prefix)).await
+    }
+
+    /// The next start to rehearse, and the number of its track.
+    fn earliest(&self, tracks: &[Track<'_>]) -> Option<(Millis, usize)> {
+        tracks.iter().enumerate().filter_map(|(n, track)| Some((self.next_start(track)?, n))).min()
+    }
+
+    /// The first start after something has become due. What is due already may wait for a keep to expire, or for a teardown.
+    fn next_start(&self, track: &Track<'_>) -> Option<Millis> {
+        let Some(last) = track.last else { return Some(track.first) };
+        let (judged, late) = (track.judged_until(), lateness(&track.stored.definition));
+        let mut changes: Vec<Millis> = track.dues.iter().filter(|due| due.at > judged).map(|due| due.at - late).collect();
+        if changes.len() < track.dues.len() {
+            changes.extend(self.ends_of_keeps.range(judged + 1..).next().map(|end| end - late));
+            changes.extend(self.teardowns.range(last..).next().map(|teardown| teardown + 1));
+        }
+        track.stored.next(changes.into_iter().min()?).ok()?
+    }
+
+    async fn rehearse(&mut self, at: Millis, n: usize, tracks: &mut [Track<'_>]) -> Result<()> {
+        // A teardown takes time, so a start at the same moment still finds its stack.
+        let mut gone: Vec<Subject> = self.leaving.extract_if(.., |(time, _)| *time < at).map(|(_, subject)| subject).collect();
+        gone.sort();
+        self.rehearsal.remove(&gone).await?;
+        for track in tracks.iter_mut() {
+            track.dues.retain(|due| gone.binary_search(&due.subject).is_err());
+        }
+        let track = &mut tracks[n];
+        let mut start = Start::at(at, &track.stored.definition, self.deps)?;
+        start.sweep.locations.clone_from(&track.locations);
+        let (now, is_first) = (start.sweep.timestamp, track.last.replace(at).is_none());
+        // A list that waits in a notice is chosen again, and counts against the limits.
+        let due = track.dues.iter().filter(|due| due.at <= now).map(|due| &due.subject);
+        let lists: BTreeSet<StackRef> =
+            due.chain(self.leaving.iter().map(|(_, subject)| subject)).map(|of| of.stack.clone()).collect();
+        let round = self.rehearsal.start(start.sweep.clone(), now, (!is_first).then_some(&lists)).await?;
+        if is_first {
+            (track.dues, self.ends_of_keeps) =
+                tokio::try_join!(self.rehearsal.dues(&start.sweep), self.rehearsal.ends_of_keeps())?;
+        }
+        self.record(round, at, &start, track);
+        Ok(())
+    }
+
+    fn record(&mut self, Round { verdicts, too_many }: Round, at: Millis, start: &Start, track: &mut Track<'_>) {
+        let (name, is_first) = (&track.name, at == track.first);
+        let nothing = |why: &str| match is_first {
+            true => format!("the next start of the schedule {name} deletes nothing: {why}"),
+            false => format!("the start of the schedule {name} on {} deletes nothing: {why}", in_utc(at)),
+        };
+        let chosen = verdicts.iter().filter(|(_, verdict)| matches!(verdict, Verdict::Chosen));
+        if let Err(refusal) = start.check_chosen(chosen.map(|(subject, _)| &subject.stack).collect::<BTreeSet<_>>().len()) {
+            self.fates.notes.push(nothing(&refusal.message));
+            return track.dues.clear();
+        }
+        if let Some(refusal) = too_many.as_ref().filter(|_| track.too_many.is_none()) {
+            let fix = format!("`ebb schedule show {name}` prints the command that replaces the schedule");
+            track.too_many = Some(format!("{}. {fix}", nothing(&refusal.message)));
+            self.fates.notes.extend(track.too_many.clone());
+        }
+        let refusal = track.too_many.as_ref().filter(|_| too_many.is_some());
+        track.dues.retain(|due| match verdicts.get(&due.subject) {
+            Some(Verdict::Chosen) => refusal.is_some(),
+            Some(Verdict::Barred { .. }) | None => due.at > start.sweep.timestamp,
+            Some(Verdict::Excluded { .. } | Verdict::Needed { .. }) => true,
+        });
+        for (subject, verdict) in verdicts {
+            let reason = match (verdict, refusal) {
+                (Verdict::Chosen, None) => {
+                    let (teardown, announced_at) = (at + start.notice, (start.notice > 0).then_some(at));
+                    self.delete(subject, teardown, Next::Scheduled { schedule: name.clone(), at: teardown, announced_at });
+                    continue;
+                }
+                (Verdict::Chosen, Some(why)) => Next::Stays { why: why.clone(), is_problem: true },
+                (Verdict::Excluded { problem: Some(Problem::UnreadableState), .. }, _) if !is_first => Next::Unknown,
+                // A problem needs attention when the sweep reports it, and not while the stack is young or kept.
+                (Verdict::Excluded { why, problem }, _) => {
+                    Next::Stays { why: left_because(name, &why, problem), is_problem: is_first && problem.is_some() }
+                }
+                (Verdict::Barred { why }, _) => {
+                    Next::Stays { why: format!("the schedule {name} leaves it: {why}"), is_problem: false }
+                }
+                (Verdict::Needed { why }, _) => Next::Needed { schedule: name.clone(), why },
+            };
+            self.fates.leaves(subject, name, reason);
+        }
+    }
+
+    fn delete(&mut self, subject: Subject, at: Millis, deletion: Next) {
+        self.teardowns.insert(at);
+        self.leaving.push((at, subject.clone()));
+        self.fates.deletes(subject, deletion);
+    }
+
+    fn cannot_tell(&mut self, stored: &Stored, error: &RunError) {
+        self.fates.doubt(format!("Ebb cannot tell what the schedule {} deletes: {}", text::display(&stored.name), error.message));
+    }
+}
+
+impl Track<'_> {
+    /// The time with which its last start has compared ages and keeps.
+    fn judged_until(&self) -> Millis {
+        self.last.unwrap_or(0) + lateness(&self.stored.definition)
+    }
+}

@@ -1,0 +1,50 @@
+//! What happens next to each leftover. The dashboard and `ebb leftovers` only render it.
+
+use std::collections::BTreeSet;
+
+use ebb_core::sweep::Sweep;
+use ebb_core::tell::client::Leftover;
+use ebb_planner::forecast::Subject;
+use ebb_store::{at_once, objects_under};
+
+use super::not_announced;
+use crate::announced::{announced_by, sweeps};
+use crate::prelude::*;
+use crate::schedule::{self, Subjects, Timeline};
+use crate::site::Site;
+
+/// Sets `next` of each leftover. Returns notes about the schedules.
+pub(crate) async fn forecast_leftovers(leftovers: &mut [Leftover], site: &Site, deps: &Deps) -> Result<Vec<String>> {
+    if leftovers.is_empty() {
+        return Ok(Vec::new());
+    }
+    let folder = format!("{}/", site.prefix);
+    let (objects, schedules, running) = tokio::join!(objects_under(&*site.bucket, &folder), schedule::find(deps), sweeps(deps));
+    let mut timeline = Timeline::new(&objects?, site, deps);
+    let stuck: BTreeSet<StackRef> =
+        leftovers.iter().filter(|left| left.entry.stuck().is_some()).map(|left| left.stack.clone()).collect();
+    let checks: Vec<_> = stuck.iter().map(|stack| timeline.rehearsal.is_held(stack)).collect();
+    let are_held = at_once(checks).await;
+    let held: BTreeSet<&StackRef> = stuck.iter().zip(are_held).filter_map(|(stack, is_held)| is_held.then_some(stack)).collect();
+    if let Err(error) = announce(running, &mut timeline, site, deps).await {
+        timeline.fates.doubt(not_announced(&error));
+    }
+    let fates = Box::pin(timeline.follow(&schedules, Subjects::Leftovers)).await;
+    for left in leftovers {
+        let next = fates.of(&Subject { stack: left.stack.clone(), entry: Some(left.entry.key()) });
+        if held.contains(&left.stack) {
+            left.entry.notes.stuck = None;
+        }
+        left.next = Some(next);
+    }
+    Ok(fates.notes)
+}
+
+async fn announce(running: Result<Vec<Sweep>>, timeline: &mut Timeline<'_>, site: &Site, deps: &Deps) -> Result<()> {
+    for sweep in running?.into_iter().filter(Sweep::is_of_leftovers) {
+        for announced in announced_by(vec![sweep.clone()], site, deps).await? {
+            timeline.announce_leftovers(&sweep, &announced).await?;
+        }
+    }
+    Ok(())
+}
