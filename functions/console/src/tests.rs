@@ -1,3 +1,4 @@
+mod forecast;
 mod guardrails;
 mod leftovers;
 mod schedules;
