@@ -1,4 +1,4 @@
-//! The one table layout of all commands. A row takes one line:
+//! The one table layout of all commands. A row takes one line if it can:
 //!
 //! ```text
 //! 2 stacks (region us-east-1)
@@ -89,11 +89,24 @@ impl Column {
 pub(crate) struct Table<'a, T> {
     rows: &'a [T],
     columns: Vec<Column>,
+    /// For each row, or empty.
+    sections: Vec<String>,
+    details: Vec<Vec<String>>,
 }
 
 impl<'a, T> Table<'a, T> {
     pub(crate) fn new(rows: &'a [T]) -> Self {
-        Table { rows, columns: Vec::new() }
+        Table { rows, columns: Vec::new(), sections: Vec::new(), details: Vec::new() }
+    }
+
+    /// Puts a heading above the rows that have the same one.
+    pub(crate) fn sections(self, heading: impl Fn(&T) -> String) -> Self {
+        Table { sections: self.rows.iter().map(heading).collect(), ..self }
+    }
+
+    /// Puts these lines below each row.
+    pub(crate) fn details(self, lines: impl Fn(&T) -> Vec<String>) -> Self {
+        Table { details: self.rows.iter().map(lines).collect(), ..self }
     }
 
     /// Adds a column, unless no row has a value for it.
@@ -111,7 +124,8 @@ impl<'a, T> Table<'a, T> {
     pub(crate) fn print(self, heading: &str, head: &str, status: impl Fn(&T) -> Status, screen: &Screen) {
         let (equal, mut columns): (Vec<Column>, Vec<Column>) =
             self.columns.into_iter().partition(|column| column.only_value().is_some());
-        let fact = |column: &Column| Some(format!("{} {}", column.head.to_lowercase(), column.only_value()?));
+        let fact =
+            |column: &Column| Some(format!("{} {}", column.head.to_lowercase().replace("aws", "AWS"), column.only_value()?));
         let facts = Status {
             short: screen.paint(Tone::Strong, heading),
             reason: Vec::from_iter(equal.iter().filter_map(fact)).join(", "),
@@ -120,7 +134,11 @@ impl<'a, T> Table<'a, T> {
 
         let statuses = Vec::from_iter(self.rows.iter().map(status));
         let status_width = statuses.iter().map(|status| measure_text_width(&status.short)).fold(head.len(), usize::max);
-        fit(&mut columns, screen.width().saturating_sub(status_width.min(LONGEST_STATUS)));
+        let room = screen.width().saturating_sub(status_width.min(LONGEST_STATUS));
+        let all = columns.len();
+        fit(&mut columns, room);
+        // Details have what a dropped column had.
+        let has_lost_details = columns.len() < all && !self.details.is_empty() && !screen.is_verbose;
         let widths = Vec::from_iter(columns.iter().map(|column| column.width));
         let room = screen.width().saturating_sub(used(&columns));
         let reasons_fit =
@@ -131,14 +149,40 @@ impl<'a, T> Table<'a, T> {
         screen.line(screen.paint(Tone::Soft, heads.trim_end()));
         for (row, status) in statuses.iter().enumerate() {
             let last = if reasons_fit { status.with_reason(screen) } else { status.short.clone() };
-            screen.line((lead(columns.iter().map(|column| column.cell(row)), &widths) + &last).trim_end());
+            if let Some(section) = self.sections.get(row).filter(|section| row == 0 || self.sections[row - 1] != **section) {
+                screen.line("");
+                screen.text("", section);
+            }
+            print_row(&lead(columns.iter().map(|column| column.cell(row)), &widths), &last, used(&columns), screen);
+            for detail in self.details.get(row).into_iter().flatten() {
+                screen.text("  ", screen.paint(Tone::Soft, detail));
+            }
             if has_lines_for_reasons && !status.reason.is_empty() {
                 screen.text("  ", screen.paint(Tone::Soft, format!("({})", status.reason)));
             }
         }
-        if !reasons_fit && !has_lines_for_reasons {
+        if has_lost_details {
+            screen.line(screen.paint(Tone::Soft, "Add --verbose to see the names in AWS and the reasons."));
+        } else if !reasons_fit && !has_lines_for_reasons {
             screen.line(screen.paint(Tone::Soft, "Add --verbose to see the reasons."));
         }
+    }
+}
+
+/// A status without room continues in its `column` on the next lines, one statement on each. That does not help a name that is
+/// longer than the line.
+fn print_row(cells: &str, status: &str, column: usize, screen: &Screen) {
+    let fits = |line: &str| measure_text_width(line.trim_end()) <= screen.width();
+    let whole = format!("{cells}{status}");
+    if fits(&whole) || !fits(cells) {
+        return screen.line(whole.trim_end());
+    }
+    let mut statements = status.split("; ").peekable();
+    let first = statements.next_if(|first| fits(&format!("{cells}{first}"))).unwrap_or_default();
+    screen.line(format!("{cells}{first}").trim_end());
+    for statement in statements {
+        let indent = column.min(screen.width().saturating_sub(measure_text_width(statement)));
+        screen.line(format!("{:indent$}{statement}", ""));
     }
 }
 

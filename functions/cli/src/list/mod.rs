@@ -9,6 +9,7 @@ use ebb_core::base::{glob, text};
 use ebb_core::tell::client::{ListedStack, Next, Place, Question, Stacks};
 use serde_json::json;
 
+pub(crate) use self::table::painted;
 use crate::accounts::{self, Answers, OfPlace};
 use crate::advice::{self, with_flags};
 use crate::app::{App, INSTALLER};

@@ -31,7 +31,7 @@ fn status(row: &Row<'_>, screen: &Screen) -> Status {
     Status { short: Vec::from_iter(outlook.iter().map(|statement| painted(statement, screen))).join("; "), reason }
 }
 
-fn painted(statement: &Statement, screen: &Screen) -> String {
+pub(crate) fn painted(statement: &Statement, screen: &Screen) -> String {
     let what = text::display(&statement.what);
     match statement.tone {
         Some(page::Tone::Good) => screen.paint(Tone::Good, what),

@@ -39,9 +39,10 @@ fn refused(n: usize) -> ListedStack {
 fn the_morning_after_a_sweep() {
     let kept = json!({"version": 1, "until": 1_798_156_800_000_u64, "who": "Ana", "why": "load test", "at": NOW});
     let stays = json!({"is": "stays", "why": "no schedule deletes it", "isProblem": false});
+    let later = json!({"is": "scheduled", "schedule": "previews", "at": NOW + 200 * HOUR + 29 * 60_000});
     let mut stacks = vec![refused(0), refused(1)];
     stacks.extend((2..6).map(|n| stack(n, json!({}))));
-    stacks.push(stack(6, json!({"status": [{"is": "kept", "kept": kept}], "next": stays})));
+    stacks.push(stack(6, json!({"status": [{"is": "kept", "kept": kept}], "next": later})));
     stacks.push(stack(7, json!({"stack": "Staging", "next": stays})));
     insta::assert_snapshot!(shown(&stacks));
 }
@@ -53,7 +54,8 @@ fn fifty_stacks_with_one_problem_have_a_line_each_and_the_problem_once() {
     let narrow = text.split(" 100 columns ").next().unwrap();
     assert_eq!(narrow.lines().filter(|line| line.ends_with("  cannot be swept")).count(), 50);
     assert_eq!(narrow.matches("MaxStacks allows 40. Set --total-limit.").count(), 1, "{narrow}");
-    assert!((0..50).all(|n| narrow.matches(&preview(n)).count() == 2), "{narrow}");
+    assert!((0..50).all(|n| narrow.matches(&preview(n)).count() == if n < 5 { 2 } else { 1 }), "{narrow}");
+    assert!(narrow.contains("Cannot be swept: 50 stacks\n") && narrow.contains("and 45 more"), "{narrow}");
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! `ebb leftovers`: lists, deletes and dismisses what teardowns have left.
 
+mod table;
+
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -14,12 +16,11 @@ use ebb_core::{Millis, StackRef};
 use serde_json::json;
 
 use crate::accounts::{self, Answers, OfPlace};
-use crate::app::App;
+use crate::app::{App, INSTALLER};
 use crate::args::{Global, OneStack, StackFlags, several_accounts};
 use crate::error::{Error, ExitCode, Result};
 use crate::request::set_place;
 use crate::screen::{Screen, Tone};
-use crate::teardown::show::{name_in, short_type};
 use crate::teardown::{self, DestroyArgs};
 use crate::{advice, clock, times};
 
@@ -42,7 +43,7 @@ enum Command {
     Dismiss {
         /// The stack's name, or a pattern with * and ?
         stack: String,
-        /// Only the entry with this name in AWS, or those of this logical ID
+        /// Only the entry with this name in AWS, or those of this construct path or logical ID
         #[arg(long, value_name = "NAME")]
         name: Vec<String>,
         /// Do not ask
@@ -131,7 +132,8 @@ pub(crate) async fn leftovers(args: &Args, global: &Global, screen: &Screen) -> 
                 tell_what_is_missing(&answers, screen);
                 return Err(Error::invalid(format!("nothing was changed: no entry has the name {}", text::display(unknown))));
             }
-            let code = show(&answers, Some(stack), screen);
+            // Two entries can differ only by their names in AWS.
+            let code = show(&answers, Some(stack), true, screen);
             let all = entries(&answers).count();
             if all > 0 && !yes {
                 screen.confirm(&format!("dismiss {} of {stack}", count(all, "leftover")), stack).await?;
@@ -182,7 +184,13 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         account.iter().for_each(|account| json["account"] = account.as_str().into());
         screen.json(&json);
     }
-    let code = show(&answers, stack.as_ref(), screen);
+    let code = show(&answers, stack.as_ref(), screen.is_verbose, screen);
+    if entries(&answers).any(|left| left.next.is_none()) {
+        screen.warn(format!("the installed Ebb does not say when its schedules delete leftovers: update it with {INSTALLER}"));
+    }
+    for note in answers.found.iter().flat_map(|of| &of.answer.notes) {
+        screen.warn(advice::with_flags(note));
+    }
     let deletable = answers.found.iter().find_map(|of| {
         let left = of.answer.leftovers.iter().find(|left| left.entry.never().is_none())?;
         Some((&left.stack, of))
@@ -257,24 +265,29 @@ fn by_stack(list: &Leftovers) -> Vec<(&StackRef, Vec<&Leftover>)> {
 }
 
 /// The exit code is 1 if an entry, a list or an account is missing, because the answer is then not complete.
-fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, screen: &Screen) -> ExitCode {
-    let mut is_first = true;
+fn show(answers: &Answers<Leftovers>, pattern: Option<&String>, with_details: bool, screen: &Screen) -> ExitCode {
+    let mut rows = Vec::new();
     for OfPlace { account, answer, .. } in answers.found.iter().filter(|_| !screen.is_json) {
-        for (_, leftovers) in by_stack(answer) {
-            if !std::mem::take(&mut is_first) {
-                screen.line("");
-            }
-            of_stack(&leftovers, account.as_deref(), screen);
+        for (_, mut leftovers) in by_stack(answer) {
+            leftovers.sort_by_key(|left| (Reverse(&left.entry.run_id), left.entry.kind));
+            rows.extend(leftovers.iter().map(|left| table::Row {
+                left,
+                newest: &leftovers[0].entry,
+                account: account.as_deref(),
+            }));
         }
+    }
+    if !rows.is_empty() {
+        table::show(&rows, with_details, screen);
     }
     let hidden: usize = answers.found.iter().map(|of| of.answer.hidden).sum();
     if hidden > 0 {
-        if !is_first {
+        if !rows.is_empty() {
             screen.line("");
         }
         let more = if entries(answers).next().is_some() { "more leftover" } else { "leftover" };
         screen.text("", format!("Not shown because of --older-than or --kind: {}.", count(hidden, more)));
-    } else if is_first && is_complete(answers) && !answers.found.is_empty() && !screen.is_json {
+    } else if rows.is_empty() && is_complete(answers) && !answers.found.is_empty() && !screen.is_json {
         let of = pattern.map_or_else(String::new, |pattern| format!(" for {}", text::escaped(pattern)));
         let what = match pattern {
             Some(_) => "That is taken as the name of a stack. `ebb leftovers` alone lists those of all stacks",
@@ -298,38 +311,5 @@ fn tell_what_is_missing(answers: &Answers<Leftovers>, screen: &Screen) {
     }
     for error in answers.found.iter().flat_map(|of| &of.answer.errors) {
         screen.warn(text::display(&format!("a list is missing here: {error}")));
-    }
-}
-
-/// `leftovers` has the newest first.
-fn of_stack(leftovers: &[&Leftover], account: Option<&str>, screen: &Screen) {
-    let Some(Leftover { stack, entry }) = leftovers.first() else { return };
-    let account = account.map_or_else(String::new, |account| format!(", account {account}"));
-    let owner = entry.owner.as_ref().map_or_else(String::new, |owner| format!(", owner {owner}"));
-    let latest = clock::when(entry.left_at);
-    let facts = text::display(&format!("({}{account}{owner}, torn down {latest})", stack.region));
-    screen.line(format!("{} {}", screen.paint(Tone::Strong, text::display(&stack.stack)), screen.paint(Tone::Soft, facts)));
-    // Entries with the same reason stand together, and the reason is printed below the last of them.
-    let mut entries = Vec::from_iter(leftovers.iter().map(|left| &left.entry));
-    entries.sort_by_key(|entry| (entry.kind, &entry.why, entry.unverified));
-    for (n, entry) in entries.iter().enumerate() {
-        let origin = name_in(&stack.stack, &entry.id);
-        let kind = match entry.kind {
-            Kind::FinalSnapshot => "final snapshot of ",
-            Kind::Backups => "backups of ",
-            _ => "",
-        };
-        let name = if entry.physical_id.is_empty() { origin.clone() } else { text::display(&entry.physical_id) };
-        let at = clock::when(entry.left_at);
-        let earlier = if at == latest { String::new() } else { format!(", left {at}") };
-        screen.line(format!(
-            "  {name} {}",
-            screen.paint(Tone::Soft, format!("({kind}{}, {origin}{earlier})", short_type(&entry.resource_type)))
-        ));
-        entry.link.iter().filter(|_| screen.is_verbose).for_each(|link| screen.line(format!("    {}", text::display(link))));
-        if entries.get(n + 1).is_none_or(|next| (&next.why, next.unverified) != (&entry.why, entry.unverified)) {
-            let unverified = if entry.unverified { " Ebb has not checked that it exists." } else { "" };
-            screen.text("    ", sentence(&advice::with_flags(&entry.why)) + unverified);
-        }
     }
 }

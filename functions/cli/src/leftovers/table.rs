@@ -1,0 +1,114 @@
+//! The table of `ebb leftovers`: a heading for each stack, and a row for each of its entries.
+
+use ebb_core::base::page::{count, sentence};
+use ebb_core::base::text;
+use ebb_core::record::leftovers::{Entry, Kind};
+use ebb_core::request::label::{self, Named};
+use ebb_core::tell::client::Leftover;
+
+use crate::list::painted;
+use crate::screen::{Screen, Tone};
+use crate::table::{self, Status, Table};
+use crate::{advice, clock};
+
+pub(super) struct Row<'a> {
+    pub(super) left: &'a Leftover,
+    /// The newest entry of its stack, which the heading describes.
+    pub(super) newest: &'a Entry,
+    /// `None` without `--account`.
+    pub(super) account: Option<&'a str>,
+}
+
+/// `with_details` adds lines that do not depend on the width of the terminal, such as the name in AWS.
+pub(super) fn show(rows: &[Row<'_>], with_details: bool, screen: &Screen) {
+    let has_several_lives = rows.iter().any(|row| row.left.entry.run_id != row.newest.run_id);
+    Table::new(rows)
+        .sections(|row| heading(row, screen))
+        .details(|row| if with_details { details(&row.left.entry, screen) } else { Vec::new() })
+        .column(table::Kind::Name, "LEFTOVER", |row| Some(name(row.left)))
+        .column(table::Kind::Fact, "TYPE", |row| Some(kind(&row.left.entry).to_owned()))
+        .column(table::Kind::Extra, "LEFT", |row| has_several_lives.then(|| clock::ago(row.left.entry.left_at)))
+        .column(table::Kind::Extra, "NAME IN AWS", |row| (!with_details).then(|| row.left.entry.physical_id.clone()))
+        .print(&count(rows.len(), "leftover"), "WHAT HAPPENS NEXT", |row| status(row.left, screen), screen);
+    if let unverified @ 1.. = rows.iter().filter(|row| row.left.entry.unverified && !with_details).count() {
+        screen.text(
+            "",
+            screen.paint(Tone::Soft, format!("{} may not exist: Ebb has not asked AWS.", count(unverified, "leftover"))),
+        );
+    }
+}
+
+fn heading(Row { left, newest, account }: &Row<'_>, screen: &Screen) -> String {
+    let account = account.map_or_else(String::new, |account| format!(", account {account}"));
+    let owner = newest.owner.as_ref().map_or_else(String::new, |owner| format!(", {owner}"));
+    let facts = text::display(&format!("({}{account}{owner}, left {})", left.stack.region, clock::ago(newest.left_at)));
+    format!("{} {}", screen.paint(Tone::Strong, text::display(&left.stack.stack)), screen.paint(Tone::Soft, facts))
+}
+
+/// A name that CDK has made up for AWS would fill the line.
+fn name(left: &Leftover) -> String {
+    Named { name_in_aws: None, ..left.entry.named() }.name(&left.stack.stack)
+}
+
+fn kind(entry: &Entry) -> &str {
+    match entry.kind {
+        Kind::FinalSnapshot => "final snapshot",
+        Kind::Backups => "backups",
+        _ => label::short_type(&entry.resource_type),
+    }
+}
+
+fn status(left: &Leftover, screen: &Screen) -> Status {
+    let outlook = left.outlook(&clock::when);
+    Status { short: painted(&outlook, screen), reason: outlook.why }
+}
+
+fn details(entry: &Entry, screen: &Screen) -> Vec<String> {
+    let mut lines = vec![entry.physical_id.clone()];
+    if screen.is_verbose {
+        let unverified = if entry.unverified { " Ebb has not checked that it exists." } else { "" };
+        let why = format!("its teardown said {}: {}", clock::when(entry.left_at), advice::with_flags(&entry.why));
+        lines.push(sentence(&why) + unverified);
+        lines.extend(entry.link.clone());
+    }
+    lines.iter().filter(|line| !line.is_empty()).map(|line| text::display(line)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::testing::{HOUR, NOW, REGION, on_terminals, preview};
+
+    fn left(n: usize, kind: &str, resource_type: &str, path: &str, next: &Value) -> Leftover {
+        let (stack, id) = (preview(n), path.replace('/', "") + "0BB4C52B");
+        let entry = json!({
+            "stack": stack, "region": REGION, "kind": kind, "id": format!("{stack}/{id}"), "type": resource_type, "next": next,
+            "physicalId": format!("{stack}-{id}"), "constructPath": format!("{stack}/{path}/Resource"), "owner": "ana@example.com",
+            "why": "retained by its DeletionPolicy", "leftAt": NOW - 100 * HOUR, "runId": "1", "unverified": kind == "logGroup",
+        });
+        serde_json::from_value(entry).unwrap()
+    }
+
+    #[test]
+    fn seven_leftovers_of_two_stacks() {
+        let at = |hours: u64| json!({"is": "scheduled", "schedule": "tidy", "at": NOW + hours * HOUR + 29 * 60_000});
+        let stays = json!({"is": "stays", "why": "no schedule deletes it", "isProblem": false});
+        let needed = json!({"is": "needed", "schedule": "tidy", "why": "Reporting uses it"});
+        let all = [
+            left(0, "retained", "AWS::DynamoDB::Table", "Orders", &at(8)),
+            left(0, "retained", "AWS::S3::Bucket", "Gallery/Photos", &needed),
+            left(0, "logGroup", "AWS::Logs::LogGroup", "Api/Handler", &at(8)),
+            left(1, "finalSnapshot", "AWS::RDS::DBCluster", "Database", &at(248)),
+            left(1, "pendingDeletion", "AWS::KMS::Key", "Key", &stays),
+            left(1, "orphan", "AWS::SQS::Queue", "Jobs", &stays),
+            left(1, "logGroup", "AWS::Logs::LogGroup", "Custom::S3AutoDeleteObjectsCustomResourceProvider/Handler", &at(248)),
+        ];
+        let rows: Vec<_> = all.iter().map(|left| Row { left, newest: &left.entry, account: None }).collect();
+        insta::assert_snapshot!(on_terminals(|screen| show(&rows, false, screen)));
+        for left in &all {
+            assert!(left.has_name(&name(left)) && left.has_name(&left.entry.physical_id) && !left.has_name("Handler"));
+        }
+    }
+}
