@@ -2,7 +2,10 @@
 
 use ebb_core::base::page::sentence;
 use ebb_core::base::text;
-use ebb_core::tell::client::{KeepRequest, Keeping, MAX_KEEP, NO_REASON, ReleaseRequest, Released, end_of_keep};
+use ebb_core::tell::client::{
+    KeepRequest, Keeping, LeftoverFilter, Leftovers, MAX_KEEP, NO_REASON, Place, Question, ReleaseRequest, Released, Stacks,
+    end_of_keep,
+};
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::{Millis, StackRef};
 use serde_json::{Value, json};
@@ -96,15 +99,40 @@ pub(crate) async fn keep(KeepArgs { named, ms, until, why, who }: &KeepArgs, app
     let request = |stack| KeepRequest { place: place.clone(), stack, ms, until: *until, who: who.clone(), why: why.clone() };
     let requests: Vec<KeepRequest> = stacks.into_iter().map(request).collect();
     requests.iter().try_for_each(KeepRequest::check)?;
-    let mut code = 0;
+    let (mut code, mut kept) = (0, Vec::new());
     for request in &requests {
         let ended = match app.change::<Keeping>(json!(KeeperRequest::Keep(request.clone()))).await {
             Ok(keeping) => tell(&keeping, &request.stack, app, screen),
             Err(error) => named.failed(&request.stack, error, screen)?,
         };
         code = worse(code, ended);
+        kept.extend((ended == 0).then_some(&request.stack));
+    }
+    if !kept.is_empty()
+        && let Err(error) = warn_of_notices(&kept, &place, app, screen).await
+    {
+        screen.warn(format!("Ebb cannot tell whether the keep outlasts the notice of a sweep: {}", error.message));
     }
     Ok(code)
+}
+
+/// A sweep looks for a keep when its notice ends. What it still has announced is not saved.
+async fn warn_of_notices(kept: &[&StackRef], place: &Place, app: &App, screen: &Screen) -> Result<()> {
+    let of_stacks = Question::Stacks { place: place.clone() };
+    let stack = if let [only] = kept { Some(only.stack.clone()) } else { None };
+    let of_leftovers = Question::Leftovers { place: place.clone(), stack, region: None, filter: LeftoverFilter::default() };
+    let (stacks, left) = tokio::try_join!(app.ask::<Stacks>(&of_stacks), app.ask::<Leftovers>(&of_leftovers))?;
+    for stack in kept {
+        let rows = stacks.stacks.iter().filter(|row| row.stack == stack.stack && row.region == stack.region);
+        let entries = left.leftovers.iter().filter(|left| left.stack == **stack);
+        let of_entries = entries.map(|left| (&left.next, format!("leftovers of {}", stack.stack)));
+        for (next, what) in rows.map(|row| (&row.next, stack.stack.clone())).chain(of_entries) {
+            if let Some(warning) = next.as_ref().and_then(|next| next.despite_keep(&what, &clock::when)) {
+                screen.warn(warning);
+            }
+        }
+    }
+    Ok(())
 }
 
 fn tell(keeping: &Keeping, stack: &StackRef, app: &App, screen: &Screen) -> ExitCode {
