@@ -3,15 +3,18 @@
 
 use std::collections::BTreeMap;
 
+use ebb_core::cdkd::state::Journal;
 use ebb_core::request::label;
-use ebb_core::stays::neighbours::read::Read;
+use ebb_core::stays::neighbours::Tie;
 use ebb_core::sweep::{Tree, trees};
 use ebb_core::teardown::effects::functions_with_interfaces;
-use ebb_core::{CriticalPath, Graph, Node, StateDoc};
+use ebb_core::{CriticalPath, Graph, Node, Run, StateDoc};
+use ebb_planner::Forecaster;
 use ebb_store::index::listed_states_accepting;
 use ebb_store::state_file;
 
 use crate::prelude::*;
+use crate::site::Site;
 use crate::view::root;
 use crate::widget::numbers;
 
@@ -29,8 +32,8 @@ pub(crate) struct Contents {
     too_new: Option<String>,
     /// The resources with data that a teardown deletes without looking into them.
     with_contents: Vec<ListedResource>,
-    /// The stacks that have to be deleted before it.
-    used_by: Vec<String>,
+    /// The states of the stack and its nested stacks, by name.
+    docs: Vec<(String, StateDoc)>,
     /// The typical time of a teardown.
     time: Result<Millis>,
 }
@@ -55,9 +58,7 @@ impl Contents {
         let states = deps.index.stacks(&*location.bucket, &location.prefix).await?;
         let own = states.iter().filter(|state| root(state) == *stack);
         let own = own.map(|state| StackRef { stack: state.listed.stack.clone(), region: stack.region.clone() });
-        let reads = own.map(|own| async move {
-            Ok(state_file::read_only(&*location.bucket, &location.key(&own)).await?.map(|doc| (own.stack, doc)))
-        });
+        let reads = own.map(|own| async move { Ok(with_journal(&own, location).await?.map(|doc| (own.stack, doc))) });
         let docs: Vec<(String, StateDoc)> = try_at_once::<_, RunError>(reads).await?.into_iter().flatten().collect();
         if docs.is_empty() {
             return Err(RunResult::StackNotFound.because(format!("{} does not exist any more", stack.stack)));
@@ -88,8 +89,8 @@ impl Contents {
             with_data: deleted.into_iter().filter(can_have_data).map(named).collect(),
             retained: retained.into_iter().map(named).collect(),
             too_new: docs.iter().find_map(|(_, doc)| deps.guardrails.schemas.why_not("its state", doc.newer_schema())),
-            used_by: used_by(stack, &trees),
             time: Graph::build(nodes).map(|graph| usual_time(&graph, deps)),
+            docs,
         })
     }
 
@@ -129,6 +130,7 @@ impl Contents {
 
 pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let contents = Contents::read(stack, deps).await?;
+    let users = users(&contents, deps).await;
     let time = contents.time.as_ref().map(|time| (roughly(*time), "a teardown usually takes")).ok();
     let facts = [
         Some((contents.resources().to_string(), if contents.resources() == 1 { "resource" } else { "resources" })),
@@ -142,8 +144,13 @@ pub(crate) async fn show(stack: &StackRef, widget: &Widget<'_>, deps: &Deps) -> 
         (numbers(&facts.into_iter().flatten().collect::<Vec<_>>()))
         @if let Some(why) = &contents.too_new { (widget.message(Tone::Bad, &format!("Ebb cannot tear this stack down: {why}"))) }
         @if let Err(why) = &contents.time { (widget.message(Tone::Bad, &why.message)) }
-        @if !contents.used_by.is_empty() {
-            div.card.note { p { b { "Other stacks use it: " } (contents.used_by.join(", ")) ". A teardown is refused until they are deleted." } }
+        @match &users {
+            Ok(users) if users.is_empty() => {}
+            Ok(users) => div.card.note {
+                p { b { "Other stacks use it." } " The plan of a teardown says whether that refuses it, or lets resources stay." }
+                (bullets(users, MAX_NAMES, |tie| html! { (tie.words) }))
+            },
+            Err(error) => (widget.message(Tone::Note, &format!("Ebb cannot tell which stacks use it: {}", error.message))),
         }
         (list("Can have data", &others))
         (contents.lists())
@@ -159,12 +166,23 @@ fn list(title: &str, rows: &[ListedResource]) -> Markup {
     }
 }
 
-fn used_by(stack: &StackRef, trees: &[Tree]) -> Vec<String> {
-    let is_of = |read: &Read| {
-        read.strong && read.stack.split('~').next() == Some(&stack.stack) && read.region.eq_ignore_ascii_case(&stack.region)
-    };
-    let others = trees.iter().filter(|tree| (&tree.stack, &tree.region) != (&stack.stack, &stack.region));
-    others.filter(|tree| tree.reads.known.iter().any(is_of)).map(|tree| text::display(&tree.stack)).collect()
+/// A teardown also deletes what only the rollback journal records.
+async fn with_journal(stack: &StackRef, site: &Site) -> Result<Option<StateDoc>> {
+    let key = site.key(stack);
+    let path = key.rollback_journal();
+    let (doc, journal) = tokio::join!(state_file::read_only(&*site.bucket, &key), site.bucket.get(&path));
+    Ok(match journal?.and_then(|object| Journal::parse(&object.body)) {
+        Some(journal) => doc?.map(|doc| doc.with_journal(&journal)),
+        None => doc?,
+    })
+}
+
+async fn users(contents: &Contents, deps: &Deps) -> Result<Vec<Tie>> {
+    let (site, StackRef { stack, region }) = (deps.location().await?, contents.stack.clone());
+    let (account, bucket, prefix) = (site.account.clone(), site.bucket.name().to_owned(), site.prefix.clone());
+    let run = Run { account, bucket, prefix, stack, region, dry_run: true, ..Run::default() };
+    let forecaster = Forecaster { services: &deps.services, guardrails: &deps.guardrails, index: &deps.index };
+    Box::pin(forecaster.users(&*site.bucket, &run, &contents.docs)).await
 }
 
 fn types(nodes: &[Node]) -> Vec<(String, usize)> {
