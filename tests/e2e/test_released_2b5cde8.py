@@ -153,7 +153,8 @@ def test_every_recording_is_answered_as_it_was(replay):
 def test_the_stored_schedule_is_what_the_same_command_writes(replay):
     then = load(RELEASE, "schedules.json")["tidy"]
     now = replay.app.emulator.client("scheduler").get_schedule(Name=then["Name"], GroupName="ebb")
-    assert json.loads(now["Target"]["Input"]) == json.loads(then["Target"]["Input"])
+    stamp = {"Comment": "<aws.scheduler.schedule-arn> <aws.scheduler.scheduled-time>"}
+    assert json.loads(now["Target"]["Input"]) == json.loads(then["Target"]["Input"]) | stamp
 
 
 def test_the_comparison_notices_the_loss_of_any_field_of_a_command():

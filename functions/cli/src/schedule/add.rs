@@ -6,7 +6,7 @@ use aws_sdk_scheduler::types::{
 };
 use ebb_core::Request;
 use ebb_core::tell::client::Question;
-use ebb_core::tell::schedule::{Definition, Listed, Preview, Starts};
+use ebb_core::tell::schedule::{Definition, Listed, Preview, Stamp, Starts};
 use serde_json::json;
 
 use super::settings::{Change, Schedule, Setting, changed_ids};
@@ -144,7 +144,7 @@ async fn put(name: &str, definition: &Definition, preview: &Preview, old: Option
     let target = Target::builder()
         .arn(app.machine(machine))
         .role_arn(format!("arn:{partition}:iam::{account}:role/{}-{}-schedule", app.name, app.region))
-        .input(&definition.input)
+        .input(Stamp::add_to(&definition.input))
         .dead_letter_config(DeadLetterConfig::builder().arn(app.arn("sqs", &format!("{}-undelivered", app.name))).build())
         .retry_policy(RetryPolicy::builder().maximum_event_age_in_seconds(3600).maximum_retry_attempts(30).build())
         .build();

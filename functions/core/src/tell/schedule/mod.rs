@@ -1,9 +1,13 @@
 //! Schedules of EventBridge Scheduler that start Ebb, as the app and its clients tell each other about them.
 
+mod stamp;
+
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+#[doc(hidden)]
+pub use stamp::Stamp;
 
 use crate::base::page::{in_utc, sentence};
 use crate::base::text;
@@ -79,6 +83,7 @@ pub struct Settings {
 impl Settings {
     pub fn of(definition: &Definition) -> Settings {
         let mut input: Value = serde_json::from_str(&definition.input).unwrap_or_default();
+        Stamp::remove_from(&mut input);
         hide_ids(&mut input);
         Settings { window_minutes: definition.window_minutes, input }
     }

@@ -1,0 +1,68 @@
+//! An execution does not say which schedule has started it. So `ebb schedule add` ends the input's `Comment`, which installations
+//! accept and ignore, with two keywords that Scheduler replaces at each start.
+//! <https://docs.aws.amazon.com/scheduler/latest/UserGuide/managing-schedule-context-attributes.html>
+
+use serde_json::Value;
+
+use crate::Millis;
+use crate::base::date::end_of;
+
+const KEYWORDS: &str = "<aws.scheduler.schedule-arn> <aws.scheduler.scheduled-time>";
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Stamp {
+    pub schedule: String,
+    pub scheduled_at: Millis,
+}
+
+impl Stamp {
+    /// The input for Scheduler.
+    pub fn add_to(input: &str) -> String {
+        let Ok(mut input @ Value::Object(_)) = serde_json::from_str(input) else { return input.to_owned() };
+        Stamp::remove_from(&mut input);
+        input["Comment"] =
+            input["Comment"].as_str().map_or_else(|| KEYWORDS.to_owned(), |own| format!("{own} {KEYWORDS}")).into();
+        input.to_string()
+    }
+
+    /// Leaves the input that the person gave.
+    pub(super) fn remove_from(input: &mut Value) {
+        let own = input["Comment"].as_str().and_then(|comment| comment.strip_suffix(KEYWORDS));
+        let Some((own, fields)) = own.map(|own| own.trim_end().to_owned()).zip(input.as_object_mut()) else { return };
+        match own.is_empty() {
+            true => fields.shift_remove("Comment"),
+            false => fields.insert("Comment".to_owned(), own.into()),
+        };
+    }
+
+    /// From the input of an execution.
+    pub fn read(input: &str) -> Option<Stamp> {
+        let input: Value = serde_json::from_str(input).ok()?;
+        let mut words = input["Comment"].as_str()?.rsplit(' ');
+        let scheduled_at = end_of(words.next()?).ok()?;
+        let (_group, name) = words.next()?.split_once(":schedule/")?.1.split_once('/')?;
+        Some(Stamp { schedule: name.to_owned(), scheduled_at })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_stamp_is_read_after_scheduler_has_filled_it_in_and_leaves_a_comment_whole() {
+        for given in [json!({"stack": "Shop"}), json!({"Comment": "ask Ana", "stack": "Shop"})] {
+            let stored = Stamp::add_to(&Stamp::add_to(&given.to_string()));
+            let started = stored
+                .replace("<aws.scheduler.schedule-arn>", "arn:aws:scheduler:us-east-1:123456789012:schedule/ebb/tidy")
+                .replace("<aws.scheduler.scheduled-time>", "2026-12-17T13:31:00Z");
+            assert_eq!(Stamp::read(&started), Some(Stamp { schedule: "tidy".into(), scheduled_at: 1_797_514_260_000 }));
+            assert_eq!((Stamp::read(&stored), Stamp::read(&given.to_string())), (None, None));
+            let mut shown = serde_json::from_str(&stored).unwrap();
+            Stamp::remove_from(&mut shown);
+            assert_eq!(shown, given);
+        }
+    }
+}
