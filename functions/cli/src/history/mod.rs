@@ -6,7 +6,7 @@ mod tests;
 
 use ebb_core::base::execution::is_run_id;
 use ebb_core::request::command::{Defaults, Ebb};
-use ebb_core::tell::client::{History, HistoryFilter, LATEST_RUNS, Question};
+use ebb_core::tell::client::{History, HistoryFilter, LATEST_RUNS, Question, StackSearch};
 use ebb_core::{Millis, RunResult, account_of_role};
 
 use crate::app::App;
@@ -22,7 +22,7 @@ use crate::{advice, clock, find, times};
 #[command(mut_arg("role_name", |flag| flag.hide(true)), mut_arg("external_id", |flag| flag.hide(true)))]
 #[command(mut_arg("stack_region", |flag| flag.help("Only stacks in this region")))]
 pub(crate) struct Args {
-    /// A stack or a pattern of stacks, a sweep, the ID of a run, or the name or ARN of an execution [default: all]
+    /// Stacks as in `ebb list`, a sweep, the ID of a run, or the name or ARN of an execution [default: all]
     #[arg(value_name = "STACK")]
     name: Option<String>,
     /// All runs that have ended in this time, such as 1d or 12h [default: the latest 25]
@@ -75,6 +75,7 @@ async fn filter(args: &Args, app: &App) -> Result<HistoryFilter> {
         dry_runs: args.plans,
     };
     let Some(name) = &args.name else { return Ok(filter) };
+    StackSearch::parse(name)?;
     match find::by_id(name, app).await? {
         Some(execution) => Ok(HistoryFilter {
             since: execution.started_at,

@@ -5,8 +5,8 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-use ebb_core::base::{glob, text};
-use ebb_core::tell::client::{ListedStack, Next, Place, Question, Stacks};
+use ebb_core::base::text;
+use ebb_core::tell::client::{ListedStack, Next, Place, Question, StackSearch, Stacks};
 use serde_json::json;
 
 pub(crate) use self::table::painted;
@@ -14,13 +14,13 @@ use crate::accounts::{self, Answers, OfPlace};
 use crate::advice::{self, with_flags};
 use crate::app::{App, INSTALLER};
 use crate::args::{PlaceFlags, WHERE, region, several_accounts};
-use crate::error::{Error, ExitCode, Result};
+use crate::error::{ExitCode, Result};
 use crate::screen::Screen;
 
 #[derive(clap::Args)]
 #[command(mut_arg("account", several_accounts))]
 pub(crate) struct Args {
-    /// Only these stacks: a pattern with * and ?, as in a sweep, or a text that the name or the owner contains
+    /// Only these stacks: a pattern with * and ?, or a text that the name or the owner contains, in any case
     #[arg(value_name = "PATTERN")]
     patterns: Vec<String>,
     /// Only stacks in this region
@@ -38,23 +38,9 @@ struct Row<'a> {
     place: &'a Place,
 }
 
-/// Whether a word of the command line means a stack.
-type Matcher = Box<dyn Fn(&ListedStack) -> bool>;
-
-fn matcher(word: &String) -> Result<Matcher> {
-    if word.contains(['*', '?']) {
-        let wrong = |_| Error::invalid(format!("{} is no pattern: write a name with * and ?", text::escaped(word)));
-        let names = glob::exact(std::slice::from_ref(word)).map_err(wrong)?;
-        return Ok(Box::new(move |stack: &ListedStack| names.is_match(&stack.stack)));
-    }
-    let wanted = word.to_lowercase();
-    Ok(Box::new(move |stack: &ListedStack| {
-        [&stack.stack].into_iter().chain(&stack.owner).any(|name| name.to_lowercase().contains(&wanted))
-    }))
-}
-
 pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<ExitCode> {
-    let matchers: Vec<Matcher> = args.patterns.iter().map(matcher).collect::<Result<_>>()?;
+    let searches = args.patterns.iter().map(|word| StackSearch::parse(word)).collect::<Result<Vec<_>, _>>()?;
+    let finds = |search: &StackSearch, stack: &ListedStack| search.finds(&stack.stack, stack.owner.as_deref());
     let busy = screen.busy("Reading the states");
     let ask = async |place: Place| app.ask::<Stacks>(&Question::Stacks { place }).await;
     let mut answers = accounts::ask(&args.place, app, ask).await?;
@@ -64,7 +50,7 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
     let ebb = advice::brief(&app.global, &app.installation.account, advice::in_one_region(all));
     for of in &mut answers.found {
         of.answer.stacks.retain(|stack| {
-            (matchers.is_empty() || matchers.iter().any(|matches| matches(stack)))
+            (searches.is_empty() || searches.iter().any(|search| finds(search, stack)))
                 && args.stack_region.as_ref().is_none_or(|region| *region == stack.region)
         });
     }
@@ -78,7 +64,7 @@ pub(crate) async fn list(args: &Args, app: &App, screen: &Screen) -> Result<Exit
         let place = searched(&answers);
         screen.text("", if has_stacks { format!("No stack {place} matches.") } else { format!("There are no stacks {place}.") });
     }
-    let unmatched = args.patterns.iter().zip(&matchers).filter(|(_, matches)| !rows.iter().any(|row| matches(row.stack)));
+    let unmatched = args.patterns.iter().zip(&searches).filter(|(_, search)| !rows.iter().any(|row| finds(search, row.stack)));
     // Without any row, the line above has said it.
     let unmatched = unmatched.filter(|_| screen.is_json || !rows.is_empty());
     let mut warnings: Vec<String> = unmatched.map(|(word, _)| format!("no stack matches {}", text::escaped(word))).collect();

@@ -2,22 +2,24 @@
 
 mod latest;
 mod listing;
+mod schedules;
 mod since;
 
 #[cfg(test)]
 mod tests;
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
 use ebb_core::base::text;
 use ebb_core::request::{NameInSweep, is_dry_run_name};
-use ebb_core::tell::client::{DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, Position, StartedBy};
+use ebb_core::tell::client::{DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, PLAN_OF_TEARDOWN, Position};
 use ebb_core::tell::notification::{Finished, notification};
+use ebb_core::tell::schedule::Stamp;
 use ebb_core::{Millis, Result, RunResult};
 use ebb_store::try_at_once;
 pub(crate) use latest::Latest;
 use listing::Listing;
+use schedules::with_schedules;
 pub(crate) use since::is_about_its_stack;
 
 use crate::Deps;
@@ -45,6 +47,9 @@ pub(crate) struct Known {
     run: HistoryRun,
     /// Of the execution's input.
     digest: String,
+    stamp: Option<Stamp>,
+    /// For the plan of a confirmed teardown: the run as if it were that teardown.
+    teardown: Option<HistoryRun>,
 }
 
 /// The page of the history that begins `after` a position.
@@ -133,6 +138,9 @@ async fn read(listed: &Listed, deps: &Deps) -> Result<Option<Arc<Known>>> {
 async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Known, Knowledge)>> {
     let Some(execution) = deps.services.executions.describe(arn).await? else { return Ok(None) };
     let Some(mut run) = HistoryRun::begun(arn, &execution, &deps.guardrails) else { return Ok(None) };
+    let stamp = Stamp::read(&execution.input);
+    let is_confirmed = run.dry_run && run.request["Comment"] == PLAN_OF_TEARDOWN;
+    let mut teardown = is_confirmed.then(|| HistoryRun { dry_run: false, ..run.clone() });
     let (digest, finished) = (text::digest(execution.input.as_bytes()), Finished::of(arn, execution));
     let mut knowledge = Knowledge::Pending;
     if let Some(finished) = finished
@@ -144,25 +152,10 @@ async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Kn
             }
             _ => Knowledge::Final,
         };
-        run.end(&finished, &detail, ended_at, &deps.guardrails);
+        for run in teardown.iter_mut().chain([&mut run]) {
+            run.timed_out = finished.status == "TIMED_OUT";
+            run.end(&finished, &detail, ended_at, &deps.guardrails);
+        }
     }
-    Ok(Some((Known { run, digest }, knowledge)))
-}
-
-/// The runs, each with the schedule that has its input. If the schedules cannot be read, no run names one.
-async fn with_schedules(found: &[Arc<Known>], deps: &Deps) -> Vec<HistoryRun> {
-    let scheduler = deps.scheduler.as_ref().filter(|_| found.iter().any(|known| known.run.started_by.is_none()));
-    let schedules = match scheduler {
-        Some(scheduler) => scheduler.find().await.unwrap_or_default().schedules,
-        None => Vec::new(),
-    };
-    let mut names: HashMap<String, Vec<String>> = HashMap::new();
-    for schedule in &schedules {
-        names.entry(text::digest(schedule.definition.input.as_bytes())).or_default().push(text::display(&schedule.name));
-    }
-    let run = |known: &Arc<Known>| {
-        let schedule = || names.get(&known.digest).map(|names| StartedBy::Schedule { name: names.join(" or ") });
-        HistoryRun { started_by: known.run.started_by.clone().or_else(schedule), ..known.run.clone() }
-    };
-    found.iter().map(run).collect()
+    Ok(Some((Known { run, digest, stamp, teardown }, knowledge)))
 }

@@ -49,15 +49,16 @@ fn open_places(run: &HistoryRun) -> Vec<Place> {
 
 async fn close(run: &mut HistoryRun, place: &Place, today: &Today<'_>) {
     if let Some(stack) = run.stack.clone().filter(|_| run.is_open() && run.place().as_ref() == Some(place)) {
-        run.attention = Some(today.attention(&stack, Some(run)).await);
+        run.attention = Some(today.attention(&stack, run).await);
         if run.result == Some(RunResult::LockHeld) && run.is_open() && !is_locked(run, today) {
             run.next_step = Some("the lock is gone: start again".to_owned());
             run.output.iter_mut().for_each(|output| (output.refusal, output.locked) = (None, None));
         }
     }
-    for left in &mut run.stacks {
+    for n in 0..run.stacks.len() {
+        let left = &run.stacks[n];
         if left.attention == Attention::Open && left.place.as_ref() == Some(place) {
-            left.attention = today.attention(&left.stack, None).await;
+            run.stacks[n].attention = today.attention(&left.stack, run).await;
         }
     }
 }

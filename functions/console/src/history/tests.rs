@@ -193,3 +193,14 @@ fn no_execution_lasts_longer_than_the_listing_expects() {
         assert!(definition.contains(&format!("\n  \"TimeoutSeconds\": {seconds},")), "{machine:?}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_stamp_names_a_schedule_that_is_gone_but_not_for_a_copy_on_the_next_day() {
+    let (mut paged, mut input) = (Paged::default(), request("Shop"));
+    input["Comment"] = "arn:aws:scheduler:us-east-1:123456789012:schedule/ebb/evening 2026-12-16T22:30:00Z".into();
+    paged.add("original", 15 * HOUR, input.clone(), "Deleted");
+    paged.add("copy", HOUR, input, "Deleted");
+    let (fixture, _) = paged.into_fixture();
+    let by: Value = read(&fixture, &HistoryFilter::default()).await.runs.iter().map(|run| json!(run.started_by)).collect();
+    assert_eq!(by, json!([null, {"is": "schedule", "name": "evening"}]));
+}

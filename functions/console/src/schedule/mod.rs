@@ -13,6 +13,7 @@ pub(crate) use fates::Fates;
 pub(crate) use preview::{check, preview};
 pub use scheduler::{AwsScheduler, Found, Scheduler, Stored};
 use start::Start;
+pub(crate) use start::lateness;
 pub(crate) use timeline::{Subjects, Timeline};
 use when::When;
 
@@ -62,7 +63,7 @@ pub(crate) async fn find(deps: &Deps) -> Result<Found> {
 
 impl Stored {
     /// `None` if it is disabled, or does not start again.
-    fn next(&self, now: Millis) -> Result<Option<Millis>> {
+    pub(crate) fn next(&self, now: Millis) -> Result<Option<Millis>> {
         if !self.enabled {
             return Ok(None);
         }

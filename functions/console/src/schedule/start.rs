@@ -78,7 +78,7 @@ impl Start {
 }
 
 /// How long after its time a start can come.
-pub(super) fn lateness(definition: &Definition) -> Millis {
+pub(crate) fn lateness(definition: &Definition) -> Millis {
     definition.window_minutes.min(1_440) * 60_000 + PRECISION
 }
 

@@ -6,7 +6,7 @@ use ebb_core::record::{Ended, RECORD_VERSION};
 use ebb_core::stays::kept::Kept;
 use ebb_core::sweep::{Sweep, SweepRequest};
 use ebb_core::tell::client::{Installation, ListedStack, Next, Stacks};
-use ebb_core::{Bucket, Put, ResourceRecord, RunRecord, RunResult, Status, When};
+use ebb_core::{Bucket, End, Put, ResourceRecord, RunRecord, RunResult, Status, When};
 use serde_json::{Value, json};
 
 use super::{DAY, actions};
@@ -183,4 +183,72 @@ async fn a_keep_under_another_name_is_shown_and_its_release_does_not_claim_succe
 #[test]
 fn a_forecast_that_only_a_newer_app_knows_is_unknown() {
     assert_eq!(serde_json::from_value::<Next>(json!({"is": "archived", "at": 1})).unwrap(), Next::Unknown);
+}
+
+fn end(status: &str, cause: Option<Value>) -> Option<End> {
+    Some(End { status: status.into(), output: None, error: None, cause: cause.map(|cause| cause.to_string()) })
+}
+
+#[tokio::test(start_paused = true)]
+async fn before_the_first_delete_only_a_stop_by_a_person_needs_no_attention() {
+    for (status, needs_attention) in [("ABORTED", false), ("TIMED_OUT", true), ("FAILED", true)] {
+        for has_record in [false, true] {
+            let fixture = shop();
+            if has_record {
+                ended(&fixture, RunResult::Interrupted, &[("Queue", Status::Waiting)]);
+            }
+            fixture.machines.add("teardown", "old", &json!({"stack": "Shop", "confirm": "Shop"}), end(status, None));
+            assert_eq!(listed(&fixture).await.needs_attention(), needs_attention, "{status} {has_record}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_refused_plan_needs_attention_only_if_its_teardown_was_confirmed() {
+    for (comment, needs_attention) in [("ebb destroy --yes", true), ("", false)] {
+        let (fixture, input) = (shop(), json!({"stack": "Shop", "dryRun": true, "Comment": comment}));
+        let output = json!({"result": "ActiveImports", "exitCode": 2, "message": "Web imports from it"});
+        let end = End { status: "SUCCEEDED".into(), output: Some(output.to_string()), error: None, cause: None };
+        fixture.machines.add("teardown", "console-plan-Shop-a9aa6947d4", &input, Some(end));
+        assert_eq!(listed(&fixture).await.needs_attention(), needs_attention, "{comment}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stack_that_a_sweep_by_hand_has_left_needs_attention_until_someone_acts() {
+    for (then, needs_attention) in [("nothing", true), ("keep", false), ("deploy", false), ("schedule", false)] {
+        let (fixture, input) = (shop(), json!({"name": "manual", "confirm": "manual", "select": {"dueTag": "until"}}));
+        let left = json!({
+            "stack": "Shop", "region": "us-east-1", "code": "PartlyTagged", "problem": "PartlyTagged", "reason": "Db has no tag",
+        });
+        fixture.machines.add("sweep", "by-hand", &input, end("FAILED", Some(json!({"result": "Partial", "excluded": [left]}))));
+        let mut state = fixture.object(STATE).await.unwrap();
+        state["lastModified"] = (T + 120_000).into();
+        match then {
+            "keep" => fixture.put("ebb/kept/cdkd/Shop/us-east-1.json", &json!(Kept::new(T + DAY, "Ana", "demo", T))),
+            "deploy" => fixture.put(STATE, &state),
+            "schedule" => sweep_all(&fixture),
+            _ => assert!(tab(&fixture, "attention").await.contains("The sweep manual has left it: Db has no tag.")),
+        }
+        assert_eq!(listed(&fixture).await.needs_attention(), needs_attention, "{then}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_page_of_a_stack_has_the_table_of_its_journal_and_a_user_without_an_import() {
+    let fixture = shop();
+    let page = async || fixture.call(json!({"action": "showStack", "stack": "Shop", "region": "us-east-1"}), json!({})).await;
+    let create = json!({
+        "logicalId": "Orders", "changeType": "CREATE", "resourceType": "AWS::DynamoDB::Table", "physicalId": "shop-orders",
+        "physicalIdRecoveredFromError": true,
+    });
+    let journal = json!({"journalVersion": 1, "segments": [{"failedOperations": [create]}]});
+    fixture.put("cdkd/Shop/us-east-1/rollback-journal.json", &journal);
+    let alone = page().await;
+    assert!(alone.contains("<b>Orders") && !alone.contains("Other stacks use it"), "{alone}");
+    let properties = json!({"Environment": {"Variables": {"TABLE": "shop-orders"}}});
+    let function = json!({"resourceType": "AWS::Lambda::Function", "physicalId": "api", "properties": properties});
+    fixture.put("cdkd/Web/us-east-1/state.json", &json!({"version": 9, "region": "us-east-1", "resources": {"Api": function}}));
+    let used = page().await;
+    assert!(used.contains("Web in us-east-1 uses Orders"), "{used}");
 }

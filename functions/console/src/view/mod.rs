@@ -7,8 +7,8 @@ mod stored;
 mod today;
 
 use ebb_core::stays::guardrails::Protection;
-use ebb_core::sweep::Tree;
-use ebb_core::tell::client::{ListedStack, Stacks, Standing};
+use ebb_core::sweep::{SweepRequest, Tree};
+use ebb_core::tell::client::{HistoryRun, ListedStack, Next, Stacks, Standing};
 use ebb_planner::Announcement;
 use ebb_planner::forecast::Subject;
 pub(crate) use leftovers::forecast_leftovers;
@@ -40,7 +40,8 @@ pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
     };
     let future = Box::pin(fates(&today.stored, announced.as_deref().unwrap_or_default(), &schedules, site, deps));
     let (mut fates, (lasts, failures)) = tokio::join!(future, past);
-    let stored = today.stored;
+    let stored = &today.stored;
+    let sweeps = without_forecast(failures.as_deref().unwrap_or_default(), &schedules, deps.services.clock.now());
     if deps.guardrails.check_start().is_err() {
         // Each of them would say that Ebb is paused.
         fates.notes.clear();
@@ -59,6 +60,10 @@ pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
     let mut stacks = Vec::new();
     for (tree, last_teardown) in stored.trees.iter().zip(lasts) {
         let (stack, facts) = (stack_of(tree), tree.facts.as_ref().ok());
+        let next = match fates.of(&Subject { stack: stack.clone(), entry: None }) {
+            quiet @ Next::Stays { is_problem: false, .. } => today.left_by(&sweeps, tree).unwrap_or(quiet),
+            next => next,
+        };
         stacks.push(ListedStack {
             stack: shown(&tree.stack),
             region: shown(&tree.region),
@@ -66,14 +71,21 @@ pub(crate) async fn stacks(site: &Site, deps: &Deps) -> Result<Stacks> {
             owner: tree.owner().or_else(|| last_teardown.as_ref()?.output.owner.clone()),
             resources: facts.map(|facts| facts.resources),
             last_modified: facts.and_then(|facts| facts.last_modified),
-            status: status(tree, &stored),
-            next: Some(fates.of(&Subject { stack: stack.clone(), entry: None })),
+            status: status(tree, stored),
+            next: Some(next),
             deleting: running.iter().find(|teardown| teardown.is_of(&stack)).map(Teardown::deleting),
             last_teardown,
         });
     }
     let (account, bucket, prefix) = (site.account.clone(), site.bucket.name().to_owned(), site.prefix.clone());
-    Ok(Stacks { account, bucket, prefix, stacks, warnings: stored.warnings, notes: fates.notes })
+    Ok(Stacks { account, bucket, prefix, stacks, warnings: stored.warnings.clone(), notes: fates.notes })
+}
+
+/// The sweeps of stacks among the `runs` that no schedule repeats. For the others, the forecast knows today's problems.
+fn without_forecast<'a>(runs: &'a [HistoryRun], schedules: &Result<Found>, now: Millis) -> Vec<&'a HistoryRun> {
+    let active = schedules.iter().flat_map(|found| &found.schedules).filter(|one| matches!(one.next(now), Ok(Some(_))));
+    let repeated: Vec<String> = active.filter_map(|one| Some(SweepRequest::parse(&one.definition.input).ok()?.name)).collect();
+    runs.iter().filter(|run| !run.only_leftovers && run.sweep.as_ref().is_some_and(|name| !repeated.contains(name))).collect()
 }
 
 /// Buttons and commands take this name, so a name with odd characters must not become that of another stack.

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use ebb_core::run_id;
 use ebb_core::sweep::Tree;
-use ebb_core::tell::client::{Attention, HistoryRun, LastTeardown, StackAt};
+use ebb_core::tell::client::{Attention, HistoryRun, LastTeardown, LeftStack, Next, Place, StackAt, SweepEntry};
 use ebb_store::at_once;
 
 use super::stored::{Stored, stack_of};
@@ -36,18 +36,13 @@ impl<'a> Today<'a> {
         self.trees_of(stack).any(|tree| self.stored.lock(&stack_of(tree)).is_some())
     }
 
-    /// What has become of a stack that a run has left. `teardown` is `None` for a stack that a sweep names.
-    pub(crate) async fn attention(&self, stack: &StackAt, teardown: Option<&HistoryRun>) -> Attention {
+    /// What has become of a stack that a run has left. The run is its teardown, or a sweep that names it.
+    pub(crate) async fn attention(&self, stack: &StackAt, run: &HistoryRun) -> Attention {
         let mut found = Attention::Gone;
         for tree in Vec::from_iter(self.trees_of(stack)) {
-            let failure = match teardown {
-                Some(run) => self.of_execution(run, tree).await,
-                None => None,
-            };
-            found = match failure {
+            found = match self.of_execution(run, tree).await {
                 Some(failure) => self.judge(&failure, tree),
-                None if self.is_held(tree) => Attention::Spared,
-                None => Attention::Open,
+                None => self.after_sweep(run, tree),
             };
             if found == Attention::Open {
                 break;
@@ -56,7 +51,31 @@ impl<'a> Today<'a> {
         found
     }
 
-    /// For each of the [`Today::stacks`]: its teardown that needs a person. `runs` are failed teardowns, the latest first.
+    fn after_sweep(&self, sweep: &HistoryRun, tree: &Tree) -> Attention {
+        match &tree.facts {
+            _ if self.is_held(tree) => Attention::Spared,
+            Ok(facts) if !facts.is_trimmed && facts.deployed_at > sweep.ended_at => Attention::DeployedAgain,
+            _ => Attention::Open,
+        }
+    }
+
+    /// Why the latest of these `sweeps` that names the stack has left it without a teardown, if that still needs a person.
+    pub(super) fn left_by(&self, sweeps: &[&HistoryRun], tree: &Tree) -> Option<Next> {
+        let is_it = |left: &&LeftStack| left.place.as_ref().is_some_and(|place| self.is_at(&left.stack, place, tree));
+        let (sweep, left) = sweeps.iter().find_map(|sweep| Some((sweep, sweep.stacks.iter().find(is_it)?)))?;
+        if left.run_id.is_some() || left.attention != Attention::Open || self.after_sweep(sweep, tree) != Attention::Open {
+            return None;
+        }
+        let mut why = format!("the sweep {} has left it: {}", sweep.sweep.as_ref()?, left.message.as_ref().unwrap_or(&left.code));
+        if let Some(SweepEntry::Problem(excluded)) = &left.entry
+            && let Some(problem) = excluded.problem
+        {
+            why += &format!(". {}", sentence(problem.advice()));
+        }
+        Some(Next::Stays { why, is_problem: true })
+    }
+
+    /// For each of the [`Today::stacks`]: its teardown that needs a person. `runs` are the latest failures.
     pub(crate) async fn open_failures(&self, runs: &[HistoryRun]) -> Vec<Option<LastTeardown>> {
         let reads: Vec<_> = self.stored.trees.iter().map(|tree| self.open_failure(tree, runs)).collect();
         at_once(reads).await
@@ -64,6 +83,12 @@ impl<'a> Today<'a> {
 
     async fn open_failure(&self, tree: &Tree, runs: &[HistoryRun]) -> Option<LastTeardown> {
         let mut failures = Vec::from_iter(self.last_with_record(tree).await);
+        // A record does not tell a person's stop from a timeout or a crash. Before the first delete, only that difference matters.
+        failures.retain(|known| {
+            known.has_begun
+                || known.output.result != RunResult::Interrupted
+                || runs.iter().all(|run| run.execution != known.execution)
+        });
         for run in runs {
             if self.is_run_of(run, tree) && failures.iter().all(|known| known.execution != run.execution) {
                 failures.extend(self.of_execution(run, tree).await);
@@ -83,12 +108,8 @@ impl<'a> Today<'a> {
         match Attention::of_failure(&failure.execution, &failure.output) {
             Attention::Open if is_whole && self.is_deployed_since(failure, tree) => Attention::DeployedAgain,
             Attention::Open if failure.has_begun => Attention::Open,
-            Attention::Open if failure.output.result == RunResult::Interrupted => {
-                if is_whole && !is_ending {
-                    Attention::Settled
-                } else {
-                    Attention::Open
-                }
+            Attention::Open if failure.output.result == RunResult::Interrupted && !failure.timed_out => {
+                if is_whole && !is_ending { Attention::Settled } else { Attention::Open }
             }
             Attention::Open if self.is_held(tree) => Attention::Spared,
             by_itself => by_itself,
@@ -112,12 +133,14 @@ impl<'a> Today<'a> {
     }
 
     fn is_run_of(&self, run: &HistoryRun, tree: &Tree) -> bool {
-        let Some((stack, place)) = run.stack.as_ref().filter(|stack| has_stack(tree, stack)).zip(run.place()) else {
-            return false;
-        };
+        let Some(stack) = run.stack.as_ref().filter(|stack| has_stack(tree, stack)) else { return false };
+        is_about_its_stack(run) && run.place().is_some_and(|place| self.is_at(stack, &place, tree))
+    }
+
+    fn is_at(&self, stack: &StackAt, place: &Place, tree: &Tree) -> bool {
         let prefix = place.prefix.as_deref().unwrap_or(&self.deps.guardrails.default_prefix);
         let bucket = stack.bucket.as_deref().or(place.bucket.as_deref());
-        is_about_its_stack(run) && self.site.lists(place.target.as_ref(), bucket, prefix)
+        has_stack(tree, stack) && self.site.lists(place.target.as_ref(), bucket, prefix)
     }
 
     /// Step Functions may not know it any more. A record that cannot be read costs only the details: the state itself says that a
@@ -140,7 +163,7 @@ impl<'a> Today<'a> {
             && self.stored.runs(&stack).contains(&run.run_id)
             && let Ok(Some(recorded)) = last_teardown::read(&stack, &run.run_id, self.site, self.deps).await
         {
-            return Some(recorded);
+            return Some(LastTeardown { timed_out: run.timed_out, ..recorded });
         }
         let output = last_teardown::in_short(run.output.as_deref()?.clone());
         let has_begun = match output.result.outcome() {
@@ -148,7 +171,13 @@ impl<'a> Today<'a> {
             "interrupted" => run.counts.is_some_and(|counts| counts.deleted + counts.failed > 0),
             _ => true,
         };
-        Some(LastTeardown { execution: run.execution.clone(), ended_at: run.ended_at?, has_begun, output })
+        Some(LastTeardown {
+            execution: run.execution.clone(),
+            ended_at: run.ended_at?,
+            has_begun,
+            timed_out: run.timed_out,
+            output,
+        })
     }
 }
 

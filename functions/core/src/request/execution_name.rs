@@ -69,10 +69,11 @@ impl<'a> NameInSweep<'a> {
         if self.is_cut { stack.starts_with(self.stack) } else { stack == self.stack }
     }
 
-    /// The same for a pattern in any case. The name may be cut, so it rules out no pattern with a wildcard.
-    pub(crate) fn may_match(&self, pattern: &str) -> bool {
-        let lower = self.stack.to_ascii_lowercase();
-        pattern.contains(['*', '?']) || NameInSweep { stack: &lower, ..*self }.may_be_of(&pattern.to_ascii_lowercase())
+    /// Whether a search for `word` may find its stack. The name has no owner, and may be cut, so it rules out only a word that
+    /// looks like a part of a stack's name. Reading every execution for that would use up the quota of Step Functions.
+    pub(crate) fn may_match(&self, word: &str) -> bool {
+        let is_like_name = word.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
+        self.is_cut || !is_like_name || self.stack.to_ascii_lowercase().contains(&word.to_ascii_lowercase())
     }
 }
 

@@ -11,6 +11,7 @@ mod leftover_filter;
 mod outlook;
 mod progress;
 mod question;
+mod search;
 mod stacks;
 mod waits;
 
@@ -30,5 +31,9 @@ pub use question::{
     BucketCheck, Concurrency, FailedCheck, Installation, Leftover, Leftovers, Page, Place, PlannedStacks, Question, Reply,
     ReportOf,
 };
+#[doc(hidden)]
+pub use search::StackSearch;
+#[doc(hidden)]
+pub use stacks::PLAN_OF_TEARDOWN;
 pub use stacks::{Deleting, FoundStack, HeldLock, HowFar, LastTeardown, ListedStack, Next, Stacks, Standing};
 pub use waits::{ChosenBySweep, SweepChoice, Wait};

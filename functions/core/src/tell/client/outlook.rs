@@ -183,6 +183,7 @@ impl LastTeardown {
     #[doc(hidden)]
     pub fn in_short(&self) -> &'static str {
         match self.output.result.outcome() {
+            _ if self.timed_out => "its last teardown timed out",
             "refused" => "its last teardown was refused",
             "interrupted" => "its last teardown was stopped",
             _ => "its last teardown failed",
@@ -195,6 +196,7 @@ impl LastTeardown {
         let are_left = format!("{} {} left", count(left, "resource"), if left == 1 { "is" } else { "are" });
         match output.result {
             RunResult::Partial if left > 0 => format!("{are_left} since {at}"),
+            RunResult::Interrupted if self.timed_out => format!("it took longer than its state machine allows ({at})"),
             RunResult::Interrupted => format!("{are_left} since a stop {at}"),
             _ => format!("{} ({at})", with_flags(&output.message)),
         }

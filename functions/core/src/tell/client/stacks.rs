@@ -83,6 +83,10 @@ pub struct HowFar {
     pub left_ms: Option<Millis>,
 }
 
+/// The `Comment` of a dry run whose teardown someone has already confirmed. If it is refused, no teardown follows that could tell of
+/// the refusal.
+pub const PLAN_OF_TEARDOWN: &str = "ebb destroy --yes";
+
 /// A teardown that has left the stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -91,6 +95,9 @@ pub struct LastTeardown {
     pub ended_at: Millis,
     /// Whether it has tried a delete.
     pub has_begun: bool,
+    /// Whether Step Functions has ended it, and no person.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub timed_out: bool,
     /// Its output, without effects and warnings.
     pub output: RunOutput,
 }

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Attention, HistoryRun, RunKind, StackAt, StartedBy, agree};
 use crate::Millis;
-use crate::base::glob;
 use crate::request::NameInSweep;
+use crate::tell::client::StackSearch;
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -15,7 +15,7 @@ pub struct HistoryFilter {
     pub since: Millis,
     /// At most so many runs that have ended.
     pub most: Option<usize>,
-    /// The name of a sweep, or a pattern of stacks. Case does not matter for stacks, so that no slip hides a failure.
+    /// The name of a sweep, or a [`StackSearch`].
     pub name: Option<String>,
     /// One run. A sweep comes with its teardowns.
     pub run_id: Option<String>,
@@ -36,10 +36,13 @@ impl HistoryFilter {
             run.run_id == *id || matches!(&run.started_by, Some(StartedBy::Sweep { sweep_id, .. }) if sweep_id == id)
         };
         let is_named = match run.kind {
-            RunKind::Teardown => run.stack.as_ref().map_or(self.name.is_none(), |stack| self.means(stack, true)),
+            RunKind::Teardown => {
+                run.stack.as_ref().map_or(self.name.is_none(), |stack| self.means(stack, run.owner.as_deref(), true))
+            }
             // A stack that has a teardown is in the history with that.
             RunKind::Sweep => {
-                !self.names_stack_of(run) || run.stacks.iter().any(|left| left.run_id.is_none() && self.means(&left.stack, true))
+                !self.names_stack_of(run)
+                    || run.stacks.iter().any(|left| left.run_id.is_none() && self.means(&left.stack, left.owner.as_deref(), true))
             }
         };
         is_named
@@ -60,7 +63,7 @@ impl HistoryFilter {
     /// Takes the stacks that nobody has asked for out of a sweep.
     pub(super) fn narrow(&self, mut run: HistoryRun) -> HistoryRun {
         let by_name = self.names_stack_of(&run);
-        run.stacks.retain(|left| self.means(&left.stack, by_name));
+        run.stacks.retain(|left| self.means(&left.stack, left.owner.as_deref(), by_name));
         run
     }
 
@@ -68,8 +71,10 @@ impl HistoryFilter {
         self.name.is_some() && self.name != sweep.sweep
     }
 
-    fn means(&self, stack: &StackAt, by_name: bool) -> bool {
-        self.name.as_ref().is_none_or(|name| !by_name || matches(name, &stack.stack))
+    fn means(&self, stack: &StackAt, owner: Option<&str>, by_name: bool) -> bool {
+        self.name
+            .as_ref()
+            .is_none_or(|name| !by_name || StackSearch::parse(name).is_ok_and(|search| search.finds(&stack.stack, owner)))
             && (self.accounts.is_empty() || stack.account.as_ref().is_none_or(|account| self.accounts.contains(account)))
             && agree(&self.region, &stack.region)
             && agree(&self.bucket, &stack.bucket)
@@ -81,9 +86,4 @@ impl HistoryFilter {
 fn has_failed(run: &HistoryRun) -> bool {
     let is_spared = run.output.as_ref().is_some_and(|output| Attention::of_failure(&run.execution, output) == Attention::Spared);
     run.attention.is_some() && !(is_spared && matches!(run.started_by, Some(StartedBy::Sweep { .. })))
-}
-
-fn matches(pattern: &str, stack: &str) -> bool {
-    pattern.eq_ignore_ascii_case(stack)
-        || pattern.contains(['*', '?']) && glob::any_case(&[pattern.to_owned()]).is_ok_and(|set| set.is_match(stack))
 }

@@ -105,6 +105,9 @@ pub struct HistoryRun {
     /// `None` while it runs, as is `result`.
     pub ended_at: Option<Millis>,
     pub result: Option<RunResult>,
+    /// Whether Step Functions has ended it, and no person.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub timed_out: bool,
     /// How it ended, in a few words.
     pub summary: String,
     pub message: Option<String>,
@@ -205,7 +208,7 @@ pub enum StartedBy {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         name: Option<String>,
     },
-    /// An execution does not name its schedule. It has the very input of this one.
+    /// The input of the execution names this schedule, or is the very input of it.
     Schedule {
         name: String,
     },
