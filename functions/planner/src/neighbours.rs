@@ -224,12 +224,13 @@ impl Neighbourhood<'_> {
             return Ok(Comparison { imports, is_parsed: true, ..Comparison::default() });
         }
         // The lock is read before the state. If the neighbour's teardown ends in between, the state already shows its result.
-        let may_give_up = self.run.options.only_leftovers.is_none() && (is_regionless || claims.may_share(summary));
+        let may_share = is_regionless || claims.may_share(summary);
+        let may_give_up = self.run.options.only_leftovers.is_none() && may_share;
         let is_torn_down = may_give_up && self.is_torn_down(key).await?;
-        // The index contains only hashes, so the state decides. The listing is older than the reading of the lock, so it cannot
-        // vouch for a state that has to be read after that.
+        // The index contains only hashes, so the state decides. For a shared resource, the listing's ETag is not enough: it is
+        // older than the reading of the lock, and does not show when the state was written, which decides an adoption.
         let object =
-            if may_give_up { self.bucket.get(&state.listed.key).await? } else { self.index.object(self.bucket, state).await? };
+            if may_share { self.bucket.get(&state.listed.key).await? } else { self.index.object(self.bucket, state).await? };
         let Some(object) = object else {
             return Ok(Comparison::default());
         };
