@@ -233,6 +233,7 @@ impl<'a> Judge<'a> {
                 format!("{}. {stack} imports from that stack, so {stack} is deleted first", uses())
             }
             (_, Relation::GoesLater) => format!("{}. {keep}", uses()),
+            (_, Relation::GoesToo) => format!("{}. This plan counts on the teardown of that stack, too", uses()),
             _ => format!("{}. It is deleted, because confirmResources names it", uses()),
         }
     }

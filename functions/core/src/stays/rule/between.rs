@@ -86,6 +86,7 @@ pub(crate) fn answer(how: How, named: NamedResource, other: Other, run: &Run) ->
             How::DataKey if other.retains_user => Consequence::Retain,
             _ => Consequence::Hold,
         },
+        How::Property | How::DataKey | How::Contents if goes_too && run.dry_run && !named.is_retained => Consequence::Warn,
         _ if goes_too => Consequence::Delete,
         How::Policy if other.is_protected && named.is_store && !named.is_confirmed => Consequence::Retain,
         How::Watches | How::Policy if named.is_retained => Consequence::Delete,

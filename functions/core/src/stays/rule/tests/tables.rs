@@ -164,5 +164,5 @@ fn between_stacks_the_property_decides() {
     let with_data = Run { options: Options { delete_data: true, ..Options::default() }, ..Run::default() };
     assert_eq!(answer(How::Contents, store, with(Relation::GoesToo), &with_data), Consequence::Hold);
     let dry_run = Run { dry_run: true, ..Run::default() };
-    assert_eq!(answer(How::Contents, store, with(Relation::GoesToo), &dry_run), Consequence::Delete);
+    assert_eq!(answer(How::Contents, store, with(Relation::GoesToo), &dry_run), Consequence::Warn);
 }
