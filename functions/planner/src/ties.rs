@@ -1,7 +1,7 @@
 //! How other stacks are tied to a stack, by the comparison that its teardown makes. Sweeps and `ebb destroy` order stacks by this.
 
-use ebb_core::stays::neighbours::{Claims, Tie, TieKind, ties};
-use ebb_core::{Result, root_of};
+use ebb_core::stays::neighbours::{Claims, Seen, Tie, TieKind, ties};
+use ebb_core::{Result, Run, root_of};
 use ebb_store::{Content, IndexedState, at_once};
 
 use crate::neighbours::Neighbourhood;
@@ -10,6 +10,16 @@ use crate::survey::Survey;
 /// The ties that can order stacks. `states` have their prefixes, and may include the stack's own. One that the bucket does not give
 /// out is left to the teardown, which it refuses.
 pub(crate) async fn ties_to(at: Neighbourhood<'_>, survey: &Survey, states: &[(String, IndexedState)]) -> Result<Vec<Tie>> {
+    Ok(ordering(at.run, survey, &see_states(at, survey, states).await?))
+}
+
+/// Those ties of the neighbours that can order stacks.
+pub(crate) fn ordering(run: &Run, survey: &Survey, seen: &[Seen]) -> Vec<Tie> {
+    ties(run, &survey.exports, seen).into_iter().filter(|tie| tie.kind != TieKind::Watches).collect()
+}
+
+/// Compares the stack with those of the `states` that may have something to do with it.
+pub(crate) async fn see_states(at: Neighbourhood<'_>, survey: &Survey, states: &[(String, IndexedState)]) -> Result<Vec<Seen>> {
     let run = at.run;
     let claims = &Claims::of(survey.graph.nodes(), &run.region, &survey.exports.ids)
         .in_account(&run.account)
@@ -32,5 +42,5 @@ pub(crate) async fn ties_to(at: Neighbourhood<'_>, survey: &Survey, states: &[(S
     for ((prefix, _), answer) in others.iter().zip(at_once(checks).await) {
         seen.push(answer.map_err(|why| at.not_known(prefix, &why))?.0);
     }
-    Ok(ties(run, &survey.exports, &seen).into_iter().filter(|tie| tie.kind != TieKind::Watches).collect())
+    Ok(seen)
 }

@@ -25,17 +25,29 @@ impl NamedStack {
 /// The stacks in their order, which is the given one wherever they are not tied. Stacks of which none can be torn down first are
 /// left out, with all that wait for them. `None` if no stack needs another.
 pub fn group(stacks: &[NamedStack]) -> Option<Group> {
-    let mut selection = selection(stacks)?;
-    selection.chosen.iter_mut().for_each(|chosen| chosen.group = 0);
-    Some(Group::begin(&selection, 0))
+    are_tied(stacks).then(|| in_order(stacks))
+}
+
+/// The same, whether or not a stack needs another.
+pub fn in_order(stacks: &[NamedStack]) -> Group {
+    let mut selection = selection(stacks);
+    for chosen in &mut selection.chosen {
+        chosen.group = 0;
+    }
+    Group::begin(&selection, 0)
+}
+
+/// Whether one of the stacks needs another.
+pub fn are_tied(stacks: &[NamedStack]) -> bool {
+    stacks.iter().flat_map(|stack| &stack.needed_by).any(|other| stacks.iter().any(|stack| stack.is(other)))
 }
 
 /// What a sweep would say about a cycle among the stacks that it can never tear down, with the way out.
 pub fn stuck_cycle(stacks: &[NamedStack]) -> Option<String> {
-    selection(stacks)?.excluded.into_iter().find(|stack| stack.problem == Some(Problem::Cycle)).map(|stack| stack.reason)
+    selection(stacks).excluded.into_iter().find(|stack| stack.problem == Some(Problem::Cycle)).map(|stack| stack.reason)
 }
 
-fn selection(stacks: &[NamedStack]) -> Option<Selection> {
+fn selection(stacks: &[NamedStack]) -> Selection {
     let (mut imports, mut claims) = (Vec::new(), Vec::new());
     for (on, other) in stacks.iter().enumerate().flat_map(|(on, stack)| stack.needed_by.iter().map(move |other| (on, other))) {
         let Some(by) = stacks.iter().position(|stack| stack.is(other)) else { continue };
@@ -47,11 +59,8 @@ fn selection(stacks: &[NamedStack]) -> Option<Selection> {
             claims.push(Claim { on, by: Some(by), tie, prospect: Prospect::Chosen });
         }
     }
-    if imports.is_empty() && claims.is_empty() {
-        return None;
-    }
     let trees = Vec::from_iter(stacks.iter().map(|stack| Tree::named(&stack.stack, &stack.region)));
     let judged = Judged { verdicts: (0..trees.len()).map(|n| (n, Ok(Forecast::default()))).collect(), excluded: Vec::new() };
     let links = waiting::with_claims(imports, claims);
-    Some(settle_links(&Sweep::default(), &Select::default(), &trees, judged, &links, &Earlier::default()))
+    settle_links(&Sweep::default(), &Select::default(), &trees, judged, &links, &Earlier::default())
 }

@@ -32,6 +32,24 @@ impl Reach {
     }
 }
 
+/// The further edges that let one stack of each of these `sets` come after the others, so that its plan can say that it deletes
+/// what they share. That is the last one of its set, unless the `edges` say otherwise. They make no new cycle.
+#[doc(hidden)]
+pub fn of_sharers(edges: &[Edge], sets: &[Vec<usize>]) -> BTreeSet<Edge> {
+    let (mut reach, mut added) = (Reach::of(edges), BTreeSet::new());
+    for set in sets {
+        let is_before = |one: usize, other: usize| reach.leads(one, other) && !reach.leads(other, one);
+        let Some(&last) = set.iter().rfind(|&&one| !set.iter().any(|&other| is_before(one, other))) else { continue };
+        for &other in set {
+            if other != last && !reach.leads(last, other) {
+                reach.0.add_edge(other, last, ());
+                added.insert((other, last));
+            }
+        }
+    }
+    added
+}
+
 /// The nodes in an order that fits every edge. If several nodes can come next, the one with the smallest key does. Nodes of a
 /// cycle are left out, so callers must break cycles first.
 pub fn sorted<K: Ord>(nodes: &[usize], edges: &[Edge], key: impl Fn(usize) -> K) -> Vec<usize> {
@@ -102,6 +120,14 @@ mod tests {
         let after = [vec![], vec![], vec![0, 1], vec![], vec![2], vec![3]];
         assert_eq!(groups(&after), [0, 0, 0, 1, 0, 1]);
         assert_eq!(levels(&after), [0, 0, 1, 0, 2, 1]);
+    }
+
+    #[test]
+    fn the_last_sharer_follows_the_others_unless_it_has_to_come_first() {
+        assert_eq!(of_sharers(&[], &[vec![0, 1, 2]]), [(0, 2), (1, 2)].into());
+        assert_eq!(of_sharers(&[(1, 2), (2, 0)], &[vec![0, 1]]), [(1, 0)].into());
+        // 0 and 2 start together, so 1 cannot come between them.
+        assert_eq!(of_sharers(&[(0, 2), (2, 0)], &[vec![0, 1], vec![1, 2], vec![0, 2]]), [(0, 1), (2, 1)].into());
     }
 
     proptest! {

@@ -2,14 +2,14 @@
 //! example, a teardown would retain a table that `Api` uses and delete the rest, but a sweep leaves the whole stack until `Api`
 //! is deleted.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::needs::How;
 use super::verdict::{Judge, Seen};
 use crate::base::text;
 use crate::record::Exports;
 use crate::request::short_id;
-use crate::{Run, root_of};
+use crate::{Run, StackRef, root_of};
 
 /// A later variant counts more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,4 +67,19 @@ pub fn ties(run: &Run, exports: &Exports, seen: &[Seen]) -> Vec<Tie> {
         }
     }
     strongest.into_values().collect()
+}
+
+/// For each resource that other stacks under the run's prefix record, too: those stacks. What a teardown does with it depends on
+/// whether it is the last one. The same is true for the notifications of a bucket.
+pub fn sharers(run: &Run, seen: &[Seen]) -> BTreeSet<BTreeSet<StackRef>> {
+    let mut by_resource: BTreeMap<&str, BTreeSet<StackRef>> = BTreeMap::new();
+    for other in seen.iter().filter(|other| !other.is_inside && other.prefix == run.prefix) {
+        let region = other.region.as_ref().unwrap_or(&run.region);
+        let stack = StackRef { stack: root_of(&other.stack).to_owned(), region: region.clone() };
+        let notifications = other.overlap.needs.iter().filter(|(_, found)| found.how == How::Notifications);
+        for id in other.overlap.shared.keys().chain(notifications.map(|(id, _)| id)) {
+            by_resource.entry(id).or_default().insert(stack.clone());
+        }
+    }
+    by_resource.into_values().collect()
 }
