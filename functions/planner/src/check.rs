@@ -17,7 +17,7 @@ use crate::retry::retry_transient;
 use crate::source::Source;
 use crate::survey::survey;
 use crate::sweep::read_once::ReadOnce;
-use crate::{Deps, extended_rights, foresee, if_exists, needed_by, only_leftovers};
+use crate::{Deps, assumed, extended_rights, foresee, if_exists, needed_by, only_leftovers};
 
 /// The run, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, Failure> {
@@ -61,7 +61,7 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
         answers::send(&deps.services, &sender, &run.run_id, &Answer::accepted(&run)).await;
     }
     let mut answer = judged.unwrap_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run));
-    let added = needed_by::add(answer.output.as_mut(), &run, deps).await;
+    let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
     Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
 }
 
@@ -76,7 +76,8 @@ fn is_of_leftovers(run: &Run) -> bool {
 
 async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
     let clock = &*deps.services.clock;
-    let bucket = deps.services.accounts.bucket(run).await?;
+    let stored = deps.services.accounts.bucket(run).await?;
+    let bucket = retry_transient(clock, || Box::pin(assumed::bucket(stored.clone(), run, deps))).await?;
     // A dry run takes no lock, so a second reading would prove nothing.
     let read_once = ReadOnce::of(&*bucket);
     let reads: &dyn Bucket = if run.dry_run { &read_once } else { &*bucket };
@@ -97,7 +98,7 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
     let answer = CheckAnswer::go(run.clone(), plan::workers_to_warm_up(&survey.graph));
     let Some(events) = events else { return Ok(answer) };
     let past = Past { plan: Ok(plan), events };
-    match Box::pin(first_of_dry_run(deps.neighbourhood(reads, &run), survey, past, &*bucket, deps)).await {
+    match Box::pin(first_of_dry_run(deps.neighbourhood(reads, &run), survey, past, &*stored, deps)).await {
         Ok(first) => Ok(answer.planned(first)),
         Err(run_error) => {
             tracing::warn!(run = %run.run_id, cause = %run_error.message, "not planned by the check");

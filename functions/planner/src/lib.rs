@@ -2,6 +2,7 @@
 //! sweep, it chooses the stacks and their order, and reports the results. It reads and writes the bucket; the decisions are in
 //! `ebb_core`. Of AWS, it calls only S3, STS, DescribeExecution, ListExecutions and GetRole.
 
+mod assumed;
 mod bucket_key;
 mod check;
 mod cycle;

@@ -1,6 +1,9 @@
-//! A dry run with `goesWith` says which of those stacks need its stack, so that a program can put them in order.
+//! A dry run with `goesWith` says how those stacks are tied to its stack, so that a program can put them in order.
+
+use std::collections::BTreeSet;
 
 use ebb_core::request::split_id;
+use ebb_core::stays::neighbours::sharers;
 use ebb_core::teardown::output::NeededBy;
 use ebb_core::{Result, Run, RunResult};
 use serde_json::{Value, json};
@@ -8,27 +11,48 @@ use serde_json::{Value, json};
 use crate::Deps;
 use crate::retry::retry_transient;
 use crate::survey::tree;
-use crate::ties::ties_to;
+use crate::ties::{ordering, see_states};
 
-/// Adds `neededBy` to the output of a dry run that made a plan, or that other stacks refuse.
-pub(crate) async fn add(output: Option<&mut Value>, run: &Run, deps: &Deps) -> Result<()> {
+#[derive(Default)]
+pub(crate) struct Ties {
+    needed_by: Vec<NeededBy>,
+    /// `region/Stack`.
+    shares_with: Vec<String>,
+}
+
+/// Adds `neededBy` and `sharesWith` to the output of a dry run that made a plan, or that other stacks refuse.
+pub(crate) async fn add(output: Option<&mut Value>, ties: impl Future<Output = Result<Option<Ties>>>) -> Result<()> {
     let is_answer =
         |output: &&mut Value| [RunResult::DryRun, RunResult::ActiveImports].iter().any(|of| output["result"] == of.name());
-    let Some(output) = output.filter(|_| run.dry_run && !run.goes_with.is_empty()).filter(is_answer) else { return Ok(()) };
-    let needed_by = retry_transient(&*deps.services.clock, || find(run, deps)).await?;
+    let Some(output) = output.filter(is_answer) else { return Ok(()) };
+    let Some(Ties { needed_by, shares_with }) = ties.await? else { return Ok(()) };
     if !needed_by.is_empty() {
         output["neededBy"] = json!(needed_by);
     }
+    output["sharesWith"] = json!(shares_with);
     Ok(())
 }
 
-async fn find(run: &Run, deps: &Deps) -> Result<Vec<NeededBy>> {
+/// `None` if the run does not ask for them.
+pub(crate) async fn ties(run: &Run, deps: &Deps) -> Result<Option<Ties>> {
+    if !run.dry_run || run.goes_with.is_empty() {
+        return Ok(None);
+    }
+    retry_transient(&*deps.services.clock, || Box::pin(find(run, deps))).await.map(Some)
+}
+
+async fn find(run: &Run, deps: &Deps) -> Result<Ties> {
     let bucket = deps.services.accounts.bucket(run).await?;
     let at = deps.neighbourhood(&*bucket, run);
-    let Some(survey) = tree(at, &deps.guardrails, true).await? else { return Ok(Vec::new()) };
-    let mut states = at.states().await?.states;
+    let (survey, mut all) = tokio::try_join!(tree(at, &deps.guardrails, true), at.states())?;
+    let Some(survey) = survey else { return Ok(Ties::default()) };
     // A caller that has only names does not know the regions yet.
     let is_named = |stack: &str| run.goes_with.iter().any(|name| split_id("", name).1 == ebb_core::root_of(stack));
-    states.retain(|(prefix, state)| *prefix == run.prefix && is_named(&state.listed.stack));
-    Ok(ties_to(at, &survey, &states).await?.into_iter().map(NeededBy::from).collect())
+    all.states.retain(|(prefix, state)| *prefix == run.prefix && is_named(&state.listed.stack));
+    let seen = see_states(at, &survey, &all.states).await?;
+    let sharing: BTreeSet<_> = sharers(run, &seen).into_iter().flatten().collect();
+    Ok(Ties {
+        needed_by: ordering(run, &survey, &seen).into_iter().map(NeededBy::from).collect(),
+        shares_with: sharing.iter().map(|other| format!("{}/{}", other.region, other.stack)).collect(),
+    })
 }

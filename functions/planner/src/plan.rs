@@ -29,7 +29,7 @@ use crate::neighbours::{Inside, Neighbourhood};
 use crate::past::Past;
 use crate::source::Source;
 use crate::survey::{Survey, survey_without};
-use crate::{Deps, needed_by, outside_needs, seen_needs, stale_marks};
+use crate::{Deps, assumed, needed_by, outside_needs, seen_needs, stale_marks};
 
 /// What a warm container remembers of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -57,9 +57,14 @@ pub(crate) async fn plan(request: &PlanRequest, deps: &Deps) -> Result<PlanAnswe
     }
     let answer = async {
         let bucket = deps.services.accounts.bucket(run).await?;
-        let planner = Planner { deps, bucket: &*bucket, run, began: deps.services.clock.now() };
-        let mut answer = planner.answer(request, &mut warm.files).await?;
-        needed_by::add(answer.output.as_mut(), run, deps).await.map(|()| answer)
+        // Only the first record of a dry run depends on other stacks.
+        let may_begin = request.step == 0 || !Gone::among(&request.results, request.step).is_empty();
+        let assumed = if may_begin { Box::pin(assumed::bucket(bucket.clone(), run, deps)).await? } else { bucket.clone() };
+        let planner = Planner { deps, bucket: &*bucket, assumed: &*assumed, run, began: deps.services.clock.now() };
+        // At the same time, because this plan of a dry run is nearly always its last.
+        let (answer, ties) = tokio::join!(Box::pin(planner.answer(request, &mut warm.files)), needed_by::ties(run, deps));
+        let mut answer = answer?;
+        needed_by::add(answer.output.as_mut(), std::future::ready(ties)).await.map(|()| answer)
     };
     let answer = answer.await;
     *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = warm;
@@ -100,7 +105,7 @@ pub(crate) async fn first_of_dry_run(
     let run = at.run;
     let request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
     let mut warm = Warm { run_id: run.run_id.clone(), files: Files::default() };
-    let planner = Planner { deps, bucket, run, began: deps.services.clock.now() };
+    let planner = Planner { deps, bucket, assumed: at.bucket, run, began: deps.services.clock.now() };
     let surveyed = Surveyed { survey: Ok(Some(survey)), past };
     let answer = Box::pin(planner.begin(at, surveyed, None, &request, &mut warm.files)).await?;
     *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = warm;
@@ -135,6 +140,8 @@ struct Surveyed {
 struct Planner<'a> {
     deps: &'a Deps,
     bucket: &'a dyn Bucket,
+    /// The same as it would be after the plans that a dry run assumes.
+    assumed: &'a dyn Bucket,
     run: &'a Run,
     /// When this call began. It reads the locks after that.
     began: Millis,
@@ -264,7 +271,7 @@ impl Planner<'_> {
     }
 
     fn at(&self) -> Neighbourhood<'_> {
-        self.deps.neighbourhood(self.bucket, self.run)
+        self.deps.neighbourhood(self.assumed, self.run)
     }
 
     /// Ends a run whose last plan is recorded. Reads the record and the locks again.
@@ -328,7 +335,7 @@ impl Planner<'_> {
     async fn survey(&self, gone: &Gone) -> Result<Surveyed> {
         let nested = async { self.fence_nested(lock::tree(self.bucket, self.run).await?).await };
         // `check` has already refused a state without a region if the request contained none.
-        let survey = survey_without(self.deps.neighbourhood(self.bucket, self.run), &self.deps.guardrails, true, gone);
+        let survey = survey_without(self.at(), &self.deps.guardrails, true, gone);
         // All at the same time: the run has had the locks since before this plan.
         let (nested, survey, past) = tokio::join!(nested, survey, Past::read(self.bucket, self.run));
         nested.map(|()| Surveyed { survey, past })

@@ -1,5 +1,6 @@
 //! Tests the planner with a memory bucket.
 
+mod assumed;
 mod bad_states;
 mod bound;
 mod check;

@@ -61,6 +61,7 @@ pub async fn requested_run(
         confirm_resources: request.confirm_resources.clone(),
         denied_options: guardrails.forbidden_options(&request.stack),
         goes_with: request.goes_with.clone(),
+        after_plans: request.after_plans.clone(),
     })
 }
 

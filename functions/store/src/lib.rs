@@ -4,6 +4,8 @@
 pub mod adoptable;
 pub mod at_once;
 pub mod conformance;
+#[doc(hidden)]
+pub mod earlier_plans;
 pub mod event_log;
 mod exports;
 pub mod history;

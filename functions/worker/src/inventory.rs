@@ -7,11 +7,11 @@ use ebb_core::ports::blockers::{Course, Identity, Inventory, Recorded};
 use ebb_core::request::split_id;
 use ebb_core::teardown::plan::count_within;
 use ebb_core::{
-    Bucket, Code, DeleteError, ErrorKind, Fate, Guardrails, ResourceRecord, Result, Row, Run, RunError, RunResult, StackKey,
-    StackRef, StateDoc, Status, is_custom_resource,
+    Bucket, Code, DeleteError, ErrorKind, Fate, Guardrails, Node, ResourceRecord, Result, Row, Run, RunError, RunRecord,
+    RunResult, StackKey, StackRef, StateDoc, Status, is_custom_resource,
 };
 use ebb_store::prefixes::Prefixes;
-use ebb_store::{Content, IndexedState, StateIndex, at_once, lock, record_file, state_file};
+use ebb_store::{Content, IndexedState, StateIndex, at_once, earlier_plans, lock, record_file, state_file, try_at_once};
 use tokio::sync::OnceCell;
 
 /// What the run record says about the resources of the run.
@@ -86,15 +86,17 @@ impl<'a> StoredInventory<'a> {
         Ok(rows)
     }
 
-    /// What the teardowns of the stacks of `goesWith` delete.
+    /// What the teardowns of the stacks of `goesWith` delete, and the plans in `afterPlans`.
     async fn going(&self) -> Result<&Vec<Row>> {
         let read = || async {
-            let mut rows = Vec::new();
+            let plans = earlier_plans::read(&*self.bucket, self.run).await?;
+            let reads: Vec<_> = plans.iter().map(|plan| self.deleted_by(plan)).collect();
+            let mut rows = try_at_once(reads).await?.concat();
             for name in &self.run.goes_with {
                 let (region, stack) = split_id(&self.run.region, name);
                 let other = Run { stack: stack.into(), region: region.into(), ..self.run.clone() };
-                // A request may name its own stack there.
-                if other.key() == self.run.key() {
+                // A request may name its own stack there. A plan knows better than a state what its stack retains.
+                if other.key() == self.run.key() || plans.iter().any(|plan| plan.run.key() == other.key()) {
                     continue;
                 }
                 for key in lock::tree(&*self.bucket, &other).await? {
@@ -105,6 +107,13 @@ impl<'a> StoredInventory<'a> {
             Ok(rows)
         };
         self.going.get_or_try_init(read).await
+    }
+
+    async fn deleted_by(&self, plan: &RunRecord) -> Result<Vec<Row>> {
+        let files = earlier_plans::states(&*self.bucket, plan).await?.unwrap_or_default();
+        let nodes = Node::all(files.all().map(|file| (file.key.stack.as_str(), &file.doc)));
+        let is_deleted = |node: &Node| plan.resources.get(&node.id).is_some_and(ResourceRecord::would_be_deleted);
+        Ok(nodes.into_iter().filter(is_deleted).map(|node| node.row).collect())
     }
 
     /// How many things the check allows in a container, if `own` are the run's. A dry run counts the stacks of `goesWith` as gone,

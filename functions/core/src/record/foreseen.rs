@@ -110,6 +110,21 @@ impl ResourceRecord {
 }
 
 impl RunRecord {
+    /// In a dry run that has ended: whether the teardown would pass its checks.
+    #[doc(hidden)]
+    pub fn would_begin(&self) -> bool {
+        self.run.options.skip_guarded || self.resources.values().all(|row| row.guard().is_none())
+    }
+
+    /// Gives the resources of a dry run the statuses that they have when every delete has succeeded.
+    #[doc(hidden)]
+    pub fn delete_as_planned(&mut self) {
+        for row in self.resources.values_mut().filter(|row| row.would_be_deleted()) {
+            // It waits, so both changes are legal.
+            _ = row.change(Status::InFlight, self.at).and_then(|()| row.change(Status::Deleted, self.at));
+        }
+    }
+
     pub fn binding(&self) -> Option<&Binding> {
         self.foresight.as_ref()?.binding.as_ref()
     }

@@ -1,5 +1,6 @@
 //! The input of the teardown machine. It is read strictly, because a misspelt field that is ignored can cost a database.
 
+mod after_plans;
 pub mod command;
 mod execution_name;
 mod force_unlock;
@@ -15,6 +16,8 @@ pub mod resource_names;
 mod resource_timeout;
 pub mod run;
 
+#[doc(hidden)]
+pub use after_plans::PlanName;
 #[doc(hidden)]
 pub use execution_name::refuse_name_of_dry_run;
 pub use execution_name::{
@@ -82,6 +85,12 @@ pub struct Request {
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub goes_with: Vec<String>,
+    /// Only for a dry run: the plans of stacks under the same prefix that you tear down first, each as `region/Stack/` and its
+    /// `plan.id`. The dry run assumes that their teardowns have ended as planned, and also those that these plans assume. It ignores
+    /// a plan whose stack has changed since, or whose teardown would be refused.
+    #[serde(default)]
+    #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
+    pub after_plans: Vec<String>,
     /// Refuse a stack that was deployed, or torn down in part, after you looked at it. The value is the `lastModified` of the
     /// state that you saw, in milliseconds since 1970.
     #[cfg_attr(test, schemars(range(max = MAX_LAST_MODIFIED)))]
@@ -133,6 +142,7 @@ impl Request {
         request.options.check()?;
         resource_ids::check(stack, &request.retain_resources, &request.confirm_resources)?;
         resource_ids::check_goes_with(&request)?;
+        after_plans::check(&request)?;
         let last_modified = request.expected_last_modified.is_none_or(|at| at <= MAX_LAST_MODIFIED);
         require(last_modified, "expectedLastModified", "must be milliseconds since 1970")?;
         let form = "must be the `plan.id` in the output of a dry run, such as 20260815T093012123Z-1a2b3c4d";

@@ -73,6 +73,9 @@ pub struct Run {
     /// The stacks as the request has them; see [`Run::goes_with`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub goes_with: Vec<String>,
+    /// For a dry run: the plans that it takes as carried out, as the request has them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub after_plans: Vec<String>,
 }
 
 impl Run {

@@ -15,6 +15,8 @@ use crate::{Code, DeleteError, Millis, Preflight, Refusal, ResourceRecord, Run, 
 pub const MAX_TASKS: usize = 100;
 /// How many of them take as much room as the longest `retainResources` and `confirmResources`, which are in the same payload.
 const ROOM_FOR_IDS: usize = 3;
+/// The same for the longest `afterPlans`.
+const ROOM_FOR_PLANS: usize = 8;
 /// Polls that fall this close together share a wave.
 const TOGETHER: Millis = 500;
 /// The longest single wait. After it, the planner reads the lock.
@@ -102,10 +104,11 @@ pub(super) fn end(state: &mut PlanState<'_>, context: PlanContext) -> Answer {
 
 /// The largest wave of this run.
 pub(super) fn max_tasks(run: &Run) -> usize {
+    let most = if run.after_plans.is_empty() { MAX_TASKS } else { MAX_TASKS - ROOM_FOR_PLANS };
     if [&run.retain_resources, &run.confirm_resources, &run.goes_with].iter().all(|ids| ids.is_empty()) {
-        MAX_TASKS
+        most
     } else {
-        MAX_TASKS - ROOM_FOR_IDS
+        most - ROOM_FOR_IDS
     }
 }
 

@@ -116,9 +116,8 @@ fn decide(state: &mut PlanState<'_>, node: usize, neighbour: &str) {
 
 /// Leaves the resource in AWS and removes its record from this state.
 fn leave(state: &mut PlanState<'_>, node: usize, reason: String) {
-    let dry_run = state.record.run.dry_run;
     state.settle(node, Status::Retained, Code::Shared, reason);
-    if let Some(shared) = state.row_mut(node).and_then(|resource| resource.shared.as_mut()).filter(|_| !dry_run) {
+    if let Some(shared) = state.row_mut(node).and_then(|resource| resource.shared.as_mut()) {
         shared.stage = SharedStage::Left;
     }
 }

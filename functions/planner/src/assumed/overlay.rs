@@ -1,0 +1,158 @@
+//! A bucket whose changes stay in memory.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use ebb_core::base::text::digest;
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
+use serde::{Deserialize, Serialize};
+
+/// By key. A deleted object is `None`.
+type Changes = BTreeMap<String, Option<Object>>;
+
+pub(super) struct Overlay {
+    bucket: Arc<dyn Bucket>,
+    /// The only key whose writes reach the bucket: that of the dry run's own record.
+    record: String,
+    changes: Mutex<Changes>,
+}
+
+/// Where a listing continues.
+#[derive(Default, Serialize, Deserialize)]
+struct Position {
+    token: Option<String>,
+    last_key: String,
+}
+
+impl Overlay {
+    pub(super) fn new(bucket: Arc<dyn Bucket>, record: String) -> Self {
+        Overlay { bucket, record, changes: Mutex::default() }
+    }
+
+    pub(super) fn write(&self, key: &str, body: Vec<u8>, kms_key: Option<String>) {
+        self.changes().insert(key.to_owned(), Some(Object { kms_key, ..object(Put::json(body)) }));
+    }
+
+    pub(super) fn remove(&self, key: &str) {
+        self.changes().insert(key.to_owned(), None);
+    }
+
+    fn changes(&self) -> MutexGuard<'_, Changes> {
+        self.changes.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Only an earlier change can break a condition, because the caller has just read what the bucket has.
+    fn change(&self, operation: &'static str, key: &str, new: Option<Object>, when: &When) -> Result<(), BucketError> {
+        let mut changes = self.changes();
+        let holds = changes.get(key).is_none_or(|old| match when {
+            When::Absent => old.is_none(),
+            When::Unchanged(etag) => old.as_ref().is_some_and(|old| old.etag == *etag),
+            When::Always => true,
+        });
+        if !holds {
+            return Err(BucketErrorKind::Precondition.of(operation, key, "PreconditionFailed", "another plan has changed it"));
+        }
+        changes.insert(key.to_owned(), new);
+        Ok(())
+    }
+}
+
+/// S3 has no such ETag, so a warm container never takes what it remembers of this object for a real one.
+fn object(Put { body, metadata, .. }: Put) -> Object {
+    Object { etag: format!("\"assumed-{}\"", digest(&body)), body, metadata, date: None, last_modified: None, kms_key: None }
+}
+
+#[async_trait]
+impl Bucket for Overlay {
+    fn name(&self) -> &str {
+        self.bucket.name()
+    }
+
+    async fn get(&self, key: &str) -> Result<Option<Object>, BucketError> {
+        let changed = self.changes().get(key).cloned();
+        match changed {
+            Some(object) => Ok(object),
+            None => self.bucket.get(key).await,
+        }
+    }
+
+    /// Only a state that Ebb cannot parse is read in pieces, and such a state has no plan.
+    async fn get_piece(&self, key: &str, first: usize, length: usize) -> Result<Option<Object>, BucketError> {
+        self.bucket.get_piece(key, first, length).await
+    }
+
+    async fn put(&self, key: &str, put: Put, when: When) -> Result<String, BucketError> {
+        if key == self.record {
+            return self.bucket.put(key, put, when).await;
+        }
+        let new = object(put);
+        let etag = new.etag.clone();
+        self.change("PutObject", key, Some(new), &when).map(|()| etag)
+    }
+
+    async fn delete(&self, key: &str, when: When) -> Result<(), BucketError> {
+        self.change("DeleteObject", key, None, &when)
+    }
+
+    /// Each change is on the page to which its key belongs, because readers rely on the order of the keys.
+    async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError> {
+        let from: Position = next.and_then(|next| serde_json::from_str(next).ok()).unwrap_or_default();
+        let Listing { keys, etags, next } = self.bucket.list(prefix, from.token.as_deref(), limit).await?;
+        let last_key = keys.last().unwrap_or(&from.last_key).clone();
+        let is_on_page = |key: &String| key.starts_with(prefix) && *key > from.last_key && (next.is_none() || *key <= last_key);
+        let mut page: BTreeMap<String, String> = keys.into_iter().zip(etags).collect();
+        for (key, object) in self.changes().iter().filter(|(key, _)| is_on_page(key)) {
+            match object {
+                Some(object) => page.insert(key.clone(), object.etag.clone()),
+                None => page.remove(key),
+            };
+        }
+        let (keys, etags) = page.into_iter().unzip();
+        let next = next.map(|token| serde_json::json!(Position { token: Some(token), last_key }).to_string());
+        Ok(Listing { keys, etags, next })
+    }
+
+    async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
+        self.bucket.top_folders().await
+    }
+
+    async fn default_key(&self) -> Result<Option<String>, BucketError> {
+        self.bucket.default_key().await
+    }
+
+    async fn versions_under(&self, prefix: &str) -> Result<Vec<Version>, BucketError> {
+        self.bucket.versions_under(prefix).await
+    }
+
+    async fn delete_versions(&self, versions: &[Version]) -> Result<Vec<Version>, BucketError> {
+        Ok(versions.to_vec())
+    }
+
+    async fn presign_put(&self, key: &str, _: Duration) -> Result<String, BucketError> {
+        Err(BucketErrorKind::Denied.of("PutObject", key, "AccessDenied", "a dry run lets no one write"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::Fixture;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_listing_has_each_change_once_and_in_order() {
+        let fixture = Fixture::new();
+        for key in ["m/b", "m/d", "m/f", "m/h"] {
+            fixture.put(key, "{}");
+        }
+        let overlay = Overlay::new(fixture.bucket.clone(), String::new());
+        for key in ["m/a", "m/e", "m/f", "m/z", "other"] {
+            overlay.write(key, Vec::new(), None);
+        }
+        overlay.remove("m/d");
+        let first = overlay.list("m/", None, 2).await.unwrap();
+        let second = overlay.list("m/", first.next.as_deref(), 5).await.unwrap();
+        assert_eq!([first.keys, second.keys], [vec!["m/a", "m/b"], vec!["m/e", "m/f", "m/h", "m/z"]]);
+    }
+}
