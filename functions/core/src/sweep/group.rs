@@ -22,7 +22,7 @@ use super::{RECORD_VERSION, Sweep, Tree, together};
 use crate::base::text;
 use crate::request::input::STARTED_BY;
 use crate::request::run::deployed_again;
-use crate::request::{PLAN_PREFIX, SWEEP_DRY_RUN_PREFIX};
+use crate::request::{PLAN_PREFIX, PlanName, SWEEP_DRY_RUN_PREFIX};
 use crate::sweep::Chosen;
 use crate::{Millis, Refusal, Result, RunResult};
 
@@ -60,6 +60,10 @@ pub struct Row {
     /// Those of `after` and `goes_with` that need it without an import.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needed_by: Vec<usize>,
+    /// Numbers of the stacks that record one of its resources, too, and end before it starts. They need not be deleted.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub follows: Vec<usize>,
     /// Its first teardown left what others of its cycle still had in use. `result` is that one's until the second has ended.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_repeated: bool,
@@ -94,7 +98,7 @@ impl Group {
     pub fn begin(selection: &Selection, group: usize) -> Group {
         let members = selection.chosen.iter().enumerate().filter(|(_, chosen)| chosen.group == group);
         let row = |(n, chosen): (usize, &Chosen)| {
-            let Chosen { stack, region, after, goes_with, needed_by, written, plan, .. } = chosen.clone();
+            let Chosen { stack, region, after, goes_with, needed_by, follows, written, plan, .. } = chosen.clone();
             Row {
                 n,
                 stack,
@@ -102,6 +106,7 @@ impl Group {
                 after,
                 goes_with,
                 needed_by,
+                follows,
                 is_repeated: false,
                 check: None,
                 turn: None,
@@ -175,7 +180,7 @@ impl Group {
 
     fn all_free(&self, dry_run: bool) -> impl Iterator<Item = &Row> {
         let free = move |row: &&Row| match dry_run {
-            true => row.status == Status::Waiting,
+            true => row.status == Status::Waiting && row.before(&self.stacks).all(Row::is_over),
             false => {
                 row.is_ready(&self.stacks)
                     && !together::waits_for_checks(row, &self.stacks)
@@ -281,7 +286,7 @@ impl Row {
     }
 
     /// The input for the teardown of the stack. It has the time of the chosen state, because the stack may be deployed again.
-    fn request(&self, sweep: &Sweep, location: usize, goes_with: Vec<String>) -> Value {
+    fn request(&self, sweep: &Sweep, location: usize, group: &[Row]) -> Value {
         let mut request = json!({"stack": self.stack, "region": self.region, STARTED_BY: sweep.execution});
         if sweep.dry_run || self.is_being_checked() {
             request["dryRun"] = true.into();
@@ -303,6 +308,11 @@ impl Row {
                 request["target"] = json!(target);
             }
         }
+        let after_plans: Vec<String> = self.before(group).filter_map(Row::plan_name).collect();
+        if sweep.dry_run && !after_plans.is_empty() && PlanName::fit(&after_plans) {
+            request["afterPlans"] = after_plans.into();
+        }
+        let goes_with = together::goes_with(self, group, sweep.dry_run);
         if !goes_with.is_empty() {
             request["goesWith"] = goes_with.into();
         }
@@ -313,7 +323,23 @@ impl Row {
     /// Whether it could start: its consumers in `group` are deleted.
     pub(super) fn is_ready(&self, group: &[Row]) -> bool {
         let mut consumers = group.iter().filter(|consumer| self.after.contains(&consumer.n));
-        self.status == Status::Waiting && !self.is_being_checked() && consumers.all(Row::is_gone)
+        let is_its_turn = consumers.all(Row::is_gone) && self.before(group).all(Row::is_over);
+        self.status == Status::Waiting && !self.is_being_checked() && is_its_turn
+    }
+
+    /// The stacks of `group` that end before it starts.
+    fn before<'a>(&'a self, group: &'a [Row]) -> impl Iterator<Item = &'a Row> {
+        group.iter().filter(|other| self.after.contains(&other.n) || self.follows.contains(&other.n))
+    }
+
+    fn is_over(&self) -> bool {
+        matches!(self.status, Status::Ended | Status::Blocked)
+    }
+
+    /// For `afterPlans`, if its dry run has made a plan.
+    fn plan_name(&self) -> Option<String> {
+        let id = self.result.as_ref().filter(|result| result.guarded.is_some())?.run_id.as_deref()?;
+        Some(PlanName { region: &self.region, stack: &self.stack, id }.to_string())
     }
 
     pub(super) fn is_being_checked(&self) -> bool {

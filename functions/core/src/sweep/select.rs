@@ -23,7 +23,7 @@ use super::waiting::{self, Claim, Hold, Link};
 use super::{RECORD_VERSION, Select, Sweep, cycles, together};
 use crate::base::{glob, text};
 use crate::stays::neighbours::importers;
-use crate::{Millis, Result, RunError, RunResult, is_region, is_stack_name, root_of};
+use crate::{Millis, Result, RunError, RunResult, StackRef, is_region, is_stack_name, root_of};
 
 /// The forecast for the teardown of a chosen stack.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,6 +105,10 @@ pub struct Chosen {
     /// Those of `after` and `goes_with` that need it without an import. It stays if one of them does.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needed_by: Vec<usize>,
+    /// Numbers of the stacks that record one of its resources, too, and end before it starts. They need not be deleted.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub follows: Vec<usize>,
     /// When each of its states was last written, by stack. If a state is written later, the stack is not torn down.
     pub written: BTreeMap<String, Option<Millis>>,
     pub forecast: Forecast,
@@ -293,6 +297,7 @@ pub(super) fn settle_links(
             after,
             goes_with,
             needed_by,
+            follows: Vec::new(),
             written: trees[n].written.clone(),
             forecast: forecasts.get(&n).copied().unwrap_or_default(),
             owner: trees[n].owner(),
@@ -309,6 +314,25 @@ pub(super) fn settle_links(
 }
 
 impl Selection {
+    /// Each of the `sharers` has the stacks that record one resource. One of them gets to follow the others, so that a plan knows
+    /// which teardown deletes it. A sweep without a plan needs no such order.
+    #[doc(hidden)]
+    pub fn order_sharers(&mut self, sharers: &BTreeSet<BTreeSet<StackRef>>) {
+        let number = |of: &StackRef| self.chosen.iter().position(|one| one.stack == of.stack && one.region == of.region);
+        // A resource that another stack records stays in any order.
+        let sets: Vec<Vec<usize>> = sharers.iter().filter_map(|set| set.iter().map(number).collect()).collect();
+        let mut edges: Vec<Edge> = Vec::new();
+        for (n, one) in self.chosen.iter().enumerate() {
+            edges.extend(one.after.iter().chain(&one.goes_with).map(|other| (*other, n)));
+        }
+        for (earlier, last) in order::of_sharers(&edges, &sets) {
+            for member in self.chosen[last].goes_with.clone().into_iter().chain([last]) {
+                self.chosen[member].follows.push(earlier);
+            }
+        }
+        self.number_groups();
+    }
+
     pub fn groups(&self) -> usize {
         self.chosen.iter().map(|chosen| chosen.group + 1).max().unwrap_or(0)
     }

@@ -115,11 +115,9 @@ pub(super) fn companions(edges: &[Edge], cycles: &[Vec<usize>], position: &BTree
 }
 
 /// The stacks in `goesWith` for the teardown of `row`. If a member of the cycle may stay, these are only the members that need
-/// the stack and will be deleted. A dry run deletes nothing, so there it also has the consumers, which a real sweep deletes
-/// first.
+/// the stack and will be deleted.
 pub(super) fn going_with<'a>(row: &'a Row, group: &'a [Row], dry_run: bool) -> Vec<&'a Row> {
-    let is_meant = |other: &&Row| row.goes_with.contains(&other.n) || dry_run && row.after.contains(&other.n);
-    let mut others: Vec<&Row> = group.iter().filter(is_meant).collect();
+    let mut others: Vec<&Row> = others(row, group).collect();
     if !(dry_run || row.is_being_checked() || goes(row) && others.iter().all(|other| goes(other))) {
         others = dependents(row, group).filter(|other| goes(other)).collect();
     }
@@ -169,6 +167,7 @@ mod tests {
             after: vec![3],
             goes_with: vec![1, 2],
             needed_by: Vec::new(),
+            follows: Vec::new(),
             is_repeated: false,
             check: Some(Check::Passed),
             turn: None,
@@ -185,6 +184,6 @@ mod tests {
         };
         assert_eq!(of(Status::Waiting, false), ["S1", "eu-west-1/S2"]);
         assert_eq!(of(Status::Ended, false), [""; 0]);
-        assert_eq!(of(Status::Waiting, true), ["S1", "eu-west-1/S2", "S3"]);
+        assert_eq!(of(Status::Waiting, true), ["S1", "eu-west-1/S2"]);
     }
 }

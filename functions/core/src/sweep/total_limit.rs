@@ -40,7 +40,8 @@ impl Selection {
             if numbers.contains_key(&n) {
                 let [after, goes_with, needed_by] =
                     [&chosen.after, &chosen.goes_with, &chosen.needed_by].map(|old| renumbered(old));
-                self.chosen.push(Chosen { after, goes_with, needed_by, ..chosen });
+                let follows = chosen.follows.iter().filter_map(|n| numbers.get(n).copied()).collect();
+                self.chosen.push(Chosen { after, goes_with, needed_by, follows, ..chosen });
             } else if chosen.goes_with.is_empty() {
                 self.excluded.push(Excluded::over_limit(chosen, reason.to_owned()));
             } else {
@@ -48,14 +49,19 @@ impl Selection {
                 self.excluded.push(Excluded::over_limit(chosen, reason));
             }
         }
+        self.excluded.sort_by(|a, b| (&a.stack, &a.region).cmp(&(&b.stack, &b.region)));
+        self.number_groups();
+    }
+
+    /// Gives each chosen stack its group and its level.
+    pub(super) fn number_groups(&mut self) {
         let groups = order::groups(&Vec::from_iter(
-            self.chosen.iter().map(|one| [&one.after[..], &one.goes_with, &one.needed_by].concat()),
+            self.chosen.iter().map(|one| [&one.after[..], &one.goes_with, &one.needed_by, &one.follows].concat()),
         ));
         let levels = order::levels(&Vec::from_iter(self.chosen.iter().map(|one| one.after.clone())));
         for (n, chosen) in self.chosen.iter_mut().enumerate() {
             (chosen.group, chosen.level) = (groups[n], levels[n]);
         }
-        self.excluded.sort_by(|a, b| (&a.stack, &a.region).cmp(&(&b.stack, &b.region)));
     }
 
     /// The first stacks that fit, each with all that it waits for. A cycle without room leaves its places to later stacks.

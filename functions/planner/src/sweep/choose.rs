@@ -120,6 +120,9 @@ pub(super) async fn examine(
     let Compared { verdicts, claims, mut insides } = Candidates { bucket, ..candidates }.compare(&picked, &states).await;
     let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded }, claims, &earlier);
     selection.warnings.extend(warnings);
+    if sweep.dry_run || earlier.plan.is_some() {
+        selection.order_sharers(&insides.values().flat_map(|inside| inside.sharers.iter().cloned()).collect());
+    }
     for chosen in &mut selection.chosen {
         let inside = insides.remove(&(chosen.stack.clone(), chosen.region.clone())).unwrap_or_default();
         chosen.lost_data = inside.lost_data;

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::stays::neighbours::Tie;
+use ebb_core::stays::neighbours::{Tie, sharers};
 use ebb_core::sweep::select::Forecast;
 use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
 use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, lost_data};
 use ebb_core::teardown::effects;
-use ebb_core::{Bucket, Result, Run, RunError, RunResult, StackKey, root_of};
+use ebb_core::{Bucket, Result, Run, RunError, RunResult, StackKey, StackRef, root_of};
 use ebb_store::prefixes::Prefixes;
 use ebb_store::{Content, IndexedState, at_once};
 
@@ -16,7 +16,7 @@ use crate::Deps;
 use crate::extended_rights::usual_seconds;
 use crate::retry::retry_transient;
 use crate::survey::{Survey, tree};
-use crate::ties::ties_to;
+use crate::ties::{ordering, see_states};
 
 /// States with their prefixes.
 type States = Vec<(String, IndexedState)>;
@@ -46,6 +46,8 @@ pub(super) struct Inside {
     pub(super) lost_data: Vec<String>,
     /// The nested stacks that no parent lists, and that would stay.
     pub(super) strays: Vec<String>,
+    /// For each resource that other stacks record, too: all stacks that do.
+    pub(super) sharers: Vec<BTreeSet<StackRef>>,
 }
 
 struct Checked {
@@ -86,15 +88,18 @@ impl Candidates<'_> {
     async fn check(self, n: usize, states: &States) -> Result<Checked> {
         let run = self.run(n);
         let survey = self.survey(&run).await?;
-        let ties = || ties_to(self.deps.neighbourhood(self.bucket, &run), &survey, states);
-        let ties = retry_transient(&*self.deps.services.clock, ties).await?;
+        let see = || see_states(self.deps.neighbourhood(self.bucket, &run), &survey, states);
+        let seen = retry_transient(&*self.deps.services.clock, see).await?;
+        let ties = ordering(&run, &survey, &seen);
+        let own = BTreeSet::from([run.key().stack_ref()]);
+        let sharers = sharers(&run, &seen).iter().map(|others| others | &own).collect();
         let forecast = Forecast {
             resources: survey.files.values().map(|file| file.doc.resource_count()).sum(),
             waves: survey.graph.waves(|_| true).len(),
             seconds: usual_seconds(&survey.graph, &run, self.deps).await,
         };
         let lost_data = lost_data(&run.stack, &effects::of_graph(&run, &survey.graph));
-        let inside = Inside { lost_data, strays: survey.remains.stray_stacks.iter().cloned().collect() };
+        let inside = Inside { lost_data, sharers, strays: survey.remains.stray_stacks.iter().cloned().collect() };
         Ok(Checked { forecast, ties, inside })
     }
 

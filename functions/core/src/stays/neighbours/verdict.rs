@@ -190,11 +190,9 @@ impl<'a> Judge<'a> {
     }
 
     /// The exports of the run's stacks that `other` imports. cdkd looks for an export under the importer's prefix only.
-    /// The dry run of a sweep counts the importers that the sweep deletes first as gone, or it could show nothing of a producer.
     pub(super) fn imports(&self, other: &'a Seen) -> impl Iterator<Item = &'a Import> {
         let is_ours = |import: &&Import| self.exports.stacks.iter().any(|stack| import.reads(stack, &self.run.region));
-        let goes_first = self.goes_too(other) && self.run.dry_run && self.run.is_in_sweep();
-        other.imports.iter().filter(move |_| self.is_here(other) && !other.is_inside && !goes_first).filter(is_ours)
+        other.imports.iter().filter(move |_| self.is_here(other) && !other.is_inside).filter(is_ours)
     }
 
     fn need(&self, JudgedUse { other, id, found, answer }: &JudgedUse<'_>) -> Option<Need> {

@@ -143,15 +143,14 @@ fn a_consumer_that_does_not_exist_any_more_blocks_nothing() {
 
 /// A producer is always refused while its consumers exist, so that is no result.
 #[test]
-fn a_dry_run_checks_all_stacks_at_the_same_time() {
+fn a_dry_run_checks_every_stack_after_its_consumers_however_they_end() {
     let ends = |name: &str| match name {
         "Net" | "Db" | "Other" => RunResult::ActiveImports,
         "Alone" => RunResult::Refused,
         _ => RunResult::DryRun,
     };
     let (groups, waves) = run(&three_chains(), true, ends);
-    assert_eq!(waves.len(), 1);
-    assert_eq!(waves[0].len(), 7);
+    assert_eq!(waves, [vec!["Alone", "Job", "OtherWeb", "Web"], vec!["Db", "Other"], vec!["Net"]]);
     let net = row(&groups, "Net").result.as_ref().unwrap();
     assert_eq!(net.result, RunResult::DryRun);
     assert!(net.message.as_ref().unwrap().contains("when the stacks that import from it are deleted"));
@@ -221,7 +220,7 @@ fn a_refused_stack_leaves_its_place_in_the_wave_to_the_next_one() {
 #[test]
 fn a_dry_run_reports_a_stack_that_was_deployed_again_and_blocks_nothing() {
     let (groups, waves) = run_with_check(&three_chains(), true, |_| RunResult::DryRun, deployed_again(&["Web"]));
-    assert_eq!(waves, [vec!["Alone", "Db", "Job", "Net", "Other", "OtherWeb"]]);
+    assert_eq!(waves, [vec!["Alone", "Db", "Job", "OtherWeb"], vec!["Net", "Other"]]);
     assert_eq!(row(&groups, "Web").result.as_ref().unwrap().result, RunResult::Refused);
 }
 
@@ -329,7 +328,7 @@ fn a_stack_is_torn_down_by_a_plain_request() {
     sweep.options.delete_data = true;
     let mut row = Group::begin(&selection(&[stack("Orders").in_region("us-west-2")], &everything()), 0).stacks.remove(0);
     row.written = [("Orders".to_owned(), Some(1_786_786_212_123)), ("Orders~Nested".to_owned(), Some(7))].into();
-    let request = row.request(&sweep, 0, Vec::new());
+    let request = row.request(&sweep, 0, &[]);
     assert_eq!(
         request,
         json!({
@@ -344,7 +343,7 @@ fn a_stack_is_torn_down_by_a_plain_request() {
     sweep.locations[0].target =
         Some(crate::Target { role_arn: "arn:aws:iam::210987654321:role/t".into(), external_id: Some("ab".into()) });
     row.written = [("Orders".to_owned(), None)].into();
-    let read = crate::Request::parse(&row.request(&sweep, 0, Vec::new()).to_string()).unwrap();
+    let read = crate::Request::parse(&row.request(&sweep, 0, &[]).to_string()).unwrap();
     assert_eq!((read.dry_run, read.expected_last_modified), (true, Some(0)), "a state without a time must still have none");
     assert_eq!(read.target, sweep.locations[0].target);
 }

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::{Group, MOST_ITEMS, Row, Status, execution_name};
+use crate::sweep::Sweep;
 use crate::sweep::payload::{Item, MOST_RESULT};
-use crate::sweep::{Sweep, together};
 
 /// The bytes for the sweep, a wave and its results, which are in one payload of at most 256 KiB.
 const PAYLOAD: usize = 250 * 1024;
@@ -31,7 +31,8 @@ pub enum Turn {
 }
 
 impl Group {
-    /// The stacks whose teardowns can start at once. Their states must be checked first. A dry run does not wait for consumers.
+    /// The stacks whose teardowns can start at once. Their states must be checked first. A dry run waits for the plans
+    /// that it assumes.
     pub fn free(&self, dry_run: bool) -> Vec<&Row> {
         let running = self.stacks.iter().filter(|row| row.is_in_wave()).count();
         let room = MOST_ITEMS.saturating_sub(running);
@@ -95,7 +96,7 @@ impl Group {
     pub fn items(&self, sweep: &Sweep, location: usize) -> Vec<Item> {
         let mut rows: Vec<&Row> = self.stacks.iter().filter(|row| row.is_in_wave()).collect();
         rows.sort_by_key(|row| row.is_queued());
-        let request = |row: &Row| row.request(sweep, location, together::goes_with(row, &self.stacks, sweep.dry_run));
+        let request = |row: &Row| row.request(sweep, location, &self.stacks);
         let item = |row: &Row| Item {
             n: row.n,
             step: self.step,

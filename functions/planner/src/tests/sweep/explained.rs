@@ -202,12 +202,11 @@ async fn the_goes_with_of_a_sweep_does_not_cover_a_state_that_is_denied_since() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_the_dry_run_of_a_sweep_counts_an_importer_as_gone() {
+async fn goes_with_never_counts_an_importer_as_gone() {
     let fixture = bucket(&[importing(stack("A", 9, &["B"]), "B"), stack("B", 9, &[])]);
     let [in_sweep, by_hand] = answers(&fixture, json!({"stack": "B", "dryRun": true, "goesWith": ["A"]})).await;
     assert_eq!(by_hand.output.unwrap()["result"], "ActiveImports");
-    // The check of a dry run without a wave also ends it.
-    assert!(in_sweep.next == CheckNext::DryRun || in_sweep.output.unwrap()["result"] == "DryRun");
+    assert_eq!(in_sweep.output.unwrap()["result"], "ActiveImports");
     assert_eq!(checks(&fixture, json!({"stack": "B", "confirm": "B", "goesWith": ["A"]})).await, [CheckNext::Refuse; 2]);
 }
 

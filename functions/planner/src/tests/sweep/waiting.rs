@@ -228,8 +228,30 @@ async fn a_stack_stays_if_one_that_needs_it_fails() {
 async fn a_dry_run_counts_what_goes_earlier_as_gone() {
     let fixture = bucket(&[], &[("Data", data()), ("Api", api(Tied::Grants)), ("Mid", naming("Mid", TABLE))]);
     let (sweep, _) = selection(&fixture, json!({"name": "old", "dryRun": true, "select": {"names": ["*"]}})).await;
-    let items = wave(&fixture, &sweep, 0, &[]).await.items;
-    assert_eq!((&items[2].request["stack"], &items[2].request["goesWith"]), (&json!("Data"), &json!(["Api", "Mid"])));
+    let first = wave(&fixture, &sweep, 0, &[]).await;
+    assert_eq!(stacks(&first), ["Api", "Mid"]);
+    let planned = |item: &Item| StackResult {
+        run_id: Some(format!("plan-{}", item.n)),
+        guarded: Some(0),
+        ..StackResult::of(item.n, item.step, RunResult::DryRun, "")
+    };
+    let results: Vec<StackResult> = first.items.iter().map(planned).collect();
+    let second = wave(&fixture, &sweep, first.step, &results).await;
+    assert_eq!(second.items[0].request["afterPlans"], json!(["us-east-1/Api/plan-0", "us-east-1/Mid/plan-1"]));
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_plan_orders_stacks_that_record_one_resource_and_none_blocks_another() {
+    let sharing = || bucket(&[], &[("A", data()), ("B", data()), ("C", data())]);
+    let (_, unplanned) = selection(&sharing(), json!({"name": "old", "confirm": "old", "select": {"names": ["*"]}})).await;
+    assert_eq!(unplanned.groups(), 3);
+
+    let (_, planned) = selection(&sharing(), json!({"name": "old", "dryRun": true, "select": {"names": ["*"]}})).await;
+    let free = |group: &Group| group.free(false).iter().map(|row| row.stack.clone()).collect::<Vec<String>>();
+    let group = Group::begin(&planned, 0);
+    assert_eq!(free(&group), ["A", "B"]);
+    let ends = [StackResult::of(0, 0, RunResult::Refused, ""), StackResult::of(1, 0, RunResult::Deleted, "")];
+    assert_eq!(free(&group.start(vec![(0, Ok(())), (1, Ok(()))], false).advance(&ends, false)), ["C"]);
 }
 
 #[tokio::test(start_paused = true)]
