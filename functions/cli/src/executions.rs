@@ -101,11 +101,26 @@ impl Execution {
         }
     }
 
-    /// Waits for the end. Calls `meanwhile` before each pause.
+    /// Waits for the end. Calls `meanwhile` again and again, and gives its last call up, so that it never delays the end.
     pub(crate) async fn wait(&self, app: &App, mut meanwhile: impl AsyncFnMut()) -> Result<Ended> {
         let began = clock::now();
+        let looks = async {
+            loop {
+                meanwhile().await;
+                clock::pause(began).await;
+            }
+        };
+        tokio::select! {
+            biased;
+            ended = self.poll_end(app, began) => ended,
+            never = looks => never,
+        }
+    }
+
+    async fn poll_end(&self, app: &App, began: Millis) -> Result<Ended> {
         let mut answered = began;
         loop {
+            let asked_at = clock::now();
             let unknown = || Error::new(format!("Step Functions does not know the execution {}: look again later", self.name()));
             match describe(app, &self.arn).await.and_then(|found| found.ok_or_else(unknown)) {
                 Ok(Execution { end: Some(end), .. }) => return Ok(Ended::of(&end, &app.name)),
@@ -113,8 +128,7 @@ impl Execution {
                 Err(error) if error.result == RunResult::AccessDenied || clock::since(answered) > PATIENCE => return Err(error),
                 Err(_) => {}
             }
-            meanwhile().await;
-            clock::pause(began).await;
+            clock::sleep(status_interval(clock::since(began)).saturating_sub(clock::since(asked_at))).await;
         }
     }
 
@@ -123,6 +137,12 @@ impl Execution {
             app.sfn.stop_execution().execution_arn(&self.arn).error("Stopped").cause("stopped with ebb stop").send().await;
         answer.map(drop).map_err(|error| app.failed("states:StopExecution", &error))
     }
+}
+
+/// How often the command asks whether an execution has ended, after it has `waited` so long: four times a second at first, then
+/// every second, and every five seconds after ten minutes. The whole account shares the quota of DescribeExecution.
+fn status_interval(waited: Millis) -> Millis {
+    (waited / 30).clamp(250, 1_000).max(waited / 120).min(5_000)
 }
 
 pub(crate) fn arn(app: &App, machine: Machine, name: &str) -> String {
