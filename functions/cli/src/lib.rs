@@ -71,7 +71,7 @@ async fn command(Args { global, command }: &Args, screen: &Screen) -> Result<Exi
     let app = async || App::find(global).await;
     match command {
         Command::List(args) => list::list(args, &app().await?, screen).await,
-        Command::Plan(args) => teardown::plan(std::slice::from_ref(&args.stack), &args.flags, global, screen).await,
+        Command::Plan(args) => teardown::plan(&args.stacks, &args.flags, global, screen).await,
         Command::Destroy(args) => teardown::destroy(args, global, screen).await,
         Command::Watch(args) => watch::watch(args, &App::without_functions(global).await?, screen).await,
         Command::Stop(args) => stop::stop(args, global, screen).await,

@@ -2,7 +2,7 @@
 //! `--json`, standard output has only JSON, and the lines for people are written to standard error.
 
 use std::cell::{Cell, RefCell};
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
@@ -36,11 +36,12 @@ pub(crate) struct Screen {
     lines: Term,
     /// The lines at the bottom of a terminal that are drawn again and again.
     live: RefCell<Option<ProgressBar>>,
-    /// What continues in AWS after Ctrl-C, and how to stop it.
-    goes_on: RefCell<Option<GoesOn>>,
-    /// The same for the other teardowns of a cycle.
-    also_go_on: RefCell<Vec<GoesOn>>,
-    waiting: RefCell<Option<Waiting>>,
+    /// What continues in AWS after Ctrl-C, and how to stop it. A teardown is under the name of its stack.
+    goes_on: RefCell<BTreeMap<String, GoesOn>>,
+    /// The stacks that an early end leaves untouched.
+    never_started: RefCell<Vec<String>>,
+    /// By the number of its [`Live`], the oldest first.
+    waiting: RefCell<BTreeMap<usize, Waiting>>,
     spoke_at: Cell<Millis>,
     warned: RefCell<HashSet<String>>,
     #[cfg(test)]
@@ -57,7 +58,10 @@ struct Recording {
 /// What the command waits for.
 struct Waiting {
     since: Millis,
+    lead: String,
     what: String,
+    /// What a terminal shows of it.
+    lines: Vec<String>,
 }
 
 /// An execution that does not end with the command.
@@ -76,7 +80,7 @@ impl Screen {
             lines,
             live: RefCell::default(),
             goes_on: RefCell::default(),
-            also_go_on: RefCell::default(),
+            never_started: RefCell::default(),
             waiting: RefCell::default(),
             spoke_at: Cell::new(clock::now()),
             warned: RefCell::default(),
@@ -204,22 +208,40 @@ impl Screen {
 
     fn sign_of_life(&self, now: Millis) -> Option<String> {
         let is_due = self.live.borrow().is_none() && now.saturating_sub(self.spoke_at.get()) >= LONGEST_SILENCE;
-        let waiting = self.waiting.borrow();
-        let Waiting { since, what } = waiting.as_ref().filter(|_| is_due)?;
-        Some(format!("  after {}: {what}", duration(now.saturating_sub(*since))))
+        let line = |Waiting { since, lead, what, .. }: &Waiting| {
+            format!("  after {}: {lead}{what}", duration(now.saturating_sub(*since)))
+        };
+        let lines: Vec<String> = self.waiting.borrow().values().map(line).collect();
+        (is_due && !lines.is_empty()).then(|| lines.join("\n"))
     }
 
     /// Shows a spinner with `message` until the result is dropped. Without a terminal, `message` is the sign of life.
     pub(crate) fn busy(&self, message: impl Into<String>) -> Live<'_> {
-        let message: String = message.into();
-        self.waiting.replace(Some(Waiting { since: clock::now(), what: message.clone() }));
-        if self.is_live() {
+        let what: String = message.into();
+        let number = self.waiting.borrow().keys().next_back().map_or(0, |last| last + 1);
+        let waiting = Waiting { since: clock::now(), lead: String::new(), lines: vec![what.clone()], what };
+        self.waiting.borrow_mut().insert(number, waiting);
+        if self.is_live() && self.live.borrow().is_none() {
             let style = ProgressStyle::with_template("{spinner} {msg}").unwrap_or_else(|_| ProgressStyle::default_spinner());
-            let bar = ProgressBar::new_spinner().with_style(style).with_message(message);
+            let bar = ProgressBar::new_spinner().with_style(style);
             bar.enable_steady_tick(Duration::from_millis(120));
             self.live.replace(Some(bar));
         }
-        Live { screen: self }
+        self.draw();
+        Live { screen: self, number }
+    }
+
+    /// Draws the live lines. If the command waits for several things, each has only its first two, so that all fit on a terminal.
+    fn draw(&self) {
+        let Some(bar) = &*self.live.borrow() else { return };
+        let waiting = self.waiting.borrow();
+        let most = if waiting.len() > 1 { 2 } else { usize::MAX };
+        let block = |one: &Waiting| {
+            let whole = format!("{}{}", one.lead, one.lines.join("\n"));
+            let cut: Vec<_> = whole.lines().take(most).map(|line| console::truncate_str(line, self.width() - 3, "…")).collect();
+            cut.join("\n")
+        };
+        bar.set_message(waiting.values().map(block).collect::<Vec<String>>().join("\n  "));
     }
 
     /// Whether a person can answer.
@@ -229,7 +251,12 @@ impl Screen {
 
     /// Asks for `name`, and refuses every other answer. `purpose` completes "To …, type its name".
     pub(crate) async fn confirm(&self, purpose: &str, name: &str) -> Result<()> {
-        let refused = |why: String| Err(Error::of(RunResult::Refused, format!("nothing was changed: {why}")));
+        self.confirm_or_change("nothing", purpose, name).await
+    }
+
+    /// The same, with a refusal that begins with `nothing` and "was changed".
+    pub(crate) async fn confirm_or_change(&self, nothing: &str, purpose: &str, name: &str) -> Result<()> {
+        let refused = |why: String| Err(Error::of(RunResult::Refused, format!("{nothing} was changed: {why}")));
         if !self.can_ask() {
             return refused(format!("to {purpose} without a terminal, add --yes"));
         }
@@ -245,17 +272,29 @@ impl Screen {
 
     /// Sets what the command says if it ends before an execution does.
     pub(crate) fn goes_on(&self, goes_on: Option<GoesOn>) {
-        self.goes_on.replace(goes_on);
+        self.goes_on_for("", goes_on);
     }
 
-    pub(crate) fn also_go_on(&self, others: Vec<GoesOn>) {
-        self.also_go_on.replace(others);
+    /// The same for the teardown of one of several stacks.
+    pub(crate) fn goes_on_for(&self, stack: &str, goes_on: Option<GoesOn>) {
+        let mut all = self.goes_on.borrow_mut();
+        all.remove(stack);
+        all.extend(goes_on.map(|goes_on| (stack.to_owned(), goes_on)));
+    }
+
+    pub(crate) fn may_go_on(&self, stack: &str) -> bool {
+        self.goes_on.borrow().contains_key(stack)
+    }
+
+    /// Sets the stacks that the command names if it ends before their teardowns have started.
+    pub(crate) fn never_started(&self, stacks: Vec<String>) {
+        self.never_started.replace(stacks);
     }
 
     /// Prints why the command ends, to standard error.
     pub(crate) fn fail(&self, error: &Error) -> ExitCode {
         let paint = |tone, text: &str| styled(Style::new().for_stderr(), tone, text);
-        let goes_on = self.goes_on.take().into_iter().chain(self.also_go_on.take()).reduce(|one, other| GoesOn {
+        let goes_on = self.goes_on.take().into_values().reduce(|one, other| GoesOn {
             what: format!("{}, and {}", one.what, other.what),
             commands: [one.commands, other.commands].concat(),
         });
@@ -274,6 +313,12 @@ impl Screen {
             json["nextCommands"] =
                 commands.iter().map(|(effect, command)| json!({"effect": effect, "command": command})).collect();
         }
+        let never_started = self.never_started.take();
+        if !never_started.is_empty() {
+            let what = format!("no teardown was started for {}", never_started.join(", "));
+            lines.push(sentence(&what));
+            json["message"] = format!("{}; {what}", json["message"].as_str().unwrap_or_default()).into();
+        }
         Term::stderr().write_line(&lines.join("\n")).ok();
         self.json(&json);
         error.result.exit_code()
@@ -283,30 +328,39 @@ impl Screen {
 /// The live lines. They disappear when this is dropped.
 pub(crate) struct Live<'a> {
     screen: &'a Screen,
+    number: usize,
 }
 
 impl Live<'_> {
     /// Replaces the message of [`Screen::busy`].
     pub(crate) fn says(&self, what: String) {
-        self.show(std::slice::from_ref(&what));
-        if let Some(waiting) = self.screen.waiting.borrow_mut().as_mut() {
-            waiting.what = what;
-        }
+        self.change(|waiting| (waiting.lines, waiting.what) = (vec![what.clone()], what));
     }
 
     /// Only for a terminal. The first line stands beside the spinner.
     pub(crate) fn show(&self, lines: &[String]) {
-        if let Some(bar) = &*self.screen.live.borrow() {
-            let cut = |line: &String| console::truncate_str(line, self.screen.width() - 3, "…").into_owned();
-            bar.set_message(lines.iter().map(cut).collect::<Vec<_>>().join("\n"));
+        self.change(|waiting| waiting.lines = lines.to_vec());
+    }
+
+    /// Puts a name before all that it says.
+    pub(crate) fn is_about(&self, name: &str) {
+        self.change(|waiting| waiting.lead = format!("{name}: "));
+    }
+
+    fn change(&self, change: impl FnOnce(&mut Waiting)) {
+        if let Some(waiting) = self.screen.waiting.borrow_mut().get_mut(&self.number) {
+            change(waiting);
         }
+        self.screen.draw();
     }
 }
 
 impl Drop for Live<'_> {
     fn drop(&mut self) {
-        self.screen.waiting.take();
-        if let Some(bar) = self.screen.live.take() {
+        self.screen.waiting.borrow_mut().remove(&self.number);
+        if !self.screen.waiting.borrow().is_empty() {
+            self.screen.draw();
+        } else if let Some(bar) = self.screen.live.take() {
             bar.finish_and_clear();
         }
     }
@@ -342,8 +396,9 @@ mod tests {
         let screen = Screen::new(false, false);
         screen.spoke_at.set(0);
         assert_eq!(screen.sign_of_life(600_000), None, "it waits for nothing, or for a person");
-        screen.waiting.replace(Some(Waiting { since: 0, what: "Choosing".into() }));
-        let live = Live { screen: &screen };
+        let waiting = Waiting { since: 0, lead: String::new(), what: "Choosing".into(), lines: Vec::new() };
+        screen.waiting.borrow_mut().insert(0, waiting);
+        let live = Live { screen: &screen, number: 0 };
         live.says("Waiting for the lock".into());
         assert_eq!(screen.sign_of_life(10_000), None);
         assert!(screen.sign_of_life(60_000 - TICK).unwrap().ends_with(": Waiting for the lock"));

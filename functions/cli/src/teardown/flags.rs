@@ -12,8 +12,9 @@ use crate::times;
 
 #[derive(clap::Args)]
 pub(crate) struct PlanArgs {
-    /// The stack's name, as cdkd shows it
-    pub(crate) stack: String,
+    /// The stacks' names, as cdkd shows them. Each plan assumes that the stacks before it are torn down
+    #[arg(required = true, value_name = "STACK")]
+    pub(crate) stacks: Vec<String>,
     #[command(flatten)]
     pub(crate) flags: TeardownFlags,
 }

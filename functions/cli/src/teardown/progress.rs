@@ -5,8 +5,9 @@ use std::collections::HashMap;
 
 use ebb_core::base::page::{duration, roughly, sentence};
 use ebb_core::base::text;
+use ebb_core::record::Counts;
 use ebb_core::tell::client::{Question, ResourceProgress, RunProgress};
-use ebb_core::{Millis, Status};
+use ebb_core::{Millis, RunOutput, Status};
 use serde_json::Value;
 
 use super::show::{name_in, short_type};
@@ -19,8 +20,19 @@ const BAR: usize = 24;
 const MAX_ACTIVE: usize = 5;
 const BEFORE_THE_LOCK: &str = "Checking the request and taking the lock";
 
+/// How the progress of a teardown is told.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Voice {
+    Alone,
+    /// Each line names the stack.
+    AmongOthers,
+    /// No resource gets a line.
+    Silent,
+}
+
 pub(crate) struct Progress<'a> {
     stack: String,
+    voice: Voice,
     /// When a request with `lockWait` gives up.
     lock_until: Option<Millis>,
     screen: &'a Screen,
@@ -40,6 +52,7 @@ impl<'a> Progress<'a> {
         let lock_wait = request["lockWait"].as_u64().filter(|seconds| *seconds > 0);
         Progress {
             stack: text::display(request["stack"].as_str().unwrap_or_default()),
+            voice: Voice::Alone,
             lock_until: lock_wait.map(|seconds| started_at.saturating_add(seconds.saturating_mul(1000))),
             screen,
             live: screen.busy(BEFORE_THE_LOCK),
@@ -51,6 +64,30 @@ impl<'a> Progress<'a> {
         }
     }
 
+    pub(super) fn with_voice(self, voice: Voice) -> Self {
+        if voice == Voice::AmongOthers {
+            self.live.is_about(&self.stack);
+        }
+        Progress { voice, ..self }
+    }
+
+    /// Whether the teardown has settled resources since the last look, and each of them gets a line.
+    pub(super) fn lacks_lines(&self, end: &RunOutput) -> bool {
+        let with = |status: Status| self.settled.values().filter(|shown| **shown == status).count();
+        let [deleted, retained, skipped, failed, blocked] =
+            [Status::Deleted, Status::Retained, Status::Skipped, Status::Failed, Status::Blocked].map(with);
+        self.lists_all() && end.counts != Some(Counts { deleted, retained, skipped, failed, blocked })
+    }
+
+    fn lists_all(&self) -> bool {
+        self.voice != Voice::Silent && (!self.screen.is_live() || self.screen.is_verbose)
+    }
+
+    /// What stands before a text about this teardown.
+    fn lead(&self) -> String {
+        if self.voice == Voice::AmongOthers { format!("{}: ", self.stack) } else { String::new() }
+    }
+
     /// Asks the installation how far the teardown is, and what it waits for.
     pub(crate) async fn look(&mut self, execution: &str, app: &App) {
         let progress = app.ask::<Option<RunProgress>>(&Question::Progress { execution: execution.to_owned() }).await;
@@ -58,7 +95,7 @@ impl<'a> Progress<'a> {
         if may_wait || clock::since(self.asked_at) > waits::ASK_EVERY {
             let wait = waits::of(execution, app).await;
             if let Some(new) = wait.as_ref().filter(|_| wait != self.wait) {
-                self.screen.text("", sentence(new));
+                self.screen.text(&self.lead(), sentence(new));
             }
             (self.wait, self.asked_at) = (wait, clock::now());
         }
@@ -88,13 +125,13 @@ impl<'a> Progress<'a> {
     fn show(&mut self, RunProgress { resources, left_ms, .. }: &RunProgress) {
         let screen = self.screen;
         for resource in resources.iter().filter(|resource| resource.status.is_settled()) {
-            let is_shown = !screen.is_live() || screen.is_verbose || resource.status == Status::Failed;
+            let is_shown = self.lists_all() || resource.status == Status::Failed;
             if self.settled.insert(resource.id.clone(), resource.status) != Some(resource.status) && is_shown {
                 screen.line(self.line(resource));
             }
         }
         for wait in self.printed_waits.news(&self.stack, resources) {
-            screen.text("", sentence(&wait));
+            screen.text(&self.lead(), sentence(&wait));
         }
         let with = |status: Status| resources.iter().filter(|resource| resource.status == status).count();
         let (deleted, all) = (with(Status::Deleted), resources.len() - with(Status::Retained));
@@ -127,7 +164,7 @@ impl<'a> Progress<'a> {
             Status::Skipped => (Tone::Note, "skipped "),
             _ => (Tone::Note, "blocked "),
         };
-        format!("  {}  {}", self.screen.paint(tone, word), self.what(resource))
+        format!("  {}  {}{}", self.screen.paint(tone, word), self.lead(), self.what(resource))
     }
 
     fn what(&self, resource: &ResourceProgress) -> String {

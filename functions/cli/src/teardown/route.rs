@@ -1,13 +1,15 @@
 //! The two ways of a request to the installation: an execution in the caller's own account, or an event from another one.
 
+use ebb_core::base::json::items;
 use ebb_core::base::page::sentence;
 use ebb_core::teardown::effects::EffectGroup;
 use ebb_core::tell::client::{Question, ResourceProgress, RunProgress};
 use ebb_core::{RunOutput, RunResult, StackRef};
 use serde_json::{Value, json};
 
-use super::progress::Progress;
-use super::sender::{Sender, Sent};
+use super::progress::{Progress, Voice};
+use super::sender::Sender;
+use super::stack_of;
 use crate::app::{App, INSTALLER, Machine};
 use crate::args::{Global, Home, PlaceFlags};
 use crate::aws;
@@ -15,7 +17,7 @@ use crate::ended::Ended;
 use crate::error::{Error, Result};
 use crate::executions::Execution;
 use crate::request::{dry_run, place_of, set};
-use crate::screen::{GoesOn, Screen};
+use crate::screen::Screen;
 
 pub(crate) enum Route {
     Direct(Box<App>),
@@ -26,6 +28,13 @@ pub(crate) enum Route {
 pub(crate) enum Wait {
     UntilStarted,
     UntilEnded,
+}
+
+/// How far the command has followed a teardown.
+pub(super) enum Followed {
+    /// With the line of JSON that says so.
+    Running(Value),
+    Ended(Ended),
 }
 
 /// A dry run that has ended.
@@ -94,54 +103,39 @@ impl Route {
 
     /// `None` if it has started and the caller does not wait.
     pub(crate) async fn tear_down(&self, request: &Value, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
-        Ok(self.tear_down_together(std::slice::from_ref(request), wait, screen).await?.pop().flatten())
-    }
-
-    /// Starts all teardowns, and then follows one after the other.
-    pub(super) async fn tear_down_together(&self, requests: &[Value], wait: Wait, screen: &Screen) -> Result<Vec<Option<Ended>>> {
-        let mut started: Vec<Started<'_>> = Vec::new();
-        for request in requests {
-            started.push(match self {
-                Route::Direct(app) => {
-                    let execution = Execution::new(app, Machine::Teardown, request);
-                    start(&execution, wait, app, screen).await?;
-                    Started::Direct(app, execution.into())
-                }
-                Route::ByEvent(sender) => Started::ByEvent(sender, sender.start(request, wait, screen).await?.into()),
-            });
-            screen.also_go_on(started.iter().map(Started::goes_on).collect());
-        }
-        let mut ends = Vec::new();
-        for (n, one) in started.iter().enumerate() {
-            screen.also_go_on(started[n + 1..].iter().map(Started::goes_on).collect());
-            if started.len() > 1 && wait == Wait::UntilEnded {
-                screen.text("", format!("Following the teardown of {}.", super::stack_of(&requests[n])));
+        match self.run(request, wait, Voice::Alone, screen).await? {
+            Followed::Ended(ended) => Ok(Some(ended)),
+            Followed::Running(json) => {
+                screen.json(&json);
+                Ok(None)
             }
-            ends.push(match one {
-                Started::Direct(..) if wait == Wait::UntilStarted => None,
-                Started::Direct(app, execution) => Some(follow(execution, app, screen).await?),
-                Started::ByEvent(sender, sent) => sender.follow(sent, wait, screen).await?,
-            });
         }
-        Ok(ends)
     }
-}
 
-enum Started<'a> {
-    Direct(&'a App, Box<Execution>),
-    ByEvent(&'a Sender, Box<Sent>),
-}
-
-impl Started<'_> {
-    fn goes_on(&self) -> GoesOn {
-        match self {
-            Started::Direct(app, execution) => execution.goes_on(app),
-            Started::ByEvent(sender, sent) => sender.goes_on_with(sent),
+    /// Starts a teardown, and follows it as long as `wait` says.
+    pub(super) async fn run(&self, request: &Value, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
+        let app = match self {
+            Route::Direct(app) => app,
+            Route::ByEvent(sender) => return sender.run(request, wait, voice, screen).await,
+        };
+        let execution = Execution::new(app, Machine::Teardown, request);
+        begin(&execution, app, screen).await?;
+        if voice != Voice::Silent {
+            say_started(&execution, wait, app, screen);
         }
+        Ok(match wait {
+            Wait::UntilStarted => Followed::Running(started_json(&execution.arn, request)),
+            Wait::UntilEnded => Followed::Ended(follow_with(voice, &execution, app, screen).await?),
+        })
     }
 }
 
 impl Plan {
+    /// Adds a warning of the command to those of the installation, so that a program gets it, too.
+    pub(super) fn warn(&mut self, warning: &str) {
+        self.ended.json["warnings"] = [&[json!(warning)], items(&self.ended.json["warnings"])].concat().into();
+    }
+
     /// Makes the teardown refuse if the stack is deployed after this plan, or if it would delete more. An older installation gives its plans
     /// no ID, and knows only the first.
     pub(super) fn bind(&self, request: &mut Value) -> Result<()> {
@@ -170,13 +164,26 @@ async fn planned(app: &App, request: &Value, output: RunOutput) -> Result<Option
 
 /// Starts a teardown or a sweep, and says so.
 pub(crate) async fn start(execution: &Execution, wait: Wait, app: &App, screen: &Screen) -> Result<()> {
-    screen.goes_on(Some(execution.goes_on(app)));
+    begin(execution, app, screen).await?;
+    say_started(execution, wait, app, screen);
+    if wait == Wait::UntilStarted {
+        screen.json(&started_json(&execution.arn, &execution.request));
+    }
+    Ok(())
+}
+
+async fn begin(execution: &Execution, app: &App, screen: &Screen) -> Result<()> {
+    let stack = stack_of(&execution.request);
+    screen.goes_on_for(stack, Some(execution.goes_on(app)));
     let started = execution.start(app).await;
     // Without an answer of AWS, it may have started.
-    if started.as_ref().map_or_else(|error| error.code.is_some(), |()| true) {
-        screen.goes_on(None);
+    if started.as_ref().is_err_and(|error| error.code.is_some()) {
+        screen.goes_on_for(stack, None);
     }
-    started?;
+    started
+}
+
+fn say_started(execution: &Execution, wait: Wait, app: &App, screen: &Screen) {
     let what = match execution.machine {
         Machine::Teardown if super::is_of_leftovers(&execution.request) => {
             format!("to delete the leftovers of {}", execution.subject())
@@ -187,9 +194,7 @@ pub(crate) async fn start(execution: &Execution, wait: Wait, app: &App, screen: 
     screen.text("", sentence(&format!("started {what}{name}")));
     if wait == Wait::UntilStarted {
         execution.goes_on(app).commands.iter().for_each(|(effect, command)| screen.command(effect, command));
-        screen.json(&started_json(&execution.arn, &execution.request));
     }
-    Ok(())
 }
 
 pub(super) fn started_json(execution: &str, request: &Value) -> Value {
@@ -200,14 +205,17 @@ pub(super) fn started_json(execution: &str, request: &Value) -> Value {
 
 /// Shows the progress of a teardown until it ends.
 pub(crate) async fn follow(execution: &Execution, app: &App, screen: &Screen) -> Result<Ended> {
-    screen.goes_on(Some(execution.goes_on(app)));
-    let mut progress = Progress::new(&execution.request, execution.started_at, screen);
-    let mut update = async || progress.look(&execution.arn, app).await;
-    let ended = execution.wait(app, &mut update).await?;
-    screen.goes_on(None);
-    // The last wave may have ended since the last look.
-    if !screen.is_live() || screen.is_verbose {
-        update().await;
+    follow_with(Voice::Alone, execution, app, screen).await
+}
+
+async fn follow_with(voice: Voice, execution: &Execution, app: &App, screen: &Screen) -> Result<Ended> {
+    let stack = stack_of(&execution.request);
+    screen.goes_on_for(stack, Some(execution.goes_on(app)));
+    let mut progress = Progress::new(&execution.request, execution.started_at, screen).with_voice(voice);
+    let ended = execution.wait(app, async || progress.look(&execution.arn, app).await).await?;
+    screen.goes_on_for(stack, None);
+    if progress.lacks_lines(&ended.read()) {
+        progress.look(&execution.arn, app).await;
     }
     Ok(ended)
 }

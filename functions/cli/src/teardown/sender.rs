@@ -10,8 +10,8 @@ use ebb_core::tell::client::RunProgress;
 use ebb_core::{Millis, RunOutput, RunRecord, RunResult, account_of_role};
 use serde_json::{Value, json};
 
-use super::progress::Progress;
-use super::route::{Wait, started_json};
+use super::progress::{Progress, Voice};
+use super::route::{Followed, Wait, started_json};
 use crate::aws::{self, Caller};
 use crate::bucket::OwnBucket;
 use crate::clock;
@@ -41,13 +41,6 @@ struct Asked {
     answer: Answer,
 }
 
-/// A teardown that Ebb has taken or refused.
-pub(super) struct Sent {
-    request: Value,
-    began: Millis,
-    asked: Asked,
-}
-
 impl Sender {
     pub(super) fn new(config: SdkConfig, caller: Caller, app_name: &str, app_account: &str, answer_seconds: u64) -> Sender {
         let answer_timeout = answer_seconds.saturating_mul(1000);
@@ -72,45 +65,29 @@ impl Sender {
         Ok(record.and_then(|body| RunRecord::parse(&body).ok()).map(|record| RunProgress::of(&record, None, record.at)))
     }
 
-    pub(super) async fn start(&self, request: &Value, wait: Wait, screen: &Screen) -> Result<Sent> {
+    pub(super) async fn run(&self, request: &Value, wait: Wait, voice: Voice, screen: &Screen) -> Result<Followed> {
         let (stack, began) = (request["stack"].as_str().unwrap_or_default(), clock::now());
         let busy = screen.busy(format!("Waiting for the answer of account {}", self.app_account));
         let asked = self.ask(request, Some(screen)).await?;
         drop(busy);
-        screen.goes_on(None);
         if asked.answer.output.is_none() {
             let execution = text::display(&asked.answer.execution);
+            screen.goes_on_for(stack, Some(self.goes_on(stack, &execution)));
             screen.text("", sentence(&format!("started the teardown of {stack} as {execution}")));
             if wait == Wait::UntilStarted {
-                screen.json(&started_json(&execution, request));
+                return Ok(Followed::Running(started_json(&execution, request)));
             }
         }
-        Ok(Sent { request: request.clone(), began, asked })
-    }
-
-    /// `None` if it runs and the caller does not wait.
-    pub(super) async fn follow(&self, sent: &Sent, wait: Wait, screen: &Screen) -> Result<Option<Ended>> {
-        let Sent { request, began, asked } = sent;
-        if asked.answer.output.is_none() {
-            if wait == Wait::UntilStarted {
-                return Ok(None);
-            }
-            screen.goes_on(Some(self.goes_on_with(sent)));
-        }
-        let (mut progress, record) = (Progress::new(request, *began, screen), asked.answer.run_record.clone());
+        let (mut progress, record) = (Progress::new(request, began, screen).with_voice(voice), asked.answer.run_record.clone());
         let mut update = async |bucket: &OwnBucket| {
             let Some(key) = &record else { return };
             let record = bucket.get(key).await.map(|body| RunRecord::parse(&body?).ok());
             progress.update(record.map(|record| record.map(|record| RunProgress::of(&record, None, clock::now()))));
         };
         let ended = asked.end(&mut update).await?;
-        screen.goes_on(None);
+        screen.goes_on_for(stack, None);
         update(&asked.bucket).await;
-        Ok(Some(ended))
-    }
-
-    pub(super) fn goes_on_with(&self, Sent { request, asked, .. }: &Sent) -> GoesOn {
-        self.goes_on(request["stack"].as_str().unwrap_or_default(), &text::display(&asked.answer.execution))
+        Ok(Followed::Ended(ended))
     }
 
     /// `which` is the stack's name or the execution's ARN.
@@ -137,8 +114,9 @@ impl Sender {
         let mut detail = request.clone();
         detail["answerId"] = id.into();
         let stack = request["stack"].as_str().unwrap_or_default();
-        let says =
-            |goes_on: bool| screen.into_iter().for_each(|screen| screen.goes_on(goes_on.then(|| self.goes_on(stack, stack))));
+        let says = |goes_on: bool| {
+            screen.into_iter().for_each(|screen| screen.goes_on_for(stack, goes_on.then(|| self.goes_on(stack, stack))))
+        };
         says(true);
         self.send(&detail).await.inspect_err(|error| says(error.code.is_none()))?;
         let began = clock::now();

@@ -5,14 +5,16 @@ use ebb_core::request::is_resource_id;
 use ebb_core::{RunOutput, RunResult};
 use serde_json::{Value, json};
 
-use super::{Destroy, stack_of};
+use super::several::FirstPlans;
+use super::stack_of;
+use super::steps::Steps;
 use crate::advice;
 use crate::error::{Error, Result};
 
 const IDS: [&str; 2] = ["retainResources", "confirmResources"];
 
-impl Destroy<'_> {
-    pub(super) async fn refuse_slips(&self, requests: &[Value]) -> Result<()> {
+impl Steps<'_> {
+    pub(super) async fn refuse_slips(&self, requests: &[Value], first: &FirstPlans<'_>) -> Result<()> {
         for bare in self.global.bare_words.iter().filter(|bare| is_resource_id(&bare.word)) {
             for request in requests.iter().filter(|request| stack_of(request) != bare.word) {
                 if self.has_resource(request, &bare.word).await? {
@@ -21,7 +23,7 @@ impl Destroy<'_> {
             }
         }
         let names_ids = |request: &&Value| requests.len() > 1 && IDS.iter().any(|field| request.get(field).is_some());
-        for request in requests.iter().filter(names_ids) {
+        for request in requests.iter().filter(names_ids).filter(|request| !first.accept(request)) {
             let ended = self.route.plan(request, self.screen).await?.ended;
             if ended.is(RunResult::InvalidRequest) {
                 let (stack, why) = (stack_of(request), advice::with_flags(&ended.read::<RunOutput>().message));

@@ -1,7 +1,11 @@
 use ebb_core::Status;
+use ebb_core::base::warning::WarningKind;
 use serde_json::json;
 
+use super::route::Plan;
+use super::steps::refused_by_lock;
 use super::*;
+use crate::ended::Ended;
 use crate::testing::{ACCOUNT, REGION, global, on_terminals, preview};
 
 fn dry_run(more: &Value) -> Ended {

@@ -1,0 +1,165 @@
+//! How each named stack has ended. A person reads that at once, and again in the closing table. A program gets the lines of JSON in
+//! an order that does not depend on which teardown was faster.
+
+use std::cell::{Cell, RefCell};
+
+use ebb_core::base::page::count;
+use ebb_core::tell::view::Outcome;
+use serde_json::Value;
+
+use super::progress::Voice;
+use super::route::{Followed, Wait};
+use super::steps::{Mode, Ready, Steps};
+use super::{show, stack_of};
+use crate::ended::Ended;
+use crate::error::{ExitCode, Result, worse};
+use crate::screen::Tone;
+use crate::table::{Kind, Status, Table};
+
+enum Stage {
+    NotStarted,
+    Started,
+    /// It runs, and the command does not wait. This is its line of JSON.
+    LeftRunning(Value),
+    Ended(Ended),
+}
+
+struct Entry<'a> {
+    request: &'a Value,
+    /// The stacks that have to be deleted first.
+    consumers: Vec<usize>,
+    stage: RefCell<Stage>,
+    is_printed: Cell<bool>,
+}
+
+/// It prints the closing table when it is dropped, so also after an error and after Ctrl-C.
+pub(super) struct Ends<'a> {
+    steps: &'a Steps<'a>,
+    entries: Vec<Entry<'a>>,
+}
+
+impl Entry<'_> {
+    fn exit_code(&self) -> ExitCode {
+        if let Stage::Ended(ended) = &*self.stage.borrow() { ended.exit_code() } else { 0 }
+    }
+
+    fn is_untouched(&self) -> bool {
+        matches!(*self.stage.borrow(), Stage::NotStarted)
+    }
+}
+
+impl<'a> Ends<'a> {
+    pub(super) fn of(steps: &'a Steps<'a>, requests: &'a [Value]) -> Self {
+        Ends::in_order(steps, requests.iter().map(|request| (request, Vec::new())))
+    }
+
+    /// Each request has the numbers of its stack's consumers.
+    pub(super) fn in_order(steps: &'a Steps<'a>, stacks: impl Iterator<Item = (&'a Value, Vec<usize>)>) -> Self {
+        let entry =
+            |(request, consumers)| Entry { request, consumers, stage: Stage::NotStarted.into(), is_printed: false.into() };
+        Ends { steps, entries: stacks.map(entry).collect() }
+    }
+
+    /// Runs a teardown of the stack `n`. `None` if the command does not wait for it.
+    pub(super) async fn run(&self, n: usize, ready: &Ready, wait: Wait) -> Result<Option<Ended>> {
+        let Steps { route, screen, has_started, .. } = self.steps;
+        let voice = match self.entries.len() {
+            _ if ready.is_silent => Voice::Silent,
+            1 => Voice::Alone,
+            _ => Voice::AmongOthers,
+        };
+        has_started.set(true);
+        let before = self.set(n, Stage::Started);
+        match route.run(&ready.request, wait, voice, screen).await {
+            Ok(Followed::Ended(ended)) => Ok(Some(ended)),
+            Ok(Followed::Running(json)) => {
+                self.set(n, Stage::LeftRunning(json));
+                Ok(None)
+            }
+            Err(error) => {
+                if !screen.may_go_on(stack_of(&ready.request)) {
+                    self.set(n, before);
+                }
+                Err(error)
+            }
+        }
+    }
+
+    pub(super) fn end(&self, n: usize, ended: Ended) {
+        let Steps { global, screen, .. } = self.steps;
+        self.set(n, Stage::Ended(show::end_in_words(ended, self.entries[n].request, global, screen)));
+        if self.entries.len() > 1 {
+            screen.line("");
+        }
+    }
+
+    pub(super) fn has_ended(&self, n: usize) -> bool {
+        matches!(*self.entries[n].stage.borrow(), Stage::Ended(_))
+    }
+
+    pub(super) fn exit_code(&self) -> ExitCode {
+        self.entries.iter().map(Entry::exit_code).fold(0, worse)
+    }
+
+    /// Prints the JSON that waits for the end of an earlier stack.
+    pub(super) fn flush(&self) {
+        for entry in self.entries.iter().filter(|entry| !entry.is_printed.get()) {
+            self.print_json(entry);
+        }
+    }
+
+    /// Returns the stage before.
+    fn set(&self, n: usize, stage: Stage) -> Stage {
+        let before = self.entries[n].stage.replace(stage);
+        if self.entries.len() > 1 {
+            self.steps.note_unstarted(self.entries.iter().filter(|entry| entry.is_untouched()).map(|entry| entry.request));
+        }
+        while self.next_in_json().is_some_and(|entry| self.print_json(entry)) {}
+        before
+    }
+
+    /// A stack that waits comes right after the one that it waits for.
+    fn next_in_json(&self) -> Option<&Entry<'a>> {
+        let stays = |&other: &usize| self.entries[other].is_printed.get() && self.entries[other].exit_code() != 0;
+        let open = || self.entries.iter().filter(|entry| !entry.is_printed.get());
+        open().find(|entry| entry.consumers.iter().any(stays)).or_else(|| open().next())
+    }
+
+    /// Returns whether it has any.
+    fn print_json(&self, entry: &Entry<'_>) -> bool {
+        if let Stage::LeftRunning(json) | Stage::Ended(Ended { json }) = &*entry.stage.borrow() {
+            self.steps.screen.json(json);
+            entry.is_printed.set(true);
+        }
+        entry.is_printed.get()
+    }
+
+    fn print_table(&self) {
+        let Steps { global, screen, .. } = self.steps;
+        let status = |entry: &Entry<'_>| {
+            Status::new(match &*entry.stage.borrow() {
+                Stage::NotStarted => screen.paint(Tone::Soft, Outcome::NotStarted.words(self.steps.mode == Mode::OnlyPlan)),
+                Stage::Started | Stage::LeftRunning(_) => screen.paint(Tone::Note, "started"),
+                Stage::Ended(ended) => {
+                    let view = show::view(ended, entry.request, global);
+                    screen.paint(view.outcome.tone().into(), &view.headline)
+                }
+            })
+        };
+        let table = Table::new(&self.entries).column(Kind::Name, "STACK", |entry| Some(stack_of(entry.request).to_owned()));
+        table.print(&count(self.entries.len(), "stack"), "RESULT", status, screen);
+    }
+}
+
+impl Drop for Ends<'_> {
+    fn drop(&mut self) {
+        self.flush();
+        if self.entries.len() > 1 && !self.entries.iter().all(Entry::is_untouched) {
+            // The terminal may have echoed ^C.
+            if !(0..self.entries.len()).all(|n| self.has_ended(n)) {
+                self.steps.screen.line("");
+            }
+            self.print_table();
+        }
+    }
+}

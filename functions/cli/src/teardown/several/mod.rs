@@ -1,0 +1,117 @@
+//! `ebb plan` and `ebb destroy` of several stacks. They have the order of a sweep.
+//!
+//! Take `ebb destroy Data Api Docs`, where a function of `Api` uses a table of `Data`:
+//!
+//! 1. A dry run of each stack, with the others in `goesWith`, shows that `Api` needs `Data` ([`order`]).
+//! 2. Those of `Api` and `Docs` are their plans already. `Data` gets another one, which assumes the plan of `Api` ([`plans`]).
+//! 3. The command shows the three plans, and asks three questions.
+//! 4. `Api` and `Docs` start together, and `Data` starts when `Api` is deleted ([`teardowns`]).
+
+mod cycle;
+mod order;
+mod plans;
+mod teardowns;
+mod waiting;
+
+use std::cell::{Cell, RefCell};
+
+use ebb_core::request::{MAX_ID_BYTES, MAX_IDS};
+use ebb_core::sweep::Group;
+use ebb_core::sweep::group::Row;
+use ebb_core::sweep::named::NamedStack;
+use ebb_core::sweep::payload::{ReadResultRequest, StackResult};
+pub(super) use order::FirstPlans;
+use serde_json::Value;
+
+use super::ends::Ends;
+use super::route::Plan;
+use super::steps::{Ready, Steps};
+use crate::ended::Ended;
+use crate::request::set;
+
+/// How many stacks are planned or torn down at the same time, unless a cycle has more.
+const AT_ONCE: usize = 5;
+
+struct Stack<'a> {
+    request: &'a Value,
+    named: NamedStack,
+    /// The stacks that end before it starts, whether or not they are deleted.
+    follows: Vec<usize>,
+    /// Its latest dry run, until the command has shown it.
+    planned: RefCell<Option<Planned>>,
+    agreed: RefCell<Option<Agreed>>,
+    /// First by its plan, and then by its teardown.
+    stays: Cell<bool>,
+}
+
+struct Planned {
+    /// The request of the dry run.
+    asked: Value,
+    plan: Plan,
+}
+
+/// A plan that the command has shown. A wrong answer to its question ends the command.
+struct Agreed {
+    /// The request of the dry run.
+    asked: Value,
+    ready: Ready,
+}
+
+pub(super) struct Several<'a> {
+    steps: &'a Steps<'a>,
+    /// By the numbers of their rows. Those that can never start have no row, and come last.
+    stacks: Vec<Stack<'a>>,
+    /// Before any stack has started.
+    group: Group,
+    /// Whether the installation has named every tie, and can plan a stack before the earlier ones are deleted.
+    pub(super) plans_ahead: bool,
+}
+
+impl<'a> Several<'a> {
+    fn ends(&self) -> Ends<'a> {
+        let stacks = self.stacks.iter().enumerate().map(|(n, stack)| (stack.request, self.consumers(n).to_vec()));
+        Ends::in_order(self.steps, stacks)
+    }
+
+    /// The stacks that have to be deleted before the stack `n`.
+    fn consumers(&self, n: usize) -> &[usize] {
+        self.group.stacks.get(n).map_or(&[], |row| &row.after)
+    }
+
+    /// The stacks that end before the stack `n` starts.
+    fn before(&self, n: usize) -> impl Iterator<Item = usize> {
+        self.consumers(n).iter().chain(&self.stacks[n].follows).copied()
+    }
+
+    /// Whether these stacks, which start together, stay whole because another one stays.
+    fn are_blocked(&self, members: &[usize]) -> bool {
+        let stays = |other: &usize| !members.contains(other) && self.stacks[*other].stays.get();
+        members.iter().any(|&n| n >= self.group.stacks.len() || self.consumers(n).iter().any(stays))
+    }
+
+    fn request_with<'r>(&self, n: usize, others: impl IntoIterator<Item = &'r Row>) -> Value {
+        let name = |other: &Row| match other.region.as_str() {
+            "" => other.stack.clone(),
+            region => format!("{region}/{}", other.stack),
+        };
+        going_with(self.stacks[n].request, others.into_iter().map(name))
+    }
+}
+
+/// The end as a sweep reads it.
+fn result_of(ended: &Ended) -> StackResult {
+    StackResult::read(&ReadResultRequest { n: 0, step: 0, output: Some(ended.json.clone()), error: None, cause: None })
+}
+
+/// The request with as many more stacks in `goesWith` as it has room for. A nested stack cannot be named there.
+fn going_with(request: &Value, others: impl Iterator<Item = String>) -> Value {
+    let list = |field: &str| request[field].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned);
+    let used: usize = list("retainResources").chain(list("confirmResources")).map(|id| id.len()).sum();
+    let mut room = MAX_ID_BYTES.saturating_sub(used);
+    let names = list("goesWith").chain(others.filter(|name| !name.contains('~'))).take(MAX_IDS);
+    let names: Vec<String> =
+        names.take_while(|name| room.checked_sub(name.len()).inspect(|rest| room = *rest).is_some()).collect();
+    let mut request = request.clone();
+    set(&mut request, "goesWith", names);
+    request
+}

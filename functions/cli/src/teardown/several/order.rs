@@ -1,0 +1,207 @@
+//! Learns the order of the stacks from a first dry run of each, and takes them in that order.
+
+use std::cell::{Cell, RefCell};
+
+use ebb_core::base::json::items;
+use ebb_core::sweep::named::{self, NamedStack};
+use ebb_core::sweep::order::{self, Edge};
+use ebb_core::{RunOutput, RunResult, WarningKind};
+use futures::stream::{self, FuturesUnordered, StreamExt, TryStreamExt};
+use serde_json::Value;
+
+use super::{AT_ONCE, Planned, Several, Stack, going_with, result_of};
+use crate::error::Result;
+use crate::teardown::steps::Steps;
+use crate::teardown::{is_of_leftovers, stack_of};
+
+/// The dry run of a stack with all the others in `goesWith`.
+struct FirstPlan<'a> {
+    request: &'a Value,
+    planned: Planned,
+    output: RunOutput,
+}
+
+/// Empty if there is nothing to put in order.
+pub(in crate::teardown) struct FirstPlans<'a>(Vec<FirstPlan<'a>>);
+
+impl FirstPlan<'_> {
+    fn named(&self) -> NamedStack {
+        let RunOutput { region, needed_by, .. } = self.output.clone();
+        NamedStack { stack: stack_of(self.request).to_owned(), region: region.unwrap_or_default(), needed_by }
+    }
+
+    /// Any other dry run has ended before it looked at the other stacks.
+    fn has_ties(&self) -> bool {
+        [RunResult::DryRun, RunResult::ActiveImports].contains(&self.output.result)
+    }
+
+    fn is_gone(&self) -> bool {
+        result_of(&self.planned.plan.ended).is_gone()
+    }
+
+    fn shares_with(&self, other: &FirstPlan<'_>) -> bool {
+        let name = format!("{}/{}", other.output.region.as_deref().unwrap_or_default(), stack_of(other.request));
+        self.output.shares_with.iter().flatten().any(|one| *one == name)
+    }
+
+    /// Whether it is the plan of the stack alone, too. It has counted on the teardowns of all others.
+    fn is_final(&self, are_all_deleted: bool) -> bool {
+        let RunOutput { result, needed_by, warning_kinds, .. } = &self.output;
+        let is_tied = !needed_by.is_empty() || warning_kinds.contains_key(&WarningKind::RetainedNeedsOther);
+        !self.has_ties() || *result == RunResult::DryRun && are_all_deleted && !is_tied
+    }
+}
+
+impl<'a> FirstPlans<'a> {
+    pub(in crate::teardown) async fn make(steps: &Steps<'_>, requests: &'a [Value]) -> Result<FirstPlans<'a>> {
+        // Leftovers import nothing from each other.
+        if requests.len() < 2 || requests.iter().any(is_of_leftovers) {
+            return Ok(FirstPlans(Vec::new()));
+        }
+        let first = |request: &'a Value| async move {
+            let others = requests.iter().map(stack_of).filter(|other| *other != stack_of(request));
+            let asked = going_with(request, others.map(str::to_owned));
+            let plan = steps.plan(&asked).await;
+            plan.map(|plan| FirstPlan { request, output: plan.ended.read(), planned: Planned { asked, plan } })
+        };
+        stream::iter(requests).map(first).buffered(AT_ONCE).try_collect().await.map(FirstPlans)
+    }
+
+    /// Whether the installation has found nothing wrong with the fields of the request.
+    pub(in crate::teardown) fn accept(&self, request: &Value) -> bool {
+        self.0.iter().any(|first| first.request == request && first.output.result != RunResult::InvalidRequest)
+    }
+
+    /// An older installation does not say which stacks share a resource, and the oldest refuse `goesWith`.
+    fn show_every_tie(&self) -> bool {
+        let names_all = |first: &FirstPlan<'_>| {
+            items(&first.planned.asked["goesWith"]).len() + 1 == items(&first.request["goesWith"]).len() + self.0.len()
+        };
+        let is_answered = |first: &FirstPlan<'_>| !first.has_ties() || first.output.shares_with.is_some();
+        let is_understood = self.0.iter().any(|first| first.output.result != RunResult::InvalidRequest);
+        is_understood && self.0.iter().all(|first| names_all(first) && is_answered(first))
+    }
+
+    /// `None` if they show neither an order nor that there is none.
+    pub(in crate::teardown) fn in_order(self, steps: &'a Steps<'a>) -> Option<Several<'a>> {
+        let (plans_ahead, FirstPlans(mut all)) = (self.show_every_tie(), self);
+        let named: Vec<NamedStack> = all.iter().map(FirstPlan::named).collect();
+        if !plans_ahead && !named::are_tied(&named) {
+            return None;
+        }
+        let group = named::in_order(&named);
+        all.sort_by_key(|first| group.stacks.iter().position(|row| row.stack == stack_of(first.request)).unwrap_or(usize::MAX));
+        let edges = group.stacks.iter().flat_map(|row| row.after.iter().chain(&row.goes_with).map(|other| (*other, row.n)));
+        let follows = order::of_sharers(&edges.collect::<Vec<Edge>>(), &pairs(&all[..group.stacks.len()], steps.is_blind()));
+        // A stack that another one imports from is refused only for now.
+        let are_all_deleted = all.iter().all(|first| {
+            let is_imported = first.output.needed_by.iter().any(|other| other.imports);
+            is_imported || first.is_gone() || steps.would_delete(&first.planned.plan, first.request)
+        });
+        let stack = |(n, first): (usize, FirstPlan<'a>)| Stack {
+            request: first.request,
+            named: first.named(),
+            follows: follows.iter().filter(|(_, later)| *later == n).map(|(earlier, _)| *earlier).collect(),
+            agreed: RefCell::default(),
+            stays: Cell::new(n >= group.stacks.len()),
+            planned: RefCell::new((plans_ahead && !steps.is_blind() && first.is_final(are_all_deleted)).then_some(first.planned)),
+        };
+        let stacks = all.into_iter().enumerate().map(stack).collect();
+        Some(Several { steps, stacks, group, plans_ahead })
+    }
+}
+
+/// The stacks that do not run at the same time. Without a plan, a teardown also starts after a refused dry run. Any other stack may
+/// need that one, so it comes last.
+fn pairs(all: &[FirstPlan<'_>], is_blind: bool) -> Vec<Vec<usize>> {
+    let is_unknown = |first: &FirstPlan<'_>| is_blind && !first.has_ties() && !first.is_gone();
+    let mut pairs = Vec::new();
+    for (later, one) in all.iter().enumerate() {
+        for (earlier, other) in all[..later].iter().enumerate() {
+            if is_unknown(one) || !is_unknown(other) && (one.shares_with(other) || other.shares_with(one)) {
+                pairs.push(vec![earlier, later]);
+            } else if is_unknown(other) {
+                pairs.push(vec![later, earlier]);
+            }
+        }
+    }
+    pairs
+}
+
+/// A stack, or the members of a cycle.
+struct Batch {
+    members: Vec<usize>,
+    /// The other stacks that end first.
+    after: Vec<usize>,
+}
+
+impl Several<'_> {
+    /// Calls `work` with each stack, or with all members of a cycle, as soon as it has ended for the stacks before them.
+    pub(super) async fn for_each_free(&self, work: impl AsyncFn(&[usize]) -> Result<()>) -> Result<()> {
+        let mut batches: Vec<Batch> = Vec::new();
+        for row in self.group.stacks.iter().filter(|row| row.goes_with.iter().all(|other| row.n < *other)) {
+            let mut members = [&[row.n], row.goes_with.as_slice()].concat();
+            members.sort_unstable();
+            let after = members.iter().flat_map(|&n| self.before(n)).filter(|other| !members.contains(other)).collect();
+            batches.push(Batch { members, after });
+        }
+        let rows = self.group.stacks.len();
+        batches.extend((rows..self.stacks.len()).map(|n| Batch { members: vec![n], after: (0..rows).collect() }));
+        when_free(batches, if self.plans_ahead { AT_ONCE } else { 1 }, work).await
+    }
+}
+
+/// Works on at most `at_once` stacks, or on one larger batch.
+async fn when_free(mut waiting: Vec<Batch>, at_once: usize, work: impl AsyncFn(&[usize]) -> Result<()>) -> Result<()> {
+    let (work, mut running) = (&work, FuturesUnordered::new());
+    let (mut ended, mut busy) = (Vec::new(), 0);
+    loop {
+        let can_start = |batch: &Batch| {
+            batch.after.iter().all(|other| ended.contains(other)) && (busy == 0 || busy + batch.members.len() <= at_once)
+        };
+        if let Some(at) = waiting.iter().position(can_start) {
+            let Batch { members, .. } = waiting.remove(at);
+            busy += members.len();
+            running.push(async move {
+                let done = work(&members).await;
+                done.map(|()| members)
+            });
+        } else if let Some(members) = running.try_next().await? {
+            busy -= members.len();
+            ended.extend(members);
+        } else {
+            return Ok(());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::clock;
+
+    /// The second in which each stack starts. Stack 0 takes 100 seconds, and every other batch takes one.
+    async fn starts(batches: &[(&[usize], &[usize])]) -> Vec<u64> {
+        let (began, starts) = (tokio::time::Instant::now(), RefCell::new(std::collections::BTreeMap::new()));
+        let batches = batches.iter().map(|(members, after)| Batch { members: members.to_vec(), after: after.to_vec() });
+        let work = async |members: &[usize]| {
+            starts.borrow_mut().extend(members.iter().map(|n| (*n, began.elapsed().as_secs())));
+            clock::sleep(if members == [0] { 100_000 } else { 1_000 }).await;
+            Ok(())
+        };
+        when_free(batches.collect(), AT_ONCE, work).await.unwrap();
+        starts.into_inner().into_values().collect()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn five_run_together_and_a_slow_one_delays_only_what_comes_after_it() {
+        let batches: [(&[usize], &[usize]); 8] =
+            [(&[0], &[]), (&[1], &[0]), (&[2], &[]), (&[3], &[]), (&[4], &[]), (&[5], &[]), (&[6], &[]), (&[7], &[6])];
+        assert_eq!(starts(&batches).await, [0, 100, 0, 0, 0, 0, 1, 2]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_cycle_of_six_starts_together() {
+        assert_eq!(starts(&[(&[1], &[]), (&[2, 3, 4, 5, 6, 7], &[]), (&[8], &[2])]).await, [0, 1, 1, 1, 1, 1, 1, 2]);
+    }
+}

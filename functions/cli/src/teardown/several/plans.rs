@@ -1,0 +1,151 @@
+//! Makes the plan of each stack before any is deleted. Each assumes the plans of the stacks before it.
+
+use std::collections::BTreeSet;
+
+use ebb_core::request::PlanName;
+use ebb_core::{RunOutput, RunResult};
+use futures::future::try_join_all;
+use serde_json::Value;
+
+use super::{Agreed, Planned, Several, result_of};
+use crate::ended::Ended;
+use crate::error::{ExitCode, Result};
+use crate::request::set;
+use crate::teardown::ends::Ends;
+use crate::teardown::route::Plan;
+use crate::teardown::show;
+use crate::teardown::steps::Prepared;
+
+const NOT_CLEAN: &str = "it can only be deleted together with stacks that need it, and its plan is not clean";
+
+impl Several<'_> {
+    /// `ebb plan`.
+    pub(in crate::teardown) async fn show_plans(&self) -> Result<ExitCode> {
+        let ends = self.ends();
+        for (n, Planned { plan, .. }) in self.plan_all().await? {
+            let request = self.stacks[n].request;
+            let mut ended = if self.stops_its_cycle(n, &plan) { self.not_clean(n, plan) } else { self.steps.show(plan, request) };
+            // By itself, the stack would not be torn down as this plan says.
+            if !self.steps.screen.is_json && ended.exit_code() == 0 {
+                ended.json["nextInputs"] = Value::Array(Vec::new());
+            }
+            ends.end(n, ended);
+        }
+        Ok(ends.exit_code())
+    }
+
+    /// Shows all plans, and then asks for each stack that would start.
+    pub(super) async fn agree_to_all(&self, ends: &Ends<'_>) -> Result<()> {
+        for (n, Planned { asked, plan }) in self.plan_all().await? {
+            match self.review(n, plan)? {
+                Prepared::Ready(ready) => {
+                    if !ready.is_silent {
+                        self.steps.screen.line("");
+                    }
+                    self.stacks[n].agreed.replace(Some(Agreed { asked, ready }));
+                }
+                Prepared::Ended(ended) => ends.end(n, ended),
+            }
+        }
+        for stack in self.stacks.iter().filter(|stack| stack.agreed.borrow().is_some()) {
+            self.steps.confirm(stack.request).await?;
+        }
+        self.steps.screen.forget_warnings();
+        Ok(())
+    }
+
+    /// Shows the plan, and says whether a teardown can follow.
+    pub(super) fn review(&self, n: usize, plan: Plan) -> Result<Prepared> {
+        if self.stops_its_cycle(n, &plan) {
+            return Ok(Prepared::Ended(self.not_clean(n, plan)));
+        }
+        self.steps.review(self.stacks[n].request, plan)
+    }
+
+    /// A stack that would not start has its refusal in place of a plan.
+    async fn plan_all(&self) -> Result<Vec<(usize, Planned)>> {
+        let plan = async |members: &[usize]| match members {
+            _ if self.are_blocked(members) => self.plan_to_wait(members).await,
+            [n] => self.plan_stack(*n).await,
+            _ => self.plan_cycle(members).await,
+        };
+        self.for_each_free(plan).await?;
+        Ok(self.stacks.iter().enumerate().filter_map(|(n, stack)| Some((n, stack.planned.take()?))).collect())
+    }
+
+    async fn plan_stack(&self, n: usize) -> Result<()> {
+        let stack = &self.stacks[n];
+        let asked = self.assuming(stack.request.clone(), self.before(n));
+        let planned = match stack.planned.take().filter(|_| asked == *stack.request) {
+            Some(first) => first,
+            None => Planned { plan: self.steps.plan(&asked).await?, asked },
+        };
+        stack.stays.set(!self.steps.would_delete(&planned.plan, stack.request) && !result_of(&planned.plan.ended).is_gone());
+        stack.planned.replace(Some(planned));
+        Ok(())
+    }
+
+    /// The first plans show whether the members can start together. Only then is it known what each retains, such as a table with
+    /// the key of another member. So each gets a second plan, which assumes the first ones of the others.
+    async fn plan_cycle(&self, members: &[usize]) -> Result<()> {
+        let stays = |n: &usize| self.stacks[*n].stays.get();
+        let mut open = members.to_vec();
+        while !open.is_empty() && !members.iter().any(stays) {
+            let (later, free): (Vec<usize>, Vec<usize>) =
+                open.iter().partition(|&&n| self.before(n).any(|other| open.contains(&other)));
+            self.plan_members(&free, &[]).await?;
+            open = later;
+        }
+        if !members.iter().any(stays) {
+            self.plan_members(members, members).await?;
+        }
+        let (unclean, others): (Vec<usize>, Vec<usize>) = members.iter().partition(|n| stays(n));
+        if unclean.is_empty() { Ok(()) } else { self.plan_to_wait(&others).await }
+    }
+
+    async fn plan_members(&self, members: &[usize], assumed: &[usize]) -> Result<()> {
+        let plan = |&n: &usize| async move {
+            let request = self.request_with(n, self.group.stacks[n].goes_with.iter().map(|other| &self.group.stacks[*other]));
+            let asked = self.assuming(request, self.before(n).chain(assumed.iter().copied().filter(|other| *other != n)));
+            let plan = self.steps.plan(&asked).await;
+            plan.map(|plan| Planned { asked, plan })
+        };
+        for (&n, planned) in members.iter().zip(try_join_all(members.iter().map(plan)).await?) {
+            let result = result_of(&planned.plan.ended);
+            self.stacks[n].stays.set(!result.is_clean_plan() && !result.is_gone());
+            self.stacks[n].planned.replace(Some(planned));
+        }
+        Ok(())
+    }
+
+    async fn plan_to_wait(&self, stacks: &[usize]) -> Result<()> {
+        for (&n, ended) in stacks.iter().zip(self.let_wait(stacks).await?) {
+            let plan = Plan { ended, resources: Vec::new(), effects: Vec::new() };
+            self.stacks[n].planned.replace(Some(Planned { asked: self.stacks[n].request.clone(), plan }));
+        }
+        Ok(())
+    }
+
+    /// The request with the plans of those `earlier` stacks that would start.
+    pub(super) fn assuming(&self, mut request: Value, earlier: impl Iterator<Item = usize>) -> Value {
+        let name = |n: usize| {
+            let (stack, planned) = (&self.stacks[n], self.stacks[n].planned.borrow());
+            let plan = &planned.as_ref()?.plan;
+            let starts = self.steps.lock_refusal(plan, stack.request).is_none() && !self.stops_its_cycle(n, plan);
+            let id = plan.ended.read::<RunOutput>().plan?.id.filter(|_| starts && self.plans_ahead)?;
+            Some(PlanName { region: &stack.named.region, stack: &stack.named.stack, id: &id }.to_string())
+        };
+        set(&mut request, "afterPlans", earlier.filter_map(name).collect::<BTreeSet<String>>());
+        request
+    }
+
+    fn stops_its_cycle(&self, n: usize, plan: &Plan) -> bool {
+        self.group.stacks.get(n).is_some_and(|row| !row.goes_with.is_empty()) && !result_of(&plan.ended).is_clean_plan()
+    }
+
+    /// Shows a plan with which a cycle cannot be deleted, and returns the end of its stack.
+    pub(super) fn not_clean(&self, n: usize, plan: Plan) -> Ended {
+        show::plan(&plan, self.stacks[n].request, self.steps.global, self.steps.screen);
+        if plan.ended.is(RunResult::DryRun) { self.not_started(n, RunResult::Refused, NOT_CLEAN) } else { plan.ended }
+    }
+}

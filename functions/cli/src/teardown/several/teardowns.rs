@@ -1,0 +1,58 @@
+//! Tears the stacks down in their order. A stack to which no one has agreed ahead gets its plan and its question when its turn comes.
+
+use super::cycle::Cycle;
+use super::{Several, result_of};
+use crate::ended::Ended;
+use crate::error::{ExitCode, Result};
+use crate::teardown::ends::Ends;
+use crate::teardown::route::Wait;
+use crate::teardown::steps::Prepared;
+
+impl Several<'_> {
+    /// `ebb destroy`.
+    pub(in crate::teardown) async fn tear_down(&self) -> Result<ExitCode> {
+        let ends = self.ends();
+        if self.plans_ahead && !self.steps.is_blind() {
+            self.agree_to_all(&ends).await?;
+        }
+        let tear_down = async |members: &[usize]| {
+            let open: Vec<usize> = members.iter().copied().filter(|&n| !ends.has_ended(n)).collect();
+            match members {
+                _ if open.is_empty() => Ok(()),
+                _ if self.are_blocked(members) => self.end_waiting(&open, &ends).await,
+                [n] => self.tear_down_stack(*n, &ends).await,
+                _ => Cycle::of(self, &open, &ends).tear_down().await,
+            }
+        };
+        self.for_each_free(tear_down).await?;
+        Ok(ends.exit_code())
+    }
+
+    async fn tear_down_stack(&self, n: usize, ends: &Ends<'_>) -> Result<()> {
+        let prepared = match self.stacks[n].agreed.take() {
+            Some(agreed) => Prepared::Ready(agreed.ready),
+            None => self.steps.prepare(self.stacks[n].request, None).await?,
+        };
+        let is_awaited = (0..self.stacks.len()).any(|later| self.before(later).any(|other| other == n));
+        let ended = match prepared {
+            Prepared::Ready(ready) => ends.run(n, &ready, if is_awaited { Wait::UntilEnded } else { self.steps.wait }).await?,
+            Prepared::Ended(ended) => Some(ended),
+        };
+        if let Some(ended) = ended {
+            self.end(n, ended, ends);
+        }
+        Ok(())
+    }
+
+    pub(super) async fn end_waiting(&self, stacks: &[usize], ends: &Ends<'_>) -> Result<()> {
+        for (&n, ended) in stacks.iter().zip(self.let_wait(stacks).await?) {
+            ends.end(n, ended);
+        }
+        Ok(())
+    }
+
+    pub(super) fn end(&self, n: usize, ended: Ended, ends: &Ends<'_>) {
+        self.stacks[n].stays.set(!result_of(&ended).is_gone());
+        ends.end(n, ended);
+    }
+}

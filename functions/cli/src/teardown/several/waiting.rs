@@ -1,0 +1,62 @@
+//! The end of a stack that does not start, because another one stays.
+
+use ebb_core::{RunOutput, RunResult};
+use serde_json::json;
+
+use super::{Several, Stack};
+use crate::ended::Ended;
+use crate::error::Result;
+
+impl Several<'_> {
+    /// Lets these stacks stay, and returns their ends.
+    pub(super) async fn let_wait(&self, stacks: &[usize]) -> Result<Vec<Ended>> {
+        let mut staying: Vec<usize> = (0..self.stacks.len()).filter(|&other| self.stacks[other].stays.get()).collect();
+        let mut ends = Vec::new();
+        for &n in stacks {
+            let others: Vec<usize> = staying.iter().copied().filter(|other| *other != n).collect();
+            ends.push(self.why_it_waits(n, &others).await?);
+            self.stacks[n].stays.set(true);
+            staying.push(n);
+        }
+        Ok(ends)
+    }
+
+    async fn why_it_waits(&self, n: usize, staying: &[usize]) -> Result<Ended> {
+        let (Stack { request, named, .. }, row) = (&self.stacks[n], self.group.stacks.get(n));
+        let tied = |imports: bool| {
+            let is_tied =
+                |other: &&usize| named.needed_by.iter().any(|by| by.imports == imports && self.stacks[**other].named.is(by));
+            staying.iter().find(is_tied)
+        };
+        let name = |other: &usize| self.stacks[*other].named.stack.as_str();
+        let in_cycle = staying.iter().find(|other| row.is_some_and(|row| row.goes_with.contains(other)));
+        // All members of a cycle wait for the consumers of each.
+        let consumer = staying.iter().find(|other| self.consumers(n).contains(other));
+        let why = match (in_cycle.map(name), tied(false).map(name)) {
+            (Some(other), _) => {
+                format!("it can only be deleted together with {other}, which is not deleted, so nothing of it was changed")
+            }
+            (None, Some(other)) if row.is_some() => {
+                format!("{other} needs it and is not deleted, so nothing of it was changed. Tear down {other} first")
+            }
+            (None, needing) => {
+                // The installation's own refusal names the imports and the ways out.
+                if row.is_none() || tied(true).is_some() {
+                    let earlier = self.before(n).filter(|other| !staying.contains(other));
+                    let ended = self.steps.plan(&self.assuming((*request).clone(), earlier)).await?.ended;
+                    if !ended.is(RunResult::DryRun) {
+                        return Ok(ended);
+                    }
+                }
+                let other = needing.or(tied(true).or(consumer).map(name)).unwrap_or("another stack");
+                format!("it has to wait for {other}, which is not deleted, so nothing of it was changed")
+            }
+        };
+        Ok(self.not_started(n, RunResult::ActiveImports, &why))
+    }
+
+    pub(super) fn not_started(&self, n: usize, result: RunResult, why: &str) -> Ended {
+        let region = Some(self.stacks[n].named.region.clone()).filter(|region| !region.is_empty());
+        Ended { json: json!(RunOutput { region, ..RunOutput::new(result, why) }) }
+    }
+}

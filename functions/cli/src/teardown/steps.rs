@@ -1,0 +1,182 @@
+//! The steps before the teardown of one stack: its plan is made and shown, and a person agrees to it.
+
+use std::cell::Cell;
+
+use ebb_core::base::warning::WarningKind;
+use ebb_core::tell::client::PLAN_OF_TEARDOWN;
+use ebb_core::tell::view::Outcome;
+use ebb_core::{RunOutput, RunResult};
+use serde_json::Value;
+
+use super::route::{Plan, Route, Wait};
+use super::{is_of_leftovers, show, stack_of};
+use crate::args::Global;
+use crate::ended::Ended;
+use crate::error::{Error, ExitCode, Result};
+use crate::screen::Screen;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mode {
+    /// `ebb plan`.
+    OnlyPlan,
+    Ask,
+    /// `--yes`.
+    Yes,
+    /// `--yes`, and the teardown has no plan.
+    Blind,
+}
+
+pub(super) struct Steps<'a> {
+    pub(super) route: Route,
+    pub(super) mode: Mode,
+    pub(super) wait: Wait,
+    pub(super) global: &'a Global,
+    pub(super) screen: &'a Screen,
+    /// Whether the command has started a teardown.
+    pub(super) has_started: Cell<bool>,
+}
+
+pub(super) enum Prepared {
+    Ready(Ready),
+    Ended(Ended),
+}
+
+pub(super) struct Ready {
+    /// It is bound to its plan.
+    pub(super) request: Value,
+    /// The teardown will be refused, so only its end is shown.
+    pub(super) is_silent: bool,
+}
+
+impl Steps<'_> {
+    pub(super) fn is_blind(&self) -> bool {
+        self.mode == Mode::Blind
+    }
+
+    pub(super) async fn plan(&self, request: &Value) -> Result<Plan> {
+        let mut request = request.clone();
+        if self.mode == Mode::Yes {
+            request["Comment"] = PLAN_OF_TEARDOWN.into();
+        }
+        self.route.plan(&request, self.screen).await
+    }
+
+    /// Shows a plan that no teardown follows. Its end has the exit code that the teardown would have.
+    pub(super) fn show(&self, plan: Plan, request: &Value) -> Ended {
+        show::plan(&plan, request, self.global, self.screen);
+        let mut ended = plan.ended;
+        // A program may follow the first of `nextInputs` whatever the plan says.
+        if !self.screen.is_json && is_of_leftovers(request) && deletes_nothing(&ended) {
+            ended = without_a_start(ended, request, self.screen);
+        }
+        ended.json["exitCode"] = foreseen(&ended, request).into();
+        ended
+    }
+
+    /// Makes the `plan` unless there is one, shows it, and asks.
+    pub(super) async fn prepare(&self, request: &Value, plan: Option<Plan>) -> Result<Prepared> {
+        let prepared = match plan {
+            _ if self.is_blind() => Prepared::Ready(Ready { request: request.clone(), is_silent: false }),
+            Some(plan) => self.review(request, plan)?,
+            None => self.review(request, self.plan(request).await?)?,
+        };
+        if matches!(&prepared, Prepared::Ready(ready) if !ready.is_silent) {
+            self.confirm(request).await?;
+            self.screen.line("");
+        }
+        Ok(prepared)
+    }
+
+    /// Shows the plan, and says whether a teardown can follow.
+    pub(super) fn review(&self, request: &Value, plan: Plan) -> Result<Prepared> {
+        if let Some(refusal) = self.lock_refusal(&plan, request) {
+            return Ok(Prepared::Ended(refusal));
+        }
+        if !plan.ended.is(RunResult::DryRun) {
+            return Ok(Prepared::Ended(plan.ended));
+        }
+        let (asks, is_refused) = (self.mode == Mode::Ask, foreseen(&plan.ended, request) == RunResult::Refused.exit_code());
+        // With --yes the teardown itself refuses, so that Ebb's administrator hears of it. Its plan lets it delete nothing.
+        let has_id = plan.ended.read::<RunOutput>().plan.is_some_and(|plan| plan.id.is_some());
+        let is_silent = is_refused && has_id && !asks && self.wait == Wait::UntilEnded;
+        if !is_silent {
+            show::plan(&plan, request, self.global, self.screen);
+        }
+        if asks && is_refused {
+            return Ok(Prepared::Ended(refused(plan.ended)));
+        }
+        if asks && is_of_leftovers(request) && deletes_nothing(&plan.ended) {
+            return Ok(Prepared::Ended(without_a_start(plan.ended, request, self.screen)));
+        }
+        let mut request = request.clone();
+        plan.bind(&mut request)?;
+        Ok(Prepared::Ready(Ready { request, is_silent }))
+    }
+
+    /// Nobody should type the name for a teardown that the lock will refuse.
+    pub(super) fn lock_refusal(&self, plan: &Plan, request: &Value) -> Option<Ended> {
+        refused_by_lock(&plan.ended, request).filter(|_| self.mode == Mode::Ask)
+    }
+
+    /// Whether the command would leave nothing of the stack's state.
+    pub(super) fn would_delete(&self, plan: &Plan, request: &Value) -> bool {
+        foreseen(&plan.ended, request) == 0 && self.lock_refusal(plan, request).is_none()
+    }
+
+    pub(super) async fn confirm(&self, request: &Value) -> Result<()> {
+        if self.mode != Mode::Ask {
+            return Ok(());
+        }
+        let stack = stack_of(request);
+        let purpose = if is_of_leftovers(request) { "delete these leftovers of" } else { "tear down" };
+        let unchanged = if self.has_started.get() { "nothing more" } else { "nothing" };
+        self.screen.confirm_or_change(unchanged, &format!("{purpose} {stack}"), stack).await
+    }
+
+    /// Lets an early end of `ebb destroy` name the stacks of these requests.
+    pub(super) fn note_unstarted<'r>(&self, requests: impl Iterator<Item = &'r Value>) {
+        if self.mode != Mode::OnlyPlan {
+            self.screen.never_started(requests.map(|request| stack_of(request).to_owned()).collect());
+        }
+    }
+}
+
+/// The exit code of the teardown that would follow a dry run.
+fn foreseen(dry_run: &Ended, request: &Value) -> ExitCode {
+    let output: RunOutput = dry_run.read();
+    if output.plan.is_some() { Outcome::of_teardown(&output, request, "").exit_code() } else { dry_run.exit_code() }
+}
+
+/// Whether a dry run has found that every resource stays. There is then nothing to agree to.
+fn deletes_nothing(dry_run: &Ended) -> bool {
+    let RunOutput { plan, counts, .. } = dry_run.read();
+    plan.zip(counts).is_some_and(|(plan, counts)| counts.retained + counts.left() == plan.resources)
+}
+
+/// The end of a plan that deletes nothing. It offers only the inputs that have another option.
+fn without_a_start(mut dry_run: Ended, request: &Value, screen: &Screen) -> Ended {
+    screen.text("", "With these options, nothing can be deleted.");
+    dry_run.json["exitCode"] = foreseen(&dry_run, request).into();
+    let is_new = |(name, value): (&String, &Value)| *value == true && request[name].is_null();
+    if let Some(Value::Array(inputs)) = dry_run.json.get_mut("nextInputs") {
+        inputs.retain(|next| next["input"].as_object().into_iter().flatten().any(is_new));
+    }
+    dry_run
+}
+
+/// How the teardown would end, if its dry run has found the stack locked and the request does not wait.
+pub(super) fn refused_by_lock(dry_run: &Ended, request: &Value) -> Option<Ended> {
+    let RunOutput { stack, region, account, mut warning_kinds, .. } = dry_run.read();
+    let holder = warning_kinds.remove(&WarningKind::Locked).filter(|_| request["lockWait"].is_null())?;
+    let output = RunOutput { stack, region, account, ..RunOutput::new(RunResult::LockHeld, holder) };
+    Some(Ended::new(serde_json::json!(output), dry_run.json["execution"].as_str().unwrap_or_default()))
+}
+
+fn refused(mut dry_run: Ended) -> Ended {
+    let Value::Object(refusal) = Error::of(RunResult::Refused, dry_run.read::<RunOutput>().message).json() else {
+        return dry_run;
+    };
+    refusal.into_iter().for_each(|(name, value)| dry_run.json[name] = value);
+    dry_run.json["refusal"] = serde_json::json!(ebb_core::Refusal::Guarded);
+    dry_run
+}
