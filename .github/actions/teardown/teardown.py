@@ -28,6 +28,8 @@ def main() -> int:
     try:
         ended = [run(command, inputs.get("external-id", "")) for command in commands(inputs)]
         code, outputs = next((code for code, _ in ended if code), 0), [output for _, found in ended for output in found]
+        if inputs.get("dry-run", "").lower() == "true":
+            outputs = in_given_order(outputs, inputs["stack"].split())
     except InputError as error:
         code, outputs = 1, [{"result": "InvalidRequest", "exitCode": 1, "message": str(error)}]
     outputs = outputs or [{"result": "Error", "exitCode": code, "message": "ebb ended without a result. The log of this step says why."}]
@@ -55,8 +57,21 @@ def commands(inputs: dict[str, str]) -> list[list[str]]:
     # With = and after --, no value can be read as a flag.
     flags += ["--json", *(f"--{name}={value}" for name, value in values.items() if value), "--"]
     if is_on("dry-run"):
+        if len(stacks) == 1 or can_plan_several():
+            return [["ebb", "plan", *flags, *stacks]]
+        print("::warning::The ebb on this runner plans each stack alone, so a teardown of all of them can delete more. Update it.")
         return [["ebb", "plan", *flags, stack] for stack in stacks]
     return [["ebb", "destroy", "--yes", *flags, *stacks]]
+
+
+def can_plan_several() -> bool:
+    """A runner can have an older ebb of its own, which refuses a second stack before it comes to --help."""
+    return subprocess.run(["ebb", "plan", "A", "B", "--help"], capture_output=True, check=False).returncode == 0
+
+
+def in_given_order(outputs: list[Json], stacks: list[str]) -> list[Json]:
+    """Workflows find the plan of a stack by its position in the input. An error of the command has no stack, and comes last."""
+    return sorted(outputs, key=lambda output: stacks.index(output["stack"]) if output.get("stack") in stacks else len(stacks))
 
 
 def run(command: list[str], external_id: str) -> tuple[int, list[Json]]:

@@ -1,0 +1,232 @@
+"""`ebb plan A B` shows what `ebb destroy A B` does. The services' APIs judge."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import threading
+from dataclasses import replace
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import urlsplit
+
+import pytest
+
+from app import ARTIFACTS, REGION
+from emulator import seed
+from emulator.command import Command
+from test_roles import action
+from test_stacks_wait import asked, encrypted_table, is_whole, link, write
+
+
+@pytest.fixture
+def ebb(fast_app, tmp_path):
+    return Command(ARTIFACTS / "ebb", fast_app.emulator.endpoint, tmp_path)
+
+
+@pytest.fixture
+def stacks(fast_app, name):
+    def make(*titles):
+        made = [seed.StackBuilder(fast_app.emulator, name(title)) for title in titles]
+        for stack in made:
+            seed.parameter(stack, "Setting")
+        write(*made)
+        return made
+
+    return make
+
+
+# Each of these ties two stacks, and returns the resources that outlast both.
+
+
+def variable(data, api):
+    seed.function(api, "Handler", seed.role(api, "Runs"))
+    api.rows["Handler"]["properties"]["Environment"] = {"Variables": {"TABLE": data.arn(seed.table(data, "Orders"))}}
+    write(data, api)
+    return set()
+
+
+def key(data, api):
+    encrypted_table(api, data.arn(seed.key(data, "Key")), deletionPolicy="Retain")
+    link(api, "Signs", data.arn(seed.key(data, "Signing")))
+    write(data, api)
+    return {"Key", "Orders"}
+
+
+def imports(data, api):
+    data.write(outputs={data.name: "value"}, exportNames=[data.name])
+    api.write(imports=[{"sourceStack": data.name, "sourceRegion": REGION, "exportName": data.name}])
+    return set()
+
+
+def shared(data, api):
+    api.rows["Jobs"] = data.rows[seed.queue(data, "Jobs")]
+    write(data, api)
+    return set()
+
+
+def contents(data, api):
+    seed.bus_with_rule(data, "Bus", seed.queue(data, "Jobs"))
+    api.rows["Bus"] = data.rows["Bus"]
+    seed.rule(api, "Listens", seed.queue(api, "Mails"), bus="Bus")
+    del api.rows["Bus"]
+    api.rows["Listens"]["dependencies"].remove("Bus")
+    write(data, api)
+    return set()
+
+
+def cycle(data, api):
+    link(data, "Alerts", api.arn(seed.topic(api, "Alerts")))
+    return key(data, api)
+
+
+def lines(ran):
+    return [json.loads(line) for line in ran.out.splitlines()]
+
+
+def table(text):
+    return [line.split(maxsplit=1) for line in text.rpartition("RESULT\n")[2].partition("\n\n")[0].splitlines()]
+
+
+def executions(app, *of):
+    found = [app.emulator.describe(one["executionArn"]) for one in app.emulator.executions(app.outputs["TeardownStateMachineArn"])]
+    named = [one["input"] for one in found if any(stack.name in str(one["input"]) for stack in of)]
+    inputs = [json.loads(one) if isinstance(one, str) else one for one in named]
+    return [one for one in inputs if one.get("stack") in [stack.name for stack in of]]
+
+
+@pytest.mark.parametrize("way", ["command", "action"])
+@pytest.mark.parametrize("tie", [variable, key, imports, shared, contents, cycle])
+def test_the_plan_deletes_what_the_run_deletes(fast_app, ebb, stacks, tmp_path, tie, way):
+    """The command names the stacks in one order, and the action in the other."""
+    data, api = stacks("Data", "Api")
+    staying = tie(data, api)
+
+    def run(is_plan):
+        if way == "action":
+            code, outputs, _ = action(fast_app, tmp_path, stack=f"{api.name} {data.name}", dry_run=str(is_plan))
+            ends = json.loads(outputs["json"])
+        else:
+            ran = ebb(*(["plan"] if is_plan else ["destroy", "--yes"]), data.name, api.name, "--json")
+            code, ends = ran.code, lines(ran)
+        assert code == 0
+        return {end["stack"]: end for end in ends}
+
+    plans = run(is_plan=True)
+    assert is_whole(fast_app, data) and is_whole(fast_app, api)
+    retained = [row for end in plans.values() for row in end["plan"]["retained"]]
+    planned = [stack.physical(row) for stack in (data, api) for row in stack.rows if f"{stack.name}/{row}" not in retained]
+    assert list(run(is_plan=False)) == list(plans)
+    assert {*data.survivors(), *api.survivors()} == staying
+    assert sorted(planned) == sorted({stack.physical(row) for stack in (data, api) for row in stack.rows if row not in staying})
+    teardowns = [one for one in executions(fast_app, data, api) if not one.get("dryRun")]
+    assert {("plan" in one, "goesWith" in one) for one in teardowns} == {(True, tie is cycle)}
+
+
+def test_unrelated_stacks_are_planned_once_and_run_together(fast_app, ebb, stacks):
+    three = stacks("One", "Two", "Three")
+    deletes = [fast_app.hold_delete(stack, "Setting") for stack in three]
+    with ebb.on_terminal("destroy", *(stack.name for stack in three), "--yes", "--json") as terminal:
+        for stack, delete in reversed(list(zip(three, deletes, strict=True))):
+            delete.release()
+            terminal.shows(f"{stack.name}: Deleted")
+        ran = terminal.end()
+    assert ran.code == 0 and not any(stack.survivors() for stack in three) and len(executions(fast_app, *three)) == 6
+    in_json = [json.loads(line[line.index('{"'):])["stack"] for line in ran.out.splitlines() if '{"' in line]
+    assert in_json == [stack.name for stack in three] and table(ran.out) == [[stack.name, "deleted"] for stack in three]
+
+
+def test_a_wrong_answer_to_the_last_question_deletes_nothing(fast_app, ebb, stacks):
+    data, api = stacks("Data", "Api")
+    variable(data, api)
+    with ebb.on_terminal("destroy", data.name, api.name) as terminal:
+        terminal.shows(f"type {api.name}:")
+        assert f"Plan for {data.name}" in terminal.text
+        terminal.type(f"{api.name}\n")
+        terminal.shows(f"type {data.name}:")
+        terminal.type("yes\n")
+        ran = terminal.end()
+    assert ran.code == 1 and "nothing was changed" in ran.out and is_whole(fast_app, data) and is_whole(fast_app, api)
+    assert all(one.get("dryRun") for one in executions(fast_app, data, api))
+
+
+def test_after_ctrl_c_it_says_what_runs_and_what_was_never_started(fast_app, ebb, stacks):
+    data, api, docs = stacks("Data", "Api", "Docs")
+    imports(data, api)
+    with fast_app.hold_delete(api, "Setting") as delete, ebb.on_terminal("destroy", data.name, api.name, docs.name, "--yes") as terminal:
+        terminal.shows(f"{docs.name}: Deleted")
+        delete.wait()
+        terminal.type("\x03")
+        ran = terminal.end()
+    assert ran.code == 130 and table(ran.out) == [[api.name, "started"], [data.name, "not started"], [docs.name, "deleted"]]
+    assert f"The teardown of {api.name} continues in AWS." in ran.out and f"No teardown was started for {data.name}." in ran.out
+    assert ebb.shell(ran.command("To follow it")).code == 0 and is_whole(fast_app, data)
+
+
+def test_a_refused_stack_blocks_what_it_needs_and_not_what_it_shares(fast_app, ebb, stacks):
+    data, api, twin = stacks("Data", "Api", "Twin")
+    seed.bucket(api, "Uploads", objects=1)
+    shared(api, twin)
+    variable(data, api)
+    names = [api.name, twin.name, data.name]
+    plan, ran = ebb("plan", *names, "--json"), ebb("destroy", *names, "--yes", "--json")
+    for one in (plan, ran):
+        assert (one.code, [(end["stack"], end["exitCode"]) for end in lines(one)]) == (2, [(api.name, 1), (data.name, 2), (twin.name, 0)])
+    assert is_whole(fast_app, data) and is_whole(fast_app, api) and twin.survivors() == ["Jobs"]
+    assert ran.err.count("the bucket is not empty") == 1 and f"Started the teardown of {api.name}" not in ran.err
+    assert "Refused" in json.dumps(fast_app.notification(lines(ran)[0]["execution"]))
+
+
+def test_without_plans_a_stack_whose_dry_run_fails_comes_last(fast_app, ebb, stacks):
+    data, api = stacks("Data", "Api")
+    variable(data, api)
+    assert ebb("keep", data.name, "--for", "1d").code == 0
+    with fast_app.hold_delete(api, "Setting") as delete, ebb.on_terminal("destroy", data.name, api.name, "--yes", "--lock-wait", "60") as terminal:
+        terminal.shows(f"Started the teardown of {api.name}")
+        assert ebb("release", data.name).code == 0
+        delete.release()
+        assert terminal.end().code == 0
+    assert data.survivors() == api.survivors() == []
+
+
+@pytest.fixture
+def older(fast_app, ebb):
+    """The command with an installation whose dry runs have no `sharesWith`."""
+
+    class Relay(BaseHTTPRequestHandler):
+        def do_POST(self):
+            emulator = http.client.HTTPConnection(urlsplit(fast_app.emulator.endpoint).netloc)
+            emulator.request("POST", self.path, self.rfile.read(int(self.headers["Content-Length"])), dict(self.headers))
+            answer = emulator.getresponse()
+            body = answer.read().replace(b"sharesWith", b"otherField")
+            emulator.close()
+            self.send_response_only(answer.status)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Relay) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield replace(ebb, endpoint=f"http://127.0.0.1:{server.server_port}")
+        server.shutdown()
+
+
+@pytest.mark.parametrize("tie", [variable, shared, cycle])
+def test_an_older_installation_plans_each_stack_alone(fast_app, older, stacks, tie):
+    data, api = stacks("Data", "Api")
+    staying = tie(data, api)
+    assert "planned each stack alone" in older("plan", data.name, api.name).out
+    assert older("destroy", data.name, api.name, "--yes").code == 0 and {*data.survivors(), *api.survivors()} == staying
+    assert not any("afterPlans" in one for one in executions(fast_app, data, api))
+
+
+@pytest.mark.parametrize("tie", [key, imports, shared])
+def test_a_planned_sweep_makes_the_same_assumption(fast_app, stacks, tie):
+    data, api = stacks("Data", "Api")
+    staying = tie(data, api)
+    plan = fast_app.sweep(asked(data, api) | {"dryRun": True})["output"]
+    (run_id,) = (one["runId"] for one in plan["stacks"] if one["stack"] == data.name)
+    record = json.loads(fast_app.read(f"ebb/runs/cdkd/{data.name}/{REGION}/{run_id}.json"))
+    retained = [row for row in data.rows if record["resources"][f"{data.name}/{row}"]["status"].lower() == "retained"]
+    assert fast_app.sweep(asked(data, api) | {"plan": plan["sweepId"]})["status"] == "SUCCEEDED"
+    assert {*data.survivors(), *api.survivors()} == staying and data.survivors() == retained
+    assert fast_app.state(data.name) is None and fast_app.state(api.name) is None
