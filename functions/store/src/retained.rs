@@ -222,14 +222,16 @@ async fn read_among(
             holders.retain(|holder| holder.is_unread() && released.contains(&n));
         } else if let Some(holder) = holders.iter().find(is_requested) {
             let stack = if holder.id.is_empty() { "another stack".to_owned() } else { text::brief(&holder.id, 200) };
-            spared.requested.insert(id.clone(), format!("{stack}: {} (see {path})", holder.describe()));
+            spared.requested.insert(id.clone(), format!("{stack}: {}", holder.reason(&path, run)));
         }
         if let Some(holder) = holders.iter().find(|holder| holder.kind.is_choice()) {
-            spared.chosen.insert(id.clone(), format!("{} (see {path})", holder.describe()));
+            spared.chosen.insert(id.clone(), holder.reason(&path, run));
         }
+        let offer = run.offer("confirmResources", ". With confirmResources, a teardown deletes it");
+        let with_way_out = |holder: &Holder| holder.reason(&path, run) + if holder.is_unread() { "" } else { offer };
         let needs = Marked::of_node(run, &nodes[n]).needs(&holders, gone);
         for &holder in needs.iter().filter(|holder| !holder.is_unread()) {
-            let why = format!("{} (see {path}). With confirmResources, a teardown deletes it", holder.why);
+            let why = with_way_out(holder);
             match (holder.kind == HolderKind::Dependent, own.find(holder)) {
                 // Its row in this run tells where it is now.
                 (true, Some(_)) if holder.is_inside => {}
@@ -241,7 +243,7 @@ async fn read_among(
         let mut sparing =
             holders.iter().filter(|holder| holder.kind.is_choice()).chain(needs.into_iter().filter(|holder| !goes(holder)));
         if let Some(holder) = sparing.next().filter(|_| released.contains(&n)) {
-            spared.released.insert(id.clone(), format!("{} (see {path})", holder.describe()));
+            spared.released.insert(id.clone(), with_way_out(holder));
         }
     }
     Ok(spared)

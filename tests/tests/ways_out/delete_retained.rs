@@ -72,21 +72,27 @@ async fn it_never_deletes_what_a_request_has_retained() {
         app.bucket.raw_delete(key);
     });
     let adopted = row("AWS::DynamoDB::GlobalTable", json!({"deletionPolicy": "Retain", "physicalId": "Orders"}));
-    let deploy = || app.deploy("S", json!({"Adopted": adopted, "Child": retained(STACK), "Fresh": retained(TABLE)}));
-    deploy();
+    let deploy = |app: &App| app.deploy("S", json!({"Adopted": adopted, "Child": retained(STACK), "Fresh": retained(TABLE)}));
+    deploy(&app);
     let output = delete_retained(&app).await;
     assert_eq!((output.result, app.existing()), (RunResult::Deleted, vec!["Carts".to_owned(), "Orders".to_owned()]));
-    let message = app.record(&output).resources["S/Adopted"].message.clone().unwrap();
+    let why = "retained in spite of deleteRetained: retainResources named it. With confirmResources, a teardown deletes it";
+    assert_eq!(app.record(&output).resources["S/Adopted"].message.as_deref(), Some(why));
+
+    // Without that option, the way out is to delete the mark.
+    let app = app.configured(&[("EBB_ALLOW_DELETE_RETAINED", "*"), ("EBB_DENY_OPTIONS", "confirmResources")]);
+    deploy(&app);
+    let message = app.record(&delete_retained(&app).await).resources["S/Adopted"].message.clone().unwrap();
     let mark = app.keys("ebb/retained/").into_iter().find(|key| message.contains(key)).expect(&message);
 
     for body in [r#"{"markVersion": 2}"#, "not JSON"] {
         app.bucket.raw_put(&mark, body);
-        deploy();
+        deploy(&app);
         delete_retained(&app).await;
         assert_eq!(app.existing(), ["Carts", "Orders"], "{body}");
     }
     app.bucket.raw_delete(&mark);
-    deploy();
+    deploy(&app);
     delete_retained(&app).await;
     assert_eq!(app.existing(), ["Carts"], "the message names the object that keeps it");
 }

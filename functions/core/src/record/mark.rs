@@ -325,6 +325,13 @@ impl Holder {
         text::brief(&format!("{}{run}", self.why), 400)
     }
 
+    /// Why the marked resource stays in `run`. It names the mark's object `path` only if deleting that is the only way out.
+    #[doc(hidden)]
+    pub fn reason(&self, path: &str, run: &Run) -> String {
+        let why = text::brief(&self.why, 400);
+        if self.is_unread || !run.may_offer("confirmResources") { format!("{why} (see {path})") } else { why }
+    }
+
     /// The same in every mark that a run has written for it.
     fn fingerprint(&self) -> String {
         // A database can be gone while its snapshot is not.

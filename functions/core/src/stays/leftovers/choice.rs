@@ -112,7 +112,7 @@ impl Choice {
     /// stays.
     pub fn add_mark(&mut self, run: &Run, id: &str, path: &str, holders: &[Holder], gone: &Gone) {
         let Some(entry) = self.listed.entries.get(id).cloned() else { return };
-        let why = |holder: &Holder| format!("{} (see {path})", holder.describe());
+        let why = |holder: &Holder| holder.reason(path, run);
         if !holders.is_empty() {
             self.listed.marks.insert(path.to_owned());
         }

@@ -62,7 +62,8 @@ pub fn keep_for_marks(record: &mut RunRecord, graph: &Graph, needs: &[MarkedNeed
         let MarkedNeed { id, path, holder } = needs[0];
         let all: BTreeSet<&str> = needs.iter().map(|need| need.holder.id.as_str()).collect();
         let more = if all.len() > 1 { format!(", and {} more need it", all.len() - 1) } else { String::new() };
-        keep(record, graph, marked, &format!("{}{more} (see {path})", holder.why));
+        let why = holder.reason(path, &record.run) + &more;
+        keep(record, graph, marked, &why);
         if nodes[marked].fate.is_deleted() && needs.iter().any(|need| need.holder.may_end_in(&record.run)) {
             askable.push(id.clone());
         }
