@@ -1,5 +1,7 @@
 //! Decides the result of a run. If there are several errors, a fixed order decides which one counts.
 
+use std::collections::BTreeSet;
+
 use ebb_core::base::page::count;
 use ebb_core::base::text;
 use ebb_core::{Millis, ResourceRecord, RunError, RunOutput, RunRecord, RunResult, Status};
@@ -94,7 +96,7 @@ fn found(record: &RunRecord) -> String {
         (_, true) => [Some(free), named(record, &[guarded, left].concat(), "would be left, with what they need")],
         (_, false) => {
             let stop = named(record, &guarded, "would stop the teardown").map(|names| names + &only_cause(&guarded));
-            [stop, named(record, &left, "would be left")]
+            [stop.map(|stop| stop + &lifting(record, &guarded).unwrap_or_default()), named(record, &left, "would be left")]
         }
     };
     let parts: Vec<String> = parts
@@ -105,6 +107,14 @@ fn found(record: &RunRecord) -> String {
         .chain(["nothing was changed".to_owned()])
         .collect();
     parts.join("; ")
+}
+
+/// The options that lift all these guards. The plan of a sweep has only this message, and no next inputs.
+fn lifting(record: &RunRecord, guarded: &[Resource<'_>]) -> Option<String> {
+    let option = |(_, row): &Resource<'_>| row.guard()?.0.option().filter(|option| record.run.may_offer(option));
+    let options: BTreeSet<&str> = guarded.iter().map(option).collect::<Option<_>>()?;
+    let options: Vec<&str> = options.into_iter().collect();
+    Some(format!("; {} would delete {}", options.join(" with "), if guarded.len() == 1 { "it" } else { "them" }))
 }
 
 /// The message has room for the reason of one resource.
@@ -243,8 +253,11 @@ mod tests {
         let message = |record: &RunRecord| verdict(record, None, None).1.unwrap();
         assert_eq!(
             message(&record),
-            "1 resource would stop the teardown: Table (Protected): deletion protection is on; nothing was changed"
+            "1 resource would stop the teardown: Table (Protected): deletion protection is on; removeProtection would delete it; \
+             nothing was changed"
         );
+        record.run.denied_options.push("removeProtection".into());
+        assert!(message(&record).ends_with("deletion protection is on; nothing was changed"));
         record.run.options.skip_guarded = true;
         assert_eq!(
             message(&record),
