@@ -29,6 +29,7 @@ pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Optio
     let is_dry_run = result == RunResult::DryRun;
     let advice = Advice::of(record, result);
     let run_error = error_of(record, result);
+    let warnings = record.sorted_warnings(MAX_REASON);
     let mut output = RunOutput {
         owner: record.traces.owner.clone(),
         counts: Some(record.counts()),
@@ -44,7 +45,8 @@ pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Optio
             .into_iter()
             .map(|row| left(row, &record.run))
             .collect(),
-        warnings: record.warnings.iter().map(|warning| text::brief(warning, MAX_REASON)).collect(),
+        warnings: warnings.texts,
+        kinds_of_warnings: warnings.kinds.into_iter().take(MAX_WARNINGS).collect(),
         plan: is_dry_run.then(|| plan(record, forecast)),
         effects: effects::of(record),
         ..output(&record.run, result, message)
@@ -213,6 +215,16 @@ mod tests {
             assert_eq!(warned(0, result).output.get("warnings"), None);
         }
         assert!(warned(13, RunResult::Partial).fail.cause.unwrap().contains(r#""more":{"warnings":3}"#));
+    }
+
+    #[test]
+    fn routine_warnings_do_not_displace_one_about_data() {
+        let mut record = record();
+        record.warnings = (0..12).map(|n| format!("routine {n}")).collect();
+        record.warn(ebb_core::WarningKind::LostData, "its protection stays off");
+        let output = of_record(&ended(record, RunResult::Partial, None), written(), None).output;
+        assert_eq!([&output["warnings"][0], &output["kindsOfWarnings"][0]], ["its protection stays off", "LostData"]);
+        assert_eq!([&output["warnings"][9], &output["kindsOfWarnings"][9]], ["routine 8", "General"]);
     }
 
     /// The limit of a state's payload is 256 KiB, and that of a Cause 32 KiB.

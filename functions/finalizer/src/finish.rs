@@ -262,9 +262,11 @@ impl<'a> Finisher<'a> {
                 .chain(rows)
                 .chain(responses)
                 .chain(results)
-                .chain(unprotected::warnings(&record))
                 .collect();
             add_warnings(&mut record, warnings);
+            for warning in unprotected::warnings(&record) {
+                record.warn(WarningKind::LostData, &warning);
+            }
             if let Some(run_error) = settled.not_written {
                 record.warn(
                     WarningKind::StateNotWritten,
@@ -278,8 +280,7 @@ impl<'a> Finisher<'a> {
     }
 
     fn add_result(&self, record: &mut RunRecord, reported: Option<&ReportedError>, problem: Option<&RunError>) {
-        let warnings = left::warnings(record);
-        add_warnings(record, warnings);
+        left::warn(record);
         let (result, message) = verdict(record, reported, problem);
         // The output and the report take the cause of a refusal from the record.
         let refused = reported

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, Update, name_warning};
-use ebb_core::{Bucket, Clock, Code, RunRecord, Status};
+use ebb_core::{Bucket, Clock, Code, RunRecord, Status, WarningKind};
 use ebb_store::{adoptable, leftovers, retained, saved_rows};
 
 /// The pauses before the tries, in seconds. No state can wait for the list, and a lock must not.
@@ -84,10 +84,13 @@ pub(crate) fn ends_stack(record: &RunRecord) -> bool {
     record.stacks.get(&record.run.stack).is_some_and(|state| state.removed)
 }
 
-pub(crate) fn warnings(record: &RunRecord) -> Vec<String> {
-    let names = name_warning(record).filter(|_| record.run.dry_run || ends_stack(record));
-    let logs = logs_warning(record).filter(|_| record.run.options.delete_logs);
-    names.into_iter().chain(logs).collect()
+pub(crate) fn warn(record: &mut RunRecord) {
+    if let Some(names) = name_warning(record).filter(|_| record.run.dry_run || ends_stack(record)) {
+        record.warn(WarningKind::RetainedNames, &names);
+    }
+    if let Some(logs) = logs_warning(record).filter(|_| record.run.options.delete_logs) {
+        record.warn(WarningKind::General, &logs);
+    }
 }
 
 /// Names the log groups that `deleteLogs` asks for and does not get, unless the stack's own settings retain them.

@@ -53,6 +53,7 @@ pub(crate) fn record() -> RunRecord {
         exports: Default::default(),
         neighbours_at: 0,
         warnings: Vec::new(),
+        kinds_of_warnings: Default::default(),
         warning_kinds: Default::default(),
         run_error: None,
         ended: None,

@@ -4,7 +4,7 @@
 use ebb_core::base::text;
 use ebb_core::stays::neighbours::{Need, Needable};
 use ebb_core::teardown::plan;
-use ebb_core::{Bucket, BucketErrorKind, Graph, Result, RunRecord};
+use ebb_core::{Bucket, BucketErrorKind, Graph, Result, RunRecord, WarningKind};
 
 pub(crate) enum BucketKey {
     /// The bucket has no key of its own, or the run deletes no key.
@@ -38,10 +38,13 @@ impl BucketKey {
                 let keys = Needable::of(graph.nodes(), &run.region).keys(&key, &run.bucket_region);
                 plan::keep_for_others(record, graph, &keys.into_iter().map(|id| (id, need.clone())).collect());
             }
-            BucketKey::Denied => record.warnings.push(format!(
-                "Ebb does not know whether a key of this stack is the default key of the state bucket {bucket}: allow \
-                 s3:GetEncryptionConfiguration on the bucket, or deploy the current template of the target role"
-            )),
+            BucketKey::Denied => record.warn(
+                WarningKind::LostData,
+                &format!(
+                    "Ebb does not know whether a key of this stack is the default key of the state bucket {bucket}: allow \
+                     s3:GetEncryptionConfiguration on the bucket, or deploy the current template of the target role"
+                ),
+            ),
         }
     }
 }

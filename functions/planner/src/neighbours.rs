@@ -14,7 +14,7 @@ use ebb_core::stays::neighbours::{self, Claims, DataKeys, How, NeighbourData, Ov
 use ebb_core::teardown::plan;
 use ebb_core::{
     Bucket, BucketErrorKind, Clock, CriticalPath, Graph, Guardrails, Layout, Node, Result, Run, RunError, RunRecord, RunResult,
-    StackKey, StackRef, StateDoc, StateSummary, root_of,
+    StackKey, StackRef, StateDoc, StateSummary, WarningKind, root_of,
 };
 use ebb_store::kept_file::check_kept;
 use ebb_store::prefixes::{AllStates, Prefixes};
@@ -61,10 +61,9 @@ struct Comparison {
 impl NeighbourFindings {
     /// Writes into the record which resources stay for the neighbours.
     pub(crate) fn apply(&self, record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath) {
-        // The neighbours' warnings are first, because the execution's output shows only the first ones.
-        let new: Vec<String> =
-            self.verdict.warnings.iter().filter(|warning| !record.warnings.contains(warning)).cloned().collect();
-        record.warnings.splice(0..0, new);
+        for warning in &self.verdict.warnings {
+            record.warn(WarningKind::OtherStack, warning);
+        }
         if record.run.options.only_leftovers.is_some() {
             return plan::keep_leftovers(record, &self.verdict);
         }

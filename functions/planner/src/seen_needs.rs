@@ -12,7 +12,7 @@ use ebb_core::record::mark::Holder;
 use ebb_core::stays::marks::key_name;
 use ebb_core::stays::neighbours::DataKeys;
 use ebb_core::teardown::plan::{adopted_needs, with_all_survivors};
-use ebb_core::{Bucket, Code, Graph, ResourceRecord, Result, RunRecord, RunResult, Status};
+use ebb_core::{Bucket, Code, Graph, ResourceRecord, Result, RunRecord, RunResult, Status, WarningKind};
 use ebb_store::{marks, retained, try_at_once};
 
 use crate::neighbours::Neighbourhood;
@@ -59,7 +59,7 @@ pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord,
         if Source::of(at.run) == Source::States {
             keep_in_state(record, &id, &warning);
         }
-        warn(record, warning);
+        record.warn(WarningKind::LostData, &warning);
     }
     Ok(())
 }
@@ -71,7 +71,7 @@ pub(crate) async fn of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, 
     }
     let unmarked = write(at.bucket, at.bucket, of_adopted(record, graph)).await?;
     keep_listed(record, &unmarked);
-    unmarked.into_values().for_each(|warning| warn(record, warning));
+    unmarked.into_values().for_each(|warning| record.warn(WarningKind::LostData, &warning));
     Ok(())
 }
 
@@ -143,10 +143,4 @@ fn keep_in_state(record: &mut RunRecord, id: &str, why: &str) {
     // A new record waits, so the change is legal.
     _ = row.change(Status::Blocked, record.at);
     (row.reason, row.message) = (Some(Code::Shared.into()), Some(why.to_owned()));
-}
-
-fn warn(record: &mut RunRecord, warning: String) {
-    if !record.warnings.contains(&warning) {
-        record.warnings.insert(0, warning);
-    }
 }

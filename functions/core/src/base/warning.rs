@@ -1,4 +1,4 @@
-//! The warnings by which a program decides something. All others are only sentences for people.
+//! The kinds of warnings. Programs decide by them, and Ebb sorts and groups warnings by them before it cuts a list.
 
 use std::collections::BTreeMap;
 
@@ -13,6 +13,18 @@ pub enum WarningKind {
     StateNotWritten,
     /// A dry run found that a resource which stays needs something of a stack in `goesWith`.
     RetainedNeedsOther,
+    /// The run deletes something that another stack names, or Ebb cannot tell whether one does.
+    OtherStack,
+    /// Data can be lost, for example because its key is deleted, or because its protection stays off.
+    LostData,
+    /// A resource stays, because another stack needs it.
+    StaysForOther,
+    /// A part of a sweep's request matches no stack.
+    Unmatched,
+    /// Retained resources have names that the stack's next deployment may ask for.
+    RetainedNames,
+    /// Any other warning.
+    General,
     /// A kind that only a newer release knows.
     #[serde(other)]
     Unknown,
@@ -20,3 +32,47 @@ pub enum WarningKind {
 
 /// The first warning of each kind.
 pub type WarningKinds = BTreeMap<WarningKind, String>;
+
+impl WarningKind {
+    /// The most important kind has the lowest.
+    pub(crate) fn rank(self) -> u8 {
+        match self {
+            WarningKind::OtherStack | WarningKind::LostData | WarningKind::RetainedNeedsOther => 0,
+            WarningKind::Unmatched => 1,
+            WarningKind::Locked | WarningKind::StateNotWritten | WarningKind::StaysForOther => 2,
+            WarningKind::General | WarningKind::Unknown => 3,
+            WarningKind::RetainedNames => 4,
+        }
+    }
+
+    /// Whether the warning can be all that stands between a run and harm to another stack or to data.
+    #[doc(hidden)]
+    pub fn is_vital(self) -> bool {
+        self.rank() == 0
+    }
+}
+
+/// Warnings as an output has them: the most important first, and the kind of each at the same position.
+#[doc(hidden)]
+pub struct SortedWarnings {
+    pub texts: Vec<String>,
+    /// Empty if all are general.
+    pub kinds: Vec<WarningKind>,
+}
+
+impl FromIterator<(WarningKind, String)> for SortedWarnings {
+    fn from_iter<I: IntoIterator<Item = (WarningKind, String)>>(warnings: I) -> Self {
+        let mut warnings: Vec<_> = warnings.into_iter().collect();
+        warnings.sort_by_key(|(kind, _)| kind.rank());
+        let (mut kinds, texts): (Vec<_>, Vec<_>) = warnings.into_iter().unzip();
+        if kinds.iter().all(|kind| *kind == WarningKind::General) {
+            kinds.clear();
+        }
+        SortedWarnings { texts, kinds }
+    }
+}
+
+/// The warnings of an output, each with its kind.
+pub(crate) fn with_kinds(texts: &[String], kinds: &[WarningKind]) -> impl Iterator<Item = (WarningKind, String)> {
+    kinds.iter().copied().chain(std::iter::repeat(WarningKind::General)).zip(texts.iter().map(|text| super::text::display(text)))
+}

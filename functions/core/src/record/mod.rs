@@ -19,7 +19,7 @@ use status::{IllegalTransition, transition};
 
 use crate::base::json::is_default;
 use crate::base::text;
-use crate::base::warning::{WarningKind, WarningKinds};
+use crate::base::warning::{SortedWarnings, WarningKind, WarningKinds};
 use crate::cdkd::identity::Hash;
 use crate::ports::blockers::Findings;
 use crate::record::foreseen::{Foreseen, Foresight};
@@ -90,6 +90,9 @@ pub struct RunRecord {
     /// Those of the warnings by which a program decides something.
     #[serde(default, skip_serializing_if = "is_default")]
     pub warning_kinds: WarningKinds,
+    /// The kinds of the warnings that are not general, by their texts.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub kinds_of_warnings: BTreeMap<String, WarningKind>,
     /// Whether the state did not exist any more when the run had the lock.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub absent: bool,
@@ -373,13 +376,21 @@ impl ResourceRecord {
 }
 
 impl RunRecord {
-    /// Adds a warning that has a kind. It is first, because the execution's output shows only the first warnings.
+    /// Adds a warning that has a kind.
     pub fn warn(&mut self, kind: WarningKind, message: &str) {
         let message = text::display(message);
         if !self.warnings.contains(&message) {
-            self.warnings.insert(0, message.clone());
+            self.warnings.push(message.clone());
         }
+        self.kinds_of_warnings.insert(message.clone(), kind);
         self.warning_kinds.entry(kind).or_insert(message);
+    }
+
+    /// All warnings, each cut to `max` bytes.
+    #[doc(hidden)]
+    pub fn sorted_warnings(&self, max: usize) -> SortedWarnings {
+        let kind = |warning: &String| self.kinds_of_warnings.get(warning).copied().unwrap_or(WarningKind::General);
+        self.warnings.iter().map(|warning| (kind(warning), text::brief(warning, max))).collect()
     }
 
     /// Whether a resource is deleted, or is being deleted.

@@ -10,7 +10,7 @@ use crate::base::crash::Crash;
 use crate::base::fit::fit;
 use crate::base::refusal::Locked;
 use crate::base::text;
-use crate::base::warning::WarningKind;
+use crate::base::warning::{SortedWarnings, WarningKind, with_kinds};
 use crate::record::Counts;
 use crate::{FailState, Refusal, RunError, RunOutput, RunResult};
 
@@ -244,6 +244,9 @@ pub struct StackResult {
     /// The first warnings of its teardown.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// The kind of each of them, in the same order. It is left out if all are general.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub kinds_of_warnings: Vec<WarningKind>,
     /// How many more its report has.
     #[serde(default, skip_serializing_if = "crate::base::json::is_default")]
     pub more_warnings: usize,
@@ -268,6 +271,7 @@ impl StackResult {
             lost_data: None,
             safeguards: Safeguards::default(),
             warnings: Vec::new(),
+            kinds_of_warnings: Vec::new(),
             more_warnings: 0,
         };
         result.fitted()
@@ -284,6 +288,7 @@ impl StackResult {
         self.message = self.message.map(|message| text::shorten(&message, text::MAX_TEXT));
         fit(&mut self, MOST_RESULT, |result, _| {
             if result.warnings.pop().is_some() {
+                result.kinds_of_warnings.truncate(result.warnings.len());
                 result.more_warnings += 1;
                 return true;
             }
@@ -338,12 +343,15 @@ impl StackResult {
         let kinds = [WarningKind::Locked, WarningKind::RetainedNeedsOther];
         let hindrance = kinds.iter().find_map(|kind| output.warning_kinds.get(kind)).cloned();
         let is_clean = (result == RunResult::DryRun).then_some(is_whole && hindrance.is_none());
-        let message = (!is_whole && !message.is_empty()).then_some(message).or(hindrance);
+        // A run for leftovers that has deleted none says why.
+        let is_in_vain = result == RunResult::LeftoversDeleted && counts.is_some_and(|counts| counts.deleted == 0);
+        let message = ((!is_whole || is_in_vain) && !message.is_empty()).then_some(message).or(hindrance);
         let message = message.or_else(|| (is_clean == Some(false)).then(|| "some of its resources would stay".to_owned()));
         let run_id = output.run_id.map(|id| text::brief(&id, 64));
         let report = output.report.and_then(|report| report.html).filter(|key| key.len() <= 400);
-        let warnings = output.warnings.into_iter().filter(|warning| Some(warning) != message.as_ref());
-        let warnings = warnings.map(|warning| text::display(&warning)).collect();
+        let warnings: SortedWarnings = with_kinds(&output.warnings, &output.kinds_of_warnings)
+            .filter(|(_, warning)| Some(warning) != message.as_ref())
+            .collect();
         let more_warnings = output.more.get("warnings").copied().unwrap_or(0);
         StackResult {
             n,
@@ -360,7 +368,8 @@ impl StackResult {
             is_locked,
             lost_data,
             safeguards: safeguards.unwrap_or_default(),
-            warnings,
+            warnings: warnings.texts,
+            kinds_of_warnings: warnings.kinds,
             more_warnings,
         }
         .fitted()
@@ -369,8 +378,9 @@ impl StackResult {
     /// Adds the warnings of the stack's first teardown to those of its second.
     pub(super) fn keep_warnings_of(&mut self, first: Option<StackResult>) {
         let Some(first) = first else { return };
-        let new: Vec<String> = first.warnings.into_iter().filter(|warning| !self.warnings.contains(warning)).collect();
-        self.warnings.extend(new);
+        let new = with_kinds(&first.warnings, &first.kinds_of_warnings).filter(|(_, warning)| !self.warnings.contains(warning));
+        let all: SortedWarnings = with_kinds(&self.warnings, &self.kinds_of_warnings).chain(new).collect();
+        (self.warnings, self.kinds_of_warnings) = (all.texts, all.kinds);
         self.more_warnings += first.more_warnings;
     }
 

@@ -21,6 +21,7 @@ mod words;
 pub use location::{LocationOutcome, LocationReport};
 pub use outlook::Outlook;
 pub use stack::{NoResult, StackEnd, StackPlan, StackReport};
+pub use warnings::WarningGroup;
 pub(crate) use words::need_attention;
 
 /// The largest output in bytes of JSON. A Cause has at most 32 KiB, and the reports have everything.
@@ -101,9 +102,12 @@ pub struct SweepOutput {
     /// The due leftovers that stay although no one has chosen that. They need attention, and do not change the result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
-    /// The first warnings: what of `select` matches no stack, and those of the teardowns.
+    /// The most important warnings: what of `select` matches no stack, and those of the teardowns.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// The warnings, each once for all stacks that have it. Those about other stacks and about data come first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warning_groups: Vec<WarningGroup>,
     /// For a sweep that was refused: where the lists of chosen stacks are.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub selections: Vec<String>,
@@ -178,6 +182,8 @@ pub struct SweepReport {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub stuck: Vec<StuckLeftover>,
     pub warnings: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warning_groups: Vec<WarningGroup>,
     #[serde(skip)]
     pub(crate) sweep: Sweep,
 }
@@ -203,6 +209,7 @@ impl SweepOutput {
             dry_run => result(dry_run, &counts, unreadable),
         };
         let (excluded, stuck) = (excluded(sweep, locations), stuck(sweep, locations));
+        let warnings = warnings::each(sweep, locations);
         let mut output = SweepOutput {
             sweep_id: Some(sweep.sweep_id.clone()),
             name: Some(sweep.name.clone()),
@@ -211,7 +218,7 @@ impl SweepOutput {
             counts,
             unreadable,
             would_wait: plans.waiting,
-            warnings: warnings::of(sweep, locations),
+            warnings: warnings.iter().map(WarningGroup::in_words).collect(),
             guarded: plans.refused,
             partly: plans.partly,
             waiting_for_others: excluded.iter().filter(|stack| stack.waits() && stack.problem.is_none()).count(),
@@ -230,6 +237,7 @@ impl SweepOutput {
         output.message += &words::without_bucket(output.accounts_without_bucket.len());
         fit(&mut output.owners, MAX_OWNERS, |owners, _| shorten_longest(&mut [("owners", owners)], &mut output.more));
         limit("warnings", &mut output.warnings, MAX_WARNINGS, &mut output.more);
+        output.warning_groups = warnings::cut(warnings::joined(warnings), &mut output.more);
         (output.locations, output.stacks) = (reports, stacks);
         fit(&mut output, MAX_OUTPUT, |o, _| {
             let lists: &mut [(&str, &mut dyn crate::base::fit::List)] = &mut [
@@ -262,6 +270,7 @@ impl SweepReport {
         let plans = Plans::of(sweep, &stacks);
         let result = result(sweep.dry_run, &counts, 0);
         let excluded = excluded(sweep, std::slice::from_ref(location));
+        let warnings = warnings::each(sweep, std::slice::from_ref(location));
         Some(SweepReport {
             record_version: super::RECORD_VERSION,
             sweep_id: sweep.sweep_id.clone(),
@@ -276,7 +285,8 @@ impl SweepReport {
             stacks,
             excluded,
             stuck: stuck(sweep, std::slice::from_ref(location)),
-            warnings: warnings::of(sweep, std::slice::from_ref(location)),
+            warnings: warnings.iter().map(WarningGroup::in_words).collect(),
+            warning_groups: warnings::joined(warnings),
             sweep: sweep.clone(),
         })
     }
@@ -284,13 +294,13 @@ impl SweepReport {
     /// The output that a sweep of only this location would have, if that had no limit.
     pub(crate) fn as_output(&self) -> SweepOutput {
         let Plans { refused: guarded, partly, waiting: would_wait, .. } = Plans::of(&self.sweep, &self.stacks);
-        let SweepReport { result, message, next_step, counts, stacks, excluded, stuck, warnings, sweep, .. } = self.clone();
+        let SweepReport { result, message, next_step, counts, stacks, excluded, stuck, warning_groups, sweep, .. } = self.clone();
         let output = SweepOutput {
             next_step: Some(next_step),
             over_max_stacks: sweep.over_max_stacks,
             ..SweepOutput::new(result, message)
         };
-        SweepOutput { counts, guarded, partly, would_wait, stacks, excluded, stuck, warnings, ..output }
+        SweepOutput { counts, guarded, partly, would_wait, stacks, excluded, stuck, warning_groups, ..output }
     }
 }
 

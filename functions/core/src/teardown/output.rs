@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::crash::Crash;
 use crate::base::fit::More;
 use crate::base::refusal::{Choice, Locked, UsedBy};
-use crate::base::warning::WarningKinds;
+use crate::base::warning::{WarningKind, WarningKinds};
 use crate::record::Counts;
 use crate::stays::neighbours::{Tie, TieKind};
 use crate::teardown::effects::EffectGroup;
@@ -58,10 +58,13 @@ pub struct RunOutput {
     /// The first resources that could not be deleted, without those that only wait for them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left: Vec<LeftResource>,
-    /// The first warnings.
+    /// The most important warnings.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
-    /// The warnings that a program can act on, by their kind.
+    /// The kind of each of them, in the same order. It is left out if all are general.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub kinds_of_warnings: Vec<WarningKind>,
+    /// The first warning of each kind.
     #[serde(default, skip_serializing_if = "WarningKinds::is_empty")]
     pub warning_kinds: WarningKinds,
     /// What a dry run found.

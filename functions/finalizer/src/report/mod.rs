@@ -125,7 +125,7 @@ impl Report {
             locked: run_error.and_then(|run_error| run_error.locked.clone()),
             counts: Some(record.counts()),
             plan: (result == RunResult::DryRun).then(|| crate::answer::plan(record, forecast)),
-            warnings: record.warnings.iter().map(|warning| text::display(warning)).collect(),
+            warnings: record.sorted_warnings(text::MAX_TEXT).texts,
             ..RunOutput::new(result, message)
         };
         let view =

@@ -1,6 +1,7 @@
 use serde_json::{Value, json};
 
 use super::*;
+use crate::WarningKind;
 use crate::base::text;
 use crate::sweep::payload::StackResult;
 use crate::sweep::testing::{Stack, begun, deployed_again, everything, selection, stack, sweep};
@@ -291,6 +292,33 @@ fn many_stacks_with_one_problem_are_all_counted_and_hide_no_other_problem() {
     assert_eq!(view.problems[0].entries[0].text, " and 179 more, which the report lists");
 }
 
+/// The warnings that people read after a plan of 13 stacks, each of which has one.
+fn warned(warning: impl Fn(&str) -> (WarningKind, String)) -> Vec<String> {
+    let stacks: Vec<Stack> = (10..23).map(|n| stack(&format!("M{n}"))).collect();
+    let ends = |name: &str| {
+        let (kind, text) = warning(name);
+        StackResult { warnings: vec![text], kinds_of_warnings: vec![kind], ..StackResult::of(0, 0, RunResult::DryRun, "") }
+    };
+    let output = SweepOutput::of(&sweep(everything(), true), &[swept_by(&stacks, &everything(), ends, true)]);
+    ResultView::of_sweep(&output, &json!({}), None, Length::Terminal).warnings
+}
+
+#[test]
+fn warnings_are_grouped_before_they_are_cut_and_one_about_another_stack_is_first() {
+    let after = |routine: WarningKind| {
+        warned(|name| {
+            if name == "M22" { (WarningKind::OtherStack, "Reporting names it".into()) } else { (routine, format!("of {name}")) }
+        })
+    };
+    let names = "M10 in us-east-1, M11 in us-east-1, M12 in us-east-1 and 9 more: the next deployment of each will fail if it asks for \
+                 the names that retained resources still have. Their reports name these resources.";
+    assert_eq!(after(WarningKind::RetainedNames), ["M22 in us-east-1: Reporting names it.", names]);
+    let different = after(WarningKind::General);
+    assert_eq!([&different[0], &different[11]], ["M22 in us-east-1: Reporting names it.", "The report has 2 more warnings."]);
+    let vital = warned(|name| (WarningKind::LostData, format!("of {name}")));
+    assert_eq!(vital[10], "The report has 3 more warnings about other stacks or about data.");
+}
+
 /// One stack of each end, another that was not chosen, and a warning.
 fn report(dry_run: bool) -> SweepReport {
     let select = Select { names: vec!["*".into()], exclude: vec!["Keep*".into()], ..Select::default() };
@@ -329,7 +357,7 @@ fn hostile_names_are_escaped() {
         *stack = StackReport { stack: text::display(hostile), message: Some(text::display(hostile)), ..stack.clone() };
     }
     report.excluded[0].reason = text::display(hostile);
-    report.warnings.push(text::display(hostile));
+    report.warning_groups[0].text = text::display(hostile);
     let page = report.page();
     for needle in ["<script", "<img", "\u{202e}", "\u{1b}"] {
         assert!(!page.contains(needle), "{needle}");

@@ -7,10 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::existence;
-use crate::base::text;
 use crate::stays::neighbours::Need;
 use crate::stays::rule::{Cause, Ending, Kept, Links, Survivor, keep_with};
-use crate::{Graph, RunRecord};
+use crate::{Graph, RunRecord, WarningKind};
 
 /// How many of these resources get a warning. The report has all of them.
 const WARNED: usize = 12;
@@ -61,6 +60,7 @@ pub fn keep_for_others(record: &mut RunRecord, graph: &Graph, needed: &BTreeMap<
     if asks {
         existence::mark(graph, &links, &mut record.resources);
     }
-    // These are first, because the execution's output shows only the first warnings.
-    record.warnings.splice(0..0, warnings.iter().take(WARNED).map(|warning| text::display(warning)));
+    for warning in warnings.iter().take(WARNED) {
+        record.warn(WarningKind::StaysForOther, warning);
+    }
 }

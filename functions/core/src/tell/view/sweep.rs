@@ -10,7 +10,7 @@ use crate::request::label;
 use crate::sweep::commands::Commands;
 use crate::sweep::select::Excluded;
 use crate::sweep::stuck::{self, StuckLeftover};
-use crate::sweep::summary::{Outlook, StackReport, SweepOutput, need_attention};
+use crate::sweep::summary::{Outlook, StackReport, SweepOutput, WarningGroup, need_attention};
 
 /// A stack that the sweep has chosen.
 #[derive(Clone, Debug, PartialEq)]
@@ -64,8 +64,18 @@ fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> String {
 }
 
 fn warnings(output: &SweepOutput) -> Vec<String> {
-    let more = output.more.get("warnings").map(|more| format!("The report has {}.", count(*more, "more warning")));
-    output.warnings.iter().map(|warning| said(warning)).chain(more).collect()
+    let more = |list: &str, about: &str| {
+        output.more.get(list).map(|more| format!("The report has {}{about}.", count(*more, "more warning")))
+    };
+    if output.warning_groups.is_empty() {
+        // An older installation does not group them.
+        return output.warnings.iter().map(|warning| said(warning)).chain(more("warnings", "")).collect();
+    }
+    let those = |are_vital: bool| {
+        output.warning_groups.iter().filter(move |group| group.kind.is_vital() == are_vital).map(|group| said(&group.in_words()))
+    };
+    let vital = those(true).chain(more(WarningGroup::MORE_VITAL, " about other stacks or about data"));
+    vital.chain(those(false)).chain(more(WarningGroup::MORE_OTHERS, "")).collect()
 }
 
 fn places(output: &SweepOutput) -> Places {
