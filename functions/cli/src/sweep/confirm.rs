@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ebb_core::sweep::summary::{Outlook, SweepOutput};
+use ebb_core::sweep::summary::{Outlook, SweepOutput, WarningGroup};
 use ebb_core::tell::client::{PlannedStacks, Question};
 use ebb_core::{Millis, RunResult};
 use serde_json::{Value, json};
@@ -13,13 +13,14 @@ use crate::error::{Error, Result};
 /// The most names in `select.stacks`.
 const MAX_NAMES: usize = 100;
 
-/// Adds the stacks for which the output of a dry run or of a failed sweep has no room. An older installation does not answer with them.
+/// Adds the stacks and the vital warnings for which the output of a dry run or of a failed sweep has no room. An older installation does not answer with them.
 pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &App) -> Result<()> {
-    let is_cut = ["stacks", "excluded"].iter().any(|list| output.more.contains_key(*list));
+    let is_cut = ["stacks", "excluded", WarningGroup::MORE_VITAL].iter().any(|list| output.more.contains_key(*list));
     let of_failed = output.sweep_id.clone().filter(|_| output.result == RunResult::Partial);
     let Some(sweep_id) = output.plan.clone().or(of_failed).filter(|_| is_cut) else { return Ok(()) };
-    let PlannedStacks { mut stacks, mut excluded } =
+    let PlannedStacks { mut stacks, mut excluded, warning_groups } =
         app.ask(&Question::SweepPlan { input: request.to_string(), sweep_id }).await?;
+    add_vital(output, warning_groups);
     if stacks.len() >= output.stacks.len() {
         stacks.sort_by_key(|stack| stack.is_done());
         excluded.extend(output.excluded.drain(..).filter(|stack| !stack.is_notable()));
@@ -32,6 +33,15 @@ pub(super) async fn complete(output: &mut SweepOutput, request: &Value, app: &Ap
         (output.stacks, output.excluded) = (stacks, excluded);
     }
     Ok(())
+}
+
+/// Whoever approves a plan sees every warning about another stack or about data.
+fn add_vital(output: &mut SweepOutput, all: Vec<WarningGroup>) {
+    let shown = output.warning_groups.iter().take_while(|group| group.kind.is_vital()).count();
+    if output.more.get(WarningGroup::MORE_VITAL).is_some_and(|more| all.len() >= shown + more) {
+        output.warning_groups.splice(..shown, all);
+        output.more.remove(WarningGroup::MORE_VITAL);
+    }
 }
 
 /// How many stacks the sweep tears down after a yes. An older installation also tries those that its dry run found refused.
@@ -89,6 +99,22 @@ mod tests {
         assert_eq!(to_delete(&plan(Some("id"), 4, &outlooks)), Ok(2));
         assert!(to_delete(&plan(Some("id"), 5, &outlooks)).is_err());
         assert_eq!(to_delete(&plan(None, 5, &outlooks)), Ok(5));
+    }
+
+    #[test]
+    fn a_plan_gets_the_vital_warnings_that_its_output_lacks_or_still_counts_them() {
+        let warning = |kind: &str, text: &str| json!({"kind": kind, "text": text, "stacks": [], "count": 0});
+        let shown = [warning("OtherStack", "a"), warning("General", "z")];
+        for (read, expected, more) in [(&["a", "b"][..], "abz", 0), (&["b"], "az", 1)] {
+            let output = json!({"result": "DryRun", "warningGroups": shown, "more": {"vitalWarningGroups": 1}});
+            let mut output: SweepOutput = serde_json::from_value(output).unwrap();
+            add_vital(
+                &mut output,
+                serde_json::from_value(read.iter().map(|text| warning("OtherStack", text)).collect()).unwrap(),
+            );
+            let texts: String = output.warning_groups.into_iter().map(|group| group.text).collect();
+            assert_eq!((texts.as_str(), output.more.len()), (expected, more));
+        }
     }
 
     #[test]

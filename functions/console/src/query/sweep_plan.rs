@@ -27,9 +27,11 @@ pub(super) async fn stacks(input: &str, sweep_id: &str, deps: &Deps) -> Result<P
     let reads: Vec<_> = sweep.locations.iter().enumerate().map(|(n, location)| read(&sweep, n, location, deps)).collect();
     let mut all = PlannedStacks::default();
     for one in at_once(reads).await.into_iter().flatten() {
+        all.warning_groups.extend(one.warning_groups.into_iter().filter(|group| group.kind.is_vital()));
         all.stacks.extend(one.stacks);
         all.excluded.extend(one.excluded.into_iter().filter(Excluded::is_notable));
     }
+    all.warning_groups.truncate(MAX_STACKS);
     all.stacks.truncate(MAX_STACKS);
     all.excluded.sort_by_key(|stack| stack.problem.is_none());
     all.excluded.truncate(MAX_STACKS);
@@ -44,16 +46,17 @@ pub(super) async fn open_location(location: &Location, deps: &Deps) -> Result<Op
 /// A dry run has a plan, which is what binds the sweep after it. Any other sweep has only its report.
 async fn read(sweep: &Sweep, n: usize, location: &Location, deps: &Deps) -> Result<PlannedStacks> {
     let place = open_location(location, deps).await?;
+    let report = place.bucket.get(&sweep.report_key(n)).await?;
+    let of_report: Option<PlannedStacks> = report.and_then(|object| serde_json::from_slice(&object.body).ok());
     let key = SweepPlan::key(&place.prefix, &sweep.sweep_id, n);
     if let Some(object) = place.bucket.get(&key).await? {
         let SweepPlan { stacks, mut excluded, .. } = SweepPlan::parse(&key, Some(&object.body[..]))?;
         for stack in &mut excluded {
             stack.account = stack.problem.map(|_| place.account.clone());
         }
-        return Ok(PlannedStacks { stacks: stacks.into_iter().map(|stack| stack.report).collect(), excluded });
+        let warning_groups = of_report.map(|report| report.warning_groups).unwrap_or_default();
+        return Ok(PlannedStacks { stacks: stacks.into_iter().map(|stack| stack.report).collect(), excluded, warning_groups });
     }
-    let report = place.bucket.get(&sweep.report_key(n)).await?;
-    let of_report: Option<PlannedStacks> = report.and_then(|object| serde_json::from_slice(&object.body).ok());
     // Without its plan, the stacks of a dry run must not look confirmable.
     Ok(of_report.filter(|report| report.stacks.iter().all(|stack| stack.plan.outlook.is_none())).unwrap_or_default())
 }

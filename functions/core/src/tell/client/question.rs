@@ -7,7 +7,7 @@ use crate::base::page::count;
 use crate::record::leftovers::Entry;
 use crate::request::{check_location, check_stack, check_target};
 use crate::sweep::select::Excluded;
-use crate::sweep::summary::StackReport;
+use crate::sweep::summary::{StackReport, WarningGroup};
 use crate::tell::schedule::Definition;
 use crate::{Result, RunError, StackRef, Target};
 
@@ -178,6 +178,9 @@ pub struct PlannedStacks {
     pub stacks: Vec<StackReport>,
     /// Those that meet the conditions and were not chosen.
     pub excluded: Vec<Excluded>,
+    /// The warnings about other stacks and about data.
+    #[serde(default, rename = "warningGroups", skip_serializing_if = "Vec::is_empty")]
+    pub warning_groups: Vec<WarningGroup>,
 }
 
 /// The page of a report.
