@@ -17,7 +17,7 @@ const MAX_NAMES: usize = 5;
 
 /// The wait in one line. An older installation does not say its `stacks`.
 pub(super) fn waiting(stacks: &[ChosenBySweep], until: Millis) -> String {
-    let names = Vec::from_iter(stacks.iter().map(|one| text::display(&one.stack)));
+    let names = Vec::from_iter(stacks.iter().filter(|one| one.spared.is_none()).map(|one| text::display(&one.stack)));
     let of = if names.is_empty() { String::new() } else { format!(", for {}", text::first(&names, MAX_NAMES, ", ")) };
     format!("Waiting until the notice ends {}{of}", clock::when(until))
 }
@@ -25,9 +25,10 @@ pub(super) fn waiting(stacks: &[ChosenBySweep], until: Millis) -> String {
 pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Execution, app: &App, screen: &Screen) {
     let of = ebb_core::sweep::leftovers::of(&show::options(&execution.request));
     let heading = format!("It announces {of}{}, and waits until {}", count(stacks.len(), "stack"), clock::when(until));
-    let status = |one: &ChosenBySweep| match one.earlier {
-        Some(at) => Status::new(screen.paint(Tone::Note, format!("another sweep deletes it {}", clock::when(at)))),
-        None => Status::new("will be deleted then"),
+    let status = |one: &ChosenBySweep| match (&one.spared, one.earlier) {
+        (Some(words), _) => Status::new(text::display(words)),
+        (None, Some(at)) => Status::new(screen.paint(Tone::Note, format!("another sweep deletes it {}", clock::when(at)))),
+        (None, None) => Status::new("will be deleted then"),
     };
     Table::new(stacks)
         .column(Kind::Name, "STACK", |one| Some(one.stack.clone()))
@@ -42,7 +43,7 @@ pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Executio
         &input,
         &execution.arn,
         execution.started_at,
-    ) && let Some(ChosenBySweep { stack, region, account, location, .. }) = stacks.first()
+    ) && let Some(ChosenBySweep { stack, region, account, location, .. }) = stacks.iter().find(|one| one.spared.is_none())
         && let Some(keep) = commands.keep(Which { stack, region, account, location: Some(*location) }, until)
     {
         screen.command(&text::display(&format!("To keep a stack, such as {stack}")), &keep);

@@ -1,14 +1,18 @@
 //! The stacks that a sweep has chosen, while it still runs.
 
+use std::collections::BTreeMap;
+
 use ebb_core::base::text;
 use ebb_core::sweep::{Selection, Sweep, SweepRequest};
-use ebb_core::tell::client::{ChosenBySweep, SweepChoice};
-use ebb_core::{ExecutionArn, Result, RunResult, compat};
+use ebb_core::tell::client::{ChosenBySweep, Place, SweepChoice};
+use ebb_core::{ExecutionArn, Result, RunResult, StackRef, compat};
 use ebb_planner::{Announcement, earlier_sweeps};
 use ebb_store::at_once;
 
 use super::sweep_plan::open_location;
 use crate::Deps;
+use crate::site::Site;
+use crate::view::spared_since;
 
 pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
     if ExecutionArn::parse(execution).is_none() {
@@ -29,7 +33,7 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
     }
     let mut choice = SweepChoice::default();
     for (location, (found, share)) in found.into_iter().zip(shares).enumerate() {
-        let Some(LocationChoice { mut selection, earlier }) = found else {
+        let Some(LocationChoice { mut selection, earlier, spared }) = found else {
             choice.unread += 1;
             continue;
         };
@@ -39,6 +43,7 @@ pub(super) async fn of(execution: &str, deps: &Deps) -> Result<SweepChoice> {
             region: text::display(&chosen.region),
             account: sweep.account(location),
             earlier: earlier.iter().find(|other| other.deletes_chosen(&chosen)).map(|other| other.until),
+            spared: spared.get(&StackRef { stack: chosen.stack, region: chosen.region }).map(|words| (*words).to_owned()),
             owner: chosen.owner,
             location,
         }));
@@ -51,6 +56,7 @@ struct LocationChoice {
     selection: Selection,
     /// What other sweeps have announced in its location.
     earlier: Vec<Announcement>,
+    spared: BTreeMap<StackRef, &'static str>,
 }
 
 /// `None` if it is not written yet, or cannot be read. The end of the sweep says why.
@@ -62,5 +68,9 @@ async fn read(sweep: &Sweep, n: usize, others: &[Sweep], deps: &Deps) -> Option<
     };
     let object = place.bucket.get(&sweep.selection_key(n)).await.ok()??;
     let earlier = Announcement::all(others, &place.account, &*place.bucket, &place.prefix).await.ok()?;
-    Some(LocationChoice { selection: compat::selection(&object.body)?, earlier })
+    let selection = compat::selection(&object.body)?;
+    let site = Site::of(&Place { bucket: location.bucket.clone(), prefix: None, target: location.target.clone() }, place, deps);
+    // If that cannot be read, each stack still counts as announced.
+    let spared = Box::pin(spared_since(sweep, &selection.chosen, &site, deps)).await.unwrap_or_default();
+    Some(LocationChoice { selection, earlier, spared })
 }

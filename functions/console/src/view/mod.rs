@@ -6,8 +6,11 @@ mod leftovers;
 mod stored;
 mod today;
 
+use std::collections::BTreeMap;
+
 use ebb_core::stays::guardrails::Protection;
-use ebb_core::sweep::{SweepRequest, Tree};
+use ebb_core::stays::kept::refuse_kept;
+use ebb_core::sweep::{Chosen, Sweep, SweepRequest, Tree};
 use ebb_core::tell::client::{HistoryRun, ListedStack, Next, Stacks, Standing};
 use ebb_planner::Announcement;
 use ebb_planner::forecast::Subject;
@@ -128,6 +131,40 @@ fn not_announced(error: &RunError) -> String {
 fn is_spared(stack: &StackRef, stored: &Stored, at: Millis) -> bool {
     stored.keep(stack).is_some_and(|kept| kept.as_ref().is_none_or(|kept| kept.holds(at)))
         || stored.protection(stack).is_some_and(|why| *why != Protection::TerminationProtection)
+}
+
+/// The `chosen` stacks that a sweep will not delete when its notice ends, each with a few words that say why.
+pub(crate) async fn spared_since(
+    sweep: &Sweep,
+    chosen: &[Chosen],
+    site: &Site,
+    deps: &Deps,
+) -> Result<BTreeMap<StackRef, &'static str>> {
+    let mut spared = BTreeMap::new();
+    let Some(until) = sweep.notice_until.filter(|until| *until > deps.services.clock.now() && !sweep.dry_run) else {
+        return Ok(spared);
+    };
+    let stored = Stored::read(site, deps).await?;
+    for one in chosen {
+        let stack = StackRef { stack: one.stack.clone(), region: one.region.clone() };
+        let words = match stored.trees.iter().find(|tree| stack_of(tree) == stack) {
+            // A stack that has only leftovers can be kept, too.
+            None if sweep.is_of_leftovers() => {
+                let key = site.key(&stack);
+                let keep = site.bucket.get(&key.kept()).await?;
+                keep.filter(|keep| refuse_kept(&key, &keep.body, until).is_err()).map(|_| "stays on purpose (kept)")
+            }
+            None => Some("is already gone"),
+            Some(_) if is_spared(&stack, &stored, until) => {
+                Some(if stored.keep(&stack).is_some() { "stays on purpose (kept)" } else { "stays on purpose (protected)" })
+            }
+            Some(tree) => {
+                (tree.written != one.written && !sweep.is_of_leftovers()).then_some("stays on purpose (deployed again)")
+            }
+        };
+        spared.extend(words.map(|words| (stack, words)));
+    }
+    Ok(spared)
 }
 
 /// The sweeps that wait, without the stacks that were kept, protected, changed or deleted since their announcement.

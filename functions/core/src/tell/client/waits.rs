@@ -88,4 +88,7 @@ pub struct ChosenBySweep {
     /// The earlier time for which another sweep has announced it.
     #[doc(hidden)]
     pub earlier: Option<Millis>,
+    /// During a notice: a few words that say why the sweep will not delete it after all.
+    #[doc(hidden)]
+    pub spared: Option<String>,
 }
