@@ -1,17 +1,17 @@
 //! The widget with the list of all stacks. It renders the view that `ebb list` shows, too.
 
 use ebb_core::tell::client::{LastTeardown, ListedStack, Stacks, Statement};
+use ebb_core::tell::view::causes;
 use ebb_core::{is_region, is_stack_name};
 
 use crate::action::Show;
 use crate::prelude::*;
 use crate::progress::bar;
+use crate::widget::cause;
 use crate::{stop, view};
 
 /// How many stacks the list has. The search field finds the others.
 const MAX_ROWS: usize = 300;
-/// How many of the resources that a teardown has left a row names.
-const MAX_LEFT: usize = 3;
 
 pub(crate) async fn stacks(show: Show, context: &Context, widget: &Widget<'_>, deps: &Deps) -> Result<Markup> {
     let Stacks { stacks: mut all, notes, .. } = view::stacks(deps.location().await?, deps).await?;
@@ -102,23 +102,19 @@ fn outlook(row: &ListedStack, notes: &[String], widget: &Widget<'_>) -> Markup {
                 @let what = sentence(&what);
                 @if let Some(tone) = tone { b.(tone.class()) { (what.trim_end_matches('.')) } } @else { (what.trim_end_matches('.')) }
                 @if let Some(how_far) = how_far { (bar(how_far)) }
-                @if is_above(&why) { div.small.soft { "See the note above." } }
+                @if let Some(last) = row.last_teardown.as_ref().filter(|_| is_of_last_teardown) { (left(&row.stack, last, widget)) }
+                @else if is_above(&why) { div.small.soft { "See the note above." } }
                 @else if !why.is_empty() { div.small.soft { (sentence(&why)) } }
-                @if let Some(last) = row.last_teardown.as_ref().filter(|_| is_of_last_teardown) { (left(last, widget)) }
             }
         }
     }
 }
 
-/// The first resources that a teardown could not delete, and its report.
-fn left(last: &LastTeardown, widget: &Widget<'_>) -> Markup {
-    let left = &last.output.left;
+/// Why the last teardown has left the stack, and its report.
+fn left(stack: &str, last: &LastTeardown, widget: &Widget<'_>) -> Markup {
     html! {
-        @for row in left.iter().take(MAX_LEFT) {
-            div.small.soft { (left_resource(row)) }
-        }
-        @if left.len() > MAX_LEFT { div.small.soft { "The report has all of them." } }
-        div.small { (widget.link("Report", "", &Action::ShowReport { execution: last.execution.clone() }, Display::Popup)) }
+        (cause(&causes(stack, &last.output.left, &last.output.message)))
+        div.small { span.soft { (widget.ago(last.ended_at)) " · " } (widget.link("Report", "", &Action::ShowReport { execution: last.execution.clone() }, Display::Popup)) }
     }
 }
 

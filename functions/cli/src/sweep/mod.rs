@@ -15,6 +15,7 @@ use ebb_core::RunResult;
 use ebb_core::base::page::count;
 use ebb_core::sweep::summary::SweepOutput;
 use ebb_core::tell::schedule::NOTICE_WITHOUT_TOPIC;
+use ebb_core::tell::view::Outcome;
 use progress::Progress;
 use serde_json::Value;
 
@@ -65,10 +66,12 @@ pub(crate) async fn sweep(args: &Args, global: &Global, screen: &Screen) -> Resu
         let can_continue = !only_plans && output.result == RunResult::DryRun && output.over_max_stacks.is_none();
         let to_delete = if can_continue { confirm::to_delete(&output)? } else { 0 };
         if to_delete == 0 {
-            ended.json["exitCode"] = foreseen(&output).into();
+            if output.result == RunResult::DryRun {
+                ended.json["exitCode"] = Outcome::of_sweep(&output, &input.request).exit_code().into();
+            }
             return Ok(show::end_with(&output, &ended, &input.request, global, screen));
         }
-        show::stacks(&output, &input.request, None, screen);
+        show::stacks(&show::view(&output, &ended, &input.request, global, screen), &output, &input.request, screen);
         if !confirm::bind(&mut input.request, &output, planned_at) {
             screen.warn("the sweep chooses again when it starts, so it also deletes a stack that meets the conditions by then");
         } else if output.plan.is_none() {
@@ -104,20 +107,6 @@ async fn plan(request: &Value, app: &App, screen: &Screen) -> Result<Ended> {
     let ended = execution.wait(app, async || progress.look().await).await?;
     screen.line("");
     ended.into_plan::<SweepOutput>()
-}
-
-/// The exit code of the sweep that would follow a dry run.
-fn foreseen(dry_run: &SweepOutput) -> ExitCode {
-    let SweepOutput { counts, guarded, partly, would_wait, unreadable, .. } = dry_run;
-    match dry_run.result {
-        _ if dry_run.over_max_stacks.is_some() => RunResult::Refused.exit_code(),
-        RunResult::DryRun
-            if guarded + partly + would_wait + unreadable + counts.problems + counts.failed + counts.waiting > 0 =>
-        {
-            RunResult::Partial.exit_code()
-        }
-        _ => dry_run.exit_code,
-    }
 }
 
 /// How a sweep ended.

@@ -50,7 +50,7 @@ pub(super) fn end_with(output: &SweepOutput, ended: &Ended, request: &Value, glo
     if !output.stacks.is_empty() {
         screen.line("");
     }
-    details(&view, output, request, screen);
+    stacks(&view, output, request, screen);
     let step = view.next_step.as_ref().filter(|_| code != 0);
     let has_report = output.locations.iter().any(|location| location.report.as_ref().is_some_and(|files| files.html.is_some()));
     let report = output.sweep_id.as_deref().filter(|_| has_report);
@@ -65,7 +65,7 @@ pub(super) fn end_with(output: &SweepOutput, ended: &Ended, request: &Value, glo
     code
 }
 
-fn view(output: &SweepOutput, ended: &Ended, request: &Value, global: &Global, screen: &Screen) -> ResultView {
+pub(super) fn view(output: &SweepOutput, ended: &Ended, request: &Value, global: &Global, screen: &Screen) -> ResultView {
     let ebb = advice::brief(global, ended.home(), in_one_region(output, request));
     view_for(ebb, problems::length(screen), output, ended, request)
 }
@@ -85,13 +85,8 @@ fn in_one_region(output: &SweepOutput, request: &Value) -> Vec<StackRef> {
     advice::in_one_region(chosen.chain(output.excluded.iter().map(|one| (&one.stack, &one.region))))
 }
 
-/// The plan above the question.
-pub(super) fn stacks(output: &SweepOutput, request: &Value, commands: Option<&Commands>, screen: &Screen) {
-    details(&ResultView::of_sweep(output, request, commands, problems::length(screen)), output, request, screen);
-}
-
 /// The chosen stacks, what their teardowns would do to data, and why stacks stay.
-fn details(view: &ResultView, output: &SweepOutput, request: &Value, screen: &Screen) {
+pub(super) fn stacks(view: &ResultView, output: &SweepOutput, request: &Value, screen: &Screen) {
     let more = |list: &str| {
         if let Some(more) = output.more.get(list) {
             screen.line(format!("and {more} more, which the report lists"));

@@ -115,13 +115,9 @@ fn by_type(heading: &str, resources: &[&ResourceProgress], stack: &str, screen: 
     table::aligned(if screen.is_verbose { "  " } else { "" }, &types.iter().flat_map(rows).collect::<Vec<Vec<String>>>(), screen);
 }
 
-/// The construct path, without what all resources of the stack have in common.
 fn known_as(resource: &ResourceProgress, stack: &str) -> String {
-    match (&resource.physical_id, &resource.construct_path) {
-        (Some(name), _) if label::is_leftover(&resource.id) => text::display(name),
-        (_, Some(path)) => text::display(label::short_path(stack, path)),
-        _ => name_in(stack, &resource.id),
-    }
+    let name_in_aws = resource.physical_id.as_deref().filter(|_| label::is_leftover(&resource.id));
+    label::Named { id: &resource.id, construct_path: resource.construct_path.as_deref(), name_in_aws }.name(stack)
 }
 
 fn with_contents(ids: &[String], more: usize, stack: &str, screen: &Screen) {

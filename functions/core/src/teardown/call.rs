@@ -186,7 +186,7 @@ fn retry(
         ErrorKind::Retry { after, give_up } => (*after, *give_up, None),
         ErrorKind::InUse { after, give_up, by } => (*after, *give_up, Some(by)),
         ErrorKind::Protected if !ctx.run.options.remove_protection => {
-            let message = format!("{} ({})", protected(ctx), error.message);
+            let message = format!("{PROTECTION_IS_ON} ({})", error.message);
             return Err(DeleteError { reason: Code::Protected.into(), message, ..error });
         }
         // The services have many names for a missing right, and Ebb has one. The message still has the name of the service.
@@ -257,7 +257,7 @@ pub async fn check(provider: &dyn Provider, resource: &Resource, ctx: &Context<'
         compared => compared.map(|()| None),
     };
     let checked = match protection {
-        Ok(Some(_)) => Ok(Preflight::Refuses { reason: Code::Protected, message: protected(ctx) }.into()),
+        Ok(Some(_)) => Ok(Preflight::Refuses { reason: Code::Protected, message: PROTECTION_IS_ON.to_owned() }.into()),
         Ok(None) => provider.check(resource, ctx).await,
         Err(error) => Err(error),
     };
@@ -286,10 +286,8 @@ pub(super) fn not_checked(reason: &Reason, message: &str) -> Preflight {
     Preflight::Refuses { reason: Code::NotChecked, message: format!("it could not be checked: {reason}: {message}") }
 }
 
-fn protected(ctx: &Context<'_>) -> String {
-    let offer = ctx.run.offer("removeProtection", ", or set removeProtection");
-    format!("deletion protection is on: switch it off{offer}")
-}
+/// Only the cause: the advice of its code has the fix.
+const PROTECTION_IS_ON: &str = "deletion protection is on";
 
 pub(super) fn can_be_protected(resource_type: &str) -> bool {
     ebb_types::find(resource_type).guard == Some(Guard::DeletionProtection) || registry::can_be_protected(resource_type)

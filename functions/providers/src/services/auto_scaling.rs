@@ -54,8 +54,7 @@ async fn protected_instances<'a>(group: &AutoScalingGroup, cx: &Cx<'_>) -> Block
         }
         match has_termination_protection(id, cx).await {
             Ok(true) => {
-                let offer = cx.run.offer("removeProtection", ", or set removeProtection");
-                let message = format!("its instance {id} has termination protection: switch it off{offer}");
+                let message = format!("its instance {id} has termination protection");
                 return Ok(vec![FoundBlocker::new(Class::Protected, format!("the protected instance {id}")).explained(message)]);
             }
             Ok(false) => {}

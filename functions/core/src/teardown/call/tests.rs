@@ -10,7 +10,7 @@ use crate::ports::progress::Protection;
 use crate::{Clock, Current, Fence, ProvisionedBy, Reason, Run};
 
 const T: Millis = 1_765_000_000_000;
-const PROTECTED: &str = "deletion protection is on: switch it off, or set removeProtection";
+const PROTECTED: &str = "deletion protection is on";
 
 /// A provider that answers each call as the test says, and records the calls.
 #[derive(Default)]

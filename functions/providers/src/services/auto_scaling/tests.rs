@@ -156,7 +156,7 @@ async fn a_protected_group_is_kept_without_remove_protection() {
         let script = Script::new().has_instance(level).query_error(FORCED, "ValidationError", PROTECTED);
         let error = group().delete(&script).await.unwrap_err();
         assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Protected, Code::Protected.to_string()));
-        assert!(error.message.contains("removeProtection"), "{}", error.message);
+        assert!(error.message.starts_with("deletion protection is on"), "{}", error.message);
         script.assert_done();
     }
 }

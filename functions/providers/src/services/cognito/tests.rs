@@ -57,7 +57,7 @@ async fn one_call_deletes_a_pool_and_a_missing_one_counts_as_deleted() {
 async fn a_protected_pool_is_kept_without_remove_protection() {
     let error = pool().delete(&Script::new().json_error(DELETE, INVALID, PROTECTED)).await.unwrap_err();
     assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Protected, Code::Protected.to_string()));
-    assert!(error.message.contains("removeProtection"), "{}", error.message);
+    assert!(error.message.starts_with("deletion protection is on"), "{}", error.message);
 }
 
 /// UpdateUserPool resets the settings that it does not get, and the delete may still fail afterwards.

@@ -121,7 +121,7 @@ async fn a_protected_table_is_kept_without_remove_protection() {
     let script = Script::new().json_error(DELETE, "ValidationException", PROTECTED);
     let error = table().delete(&script).await.unwrap_err();
     assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Protected, Code::Protected.to_string()));
-    assert!(error.message.contains("removeProtection") && error.message.contains(PROTECTED), "{}", error.message);
+    assert!(error.message.starts_with("deletion protection is on") && error.message.contains(PROTECTED), "{}", error.message);
     script.assert_done();
 }
 

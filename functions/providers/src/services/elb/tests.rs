@@ -117,7 +117,7 @@ async fn a_protected_load_balancer_is_kept_without_remove_protection() {
     let script = Script::new().query_error(DELETE, "OperationNotPermitted", PROTECTED);
     let error = load_balancer().delete(&script).await.unwrap_err();
     assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Protected, Code::Protected.to_string()));
-    assert!(error.message.contains("removeProtection") && error.message.contains(PROTECTED), "{}", error.message);
+    assert!(error.message.starts_with("deletion protection is on") && error.message.contains(PROTECTED), "{}", error.message);
     script.assert_done();
 }
 

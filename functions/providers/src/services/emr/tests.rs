@@ -90,7 +90,7 @@ async fn a_protected_cluster_is_kept_without_remove_protection() {
         Script::new().json(DESCRIBE, 200, described("WAITING", true)).json_error(TERMINATE, "ValidationException", PROTECTED);
     let error = cluster().delete(&script).await.unwrap_err();
     assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Protected, Code::Protected.to_string()));
-    assert!(error.message.contains("removeProtection") && error.message.contains(PROTECTED), "{}", error.message);
+    assert!(error.message.starts_with("deletion protection is on") && error.message.contains(PROTECTED), "{}", error.message);
     script.assert_done();
 }
 

@@ -65,7 +65,7 @@ async fn a_protected_group_is_kept_without_remove_protection() {
         let script = Script::new().json_error(DELETE, code, PROTECTED);
         let error = group().delete(&script).await.unwrap_err();
         assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Protected, Code::Protected.to_string()));
-        assert!(error.message.contains("removeProtection"), "{}", error.message);
+        assert!(error.message.starts_with("deletion protection is on"), "{}", error.message);
     }
     let script = Script::new().json_error(DELETE, "InvalidParameterException", "bad name");
     assert_eq!(group().delete(&script).await.map_err(|e| e.kind), Err(ErrorKind::Fatal));

@@ -58,7 +58,7 @@ async fn without_remove_protection_nothing_is_changed() {
     let script = Script::new().json(DELETE, 200, refused);
     let error = cluster().next(script).await.unwrap_err();
     assert_eq!(error.kind, ErrorKind::Protected);
-    assert!(error.message.contains("removeProtection"), "{}", error.message);
+    assert!(error.message.starts_with("deletion protection is on"), "{}", error.message);
 }
 
 #[tokio::test]

@@ -39,7 +39,7 @@ fn a_protected_instance_is_refused() {
     let script = Script::new().ec2_error(&["TerminateInstances"], "OperationNotPermitted", PROTECTION);
     let error = next(&mut bench(false), script).unwrap_err();
     assert_eq!(error.kind, ErrorKind::Protected);
-    assert!(error.message.contains("removeProtection"), "{}", error.message);
+    assert!(error.message.starts_with("deletion protection is on"), "{}", error.message);
 }
 
 #[test]

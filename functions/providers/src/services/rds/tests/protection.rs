@@ -17,13 +17,13 @@ async fn a_protected_database_is_kept_without_remove_protection() {
         let script = describe(Script::new(), &bench, Some("available"), PROTECTED);
         let error = bench.next(script).await.unwrap_err();
         assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Protected, Code::Protected.to_string()));
-        assert!(error.message.contains("removeProtection"), "{}", error.message);
+        assert!(error.message.starts_with("deletion protection is on"), "{}", error.message);
         // Someone switched the protection on between the read and the delete.
         let script =
             refuse(describe(Script::new(), &bench, Some("available"), ""), &bench, "InvalidParameterCombination", REFUSAL);
         let error = bench.next(script).await.unwrap_err();
         assert_eq!((error.kind, error.reason.to_string()), (ErrorKind::Protected, Code::Protected.to_string()));
-        assert!(error.message.contains("removeProtection") && error.message.contains(REFUSAL), "{}", error.message);
+        assert!(error.message.starts_with("deletion protection is on") && error.message.contains(REFUSAL), "{}", error.message);
     }
 }
 
