@@ -6030,6 +6030,7 @@ Resources:
           - backup:DeleteRecoveryPoint
           - backup:DescribeBackupVault
           - backup:ListRecoveryPointsByBackupVault
+          - backup:ListRecoveryPointsByResource
           - backup:ListTags
           - budgets:ModifyBudget
           - cloudformation:DeleteResource
@@ -6168,6 +6169,7 @@ Resources:
           - firehose:DescribeDeliveryStream
           - fsx:CreateBackup
           - fsx:DeleteFileSystem
+          - fsx:DescribeBackups
           - fsx:DescribeFileSystems
           - fsx:TagResource
           - glue:DeleteConnection

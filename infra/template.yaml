@@ -3349,6 +3349,7 @@ Resources:
           - backup:DeleteRecoveryPoint
           - backup:DescribeBackupVault
           - backup:ListRecoveryPointsByBackupVault
+          - backup:ListRecoveryPointsByResource
           - backup:ListTags
           - budgets:ModifyBudget
           - cloudformation:DeleteResource
@@ -3487,6 +3488,7 @@ Resources:
           - firehose:DescribeDeliveryStream
           - fsx:CreateBackup
           - fsx:DeleteFileSystem
+          - fsx:DescribeBackups
           - fsx:DescribeFileSystems
           - fsx:TagResource
           - glue:DeleteConnection
@@ -9672,6 +9674,7 @@ Resources:
           - backup:DeleteRecoveryPoint
           - backup:DescribeBackupVault
           - backup:ListRecoveryPointsByBackupVault
+          - backup:ListRecoveryPointsByResource
           - backup:ListTags
           - budgets:ModifyBudget
           - cloudformation:DeleteResource
@@ -9810,6 +9813,7 @@ Resources:
           - firehose:DescribeDeliveryStream
           - fsx:CreateBackup
           - fsx:DeleteFileSystem
+          - fsx:DescribeBackups
           - fsx:DescribeFileSystems
           - fsx:TagResource
           - glue:DeleteConnection

@@ -53,3 +53,21 @@ def test_an_inherited_key_stays_until_the_last_snapshot_of_a_database_that_ebb_n
     delete_snapshot()
     assert outcome(app.tear_down(keys.name, onlyLeftovers=True, deleteData=True)) == DONE and keys.survivors() == []
     assert s3.list_objects_v2(Bucket=STATE_BUCKET, Prefix=f"ebb/needed-keys/{keys.physical('Key')}")["KeyCount"] == 0
+
+
+def test_the_key_of_a_deleted_database_stays_until_aws_backup_has_no_recovery_point_of_it(app):
+    stack, rds, backup = StackBuilder(app.emulator, "BackedUp"), app.emulator.client("rds"), app.emulator.client("backup")
+    seed.key(stack, "Key", deletionPolicy="Delete")
+    resource_type, attributes, _, _ = instance(rds, "backed-up")
+    stack.add("Db", resource_type, "backed-up", {"KmsKeyId": stack.arn("Key")}, attributes=attributes, deletionPolicy="Delete")
+    stack.write()
+    arn = rds.describe_db_instances(DBInstanceIdentifier="backed-up")["DBInstances"][0]["DBInstanceArn"]
+    backup.create_backup_vault(BackupVaultName="central")
+    job = backup.start_backup_job(BackupVaultName="central", ResourceArn=arn, IamRoleArn="arn:aws:iam::123456789012:role/backup")
+
+    def key_state():
+        return app.emulator.client("kms").describe_key(KeyId=stack.physical("Key"))["KeyMetadata"]["KeyState"]
+
+    assert outcome(app.tear_down(stack.name)) == DELETED and key_state() == "Enabled"
+    backup.delete_recovery_point(BackupVaultName="central", RecoveryPointArn=job["RecoveryPointArn"])
+    assert outcome(app.tear_down(stack.name, onlyLeftovers=True, deleteData=True)) == DONE and key_state() == "PendingDeletion"

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ebb_core::stays::leftovers::{self, copy_holders, rows_to_save};
 use ebb_core::stays::marks::{graph_with_holders, orphaned_data};
-use ebb_core::stays::rule::{orphan_key_holders, unknown_key_holders};
+use ebb_core::stays::rule::{orphan_key_holders, other_copy_holders, unknown_key_holders};
 use ebb_core::teardown::plan::disposition;
 use ebb_core::{Graph, Node, Result, Run, RunRecord, StateDoc, Task};
 use ebb_store::reconcile::Files;
@@ -70,6 +70,7 @@ impl Source {
         }
         let record = &*next;
         let marks = async {
+            needed_keys::add(at, graph, graph.nodes(), other_copy_holders(record, graph)).await?;
             match self {
                 Source::Leftovers => {
                     needed_keys::add(at, graph, graph.nodes(), copy_holders(record, graph)).await?;

@@ -139,7 +139,17 @@ impl Provider for Providers {
     async fn has_copies(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
         self.check_location(resource, ctx)?;
         let cx = self.cx(resource, ctx);
-        services::copies_of::exist(resource, &cx).await.map_err(|error| classified(error, cx.known))
+        services::copies_of::exist(resource, services::copies_of::Counted::All, &cx)
+            .await
+            .map_err(|error| classified(error, cx.known))
+    }
+
+    async fn has_lasting_copies(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
+        self.check_location(resource, ctx)?;
+        let cx = self.cx(resource, ctx);
+        services::copies_of::exist(resource, services::copies_of::Counted::Lasting, &cx)
+            .await
+            .map_err(|error| classified(error, cx.known))
     }
 
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {

@@ -257,6 +257,10 @@ impl Bench {
         ebb_core::Provider::has_copies(&self.providers(script), &self.resource, &self.context()).await
     }
 
+    pub(crate) async fn has_lasting_copies(&self, script: &Script) -> Result<bool, DeleteError> {
+        ebb_core::Provider::has_lasting_copies(&self.providers(script), &self.resource, &self.context()).await
+    }
+
     /// Asks `script` who else has it.
     pub(crate) async fn standing(&self, script: &Script) -> Result<ebb_core::ports::standing::Standing, DeleteError> {
         ebb_core::Provider::standing(&self.providers(script), &self.resource, &self.context()).await

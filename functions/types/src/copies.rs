@@ -8,14 +8,16 @@ pub const SERVERLESS_CACHE: &str = "Ebb::ElastiCache::ServerlessCacheSnapshot";
 pub const VOLUME: &str = "Ebb::EC2::Snapshot";
 pub const WAREHOUSE: &str = "Ebb::Redshift::Snapshot";
 
-/// IAM actions with which the worker asks whether someone else has a leftover, or a table has backups, if no delete has them.
+/// IAM actions with which the worker asks whether someone else has a leftover, or data has backups, if no delete has them.
 pub(crate) const READS: &[&str] = &[
     "apigateway:GET",
     "appsync:GetApi",
     "appsync:GetGraphqlApi",
+    "backup:ListRecoveryPointsByResource",
     "cloudformation:DescribeStackResources",
     "dynamodb:GetResourcePolicy",
     "dynamodb:ListBackups",
+    "fsx:DescribeBackups",
     "kms:GetKeyPolicy",
     "kms:ListAliases",
     "secretsmanager:GetResourcePolicy",
@@ -33,6 +35,13 @@ pub fn snapshot_of(name: &str) -> Option<&'static str> {
         "AWS::Redshift::Cluster" => WAREHOUSE,
         _ => return None,
     })
+}
+
+/// Whether anyone can take snapshots or backups of the type that outlive the resource, and that its key encrypts. The backups of a
+/// bucket or of EFS have the key of their vault instead: <https://docs.aws.amazon.com/aws-backup/latest/devguide/encryption.html>
+#[doc(hidden)]
+pub fn share_key_with(name: &str) -> bool {
+    snapshot_of(name).is_some() || ["AWS::DynamoDB::GlobalTable", "AWS::DynamoDB::Table", "AWS::FSx::FileSystem"].contains(&name)
 }
 
 pub fn is_copy(name: &str) -> bool {

@@ -15,6 +15,7 @@ use ebb_core::{
 use ebb_providers::with_fence;
 
 use crate::fence::{LockFence, ReadOnly};
+use crate::holders::Holders;
 use crate::inventory::StoredInventory;
 use crate::outcome::{after, of_preflight, redacted, unavailable};
 use crate::polling::{Polling, SOFT_BUDGET};
@@ -76,9 +77,15 @@ impl Job<'_> {
         let own_contents = inventory.allowed_contents(&row, task.own_contents).await.map_err(|error| self.unavailable(&error))?;
         let subject = Subject { provider: &*provider, resource: &resource, ctx: self.context(&inventory, own_contents) };
 
-        self.check_leftover(subject, &row, &*bucket).await?;
-        self.check_protect_tag(subject).await?;
-        self.check_guards_and_blockers(subject).await?;
+        let checks = async {
+            self.check_leftover(subject, &row, &*bucket).await?;
+            self.check_protect_tag(subject).await?;
+            self.check_guards_and_blockers(subject).await
+        };
+        if let Err(result) = checks.await {
+            let holders = Holders { bucket: &bucket, deps, ctx: &subject.ctx };
+            return Ok(Box::pin(holders.add_other_copies(*result, task, &key.stack, &row)).await);
+        }
         let polling = Polling { task, subject, fence, is_read_only: self.is_read_only(), started };
         Ok(polling.delete(self.blank()).await)
     }

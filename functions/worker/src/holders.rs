@@ -37,6 +37,9 @@ impl Holders<'_> {
     }
 
     async fn is_gone(&self, holder: &Holder) -> Option<bool> {
+        if holder.is_for_other_copies() {
+            return Some(self.other_copies(holder).await.ok()?.is_none());
+        }
         let Question { rows, copies_of } = self.question(holder).await?;
         for (region, row) in &rows {
             let (provider, resource) = self.provider_of(holder, region, row).await?;
@@ -96,7 +99,7 @@ impl Holders<'_> {
         }
     }
 
-    async fn provider_of(&self, holder: &Holder, region: &str, row: &Row) -> Option<(Arc<dyn Provider>, Resource)> {
+    pub(crate) async fn provider_of(&self, holder: &Holder, region: &str, row: &Row) -> Option<(Arc<dyn Provider>, Resource)> {
         let run = self.ctx.run;
         if region != run.region {
             self.deps.guardrails.check_region(region).ok()?;

@@ -9,6 +9,7 @@ mod fence;
 mod holders;
 mod inventory;
 mod leftover;
+mod other_copies;
 mod outcome;
 mod polling;
 mod protect_tag;

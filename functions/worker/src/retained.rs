@@ -50,13 +50,16 @@ pub(crate) async fn check(retained: Retained<'_>, bucket: Arc<dyn Bucket>, deps:
         clock: &*deps.services.clock,
         soft_deadline,
     };
-    let gone = Holders { bucket: &bucket, deps, ctx: &ctx }.gone_in(&task.marks).await;
+    let holders = Holders { bucket: &bucket, deps, ctx: &ctx };
+    let gone = holders.gone_in(&task.marks).await;
     let blank = TaskResult { callback_context: gone.to_context(), ..blank };
     match with_fence(Arc::new(ReadOnly), provider.exists(&resource, &ctx)).await {
         Ok(exists) => {
             let blockers = if exists { staying(&*provider, &resource, &ctx).await } else { None };
             let is_adopted = exists && crate::leftover::is_in_cloudformation(&*provider, &resource, &ctx).await;
-            TaskResult { already: !exists, is_adopted, blockers, ..of_preflight(blank, &resource, Preflight::Clear) }
+            let result =
+                TaskResult { already: !exists, is_adopted, blockers, ..of_preflight(blank, &resource, Preflight::Clear) };
+            holders.add_other_copies(result, task, &key.stack, row).await
         }
         Err(error) => of_preflight(blank, &resource, Preflight::Unknown { reason: error.reason, message: error.message }),
     }

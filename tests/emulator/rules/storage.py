@@ -86,6 +86,14 @@ def _list_recovery_points(aws: Aws, p: dict[str, Any]) -> Reply | None:
     return json_reply({"RecoveryPoints": points}, content_type="application/json") if points else None
 
 
+@answers("backup", "ListRecoveryPointsByResource")
+def _list_recovery_points_of_resource(aws: Aws, p: dict[str, Any]) -> Reply:
+    deleted = aws.memory.get("deleted_recovery_points", ())
+    arns = [job["RecoveryPointArn"] for job in aws("backup").list_backup_jobs()["BackupJobs"] if job["ResourceArn"] == p["resourceArn"]]
+    points = [{"RecoveryPointArn": arn, "Status": "COMPLETED"} for arn in arns if arn not in deleted]
+    return json_reply({"RecoveryPoints": points}, content_type="application/json")
+
+
 @answers("backup", "DeleteRecoveryPoint")
 def _delete_recovery_point(aws: Aws, p: dict[str, Any]) -> Reply:
     aws.memory.setdefault("deleted_recovery_points", set()).add(p["recoveryPointArn"])

@@ -136,6 +136,10 @@ impl Provider for EstateProvider {
         Ok(Standing { claim, ..Standing::default() })
     }
 
+    async fn has_lasting_copies(&self, _: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
+        Ok(false)
+    }
+
     async fn preflight(&self, _: &Resource, _: &Context<'_>) -> Result<Preflight, DeleteError> {
         Ok(Preflight::Clear)
     }

@@ -103,6 +103,10 @@ impl Provider for SimProvider {
         Ok(self.sim.aws.show(&format!("{}/{}", resource.stack, resource.logical_id), self.sim.now()).0 != Shown::Missing)
     }
 
+    async fn has_lasting_copies(&self, _: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
+        Ok(false)
+    }
+
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {
         let id = format!("{}/{}", resource.stack, resource.logical_id);
         self.describe_time().await;

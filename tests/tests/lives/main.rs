@@ -11,6 +11,7 @@ mod needs;
 mod older;
 mod one_rule;
 mod order;
+mod other_copies;
 mod progress;
 mod remembering;
 mod rows;

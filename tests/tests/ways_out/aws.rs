@@ -102,6 +102,10 @@ impl Provider for Aws {
         Ok(Standing::default())
     }
 
+    async fn has_lasting_copies(&self, _: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
+        Ok(false)
+    }
+
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {
         match self.trouble(resource) {
             Some(Trouble::Refuses(reason, allows)) if !allows(ctx.run, resource) => {

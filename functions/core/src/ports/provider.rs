@@ -111,6 +111,13 @@ pub trait Provider: Send + Sync {
         Ok(true)
     }
 
+    /// Like [`Self::has_copies`], for a resource that may still exist. It leaves out what AWS deletes with the resource, and the
+    /// copies of an earlier database with the same name.
+    #[doc(hidden)]
+    async fn has_lasting_copies(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
+        self.has_copies(resource, ctx).await
+    }
+
     /// Reads who else has a leftover. A provider that cannot ask deletes none.
     async fn standing(&self, _resource: &Resource, _ctx: &Context<'_>) -> Result<Standing, DeleteError> {
         Err(DeleteError::fatal(crate::Code::NoProvider, "this provider cannot ask who has a leftover"))

@@ -7,12 +7,15 @@
 //! resource is gone, and deletes the mark with its last entry.
 
 mod needs;
+mod other_copies;
 
 use std::collections::BTreeSet;
 
 #[doc(hidden)]
 pub use needs::Question;
 use needs::{FoundAs, replica_regions};
+#[doc(hidden)]
+pub use other_copies::OtherCopies;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

@@ -7,6 +7,7 @@ use crate::base::json::is_default;
 use crate::base::text;
 use crate::ports::Span;
 use crate::ports::blockers::Findings;
+use crate::record::mark::OtherCopies;
 use crate::{CallbackContext, Code, FinalSnapshot, Millis, Preflight, Reason, Remedy};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Default)]
@@ -66,6 +67,10 @@ pub struct Task {
     /// still exists.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub marks: Vec<String>,
+    /// For the check of data with a key: the worker also asks whether snapshots or backups outlive it.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub asks_for_copies: bool,
     #[serde(default, skip_serializing_if = "CallbackContext::is_empty")]
     pub callback_context: CallbackContext,
     /// How long the worker may wait for the delete, in milliseconds, before it returns that the delete is in progress.
@@ -111,6 +116,9 @@ pub struct TaskResult {
     /// For a leftover: whether CloudFormation says that one of its stacks has it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_adopted: bool,
+    /// The answer to [`Task::asks_for_copies`].
+    #[doc(hidden)]
+    pub other_copies: Option<OtherCopies>,
     /// Why. For a delete in progress: the error after which Ebb has to try again.
     pub reason: Option<Reason>,
     /// For people; sanitized.

@@ -3,8 +3,9 @@
 
 pub(super) mod global_table;
 
-use aws_sdk_dynamodb::types::{BackupTypeFilter, IndexStatus, TableDescription, TableStatus};
+use aws_sdk_dynamodb::types::{BackupSummary, BackupType, BackupTypeFilter, IndexStatus, TableDescription, TableStatus};
 
+use super::copies_of::Counted;
 use crate::prelude::*;
 
 const INDEX_BUSY: &str = "cannot delete table while indexes are being";
@@ -37,10 +38,16 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
 
 /// Only `ALL` includes the backup that DynamoDB takes when a table with point-in-time recovery is deleted.
 /// https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ListBackups.html
-pub(crate) async fn has_backups(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
+pub(crate) async fn has_backups(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool> {
     let table = name(r, cx)?;
     let found = cx.aws.dynamodb().list_backups().table_name(table).backup_type(BackupTypeFilter::All).send().await?;
-    Ok(!found.backup_summaries().is_empty() || found.last_evaluated_backup_arn().is_some())
+    // Each earlier life of a preview can have left one, and no one has asked for those.
+    let is_of_earlier_delete = |backup: &BackupSummary| {
+        let ids = backup.table_id().zip(r.attributes.get("TableId").and_then(Value::as_str));
+        backup.backup_type() == Some(&BackupType::System) && ids.is_some_and(|(of_backup, own)| of_backup != own)
+    };
+    let counts = |backup: &BackupSummary| counted == Counted::All || !is_of_earlier_delete(backup);
+    Ok(found.backup_summaries().iter().any(counts) || found.last_evaluated_backup_arn().is_some())
 }
 
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {

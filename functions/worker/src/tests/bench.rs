@@ -183,6 +183,7 @@ pub(crate) fn fixture() -> Fixture {
         protection_stays: false,
         own_workloads: None,
         snapshots: 0,
+        asks_for_copies: false,
         marks: Vec::new(),
         callback_context: CallbackContext::default(),
         max_wait_ms: 0,

@@ -163,7 +163,7 @@ pub struct Deletion {
     pub properties: Map<String, Value>,
 }
 
-/// Says of an operation and a key whether the bucket denies it.
+/// Says of an operation and a key whether AWS denies it.
 pub type Denies = fn(&str, &str) -> bool;
 
 #[derive(Default)]
@@ -193,9 +193,10 @@ impl Contents {
         self.things.entry(group.id()).or_insert_with(|| Thing::of(&group, now));
     }
 
-    /// Takes a snapshot of a database that exists. `None` if its type has no snapshots.
+    /// Takes a snapshot of a database or a table that exists. `None` if its type has no snapshots.
     pub(super) fn take_snapshot(&mut self, database: &Id, name: &str, now: Millis) -> Option<Id> {
-        let snapshot = Id::plain(ebb_types::copies::snapshot_of(&database.resource_type)?, name);
+        let of_table = database.is(TABLE).then_some("AWS::DynamoDB::Backup");
+        let snapshot = Id::plain(of_table.or(ebb_types::copies::snapshot_of(&database.resource_type))?, name);
         let source_id = self.things[database].unique_id.clone().map(|(_, id)| id);
         self.things
             .insert(snapshot.clone(), Thing { created_at: now, copy_of: Some(database.clone()), source_id, ..Thing::default() });

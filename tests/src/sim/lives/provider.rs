@@ -121,6 +121,17 @@ impl Provider for AccountProvider {
         Ok(self.account().contents().things.values().any(|thing| thing.copy_of.as_ref() == Some(&id)))
     }
 
+    async fn has_lasting_copies(&self, resource: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
+        self.fails(self.0.scenario.rates.aws_throttled, "AWS: throttled")?;
+        if self.account().denies("ListRecoveryPointsByResource", &resource.physical_id) {
+            return Err(error(ErrorKind::Denied, "AccessDeniedException"));
+        }
+        let id = Id::plain(&resource.resource_type, &resource.physical_id);
+        let is_own = |source: &String| resource.attributes.is_empty() || resource.attributes.values().any(|own| own == source);
+        let is_copy = |thing: &Thing| thing.copy_of.as_ref() == Some(&id) && thing.source_id.as_ref().is_none_or(is_own);
+        Ok(self.account().contents().things.values().any(is_copy))
+    }
+
     async fn standing(&self, resource: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {
         let (id, thing) = self.read(resource).await?;
         if let Some(stack) = thing.cloudformation_stack {

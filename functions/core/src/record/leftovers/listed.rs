@@ -140,6 +140,7 @@ impl RunRecord {
     pub fn has_ended(&self, holder: &Holder) -> bool {
         let mut meant = self.traces.listed.entries.iter().filter(|(_, entry)| holder.stands_for(entry, &self.run));
         let has_ended = |(id, entry): (&String, &Entry)| match holder.kind {
+            _ if holder.may_need_a_key() && self.traces.other_copies.contains_key(id) => false,
             // Only Ebb's own delete shows that no snapshot, backup or replica is left of it.
             HolderKind::Lasting if !entry.is_copy() => {
                 self.resources.get(id).is_some_and(|row| row.status == Status::Deleted && !row.already) && !leaves_copy(self, id)

@@ -12,6 +12,7 @@ use crate::base::text;
 use crate::cdkd::owner::{only_owner, owners_of};
 use crate::cdkd::state::events::Dropped;
 use crate::graph::final_snapshot;
+use crate::record::mark::OtherCopies;
 use crate::{Arn, Code, Node, ResourceRecord, Row, RunRecord, StateDoc, Status, is_custom_resource, is_masked};
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -27,6 +28,9 @@ pub struct Traces {
     pub fixed_names: BTreeSet<String>,
     /// Resources of which AWS retains backups that are no final snapshot.
     pub backups: BTreeSet<String>,
+    /// Resources of which AWS has snapshots or backups that the run has not made.
+    #[doc(hidden)]
+    pub other_copies: BTreeMap<String, OtherCopies>,
     pub orphans: Vec<Address>,
     /// The log groups that AWS makes for the resources, by name.
     pub log_groups: BTreeMap<String, LogGroup>,

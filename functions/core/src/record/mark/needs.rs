@@ -32,6 +32,10 @@ pub(super) enum FoundAs {
     Deployed,
     /// A resource that a stack has adopted, and that needs the marked one only to continue working.
     InUse,
+    /// A resource of which AWS has snapshots or backups that the run has not made.
+    OtherCopies,
+    /// The same, if AWS has refused to tell.
+    UnknownCopies,
     /// A resource that is left in the same list as the marked one.
     LeftWithIt,
 }
@@ -183,7 +187,7 @@ impl Holder {
         let is_of_list = self.prefix.as_ref() == Some(&list.prefix) && self.region == list.region && self.id == entry.id;
         let itself = || self.compare(&Known::of_entry(entry, &list.region));
         match self.kind {
-            _ if entry.kind == Kind::PendingDeletion => Sameness::Different,
+            _ if entry.kind == Kind::PendingDeletion || self.is_for_other_copies() => Sameness::Different,
             HolderKind::Resource | HolderKind::Dependent => itself(),
             HolderKind::Lasting if is_of_list && entry.is_copy() => self.compare_copy(entry),
             // Only a row tells what the delete of the resource itself leaves.

@@ -132,7 +132,7 @@ impl Choice {
             }
             if !is_listed {
                 self.keep(id, Bar::new(Code::StillNeeded, format!("it stays for other data: {}", why(holder))));
-                self.listed.unasked.extend((!holder.may_end_in(run)).then(|| id.to_owned()));
+                self.listed.unasked.extend((!holder.may_end_in(run) || holder.is_for_unknown_copies()).then(|| id.to_owned()));
             }
         }
     }

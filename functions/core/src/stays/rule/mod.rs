@@ -16,6 +16,7 @@ mod emptiers;
 mod keys;
 mod links;
 mod network;
+mod other_copies;
 pub(crate) mod references;
 mod retain;
 mod table;
@@ -33,6 +34,9 @@ pub use keys::{aliases, keys_of_deleted_databases, orphan_key_holders};
 pub use keys::{data_holders, key_holders, needed_keys, own_keys};
 pub(crate) use keys::{key_id, keys_named_by, why_copy_stays};
 pub(crate) use links::{ATTACHMENT, Link, Links, SECRET};
+#[doc(hidden)]
+pub use other_copies::other_copy_holders;
+pub(crate) use other_copies::{asks_for_copies, keys_of_copies};
 pub use references::Id;
 pub(crate) use retain::{Ending, Kept, keep_with, retain_with_survivors};
 pub use retain::{keep_key, keep_needed};

@@ -9,6 +9,7 @@ use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, last_call, sha
 use crate::base::text;
 use crate::record::{Answer, PlanNext};
 use crate::request::label;
+use crate::stays::rule::asks_for_copies;
 use crate::{Code, DeleteError, Millis, Preflight, Refusal, ResourceRecord, Run, RunRecord, Status};
 
 /// The largest wave: a hundred items and their results fit a state's payload.
@@ -176,7 +177,9 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
         // Some results come from the state, not from AWS, and do not need a new check.
         Some(_) => row.checked_at > 0 && row.checked_at < record.checks_from,
     };
-    let is_needed = |n: usize, row| has_preflight(record, row) || helpers::empties_what_stays(state, n);
+    let is_needed = |n: usize, row| {
+        has_preflight(record, row) || helpers::empties_what_stays(state, n) || asks_for_copies(record, &state.links, n)
+    };
     let due = state.with_status(Status::Waiting).filter(|&(n, row)| is_due(row) && is_needed(n, row));
     // A resource that another stack also records is not deleted, so it needs no check.
     due.map(|(n, _)| n).filter(|&n| !shared::is_shared(state, n)).collect()

@@ -28,6 +28,7 @@ mod leftover_fates;
 mod leftovers;
 mod log_deletes;
 mod needed;
+mod other_copies;
 mod parents;
 mod plan_state;
 mod polling;
@@ -68,6 +69,7 @@ pub use tasks::{existence_checks, tasks};
 pub use warm_up::workers_to_warm_up;
 
 use crate::record::PlanNext;
+use crate::stays::leftovers::note_facts;
 use crate::{Graph, Millis, RunRecord, TaskResult};
 
 /// A Lambda function's timeout plus a margin: how long a call that crashed or was retried may still be running.
@@ -111,6 +113,7 @@ pub fn advance(
     blocked::deadlines(&mut state, in_progress);
     existence::apply(&mut state, asked, results);
     leftovers::adopt(&mut state, asked, results);
+    let has_found_copies = other_copies::apply(&mut state, asked, results);
     let answer = existence::ask(&mut state, context).unwrap_or_else(|| {
         leftovers::settle(&mut state);
         blocked::settle(&mut state, false);
@@ -123,6 +126,10 @@ pub fn advance(
         held_if_retained::note(&mut state);
     }
     (record.answer, record.resources) = (answer, resources);
+    // Without its facts, no later run could delete a key that this plan has retained.
+    if has_found_copies {
+        note_facts(&mut record, graph);
+    }
     if record.answer.next == PlanNext::Finish && record.run.options.delete_logs {
         record.answer = log_deletes::advance(&mut record, asked, results, context);
     }

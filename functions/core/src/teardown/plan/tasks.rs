@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{CriticalPath, bound, contents, databases, frontier, log_deletes, parents, surroundings};
+use crate::stays::rule::{Links, asks_for_copies};
 use crate::{CallbackContext, Graph, ResourceRecord, RunRecord, Task, TaskMode};
 
 /// As many as can run at the same time, because the closed lock expires after five minutes. Other resources stay in the state.
@@ -42,6 +43,7 @@ pub(super) fn in_flight(
     let in_flight = |&n: &usize| rows[n].is_some_and(ResourceRecord::is_in_wave);
     let mut wave: Vec<usize> = (0..rows.len()).filter(in_flight).collect();
     critical_path.sort(&mut wave);
+    let links = Links::of(graph, &record.run.region);
     let tasks = wave.iter().filter_map(|&n| {
         let row = rows[n]?;
         Some(Task {
@@ -62,6 +64,7 @@ pub(super) fn in_flight(
                 started_cluster: databases::started_cluster(record, &graph.nodes()[n]),
                 ..row.callback_context.clone()
             },
+            asks_for_copies: (row.preflight || row.status.is_settled()) && asks_for_copies(record, &links, n),
             max_wait_ms: row.max_wait_ms,
             ..task(record, &graph.nodes()[n].id, row)
         })

@@ -1,0 +1,40 @@
+//! Retains the keys of data that the run deletes or finds gone, if its check has found snapshots or backups of that data. All checks
+//! come before the first delete, so a plan shows these keys as retained.
+
+use super::plan_state::PlanState;
+use crate::base::text;
+use crate::record::mark::OtherCopies;
+use crate::stays::marks::key_name;
+use crate::stays::rule::keys_of_copies;
+use crate::{Code, Node, Status, TaskResult};
+
+/// Records the answers of the wave `asked`. Returns whether any has found something.
+pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
+    let mut has_found = false;
+    for result in results.iter().filter(|result| result.step == asked) {
+        let Some(found) = result.other_copies else { continue };
+        let Some(data) = state.graph.nodes().iter().position(|node| node.id == result.id) else { continue };
+        state.record.traces.other_copies.insert(result.id.clone(), found);
+        keep_keys(state, data, found);
+        has_found = true;
+    }
+    has_found
+}
+
+fn keep_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) {
+    let (graph, keys) = (state.graph, keys_of_copies(state.record, &state.links, data));
+    let entry = state.record.traces.listed.entries.get(state.id(data));
+    let offer = state.record.run.offer("confirmResources", ". With confirmResources, Ebb deletes the key");
+    let (why, is_leftover) = (found.why(entry.map_or(state.id(data), |entry| &entry.id)) + offer, entry.is_some());
+    for (key, Node { id, stack, row, .. }) in graph.nodes().iter().enumerate() {
+        let is_needed = ebb_types::is_kms_key(&row.resource_type) && key_name(row).is_some_and(|name| keys.contains(name));
+        if !is_needed || state.status(key) != Some(Status::Waiting) || state.record.run.confirms_id(stack, &row.logical_id) {
+            continue;
+        }
+        state.waited_for(key, is_leftover.then_some(data));
+        state.settle(key, Status::Retained, if is_leftover { Code::StillNeeded } else { Code::HoldsRetained }, &why);
+        if found == OtherCopies::Unknown {
+            state.record.warnings.insert(0, text::display(&format!("{id} is retained, because it {why}")));
+        }
+    }
+}
