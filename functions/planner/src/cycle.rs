@@ -8,8 +8,9 @@ use ebb_core::stays::neighbours::{TieKind, refusal_of_cycle, refusal_of_stuck_cy
 use ebb_core::sweep::named::{self, NamedStack};
 use ebb_core::teardown::output::NeededBy;
 use ebb_core::{Options, Result, Run, RunError, StackRef};
-use ebb_store::prefixes::Prefixes;
-use ebb_store::{IndexedState, try_at_once};
+use ebb_store::prefixes::{AllStates, Prefixes};
+use ebb_store::state_file::of_journal;
+use ebb_store::try_at_once;
 
 use crate::neighbours::Neighbourhood;
 use crate::survey::tree;
@@ -45,8 +46,9 @@ pub(crate) async fn advise(at: Neighbourhood<'_>, refusal: RunError) -> RunError
 async fn users_of_users(at: Neighbourhood<'_>) -> Result<Vec<NamedStack>> {
     let key = at.run.key();
     let prefixes = Prefixes { bucket: at.bucket, index: at.index, key: &key, ignored: &at.guardrails.ignored_prefixes };
-    let mut states = prefixes.states(|_| false).await?.states;
-    states.retain(|(prefix, _)| *prefix == key.prefix);
+    let mut states = prefixes.states(|_| false).await?;
+    states.states.retain(|(prefix, _)| *prefix == key.prefix);
+    states.journals.retain(|path| of_journal::stack_at(path).is_some_and(|of| of.prefix == key.prefix));
     let (mut found, mut open) = (Vec::<NamedStack>::new(), BTreeSet::from([key.stack_ref()]));
     while !open.is_empty() {
         if found.len() + open.len() > MOST_STACKS {
@@ -59,7 +61,7 @@ async fn users_of_users(at: Neighbourhood<'_>) -> Result<Vec<NamedStack>> {
     Ok(found)
 }
 
-async fn users_of(at: Neighbourhood<'_>, of: StackRef, states: &[(String, IndexedState)]) -> Result<NamedStack> {
+async fn users_of(at: Neighbourhood<'_>, of: StackRef, states: &AllStates) -> Result<NamedStack> {
     let Run { account, bucket, bucket_region, prefix, target, options, .. } = at.run.clone();
     let options = Options { remove_protection: options.remove_protection, ..Options::default() };
     let StackRef { stack, region } = of;

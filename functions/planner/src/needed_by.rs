@@ -6,6 +6,7 @@ use ebb_core::request::split_id;
 use ebb_core::stays::neighbours::sharers;
 use ebb_core::teardown::output::NeededBy;
 use ebb_core::{Result, Run, RunResult};
+use ebb_store::state_file::of_journal;
 use serde_json::{Value, json};
 
 use crate::Deps;
@@ -49,7 +50,8 @@ async fn find(run: &Run, deps: &Deps) -> Result<Ties> {
     // A caller that has only names does not know the regions yet.
     let is_named = |stack: &str| run.goes_with.iter().any(|name| split_id("", name).1 == ebb_core::root_of(stack));
     all.states.retain(|(prefix, state)| *prefix == run.prefix && is_named(&state.listed.stack));
-    let seen = see_states(at, &survey, &all.states).await?;
+    all.journals.retain(|path| of_journal::stack_at(path).is_some_and(|key| key.prefix == run.prefix && is_named(&key.stack)));
+    let seen = see_states(at, &survey, &all).await?;
     let sharing: BTreeSet<_> = sharers(run, &seen).into_iter().flatten().collect();
     Ok(Ties {
         needed_by: ordering(run, &survey, &seen).into_iter().map(NeededBy::from).collect(),

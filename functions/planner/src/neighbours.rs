@@ -170,7 +170,7 @@ impl Neighbourhood<'_> {
             _ => self.guardrails.protection(&listed.stack, &StateSummary::default()),
         };
         let Comparison { overlap, imports, is_parsed, recorded_name, warning, deployed_at, data } = answer;
-        let is_kept = overlap.needs.values().any(|found| found.how == How::Policy) && self.is_kept(&key).await?;
+        let is_kept = self.is_kept_with_access(&key, &overlap).await?;
         let (StackKey { prefix, stack, .. }, region) = (key, listed.region.clone());
         let protection = protection.map(|protection| protection.to_string());
         let is_prefix_of_app = prefix == self.guardrails.default_prefix;
@@ -200,6 +200,11 @@ impl Neighbourhood<'_> {
     async fn goes_too(self, key: &StackKey) -> Result<bool> {
         let is_allowed = || self.guardrails.check_stack(&key.stack).and(self.guardrails.check_region(&key.region)).is_ok();
         Ok(self.run.goes_with(key) && is_allowed() && !self.is_kept(key).await?)
+    }
+
+    /// A keep matters only for a stack whose IAM policies name a resource of the run.
+    async fn is_kept_with_access(self, key: &StackKey, overlap: &Overlap) -> Result<bool> {
+        Ok(overlap.needs.values().any(|found| found.how == How::Policy) && self.is_kept(key).await?)
     }
 
     pub(crate) async fn is_kept(self, key: &StackKey) -> Result<bool> {

@@ -1,15 +1,17 @@
 //! How other stacks are tied to a stack, by the comparison that its teardown makes. Sweeps and `ebb destroy` order stacks by this.
 
 use ebb_core::stays::neighbours::{Claims, Seen, Tie, TieKind, ties};
-use ebb_core::{Result, Run, root_of};
+use ebb_core::{Result, Run, RunResult, root_of};
+use ebb_store::prefixes::AllStates;
+use ebb_store::state_file::of_journal;
 use ebb_store::{Content, IndexedState, at_once};
 
 use crate::neighbours::Neighbourhood;
 use crate::survey::Survey;
 
-/// The ties that can order stacks. `states` have their prefixes, and may include the stack's own. One that the bucket does not give
+/// The ties that can order stacks. `states` may include the stack's own. One that the bucket does not give
 /// out is left to the teardown, which it refuses.
-pub(crate) async fn ties_to(at: Neighbourhood<'_>, survey: &Survey, states: &[(String, IndexedState)]) -> Result<Vec<Tie>> {
+pub(crate) async fn ties_to(at: Neighbourhood<'_>, survey: &Survey, states: &AllStates) -> Result<Vec<Tie>> {
     Ok(ordering(at.run, survey, &see_states(at, survey, states).await?))
 }
 
@@ -18,8 +20,8 @@ pub(crate) fn ordering(run: &Run, survey: &Survey, seen: &[Seen]) -> Vec<Tie> {
     ties(run, &survey.exports, seen).into_iter().filter(|tie| tie.kind != TieKind::Watches).collect()
 }
 
-/// Compares the stack with those of the `states` that may have something to do with it.
-pub(crate) async fn see_states(at: Neighbourhood<'_>, survey: &Survey, states: &[(String, IndexedState)]) -> Result<Vec<Seen>> {
+/// Compares the stack with those of the `states` and their journals that may have something to do with it.
+pub(crate) async fn see_states(at: Neighbourhood<'_>, survey: &Survey, states: &AllStates) -> Result<Vec<Seen>> {
     let run = at.run;
     let claims = &Claims::of(survey.graph.nodes(), &run.region, &survey.exports.ids)
         .in_account(&run.account)
@@ -36,11 +38,19 @@ pub(crate) async fn see_states(at: Neighbourhood<'_>, survey: &Survey, states: &
             _ => true,
         }
     };
-    let others: Vec<_> = states.iter().filter(matters).collect();
+    let others: Vec<_> = states.states.iter().filter(matters).collect();
     let checks: Vec<_> = others.iter().map(|(prefix, state)| at.see(claims, prefix, state)).collect();
     let mut seen = Vec::with_capacity(others.len());
     for ((prefix, _), answer) in others.iter().zip(at_once(checks).await) {
         seen.push(answer.map_err(|why| at.not_known(prefix, &why))?.0);
     }
+    let root = run.key().sibling(root_of(&run.stack));
+    let mut paths = states.journals.clone();
+    paths.retain(|path| of_journal::stack_at(path).is_some_and(|key| key.sibling(root_of(&key.stack)) != root));
+    let journals = match at.read_journals(&paths, &survey.exports, &mut Vec::new()).await {
+        Err(passing) if passing.run_result == RunResult::Error => return Err(passing),
+        read => read.unwrap_or_default(),
+    };
+    seen.extend(at.see_journals(claims, &journals).await?);
     Ok(seen)
 }

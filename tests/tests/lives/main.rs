@@ -6,6 +6,7 @@
 mod adoption;
 mod dismissals;
 mod endings;
+mod journals;
 mod many;
 mod needs;
 mod older;

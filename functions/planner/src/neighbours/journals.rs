@@ -1,5 +1,5 @@
 //! The rollback journals of the neighbours. A journal is the only record of what a failed create has made, and its stack may have
-//! no state at all. Such a resource does not have to work, but its data has to stay readable, like that of an orphan.
+//! no state at all. Such a resource protects what it would protect in a state.
 //!
 //! For example, the first deployment of a preview creates a table with the key of `Platform`, and fails. A teardown of `Platform`
 //! then retains the key.
@@ -7,21 +7,21 @@
 use ebb_core::base::text;
 use ebb_core::cdkd::state::Journal;
 use ebb_core::record::Exports;
-use ebb_core::stays::neighbours::{Claims, Need, Overlap, Seen, Verdict};
-use ebb_core::{BucketErrorKind, Object, Result, RunError, StackKey};
-use ebb_store::at_once;
+use ebb_core::stays::neighbours::{Claims, Need, Seen, Verdict};
+use ebb_core::{BucketErrorKind, Layout, Object, Result, RunError, RunResult, StackKey, StateDoc, StateSummary};
 use ebb_store::state_file::of_journal;
+use ebb_store::{at_once, try_at_once};
 
 use super::Neighbourhood;
 
-pub(super) struct StoredJournal<'a> {
+pub(crate) struct StoredJournal<'a> {
     path: &'a str,
     object: Object,
 }
 
 impl Neighbourhood<'_> {
     /// The journals at `paths`, except those of the stacks that the run tears down.
-    pub(super) async fn read_journals<'a>(
+    pub(crate) async fn read_journals<'a>(
         self,
         paths: &'a [String],
         exports: &Exports,
@@ -47,20 +47,46 @@ impl Neighbourhood<'_> {
         Ok(journals)
     }
 
-    /// The journals whose data needs a key or a password of the run. They refuse nothing, even if that is exported.
-    pub(super) async fn see_journals(self, claims: &Claims, journals: &[StoredJournal<'_>]) -> Result<Vec<Seen>> {
-        let mut seen = Vec::new();
-        for StoredJournal { path, object } in journals {
-            let Some((key, journal)) = of_journal::stack_at(path).zip(Journal::parse(&object.body)) else { continue };
-            let needs = claims.needable.used_by_journal(&journal, &key.region);
-            if !needs.is_empty() {
-                let goes_too = self.goes_too(&key).await?;
-                let StackKey { prefix, stack, region } = key;
-                let overlap = Overlap { needs, ..Overlap::default() };
-                seen.push(Seen { prefix, stack, region: Some(region), overlap, is_parsed: true, goes_too, ..Seen::default() });
-            }
+    /// The journals whose resources name one of the run.
+    pub(crate) async fn see_journals(self, claims: &Claims, journals: &[StoredJournal<'_>]) -> Result<Vec<Seen>> {
+        let looks: Vec<_> = journals.iter().map(|journal| self.see_journal(claims, journal)).collect();
+        Ok(try_at_once(looks).await?.into_iter().flatten().collect())
+    }
+
+    async fn see_journal(self, claims: &Claims, stored: &StoredJournal<'_>) -> Result<Option<Seen>> {
+        let journal = Journal::parse(&stored.object.body).filter(Journal::names_resources);
+        let Some((key, journal)) = of_journal::stack_at(stored.path).zip(journal) else { return Ok(None) };
+        let state = self.state_beside(&key, &journal).await?;
+        let overlap = claims.overlap_of_journal(&journal, state.as_ref(), &key.region);
+        if overlap.needs.is_empty() {
+            return Ok(None);
         }
-        Ok(seen)
+        let whole = state.map(|state| state.with_journal(&journal));
+        let summary = whole.as_ref().map(|doc| StateSummary::of(doc, &key.region)).unwrap_or_default();
+        let is_nested = key == self.run.key().sibling(&key.stack) && key.stack.starts_with(&format!("{}~", self.run.stack));
+        Ok(Some(Seen {
+            is_parsed: true,
+            protection: self.guardrails.protection(&key.stack, &summary).map(|protection| protection.to_string()),
+            is_kept: self.is_kept_with_access(&key, &overlap).await?,
+            is_inside: is_nested && self.run.options.only_leftovers.is_none(),
+            goes_too: self.goes_too(&key).await?,
+            data: whole.map(|doc| self.data_of(claims, &key, &doc)).unwrap_or_default(),
+            overlap,
+            prefix: key.prefix,
+            stack: key.stack,
+            region: Some(key.region),
+            ..Seen::default()
+        }))
+    }
+
+    /// A state that Ebb cannot read gets its own answer, and counts as empty here.
+    async fn state_beside(self, key: &StackKey, journal: &Journal) -> Result<Option<StateDoc>> {
+        let object = match self.bucket.get(&key.state()).await.map_err(RunError::from) {
+            Err(passing) if passing.run_result == RunResult::Error => return Err(passing),
+            read => read.ok().flatten(),
+        };
+        let parse = |body: &[u8]| StateDoc::parse_to_read(body, Layout::Regional).ok();
+        Ok(object.and_then(|object| parse(&object.body)).or_else(|| parse(journal.empty_state(key)?.as_bytes())))
     }
 }
 

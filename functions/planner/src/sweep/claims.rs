@@ -8,8 +8,8 @@ use ebb_core::sweep::waiting::{Claim, Prospect, is_picked_in_time};
 use ebb_core::sweep::{BucketLocation, Location, Sweep, Tree, lost_data};
 use ebb_core::teardown::effects;
 use ebb_core::{Bucket, Result, Run, RunError, RunResult, StackKey, StackRef, root_of};
-use ebb_store::prefixes::Prefixes;
-use ebb_store::{Content, IndexedState, at_once};
+use ebb_store::prefixes::{AllStates, Prefixes};
+use ebb_store::{Content, at_once};
 
 use super::run_of;
 use crate::Deps;
@@ -17,9 +17,6 @@ use crate::extended_rights::usual_seconds;
 use crate::retry::retry_transient;
 use crate::survey::{Survey, tree};
 use crate::ties::{ordering, see_states};
-
-/// States with their prefixes.
-type States = Vec<(String, IndexedState)>;
 
 #[derive(Clone, Copy)]
 pub(super) struct Candidates<'a> {
@@ -58,14 +55,14 @@ struct Checked {
 
 impl Candidates<'_> {
     /// The states under all prefixes. A sweep that has picked nothing reads no other prefix.
-    pub(super) async fn neighbours(self, picked: &[usize]) -> Result<States> {
-        let Some(&first) = picked.first() else { return Ok(States::new()) };
+    pub(super) async fn neighbours(self, picked: &[usize]) -> Result<AllStates> {
+        let Some(&first) = picked.first() else { return Ok(AllStates::default()) };
         // The selection reports a state under its own prefix, if the first listing has met one.
         let is_reported = self.trees.iter().any(|tree| tree.reads.withheld.is_some());
         all_states(self.bucket, &self.run(first).key(), is_reported, self.deps).await
     }
 
-    pub(super) async fn compare(self, picked: &[usize], states: &States) -> Compared {
+    pub(super) async fn compare(self, picked: &[usize], states: &AllStates) -> Compared {
         let (mut compared, mut tied) = (Compared::default(), Vec::new());
         let checks: Vec<_> = picked.iter().map(|&n| self.check(n, states)).collect();
         for (&n, checked) in picked.iter().zip(at_once(checks).await) {
@@ -85,7 +82,7 @@ impl Candidates<'_> {
         Compared { claims: tied.into_iter().map(claim).collect(), ..compared }
     }
 
-    async fn check(self, n: usize, states: &States) -> Result<Checked> {
+    async fn check(self, n: usize, states: &AllStates) -> Result<Checked> {
         let run = self.run(n);
         let survey = self.survey(&run).await?;
         let see = || see_states(self.deps.neighbourhood(self.bucket, &run), &survey, states);
@@ -145,16 +142,16 @@ impl Candidates<'_> {
 
 /// The states under all prefixes, as neighbours of `key`. One that the bucket does not give out under its prefix is an error,
 /// unless it `is_reported`.
-pub(super) async fn all_states(bucket: &dyn Bucket, key: &StackKey, is_reported: bool, deps: &Deps) -> Result<States> {
+pub(super) async fn all_states(bucket: &dyn Bucket, key: &StackKey, is_reported: bool, deps: &Deps) -> Result<AllStates> {
     let read = || async {
         let prefixes = Prefixes { bucket, index: &deps.index, key, ignored: &deps.guardrails.ignored_prefixes };
-        let states = prefixes.states(|_| false).await.map_err(RunError::from)?.states;
-        let busy = states.iter().find_map(|(prefix, state)| match &state.content {
+        let all = prefixes.states(|_| false).await.map_err(RunError::from)?;
+        let busy = all.states.iter().find_map(|(prefix, state)| match &state.content {
             Content::Withheld(why) if *prefix == key.prefix => Some(why.clone()).filter(|_| !is_reported),
             Content::Withheld(why) if why.run_result == RunResult::Error => Some(why.clone()),
             _ => None,
         });
-        busy.map_or(Ok(states), Err)
+        busy.map_or(Ok(all), Err)
     };
     retry_transient(&*deps.services.clock, read).await
 }

@@ -27,9 +27,15 @@ pub(super) async fn ask(
         Ok(states) => states,
         Err(run_error) => return vec![Err(run_error); rows.len()],
     };
-    let own = states.iter().filter(|(prefix, _)| *prefix == location.prefix);
+    let own = states.states.iter().filter(|(prefix, _)| *prefix == location.prefix);
     let listed = |state| listed_state_accepting(state, location.select.due_tag.as_deref(), deps.guardrails.schemas);
     let mut trees = trees(own.map(|(_, state)| listed(state.clone())).collect());
+    // The sweep can also count on a stack that has only a journal.
+    for row in &group.stacks {
+        if states.journals.contains(&StackKey::new(&location.prefix, &row.stack, &row.region).rollback_journal()) {
+            place_of(row, &mut trees);
+        }
+    }
     let picked: Vec<usize> = rows.iter().map(|row| place_of(row, &mut trees)).collect();
     let candidates = Candidates { sweep, location, found, trees: &trees, bucket: &ReadOnce::of(bucket), deps };
     let Compared { verdicts, claims, .. } = candidates.compare(&picked, &states).await;

@@ -151,13 +151,7 @@ async fn the_key_of_a_table_that_only_a_journal_records_stays_until_that_stack_i
         if has_state {
             deploy(&fixture, stack, json!({}));
         }
-        let mut properties = encrypted(KEY);
-        // What a nested stack of the run needs stays whatever it is.
-        if !stack.contains('~') {
-            properties["Notifies"] = topic.into();
-        }
-        fail_to_deploy(&fixture, &format!("{prefix}/{stack}"), TABLE, "orders", properties);
-        fail_to_deploy(&fixture, "cdkd/NoData", "AWS::Lambda::Function", "api", json!({"KmsKeyArn": OTHER_KEY}));
+        fail_to_deploy(&fixture, &format!("{prefix}/{stack}"), TABLE, "orders", encrypted(KEY));
 
         let record = tear_down(&fixture, run_of("Keys"), &[]).await;
         assert_eq!((result(&record), deleted(&record)), (RunResult::Deleted, vec!["Control", "Topic"]), "{stack}");
@@ -167,6 +161,27 @@ async fn the_key_of_a_table_that_only_a_journal_records_stays_until_that_stack_i
         of_journal.options.allow_nested_child = true;
         assert_eq!(deleted(&tear_down(&fixture, of_journal, &[]).await).len(), 1, "{stack}");
         assert_eq!(delete_leftovers(&fixture, "Keys").await, [KEY], "{stack}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_resource_of_a_journal_protects_what_it_would_in_a_state() {
+    for has_own_table in [false, true] {
+        let (fixture, topic) = (fixture(), "arn:aws:sns:us-east-1:123456789012:news");
+        let table = |name: &str| row(TABLE, name, json!({}), &[]);
+        let news = row("AWS::SNS::Topic", topic, json!({}), &[]);
+        deploy(&fixture, "Base", json!({"Orders": table("orders"), "Carts": table("carts"), "News": news}));
+        if has_own_table {
+            deploy(&fixture, "First", json!({"Own": row("AWS::Glue::Table", "orders", json!({}), &[])}));
+        }
+        let variables = json!({"Environment": {"Variables": {"TABLE_NAME": "orders", "TOPIC": topic}}});
+        fail_to_deploy(&fixture, "cdkd/First", "AWS::Lambda::Function", "api", variables);
+        let cause = refusal(&fixture, "Base", json!({})).await.unwrap();
+        assert!(cause.contains("First in us-east-1 uses News") && cause.contains("Tear down First first"), "{cause}");
+        assert_eq!(refusal(&fixture, "Base", json!({"goesWith": ["First"]})).await, None);
+
+        let record = tear_down(&fixture, Run { confirm_resources: vec!["News".into()], ..run_of("Base") }, &[]).await;
+        assert_eq!(deleted(&record), if has_own_table { vec!["Carts", "News", "Orders"] } else { vec!["Carts", "News"] });
     }
 }
 

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::needs::{How, Needable, Uses};
 use crate::cdkd::identity::{Hash, Identity, emptied_bucket, identities};
+use crate::cdkd::state::Journal;
 use crate::record::Exports;
 use crate::stays::neighbours::read::Read;
 use crate::{Node, StateDoc, StateSummary};
@@ -91,6 +92,13 @@ impl Claims {
         let orphans = orphans.iter().flat_map(|row| identities(row, region)).filter_map(|identity| self.resources.get(&identity));
         let orphans = orphans.flatten().cloned().collect();
         Overlap { reads_outputs, orphans, ..self.with_exports(shared, self.needable.used_by(neighbour, region)) }
+    }
+
+    /// Compares what only a rollback journal records. It shares nothing: a journal is no proof that a resource is still its own, so
+    /// its stack could not take one over.
+    #[doc(hidden)]
+    pub fn overlap_of_journal(&self, journal: &Journal, state: Option<&StateDoc>, region: &str) -> Overlap {
+        self.with_exports(BTreeMap::new(), self.needable.used_by_journal(journal, state, region))
     }
 
     /// Searches the text of a state that cannot be parsed. The neighbour's logical ids are then unknown.

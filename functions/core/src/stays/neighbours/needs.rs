@@ -200,15 +200,12 @@ impl Needable {
         let mut rows: Vec<Row> = neighbour.rows().collect();
         let recorded = rows.len();
         rows.extend(neighbour.unknown_parts());
-        let mut uses = Uses::new();
         let mut namings = self.named_by(&Vec::from_iter(&rows), region, &neighbour.output_reads());
-        namings.sort_by(|one, other| other.shown.cmp(&one.shown));
-        for Naming { by, target, how, shown } in namings {
-            let word = if let Shown::OnlyBy(word) = shown { Some(word) } else { None };
-            // Ebb cannot tell that a field which it does not know only watches the resource, or gives access to it.
-            let how = if by < recorded { how } else { how.max(How::Property) };
-            add(&mut uses, &self.resources[target].id, Use { word, ..Use::by(&rows[by], how) });
+        // Ebb cannot tell that a field which it does not know only watches the resource, or gives access to it.
+        for naming in namings.iter_mut().filter(|naming| naming.by >= recorded) {
+            naming.how = naming.how.max(How::Property);
         }
+        let mut uses = self.uses_of(namings, &rows);
         for (id, found) in self.used_by_data(&neighbour.orphaned_data(), region) {
             add(&mut uses, &id, Use { retained: Retained::Always, ..found });
         }
@@ -233,10 +230,25 @@ impl Needable {
         uses
     }
 
-    /// The same for what a failed deployment has created, and only its rollback journal records.
-    #[doc(hidden)]
-    pub fn used_by_journal(&self, journal: &Journal, region: &str) -> Uses {
-        self.used_by_data(&journal.created_data(), region)
+    /// What the resources name that only a rollback journal records. The `state` beside it tells what their names mean.
+    pub(super) fn used_by_journal(&self, journal: &Journal, state: Option<&StateDoc>, region: &str) -> Uses {
+        let mut rows: Vec<Row> = state.into_iter().flat_map(StateDoc::rows).collect();
+        let recorded = rows.len();
+        rows.extend(journal.created_besides(&rows));
+        let output_reads = state.map(StateDoc::output_reads).unwrap_or_default();
+        let mut namings = self.named_by(&Vec::from_iter(&rows), region, &output_reads);
+        namings.retain(|naming| naming.by >= recorded);
+        self.uses_of(namings, &rows)
+    }
+
+    fn uses_of(&self, mut namings: Vec<Naming>, rows: &[Row]) -> Uses {
+        let mut uses = Uses::new();
+        namings.sort_by(|one, other| other.shown.cmp(&one.shown));
+        for Naming { by, target, how, shown } in namings {
+            let word = if let Shown::OnlyBy(word) = shown { Some(word) } else { None };
+            add(&mut uses, &self.resources[target].id, Use { word, ..Use::by(&rows[by], how) });
+        }
+        uses
     }
 
     /// Every reference of the `rows`, which are all resources of a stack in `region`.

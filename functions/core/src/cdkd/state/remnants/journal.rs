@@ -79,9 +79,16 @@ impl Journal {
         !self.is_newer() && !self.creates().is_empty()
     }
 
-    /// The data stores that its failed creates have made.
-    pub(crate) fn created_data(&self) -> Vec<Row> {
-        self.creates().into_iter().map(|create| create.row).filter(Row::has_data).collect()
+    /// What its failed creates have made or may still make, unless it is among the `recorded` resources.
+    pub(crate) fn created_besides(&self, recorded: &[Row]) -> Vec<Row> {
+        let created = self.creates().into_iter().map(|create| create.row);
+        created.filter(|row| !recorded.iter().any(|other| other.is_same_resource(row))).collect()
+    }
+
+    /// Whether a failed create has made a resource or still may, also if a newer cdkd has recorded that.
+    #[doc(hidden)]
+    pub fn names_resources(&self) -> bool {
+        !self.creates().is_empty()
     }
 
     /// The state of a stack that has only this journal: no resources, and the time of its last failed deployment. `None` if the
