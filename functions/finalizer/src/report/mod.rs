@@ -20,7 +20,7 @@ use ebb_core::teardown::commands::request_of;
 use ebb_core::teardown::effects::{self, EffectGroup};
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::view::ResultView;
-use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, ReportFiles, RunOutput, RunRecord, RunResult, When};
+use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, Refusal, ReportFiles, RunOutput, RunRecord, RunResult, When};
 pub use leftovers::Leftover;
 pub use resource::ResourceReport;
 use serde::{Serialize, Serializer};
@@ -49,6 +49,8 @@ pub struct Report {
     pub next_commands: Vec<NextCommand>,
     #[serde(skip)]
     view: ResultView,
+    #[serde(skip)]
+    refusal: Option<Refusal>,
     pub counts: Counts,
     pub run: RunInfo,
     /// When the first step was planned.
@@ -133,6 +135,7 @@ impl Report {
         Report {
             next_commands: view.commands.clone(),
             view,
+            refusal: output.refusal,
             report_version: REPORT_VERSION,
             result,
             exit_code: result.exit_code(),

@@ -9,7 +9,7 @@ use ebb_core::request::command::{markup, option_flags, with_flags};
 use ebb_core::request::label::short_type;
 use ebb_core::teardown::effects::page as effects_page;
 use ebb_core::tell::view::Outcome;
-use ebb_core::{RunResult, Status};
+use ebb_core::{Refusal, RunResult, Status};
 use maud::{Markup, html};
 
 use super::{Leftover, Report, ResourceReport, timeline};
@@ -28,7 +28,7 @@ pub(super) fn page(report: &Report) -> String {
     let message = match report.result {
         RunResult::Partial => format!("{}. It took {}", left(report, &problems), duration(report.duration_ms)),
         // The cards have the causes.
-        _ if view.outcome == Outcome::Refused && view.is_plan => {
+        _ if view.outcome == Outcome::Refused && (view.is_plan || report.refusal == Some(Refusal::Guarded)) => {
             "nothing was changed. These resources stop the teardown".to_owned()
         }
         result if run.dry_run || !result.succeeds() => view.message.clone(),
