@@ -240,7 +240,7 @@ impl ResourceRecord {
 /// they need. After the first delete, it can only skip them.
 pub(super) fn guard(state: &mut PlanState<'_>, has_begun: bool) {
     let told =
-        |reason: Code, message: &str| if reason == Code::Guarded { message.to_owned() } else { format!("{reason}: {message}") };
+        |reason: Code, message: &str| if reason == Code::Guarded { message.to_owned() } else { format!("{message} ({reason})") };
     let of = |&n: &usize| state.row(n)?.guard().map(|(reason, message)| (n, reason, told(reason, message)));
     let guarded: Vec<(usize, Code, String)> = state.graph.by_id().iter().filter_map(of).collect();
     if guarded.is_empty() {

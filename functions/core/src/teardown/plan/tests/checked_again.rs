@@ -242,7 +242,7 @@ fn a_resource_that_was_protected_during_the_run_is_skipped() {
     assert_eq!(bench.plan(&[protected]), PlanNext::Finish);
     assert!(bench.record.run_error.is_none());
     assert_eq!((bench.status("Table"), bench.code("Table")), (Status::Skipped, Some("Guarded")));
-    assert_eq!(bench.message("Table"), "Protected: deletion protection is on");
+    assert_eq!(bench.message("Table"), "deletion protection is on (Protected)");
     assert_eq!(bench.status("Key"), Status::Blocked);
 }
 
