@@ -10,6 +10,7 @@ use ebb_core::{Bucket, Execution, Request, Result, Run, RunError, RunResult};
 use ebb_runtime::runs::{parse_arn, requested_run, started, with_region};
 use ebb_runtime::{Failure, answers};
 use ebb_store::not_found;
+use ebb_store::resource_names::with_exact_ids;
 
 use crate::past::{Events, Past};
 use crate::plan::first_of_dry_run;
@@ -53,6 +54,10 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
         }
         Err(run_error) => return Ok(refuse(&run_error, None, request.dry_run)),
     };
+    let run = match retry_transient(&*deps.services.clock, || Box::pin(resolve_names(&run, deps))).await {
+        Ok(run) => run,
+        Err(run_error) => return Ok(refuse(&run_error, Some(&run), run.dry_run)),
+    };
     let judged = if redriven { Err(RunError::redriven()) } else { judge(&run, &request, deps).await };
     if judged.is_ok()
         && let Some(sender) = Address::of(&input, &deps.guardrails)
@@ -63,6 +68,15 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     let mut answer = judged.unwrap_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run));
     let added = needed_by::add(answer.output.as_mut(), needed_by::ties(&run, deps)).await;
     Ok(added.map_or_else(|run_error| refuse(&run_error, Some(&run), run.dry_run), |()| answer))
+}
+
+/// The state machines carry the run from here on, so nothing that renews or releases its lock depends on a name.
+async fn resolve_names(run: &Run, deps: &Deps) -> Result<Run> {
+    if run.retain_resources.is_empty() && run.confirm_resources.is_empty() {
+        return Ok(run.clone());
+    }
+    let bucket = deps.services.accounts.bucket(run).await?;
+    with_exact_ids(&*bucket, run).await
 }
 
 fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer {

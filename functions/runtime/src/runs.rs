@@ -8,7 +8,6 @@ use ebb_core::base::{json, text};
 use ebb_core::cdkd::state::peek_region;
 use ebb_core::ports::Services;
 use ebb_core::{Bucket, Caller, Execution, ExecutionArn, Guardrails, Millis, Request, Result, Run, RunResult, run_id};
-use ebb_store::resource_names::with_exact_ids;
 use ebb_store::state_file::of_journal;
 use ebb_store::{keys_under, leftovers, not_found};
 
@@ -65,8 +64,7 @@ pub async fn requested_run(
     })
 }
 
-/// The second half of [`new_run`]: finds the stack's region, if the run has none. In that region, it finds the exact IDs of the
-/// resources that the request names.
+/// The second half of [`new_run`]: finds the stack's region, if the run has none.
 pub async fn with_region(services: &Services, mut run: Run) -> Result<Run> {
     if run.region.is_empty() {
         let bucket = services.accounts.bucket(&run).await?;
@@ -75,11 +73,7 @@ pub async fn with_region(services: &Services, mut run: Run) -> Result<Run> {
             None => only_region(&*bucket, &run).await?,
         };
     }
-    if run.retain_resources.is_empty() && run.confirm_resources.is_empty() {
-        return Ok(run);
-    }
-    let bucket = services.accounts.bucket(&run).await?;
-    Box::pin(with_exact_ids(&*bucket, &run)).await
+    Ok(run)
 }
 
 async fn region_of_leftovers(bucket: &dyn Bucket, run: &Run) -> Result<String> {

@@ -86,7 +86,7 @@ async fn of_leftovers(bucket: &dyn Bucket, run: &Run) -> Result<Vec<Candidate>> 
         Candidate {
             id: format!("{}/{}", run.stack, row.logical_id),
             resource_type: row.resource_type,
-            construct_path: row.construct_path,
+            construct_path: entry.facts.construct_path.clone().or(row.construct_path),
             leftover: Some(LeftoverNames { origin: entry.id.clone(), in_aws: entry.physical_id.clone() }),
         }
     };

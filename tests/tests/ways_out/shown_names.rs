@@ -3,7 +3,7 @@
 use ebb_core::{Code, RunResult};
 use serde_json::{Value, json};
 
-use crate::app::{App, QUEUE, STACK, TABLE, row};
+use crate::app::{App, QUEUE, STACK, TABLE, request, row, state_key};
 use crate::aws::Trouble;
 
 fn at(resource_type: &str, path: &str) -> Value {
@@ -94,4 +94,26 @@ async fn a_leftover_has_its_path_its_logical_id_and_its_name_in_aws() {
         app.tear_down(confirming(name)).await;
         assert_eq!(app.existing(), [""; 0]);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_unknown_name_is_refused_also_with_a_plan_and_a_broken_nested_stack() {
+    let app = shop();
+    app.bucket.raw_put(&state_key("S~Child"), "no state");
+    let plan = app.tear_down(json!({"dryRun": true})).await.run_id;
+    for name in ["Other/Orders", "Child/Orders", "Db/Carts", "Orders, Child", "/Orders"] {
+        for fields in [json!({"retainResources": [name]}), json!({"retainResources": [name], "plan": plan})] {
+            assert_eq!(app.tear_down(fields).await.result, RunResult::InvalidRequest, "{name}");
+        }
+    }
+    assert_eq!(app.existing().len(), 3);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stopped_run_releases_its_lock_and_remembers_the_name() {
+    let app = shop();
+    let stopped = app.start(&request(json!({"retainResources": ["Orders"]})), |task| !task.is_preflight()).await;
+    assert_eq!((stopped.result, app.keys("cdkd/S/us-east-1/lock.json")), (RunResult::Interrupted, vec![]));
+    assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
+    assert_eq!(app.existing(), ["Orders1A2B3C4D"]);
 }

@@ -44,7 +44,7 @@ pub(crate) struct TeardownFlags {
     pub(crate) answer_timeout: u64,
     #[command(flatten)]
     pub(crate) options: OptionFlags,
-    /// Retain the resource with this logical ID. In a nested stack, write Stack~Child/LogicalId
+    /// Retain this resource. Write its name from the plan or its logical ID, which in a nested stack is Stack~Child/LogicalId
     #[arg(long, value_name = "ID", help_heading = ALLOWS)]
     retain_resource: Vec<String>,
     /// Delete this resource although it was created again or changed since the deployment

@@ -2,7 +2,7 @@
 //! version refuses a dry run that names another one.
 
 use ebb_core::request::is_resource_id;
-use ebb_core::{RunOutput, RunResult};
+use ebb_core::{Refusal, RunOutput, RunResult};
 use serde_json::{Value, json};
 
 use super::several::FirstPlans;
@@ -43,6 +43,7 @@ impl Steps<'_> {
         }
         request["retainResources"] = json!([id]);
         let ended = self.route.plan(&request, self.screen).await?.ended;
-        Ok(ended.is(RunResult::DryRun) || ended.is(RunResult::ActiveImports))
+        let has_several = ended.read::<RunOutput>().refusal == Some(Refusal::AmbiguousName);
+        Ok(has_several || ended.is(RunResult::DryRun) || ended.is(RunResult::ActiveImports))
     }
 }

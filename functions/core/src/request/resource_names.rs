@@ -5,7 +5,7 @@ use super::input::invalid;
 use super::label::{Named, short_type};
 use super::{resource_ids, short_id, split_id};
 use crate::base::text;
-use crate::{Result, Run};
+use crate::{Refusal, Result, Run, RunError};
 
 /// How many resources the error for an ambiguous name lists.
 const MAX_NAMED: usize = 6;
@@ -88,10 +88,11 @@ fn exact_id(stack: &str, field: Field, typed: &str, candidates: &[Candidate]) ->
         _ => {
             let all: Vec<String> = meant.iter().map(|one| one.describe(stack)).collect();
             let (typed, list) = (text::brief(typed, 200), text::first(&all, MAX_NAMED, ", "));
-            Err(invalid(format!(
+            let run_error = invalid(format!(
                 "`{field}` names {typed}, but {} resources have that name. Write the ID of each that you mean: {list}",
                 all.len()
-            )))
+            ));
+            Err(RunError { refusal: Some(Refusal::AmbiguousName), ..run_error })
         }
     }
 }

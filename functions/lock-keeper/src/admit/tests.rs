@@ -129,4 +129,8 @@ async fn a_name_must_still_mean_the_id_that_the_run_has() {
     assert_eq!(acquire(&fixture, &retaining("Jobs1")).await.unwrap()["error"], "InvalidRequest");
     assert_eq!(fixture.lock("S"), None);
     assert_eq!(acquire(&fixture, &retaining("Jobs2")).await.unwrap()["next"], "segment");
+
+    fixture.put(STATE, "no state");
+    let renewed = call(&fixture, json!({"action": "renew", "execution": EXECUTION, "run": retaining("Jobs2")})).await;
+    assert_eq!(renewed.unwrap()["next"], "held", "the name does not matter any more");
 }
