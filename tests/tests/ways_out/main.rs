@@ -11,6 +11,7 @@ mod codes;
 mod delete_retained;
 mod denied_options;
 mod last_failure;
+mod leftovers;
 mod named_resources;
 mod remnants;
 mod shared;

@@ -2,7 +2,7 @@
 
 use ebb_core::base::text;
 use ebb_core::graph::fate::Retention;
-use ebb_core::record::leftovers::{Kind, LOG_GROUP, LeftBy, LogFate, Update};
+use ebb_core::record::leftovers::{Kind, LOG_GROUP, LeftBy, LogFate, Update, why_key_waits};
 use ebb_core::{Code, RunRecord, RunResult, Status};
 use serde::Serialize;
 
@@ -52,8 +52,7 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
             }
             (Status::Retained, _) => add("retained", format!("its DeletionPolicy retains it; {state}"), None),
             (Status::Deleted, name) if ebb_types::is_kms_key(name) => {
-                let what = "AWS deletes the key after a waiting period of 7 to 30 days. Until then you can cancel that";
-                add("pendingDeletion", what.into(), keep_key(&row.physical_id, &record.run.region));
+                add("pendingDeletion", why_key_waits(&record.run), keep_key(&row.physical_id, &record.run.region));
             }
             (Status::Deleted, "AWS::ECS::TaskDefinition") => {
                 add("deregistered", "it is deregistered; AWS still lists it as INACTIVE".into(), None);

@@ -42,6 +42,9 @@ pub use named_logs::{NamedLogs, log_hashes};
 pub use notes::{KeptByAws, Notes, Stuck};
 pub use row::Bar;
 pub(crate) use row::ONLY_IF_CONFIRMED;
+pub(crate) use row::waiting_period;
+#[doc(hidden)]
+pub use row::why_key_waits;
 pub use traces::{Address, Behind, Traces};
 pub use update::Update;
 

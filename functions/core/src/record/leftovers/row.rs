@@ -20,6 +20,17 @@ const LONGEST_WAITING_PERIOD: u32 = 30;
 
 pub(crate) const ONLY_IF_CONFIRMED: &str = "Ebb never deletes it, unless confirmResources names it";
 
+/// How long AWS waits before it deletes a key of this run, for people.
+pub(crate) fn waiting_period(run: &Run) -> String {
+    if run.options.only_leftovers.is_some() { format!("{LONGEST_WAITING_PERIOD} days") } else { "7 to 30 days".to_owned() }
+}
+
+/// Why a key that this run has deleted is still there.
+#[doc(hidden)]
+pub fn why_key_waits(run: &Run) -> String {
+    format!("AWS deletes the key after a waiting period of {}. Until then you can cancel that", waiting_period(run))
+}
+
 /// Why a leftover stays.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bar {

@@ -228,10 +228,9 @@ fn itself(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
         {
             of(Kind::Retained, row.message.as_deref().unwrap_or("it is retained"))
         }
-        Status::Deleted if ebb_types::is_kms_key(&row.resource_type) && !row.already => of(
-            Kind::PendingDeletion,
-            "AWS deletes the key after a waiting period of 7 to 30 days. Until then you can cancel that",
-        ),
+        Status::Deleted if ebb_types::is_kms_key(&row.resource_type) && !row.already => {
+            of(Kind::PendingDeletion, &super::why_key_waits(&record.run))
+        }
         _ => None,
     }
 }

@@ -8,7 +8,7 @@ use crate::base::page::{count, duration};
 use crate::base::text;
 use crate::ports::blockers::{Action, Finding};
 use crate::record::foreseen::{Effect, Offer};
-use crate::record::leftovers::{Kind, LogFate, LogGroup, Update};
+use crate::record::leftovers::{Kind, LogFate, LogGroup, Update, waiting_period};
 use crate::request::short_id;
 use crate::teardown::plan;
 use crate::{Graph, ResourceRecord, Run, RunRecord};
@@ -27,7 +27,7 @@ pub fn of(record: &RunRecord) -> Vec<EffectGroup> {
     }
     let group = |(kind, resources): (EffectKind, Vec<Affected>)| EffectGroup {
         kind,
-        what: what(kind, record.run.dry_run).to_owned(),
+        what: what(kind, &record.run),
         count: resources.len(),
         resources,
     };
@@ -53,8 +53,8 @@ pub fn shorten(groups: &mut Vec<EffectGroup>, max_bytes: usize) {
     });
 }
 
-fn what(kind: EffectKind, is_plan: bool) -> &'static str {
-    match kind {
+fn what(kind: EffectKind, run: &Run) -> String {
+    let words = match kind {
         EffectKind::DataLost => "These are deleted with their contents",
         EffectKind::Emptied => "These are emptied, and what is in them is lost",
         EffectKind::MayBeEmptied => "These are retained, but a custom resource could empty them",
@@ -64,7 +64,9 @@ fn what(kind: EffectKind, is_plan: bool) -> &'static str {
         EffectKind::LateInterfaces => "Lambda releases the network interfaces of these functions only later",
         EffectKind::LeftBehind => "These leave something behind in AWS",
         EffectKind::SecretLost => "These secrets are deleted at once, and cannot be restored",
-        EffectKind::KeyDeleted => "AWS deletes these keys after 7 to 30 days. Then nothing decrypts their data",
+        EffectKind::KeyDeleted => {
+            return format!("AWS deletes these keys after {}. Then nothing decrypts their data", waiting_period(run));
+        }
         EffectKind::SettingRemoved => {
             "These settings are in force for the whole account or region, and other stacks lose them, too"
         }
@@ -72,13 +74,14 @@ fn what(kind: EffectKind, is_plan: bool) -> &'static str {
         EffectKind::Unprotected => "The protection of these is switched off",
         EffectKind::LogGroupDeleted => "These log groups are deleted, if AWS made them",
         EffectKind::EventsPurged => "The deployment events of this stack are deleted",
-        EffectKind::FinalSnapshot if is_plan => "These are deleted after a final snapshot, which stays in AWS",
+        EffectKind::FinalSnapshot if run.dry_run => "These are deleted after a final snapshot, which stays in AWS",
         EffectKind::FinalSnapshot => "These final snapshots stay in AWS",
         EffectKind::Backups => "AWS retains backups of these",
         EffectKind::Retained => "These stay in AWS",
         EffectKind::LogGroupStays => "These log groups stay, if AWS made them",
         EffectKind::Other => "",
-    }
+    };
+    words.to_owned()
 }
 
 fn planned(record: &RunRecord) -> Vec<Entry> {
