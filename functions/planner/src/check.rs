@@ -125,7 +125,7 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
 async fn without_resources(run: &Run, request: &Request, bucket: &dyn Bucket, deps: &Deps) -> Result<CheckAnswer> {
     match Source::of(run) {
         Source::Leftovers if request.if_exists => Ok(only_leftovers::nothing_to_do(run)),
-        Source::Leftovers => Err(ebb_store::leftovers::no_list(run)),
+        Source::Leftovers => only_leftovers::without_open_entries(run, bucket).await,
         Source::States if request.if_exists => if_exists::without_state(run, request, deps).await,
         Source::States => Err(not_found(bucket, run).await),
     }

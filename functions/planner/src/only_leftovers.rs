@@ -49,7 +49,8 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
         tokio::join!(leftovers::read(bucket, &key), leftovers::check_stack(bucket, clock, run, guardrails), Around::read(at));
     let list = list.map_err(leftovers::unusable)?;
     // A plan shows the IDs with which `confirmResources` lifts a dismissal, and a sweep asks whether dismissed entries still exist.
-    let takes_dismissed = run.dry_run || !run.confirm_resources.is_empty() || run.is_in_sweep();
+    // A bound run does what its plan has shown.
+    let takes_dismissed = run.dry_run || run.plan.is_some() || !run.confirm_resources.is_empty() || run.is_in_sweep();
     let is_open = |entry: &Entry| entry.kind != Kind::PendingDeletion && (takes_dismissed || !entry.dismissed);
     // Only a run writes the mark with which an older dismissal counts against `deleteRetained`.
     if !list.entries.iter().any(|entry| is_open(entry) || retained::lacks_dismissal_mark(entry)) {
@@ -177,12 +178,21 @@ pub(crate) fn keep_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &Nam
     }
 }
 
+/// The answer of the check if no entry is open. A list proves that the stack's name has no typing error.
+pub(crate) async fn without_open_entries(run: &Run, bucket: &dyn Bucket) -> Result<CheckAnswer> {
+    let list = leftovers::read(bucket, &run.key()).await.map_err(leftovers::unusable)?;
+    if list.entries.is_empty() { Err(leftovers::no_list(run)) } else { Ok(nothing_to_do(run)) }
+}
+
 /// The answer of the check for a stack without leftovers, with `ifExists`.
 pub(crate) fn nothing_to_do(run: &Run) -> CheckAnswer {
     CheckAnswer::succeed(&RunOutput {
         stack: Some(run.stack.clone()),
         region: Some(run.region.clone()).filter(|region| !region.is_empty()),
         account: Some(run.account.clone()),
-        ..RunOutput::new(RunResult::NothingToDo, format!("nothing to delete: {} has no leftovers", text::display(&run.stack)))
+        ..RunOutput::new(
+            RunResult::NothingToDo,
+            format!("nothing to delete: {} has no leftovers that Ebb could delete", text::display(&run.stack)),
+        )
     })
 }

@@ -89,10 +89,8 @@ pub fn unusable(error: LeftoversError) -> RunError {
 pub fn no_list(run: &Run) -> RunError {
     let region = if run.region.is_empty() { String::new() } else { format!(" in {}", run.region) };
     let place = format!("under {}/ in bucket {}", run.prefix, run.bucket);
-    RunResult::StackNotFound.because(format!(
-        "no leftovers of {}{region} {place}, other than dismissed ones. `ebb leftovers` lists those of all stacks",
-        run.stack
-    ))
+    RunResult::StackNotFound
+        .because(format!("no leftovers of {}{region} {place}. `ebb leftovers` lists those of all stacks", run.stack))
 }
 
 /// A keep or a guardrail that protects a stack protects its leftovers, too. Returns the key that encrypts its state.

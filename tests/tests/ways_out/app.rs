@@ -119,7 +119,12 @@ impl App {
         let (input, started_at) = (input.to_string(), self.services.clock.now());
         self.account.executes(Ok(Some(Execution { input, started_at, running: true, redriven: false, end: None })));
         let checked: CheckAnswer = self.planner(PlannerRequest::Check { execution: execution.clone() }).await;
-        let Some(run) = checked.run else { return serde_json::from_str(&checked.fail.cause.unwrap()).unwrap() };
+        let Some(run) = checked.run else {
+            return checked
+                .fail
+                .cause
+                .map_or_else(|| parsed(checked.output.unwrap()), |cause| serde_json::from_str(&cause).unwrap());
+        };
         self.keeper(&run, KeeperRequest::Acquire { run: run.clone(), execution: Default::default() }).await;
         let mut request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
         loop {

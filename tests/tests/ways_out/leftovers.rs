@@ -3,7 +3,7 @@
 use ebb_core::RunResult;
 use serde_json::{Value, json};
 
-use crate::app::{App, KEY, row};
+use crate::app::{App, KEY, TABLE, row};
 
 /// An installation in which `S` is deleted, and has retained these resources.
 async fn having_left(mut resources: Value) -> App {
@@ -20,4 +20,20 @@ async fn a_leftover_key_waits_30_days() {
     let app = having_left(json!({"Key": row("AWS::KMS::Key", json!({"physicalId": KEY}))})).await;
     let plan = app.tear_down(json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true, "dryRun": true})).await;
     assert_eq!(plan.effects[0].what, "AWS deletes these keys after 30 days. Then nothing decrypts their data");
+}
+
+#[tokio::test(start_paused = true)]
+async fn dismissed_leftovers_are_nothing_to_do_and_no_list_is_an_error() {
+    let app = having_left(json!({"Orders": row(TABLE, json!({}))})).await;
+    let key = ebb_core::StackKey::new("cdkd", "S", "us-east-1");
+    let clock = ebb_testing::VirtualClock::starting_at(1_765_000_100_000);
+    ebb_store::leftovers::dismiss(&app.bucket, &clock, &key, |_| true).await.unwrap();
+    assert_eq!(app.tear_down(json!({"onlyLeftovers": true})).await.result, RunResult::NothingToDo);
+    let all =
+        |field: &str, value: Value| json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true, field: value});
+    let plan = app.tear_down(all("dryRun", json!(true))).await.run_id;
+    assert_eq!(app.tear_down(all("plan", json!(plan))).await.exit_code, 0);
+    assert_eq!(app.existing(), ["Orders"]);
+    app.bucket.raw_delete(&key.leftovers());
+    assert_eq!(app.tear_down(json!({"onlyLeftovers": true})).await.result, RunResult::StackNotFound);
 }
