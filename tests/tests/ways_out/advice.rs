@@ -1,6 +1,6 @@
 //! What Ebb advises is not refused in its turn.
 
-use ebb_core::request::command::Ebb;
+use ebb_core::request::command::{Ebb, InTerminal};
 use ebb_core::teardown::commands::after;
 use ebb_core::{Code, RunOutput, RunResult};
 use serde_json::{Value, json};
@@ -165,4 +165,14 @@ async fn a_retained_bucket_does_not_need_the_handler_that_would_empty_it() {
         "{:?}",
         partial.next_inputs
     );
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_terminal_names_the_region_of_a_neighbour_only_if_it_has_a_namesake() {
+    let (app, ebb) = (chain(), Ebb { name: "ebb".into(), in_terminal: Some(InTerminal::default()), ..Ebb::default() });
+    for expected in ["ebb destroy Web Api", "ebb destroy Web Api --stack-region us-east-1"] {
+        assert_eq!(after(&ebb, &json!({"stack": "S"}), &app.tear_down(json!({})).await)[0].command, expected);
+        let namesake = json!({"version": 9, "stackName": "Api", "region": "eu-west-1", "resources": {}});
+        app.bucket.raw_put("cdkd/Api/eu-west-1/state.json", namesake.to_string());
+    }
 }

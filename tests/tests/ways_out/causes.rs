@@ -133,7 +133,10 @@ async fn a_stack_that_another_one_uses_names_that_stack_and_what_to_retain() {
     let refused = app.tear_down(json!({})).await;
     assert_eq!((refused.result, refused.next_inputs.len()), (RunResult::ActiveImports, 0), "{refused:?}");
     let used_by = refused.used_by.as_ref().unwrap();
-    assert_eq!(used_by.stacks, [User { stack: "Api".into(), region: "us-east-1".into(), ..User::default() }]);
+    assert_eq!(
+        used_by.stacks,
+        [User { stack: "Api".into(), region: "us-east-1".into(), is_in_one_region: true, ..User::default() }]
+    );
     assert_eq!(used_by.uses.len(), 1);
     assert_eq!(json!(refused.choices[0].set), json!({"retainResources": ["Orders"]}));
     assert_eq!(app.start(&chosen(&refused, 0, json!({})), |_| false).await.result, RunResult::Deleted);

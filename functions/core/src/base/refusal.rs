@@ -215,6 +215,9 @@ pub struct User {
     /// Only a name that a person chose shows the use, and that may mean something else in this stack.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub by_name: bool,
+    /// No other region has a stack of its name, so a request for it needs no region.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_in_one_region: bool,
 }
 
 impl User {

@@ -151,7 +151,7 @@ impl Ways<'_> {
     fn for_held_users(&self, used_by: &UsedBy) -> Vec<NextCommand> {
         let plan = |user: &User| {
             let mut request = self.with("stack", user.stack.as_str());
-            request["region"] = user.region.as_str().into();
+            request["region"] = self.needs_region(user).then_some(user.region.as_str()).into();
             user.prefix.iter().for_each(|prefix| request["prefix"] = prefix.as_str().into());
             self.ebb.next("To see why a stack that uses it cannot be torn down", "plan", Vec::new(), &request)
         };
@@ -201,9 +201,18 @@ impl Ways<'_> {
         option_flags(&request)
     }
 
+    fn needs_region(&self, user: &User) -> bool {
+        self.ebb.in_terminal.is_none() || !user.is_in_one_region
+    }
+
     fn and_own(&self, users: &[User]) -> Vec<User> {
         let region = self.request["region"].as_str().unwrap_or_default().to_owned();
-        users.iter().cloned().chain([User { stack: self.stack().to_owned(), region, ..User::default() }]).collect()
+        let is_in_one_region = !self.ebb.needs_region(&region, &self.request);
+        users
+            .iter()
+            .cloned()
+            .chain([User { stack: self.stack().to_owned(), region, is_in_one_region, ..User::default() }])
+            .collect()
     }
 
     /// One command finds the order itself, also for stacks that use each other. It has one prefix, and one region or none.
@@ -214,7 +223,9 @@ impl Ways<'_> {
             return None;
         }
         let mut place = self.with("stack", first.stack.as_str());
-        place["region"] = others.iter().all(|user| user.region == first.region).then_some(first.region.as_str()).into();
+        let has_region =
+            others.iter().all(|user| user.region == first.region) && stacks.iter().any(|user| self.needs_region(user));
+        place["region"] = has_region.then_some(first.region.as_str()).into();
         if let Some(prefix) = &first.prefix {
             place["prefix"] = prefix.as_str().into();
         }

@@ -9,7 +9,7 @@ use ebb_core::base::text;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::advice::{Asked, with_answers};
 use ebb_core::{Run, RunError, RunResult};
-use ebb_store::at_once;
+use ebb_store::{at_once, regions_of};
 
 use super::{survey_without, tree};
 use crate::cycle;
@@ -99,5 +99,7 @@ async fn ask(at: Neighbourhood<'_>, user: User, reach: Reach) -> Asked {
     let region = if user.region.is_empty() { region } else { user.region.clone() };
     let (stack, prefix) = (user.stack.clone(), user.prefix.clone().unwrap_or(prefix));
     let run = Run { account, bucket, bucket_region, prefix, target, stack, region, dry_run: true, ..Run::default() };
-    Asked { user, refusal: refusal_of(at, &run, reach).await }
+    let (refusal, states) = tokio::join!(refusal_of(at, &run, reach), regions_of(at.bucket, &run.prefix, &run.stack));
+    let is_in_one_region = states.is_ok_and(|states| matches!(&states[..], [only] if !only.legacy));
+    Asked { user: User { is_in_one_region, ..user }, refusal }
 }

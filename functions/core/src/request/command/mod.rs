@@ -99,7 +99,7 @@ impl Ebb {
         self.command(words.into_iter().map(Into::into).chain(region).chain(self.place_flags(request)))
     }
 
-    fn needs_region(&self, region: &str, request: &Value) -> bool {
+    pub(crate) fn needs_region(&self, region: &str, request: &Value) -> bool {
         let stack = StackRef { stack: request["stack"].as_str().unwrap_or_default().to_owned(), region: region.to_owned() };
         let is_alone = self.in_terminal.as_ref().is_some_and(|known| known.in_one_region.contains(&stack));
         // `trustRegion` is about the region that the request names.
