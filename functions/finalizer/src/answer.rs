@@ -106,7 +106,7 @@ fn ends(reason: &str, max: usize) -> String {
 }
 
 pub(crate) fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
-    let retained = record.resources.iter().filter(|(_, row)| row.status == Status::Retained);
+    let retained = record.resources.iter().filter(|(_, row)| row.status == Status::Retained && !record.has_found_gone(row));
     let is_kept = |row: &ResourceRecord| row.status.is_settled() || record.run.options.skip_guarded && row.guard().is_some();
     let goes = |row: &ResourceRecord| !is_kept(row) && ebb_types::goes_with_contents(&row.resource_type);
     let mut plan = Plan {

@@ -102,6 +102,7 @@ fn found(record: &RunRecord) -> String {
     let parts: Vec<String> = parts
         .into_iter()
         .flatten()
+        .chain(gone(record))
         .chain(log_groups(record))
         .chain(missing_options(record))
         .chain(["nothing was changed".to_owned()])
@@ -125,7 +126,7 @@ fn only_cause(guarded: &[Resource<'_>]) -> String {
 
 /// The number of resources by result, with the names of the first that failed or were skipped.
 fn summary(record: &RunRecord) -> String {
-    let with = |status: Status| record.resources.values().filter(|row| row.status == status).count();
+    let with = |status: Status| causes(record, &[status]).len();
     let (deleted, all) = (with(Status::Deleted), record.resources.len());
     let other = |status, word: &str| Some(with(status)).filter(|n| *n > 0).map(|n| format!("{n} {word}"));
     let parts = [
@@ -138,6 +139,7 @@ fn summary(record: &RunRecord) -> String {
         named(record, &causes(record, &[Status::Failed]), "failed"),
         named(record, &causes(record, &[Status::Skipped]), "skipped"),
         other(Status::Blocked, "blocked"),
+        gone(record),
         log_groups(record),
         missing_options(record),
     ];
@@ -154,6 +156,11 @@ fn why_retained(record: &RunRecord) -> String {
     format!(": {}", text::first(&names, MAX_NAMES, ", "))
 }
 
+fn gone(record: &RunRecord) -> Option<String> {
+    let gone = record.resources.values().filter(|row| record.has_found_gone(row)).count();
+    (gone > 0).then(|| format!("{gone} already gone"))
+}
+
 /// What `deleteLogs` has done, or would do.
 fn log_groups(record: &RunRecord) -> Option<String> {
     let deletes = record.traces.log_deletes.values();
@@ -168,7 +175,8 @@ type Resource<'a> = (&'a String, &'a ResourceRecord);
 
 /// The resources with one of these statuses. Nested stacks are last, because the causes are in their resources.
 pub(crate) fn causes<'a>(record: &'a RunRecord, statuses: &[Status]) -> Vec<Resource<'a>> {
-    let mut causes: Vec<Resource<'a>> = record.resources.iter().filter(|(_, row)| statuses.contains(&row.status)).collect();
+    let mut causes: Vec<Resource<'a>> =
+        record.resources.iter().filter(|(_, row)| statuses.contains(&row.status) && !record.has_found_gone(row)).collect();
     causes.sort_by_key(|(_, row)| (row.status == Status::Blocked, row.resource_type == "AWS::CloudFormation::Stack"));
     causes
 }

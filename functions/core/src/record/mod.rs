@@ -418,12 +418,19 @@ impl RunRecord {
         }
     }
 
+    /// Whether `row` is a leftover that was gone before this run. The run neither deletes nor retains it, and removes its entry.
+    #[doc(hidden)]
+    pub fn has_found_gone(&self, row: &ResourceRecord) -> bool {
+        self.run.options.only_leftovers.is_some() && row.status == Status::Retained && !row.is_retained()
+    }
+
     /// Resources that are not settled count as blocked, but not in a dry run: a real run would delete them.
     pub fn counts(&self) -> Counts {
         let mut counts = Counts::default();
         for resource in self.resources.values().filter(|r| r.status.is_settled() || !self.run.dry_run) {
             match resource.status {
                 Status::Deleted => counts.deleted += 1,
+                Status::Retained if self.has_found_gone(resource) => {}
                 Status::Retained => counts.retained += 1,
                 Status::Skipped => counts.skipped += 1,
                 Status::Failed => counts.failed += 1,

@@ -79,6 +79,7 @@ fn what(kind: EffectKind, run: &Run) -> String {
         EffectKind::Backups => "AWS retains backups of these",
         EffectKind::Retained => "These stay in AWS",
         EffectKind::LogGroupStays => "These log groups stay, if AWS made them",
+        EffectKind::Gone => "These do not exist any more, and are taken off the list",
         EffectKind::Other => "",
     };
     words.to_owned()
@@ -99,6 +100,8 @@ fn planned(record: &RunRecord) -> Vec<Entry> {
             }
         } else if row.is_retained() {
             entries.push((EffectKind::Retained, retained(record, id, row)));
+        } else if record.has_found_gone(row) {
+            entries.push((EffectKind::Gone, affected(record, id)));
         }
     }
     entries.extend(orphans(record));

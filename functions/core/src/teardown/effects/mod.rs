@@ -79,6 +79,8 @@ pub enum EffectKind {
     Orphan,
     /// The log group that AWS made for it stays.
     LogGroupStays,
+    /// The leftover does not exist any more, so the run only removes its entry from the list.
+    Gone,
     /// A kind of a newer release.
     #[serde(other)]
     Other,

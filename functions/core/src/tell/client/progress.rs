@@ -132,7 +132,11 @@ impl RunProgress {
             (CriticalPath::left_of_run(graph, record, now, seconds) * 1000.0) as Millis
         });
         let effects = if record.run.dry_run { effects::of(record) } else { Vec::new() };
-        RunProgress { resources: record.resources.iter().map(resource).collect(), left_ms, effects }
+        RunProgress {
+            resources: record.resources.iter().filter(|(_, row)| !record.has_found_gone(row)).map(resource).collect(),
+            left_ms,
+            effects,
+        }
     }
 }
 

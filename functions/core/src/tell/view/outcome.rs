@@ -5,9 +5,11 @@ use serde_json::Value;
 
 use super::is_of_leftovers;
 use crate::base::page::Tone;
+use crate::record::Counts;
 use crate::request::NameInSweep;
 use crate::sweep::excluded::is_meant_to_stay;
 use crate::sweep::summary::{NoResult, Outlook, StackEnd, StackReport, SweepOutput};
+use crate::teardown::effects::EffectKind;
 use crate::{ExecutionArn, Refusal, RunOutput, RunResult};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -36,17 +38,19 @@ impl Outcome {
     pub fn of_teardown(output: &RunOutput, request: &Value, execution: &str) -> Outcome {
         let Some(plan) = &output.plan else {
             return match Outcome::of_result(output.result, output.refusal, is_in_sweep(execution)) {
+                Outcome::LeftoversDeleted if output.counts == Some(Counts::default()) => Outcome::NothingToDelete,
                 Outcome::LeftoversDeleted if output.counts.is_some_and(|counts| counts.deleted == 0) => {
                     Outcome::NoLeftoverDeleted
                 }
                 outcome => outcome,
             };
         };
+        let gone: usize = output.effects.iter().filter(|group| group.kind == EffectKind::Gone).map(|group| group.count).sum();
         match (plan.guarded.is_empty(), plan.left.is_empty()) {
             (false, _) if request["skipGuarded"] != true => Outcome::Refused,
             (false, _) | (_, false) => Outcome::Partial,
             _ if !is_of_leftovers(request) => Outcome::Deleted,
-            _ if output.counts.is_some_and(|counts| counts.retained == plan.resources) => Outcome::NoLeftoverDeleted,
+            _ if output.counts.is_some_and(|counts| counts.retained + gone == plan.resources) => Outcome::NoLeftoverDeleted,
             _ => Outcome::LeftoversDeleted,
         }
     }
