@@ -71,7 +71,9 @@ pub(crate) fn missing_options(record: &RunRecord) -> Option<String> {
     let run = &record.run;
     let stay = record.traces.listed.entries.iter().filter(|(id, entry)| {
         let is_due = entry.too_young(run).is_none() && entry.never().is_none();
-        is_due && record.resources.get(*id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained))
+        is_due
+            && !record.traces.listed.stay_anyway.contains(*id)
+            && record.resources.get(*id).is_some_and(|row| row.is_retained() && row.has_reason(Code::Retained))
     });
     let options: Vec<&str> =
         stay.filter_map(|(_, entry)| entry.missing_option(run)).filter(|option| run.may_offer(option)).collect();

@@ -13,7 +13,7 @@ use ebb_core::request::split_id;
 use ebb_core::stays::leftovers::{Choice, graph};
 use ebb_core::stays::neighbours::{Need, Verdict};
 use ebb_core::stays::self_protection::SelfProtection;
-use ebb_core::teardown::plan;
+use ebb_core::teardown::plan::{self, LeftoverFate};
 use ebb_core::tell::payload::CheckAnswer;
 use ebb_core::{Bucket, Graph, Guardrails, Millis, Node, Result, Run, RunOutput, RunRecord, RunResult, StackKey};
 use ebb_store::prefixes::AllStates;
@@ -58,6 +58,9 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
     }
     let (state_key, around) = (state_key?, around?);
     let mut survey = survey_of(at, &list, &around, state_key.as_deref(), gone).await?;
+    if let Some(choice) = &mut survey.choice {
+        Box::pin(try_options(at, choice, &list, &around, state_key.as_deref(), gone)).await?;
+    }
     let is_nested = |of: &StackKey| of.stack.starts_with(&format!("{}~", run.stack)) && of.sibling(&run.stack) == key;
     let nested = around.lists.iter().filter(|(of, list)| is_nested(of) && list.open(clock.now()).next().is_some());
     survey.warnings.extend(nested.map(|(of, _)| {
@@ -67,6 +70,37 @@ pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, gone:
         ))
     }));
     Ok(Some(survey))
+}
+
+/// The reason of an entry advises the option that it lacks. If it would stay with all options, it gets that reason instead.
+async fn try_options(
+    at: Neighbourhood<'_>,
+    choice: &mut Choice,
+    list: &List,
+    around: &Around,
+    state_key: Option<&str>,
+    gone: &Gone,
+) -> Result<()> {
+    let mut run = at.run.clone();
+    run.options.delete_data |= at.run.may_offer("deleteData");
+    run.options.delete_retained |= at.run.may_offer("deleteData") && at.run.may_offer("deleteRetained");
+    let lacks_option = |entry: &Entry| entry.bar(at.run).is_some() && entry.bar(&run).is_none();
+    if !choice.listed.entries.values().any(lacks_option) {
+        return Ok(());
+    }
+    let survey = survey_of(Neighbourhood { run: &run, ..at }, list, around, state_key, gone).await?;
+    let (record, graph) = first_record(&run, survey, at.clock.now());
+    let mut fates = plan::leftover_fates(record, &graph);
+    for (id, entry) in choice.listed.entries.iter().filter(|(_, entry)| lacks_option(entry)) {
+        if let Some(LeftoverFate::Needed { why } | LeftoverFate::Stays { why }) = fates.remove(&entry.key())
+            && let Some(bar) = choice.bars.get_mut(id)
+        {
+            // The code decides what stays with the entry, so only the words change.
+            bar.why = why;
+            choice.listed.stay_anyway.insert(id.clone());
+        }
+    }
+    Ok(())
 }
 
 /// What the bucket says about each entry. `state_key` encrypts the state of the stack's next life.

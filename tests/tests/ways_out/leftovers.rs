@@ -37,3 +37,19 @@ async fn dismissed_leftovers_are_nothing_to_do_and_no_list_is_an_error() {
     app.bucket.raw_delete(&key.leftovers());
     assert_eq!(app.tear_down(json!({"onlyLeftovers": true})).await.result, RunResult::StackNotFound);
 }
+
+#[tokio::test(start_paused = true)]
+async fn no_option_is_advised_for_a_leftover_that_stays_for_a_second_reason() {
+    let arn = format!("arn:aws:dynamodb:us-east-1:{}:table/shop-orders", ebb_testing::ACCOUNT);
+    for (cause, expected) in [("none", "1 can be deleted only with deleteRetained"), ("use", "Api"), ("guardrail", "DenyTypes")] {
+        let mut app =
+            having_left(json!({"Orders": row(TABLE, json!({"physicalId": "shop-orders", "attributes": {"Arn": arn}}))})).await;
+        match cause {
+            "use" => app.deploy("Api", json!({"Link": row("AWS::SSM::Parameter", json!({"properties": {"Value": arn}}))})),
+            "guardrail" => app = app.configured(&[("EBB_ALLOW_DELETE_RETAINED", "*"), ("EBB_DENY_TYPES", TABLE)]),
+            _ => {}
+        }
+        let message = app.tear_down(json!({"onlyLeftovers": true})).await.message;
+        assert!(message.contains(expected) && message.contains("deleteRetained") == (cause == "none"), "{message}");
+    }
+}

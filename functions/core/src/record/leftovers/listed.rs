@@ -37,6 +37,8 @@ pub struct Listed {
     pub unasked: BTreeSet<String>,
     /// Entries that stay only because a later entry of their resource decides.
     pub left_again: BTreeSet<String>,
+    /// Entries that lack an option, and would stay with it, too.
+    pub stay_anyway: BTreeSet<String>,
     /// The keys of the marks that can name entries of this list.
     pub marks: BTreeSet<String>,
     /// What `retained.json` has of the entries. The record stores it, so that any call can put it back.
