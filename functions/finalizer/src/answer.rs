@@ -38,7 +38,7 @@ pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Optio
         next_inputs: advice.inputs,
         choices: advice.choices,
         refusal: run_error.and_then(|run_error| run_error.refusal),
-        used_by: run_error.and_then(|run_error| run_error.used_by.clone()),
+        used_by: advice.used_by,
         locked: run_error.and_then(|run_error| run_error.locked.clone()),
         warning_kinds: record.warning_kinds.iter().map(|(kind, warning)| (*kind, text::brief(warning, MAX_REASON))).collect(),
         left: causes(record, if is_dry_run { &[] } else { &[Status::Failed, Status::Skipped] })

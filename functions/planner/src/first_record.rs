@@ -23,6 +23,7 @@ use crate::bucket_key::BucketKey;
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
 use crate::past::{Events, Past};
 use crate::source::Source;
+use crate::survey::advice::before_containers;
 use crate::survey::{Broken, Survey};
 use crate::{Deps, extended_rights, foresee, leftovers, needed_keys, seen_needs, source, stale_marks};
 
@@ -75,6 +76,7 @@ pub(crate) async fn make(
         neighbours.apply(&mut record, &graph, &CriticalPath::of(&graph));
         record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));
         seen_needs::of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
+        record.remains.occupants = Box::pin(before_containers(at, &neighbours.verdict.occupants)).await;
         logs_of_others = neighbours.log_groups;
     }
 

@@ -176,3 +176,17 @@ async fn the_terminal_names_the_region_of_a_neighbour_only_if_it_has_a_namesake(
         app.bucket.raw_put("cdkd/Api/eu-west-1/state.json", namesake.to_string());
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_neighbour_in_a_container_is_advised_before_a_retry() {
+    const ZONE: &str = "Z0419873KQ7X2M5PLWBN";
+    let app = App::with(json!({"Zone": row("AWS::Route53::HostedZone", json!({"physicalId": ZONE}))}));
+    let record = json!({"properties": {"HostedZoneId": ZONE, "Name": "www.example.com.", "Type": "A"}});
+    app.deploy("Web", json!({"Www": row("AWS::Route53::RecordSet", record)}));
+    for (dry_run, result) in [(true, RunResult::DryRun), (false, RunResult::Partial)] {
+        let output = app.tear_down(json!({"dryRun": dry_run})).await;
+        assert_eq!((output.result, &*commands(&json!({"stack": "S"}), &output)[0]), (result, "ebb destroy Web"));
+    }
+    app.bucket.raw_put("ebb/kept/cdkd/Web/us-east-1.json", r#"{"until": "2099-01-31"}"#);
+    assert_eq!(commands(&json!({"stack": "S"}), &app.tear_down(json!({})).await)[0], "ebb plan Web");
+}

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::RunRecord;
 use crate::base::json::is_default;
+use crate::base::refusal::User;
 use crate::cdkd::state::RetainedResource;
 use crate::{Node, Status};
 
@@ -22,6 +23,8 @@ pub struct Remains {
     pub stray_stacks: BTreeSet<String>,
     /// The resources (`stack/LogicalId`) that belong into `retained.json` if they are retained.
     pub adoptable: BTreeSet<String>,
+    /// The stacks to tear down before a container of this one can be deleted, in their order.
+    pub occupants: Vec<User>,
 }
 
 impl RunRecord {

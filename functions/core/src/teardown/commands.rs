@@ -45,7 +45,7 @@ pub fn after(ebb: &Ebb, request: &Value, output: &RunOutput) -> Vec<NextCommand>
     // A stack that only has an equal name may have nothing to do with this one, so its teardown comes last.
     let is_unsure = |used_by: &UsedBy| used_by.together.is_empty() && used_by.stacks.iter().any(|user| user.by_name);
     if !output.used_by.as_deref().is_some_and(is_unsure) {
-        commands.append(&mut for_users);
+        commands.splice(0..0, std::mem::take(&mut for_users));
     }
     for choice in &output.choices {
         let mut changed = ways.request.clone();

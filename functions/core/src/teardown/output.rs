@@ -43,7 +43,7 @@ pub struct RunOutput {
     pub message: String,
     /// The cause of a refusal whose result has several.
     pub refusal: Option<Refusal>,
-    /// For `ActiveImports`: who uses the stack.
+    /// For `ActiveImports`: who uses the stack. For `Partial` and a dry run: who has something in one of its containers.
     pub used_by: Option<Box<UsedBy>>,
     /// For `LockHeld`: which lock.
     pub locked: Option<Box<Locked>>,

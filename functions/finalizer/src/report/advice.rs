@@ -2,7 +2,7 @@
 //! never gives up a resource while a retry can help, and no input has `confirmResources` or `deleteRetained`.
 
 use ebb_core::base::reason::WayOut;
-use ebb_core::base::refusal::Choice;
+use ebb_core::base::refusal::{Choice, UsedBy};
 use ebb_core::base::{page, text};
 use ebb_core::request::short_id;
 use ebb_core::teardown::output::NextInput;
@@ -23,6 +23,8 @@ pub(crate) struct Advice {
     pub(crate) inputs: Vec<NextInput>,
     /// Ways out that only a person may choose.
     pub(crate) choices: Vec<Choice>,
+    /// The stacks to tear down first.
+    pub(crate) used_by: Option<Box<UsedBy>>,
 }
 
 impl Advice {
@@ -46,6 +48,12 @@ impl Advice {
             _ => Advice::new(next_step, [same.input("To continue")]),
         };
         advice.choices.extend(run_error.into_iter().flat_map(|run_error| run_error.choices.clone()));
+        advice.used_by = match result {
+            RunResult::DryRun | RunResult::Partial if !is_guarded && !record.remains.occupants.is_empty() => {
+                Some(Box::new(UsedBy { stacks: record.remains.occupants.clone(), ..UsedBy::default() }))
+            }
+            _ => run_error.and_then(|run_error| run_error.used_by.clone()),
+        };
         if !advice.inputs.is_empty() {
             advice.choices.extend(confirming(record, &obstacles).map(|choice| past_other_guards(choice, record, &obstacles)));
             advice.steps.extend(what_to_confirm(record, &obstacles));
@@ -57,7 +65,7 @@ impl Advice {
     }
 
     fn new(step: &str, inputs: impl IntoIterator<Item = Option<NextInput>>) -> Self {
-        Advice { steps: vec![step.to_owned()], inputs: inputs.into_iter().flatten().collect(), choices: Vec::new() }
+        Advice { steps: vec![step.to_owned()], inputs: inputs.into_iter().flatten().collect(), ..Advice::default() }
     }
 
     /// The stack is deleted. Each nested stack that it did not list needs a teardown of its own, the deepest first.

@@ -123,7 +123,7 @@ impl Report {
             next_inputs: advice.inputs.clone(),
             choices: advice.choices,
             refusal: run_error.and_then(|run_error| run_error.refusal),
-            used_by: run_error.and_then(|run_error| run_error.used_by.clone()),
+            used_by: advice.used_by,
             locked: run_error.and_then(|run_error| run_error.locked.clone()),
             counts: Some(record.counts()),
             plan: (result == RunResult::DryRun).then(|| crate::answer::plan(record, forecast)),

@@ -4,10 +4,12 @@
 //! For example, `Api` uses `Data`, and `Web` uses `Api`. The refusal of `Data` names `Api`. The survey of `Api` is refused because
 //! of `Web`, so the advice is to tear down `Web` and `Api`. If someone keeps `Web`, the refusal says that, and advises neither.
 
+use std::collections::BTreeSet;
+
 use ebb_core::base::refusal::{Choice, UsedBy, User};
 use ebb_core::base::text;
 use ebb_core::record::mark::Gone;
-use ebb_core::stays::advice::{Asked, with_answers};
+use ebb_core::stays::advice::{Asked, in_order, with_answers};
 use ebb_core::{Run, RunError, RunResult};
 use ebb_store::{at_once, regions_of};
 
@@ -73,8 +75,19 @@ async fn try_choice(at: Neighbourhood<'_>, choice: Choice, refusal: &mut RunErro
     }
 }
 
+/// The stacks to tear down so that the `occupants` leave the containers of the run. None if they are too many for an output.
+pub(crate) async fn before_containers(at: Neighbourhood<'_>, occupants: &BTreeSet<User>) -> Vec<User> {
+    let mut users: Vec<User> = occupants.iter().cloned().collect();
+    users.dedup_by(|one, other| one.is_same(other));
+    if users.len() > MOST_STACKS {
+        return Vec::new();
+    }
+    let asked = ask_users(at, users).await;
+    if asked.len() > MOST_STACKS { Vec::new() } else { in_order(at.run, &asked) }
+}
+
 /// Surveys the `users` of the run's stack, and the stacks that refuse these in turn.
-pub(crate) async fn ask_users(at: Neighbourhood<'_>, mut users: Vec<User>) -> Vec<Asked> {
+async fn ask_users(at: Neighbourhood<'_>, mut users: Vec<User>) -> Vec<Asked> {
     let mut asked: Vec<Asked> = Vec::new();
     while asked.len() < users.len() {
         // Whoever sets `goesWith` has put the stacks in order.

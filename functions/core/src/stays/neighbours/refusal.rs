@@ -9,7 +9,7 @@ use crate::base::refusal::{UsedBy, User};
 use crate::base::text;
 use crate::request::short_id;
 use crate::stays::rule::between::{Consequence, Relation};
-use crate::{Result, Run, RunError, RunResult, root_of};
+use crate::{Result, Run, RunError, RunResult};
 
 /// A message has 1 KiB, and the ways out are at its end.
 const ROOM_OF_A_LIST: usize = 110;
@@ -46,12 +46,7 @@ pub(super) fn refuse_consumers(judge: &Judge<'_>, answers: &[JudgedUse<'_>]) -> 
         let unexplained = other.overlap.used.as_ref().filter(|_| own.is_empty() && judge.relation(other) == Relation::None);
         own.extend(unexplained.map(|(id, by)| used(id, by)));
         if !own.is_empty() {
-            let user = User {
-                stack: text::display(root_of(&other.stack)),
-                region: text::display(other.region.as_deref().unwrap_or_default()),
-                prefix: (other.prefix != judge.run.prefix).then(|| text::display(&other.prefix)),
-                ..User::default()
-            };
+            let user = judge.user(other);
             // Its nested stacks count, too.
             *first.entry(user).or_insert(true) &= by_name == own.len();
         }

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use super::needs::{How, Use};
 use super::refusal::refuse_consumers;
 use super::{NeighbourData, Overlap};
+use crate::base::refusal::User;
 use crate::base::text;
 use crate::cdkd::state::{Import, producer, tree};
 use crate::record::Exports;
@@ -58,6 +59,9 @@ pub struct Verdict {
     /// For leftovers: the states that use each.
     pub users: Option<super::Users>,
     pub warnings: Vec<String>,
+    /// The stacks that have something in a container of the run, and could be torn down before it.
+    #[doc(hidden)]
+    pub occupants: BTreeSet<User>,
 }
 
 /// Refuses the run if a neighbour imports a value or needs what would be deleted, or is a copy of the stack under another key.
@@ -87,6 +91,9 @@ pub fn judge(run: &Run, nodes: &[Node], exports: &Exports, seen: &[Seen]) -> Res
             verdict.needed.insert(found.id.to_owned(), need);
         }
     }
+    let holding =
+        answers.iter().filter(|found| found.answer == Consequence::Hold && judge.relation(found.other) == Relation::None);
+    verdict.occupants = holding.map(|found| User { by_name: found.found.word.is_some(), ..judge.user(found.other) }).collect();
     let mut warned: BTreeMap<&str, &JudgedUse<'_>> = BTreeMap::new();
     for found in answers.iter().filter(|found| found.answer == Consequence::Warn && !verdict.needed.contains_key(found.id)) {
         let known = warned.entry(found.id).or_insert(found);
@@ -256,6 +263,15 @@ impl<'a> Judge<'a> {
         let region = other.region.as_deref().unwrap_or("an unknown region");
         let prefix = if self.is_here(other) { String::new() } else { format!(" under {}", shown_prefix(&other.prefix)) };
         text::display(&format!("{} in {region}{prefix}", other.stack))
+    }
+
+    pub(super) fn user(&self, other: &Seen) -> User {
+        User {
+            stack: text::display(root_of(&other.stack)),
+            region: text::display(other.region.as_deref().unwrap_or_default()),
+            prefix: (!self.is_here(other)).then(|| text::display(&other.prefix)),
+            ..User::default()
+        }
     }
 
     pub(super) fn row_of(&self, other: &Seen, logical_id: &str) -> String {
