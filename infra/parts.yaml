@@ -204,6 +204,7 @@ x-function: &function
     Variables: &variables
       EBB_APP: !Ref AWS::StackName
       EBB_STATE_BUCKET: !Ref StateBucket
+      EBB_ARTIFACT_BUCKET: !Ref ArtifactBucket
       EBB_PREFIX: !Ref Prefix
       EBB_IGNORE_PREFIXES: !Join [",", !Ref IgnorePrefixes]
       EBB_PAUSED: !Ref Paused

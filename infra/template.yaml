@@ -598,6 +598,8 @@ Resources:
             Ref: AWS::StackName
           EBB_STATE_BUCKET:
             Ref: StateBucket
+          EBB_ARTIFACT_BUCKET:
+            Ref: ArtifactBucket
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -799,6 +801,8 @@ Resources:
             Ref: AWS::StackName
           EBB_STATE_BUCKET:
             Ref: StateBucket
+          EBB_ARTIFACT_BUCKET:
+            Ref: ArtifactBucket
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -1056,6 +1060,8 @@ Resources:
             Ref: AWS::StackName
           EBB_STATE_BUCKET:
             Ref: StateBucket
+          EBB_ARTIFACT_BUCKET:
+            Ref: ArtifactBucket
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -1254,6 +1260,8 @@ Resources:
             Ref: AWS::StackName
           EBB_STATE_BUCKET:
             Ref: StateBucket
+          EBB_ARTIFACT_BUCKET:
+            Ref: ArtifactBucket
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -1450,6 +1458,8 @@ Resources:
             Ref: AWS::StackName
           EBB_STATE_BUCKET:
             Ref: StateBucket
+          EBB_ARTIFACT_BUCKET:
+            Ref: ArtifactBucket
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -1831,6 +1841,8 @@ Resources:
             Ref: AWS::StackName
           EBB_STATE_BUCKET:
             Ref: StateBucket
+          EBB_ARTIFACT_BUCKET:
+            Ref: ArtifactBucket
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -2038,6 +2050,8 @@ Resources:
             Ref: AWS::StackName
           EBB_STATE_BUCKET:
             Ref: StateBucket
+          EBB_ARTIFACT_BUCKET:
+            Ref: ArtifactBucket
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:

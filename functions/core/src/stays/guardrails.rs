@@ -51,6 +51,8 @@ pub struct Guardrails {
     pub extended_rights: bool,
     /// The schemas of cdkd whose stacks Ebb may delete.
     pub schemas: Schemas,
+    /// The bucket with the installation's code.
+    code_bucket: Option<String>,
     allow: GlobSet,
     deny: GlobSet,
     /// The patterns of `deny`, for warnings.
@@ -112,6 +114,7 @@ impl Guardrails {
                 patterns("EBB_IGNORE_PREFIXES", "IgnorePrefixes", "", IgnoredPrefixes::patterns)?,
                 &default_prefix,
             ),
+            code_bucket: text("EBB_ARTIFACT_BUCKET"),
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
             deny_patterns: list("EBB_DENY_STACKS", ""),
@@ -245,7 +248,7 @@ impl Guardrails {
 
     /// The installation's own resources, which a run must not delete. The run works on `bucket` and assumes `target_role`.
     pub fn self_protection<'a>(&'a self, bucket: &'a str, target_role: Option<&'a str>) -> SelfProtection<'a> {
-        SelfProtection { app: &self.app, bucket, state_key: None, target_role }
+        SelfProtection { app: &self.app, bucket, code_bucket: self.code_bucket.as_deref(), state_key: None, target_role }
     }
 }
 

@@ -20,6 +20,8 @@ const FUNCTION_PARTS: [&str; 5] = ["Alias", "EventInvokeConfig", "Permission", "
 pub struct SelfProtection<'a> {
     pub app: &'a str,
     pub bucket: &'a str,
+    /// The parameter `ArtifactBucket`, which can have any name.
+    pub code_bucket: Option<&'a str>,
     pub state_key: Option<&'a str>,
     pub target_role: Option<&'a str>,
 }
@@ -45,6 +47,9 @@ impl SelfProtection<'_> {
             ),
             "AWS::IAM::Role" => (any("RoleName", &|n| self.is_role(n)), "it is a role that this installation uses"),
             "AWS::IAM::Policy" | "AWS::IAM::RolePolicy" => (roles(), "it is a policy of a role that this installation uses"),
+            "AWS::IAM::ManagedPolicy" if any("ManagedPolicyName", &|n| self.is_sender_policy(n)) => {
+                (true, "it lets the pipelines of its account ask this installation for teardowns")
+            }
             "AWS::IAM::ManagedPolicy" => (
                 roles() || any("ManagedPolicyName", &|n| self.is_policy(n)),
                 "it is a policy of a role that this installation uses",
@@ -67,7 +72,9 @@ impl SelfProtection<'_> {
                 "it is the policy of this installation's event bus",
             ),
             "AWS::Logs::LogGroup" => (any("LogGroupName", &|n| self.is_log_group(n)), "it contains this installation's logs"),
-            "AWS::S3::Bucket" if any("BucketName", &|n| own.is_code_bucket(n)) => (true, "it contains this installation's code"),
+            "AWS::S3::Bucket" if any("BucketName", &|n| own.is_code_bucket(n) || self.code_bucket == Some(n)) => {
+                (true, "it contains this installation's code")
+            }
             "AWS::S3::Bucket" => (any("BucketName", &|n| n == self.bucket), "it is the state bucket of this run"),
             "AWS::SQS::Queue" => {
                 (any("QueueName", &|n| own.is_queue(last(n))), "it contains what could not be delivered to this installation")
@@ -106,6 +113,13 @@ impl SelfProtection<'_> {
         Names { app: &app }.is_policy(&policy)
     }
 
+    /// The template of a target role names it after that role.
+    fn is_sender_policy(&self, policy: &str) -> bool {
+        let default_role = format!("{}-target", self.app);
+        let mut roles = self.target_role.map(last).into_iter().chain([default_role.as_str()]);
+        roles.any(|role| last(policy).eq_ignore_ascii_case(&format!("{role}-sender")))
+    }
+
     fn is_log_group(&self, name: &str) -> bool {
         if let Some(function) = name.strip_prefix("/aws/lambda/") {
             return self.is_function(function);
@@ -129,6 +143,7 @@ mod tests {
         let own = SelfProtection {
             app: "ebb",
             bucket: "cdkd-state-123456789012",
+            code_bucket: Some("team-code"),
             state_key: Some("arn:aws:kms:us-east-1:123456789012:key/1a2b"),
             target_role: Some("arn:aws:iam::210987654321:role/teams/teardown"),
         };
@@ -167,10 +182,21 @@ mod tests {
             ("AWS::S3::Bucket", "cdkd-state-123456789012", json!({})),
             ("AWS::S3::Bucket", "ebb-artifacts-123456789012-us-east-1", json!({})),
             ("AWS::SQS::Queue", "https://sqs.us-east-1.amazonaws.com/123456789012/ebb-undelivered", json!({})),
+            ("AWS::S3::Bucket", "team-code", json!({})),
+            ("AWS::IAM::ManagedPolicy", "arn:aws:iam::210987654321:policy/ebb-target-sender", json!({})),
+            ("AWS::IAM::ManagedPolicy", "arn:aws:iam::210987654321:policy/Teardown-sender", json!({})),
             ("AWS::S3::BucketPolicy", "policy-1", json!({"Bucket": "cdkd-state-123456789012"})),
         ] {
             assert!(reason(resource_type, id, properties).is_some(), "{resource_type} {id}");
         }
+    }
+
+    #[test]
+    fn the_code_bucket_comes_from_the_parameter() {
+        assert!(include_str!("../../../../infra/parts.yaml").contains("EBB_ARTIFACT_BUCKET: !Ref ArtifactBucket"));
+        let guardrails =
+            crate::Guardrails::from_parameters("ebb", &[("ArtifactBucket".into(), "team-code".into())].into()).unwrap();
+        assert_eq!(guardrails.self_protection("state", None).code_bucket, Some("team-code"));
     }
 
     /// A resource with a new name in the template needs that name in `names.rs`.
@@ -217,6 +243,8 @@ mod tests {
             ("AWS::Events::EventBus", "ebb-orders", json!({})),
             ("AWS::Logs::LogGroup", "/aws/lambda/ebb-orders", json!({})),
             ("AWS::S3::Bucket", "cdkd-state-123456789012-copy", json!({})),
+            ("AWS::S3::Bucket", "team-code-copy", json!({})),
+            ("AWS::IAM::ManagedPolicy", "arn:aws:iam::210987654321:policy/mail-sender", json!({})),
             ("AWS::KMS::Key", "3c4d", json!({})),
             ("AWS::SQS::Queue", "ebb-worker", json!({})),
         ] {
