@@ -1,11 +1,12 @@
 //! Which resources AWS refuses to delete while another one uses them, mostly the parts of a network. Ebb does not try to delete
 //! them while their user is retained.
 
-/// Types that block what their properties name: they have network interfaces, or are a part of a VPC. A launch template, a
-/// private hosted zone or a subnet group names a network, too, but does not block it. Sorted.
+/// Types that block what their properties name: they have network interfaces, are a part of a VPC, or are a distribution. A
+/// launch template, a private hosted zone or a subnet group names a network, too, but does not block it. Sorted.
 pub const HOLDERS: &[&str] = &[
     "AWS::AmazonMQ::Broker",
     "AWS::AutoScaling::AutoScalingGroup",
+    "AWS::CloudFront::Distribution",
     "AWS::DAX::Cluster",
     "AWS::DMS::ReplicationInstance",
     "AWS::DirectoryService::MicrosoftAD",
@@ -94,6 +95,19 @@ pub fn held(name: &str) -> Option<Named> {
         ("ECS", "Cluster") => &["Cluster"],
         ("EFS", "FileSystem") => &["FileSystemId"],
         ("EKS", "Cluster") => &["ClusterName"],
+        // Each has an error such as CachePolicyInUse (https://docs.aws.amazon.com/goto/WebAPI/cloudfront/DeleteCachePolicy).
+        (
+            "CloudFront",
+            "CachePolicy"
+            | "OriginRequestPolicy"
+            | "ResponseHeadersPolicy"
+            | "Function"
+            | "KeyGroup"
+            | "OriginAccessControl"
+            | "CloudFrontOriginAccessIdentity",
+        )
+        | ("CertificateManager", "Certificate")
+        | ("WAFv2", "WebACL") => &["DistributionConfig"],
         _ => return None,
     };
     Some(Named::In(properties))
@@ -114,6 +128,6 @@ mod tests {
     /// A misspelt name in `held` would match no type.
     #[test]
     fn every_held_type_is_a_type_of_aws() {
-        assert_eq!(registry::names().filter(|name| held(name).is_some()).count(), 31);
+        assert_eq!(registry::names().filter(|name| held(name).is_some()).count(), 40);
     }
 }

@@ -158,8 +158,8 @@ async fn no_real_stack_is_refused_or_warned_of_its_own_resources() {
     for path in files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/states/real")) {
         let Ok(doc) = StateDoc::parse(&std::fs::read(&path).unwrap(), Layout::Regional) else { continue };
         checked += assert_free(&doc, Vec::new(), &path.display().to_string()).await;
-        // The planner blocks the network of a retained resource, so the check must not refuse that.
-        let kinds = ["::DBCluster", "::DBInstance", "::LoadBalancer", "::NatGateway", "::SecurityGroup"];
+        // To retain a resource is the way out of its blockers, and must not lead to the next refusal.
+        let kinds = ["::DBCluster", "::DBInstance", "::Distribution", "::LoadBalancer", "::NatGateway", "::SecurityGroup"];
         for row in doc.rows().filter(|row| kinds.iter().any(|kind| row.resource_type.ends_with(kind))) {
             let situation = format!("{} without {}", path.display(), row.logical_id);
             assert_free(&doc, vec![row.logical_id.clone()], &situation).await;

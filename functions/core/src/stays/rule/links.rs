@@ -184,9 +184,10 @@ impl<'a> Links<'a> {
                 None => Vec::new(),
             },
             Link::RunsWith => self.needed(node, runs_with),
-            // The subnet of a NAT gateway is also its way to the internet.
+            // The subnet of a NAT gateway is also its way to the internet, and a distribution works with all that it blocks.
             Link::Uses => {
-                self.needed(node, |used, at| !is_holder(of) || of == "AWS::EC2::NatGateway" || !network::is_held(used, at))
+                let uses_all = !is_holder(of) || matches!(of, "AWS::EC2::NatGateway" | "AWS::CloudFront::Distribution");
+                self.needed(node, |used, at| uses_all || !network::is_held(used, at))
             }
             Link::Grants => self.named(node).iter().filter(|at| at.sense == Sense::Grants).map(|at| at.target).collect(),
             Link::Setting => self.needing(node, |part, at| {

@@ -165,3 +165,31 @@ fn a_retained_resource_that_holds_nothing_gets_no_call_and_a_paused_run_asks_lat
     bench.paused = false;
     assert_eq!((bench.plan(&[]), bench.wave()), (PlanNext::Wave, vec![DB.to_owned()]));
 }
+
+#[test]
+fn a_retained_distribution_holds_what_cloudfront_does_not_let_go_until_it_is_gone() {
+    let (policy, identity) = ("658327ea-f89d-4fab-a63d-7e88639e58f7", "E74FTE3AJFJ256");
+    let function = "arn:aws:cloudfront::123456789012:function/rewrite";
+    let certificate = "arn:aws:acm:us-east-1:123456789012:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+    let config = json!({"DistributionConfig": {
+        "Origins": [
+            {"OriginAccessControlId": "E2QWRUHAPOMQZL"},
+            {"S3OriginConfig": {"OriginAccessIdentity": format!("origin-access-identity/cloudfront/{identity}")}},
+        ],
+        "DefaultCacheBehavior": {"CachePolicyId": policy, "FunctionAssociations": [{"FunctionARN": function}]},
+        "ViewerCertificate": {"AcmCertificateArn": certificate},
+    }});
+    let held = ["Certificate", "Control", "Function", "Identity", "Policy"];
+    let nodes = rows(json!([
+        ["Site", "AWS::CloudFront::Distribution", "EDFDVBD6EXAMPL", config, held],
+        ["Certificate", "AWS::CertificateManager::Certificate", certificate],
+        ["Control", "AWS::CloudFront::OriginAccessControl", "E2QWRUHAPOMQZL"],
+        ["Function", "AWS::CloudFront::Function", function],
+        ["Identity", "AWS::CloudFront::CloudFrontOriginAccessIdentity", identity],
+        ["Policy", "AWS::CloudFront::CachePolicy", policy],
+        ["Unused", "AWS::CloudFront::OriginAccessControl", "E3UNUSED1OMQZL"],
+    ]));
+    let nodes = retaining(nodes, &["Site"]);
+    assert_eq!(blocked(nodes.clone()), held);
+    assert_eq!(Bench::of_nodes(nodes, json!({})).finished(finds_nothing).with_status(Status::Deleted).len(), 6);
+}
