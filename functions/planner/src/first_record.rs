@@ -89,7 +89,7 @@ pub(crate) async fn make(
     let streams = events.streams.iter().map(|stream| &*stream.body);
     record.traces.dropped = dropped(streams, &source::states(files)).into_iter().map(Behind::from).collect();
     let of_orphans = orphan_key_holders(at.run, source::states(files).into_iter());
-    let keys = needed_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans, findings.for_data);
+    let keys = needed_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans.clone(), findings.for_data);
     let (bucket_key, marked_keys) = tokio::try_join!(BucketKey::read(at.bucket, &graph), keys)?;
     let graph = if Source::of(at.run) == Source::States { graph_with_holders(graph, &record)? } else { graph };
 
@@ -116,6 +116,9 @@ pub(crate) async fn make(
 
     // 11. A dry run warns of the deletes that have failed before.
     events.failed_runs.warn(&mut record);
+
+    // 12. Every run warns of what still needs a resource that it deletes only because `confirmResources` names it.
+    needed_keys::warn_of_confirmed(at.bucket, &mut record, &graph, &gone, &of_orphans).await?;
     Ok((record, graph))
 }
 

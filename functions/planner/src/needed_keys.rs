@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 
 use ebb_core::cdkd::keys::needed_key;
 use ebb_core::record::mark::{Gone, Holder, Mark};
-use ebb_core::stays::marks::{Marked, MarkedNeed, keep_for_marks, key_marks, key_of};
+use ebb_core::stays::marks::{Marked, MarkedNeed, keep_for_marks, key_marks, key_of, warn_of_overridden};
 use ebb_core::stays::rule;
 use ebb_core::{Bucket, Graph, Node, Result, Row, RunRecord};
-use ebb_store::{marks, try_at_once};
+use ebb_store::{marks, retained, try_at_once};
 
 use crate::neighbours::Neighbourhood;
 use crate::observed_keys;
@@ -106,4 +106,25 @@ pub(crate) async fn keep(
     }
     needs.extend(other);
     Ok(keep_for_marks(record, graph, &needs))
+}
+
+/// Warns of the marks that `confirmResources` overrides. The run has not written those of its own orphans yet.
+pub(crate) async fn warn_of_confirmed(
+    bucket: &dyn Bucket,
+    record: &mut RunRecord,
+    graph: &Graph,
+    gone: &Gone,
+    of_orphans: &KeyHolders,
+) -> Result<()> {
+    let goes = |node: &Node| record.resources.get(&node.id).is_some_and(|row| row.would_be_deleted() && row.shared.is_none());
+    let is_meant = |node: &&Node| record.run.confirms_id(&node.stack, &node.row.logical_id) && goes(node);
+    let confirmed: Vec<&Node> = graph.nodes().iter().filter(is_meant).collect();
+    for node in confirmed {
+        let paths = [key_marks(graph, node), retained::keys_of(&record.run, node)].concat();
+        let reads: Vec<_> = paths.iter().map(|path| marks::holders(bucket, path)).collect();
+        let mut holders = try_at_once(reads).await?.concat();
+        holders.extend(of_orphans.iter().filter(|(key, _)| paths.contains(&needed_key(key))).flat_map(|(_, of)| of.clone()));
+        warn_of_overridden(record, graph, node, &holders, gone);
+    }
+    Ok(())
 }

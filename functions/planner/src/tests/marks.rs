@@ -211,3 +211,25 @@ fn a_stored_mark_of_version_4_opens_whole() {
     assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
     assert!(!mark.holders[0].needs_key(KEY, "eu-west-1") && mark.holders[2].is_only_for_use());
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_run_names_the_data_that_still_needs_a_confirmed_key() {
+    for (dry_run, as_leftover) in [(true, false), (false, false), (true, true)] {
+        let fixture = allowing();
+        leave_table(&fixture, "A", KEY).await;
+        leave_table(&fixture, "B", KEY).await;
+        deploy(&fixture, "Keys", json!({"Key": key(KEY), "Unused": key(NEW_KEY)}));
+        let mut request = Run { confirm_resources: vec!["Key".into(), "Unused".into()], ..run_of("Keys") };
+        if as_leftover {
+            tear_down(&fixture, run_of("Keys"), &[]).await;
+            request = run("Keys", REGION, json!({"onlyLeftovers": true, "deleteData": true, "deleteRetained": true}));
+            let plan = tear_down(&fixture, Run { dry_run, ..request.clone() }, &[]).await;
+            request.confirm_resources =
+                plan.resources.into_iter().filter(|(_, row)| row.physical_id == KEY).map(|(id, _)| id).collect();
+        }
+        let record = tear_down(&fixture, Run { dry_run, ..request }, &[]).await;
+        let warnings: Vec<&String> = record.warnings.iter().filter(|warning| warning.contains("still needed")).collect();
+        let names_both = matches!(warnings[..], [one] if one.contains("A/Table") && one.contains("B/Table"));
+        assert!(names_both, "{dry_run} {as_leftover}: {:?}", record.warnings);
+    }
+}

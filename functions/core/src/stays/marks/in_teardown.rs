@@ -105,7 +105,7 @@ fn stays(record: &RunRecord, id: &str) -> bool {
 }
 
 /// As the table of what stays says for [`Cause::Copy`].
-fn is_needed_by_copies(Node { row, .. }: &Node) -> bool {
+pub(super) fn is_needed_by_copies(Node { row, .. }: &Node) -> bool {
     ebb_types::is_kms_key(&row.resource_type) || row.resource_type == "AWS::RDS::OptionGroup"
 }
 

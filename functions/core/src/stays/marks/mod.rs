@@ -7,10 +7,13 @@
 
 mod in_teardown;
 mod inside;
+mod overridden;
 
 pub use in_teardown::{MarkedNeed, OwnHolders, graph_with_holders, keep_for_holders, keep_for_marks};
 #[doc(hidden)]
 pub use inside::needs_inside;
+#[doc(hidden)]
+pub use overridden::warn_of_overridden;
 
 use std::collections::{BTreeMap, BTreeSet};
 

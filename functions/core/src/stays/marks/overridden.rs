@@ -1,0 +1,38 @@
+//! `confirmResources` overrides the marks of a resource. The plan and the report then name what those marks say, so that no one
+//! deletes a key without seeing which data still needs it.
+
+use std::collections::BTreeSet;
+
+use super::in_teardown::is_needed_by_copies;
+use super::{Marked, OwnHolders};
+use crate::base::text;
+use crate::base::warning::WarningKind;
+use crate::record::mark::{Gone, Holder, HolderKind};
+use crate::request::label;
+use crate::stays::rule::why_copy_stays;
+use crate::{Graph, Node, ResourceRecord, RunRecord};
+
+/// How many needs a warning names.
+const NAMED: usize = 4;
+
+/// Warns of the needs among `holders`, the entries of all marks of a confirmed `node`, unless the run itself ends them.
+pub fn warn_of_overridden(record: &mut RunRecord, graph: &Graph, node: &Node, holders: &[Holder], gone: &Gone) {
+    let run = &record.run;
+    let own = OwnHolders::among(graph.nodes(), &run.region);
+    let ends_need = |of: &Node| {
+        let leaves_copy = is_needed_by_copies(node) && why_copy_stays(run, of).is_some();
+        record.resources.get(&of.id).is_some_and(ResourceRecord::would_be_deleted) && !leaves_copy
+    };
+    let mut needs = Marked { is_confirmed: false, ..Marked::of_node(run, node) }.needs(holders, gone);
+    needs.retain(|holder| !holder.is_unread() && !own.find(holder).is_some_and(|n| ends_need(&graph.nodes()[n])));
+    if needs.is_empty() {
+        return;
+    }
+    let is_of_data = needs.iter().any(|holder| holder.kind != HolderKind::Dependent);
+    let reasons: BTreeSet<String> = needs.iter().map(|holder| text::brief(&holder.why, 160)).collect();
+    let reasons = text::first(&reasons.into_iter().collect::<Vec<_>>(), NAMED, "; ");
+    let path = record.resources.get(&node.id).and_then(|row| row.construct_path.as_deref());
+    let name = label::resource(&run.stack, &node.id, path);
+    let warning = format!("confirmResources lets Ebb delete {name}, although its mark says that it is still needed: {reasons}");
+    record.warn(if is_of_data { WarningKind::LostData } else { WarningKind::OtherStack }, &warning);
+}
