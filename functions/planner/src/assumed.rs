@@ -4,8 +4,6 @@
 //! For example, the plan of `Api` deletes a function and retains a table that a key of `Data` encrypts. The dry run of `Data` then
 //! finds no state of `Api`, but a mark for the key. So it retains the key, and deletes the queue that the function has used.
 
-mod overlay;
-
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -14,9 +12,9 @@ use ebb_core::{Bucket, Layout, Result, Run, RunRecord};
 use ebb_store::reconcile::trimmed;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::{earlier_plans, retained, try_at_once};
-use overlay::Overlay;
 
 use crate::Deps;
+use crate::overlay::Overlay;
 use crate::source::Source;
 
 /// The state bucket as the run sees it.
@@ -25,7 +23,7 @@ pub(crate) async fn bucket(bucket: Arc<dyn Bucket>, run: &Run, deps: &Deps) -> R
     if plans.is_empty() {
         return Ok(bucket);
     }
-    let overlay = Overlay::new(bucket, run.key().run_record(&run.run_id));
+    let overlay = Overlay::new(bucket);
     while !plans.is_empty() {
         let next = take_first(&mut plans);
         let teardowns: Vec<_> = next.into_iter().map(|plan| Box::pin(carry_out(plan, &overlay, deps))).collect();

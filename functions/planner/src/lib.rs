@@ -22,6 +22,7 @@ mod neighbours;
 mod observed_keys;
 mod only_leftovers;
 mod outside_needs;
+mod overlay;
 mod past;
 mod plan;
 mod protected;

@@ -3,7 +3,7 @@
 
 mod moments;
 mod rehearsal;
-mod sandbox;
+mod snapshot;
 mod users;
 
 use std::sync::Arc;

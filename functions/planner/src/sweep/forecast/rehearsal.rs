@@ -1,4 +1,4 @@
-//! Starts sweeps one after the other on a [`Sandbox`], so that each sees what the earlier ones have noted and deleted.
+//! Starts sweeps one after the other on an [`Overlay`], so that each sees what the earlier ones have noted and deleted.
 //!
 //! For example, twelve previews are due, and a sweep has `limit: 5`. The first start chooses five. After these are removed, the
 //! second one chooses the next five.
@@ -16,8 +16,9 @@ use ebb_store::{StateIndex, keys_under, leftovers};
 use serde_json::json;
 
 use super::Forecaster;
-use super::sandbox::Sandbox;
+use super::snapshot::Snapshot;
 use crate::Deps;
+use crate::overlay::Overlay;
 use crate::sweep::authorize::check_sweep;
 use crate::sweep::choose::{Examined, Purpose, examine, find};
 use crate::sweep::problems::Problems;
@@ -69,7 +70,7 @@ pub struct Rehearsal<'a> {
     services: &'a Services,
     pub(super) guardrails: &'a Guardrails,
     pub(super) index: Arc<StateIndex>,
-    pub(super) bucket: Sandbox<'a>,
+    pub(super) bucket: Overlay<Snapshot<'a>>,
     pub(super) prefix: &'a str,
     /// The leftovers whose deletes leave a snapshot or backups.
     with_copies: BTreeSet<Subject>,
@@ -79,7 +80,7 @@ impl<'a> Rehearsal<'a> {
     /// `objects` are the keys and ETags of all objects under `prefix`.
     pub fn new(forecaster: &Forecaster<'a>, bucket: &'a dyn Bucket, prefix: &'a str, objects: &[(String, String)]) -> Self {
         let Forecaster { services, guardrails, index } = *forecaster;
-        let bucket = Sandbox::of(bucket, index, prefix, objects);
+        let bucket = Overlay::new(Arc::new(Snapshot::of(bucket, index, prefix, objects)));
         Rehearsal { services, guardrails, index: index.clone(), bucket, prefix, with_copies: BTreeSet::new() }
     }
 

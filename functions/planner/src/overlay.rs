@@ -1,4 +1,4 @@
-//! A bucket whose changes stay in memory.
+//! A bucket whose changes stay in memory. It never passes a write or a delete on.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -12,10 +12,8 @@ use serde::{Deserialize, Serialize};
 /// By key. A deleted object is `None`.
 type Changes = BTreeMap<String, Option<Object>>;
 
-pub(super) struct Overlay {
-    bucket: Arc<dyn Bucket>,
-    /// The only key whose writes reach the bucket: that of the dry run's own record.
-    record: String,
+pub(crate) struct Overlay<B: ?Sized = dyn Bucket> {
+    bucket: Arc<B>,
     changes: Mutex<Changes>,
 }
 
@@ -26,16 +24,16 @@ struct Position {
     last_key: String,
 }
 
-impl Overlay {
-    pub(super) fn new(bucket: Arc<dyn Bucket>, record: String) -> Self {
-        Overlay { bucket, record, changes: Mutex::default() }
+impl<B: ?Sized> Overlay<B> {
+    pub(crate) fn new(bucket: Arc<B>) -> Self {
+        Overlay { bucket, changes: Mutex::default() }
     }
 
-    pub(super) fn write(&self, key: &str, body: Vec<u8>, kms_key: Option<String>) {
+    pub(crate) fn write(&self, key: &str, body: Vec<u8>, kms_key: Option<String>) {
         self.changes().insert(key.to_owned(), Some(Object { kms_key, ..object(Put::json(body)) }));
     }
 
-    pub(super) fn remove(&self, key: &str) {
+    pub(crate) fn remove(&self, key: &str) {
         self.changes().insert(key.to_owned(), None);
     }
 
@@ -65,7 +63,7 @@ fn object(Put { body, metadata, .. }: Put) -> Object {
 }
 
 #[async_trait]
-impl Bucket for Overlay {
+impl<B: Bucket + ?Sized> Bucket for Overlay<B> {
     fn name(&self) -> &str {
         self.bucket.name()
     }
@@ -84,9 +82,6 @@ impl Bucket for Overlay {
     }
 
     async fn put(&self, key: &str, put: Put, when: When) -> Result<String, BucketError> {
-        if key == self.record {
-            return self.bucket.put(key, put, when).await;
-        }
         let new = object(put);
         let etag = new.etag.clone();
         self.change("PutObject", key, Some(new), &when).map(|()| etag)
@@ -146,7 +141,7 @@ mod tests {
         for key in ["m/b", "m/d", "m/f", "m/h"] {
             fixture.put(key, "{}");
         }
-        let overlay = Overlay::new(fixture.bucket.clone(), String::new());
+        let overlay = Overlay::new(fixture.bucket.clone());
         for key in ["m/a", "m/e", "m/f", "m/z", "other"] {
             overlay.write(key, Vec::new(), None);
         }

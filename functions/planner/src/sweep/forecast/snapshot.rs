@@ -1,0 +1,87 @@
+//! The bucket as a forecast first saw it, so that many starts cost the requests of one. It refuses every change.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
+use ebb_store::StateIndex;
+
+use crate::sweep::read_once::ReadOnce;
+
+pub(super) struct Snapshot<'a> {
+    real: ReadOnce<'a>,
+    index: &'a StateIndex,
+    /// The folder of the states. Its one listing answers all others, and tells which objects are not worth a request.
+    folder: String,
+    etags: BTreeMap<String, String>,
+}
+
+impl<'a> Snapshot<'a> {
+    /// `objects` are the keys and ETags of all objects under `prefix`.
+    pub(super) fn of(bucket: &'a dyn Bucket, index: &'a StateIndex, prefix: &str, objects: &[(String, String)]) -> Self {
+        let etags = objects.iter().cloned().collect();
+        Snapshot { real: ReadOnce::of(bucket), index, folder: format!("{prefix}/"), etags }
+    }
+}
+
+fn refused<T>(operation: &'static str, key: &str) -> Result<T, BucketError> {
+    Err(BucketErrorKind::Denied.of(operation, key, "Forecast", "a forecast changes nothing"))
+}
+
+#[async_trait]
+impl Bucket for Snapshot<'_> {
+    fn name(&self) -> &str {
+        self.real.name()
+    }
+
+    async fn get(&self, key: &str) -> Result<Option<Object>, BucketError> {
+        match self.etags.get(key) {
+            Some(etag) => self.index.listed_object(&self.real, key, etag).await,
+            None if key.starts_with(&self.folder) => Ok(None),
+            None => self.real.get(key).await,
+        }
+    }
+
+    async fn get_piece(&self, key: &str, first: usize, length: usize) -> Result<Option<Object>, BucketError> {
+        self.real.get_piece(key, first, length).await
+    }
+
+    async fn list(&self, prefix: &str, next: Option<&str>, limit: usize) -> Result<Listing, BucketError> {
+        if !prefix.starts_with(&self.folder) {
+            return self.real.list(prefix, next, limit).await;
+        }
+        let under = self.etags.range(prefix.to_owned()..).take_while(|(key, _)| key.starts_with(prefix));
+        let (keys, etags) = under.map(|(key, etag)| (key.clone(), etag.clone())).unzip();
+        Ok(Listing { keys, etags, next: None })
+    }
+
+    async fn put(&self, key: &str, _: Put, _: When) -> Result<String, BucketError> {
+        refused("PutObject", key)
+    }
+
+    async fn delete(&self, key: &str, _: When) -> Result<(), BucketError> {
+        refused("DeleteObject", key)
+    }
+
+    async fn top_folders(&self) -> Result<Vec<String>, BucketError> {
+        self.real.top_folders().await
+    }
+
+    async fn default_key(&self) -> Result<Option<String>, BucketError> {
+        self.real.default_key().await
+    }
+
+    /// No choice depends on an old version.
+    async fn versions_under(&self, _: &str) -> Result<Vec<Version>, BucketError> {
+        Ok(Vec::new())
+    }
+
+    async fn delete_versions(&self, _: &[Version]) -> Result<Vec<Version>, BucketError> {
+        refused("DeleteObjects", self.name())
+    }
+
+    async fn presign_put(&self, key: &str, _: Duration) -> Result<String, BucketError> {
+        refused("PutObject", key)
+    }
+}
