@@ -97,7 +97,7 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
     let reads: &dyn Bucket = if run.dry_run { &read_once } else { &*bucket };
     let survey = || survey(deps.neighbourhood(reads, run), &deps.guardrails, request.region.is_some());
     // A teardown reads the events under its lock.
-    let events = async { if run.dry_run { Some(Events::read(reads, run).await) } else { None } };
+    let events = async { if run.dry_run { Some(read_ahead(&read_once, run).await) } else { None } };
     let (survey, plan, events) =
         tokio::join!(Box::pin(retry_transient(clock, survey)), retry_transient(clock, || foresee::read_plan(reads, run)), events);
     let Some(survey) = survey? else { return without_resources(run, request, &*bucket, deps).await };
@@ -119,6 +119,13 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
             Ok(answer)
         }
     }
+}
+
+/// Reads what the plan of a dry run needs besides the states. The bucket remembers the list of leftovers for the step that asks for it.
+async fn read_ahead(bucket: &ReadOnce<'_>, run: &Run) -> Result<Events> {
+    let list = run.key().leftovers();
+    let (events, _) = tokio::join!(Events::read(bucket, run), bucket.get(&list));
+    events
 }
 
 /// The answer for a stack that has no state, or no leftovers.
