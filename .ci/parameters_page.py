@@ -1,4 +1,4 @@
-"""Writes docs/parameters.md from the descriptions in the two templates. `make templates` calls it."""
+"""Writes docs/reference/parameters.md from the descriptions in the two templates. `make templates` calls it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ sys.path.insert(0, str(ROOT / "infra"))
 
 from render import render  # noqa: E402
 
-PAGE = ROOT / "docs/parameters.md"
+PAGE = ROOT / "docs/reference/parameters.md"
 HEAD = """# Parameters
 
 <!-- `make templates` writes this page. Do not edit it. -->

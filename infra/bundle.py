@@ -45,6 +45,8 @@ def main(folder: Path, commands: list[Path]) -> None:
     shutil.copytree(HERE, folder / "infra", ignore=shutil.ignore_patterns(*NOT_INSTALLER))
     shutil.copytree(HERE.parent / "events", folder / "events")
     shutil.copytree(HERE.parent / "docs", folder / "docs")
+    # docs/upgrading.md links to it.
+    shutil.copy(HERE / "upgrade_notices.txt", folder / "infra")
     for name in DOCUMENTS:
         shutil.copy(HERE.parent / name, folder)
     (folder / "bin").mkdir()

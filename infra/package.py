@@ -4,7 +4,7 @@
     package.py FOLDER 'DIRECTORY/{}' …     each DIRECTORY holds the functions, built for one architecture
 
 The folder gets {function}-{architecture}.zip, the state machines, the rendered templates, the list of dependencies,
-docs/upgrading.md, and SHA256SUMS over all of them. The names have the architecture that the executables really have.
+the notices for an update, and SHA256SUMS over all of them. The names have the architecture that the executables really have.
 """
 import hashlib
 import os
@@ -18,6 +18,7 @@ import zipfile
 import dependencies
 import deny_types
 import render
+import upgrade_notice
 from compat import installer as compat
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -68,7 +69,7 @@ def main(folder, *patterns):
     for definition in HERE.glob("*.asl.json"):
         shutil.copy(definition, folder)
     render.main(folder)
-    shutil.copy(HERE.parent / "docs/upgrading.md", folder)
+    shutil.copy(upgrade_notice.NOTICES, folder / upgrade_notice.PAGE)
     (folder / deny_types.FILE).write_text("\n".join(deny_types.known_types()) + "\n")
     (folder / "DEPENDENCIES.md").write_text(dependencies.page())
     sums = [f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in sorted(folder.iterdir()) if path.name != "SHA256SUMS"]

@@ -1,4 +1,4 @@
-"""Tells before an update where unchanged inputs will delete more or fail. The entries are those of docs/upgrading.md, which each release has."""
+"""Tells before an update where unchanged inputs will delete more or fail. The entries are those of upgrade_notices.txt."""
 
 from __future__ import annotations
 
@@ -10,6 +10,8 @@ from typing import Any, NamedTuple
 from aws import AwsError, aws, outputs, parameters
 from compat.installer import FIRST, VERSION_OUTPUT
 
+NOTICES = Path(__file__).with_name("upgrade_notices.txt")
+# The name of their copy in a release and in the code bucket. Installers of all versions look for it there.
 PAGE = "upgrading.md"
 # An account can have millions of schedules.
 MOST_SCHEDULES = 1000
@@ -44,9 +46,15 @@ def print_notice(stack: dict[str, Any], installed_release: str, release: Path) -
         print("\nNot all schedules of this account could be listed (scheduler:ListSchedules). Any of them may start this installation.")
     print("After the update, unchanged inputs also delete the following, or fail where it says so:\n")
     for entry in new:
-        print(wrapped(entry, first="  - ", others="    "))
+        print(wrapped(readable(entry), first="  - ", others="    "))
     print("\nTo see what that means for your stacks, start a dry run. "
           f"To stop all teardowns: APP={stack['StackName']} infra/configure Paused=true\n", flush=True)
+
+
+def readable(entry: str) -> str:
+    """A released entry never changes, so it can have a link in Markdown, or the path that a page had then."""
+    plain = re.sub(r"\[([^]]+)\]\([^)]+\)", r"\1", entry)
+    return re.sub(r"docs/(?=(?:blockers|supported-types)\.md)", "docs/reference/", plain)
 
 
 def wrapped(text: str, first: str = "", others: str = "") -> str:

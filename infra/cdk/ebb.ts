@@ -272,7 +272,7 @@ function values(known: Record<string, Parameter>, given: Settings): Record<strin
     for (const text of texts.filter((one) => !Token.isUnresolved(one))) {
       const allowed = parameter.AllowedValues?.map(String).includes(text) ?? new RegExp(parameter.AllowedPattern ?? "").test(text);
       const inRange = parameter.MinValue === undefined || (Number(text) >= parameter.MinValue && Number(text) <= (parameter.MaxValue ?? Infinity));
-      const fix = parameter.ConstraintDescription ? `It must be ${parameter.ConstraintDescription}` : "See its description in docs/parameters.md";
+      const fix = parameter.ConstraintDescription ? `It must be ${parameter.ConstraintDescription}` : "See its description in docs/reference/parameters.md";
       if (!allowed || !inRange) throw new Error(`${name}: ${JSON.stringify(text)} is not allowed. ${fix}`);
     }
     replaced[name] = parameter.Type === "CommaDelimitedList" ? texts : texts.join(",");

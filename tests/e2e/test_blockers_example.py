@@ -1,4 +1,4 @@
-"""The example at the beginning of docs/blockers.md. The commands come from the page."""
+"""The example at the beginning of docs/reference/blockers.md. The commands come from the page."""
 
 from emulator import seed
 from examples import Example
@@ -12,7 +12,7 @@ def test_a_domain_that_was_added_to_a_user_pool_needs_delete_data(fast_app, tmp_
     seed.queue(portal, "Jobs")
     portal.write()
     cognito.create_user_pool_domain(Domain="portal-login", UserPoolId=pool)
-    with Example("docs/blockers.md", fast_app, tmp_path) as example:
+    with Example("docs/reference/blockers.md", fast_app, tmp_path) as example:
         refused = example.run_next()
         assert refused.code == 1 and portal.survivors() == ["Users", "Jobs"]
         assert "portal-login" in refused.out + refused.err

@@ -34,7 +34,7 @@ def test_teardowns(app, tmp_path):
     seed.table(gallery, "Albums")
     seed.bucket(gallery, "Uploads", objects=2)
     gallery.write()
-    with Example("docs/teardowns.md", app, tmp_path) as example:
+    with Example("docs/rules/teardowns.md", app, tmp_path) as example:
         assert example.run_next().code == 1 and is_whole(gallery)
         assert example.run_next().code == 2 and gallery.survivors() == list(app.state("Gallery")["resources"]) == ["Uploads"]
         assert example.run_next().code == 0 and is_deleted(app, gallery)
@@ -51,7 +51,7 @@ def test_neighbours(app, tmp_path):
     api.rows["Alarm"]["properties"] |= {"Namespace": "AWS/SNS", "Dimensions": [{"Name": "TopicName", "Value": shared.named("News")}]}
     shared.write()
     api.write()
-    with Example("docs/neighbours.md", app, tmp_path) as example:
+    with Example("docs/rules/neighbours.md", app, tmp_path) as example:
         assert example.run_next().code == 2 and is_whole(shared)
         assert example.run_next().code == 0 and (shared.survivors(), app.state("Shared")) == (["Orders", "Jobs"], None)
     assert is_whole(api)
@@ -72,7 +72,7 @@ def test_leftovers(app, tmp_path):
 
     if not has_log_group():
         logs.create_log_group(logGroupName=group)
-    with Example("docs/leftovers.md", app, tmp_path) as example:
+    with Example("docs/rules/leftovers.md", app, tmp_path) as example:
         assert example.run_next().code == 0 and (shop.survivors(), has_log_group(), app.state("Shop-7")) == (["Key", "Invoices"], True, None)
         assert example.run_next().code == 0
         listed = example.ebb("leftovers", "Shop-7", "--json").json["leftovers"]
@@ -89,7 +89,7 @@ def test_sweeps(app, tmp_path):
         fleet.stack(app.emulator, "Preview-Db", hours_old=120),
         fleet.stack(app.emulator, "Staging", hours_old=120),
     ]
-    with Example("docs/sweeps.md", app, tmp_path) as example:
+    with Example("docs/rules/sweeps.md", app, tmp_path) as example:
         assert example.ebb("keep", "Preview-2", "--for", "7d").code == 0
         assert example.run_next().code == 0
     assert is_deleted(app, stacks[0]) and all(is_whole(stack) for stack in stacks[1:])
@@ -97,7 +97,7 @@ def test_sweeps(app, tmp_path):
 
 def test_cli(app, tmp_path):
     backend, frontend = fleet.stack(app.emulator, "Backend"), fleet.stack(app.emulator, "Frontend", imports=["Backend"])
-    with Example("docs/cli.md", app, tmp_path) as example:
+    with Example("docs/reference/cli.md", app, tmp_path) as example:
         assert example.run_next().code == 2 and is_whole(backend) and is_whole(frontend)
         assert example.run_next().code == 0 and is_deleted(app, backend) and is_deleted(app, frontend)
         assert example.run_next().code == 0
@@ -106,14 +106,14 @@ def test_cli(app, tmp_path):
 def test_guardrails(app, tmp_path):
     prod, trial = fleet.stack(app.emulator, "ProdDb"), fleet.stack(app.emulator, "Trial")
     platform = fleet.stack(app.emulator, "Platform", tags={"ebb:protect": "true"})
-    with Example("docs/guardrails.md", app, tmp_path) as example:
+    with Example("docs/rules/guardrails.md", app, tmp_path) as example:
         assert example.run_next().code == 1
     assert is_whole(prod) and is_whole(platform) and is_deleted(app, trial)
 
 
 def test_schedules(app, tmp_path):
     old, young = fleet.stack(app.emulator, "Demo-1", hours_old=120), fleet.stack(app.emulator, "Demo-2", hours_old=1)
-    with Example("docs/schedules.md", app, tmp_path) as example:
+    with Example("docs/rules/schedules.md", app, tmp_path) as example:
         assert example.run_next().code == 0 and is_whole(old) and is_whole(young)
     assert app.emulator.wait(app.emulator.fire_schedule("demos", "ebb"))["status"] == "SUCCEEDED"
     assert is_deleted(app, old) and is_whole(young)
@@ -132,7 +132,7 @@ def test_failed_deployments(app, tmp_path):
                "failedOperations": [create]}
     journal = f"cdkd/Network/{REGION}/rollback-journal.json"
     app.put(journal, {"journalVersion": 1, "stackName": "Network", "region": REGION, "segments": [segment]})
-    with Example("docs/failed-deployments.md", app, tmp_path) as example:
+    with Example("docs/reference/failed-deployments.md", app, tmp_path) as example:
         assert example.run_next().code == 0
     assert subnet not in [one["SubnetId"] for one in ec2.describe_subnets()["Subnets"]]
     assert is_deleted(app, network) and app.read(journal) is None

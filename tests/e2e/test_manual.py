@@ -13,7 +13,7 @@ from render import render
 sys.path.append(str(ROOT / ".ci"))
 import parameters_page
 
-MANUAL = [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md"))]
+MANUAL = [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
 # These name what older releases had.
 TODAY = [page for page in MANUAL if page.name != "upgrading.md"]
 
@@ -53,7 +53,7 @@ def test_every_make_command_parameter_and_flag_exists():
     parameters = {name for source in ("template.yaml", "target-role.yaml") for name in render(source)["Parameters"]}
     named = set(re.findall(r'["` ]([A-Z][a-z]\w+)=', "\n".join(re.findall(r"infra/(?:deploy|configure) [^`\n]+", text))))
     assert len(named) > 10 and named - parameters == {"Name"}
-    flags = set(re.findall(r"^\| `(--[a-z-]+)", (ROOT / "docs/flags.md").read_text(), re.M))
+    flags = set(re.findall(r"^\| `(--[a-z-]+)", (ROOT / "docs/reference/flags.md").read_text(), re.M))
     used = set(re.findall(r" (--[a-z-]+)", "\n".join(re.findall(r"(?:^|`)ebb [^`\n]+", text, re.M))))
     assert len(used) > 10 and used - flags == {"--help"}
 

@@ -38,7 +38,7 @@ def release(printed: str) -> Path:
 
 def test_a_release_follows_the_readme_and_the_guide_without_a_checkout(printed: str) -> None:
     assert "installs Ebb, follows the guide, tears down 84 resources" in printed, printed
-    written = commands_in((ROOT / "README.md").read_text() + (ROOT / "docs/guide.md").read_text())
+    written = commands_in((ROOT / "README.md").read_text() + (ROOT / "docs/guide/team.md").read_text())
     for_a_clone = [["make", "demo"], ["make", "test"], ["make", "deploy"], ["cargo", "install"]]
     assert [command.split()[:2] for command in written if f"\n$ {command}" not in printed] == for_a_clone
 
@@ -48,8 +48,9 @@ def test_the_programs_of_the_tests_do_not_replace_a_real_release(release: Path) 
 
 
 def test_a_release_has_its_licence_and_the_pages_that_its_installer_names(release: Path) -> None:
-    installer = "".join(path.read_text() for path in (release / "infra").iterdir() if path.is_file())
-    pages = set(re.findall(r"docs/[a-z-]+\.md", installer))
+    # test_versions.py checks the notices as the installer prints them.
+    installer = "".join(path.read_text() for path in (release / "infra").iterdir() if path.is_file() and path.name != "upgrade_notices.txt")
+    pages = set(re.findall(r"docs/[a-z/-]+\.md", installer))
     assert pages and [name for name in ("LICENSE", "README.md", *pages) if not (release / name).exists()] == []
 
 
@@ -57,7 +58,7 @@ def test_links_and_checksums_cover_the_folder(release: Path) -> None:
     files = [path for path in release.rglob("*") if path.is_file() and path != release / "SHA256SUMS-all"]
     sums = {f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.relative_to(release)}" for path in files}
     assert set((release / "SHA256SUMS-all").read_text().splitlines()) == sums
-    # The installer reads the copy of upgrading.md that is beside the README.
+    # The upgrading.md beside the README is no page: it has the installer's notices.
     pages = [page for page in release.rglob("*.md") if page != release / "upgrading.md"]
     links = [page.parent / link for page in pages for link in re.findall(r"\]\((?!https?:)([^)#]+)", page.read_text())]
     assert links and [link for link in links if not link.exists()] == []

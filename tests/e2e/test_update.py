@@ -21,10 +21,10 @@ from emulator.command import Command
 from emulator.deploy import FUNCTIONS, function_zip
 from shell import Run, described, installed, on, refused, succeeded
 from test_versions import NEWEST
-from upgrade_notice import entries
+from upgrade_notice import NOTICES, entries, readable
 
 FIRST = json.loads((ROOT / "tests/released/cfb42a1/installation.json").read_text())["app"]
-PAGE = (ROOT / "docs/upgrading.md").read_text()
+PAGE = NOTICES.read_text()
 TEARDOWNS = f"arn:aws:states:{REGION}:{ACCOUNT}:stateMachine:ebb-teardown"
 WAITS = json.dumps({"StartAt": "Wait", "States": {"Wait": {"Type": "Wait", "Seconds": 600, "End": True}}})
 
@@ -110,7 +110,7 @@ def planner_role(emulator: Emulator) -> str:
 
 
 def says(printed: str, entry: str) -> bool:
-    return entry in " ".join(printed.split())
+    return readable(entry) in " ".join(printed.split())
 
 
 def test_the_first_release_is_updated_when_it_is_idle_and_keeps_its_names(emulator: Emulator, deploy: Run, build: Path) -> None:

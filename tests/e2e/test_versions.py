@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import re
 import sys
@@ -13,6 +14,7 @@ from templates import Evaluated
 sys.path.append(str(ROOT / "infra"))
 import render
 from compat.installer import installed_release
+from upgrade_notice import NOTICES, entries, readable
 
 NEWEST, *RELEASED = re.findall(r"^## (.+)$", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
 
@@ -25,7 +27,18 @@ def test_the_packages_have_the_version_of_the_changelog() -> None:
 def test_the_page_about_upgrades_has_steps_and_a_list_for_each_release() -> None:
     page = (ROOT / "docs/upgrading.md").read_text()
     assert re.findall(r"^## From (.+)$", page, re.MULTILINE) == RELEASED
-    assert re.findall(r"^### Since (.+)$", page, re.MULTILINE) == RELEASED[::-1]
+    assert re.findall(r"^### Since (.+)$", NOTICES.read_text(), re.MULTILINE) == RELEASED[::-1]
+
+
+def test_the_notices_of_0_3_0_have_the_words_that_it_has_uploaded() -> None:
+    """The hash is that of the entries in docs/upgrading.md at dc5b215."""
+    released = entries(NOTICES.read_text().partition("### Since 0.3.0")[0], "cfb42a1")
+    assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "921f4b3737fc384af03c80084ff077834f6d24bcbb5992d84f4e78fe5b938f56"
+
+
+def test_a_printed_notice_names_only_pages_that_exist() -> None:
+    pages = re.findall(r"[\w/-]+\.md", " ".join(map(readable, entries(NOTICES.read_text(), "cfb42a1"))))
+    assert pages and [page for page in pages if not (ROOT / page).exists()] == []
 
 
 def test_the_installer_tells_the_releases_apart_that_call_themselves_0_1_0() -> None:

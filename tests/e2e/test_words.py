@@ -9,7 +9,7 @@ import pytest
 from app import ROOT
 
 # The page about upgrades compares releases, and quotes the words of older ones.
-PAGES = ["README.md", *(f"docs/{page.name}" for page in sorted((ROOT / "docs").glob("*.md")) if page.name != "upgrading.md")]
+PAGES = ["README.md", *(str(page.relative_to(ROOT)) for page in sorted(ROOT.glob("docs/**/*.md")) if page.name != "upgrading.md")]
 THING = r"(?:resource|table|bucket|key|database|network|leftover|subnet)s?"
 # Each slip, with a sentence that has it and what to write instead.
 SLIPS = [

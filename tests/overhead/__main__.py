@@ -4,7 +4,7 @@ measures how long a person waits for the dashboard.
     python tests/overhead [folder of the binaries] [rounds]
 
 Default: the release profile's folder under CARGO_TARGET_DIR, and the faster of two rounds. Prints a table and writes
-bench/overhead.json in the target directory. docs/performance.md explains the numbers.
+bench/overhead.json in the target directory. docs/development/performance.md explains the numbers.
 """
 
 from __future__ import annotations

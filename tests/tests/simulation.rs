@@ -139,7 +139,7 @@ fn the_simulation_notices_a_sabotaged_worker() {
 }
 
 /// Teardowns of real stacks come close to their critical path, and they are cheap. The limits are a little above the results of
-/// `make bench`; docs/performance.md explains them.
+/// `make bench`; docs/development/performance.md explains them.
 #[test]
 fn teardowns_are_nearly_as_fast_as_their_critical_path() {
     let measured = corpus::measure(&graphs::constructs().unwrap(), 2).unwrap();
@@ -153,7 +153,7 @@ fn teardowns_are_nearly_as_fast_as_their_critical_path() {
     assert!(measured.usd_per_100_resources <= 0.0215, "{measured:#?}");
 }
 
-/// The numbers of docs/performance.md that are the same on every machine.
+/// The numbers of docs/development/performance.md that are the same on every machine.
 #[test]
 fn the_numbers_of_the_performance_page_are_right() {
     let lock = lock::measure().unwrap();

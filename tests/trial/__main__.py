@@ -36,10 +36,10 @@ def main(release: Path, older: Path | None = None) -> None:
         folder = Path(shutil.copytree(release, Path(empty) / release.name))
         reader = Reader(emulator, Path(empty), tools)
         # The README installs from a clone. The folder has its own commands for that.
-        install, link = commands_in((folder / "docs/installation.md").read_text().split("\n## From a built version\n")[1].split("\n## ")[0])
+        install, link = commands_in((folder / "docs/guide/installation.md").read_text().split("\n## From a built version\n")[1].split("\n## ")[0])
         readme = [command for command in commands_in((folder / "README.md").read_text()) if not command.startswith(("make ", "cargo "))]
-        *guide, remove = commands_in((folder / "docs/guide.md").read_text())
-        recipes = commands_in((folder / "docs/recipes.md").read_text())
+        *guide, remove = commands_in((folder / "docs/guide/team.md").read_text())
+        recipes = commands_in((folder / "docs/guide/recipes.md").read_text())
 
         seed.state_bucket(emulator)
         if older:

@@ -1,4 +1,4 @@
-//! `docs/supported-types.md`, made from the entries and the registry.
+//! `docs/reference/supported-types.md`, made from the entries and the registry.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -6,7 +6,7 @@ use std::fmt::Write;
 use crate::delete_options::{self, Effect};
 use crate::{Guard, Type, all, cannot_delete, extended_rights, find, registry, rights};
 
-pub const FILE: &str = "docs/supported-types.md";
+pub const FILE: &str = "docs/reference/supported-types.md";
 
 /// How many types of AWS can be deleted with the rights that the delete roles have, and how many cannot be deleted at all.
 pub fn count() -> (usize, usize) {
@@ -31,7 +31,7 @@ pub fn text() -> String {
 
 Ebb has a way to delete **{deletable} resource types** of AWS, and every custom resource. A type counts if Ebb has its own delete for
 it, or if its CloudFormation schema has a delete handler whose rights Ebb's roles have. The tests delete
-[some of them](../README.md#limits). AWS offers no way to delete {refused} other types.
+[some of them](../../README.md#limits). AWS offers no way to delete {refused} other types.
 
 ## Types with special rules
 

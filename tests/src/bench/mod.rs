@@ -1,4 +1,5 @@
-//! Benchmarks; `docs/performance.md` explains the numbers. `accounts`, `makespan` and `lock` use virtual time, so their results are the same
+//! Benchmarks; `docs/development/performance.md` explains the numbers.
+//! `accounts`, `makespan` and `lock` use virtual time, so their results are the same
 //! on every machine.
 
 pub mod accounts;

@@ -1,4 +1,4 @@
-//! What Ebb promises about what stays, as `docs/neighbours.md` says it. The generator notes the links when it makes the resources,
+//! What Ebb promises about what stays, as `docs/rules/neighbours.md` says it. The generator notes the links when it makes the resources,
 //! so nothing here asks Ebb what needs what.
 
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! `docs/flags.md`, made from the help of the commands. `make schemas` writes it.
+//! `docs/reference/flags.md`, made from the help of the commands. `make schemas` writes it.
 
 use std::fs;
 use std::path::Path;
@@ -7,7 +7,7 @@ use clap::{Arg, Command, CommandFactory};
 
 use super::Args;
 
-const FILE: &str = "docs/flags.md";
+const FILE: &str = "docs/reference/flags.md";
 /// The heading of the flags for which the help has none.
 const OTHERS: &str = "Other flags";
 

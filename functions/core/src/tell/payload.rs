@@ -1,4 +1,4 @@
-//! The requests and answers between the state machines and the functions. `docs/architecture.md` describes them.
+//! The requests and answers between the state machines and the functions. `docs/development/architecture.md` describes them.
 
 use std::collections::BTreeMap;
 

@@ -33,8 +33,8 @@ fn schemas_and_tables_are_up_to_date() {
         ("events/teardown-output.schema.json", format!("{:#}\n", with_old_names(schema::<RunOutput>()))),
         ("events/sweep-output.schema.json", format!("{:#}\n", with_old_names(schema::<SweepOutput>()))),
         ("events/ended.schema.json", format!("{:#}\n", with_old_names(schema::<Detail>()))),
-        ("docs/fields.md", pages::fields(&teardown, &sweep)),
-        ("docs/results.md", pages::results()),
+        ("docs/reference/fields.md", pages::fields(&teardown, &sweep)),
+        ("docs/reference/results.md", pages::results()),
     ];
     for (file, expected) in files {
         if std::env::var_os("EBB_WRITE_SCHEMAS").is_some() {

@@ -10,7 +10,7 @@ const fn copy(name: &'static str, actions: &'static [&'static str]) -> Type {
         .holds_data()
         .dated_late(HOUR)
         .duration(10, MINUTE)
-        .note("a [leftover](leftovers.md)")
+        .note("a [leftover](../rules/leftovers.md)")
 }
 
 pub(super) const TYPES: &[Type] = &[

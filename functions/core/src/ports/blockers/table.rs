@@ -1,4 +1,4 @@
-//! What follows from each class of blocker, in the check and in the delete. `docs/blockers.md` has the table in words.
+//! What follows from each class of blocker, in the check and in the delete. `docs/reference/blockers.md` has the table in words.
 
 use std::time::Duration;
 

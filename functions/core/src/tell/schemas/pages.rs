@@ -1,4 +1,4 @@
-//! The pages `docs/fields.md` and `docs/results.md`. Their texts are the doc comments and the advice of the types.
+//! The pages `docs/reference/fields.md` and `docs/reference/results.md`. Their texts are the doc comments and the advice of the types.
 
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
@@ -22,7 +22,7 @@ pub(super) fn fields(teardown: &Value, sweep: &Value) -> String {
 
 {NOTE}
 
-A request is a JSON object. `ebb` makes it from its [flags](flags.md). [events/](../events/README.md) has examples and JSON schemas.
+A request is a JSON object. `ebb` makes it from its [flags](flags.md). [events/](../../events/README.md) has examples and JSON schemas.
 
 ## A teardown
 
@@ -89,7 +89,7 @@ The output of a sweep lists these stacks in `excluded`, each with a `code`. The 
 {}
 ## Problems
 
-A stack has a `problem` if a sweep cannot delete it, although nobody has decided that it stays. Such a stack [needs attention](sweeps.md#stacks-that-need-attention).
+A stack has a `problem` if a sweep cannot delete it, although nobody has decided that it stays. Such a stack [needs attention](../rules/sweeps.md#stacks-that-need-attention).
 
 {}",
         table(&["result", "exit code", "meaning", "what to do"], results),
