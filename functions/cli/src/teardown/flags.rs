@@ -47,7 +47,8 @@ pub(crate) struct TeardownFlags {
     /// Retain this resource. Write its name from the plan or its logical ID, which in a nested stack is Stack~Child/LogicalId
     #[arg(long, value_name = "ID", help_heading = ALLOWS)]
     retain_resource: Vec<String>,
-    /// Delete this resource although it was created again or changed since the deployment
+    /// Delete this resource although it was created again, changed, dismissed or marked, or another stack uses it.
+    /// The exact cases are in docs/rules/teardowns.md
     #[arg(long, value_name = "ID", help_heading = ALLOWS)]
     confirm_resource: Vec<String>,
     /// Also delete what this other stack uses, because you tear that one down next. Write Stack, or region/Stack

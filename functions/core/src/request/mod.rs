@@ -71,11 +71,9 @@ pub struct Request {
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub retain_resources: Vec<String>,
-    /// Resources that Ebb deletes although they were created again or changed since the deployment. The IDs are as in
-    /// `retainResources`. Every other check still applies. With `deleteData`, a backup vault that is named here loses its
-    /// recovery points. What is named here is also deleted although another stack has access to it, or
-    /// needs it and it is neither exported nor a key or data store. So is a resource that `retainResources` has retained in another
-    /// stack.
+    /// Resources that Ebb deletes although they were created again, changed, dismissed or marked, or another stack uses them.
+    /// The names are as in `retainResources`. With `deleteData`, a backup vault that is named here loses its recovery points.
+    /// The exact cases are in `docs/rules/teardowns.md`.
     #[serde(default)]
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub confirm_resources: Vec<String>,
