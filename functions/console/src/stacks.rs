@@ -102,7 +102,7 @@ fn outlook(row: &ListedStack, notes: &[String], widget: &Widget<'_>) -> Markup {
                 @let what = sentence(&what);
                 @if let Some(tone) = tone { b.(tone.class()) { (what.trim_end_matches('.')) } } @else { (what.trim_end_matches('.')) }
                 @if let Some(how_far) = how_far { (bar(how_far)) }
-                @if let Some(last) = row.last_teardown.as_ref().filter(|_| is_of_last_teardown) { (left(&row.stack, last, widget)) }
+                @if let Some(last) = row.last_teardown.as_ref().filter(|_| is_of_last_teardown) { (left(&row.stack, last, &why, widget)) }
                 @else if is_above(&why) { div.small.soft { "See the note above." } }
                 @else if !why.is_empty() { div.small.soft { (sentence(&why)) } }
             }
@@ -111,10 +111,14 @@ fn outlook(row: &ListedStack, notes: &[String], widget: &Widget<'_>) -> Markup {
 }
 
 /// Why the last teardown has left the stack, and its report.
-fn left(stack: &str, last: &LastTeardown, widget: &Widget<'_>) -> Markup {
+fn left(stack: &str, last: &LastTeardown, why: &str, widget: &Widget<'_>) -> Markup {
+    let output = &last.output;
+    // For these, `why` says how much is left. For the others, it is the whole message.
+    let has_counts = matches!(output.result, RunResult::Partial | RunResult::Interrupted);
     html! {
-        (cause(&causes(stack, &last.output.left, &last.output.message)))
-        div.small { span.soft { (widget.ago(last.ended_at)) " · " } (widget.link("Report", "", &Action::ShowReport { execution: last.execution.clone() }, Display::Popup)) }
+        @if has_counts { div.small.soft { (sentence(why)) } }
+        @if !has_counts || !output.left.is_empty() { (cause(&causes(stack, &output.left, &output.message))) }
+        div.small { @if !has_counts { span.soft { (widget.ago(last.ended_at)) " · " } } (widget.link("Report", "", &Action::ShowReport { execution: last.execution.clone() }, Display::Popup)) }
     }
 }
 

@@ -210,9 +210,11 @@ async fn a_teardown_needs_a_plan_and_the_typed_name() {
     let guarded = json!([{"id": "Shop/Photos", "code": "DataGuard", "reason": "it has objects: set deleteData"}]);
     *fixture.machines.plan.lock().unwrap() = json!({"result": "DryRun", "message": "", "plan": {"id": PLAN, "resources": 3, "longestPathSeconds": 60, "guarded": guarded}});
     let page = fixture.call(stack("askTeardown", "Shop"), json!({})).await;
-    for text in
-        ["<b>3</b> <span>resources", "<b>60 s</b> <span>it usually takes", "<b>Photos</b>: It has objects: set --delete-data.<"]
-    {
+    for text in [
+        "<b>3</b> <span>resources",
+        "<b>60 s</b> <span>it usually takes",
+        ">Photos: it has objects: set --delete-data (DataGuard).<",
+    ] {
         assert!(page.contains(text), "{text}: {page}");
     }
     assert!(page.contains("Ebb sets --delete-data for you"), "{page}");

@@ -17,6 +17,7 @@ fn the_plan_that_people_approve() {
     let output = json!({
         "result": "DryRun", "exitCode": 2, "dryRun": true, "counts": {"chosen": 7}, "stacks": Vec::from_iter((0..7).map(stack)),
         "message": "7 stacks: 5 would be deleted, 2 would be refused because of protected resources or data",
+        "guarded": 2, "nextStep": "to delete them too, add deleteData",
     });
     let request = json!({"name": "manual", "confirm": "manual", "select": {"names": ["Preview-*"], "olderThan": "3d"}});
     let ended = Ended::new(output.clone(), &format!("arn:aws:states:{REGION}:{ACCOUNT}:execution:ebb-sweep:manual"));

@@ -73,10 +73,7 @@ async fn a_stack_is_deleted_in_part_until_it_is_deployed_again() {
     // A run of cdkd that has changed nothing has events, too.
     fixture.put("cdkd/Shop/us-east-1/deployments/20261217T133200000Z-0a0b0c0d.jsonl", &json!({}));
     let page = tab(&fixture, "attention").await;
-    assert!(
-        page.contains("1 resource is left since today at 13:31 UTC") && page.contains("<b>Queue</b>: Access denied."),
-        "{page}"
-    );
+    assert!(page.contains("1 resource is left since today at 13:31 UTC") && page.contains(">Queue: access denied"), "{page}");
     let last = listed(&fixture).await.last_teardown.unwrap();
     assert_eq!((last.output.result, last.output.left[0].id.as_str()), (RunResult::Partial, "Shop/Queue"));
 

@@ -319,6 +319,21 @@ fn warnings_are_grouped_before_they_are_cut_and_one_about_another_stack_is_first
     assert_eq!(vital[10], "The report has 3 more warnings about other stacks or about data.");
 }
 
+#[test]
+fn a_sweep_of_leftovers_says_of_which_stack_it_has_deleted_nothing_and_why() {
+    let ends = |name: &str| {
+        let counts = json!({"deleted": u8::from(name == "Tidy"), "retained": 1});
+        let output = Some(json!({"result": "LeftoversDeleted", "counts": counts, "message": "a table needs Key"}));
+        StackResult::read(&crate::sweep::payload::ReadResultRequest { n: 0, step: 0, output, error: None, cause: None })
+    };
+    let output =
+        SweepOutput::of(&sweep(everything(), false), &[swept_by(&[stack("Keys"), stack("Tidy")], &everything(), ends, false)]);
+    let view = ResultView::of_sweep(&output, &json!({"onlyLeftovers": true}), None, Length::Terminal);
+    assert_eq!([view.stacks[0].words, view.stacks[1].words], ["no leftover could be deleted", "leftovers deleted"]);
+    let [why] = &view.problems[0].entries[..] else { panic!("{view:?}") };
+    assert_eq!([&why.stacks, &why.details[0]], ["Keys", "A table needs Key."]);
+}
+
 /// One stack of each end, another that was not chosen, and a warning.
 fn report(dry_run: bool) -> SweepReport {
     let select = Select { names: vec!["*".into()], exclude: vec!["Keep*".into()], ..Select::default() };

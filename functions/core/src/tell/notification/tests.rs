@@ -90,6 +90,7 @@ fn a_partial_teardown_names_what_is_left() {
     let flags = "--stack-region us-west-2 --role-arn arn:aws:iam::210987654321:role/t --external-id \"$EBB_EXTERNAL_ID\" --region us-east-1";
     let rest = format!(
         "\n\nNot deleted\n  Group: it has a dependent object (DependencyViolation).\n  and 6 more, which the report lists\n\n\
+         Warnings:\n  The report has 2 more warnings.\n\n\
          To continue:\n  ebb destroy OrdersApi {flags}\n\nTo keep it:\n  ebb destroy Other {flags}\n\nDashboard: "
     );
     assert!(text.contains(&rest) && !text.contains('{'), "{text}");
