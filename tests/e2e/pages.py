@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import re
+from pathlib import Path
 
 from app import ROOT
 
 
 def commands(page: str, heading: str) -> list[str]:
     """The shell commands in a section of a page. Only blocks without a language count: the others are not meant for the emulator."""
-    section = (ROOT / page).read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    return commands_in(section)
+    return commands_in(section(ROOT / page, heading))
+
+
+def section(page: Path, heading: str) -> str:
+    return page.read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
 
 
 def commands_in(text: str) -> list[str]:

@@ -1,6 +1,6 @@
 """Tries a release on the emulator: `python tests/trial FOLDER [OLDER]`. `make release` ends with it.
 
-In a copy of the folder, without cargo and checkout, it runs the commands of the README, the guide and the recipes, and asks AWS what they
+In a copy of the folder, without cargo and checkout, it runs the commands of the README and the guide, and asks AWS what they
 did. With the folder of an older release, that one is installed and used first (`upgrade.py`). The installer then upgrades it.
 """
 
@@ -21,7 +21,7 @@ from upgrade import PARAMETERS, Upgrade  # noqa: E402
 
 from aws_cli import aws_cli  # noqa: E402
 from emulator import Emulator, seed  # noqa: E402
-from pages import commands_in  # noqa: E402
+from pages import commands_in, section  # noqa: E402
 
 ARCHITECTURE = "arm64" if platform.machine() in ("arm64", "aarch64") else "x86_64"
 RESOURCES = 84
@@ -36,10 +36,11 @@ def main(release: Path, older: Path | None = None) -> None:
         folder = Path(shutil.copytree(release, Path(empty) / release.name))
         reader = Reader(emulator, Path(empty), tools)
         # The README installs from a clone. The folder has its own commands for that.
-        install, link = commands_in((folder / "docs/guide/installation.md").read_text().split("\n## From a built version\n")[1].split("\n## ")[0])
+        install, link = commands_in(section(folder / "docs/guide/installation.md", "From a built version"))
         readme = [command for command in commands_in((folder / "README.md").read_text()) if not command.startswith(("make ", "cargo "))]
         *guide, remove = commands_in((folder / "docs/guide/team.md").read_text())
-        recipes = commands_in((folder / "docs/guide/recipes.md").read_text())
+        accounts = commands_in(section(folder / "docs/guide/accounts.md", "Add a second account"))
+        previews = commands_in(section(folder / "docs/guide/pipelines.md", "Sweep the previews that are left"))
 
         seed.state_bucket(emulator)
         if older:
@@ -50,7 +51,7 @@ def main(release: Path, older: Path | None = None) -> None:
         if upgrade:
             upgrade.check(folder)
         story = Story(reader, folder)
-        story.follow([link, *readme, *guide, *recipes])
+        story.follow([link, *readme, *guide, *accounts, *previews])
         story.end()
 
         shop = seed.mixed_stack(emulator, RESOURCES, "Shop")
