@@ -43,7 +43,8 @@ def app_settings(stack: Stack | None, given: Settings, *, old_form: bool) -> Set
     elif old_form and not parameters(stack).get(SWITCH) and SWITCH not in given:
         print(f"This installation uses today's role names and result values. For those of version {FIRST}, add {SWITCH}={FIRST}.", flush=True)
     if added := [f"{name}={value}" for name, value in needed.items() if name not in given]:
-        print(f"So that Ebb behaves like version {FIRST}, this command sets {' '.join(added)}. See docs/upgrading.md.", flush=True)
+        print(f"So that Ebb behaves like version {FIRST}, this command sets {' '.join(added)}. "
+              "See docs/reference/older-versions.md.", flush=True)
     return needed | given
 
 

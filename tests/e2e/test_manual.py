@@ -15,7 +15,7 @@ import parameters_page
 
 MANUAL = [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
 # These name what older releases had.
-TODAY = [page for page in MANUAL if page.name != "upgrading.md"]
+TODAY = [page for page in MANUAL if page.name not in ("upgrading.md", "older-versions.md")]
 
 
 def anchors(page: Path) -> set[str]:

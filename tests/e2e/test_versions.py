@@ -25,7 +25,7 @@ def test_the_packages_have_the_version_of_the_changelog() -> None:
 
 
 def test_the_page_about_upgrades_has_steps_and_a_list_for_each_release() -> None:
-    page = (ROOT / "docs/upgrading.md").read_text()
+    page = (ROOT / "docs/upgrading.md").read_text() + (ROOT / "docs/reference/older-versions.md").read_text()
     assert re.findall(r"^## From (.+)$", page, re.MULTILINE) == RELEASED
     assert re.findall(r"^### Since (.+)$", NOTICES.read_text(), re.MULTILINE) == RELEASED[::-1]
 

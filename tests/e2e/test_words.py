@@ -8,8 +8,9 @@ import pytest
 
 from app import ROOT
 
-# The page about upgrades compares releases, and quotes the words of older ones.
-PAGES = ["README.md", *(str(page.relative_to(ROOT)) for page in sorted(ROOT.glob("docs/**/*.md")) if page.name != "upgrading.md")]
+# The pages about upgrades compare releases, and quote the words of older ones.
+UPGRADES = ("upgrading.md", "older-versions.md")
+PAGES = ["README.md", *(str(page.relative_to(ROOT)) for page in sorted(ROOT.glob("docs/**/*.md")) if page.name not in UPGRADES)]
 THING = r"(?:resource|table|bucket|key|database|network|leftover|subnet)s?"
 # Each slip, with a sentence that has it and what to write instead.
 SLIPS = [
