@@ -36,8 +36,11 @@ def test_every_link_of_every_page_has_its_file_and_heading():
     assert [(name, file.name, anchor) for name, file, anchor in every if not file.exists() or anchor and anchor not in anchors(file)] == []
 
 
-def test_the_readme_links_every_page():
-    assert set(MANUAL[1:]) - {file for file, _ in links(ROOT / "README.md")} == set()
+def test_the_readme_links_the_index_and_the_index_every_page():
+    index = ROOT / "docs/README.md"
+    assert (index, "") in links(ROOT / "README.md")
+    assert {page.parent.name for page in MANUAL} >= {"guide", "rules", "reference", "development"}
+    assert set(MANUAL) - {file for file, _ in links(index)} == {index}
 
 
 def test_the_page_of_parameters_is_up_to_date_and_has_all():
