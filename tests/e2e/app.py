@@ -77,7 +77,7 @@ class App:
         """The notification about an ended execution: the event and the message."""
         def sent() -> Any:
             ended = (self.emulator.describe(e["executionArn"]) for e in self.emulator.executions(self.outputs["NotifyStateMachineArn"]))
-            return next((one["output"] for one in ended if one["input"]["execution"] == execution and one["status"] == "SUCCEEDED"), None)
+            return next((one["output"] for one in ended if one["input"].get("execution") == execution and one["status"] == "SUCCEEDED"), None)
 
         return until(sent)
 
