@@ -35,6 +35,7 @@ class Nights:
     size: int
     stacks: dict[str, seed.StackBuilder] = field(default_factory=dict)
     tonight: list[str] = field(default_factory=list)
+    later: list[str] = field(default_factory=list)
     previews: int = 0
 
     def deploy(self, name: str, due: str = "", **tags: str) -> seed.StackBuilder:
@@ -98,7 +99,7 @@ class Nights:
 
     def morning(self) -> None:
         self.tonight = self.deploy_previews(max(1, self.size // 10))
-        self.deploy_previews(max(1, self.size // 20), due="2999-01-01")
+        self.later = self.deploy_previews(max(1, self.size // 20), due="2999-01-01")
         self.run("plan", DENIED)
 
     def parts(self) -> list[Callable[[], None]]:
@@ -115,7 +116,9 @@ class Nights:
         assert {name for name, one in listed.items() if one["needsAttention"]} == NEED_A_PERSON == self.tab("attention")
         assert {name for name, one in listed.items() if {"is": "deletedInPart"} in one["status"]} == {HALF, STOPPED} == self.tab("left")
         going = {*self.tonight, HALF, FULL, DENIED}
-        assert {name for name, one in listed.items() if one["next"]["is"] == "scheduled"} == going == self.tab("next")
+        starts = {name: one["next"]["at"] for name, one in listed.items() if one["next"]["is"] == "scheduled"}
+        assert {name for name, at in starts.items() if at == min(starts.values())} == going
+        assert starts.keys() == {*going, KEPT, *self.later} == self.tab("next")
         assert self.tab("kept") == {KEPT}
 
         history = self.ebb("history", "--since", "1d", "--failed", "--json").json

@@ -26,9 +26,12 @@ def test_the_list_takes_patterns_and_says_which_match_nothing(nights: Nights) ->
     ran = nights.ebb("list", "Preview-*-?oad-*", "stagi", "Preveiw-*", "--json")
     assert (ran.code, [one["stack"] for one in ran.json["stacks"]]) == (0, [KEPT, "Staging"])
     assert "No stack matches Preveiw-*." in ran.err and "stagi" not in ran.err
-    assert "No stack under cdkd/ in bucket cdkd-state-000000000000 matches." in nights.ebb("list", "preview-*").out
+    assert "No stack under cdkd/ in bucket cdkd-state-000000000000 matches." in nights.ebb("list", "review-*").out
+    assert KEPT in nights.ebb("list", "preview-*").out
     row = next(line for line in nights.ebb("list", KEPT).out.splitlines() if line.startswith(KEPT))
-    assert "is kept until" in row and "(by Ana: load test)" in row and "will be deleted" not in row and "teardown starts" not in row
+    assert "is kept until" in row and "; teardown starts " in row and "(by Ana: load test; by the schedule " in row
+    (kept,) = nights.ebb("list", KEPT, "--json").json["stacks"]
+    assert kept["next"]["at"] > kept["status"][0]["kept"]["until"] - 60_000
 
 
 def test_stacks_are_kept_together_or_not_at_all(nights: Nights) -> None:

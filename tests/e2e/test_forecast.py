@@ -1,0 +1,65 @@
+"""When does mine go? The rules are tested in Rust. These tests check that the command, the app and Scheduler work together."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+
+from app import ARTIFACTS, REGION, App, outcome
+from emulator import Emulator, seed, until
+from emulator.command import Command
+from emulator.seed.builder import STATE_BUCKET
+
+DAY = 86_400_000
+
+
+@pytest.fixture(scope="module")
+def app() -> Iterator[App]:
+    with Emulator(wait_scale=0.02) as emulator:
+        yield App.deployed(emulator, AllowDeleteRetained="Shop")
+
+
+@pytest.fixture
+def ebb(app, tmp_path) -> Command:
+    return Command(ARTIFACTS / "ebb", app.emulator.endpoint, tmp_path)
+
+
+def deploy(app, stack, **more):
+    url = app.emulator.client("sqs").create_queue(QueueName=f"{stack}-jobs")["QueueUrl"]
+    row = {"resourceType": "AWS::SQS::Queue", "physicalId": url, "properties": {}, "constructPath": f"{stack}/Api/Jobs/Resource", **more}
+    seed.put_state(app.emulator, STATE_BUCKET, "cdkd", stack, REGION, {"ApiJobs4F2A": row})
+    return url
+
+
+def test_a_leftover_has_its_date_and_a_name_that_flags_take(app, ebb):
+    deploy(app, "Shop", deletionPolicy="Retain")
+    assert outcome(app.tear_down("Shop")) == ("SUCCEEDED", "Deleted")
+    assert "Api/Jobs  stays (no schedule deletes it)" in ebb("leftovers").out
+    added = ebb("schedule", "add", "tidy", "Shop", "--only-leftovers", "--delete-data", "--delete-retained", "--older-than", "14d",
+                "--when", "rate(5 days)", "--yes", "--json")
+    (left,) = ebb("leftovers", "--json").json["leftovers"]
+    assert left["next"]["at"] // 1000 == (added.json["nextStart"] + 10 * DAY) // 1000
+    assert "Api/Jobs  delete starts " in ebb("leftovers").out
+    assert ebb("leftovers", "dismiss", "Shop", "--name", "Api/Jobs", "--yes", "--json").json["dismissed"] == 1
+
+
+def test_a_short_keep_gets_a_warning_and_the_history_names_a_removed_schedule(app, ebb):
+    deploy(app, "Preview-1210")
+    assert ebb("schedule", "add", "previews", "Preview-*", "--notice-hours", "100", "--when", "rate(1 day)", "--yes").code == 0
+    app.emulator.fire_schedule("previews", "ebb")
+    until(lambda: "announced by the sweep previews" in ebb("list", "1210").out)
+    short, long = (ebb("keep", "Preview-1210", "--for", length) for length in ("8h", "5d"))
+    assert (short.code, long.code) == (0, 0)
+    assert "The keep expires before" in short.out + short.err and "Warning" not in long.out + long.err
+    app.emulator.client("scheduler").delete_schedule(Name="previews", GroupName="ebb")
+    assert "schedule previews" in ebb("history", "previews").out
+
+
+def test_a_confirmed_teardown_whose_plan_is_refused_needs_attention(app, ebb):
+    url = deploy(app, "Data")
+    setting = {"resourceType": "AWS::SSM::Parameter", "physicalId": "/jobs", "properties": {"Value": url}}
+    seed.put_state(app.emulator, STATE_BUCKET, "cdkd", "Web", REGION, {"Setting": setting})
+    for words, needs_attention in ((["plan"], False), (["destroy", "--yes"], True)):
+        assert ebb(*words, "Data").code == 2
+        assert ebb("list", "Data", "--json").json["stacks"][0]["needsAttention"] == needs_attention
