@@ -135,6 +135,14 @@ def test_unrelated_stacks_are_planned_once_and_run_together(fast_app, ebb, stack
     assert in_json == [stack.name for stack in three] and table(ran.out) == [[stack.name, "deleted"] for stack in three]
 
 
+def test_the_plan_offers_one_command_for_all_stacks(ebb, stacks):
+    data, api = stacks("Data", "Api")
+    imports(data, api)
+    plan = ebb("plan", data.name, api.name, "--delete-data")
+    assert table(plan.out) == [[api.name, "would be deleted"], [data.name, "would be deleted"]] and plan.out.count("ebb destroy") == 1
+    assert plan.command("To tear all of them down") == f"ebb destroy {api.name} {data.name} --delete-data"
+
+
 def test_a_wrong_answer_to_the_last_question_deletes_nothing(fast_app, ebb, stacks):
     data, api = stacks("Data", "Api")
     variable(data, api)

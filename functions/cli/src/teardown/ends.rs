@@ -86,11 +86,24 @@ impl<'a> Ends<'a> {
     }
 
     pub(super) fn end(&self, n: usize, ended: Ended) {
+        self.set(n, Stage::Ended(self.tell(n, ended)));
+    }
+
+    /// The same, but no command is made of the installation's `nextInputs`.
+    pub(super) fn end_without_commands(&self, n: usize, mut ended: Ended) {
+        let inputs = ended.json.as_object_mut().and_then(|members| members.remove("nextInputs"));
+        let mut ended = self.tell(n, ended);
+        crate::request::set(&mut ended.json, "nextInputs", inputs);
+        self.set(n, Stage::Ended(ended));
+    }
+
+    fn tell(&self, n: usize, ended: Ended) -> Ended {
         let Steps { global, screen, .. } = self.steps;
-        self.set(n, Stage::Ended(show::end_in_words(ended, self.entries[n].request, global, screen)));
+        let ended = show::end_in_words(ended, self.entries[n].request, global, screen);
         if self.entries.len() > 1 {
             screen.line("");
         }
+        ended
     }
 
     pub(super) fn has_ended(&self, n: usize) -> bool {

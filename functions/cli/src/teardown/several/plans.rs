@@ -3,11 +3,13 @@
 use std::collections::BTreeSet;
 
 use ebb_core::request::PlanName;
+use ebb_core::request::command::option_flags;
 use ebb_core::{RunOutput, RunResult};
 use futures::future::try_join_all;
 use serde_json::Value;
 
 use super::{Agreed, Planned, Several, result_of};
+use crate::advice;
 use crate::ended::Ended;
 use crate::error::{ExitCode, Result};
 use crate::request::set;
@@ -24,14 +26,30 @@ impl Several<'_> {
         let ends = self.ends();
         for (n, Planned { plan, .. }) in self.plan_all().await? {
             let request = self.stacks[n].request;
-            let mut ended = if self.stops_its_cycle(n, &plan) { self.not_clean(n, plan) } else { self.steps.show(plan, request) };
-            // By itself, the stack would not be torn down as this plan says.
-            if !self.steps.screen.is_json && ended.exit_code() == 0 {
-                ended.json["nextInputs"] = Value::Array(Vec::new());
+            let ended = if self.stops_its_cycle(n, &plan) { self.not_clean(n, plan) } else { self.steps.show(plan, request) };
+            let is_tied = self.before(n).next().is_some() || self.is_in_cycle(n);
+            // The command for one such stack would not do what this plan shows. A person gets one command for all.
+            if ended.exit_code() == 0 && (is_tied || !self.steps.screen.is_json) {
+                ends.end_without_commands(n, ended);
+            } else {
+                ends.end(n, ended);
             }
-            ends.end(n, ended);
         }
-        Ok(ends.exit_code())
+        let code = ends.exit_code();
+        drop(ends);
+        if code == 0 {
+            self.offer_teardown();
+        }
+        Ok(code)
+    }
+
+    fn offer_teardown(&self) {
+        let Some((first, others)) = self.stacks.split_first() else { return };
+        let words = others.iter().map(|other| other.named.stack.clone()).chain(option_flags(first.request)).collect();
+        if let Some(next) = advice::ebb(self.steps.global).next("To tear all of them down", "destroy", words, first.request) {
+            self.steps.screen.line("");
+            self.steps.screen.command(&next.effect, &next.command);
+        }
     }
 
     /// Shows all plans, and then asks for each stack that would start.
@@ -139,8 +157,12 @@ impl Several<'_> {
         request
     }
 
+    fn is_in_cycle(&self, n: usize) -> bool {
+        self.group.stacks.get(n).is_some_and(|row| !row.goes_with.is_empty())
+    }
+
     fn stops_its_cycle(&self, n: usize, plan: &Plan) -> bool {
-        self.group.stacks.get(n).is_some_and(|row| !row.goes_with.is_empty()) && !result_of(&plan.ended).is_clean_plan()
+        self.is_in_cycle(n) && !result_of(&plan.ended).is_clean_plan()
     }
 
     /// Shows a plan with which a cycle cannot be deleted, and returns the end of its stack.
