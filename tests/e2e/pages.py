@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 from app import ROOT
+from transcripts import steps_in
 
 
 def commands(page: str, heading: str) -> list[str]:
-    """The shell commands in a section of a page. Only blocks without a language count: the others are not meant for the emulator."""
+    """The shell commands in a section of a page."""
     return commands_in(section(ROOT / page, heading))
 
 
@@ -18,6 +18,4 @@ def section(page: Path, heading: str) -> str:
 
 
 def commands_in(text: str) -> list[str]:
-    blocks = re.findall(r"^```(\w*)\n(.*?)^```$", text, re.M | re.S)
-    lines = [line for language, block in blocks if not language for line in block.replace("\\\n", " ").splitlines()]
-    return [line for line in lines if not line.startswith("#")]
+    return [step.command for step in steps_in(text)]

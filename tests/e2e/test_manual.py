@@ -9,6 +9,7 @@ from pathlib import Path
 
 from app import ROOT
 from render import render
+from transcripts import steps_in
 
 sys.path.append(str(ROOT / ".ci"))
 import parameters_page
@@ -57,7 +58,7 @@ def test_every_make_command_parameter_and_flag_exists():
     named = set(re.findall(r'["` ]([A-Z][a-z]\w+)=', "\n".join(re.findall(r"infra/(?:deploy|configure) [^`\n]+", text))))
     assert len(named) > 10 and named - parameters == {"Name"}
     flags = set(re.findall(r"^\| `(--[a-z-]+)", (ROOT / "docs/reference/flags.md").read_text(), re.M))
-    used = set(re.findall(r" (--[a-z-]+)", "\n".join(re.findall(r"(?:^|`)ebb [^`\n]+", text, re.M))))
+    used = set(re.findall(r" (--[a-z-]+)", "\n".join(re.findall(r"(?:^|^\$ |`)ebb [^`\n]+", text, re.M))))
     assert len(used) > 10 and used - flags == {"--help"}
 
 
@@ -78,3 +79,17 @@ def test_the_pages_for_developers_name_only_code_that_exists():
     text = "".join(page.read_text() for page in ROOT.glob("docs/development/*.md"))
     paths = re.findall(r"`((?:functions|infra|tests)/[\w./-]+)`", text)
     assert len(paths) > 20 and [path for path in paths if not (ROOT / path).exists()] == []
+
+
+def test_a_transcript_allows_other_times_but_no_other_words():
+    (step,) = steps_in("```console\n$ ebb list\nA  kept until today at 21:00\n…\nDone.\n```")
+    assert step.command == "ebb list" and step.agrees_with("A kept until Sat, 2 Jan at 08:15\nB stays\nDone.\n")
+    for other in ("A deleted today at 21:00\nDone.", "A kept until today at 21:00", "A kept until today at 21:00\nDone.\nError"):
+        assert not step.agrees_with(other)
+
+
+def test_the_list_at_the_top_of_the_readme_is_that_of_the_guide():
+    """`tests/trial` compares the guide's with a real run."""
+    readme, guide = (next(step for step in steps_in((ROOT / page).read_text()) if step.command == "ebb list 'Preview-*'")
+                     for page in ("README.md", "docs/guide/team.md"))
+    assert readme.shown and readme.agrees_with(guide.shown)

@@ -1,7 +1,8 @@
 """Tries a release on the emulator: `python tests/trial FOLDER [OLDER]`. `make release` ends with it.
 
-In a copy of the folder, without cargo and checkout, it runs the commands of the README and the guide, and asks AWS what they
-did. With the folder of an older release, that one is installed and used first (`upgrade.py`). The installer then upgrades it.
+In a copy of the folder, without cargo and checkout, it runs the commands of the README and the guide, compares their output with the pages, and
+asks AWS what they did.
+With the folder of an older release, that one is installed and used first (`upgrade.py`). The installer then upgrades it.
 """
 
 from __future__ import annotations
@@ -21,7 +22,8 @@ from upgrade import PARAMETERS, Upgrade  # noqa: E402
 
 from aws_cli import aws_cli  # noqa: E402
 from emulator import Emulator, seed  # noqa: E402
-from pages import commands_in, section  # noqa: E402
+from pages import section  # noqa: E402
+from transcripts import steps_in  # noqa: E402
 
 ARCHITECTURE = "arm64" if platform.machine() in ("arm64", "aarch64") else "x86_64"
 RESOURCES = 84
@@ -36,22 +38,24 @@ def main(release: Path, older: Path | None = None) -> None:
         folder = Path(shutil.copytree(release, Path(empty) / release.name))
         reader = Reader(emulator, Path(empty), tools)
         # The README installs from a clone. The folder has its own commands for that.
-        install, link = commands_in(section(folder / "docs/guide/installation.md", "From a built version"))
-        readme = [command for command in commands_in((folder / "README.md").read_text()) if not command.startswith(("make ", "cargo "))]
-        *guide, remove = commands_in((folder / "docs/guide/team.md").read_text())
-        accounts = commands_in(section(folder / "docs/guide/accounts.md", "Add a second account"))
-        previews = commands_in(section(folder / "docs/guide/pipelines.md", "Sweep the previews that are left"))
+        install, link = steps_in(section(folder / "docs/guide/installation.md", "From a built version"))
+        from_install = steps_in((folder / "README.md").read_text().split("\n## Install\n")[1])
+        readme = [step for step in from_install if not step.command.startswith(("make ", "cargo "))]
+        *guide, remove = steps_in((folder / "docs/guide/team.md").read_text())
+        accounts = steps_in(section(folder / "docs/guide/accounts.md", "Add a second account"))
+        previews = steps_in(section(folder / "docs/guide/pipelines.md", "Sweep the previews that are left"))
 
         seed.state_bucket(emulator)
         if older:
             reader.runs(older, f"infra/deploy Architecture={ARCHITECTURE} {PARAMETERS}")
         upgrade = Upgrade(reader, older) if older else None
         # The emulator runs the functions on this machine.
-        reader.runs(folder, f"{install} Architecture={ARCHITECTURE}")
+        reader.runs(folder, f"{install.command} Architecture={ARCHITECTURE}")
         if upgrade:
             upgrade.check(folder)
         story = Story(reader, folder)
-        story.follow([link, *readme, *guide, *accounts, *previews])
+        # After an upgrade, the screens also show the older version's stacks and schedules.
+        story.follow([link, *readme, *guide, *accounts, *previews], compares_output=not upgrade)
         story.end()
 
         shop = seed.mixed_stack(emulator, RESOURCES, "Shop")
@@ -60,7 +64,7 @@ def main(release: Path, older: Path | None = None) -> None:
         left = [name for name in shop.survivors() if not shop.rows[name].get("deletionPolicy", "").startswith("Retain")]
         expect(not left, f"AWS still has {', '.join(left)}")
         wait_until_idle(emulator)
-        reader.runs(folder, remove)
+        reader.runs(folder, remove.command)
         expect(not emulator.client("cloudformation").describe_stacks()["Stacks"], "Ebb was not removed")
     begins = f"upgrades {older.name}" if older else "installs Ebb"
     print(f"\nThe release in {release} {begins}, follows the guide, tears down {len(shop.rows)} resources on {ARCHITECTURE}, and removes Ebb.")

@@ -8,12 +8,13 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from reader import OTHER_ACCOUNT, Reader, expect
+from reader import EBBS_ACCOUNT, OTHER_ACCOUNT, Reader, expect
 
 import fleet
 from app import ACCOUNT, REGION
 from emulator import Emulator, seed, until
 from mails import Mailbox
+from transcripts import Step
 
 MACHINES = ("TeardownStateMachineArn", "SweepStateMachineArn", "KeeperStateMachineArn", "NotifyStateMachineArn")
 
@@ -83,11 +84,15 @@ class Story:
             ("ebb sweep 'Preview-*'", lambda _: expect(self.their_parameters() == [], "Preview-7 is not torn down")),
         ]
 
-    def follow(self, commands: list[str]) -> None:
-        for command in commands:
-            said = self.reader.runs(self.folder, command)
-            if self.checks and command.startswith(self.checks[0][0]):
+    def follow(self, steps: list[Step], *, compares_output: bool) -> None:
+        outdated = []
+        for step in steps:
+            said = self.reader.runs(self.folder, step.command)
+            if compares_output and not step.agrees_with(said.replace(ACCOUNT, EBBS_ACCOUNT)):
+                outdated.append(step.command)
+            if self.checks and step.command.startswith(self.checks[0][0]):
                 self.checks.pop(0)[1](said)
+        expect(not outdated, f"the manual shows other output for {outdated}")
 
     def end(self) -> None:
         expect(not self.checks, f"the manual no longer has {[start for start, _ in self.checks]}")
