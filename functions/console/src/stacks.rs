@@ -69,7 +69,7 @@ fn tabs(show: Show, all: &[ListedStack], find: &str, widget: &Widget<'_>) -> Mar
     };
     html! {
         form.tabs {
-            (tab("All", Show::All)) (tab("Needs attention", Show::Attention)) (tab("Deleted next", Show::Next))
+            (tab("All", Show::All)) (tab("Needs attention", Show::Attention)) (tab("Scheduled", Show::Next))
             (tab("Deleted in part", Show::Left)) (tab("Kept", Show::Kept))
             span.find {
                 input name="find" value=(find) placeholder="Name, owner or region" aria-label="Name, owner or region";
