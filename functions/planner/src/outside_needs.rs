@@ -43,7 +43,10 @@ pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>)
 
 /// That includes the run's own leftovers, which another stack can import.
 pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<Seen>> {
-    let mut needs = in_other_stacks(at, record, graph).await?;
+    let mut needs = in_other_stacks(at, record, Outside::of(record, graph)).await?;
+    for need in in_other_stacks(at, record, Outside::if_dismissed(record, graph)).await? {
+        needs.push(Seen { holder: need.holder.if_dismissed(), ..need });
+    }
     for (node, holder) in needs_inside(record, graph) {
         needs.extend(mark(at, record, &at.run.key(), node, vec![holder]));
     }
@@ -52,8 +55,8 @@ pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Grap
 
 /// A state or a list that Ebb cannot read gets marks only for its passwords, but Ebb deletes nothing of it either. A sweep of
 /// leftovers adds the others once it is repaired.
-async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<Seen>> {
-    let Some(outside) = Outside::of(record, graph) else { return Ok(Vec::new()) };
+async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, outside: Option<Outside<'_>>) -> Result<Vec<Seen>> {
+    let Some(outside) = outside else { return Ok(Vec::new()) };
     // The states come first: a resource that leaves one meanwhile is in a list by then.
     let states = at.states().await?.states;
     let may_be_needed = |state: &IndexedState| match &state.content {

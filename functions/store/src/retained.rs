@@ -84,6 +84,9 @@ pub(crate) fn needs_mark(entry: &Entry) -> bool {
 pub(crate) async fn mark_dismissal(bucket: &dyn Bucket, key: &StackKey, entry: &Entry) -> Result<()> {
     let place = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..Run::default() };
     let node = Node { id: entry.id.clone(), ..Node::new(&key.stack, entry.row()) };
+    for path in &entry.facts.marks {
+        marks::change(bucket, path, |mark| mark.note_dismissal(entry, key)).await?;
+    }
     marks::add(bucket, &key_of(&place, &node), &[Holder::dismissal(key, entry)]).await
 }
 

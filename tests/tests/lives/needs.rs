@@ -295,3 +295,23 @@ fn leftovers_that_no_one_uses_get_no_marks() {
     story.tidy();
     story.check(story.stored().iter().all(|path| !path.starts_with("ebb/retained/")), "there is no mark");
 }
+
+#[test]
+fn a_dismissal_protects_the_parent_of_its_resource_at_once() {
+    for (is_imported, is_dismissed) in [(false, true), (false, false), (true, true), (true, false)] {
+        let (mut story, events) = (Story::default(), topic("Events"));
+        let hook = subscription("Hook", &events).retained();
+        if is_imported {
+            leave(&mut story, "Preview1", &[&events.retained(), &hook]);
+            story.import("Base", &events);
+        } else {
+            story.deploy("Base", &[&events]);
+            leave(&mut story, "Preview1", &[&hook]);
+        }
+        if is_dismissed {
+            story.dismiss("Preview1", &hook);
+        }
+        story.tear_down("Base", json!({}));
+        if is_dismissed { story.stays(&[&events, &hook]) } else { story.is_gone(&[&events]) }
+    }
+}

@@ -95,6 +95,8 @@ pub struct Holder {
     /// The type of the resource that it needs. `None` for a key, and before version 4.
     marked_type: Option<String>,
     found_as: FoundAs,
+    /// It does not count until someone dismisses its resource. A dismissal reads no state, so a run prepares the entry.
+    awaits_dismissal: bool,
     /// For a copy: the first run that has written this entry. It stands for the copies of the runs from that one to `run_id`.
     first_run_id: Option<String>,
     /// The other regions in which it has data.

@@ -60,6 +60,17 @@ pub(super) fn replica_regions(row: &Row, region: &str) -> BTreeSet<String> {
 }
 
 impl Mark {
+    /// Lets the entries count that have waited for the dismissal of `entry` in the list `list`.
+    #[doc(hidden)]
+    pub fn note_dismissal(&mut self, entry: &Entry, list: &StackKey) {
+        for mut holder in std::mem::take(&mut self.holders) {
+            if holder.compare_entry(entry, list) != Sameness::Different {
+                holder.awaits_dismissal = false;
+            }
+            self.add(&holder);
+        }
+    }
+
     /// Adds an entry unless the mark says the same already, whichever run has written that.
     #[doc(hidden)]
     pub fn note(&mut self, new: &Holder) {
@@ -110,6 +121,15 @@ impl Holder {
         self.found_as == FoundAs::LeftWithIt
     }
 
+    #[doc(hidden)]
+    pub fn if_dismissed(self) -> Holder {
+        Holder { awaits_dismissal: true, ..self }
+    }
+
+    pub(crate) fn awaits_dismissal(&self) -> bool {
+        self.awaits_dismissal
+    }
+
     pub(crate) fn while_in_use(self) -> Holder {
         Holder { found_as: FoundAs::InUse, ..self }
     }
@@ -144,6 +164,7 @@ impl Holder {
         let says_as_much = (self.kind, self.found_as, self.is_inside) == (new.kind, new.found_as, new.is_inside)
             && (self.marked_type.is_none() || self.marked_type == new.marked_type)
             && (self.key.is_none() || self.key == new.key)
+            && (!self.awaits_dismissal || new.awaits_dismissal)
             && self.replicas.is_superset(&new.replicas);
         self.is_unread || says_as_much && self.known().compare(&new.known()) == Sameness::Same
     }

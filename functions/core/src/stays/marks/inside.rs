@@ -6,7 +6,7 @@
 //!
 //! What CDK retains by default needs only keys, so an ordinary preview writes no such mark.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_types::Method;
 
@@ -27,11 +27,17 @@ pub fn needs_inside<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, 
     };
     // For the marked resource and the one that needs it: whether the first stays in its state.
     let mut needs: BTreeMap<(usize, usize), bool> = BTreeMap::new();
+    let mut if_dismissed: BTreeSet<(usize, usize)> = BTreeSet::new();
     for survivor in Outside::survivors(record, nodes, &links) {
         let by = &nodes[survivor.node];
         // An adoption writes marks of its own.
         if !is_left_in_aws(by) || listed.adopted.contains(&by.id) {
             continue;
+        }
+        for parent in links.from(survivor.node, Link::Parent) {
+            if is_left_in_aws(&nodes[parent]) && !only_serves(&links, survivor, parent, Link::Parent) {
+                if_dismissed.insert((parent, survivor.node));
+            }
         }
         for step in steps(&links, survivor, |_| true) {
             let needed = &nodes[step.node];
@@ -48,7 +54,10 @@ pub fn needs_inside<'a>(record: &RunRecord, graph: &'a Graph) -> Vec<(&'a Node, 
         holder.is_inside = is_inside;
         (&nodes[marked], holder)
     };
-    needs.into_iter().map(entry).collect()
+    if_dismissed.retain(|need| !needs.contains_key(need));
+    let prepared =
+        if_dismissed.into_iter().map(|need| entry((need, false))).map(|(marked, holder)| (marked, holder.if_dismissed()));
+    needs.into_iter().map(entry).chain(prepared).collect()
 }
 
 /// Keys and passwords have their marks already.

@@ -62,7 +62,11 @@ impl<'a> Marked<'a> {
         let is_shown_by_list = |holder: &Holder| {
             holder.is_left_with_it() && self.run.options.only_leftovers.is_some() && holder.stack() == Some(self.run.key())
         };
-        holders.iter().filter(|holder| !holder.kind.is_choice() && !is_shown_by_list(holder)).filter(counts).collect()
+        holders
+            .iter()
+            .filter(|holder| !holder.kind.is_choice() && !holder.awaits_dismissal() && !is_shown_by_list(holder))
+            .filter(counts)
+            .collect()
     }
 }
 

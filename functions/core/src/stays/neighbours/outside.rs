@@ -41,6 +41,23 @@ impl<'a> Outside<'a> {
         (!words.is_empty()).then_some(Outside { record, nodes, survivors, words })
     }
 
+    /// The same as if someone had dismissed the retained parts whose parents the run does not record. The parent is all that a
+    /// dismissed resource needs of another stack beyond what its `DeletionPolicy` protects.
+    #[doc(hidden)]
+    pub fn if_dismissed(record: &'a RunRecord, graph: &'a Graph) -> Option<Self> {
+        let (nodes, links) = (graph.nodes(), Links::of(graph, &record.run.region));
+        let has_parent_outside = |&node: &usize| {
+            record.resources.get(&nodes[node].id).and_then(cause_of) == Some(Cause::Policy)
+                && ebb_types::parts::deleted_with(&nodes[node].row.resource_type)
+                    .is_some_and(|name| nodes[node].row.properties.contains_key(name))
+                && links.from(node, Link::Parent).is_empty()
+        };
+        let parts = (0..nodes.len()).filter(has_parent_outside);
+        let survivors: BTreeSet<Survivor> = parts.map(|node| Survivor { node, cause: Cause::Request }).collect();
+        let words: BTreeSet<Hash> = survivors.iter().flat_map(|survivor| links.needed_outside(survivor.node)).collect();
+        (!words.is_empty()).then_some(Outside { record, nodes, survivors, words })
+    }
+
     /// All retained resources, with each of their causes.
     pub(crate) fn survivors(record: &RunRecord, nodes: &[Node], links: &Links<'_>) -> BTreeSet<Survivor> {
         let cause = |node: usize| {
