@@ -39,6 +39,7 @@ pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Optio
         choices: advice.choices,
         refusal: run_error.and_then(|run_error| run_error.refusal),
         used_by: advice.used_by,
+        is_keep_misnamed: run_error.is_some_and(|run_error| run_error.is_keep_misnamed),
         locked: run_error.and_then(|run_error| run_error.locked.clone()),
         warning_kinds: record.warning_kinds.iter().map(|(kind, warning)| (*kind, text::brief(warning, MAX_REASON))).collect(),
         left: causes(record, if is_dry_run { &[] } else { &[Status::Failed, Status::Skipped] })
@@ -64,6 +65,7 @@ pub(crate) fn without_record(run: &Run, run_error: &RunError) -> FinishAnswer {
         refusal: run_error.refusal,
         used_by: run_error.used_by.clone(),
         locked: run_error.locked.clone(),
+        is_keep_misnamed: run_error.is_keep_misnamed,
         ..output(run, run_error.run_result, &run_error.message)
     };
     answer(run, &output)

@@ -190,3 +190,16 @@ async fn the_neighbour_in_a_container_is_advised_before_a_retry() {
     app.bucket.raw_put("ebb/kept/cdkd/Web/us-east-1.json", r#"{"until": "2099-01-31"}"#);
     assert_eq!(commands(&json!({"stack": "S"}), &app.tear_down(json!({})).await)[0], "ebb plan Web");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_release_is_advised_only_for_the_object_that_it_removes() {
+    for (object, expected) in [("ebb/kept/cdkd/S/us-east-1.json", "ebb release S"), ("ebb/kept/cdkd/s.txt", "")] {
+        let app = App::with(json!({"Jobs": row(QUEUE, json!({}))}));
+        app.bucket.raw_put(object, r#"{"until": "2099-01-31"}"#);
+        let refused = app.tear_down(json!({})).await;
+        assert_eq!(commands(&json!({"stack": "S"}), &refused).concat(), expected);
+        assert_eq!(refused.message.contains(object), expected.is_empty());
+        app.bucket.raw_delete(object);
+        assert_eq!(app.tear_down(json!({})).await.result, RunResult::Deleted);
+    }
+}

@@ -99,6 +99,7 @@ impl RunResult {
             refusal: None,
             used_by: None,
             locked: None,
+            is_keep_misnamed: false,
             choices: Vec::new(),
         }
     }
@@ -138,6 +139,9 @@ pub struct RunError {
     /// For `LockHeld`: which lock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub locked: Option<Box<Locked>>,
+    /// For `Kept`: the keep is an object under another name, which `ebb release` does not remove. The message names it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_keep_misnamed: bool,
     /// Ways out for a person. The message names no option that Ebb's administrator can forbid: these do.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub choices: Vec<Choice>,
@@ -163,6 +167,9 @@ impl RunError {
 
     /// What a person does next.
     pub fn next_step(&self) -> &'static str {
+        if self.is_keep_misnamed {
+            return "wait until the keep expires, or delete the object that the message names, then start again";
+        }
         if self.used_by.as_ref().is_some_and(|used_by| used_by.is_stuck || !used_by.together.is_empty()) {
             return "resolve the cycle as the message says";
         }
@@ -198,6 +205,9 @@ impl RunError {
         }
         if let Some(locked) = &self.locked {
             cause["locked"] = json!(locked);
+        }
+        if self.is_keep_misnamed {
+            cause["isKeepMisnamed"] = true.into();
         }
         cause.to_string()
     }

@@ -121,7 +121,9 @@ pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Millis) ->
             format!(", but {object} in the state bucket cannot be read: {why}. To release the stack, delete that object")
         }
     };
-    Err(Refusal::Kept.because(format!("Kept: {stack} is kept{how}")))
+    let mut refusal = Refusal::Kept.because(format!("Kept: {stack} is kept{how}"));
+    refusal.is_keep_misnamed = !is_usual;
+    Err(refusal)
 }
 
 #[cfg(test)]

@@ -122,6 +122,7 @@ impl Ways<'_> {
             (Some(Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid), _) => {
                 again("To tear it down as it is now")
             }
+            (Some(Refusal::Kept), _) if output.is_keep_misnamed => None,
             (Some(Refusal::Kept), _) => at_home("To release it", "release", root_of(self.stack())),
             (Some(Refusal::Paused), _) => again("To start again after the pause"),
             (_, RunResult::LockError) => at_home("To remove the lock, if the message advises that", "unlock", locked_stack),

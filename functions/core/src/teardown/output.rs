@@ -47,6 +47,9 @@ pub struct RunOutput {
     pub used_by: Option<Box<UsedBy>>,
     /// For `LockHeld`: which lock.
     pub locked: Option<Box<Locked>>,
+    /// For `Kept`: the keep is an object under another name, which `ebb release` does not remove. The message names it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_keep_misnamed: bool,
     /// What to do next.
     pub next_step: Option<String>,
     /// Inputs for a new start. If there are several, choose one.
