@@ -182,6 +182,11 @@ def test_a_refused_stack_blocks_what_it_needs_and_not_what_it_shares(fast_app, e
     assert is_whole(fast_app, data) and is_whole(fast_app, api) and twin.survivors() == ["Jobs"]
     assert ran.err.count("the bucket is not empty") == 1 and f"Started the teardown of {api.name}" not in ran.err
     assert "Refused" in json.dumps(fast_app.notification(lines(ran)[0]["execution"]))
+    assert table(plan.err) == [[api.name, "would be refused"], [twin.name, "would be deleted"], [data.name, "would be refused"]]
+    assert plan.err.count(" first.") == 1
+    for effect in ("To delete them too", "To tear it down after that"):
+        assert ebb.shell(f"{plan.command(effect)} --yes").code == 0
+    assert data.survivors() == api.survivors() == []
 
 
 def test_without_plans_a_stack_whose_dry_run_fails_comes_last(fast_app, ebb, stacks):

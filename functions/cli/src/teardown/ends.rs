@@ -149,13 +149,16 @@ impl<'a> Ends<'a> {
 
     fn print_table(&self) {
         let Steps { global, screen, .. } = self.steps;
+        let is_plan = self.steps.mode == Mode::OnlyPlan;
         let status = |entry: &Entry<'_>| {
             Status::new(match &*entry.stage.borrow() {
-                Stage::NotStarted => screen.paint(Tone::Soft, Outcome::NotStarted.words(self.steps.mode == Mode::OnlyPlan)),
+                Stage::NotStarted => screen.paint(Tone::Soft, Outcome::NotStarted.words(is_plan)),
                 Stage::Started | Stage::LeftRunning(_) => screen.paint(Tone::Note, "started"),
                 Stage::Ended(ended) => {
                     let view = show::view(ended, entry.request, global);
-                    screen.paint(view.outcome.tone().into(), &view.headline)
+                    // The output of a refusal does not tell whether it is that of a plan.
+                    let words = if is_plan == view.is_plan { view.headline.as_str() } else { view.outcome.words(is_plan) };
+                    screen.paint(view.outcome.tone().into(), words)
                 }
             })
         };

@@ -24,12 +24,14 @@ impl Several<'_> {
     /// `ebb plan`.
     pub(in crate::teardown) async fn show_plans(&self) -> Result<ExitCode> {
         let ends = self.ends();
-        for (n, Planned { plan, .. }) in self.plan_all().await? {
+        let plans = self.plan_all().await?;
+        let is_one_command_enough = !self.steps.screen.is_json && self.stacks.iter().all(|stack| !stack.stays.get());
+        for (n, Planned { plan, .. }) in plans {
             let request = self.stacks[n].request;
             let ended = if self.stops_its_cycle(n, &plan) { self.not_clean(n, plan) } else { self.steps.show(plan, request) };
             let is_tied = self.before(n).next().is_some() || self.is_in_cycle(n);
-            // The command for one such stack would not do what this plan shows. A person gets one command for all.
-            if ended.exit_code() == 0 && (is_tied || !self.steps.screen.is_json) {
+            // The command for one such stack would not do what this plan shows.
+            if ended.exit_code() == 0 && (is_tied || is_one_command_enough) {
                 ends.end_without_commands(n, ended);
             } else {
                 ends.end(n, ended);
@@ -157,7 +159,7 @@ impl Several<'_> {
         request
     }
 
-    fn is_in_cycle(&self, n: usize) -> bool {
+    pub(super) fn is_in_cycle(&self, n: usize) -> bool {
         self.group.stacks.get(n).is_some_and(|row| !row.goes_with.is_empty())
     }
 

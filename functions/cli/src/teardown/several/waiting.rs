@@ -1,5 +1,6 @@
 //! The end of a stack that does not start, because another one stays.
 
+use ebb_core::base::refusal::Choice;
 use ebb_core::{RunOutput, RunResult};
 use serde_json::json;
 
@@ -37,7 +38,7 @@ impl Several<'_> {
                 format!("it can only be deleted together with {other}, which is not deleted, so nothing of it was changed")
             }
             (None, Some(other)) if row.is_some() => {
-                format!("{other} needs it and is not deleted, so nothing of it was changed. Tear down {other} first")
+                format!("{other} needs it and is not deleted, so nothing of it was changed")
             }
             (None, needing) => {
                 // The installation's own refusal names the imports and the ways out.
@@ -57,6 +58,12 @@ impl Several<'_> {
 
     pub(super) fn not_started(&self, n: usize, result: RunResult, why: &str) -> Ended {
         let region = Some(self.stacks[n].named.region.clone()).filter(|region| !region.is_empty());
-        Ended { json: json!(RunOutput { region, ..RunOutput::new(result, why) }) }
+        let mut output = RunOutput { region, ..RunOutput::new(result, why) };
+        if self.is_in_cycle(n) {
+            output.next_step = Some("remove the cause, and then name all stacks of the cycle in one command again".to_owned());
+        } else {
+            output.choices.push(Choice { effect: "To tear it down after that".to_owned(), set: Default::default() });
+        }
+        Ended { json: json!(output) }
     }
 }
