@@ -198,6 +198,7 @@ def test_a_sweep_continues_if_one_account_cannot_be_read(strict_rights: App, tar
     assert (unread["error"], unread["account"], unread["regions"], read["error"]) == ("AccessDenied", OTHER, ["eu-central-1"], None)
     assert "sts:AssumeRole" in unread["message"], unread
     mail = strict_rights.notification(found["executionArn"])
-    assert f"Could not be read:\n  account {OTHER}, region eu-central-1, prefix cdkd: AccessDenied - " in mail["text"]
-    assert f"Deleted:\n  {target.name} in {target.region} of account {OTHER}: Deleted\n" in mail["text"]
+    _, place, why = mail["text"].split("\nCould not be read")[1].splitlines()[:3]
+    assert place == f"  account {OTHER}, region eu-central-1, prefix cdkd" and why.endswith("(AccessDenied).")
+    assert f"Stacks:\n  {target.name} in {target.region} of account {OTHER}: deleted\n" in mail["text"]
     assert list(found["output"]["counts"].values())[:2] == [1, 1] and "wrong-external-id" not in json.dumps(found["cause"])

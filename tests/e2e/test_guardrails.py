@@ -71,7 +71,7 @@ def test_a_keep_that_a_person_wrote_holds(app: App) -> None:
     app.put(key, {"version": 1, "until": "2021-01-31", "who": "Ana", "why": "load test"})
     misnamed = "ebb/kept/cdkd/kept.json"
     app.put(misnamed, '\ufeff{"until": "2099-01-31"}\r\n'.encode())
-    stays(app, stack, f"until Sat, 31 Jan 2099 at 23:59 UTC. Somebody gave no reason. To release it, delete {misnamed}")
+    stays(app, stack, f"until Sat, 31 Jan 2099 at 23:59 UTC. Somebody gave no reason. The keep is the object {misnamed}")
     app.emulator.direct_client("s3").delete_object(Bucket=STATE_BUCKET, Key=misnamed)
     goes(app, stack)
 
