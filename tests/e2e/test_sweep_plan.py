@@ -84,7 +84,7 @@ def test_a_failed_sweep_has_commands_for_the_stacks_for_which_its_output_has_no_
     names = [f"Held-{number}-{'x' * 110}" for number in range(14)]
     chain(app, names)
     app.put(f"cdkd/{max(names)}/{REGION}/lock.json", {"owner": "maria@build-7:1", "timestamp": 1, "expiresAt": 32503680000000})
-    ended = ebb("sweep", "Held-*", "--yes", "--json")
+    ended = ebb("sweep", "Held-*", "--yes", "--json", "--verbose")
     assert ended.code == 2 and ended.json["more"]["stacks"] > 0 and "(cut)" not in ended.err
     assert [name for name in names if not re.search(rf"^  ebb destroy {name}\b", ended.err, re.M)] == []
 
