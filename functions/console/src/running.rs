@@ -30,7 +30,7 @@ fn notice(sweep: &Announcement, widget: &Widget<'_>) -> Markup {
     html! {
         div.card.note {
             h3 { (count(stacks.len(), "stack")) " will be deleted " (widget.when(sweep.until)) }
-            p.small.soft { "In " (roughly(left)) ", by the sweep " (sweep.name) ". A stack that is kept or changed before then stays." }
+            p.small.soft { "In " (roughly(left)) ", by the sweep " (sweep.name) ". A stack stays if it is deployed again before then, or if it is still kept then." }
             (bullets(&stacks, MAX_STACKS, |stack| html! {
                 b { (text::display(&stack.stack)) } " " span.small.soft { (text::display(&stack.region)) }
             }))

@@ -251,6 +251,9 @@ async fn dismiss(answers: &Answers<Leftovers>, code: ExitCode, app: &App, screen
         message += ". That may not be all that matches, because Ebb's answer was not complete";
     }
     screen.text("", sentence(&message));
+    if all > 0 {
+        screen.text("", "No schedule deletes a dismissed leftover.");
+    }
     screen.json(&json!({"result": result, "exitCode": code, "message": message, "dismissed": all}));
     Ok(code)
 }

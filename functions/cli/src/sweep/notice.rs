@@ -36,7 +36,7 @@ pub(super) fn show(stacks: &[ChosenBySweep], until: Millis, execution: &Executio
         .column(Kind::Fact, "ACCOUNT", |one| Some(one.account.clone()))
         .column(Kind::Owner, "OWNER", |one| one.owner.clone())
         .print(&heading, "WHAT HAPPENS NEXT", status, screen);
-    screen.text("", "A stack that is kept or deployed again before then is not deleted.");
+    screen.text("", "A stack stays if it is deployed again before then, or if it is still kept then.");
     let input = execution.request.to_string();
     if let Some(commands) = Commands::of_input(
         advice::brief(&app.global, &app.installation.account, []),

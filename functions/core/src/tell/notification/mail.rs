@@ -29,8 +29,9 @@ impl Mail {
         let mut mail = Mail { lines: vec![format!("{what}: {}. {message}", view.title())] };
         match step {
             Some(step) => mail.lines.push(format!("\nWhat to do: {step}")),
-            None if view.commands.is_empty() => mail.lines.push("\nYou have nothing to do.".to_owned()),
-            None => {}
+            None if !view.commands.is_empty() => {}
+            None if view.warnings.is_empty() => mail.lines.push("\nYou have nothing to do.".to_owned()),
+            None => mail.lines.push("\nNothing has failed, but read the warnings below.".to_owned()),
         }
         let mut bytes = 0;
         for line in view.problems.iter().flat_map(lines) {

@@ -114,7 +114,9 @@ impl Case {
 fn assert_green(night: &Night, result: &str) {
     assert_eq!((&night.event["status"], &night.event["result"]), (&json!("SUCCEEDED"), &json!(result)), "{}", night.output);
     assert_eq!(night.event["counts"]["problems"], 0);
-    assert!(night.mail.lines().nth(2) == Some("You have nothing to do.") && !night.mail.contains("attention"), "{}", night.mail);
+    let has_warnings = night.mail.contains("\nWarnings:");
+    let step = if has_warnings { "Nothing has failed, but read the warnings below." } else { "You have nothing to do." };
+    assert!(night.mail.lines().nth(2) == Some(step) && !night.mail.contains("attention"), "{}", night.mail);
 }
 
 #[tokio::test(start_paused = true)]
