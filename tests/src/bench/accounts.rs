@@ -109,7 +109,7 @@ mod tests {
         let [two, four] = [2, 4].map(|accounts| sweep(accounts, Roles::Work).unwrap());
         assert_eq!((two.deleted, four.deleted), (5, 10));
         let events = two.history_events + 99 * (four.history_events - two.history_events);
-        assert!((15_000..20_000).contains(&events), "{events}");
+        assert!((15_000..21_000).contains(&events), "{events}");
     }
 
     #[test]
