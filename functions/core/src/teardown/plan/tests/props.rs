@@ -172,7 +172,13 @@ fn simulate(plan: &Plan, luck: &[u8], options: Value) -> Result<(), TestCaseErro
                 old.status,
                 row.status
             );
-            prop_assert!(!old.status.is_settled() || row == old, "{id} was settled");
+            // Only the last plan adds something to a settled resource: the advice on what to retain with it. After a crash,
+            // that plan answers with a wait.
+            let mut settled = old.clone();
+            if bench.record.answer.next == PlanNext::Finish || bench.record.drain_until > bench.record.at {
+                settled.held_if_retained.clone_from(&row.held_if_retained);
+            }
+            prop_assert!(!old.status.is_settled() || *row == settled, "{id} was settled");
             prop_assert!(row.status != Status::Deleted || row.ended_at > 0);
         }
         let tasks = bench.tasks();
