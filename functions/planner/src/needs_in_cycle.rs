@@ -2,10 +2,14 @@
 //! database whose password is a secret of `Jobs`. Alone, the teardown of `Api` would mark the secret. But the members of a cycle
 //! start together, so `Jobs` could delete it before the mark is written.
 
+use std::collections::BTreeSet;
+
 use ebb_core::base::text;
 use ebb_core::stays::neighbours::Outside;
+use ebb_core::stays::rule::{key_holders, own_keys};
 use ebb_core::{Graph, Node, Result, RunRecord, WarningKind, root_of};
 use ebb_store::{Content, state_file};
+use ebb_types::parts::is_store;
 
 use crate::neighbours::Neighbourhood;
 
@@ -20,18 +24,26 @@ pub(crate) async fn note(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &
 }
 
 async fn first_need(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Option<String>> {
-    let Some(outside) = Outside::of(record, graph) else { return Ok(None) };
+    let (outside, keys) = (Outside::of(record, graph), unprotected_keys(record, graph));
+    if outside.is_none() && keys.is_empty() {
+        return Ok(None);
+    }
     for (prefix, state) in at.states().await?.states {
         let (stack, region) = (&state.listed.stack, state.listed.region.as_ref().unwrap_or(&at.run.region));
         let key = ebb_core::StackKey::new(&prefix, stack, region);
-        let may_be_needed = matches!(&state.content, Content::Summary(entry) if outside.may_need(&entry.summary));
+        let may_be_needed = matches!(&state.content, Content::Summary(entry) 
+            if !keys.is_empty() || outside.as_ref().is_some_and(|outside| outside.may_need(&entry.summary)));
         if !may_be_needed || !at.run.goes_with(&key) {
             continue;
         }
         let Some(doc) = state_file::tree::read(at.bucket, &[key]).await?.remove(stack) else { continue };
         let nodes = Node::all([(stack.as_str(), &doc)]);
+        // A stack whose graph cannot be built is refused, so it deletes no key.
+        let theirs = Graph::build(nodes.clone()).ok();
+        let their_keys = theirs.iter().flat_map(own_keys).filter(|(_, name)| keys.contains(*name)).map(|(key, _)| key);
+        let others = outside.iter().flat_map(|outside| outside.needed_in(&nodes, region)).map(|(node, _)| node);
         // What that stack retains anyway is safe.
-        if let Some((needed, _)) = outside.needed_in(&nodes, region).into_iter().find(|(node, _)| !node.fate.is_retained()) {
+        if let Some(needed) = others.chain(their_keys).find(|node| !node.fate.is_retained()) {
             let (own, other, needed) = (&at.run.stack, root_of(stack), text::brief(&needed.id, 255));
             return Ok(Some(format!(
                 "what {own} retains needs {needed}, so the two cannot start together. Tear down {own} alone, with {other} in \
@@ -40,4 +52,12 @@ async fn first_need(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) ->
         }
     }
     Ok(None)
+}
+
+/// The IDs and aliases of the keys that only a mark would protect, such as that of a retained function. The teardown of another
+/// member sees in the states which keys a data store needs, and spares those by itself.
+fn unprotected_keys(record: &RunRecord, graph: &Graph) -> BTreeSet<String> {
+    let is_no_store = |id: &str| record.resources.get(id).is_some_and(|row| !is_store(&row.resource_type));
+    let needed = key_holders(record, graph).into_iter();
+    needed.filter(|(_, holders)| holders.iter().any(|holder| is_no_store(&holder.id))).map(|(key, _)| key).collect()
 }

@@ -518,3 +518,29 @@ async fn a_plan_is_not_clean_if_what_stays_needs_a_stack_of_its_cycle() {
         assert!(result.message.is_none_or(|why| why.starts_with("what Auth retains needs Data/Table")));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_plan_is_not_clean_if_only_a_mark_would_protect_the_key_of_another_member() {
+    const KEY: &str = "11111111-1111-1111-1111-111111111111";
+    let arn = format!("arn:aws:kms:us-east-1:123456789012:key/{KEY}");
+    let function = row("AWS::Lambda::Function", "trigger", json!({"KmsKeyArn": arn}));
+    let topic = row("AWS::SNS::Topic", TOPIC, json!({"KmsMasterKeyId": arn}));
+    let table = row("AWS::DynamoDB::Table", "orders", json!({"SSESpecification": {"KMSMasterKeyId": arn}}));
+    for (user, of_user, of_key, is_clean) in [
+        (&function, "Retain", "Delete", false),
+        (&topic, "Retain", "Delete", false),
+        (&function, "Delete", "Delete", true),
+        (&function, "Retain", "Retain", true),
+        (&table, "Retain", "Delete", true),
+    ] {
+        let keys = state(json!({"Key": with(row("AWS::KMS::Key", KEY, json!({})), "deletionPolicy", of_key.into())}));
+        let auth = state(json!({"User": with(user.clone(), "deletionPolicy", of_user.into())}));
+        let fixture = bucket(&[], &[("Keys", keys), ("Auth", auth)]);
+        let mut run = run("Auth", "us-east-1", json!({"dryRun": true}));
+        run.goes_with = vec!["Keys".into()];
+        let output = Segment::of(&fixture, run).plan_after_checks().await.output;
+        let result = StackResult::read(&ReadResultRequest { n: 0, step: 0, output, error: None, cause: None });
+        assert_eq!(result.is_clean_plan(), is_clean, "{user} {of_user} {of_key}: {result:?}");
+        assert!(result.message.is_none_or(|why| why.starts_with("what Auth retains needs Keys/Key")));
+    }
+}
