@@ -41,10 +41,11 @@ def stage() -> Iterator[Emulator]:
             made.write(lastModified=int(now - days * DAY))
             return made
 
+        soon = time.strftime("%Y-%m-%d", time.gmtime((now + 3 * DAY) / 1000))
         stack("Preview-PR-1202-fix-login", 3, due="2026-01-15", owner="maria.gonzalez")
         stack("Preview-PR-1207-dark-mode", 12, due="2026-01-15", owner="sam")
-        stack("OrdersApi", 0.01, due="2999-01-01", guarded=True, owner="orders")
-        stack("EdgeNetwork", 120, due="2999-01-01", owner="ana")
+        stack("OrdersApi", 0.01, due=soon, guarded=True, owner="orders")
+        stack("EdgeNetwork", 120, due=soon, owner="ana")
         stack("LedgerData", 200, ebb_protect="true", owner="core")
         stack("Billing", 60, owner="core")
         stack("Mailer", 20)

@@ -236,7 +236,9 @@ fn outlook(left: &Leftover, widget: &Widget<'_>) -> Markup {
     html! {
         @if let Some(tone) = tone { b.(tone.class()) { (what.trim_end_matches('.')) } } @else { (what.trim_end_matches('.')) }
         div.small.soft {
-            (sentence(&why)) " Its teardown said: " (said(&left.entry.why))
+            // For a deleted key, both say the same.
+            @if left.entry.kind != Kind::PendingDeletion { (sentence(&why)) " Its teardown said: " }
+            (said(&left.entry.why))
             @if left.entry.unverified { " Ebb has not checked that it exists." }
         }
     }
