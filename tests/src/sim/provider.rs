@@ -100,7 +100,12 @@ impl Provider for SimProvider {
     async fn exists(&self, resource: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
         self.describe_time().await;
         self.sim.count("reads of retained resources");
-        Ok(self.sim.aws.show(&format!("{}/{}", resource.stack, resource.logical_id), self.sim.now()).0 != Shown::Missing)
+        let id = format!("{}/{}", resource.stack, resource.logical_id);
+        // The ID of a listed snapshot begins with that of its source.
+        if let Some((source, _)) = id.split_once("@left-").filter(|_| resource.resource_type.ends_with("Snapshot")) {
+            return Ok(self.sim.aws.resources().get(source).is_some_and(|source| source.has_snapshot));
+        }
+        Ok(self.sim.aws.show(&id, self.sim.now()).0 != Shown::Missing)
     }
 
     async fn has_lasting_copies(&self, _: &Resource, _: &Context<'_>) -> Result<bool, DeleteError> {
