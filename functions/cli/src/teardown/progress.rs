@@ -20,7 +20,7 @@ const BAR: usize = 24;
 const MAX_ACTIVE: usize = 5;
 const BEFORE_THE_LOCK: &str = "Checking the request and taking the lock";
 
-/// How the progress of a teardown is told.
+/// How the command shows the progress of a teardown.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Voice {
     Alone,

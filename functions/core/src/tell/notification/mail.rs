@@ -19,7 +19,7 @@ impl Mail {
     /// Begins with what happened and what to do, and continues with the problems, the warnings and the commands.
     pub(super) fn new(what: &str, detail: &Detail) -> Self {
         let view = &detail.view;
-        // Whoever has to mend a request needs the names of its fields.
+        // To correct a request, a person needs the names of its fields.
         let (message, step) = match detail.result {
             RunResult::InvalidRequest if view.commands.is_empty() => {
                 (sentence(&detail.message), Some(sentence(&detail.next_step)))
