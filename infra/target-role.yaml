@@ -6065,6 +6065,7 @@ Resources:
           - cognito-idp:DescribeUserPool
           - cognito-idp:DescribeUserPoolDomain
           - cognito-idp:UpdateUserPool
+          - docdb-elastic:ListClusterSnapshots
           - dynamodb:DeleteTable
           - dynamodb:DeleteTableReplica
           - dynamodb:DescribeTable
@@ -6088,6 +6089,7 @@ Resources:
           - ec2:DeleteVpc
           - ec2:DeleteVpcEndpoints
           - ec2:DescribeAddresses
+          - ec2:DescribeImages
           - ec2:DescribeInstanceAttribute
           - ec2:DescribeInstances
           - ec2:DescribeInternetGateways
@@ -6191,6 +6193,9 @@ Resources:
           - glue:ListSchemas
           - glue:StopCrawler
           - glue:StopTrigger
+          - memorydb:DescribeSnapshots
+          - neptune-graph:ListGraphSnapshots
+          - redshift-serverless:ListSnapshots
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub:

@@ -3398,6 +3398,7 @@ Resources:
           - cognito-idp:DescribeUserPool
           - cognito-idp:DescribeUserPoolDomain
           - cognito-idp:UpdateUserPool
+          - docdb-elastic:ListClusterSnapshots
           - dynamodb:DeleteTable
           - dynamodb:DeleteTableReplica
           - dynamodb:DescribeTable
@@ -3421,6 +3422,7 @@ Resources:
           - ec2:DeleteVpc
           - ec2:DeleteVpcEndpoints
           - ec2:DescribeAddresses
+          - ec2:DescribeImages
           - ec2:DescribeInstanceAttribute
           - ec2:DescribeInstances
           - ec2:DescribeInternetGateways
@@ -3524,6 +3526,9 @@ Resources:
           - glue:ListSchemas
           - glue:StopCrawler
           - glue:StopTrigger
+          - memorydb:DescribeSnapshots
+          - neptune-graph:ListGraphSnapshots
+          - redshift-serverless:ListSnapshots
           Resource: '*'
     Condition: HasNewFormsOnly
   WorkerRolePolicy2:
@@ -9723,6 +9728,7 @@ Resources:
           - cognito-idp:DescribeUserPool
           - cognito-idp:DescribeUserPoolDomain
           - cognito-idp:UpdateUserPool
+          - docdb-elastic:ListClusterSnapshots
           - dynamodb:DeleteTable
           - dynamodb:DeleteTableReplica
           - dynamodb:DescribeTable
@@ -9746,6 +9752,7 @@ Resources:
           - ec2:DeleteVpc
           - ec2:DeleteVpcEndpoints
           - ec2:DescribeAddresses
+          - ec2:DescribeImages
           - ec2:DescribeInstanceAttribute
           - ec2:DescribeInstances
           - ec2:DescribeInternetGateways
@@ -9849,6 +9856,9 @@ Resources:
           - glue:ListSchemas
           - glue:StopCrawler
           - glue:StopTrigger
+          - memorydb:DescribeSnapshots
+          - neptune-graph:ListGraphSnapshots
+          - redshift-serverless:ListSnapshots
           Resource: '*'
       ManagedPolicyName:
         Fn::Sub: ${AWS::StackName}-delete-analytics

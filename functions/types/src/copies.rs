@@ -15,11 +15,16 @@ pub(crate) const READS: &[&str] = &[
     "appsync:GetGraphqlApi",
     "backup:ListRecoveryPointsByResource",
     "cloudformation:DescribeStackResources",
+    "docdb-elastic:ListClusterSnapshots",
     "dynamodb:GetResourcePolicy",
     "dynamodb:ListBackups",
+    "ec2:DescribeImages",
     "fsx:DescribeBackups",
     "kms:GetKeyPolicy",
     "kms:ListAliases",
+    "memorydb:DescribeSnapshots",
+    "neptune-graph:ListGraphSnapshots",
+    "redshift-serverless:ListSnapshots",
     "secretsmanager:GetResourcePolicy",
     "tag:GetResources",
 ];
@@ -41,7 +46,17 @@ pub fn snapshot_of(name: &str) -> Option<&'static str> {
 /// bucket or of EFS have the key of their vault instead: <https://docs.aws.amazon.com/aws-backup/latest/devguide/encryption.html>
 #[doc(hidden)]
 pub fn share_key_with(name: &str) -> bool {
-    snapshot_of(name).is_some() || ["AWS::DynamoDB::GlobalTable", "AWS::DynamoDB::Table", "AWS::FSx::FileSystem"].contains(&name)
+    const WITHOUT_FINAL_SNAPSHOT: &[&str] = &[
+        "AWS::DocDBElastic::Cluster",
+        "AWS::DynamoDB::GlobalTable",
+        "AWS::DynamoDB::Table",
+        "AWS::EC2::Instance",
+        "AWS::FSx::FileSystem",
+        "AWS::MemoryDB::Cluster",
+        "AWS::NeptuneGraph::Graph",
+        "AWS::RedshiftServerless::Namespace",
+    ];
+    snapshot_of(name).is_some() || WITHOUT_FINAL_SNAPSHOT.contains(&name)
 }
 
 pub fn is_copy(name: &str) -> bool {

@@ -2,6 +2,9 @@
 //!
 //! A page that has none but is not the last counts as one.
 
+#[cfg(feature = "all-services")]
+mod by_listing;
+
 use aws_sdk_ec2::types::Filter;
 
 use crate::prelude::*;
@@ -36,6 +39,11 @@ async fn in_its_service(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<b
             let of_volume = Filter::builder().name("volume-id").values(id).build();
             let found = cx.aws.ec2().describe_snapshots().owner_ids("self").filters(of_volume).send().await?;
             Ok(!found.snapshots().is_empty() || found.next_token().is_some())
+        }
+        "AWS::EC2::Instance" => {
+            let of_instance = Filter::builder().name("source-instance-id").values(id).build();
+            let found = cx.aws.ec2().describe_images().owners("self").include_disabled(true).filters(of_instance).send().await?;
+            Ok(!found.images().is_empty() || found.next_token().is_some())
         }
         #[cfg(feature = "all-services")]
         "AWS::FSx::FileSystem" => super::fsx::has_backups(id, cx).await,
@@ -139,6 +147,10 @@ async fn of_database(r: &Resource, id: &str, counted: Counted, cx: &Cx<'_>) -> R
             }
             pages.iter().any(|found| found.snapshots().iter().any(|it| lasts(it.snapshot_type())) || found.marker().is_some())
         }
+        "AWS::DocDBElastic::Cluster" => by_listing::of_elastic_cluster(id, cx).await?,
+        "AWS::MemoryDB::Cluster" => by_listing::of_memory_db(id, cx).await?,
+        "AWS::NeptuneGraph::Graph" => by_listing::of_graph(id, cx).await?,
+        "AWS::RedshiftServerless::Namespace" => by_listing::of_namespace(id, cx).await?,
         _ => true,
     })
 }
@@ -238,5 +250,15 @@ mod tests {
             Ok(false)
         );
         assert!(has_copies(with_snapshots("").query_error(&[BACKUPS], "AccessDenied", "no")).await.is_err());
+    }
+
+    #[tokio::test]
+    async fn an_image_of_an_instance_counts_also_if_it_is_disabled() {
+        const IMAGES: &[&str] = &["DescribeImages", "source-instance-id", "i-1", "IncludeDisabled=true"];
+        let bench = Bench::new("AWS::EC2::Instance", "i-1", json!({}));
+        for (images, expected) in [("", false), ("<item><imageId>ami-1</imageId></item>", true)] {
+            let answer = format!("<DescribeImagesResponse><imagesSet>{images}</imagesSet></DescribeImagesResponse>");
+            assert_eq!(bench.has_lasting_copies(&Script::new().on(IMAGES, 200, &answer)).await, Ok(expected));
+        }
     }
 }

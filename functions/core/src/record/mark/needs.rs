@@ -186,10 +186,10 @@ impl Holder {
         ebb_types::find(&self.resource_type).snapshot.is_some()
     }
 
-    /// Whether it is the data of a DynamoDB table. Its backups outlive it, and need its key.
+    /// Whether it is data without a final snapshot, whose backups still outlive it and need its key, as those of a DynamoDB table do.
     /// https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/encryption.usagenotes.html
-    fn is_table(&self) -> bool {
-        self.kind != HolderKind::Dependent && main_type(&self.resource_type) == "AWS::DynamoDB::Table"
+    fn may_have_backups(&self) -> bool {
+        self.kind != HolderKind::Dependent && !self.leaves_copies() && ebb_types::copies::share_key_with(&self.resource_type)
     }
 
     /// Whether `other` is its resource. A later resource with the same name shows that this one is gone, so it takes its place,
@@ -302,7 +302,7 @@ impl Holder {
                 return self.leaves_copies().then(|| Question { rows, copies_of: self.addressed() });
             }
         }?;
-        let copies_of = rows.last().filter(|_| self.is_table()).map(|(_, row)| row.clone());
+        let copies_of = rows.last().filter(|_| self.may_have_backups()).map(|(_, row)| row.clone());
         Some(Question { rows, copies_of })
     }
 
@@ -310,7 +310,7 @@ impl Holder {
     /// the old name needs the old key, so that never counts.
     #[doc(hidden)]
     pub fn may_have_namesake(&self) -> bool {
-        let can_be_restored = self.leaves_copies() || self.is_table();
+        let can_be_restored = self.leaves_copies() || self.may_have_backups();
         self.unique_id.is_some() && !can_be_restored && self.replicas.is_empty() && is_run_id(&self.run_id)
     }
 

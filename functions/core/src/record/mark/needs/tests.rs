@@ -125,3 +125,11 @@ fn a_need_that_a_mark_has_is_not_noted_again() {
     mark.note(&seen(2, &node("AWS::RDS::DBCluster")));
     assert_eq!(mark.holders.len(), 2);
 }
+
+#[test]
+fn data_that_someone_has_deleted_by_hand_is_asked_for_its_backups() {
+    for (name, has_backups) in [("AWS::MemoryDB::Cluster", true), ("AWS::FSx::FileSystem", true), ("AWS::S3::Bucket", false)] {
+        let retained = holder(HolderKind::Resource, 2, &node(name));
+        assert_eq!(asked(&retained, &run_on(9), &[]), Some((vec![format!("{REGION} orders")], has_backups)), "{name}");
+    }
+}
