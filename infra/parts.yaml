@@ -206,6 +206,8 @@ x-function: &function
       EBB_APP: !Ref AWS::StackName
       EBB_STATE_BUCKET: !Ref StateBucket
       EBB_ARTIFACT_BUCKET: !Ref ArtifactBucket
+      EBB_RESULT_TOPIC_ARN: !Ref ResultTopicArn
+      EBB_ALARM_TOPIC_ARN: !Ref AlarmTopicArn
       EBB_PREFIX: !Ref Prefix
       EBB_IGNORE_PREFIXES: !Join [",", !Ref IgnorePrefixes]
       EBB_PAUSED: !Ref Paused

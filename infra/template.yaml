@@ -601,6 +601,10 @@ Resources:
             Ref: StateBucket
           EBB_ARTIFACT_BUCKET:
             Ref: ArtifactBucket
+          EBB_RESULT_TOPIC_ARN:
+            Ref: ResultTopicArn
+          EBB_ALARM_TOPIC_ARN:
+            Ref: AlarmTopicArn
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -804,6 +808,10 @@ Resources:
             Ref: StateBucket
           EBB_ARTIFACT_BUCKET:
             Ref: ArtifactBucket
+          EBB_RESULT_TOPIC_ARN:
+            Ref: ResultTopicArn
+          EBB_ALARM_TOPIC_ARN:
+            Ref: AlarmTopicArn
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -1063,6 +1071,10 @@ Resources:
             Ref: StateBucket
           EBB_ARTIFACT_BUCKET:
             Ref: ArtifactBucket
+          EBB_RESULT_TOPIC_ARN:
+            Ref: ResultTopicArn
+          EBB_ALARM_TOPIC_ARN:
+            Ref: AlarmTopicArn
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -1263,6 +1275,10 @@ Resources:
             Ref: StateBucket
           EBB_ARTIFACT_BUCKET:
             Ref: ArtifactBucket
+          EBB_RESULT_TOPIC_ARN:
+            Ref: ResultTopicArn
+          EBB_ALARM_TOPIC_ARN:
+            Ref: AlarmTopicArn
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -1461,6 +1477,10 @@ Resources:
             Ref: StateBucket
           EBB_ARTIFACT_BUCKET:
             Ref: ArtifactBucket
+          EBB_RESULT_TOPIC_ARN:
+            Ref: ResultTopicArn
+          EBB_ALARM_TOPIC_ARN:
+            Ref: AlarmTopicArn
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -1844,6 +1864,10 @@ Resources:
             Ref: StateBucket
           EBB_ARTIFACT_BUCKET:
             Ref: ArtifactBucket
+          EBB_RESULT_TOPIC_ARN:
+            Ref: ResultTopicArn
+          EBB_ALARM_TOPIC_ARN:
+            Ref: AlarmTopicArn
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:
@@ -2053,6 +2077,10 @@ Resources:
             Ref: StateBucket
           EBB_ARTIFACT_BUCKET:
             Ref: ArtifactBucket
+          EBB_RESULT_TOPIC_ARN:
+            Ref: ResultTopicArn
+          EBB_ALARM_TOPIC_ARN:
+            Ref: AlarmTopicArn
           EBB_PREFIX:
             Ref: Prefix
           EBB_IGNORE_PREFIXES:

@@ -53,6 +53,8 @@ pub struct Guardrails {
     pub schemas: Schemas,
     /// The bucket with the installation's code.
     code_bucket: Option<String>,
+    /// The topics for results and alarms.
+    topics: Vec<String>,
     allow: GlobSet,
     deny: GlobSet,
     /// The patterns of `deny`, for warnings.
@@ -115,6 +117,7 @@ impl Guardrails {
                 &default_prefix,
             ),
             code_bucket: text("EBB_ARTIFACT_BUCKET"),
+            topics: ["EBB_RESULT_TOPIC_ARN", "EBB_ALARM_TOPIC_ARN"].into_iter().filter_map(text).collect(),
             allow: patterns("EBB_ALLOW_STACKS", "AllowStacks", "*", glob::exact)?,
             deny: patterns("EBB_DENY_STACKS", "DenyStacks", "", glob::any_case)?,
             deny_patterns: list("EBB_DENY_STACKS", ""),
@@ -248,7 +251,14 @@ impl Guardrails {
 
     /// The installation's own resources, which a run must not delete. The run works on `bucket` and assumes `target_role`.
     pub fn self_protection<'a>(&'a self, bucket: &'a str, target_role: Option<&'a str>) -> SelfProtection<'a> {
-        SelfProtection { app: &self.app, bucket, code_bucket: self.code_bucket.as_deref(), state_key: None, target_role }
+        SelfProtection {
+            app: &self.app,
+            bucket,
+            code_bucket: self.code_bucket.as_deref(),
+            topics: &self.topics,
+            state_key: None,
+            target_role,
+        }
     }
 }
 

@@ -1,5 +1,6 @@
 //! Protects what a run itself needs: the installation's functions, roles, state machines, rules and logs, the state bucket, and
-//! the role that Ebb assumes. A run that deleted one of them would stop in the middle and never release its lock.
+//! the role that Ebb assumes. A run that deleted one of them would stop in the middle and never release its lock. Without its
+//! topics, no one would hear of a failure.
 
 mod names;
 mod old_names;
@@ -22,6 +23,8 @@ pub struct SelfProtection<'a> {
     pub bucket: &'a str,
     /// The parameter `ArtifactBucket`, which can have any name.
     pub code_bucket: Option<&'a str>,
+    /// The parameters `ResultTopicArn` and `AlarmTopicArn`.
+    pub topics: &'a [String],
     pub state_key: Option<&'a str>,
     pub target_role: Option<&'a str>,
 }
@@ -79,6 +82,10 @@ impl SelfProtection<'_> {
             "AWS::SQS::Queue" => {
                 (any("QueueName", &|n| own.is_queue(last(n))), "it contains what could not be delivered to this installation")
             }
+            "AWS::SNS::Topic" => (
+                self.topics.iter().any(|arn| physical_id == Some(arn)),
+                "it gets this installation's mails until ResultTopicArn and AlarmTopicArn name another topic",
+            ),
             "AWS::S3::BucketPolicy" => (any("Bucket", &|n| n == self.bucket), "it is the policy of the state bucket of this run"),
             name if ebb_types::is_kms_key(name) => (any("KeyId", &|n| self.is_state_key(n)), "it encrypts the state of this run"),
             "AWS::KMS::Alias" => (
@@ -144,6 +151,7 @@ mod tests {
             app: "ebb",
             bucket: "cdkd-state-123456789012",
             code_bucket: Some("team-code"),
+            topics: &[],
             state_key: Some("arn:aws:kms:us-east-1:123456789012:key/1a2b"),
             target_role: Some("arn:aws:iam::210987654321:role/teams/teardown"),
         };
@@ -249,6 +257,19 @@ mod tests {
             ("AWS::SQS::Queue", "ebb-worker", json!({})),
         ] {
             assert_eq!(reason(resource_type, id, properties), None, "{resource_type} {id}");
+        }
+    }
+
+    #[test]
+    fn a_topic_is_refused_while_a_parameter_names_it() {
+        const TOPIC: &str = "arn:aws:sns:us-east-1:123456789012:team";
+        let topic = crate::cdkd::state::bare_row("Topic", "AWS::SNS::Topic", TOPIC);
+        for (parameter, variable) in [("ResultTopicArn", "EBB_RESULT_TOPIC_ARN"), ("AlarmTopicArn", "EBB_ALARM_TOPIC_ARN")] {
+            assert!(include_str!("../../../../infra/parts.yaml").contains(&format!("{variable}: !Ref {parameter}")));
+            for (value, is_refused) in [(TOPIC, true), ("arn:aws:sns:us-east-1:210987654321:team", false), ("", false)] {
+                let guardrails = crate::Guardrails::from_parameters("ebb", &[(parameter.into(), value.into())].into()).unwrap();
+                assert_eq!(guardrails.self_protection("state", None).reason(&topic).is_some(), is_refused, "{parameter}={value}");
+            }
         }
     }
 }

@@ -83,7 +83,7 @@ proptest! {
     #[test]
     fn any_state_gives_a_graph_or_an_error(rows in rows()) {
         let nodes = testing::rows(rows);
-        let own = SelfProtection { app: "ebb", bucket: "b", code_bucket: None, state_key: None, target_role: Some("arn:aws:iam::210987654321:role/t") };
+        let own = SelfProtection { app: "ebb", bucket: "b", code_bucket: None, topics: &[], state_key: None, target_role: Some("arn:aws:iam::210987654321:role/t") };
         for node in &nodes {
             let _ = (own.reason(&node.row), node.row.protected_by("ebb:protect"));
         }
