@@ -178,11 +178,13 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
         Some(_) => row.checked_at > 0 && row.checked_at < record.checks_from,
     };
     let is_needed = |n: usize, row| {
-        has_preflight(record, row) || helpers::empties_what_stays(state, n) || asks_for_copies(record, &state.links, n)
+        // Ebb deletes a shared resource only if the other stack gives it up, and that delete makes its own check. But the marks for
+        // its copies have to be written before.
+        let is_own = !shared::is_shared(state, n);
+        is_own && (has_preflight(record, row) || helpers::empties_what_stays(state, n))
+            || asks_for_copies(record, &state.links, n)
     };
-    let due = state.with_status(Status::Waiting).filter(|&(n, row)| is_due(row) && is_needed(n, row));
-    // A resource that another stack also records is not deleted, so it needs no check.
-    due.map(|(n, _)| n).filter(|&n| !shared::is_shared(state, n)).collect()
+    state.with_status(Status::Waiting).filter(|&(n, row)| is_due(row) && is_needed(n, row)).map(|(n, _)| n).collect()
 }
 
 /// Whether the resource may have a guard that the request does not override. A dry run also checks what a delete would compare.

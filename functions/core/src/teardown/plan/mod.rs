@@ -113,7 +113,7 @@ pub fn advance(
     blocked::deadlines(&mut state, in_progress);
     existence::apply(&mut state, asked, results);
     leftovers::adopt(&mut state, asked, results);
-    let has_found_copies = other_copies::apply(&mut state, asked, results);
+    let has_retained_a_key = other_copies::apply(&mut state, asked, results);
     let answer = existence::ask(&mut state, context).unwrap_or_else(|| {
         leftovers::settle(&mut state);
         blocked::settle(&mut state, false);
@@ -127,7 +127,7 @@ pub fn advance(
     }
     (record.answer, record.resources) = (answer, resources);
     // Without its facts, no later run could delete a key that this plan has retained.
-    if has_found_copies {
+    if has_retained_a_key {
         note_facts(&mut record, graph);
     }
     if record.answer.next == PlanNext::Finish && record.run.options.delete_logs {

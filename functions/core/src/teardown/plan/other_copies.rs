@@ -2,26 +2,29 @@
 //! come before the first delete, so a plan shows these keys as retained.
 
 use super::plan_state::PlanState;
+use super::shared::is_shared;
 use crate::base::text;
 use crate::record::mark::OtherCopies;
 use crate::stays::marks::key_name;
 use crate::stays::rule::keys_of_copies;
 use crate::{Code, Node, Status, TaskResult};
 
-/// Records the answers of the wave `asked`. Returns whether any has found something.
+/// Records the answers of the wave `asked`. Returns whether it has retained a key.
 pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
-    let mut has_found = false;
-    for result in results.iter().filter(|result| result.step == asked) {
-        let Some(found) = result.other_copies else { continue };
-        let Some(data) = state.graph.nodes().iter().position(|node| node.id == result.id) else { continue };
-        state.record.traces.other_copies.insert(result.id.clone(), found);
-        keep_keys(state, data, found);
-        has_found = true;
+    let answers = results.iter().filter(|result| result.step == asked);
+    state.record.traces.other_copies.extend(answers.filter_map(|result| Some((result.id.clone(), result.other_copies?))));
+    let mut has_retained = false;
+    for (id, found) in state.record.traces.other_copies.clone() {
+        // The answer for a shared resource counts once the other stack has given it up.
+        if let Some(data) = state.graph.nodes().iter().position(|node| node.id == id).filter(|&data| !is_shared(state, data)) {
+            has_retained |= keep_keys(state, data, found);
+        }
     }
-    has_found
+    has_retained
 }
 
-fn keep_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) {
+fn keep_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bool {
+    let mut has_retained = false;
     let (graph, keys) = (state.graph, keys_of_copies(state.record, &state.links, data));
     let entry = state.record.traces.listed.entries.get(state.id(data));
     let offer = state.record.run.offer("confirmResources", ". With confirmResources, Ebb deletes the key");
@@ -33,8 +36,10 @@ fn keep_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) {
         }
         state.waited_for(key, is_leftover.then_some(data));
         state.settle(key, Status::Retained, if is_leftover { Code::StillNeeded } else { Code::HoldsRetained }, &why);
+        has_retained = true;
         if found == OtherCopies::Unknown {
             state.record.warnings.insert(0, text::display(&format!("{id} is retained, because it {why}")));
         }
     }
+    has_retained
 }

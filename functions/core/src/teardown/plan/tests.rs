@@ -18,6 +18,7 @@ mod last_call;
 mod left_behind;
 mod limits;
 mod nested;
+mod other_copies;
 mod parts;
 mod polling;
 mod preflights;
