@@ -13,6 +13,7 @@ mod foresee;
 mod if_exists;
 mod journals;
 mod last_failure;
+mod late_needs;
 mod leftovers;
 mod named_resources;
 mod needed_by;

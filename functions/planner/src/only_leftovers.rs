@@ -19,9 +19,9 @@ use ebb_core::{Bucket, Graph, Guardrails, Millis, Node, Result, Run, RunOutput, 
 use ebb_store::prefixes::AllStates;
 use ebb_store::{adoptable, leftovers, marks, retained, saved_rows, try_at_once};
 
-use crate::ended_uses;
 use crate::neighbours::{Inside, Neighbourhood};
 use crate::survey::Survey;
+use crate::{ended_uses, late_needs};
 
 /// What the bucket has besides the list. A sweep reads it once for all its lists.
 pub(crate) struct Around {
@@ -113,7 +113,7 @@ pub(crate) async fn survey_of(
 ) -> Result<Survey> {
     let (Neighbourhood { bucket, run, guardrails, .. }, key) = (at, at.run.key());
     let (mut choice, lives) = choice_with_rows(at, list, state_key).await?;
-    add_marks(bucket, run, &mut choice, around, gone).await?;
+    add_marks(at, &mut choice, around, gone).await?;
     for (other, list) in around.lists.iter().filter(|(other, _)| *other != key) {
         choice.add_list(run, &other.stack_ref(), list);
     }
@@ -180,16 +180,19 @@ fn marks_of(run: &Run, choice: &ebb_core::record::leftovers::Listed, node: &Node
     retained::keys_of(run, node).into_iter().chain(of_key).collect()
 }
 
-async fn add_marks(bucket: &dyn Bucket, run: &Run, choice: &mut Choice, around: &Around, gone: &Gone) -> Result<()> {
+async fn add_marks(at: Neighbourhood<'_>, choice: &mut Choice, around: &Around, gone: &Gone) -> Result<()> {
+    let Neighbourhood { bucket, run, .. } = at;
+    let unwritten = Box::pin(late_needs::find(at, &around.marks)).await?;
     let nodes = choice.listed.nodes(&run.stack);
     let of_node =
         |node: &Node| Vec::from_iter(marks_of(run, &choice.listed, node).into_iter().map(|path| (node.id.clone(), path)));
-    let paths: Vec<(String, String)> = nodes.iter().flat_map(of_node).filter(|(_, path)| around.marks.may_have(path)).collect();
+    let paths: Vec<(String, String)> =
+        nodes.iter().flat_map(of_node).filter(|(_, path)| around.marks.may_have(path) || unwritten.contains_key(path)).collect();
     let reads: Vec<_> = paths.iter().map(|(_, path)| marks::holders(bucket, path)).collect();
     for ((id, path), holders) in paths.iter().zip(try_at_once(reads).await?) {
         // Also a mark whose entries do not count any more ends with its resource.
         choice.listed.marks.extend((!holders.is_empty()).then(|| path.clone()));
-        let mut counting = Vec::new();
+        let mut counting = unwritten.get(path).cloned().unwrap_or_default();
         for holder in holders {
             if !ended_uses::has_ended(bucket, run, &holder, &around.states, &around.lists).await? {
                 counting.push(holder);

@@ -53,24 +53,22 @@ pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Grap
     Ok(needs)
 }
 
-/// A state or a list that Ebb cannot read gets marks only for its passwords, but Ebb deletes nothing of it either. A sweep of
-/// leftovers adds the others once it is repaired.
 async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, outside: Option<Outside<'_>>) -> Result<Vec<Seen>> {
     let Some(outside) = outside else { return Ok(Vec::new()) };
     // The states come first: a resource that leaves one meanwhile is in a list by then.
     let states = at.states().await?.states;
     let may_be_needed = |state: &IndexedState| match &state.content {
         Content::Summary(entry) => outside.may_need(&entry.summary),
-        Content::Unparsed(_) => true,
-        Content::Streamed(_) | Content::Withheld(_) => false,
+        Content::Unparsed(_) | Content::Streamed(_) | Content::Withheld(_) => true,
     };
     let others = states.iter().filter(|(_, state)| may_be_needed(state));
     let in_states =
         try_at_once(Vec::from_iter(others.map(|(prefix, state)| in_state(at, record, &outside, prefix, state)))).await?;
-    let mut lists = if outside.may_need_a_leftover() { at.index.leftovers.everywhere(at.bucket).await? } else { Vec::new() };
+    let mut lists = if outside.may_need_a_leftover() { at.index.leftovers.with_unreadable(at.bucket).await? } else { Vec::new() };
     // Inside the run's own list, the table decides.
     lists.retain(|(key, _)| Source::of(at.run) == Source::States || *key != at.run.key());
-    let in_lists = try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list)))).await?;
+    let in_lists =
+        try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list.as_deref())))).await?;
     // A need between two deployed stacks shows in their states.
     let in_states = in_states
         .into_iter()
@@ -99,11 +97,17 @@ async fn in_state(
     state: &IndexedState,
 ) -> Result<Vec<Seen>> {
     let (listed, mut needs) = (&state.listed, Vec::new());
+    let key = StackKey::new(prefix, &listed.stack, listed.region.as_ref().unwrap_or(&at.run.region));
+    if matches!(state.content, Content::Streamed(_) | Content::Withheld(_)) {
+        return Ok(in_unread(record, outside, &key));
+    }
     let Some(object) = at.index.object(at.bucket, state).await? else { return Ok(needs) };
     let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
-    let doc = StateDoc::parse_to_read(&object.body, layout).ok().or_else(|| StateDoc::recognised_in(&object.body));
-    let Some(doc) = doc else { return Ok(needs) };
-    let key = StackKey::new(prefix, &listed.stack, listed.region.as_ref().unwrap_or(&at.run.region));
+    let doc = StateDoc::parse_to_read(&object.body, layout).ok();
+    if doc.is_none() {
+        needs = in_unread(record, outside, &key);
+    }
+    let Some(doc) = doc.or_else(|| StateDoc::recognised_in(&object.body)) else { return Ok(needs) };
     let nodes = Node::all([(listed.stack.as_str(), &doc)]);
     for (node, holders) in outside.needed_in(&nodes, &key.region) {
         needs.extend(mark(at, record, &key, node, holders));
@@ -116,8 +120,9 @@ async fn in_list(
     record: &RunRecord,
     outside: &Outside<'_>,
     key: &StackKey,
-    list: &List,
+    list: Option<&List>,
 ) -> Result<Vec<Seen>> {
+    let Some(list) = list else { return Ok(in_unread(record, outside, key)) };
     let (candidates, mut lives, mut needs) = (outside.candidates(list, &key.region), Lives::default(), Vec::new());
     if candidates.entries.is_empty() {
         return Ok(needs);
@@ -129,11 +134,19 @@ async fn in_list(
     Ok(needs)
 }
 
+/// Ebb deletes nothing of a stack that it cannot read. After the repair, [`crate::late_needs`] follows this mark.
+fn in_unread(record: &RunRecord, outside: &Outside<'_>, key: &StackKey) -> Vec<Seen> {
+    entries(record, &retained::mark_of_unread(key), outside.holders_of_unread())
+}
+
 /// `node` is a resource of the stack `key`.
 fn mark(at: Neighbourhood<'_>, record: &RunRecord, key: &StackKey, node: &Node, holders: Vec<Holder>) -> Vec<Seen> {
     let there = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..at.run.clone() };
-    let path = retained::key_of(&there, node);
+    entries(record, &retained::key_of(&there, node), holders)
+}
+
+fn entries(record: &RunRecord, path: &str, holders: Vec<Holder>) -> Vec<Seen> {
     let need =
-        |holder: Holder| Seen { id: holder.id.clone(), path: path.clone(), holder: holder.as_listed(&record.traces.listed) };
+        |holder: Holder| Seen { id: holder.id.clone(), path: path.to_owned(), holder: holder.as_listed(&record.traces.listed) };
     holders.into_iter().map(need).collect()
 }

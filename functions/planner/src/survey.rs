@@ -153,6 +153,8 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let mut nodes = Node::all(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, run, guardrails, files.get(&run.stack).and_then(|file| file.kms_key.as_deref()))?;
     let marks = marks?;
+    let unwritten = Box::pin(crate::late_needs::find(at, &marks)).await?;
+    let marks = marks.with_unwritten(unwritten);
     let chosen_elsewhere = Box::pin(marks.chosen_elsewhere(bucket, run, &nodes)).await?;
     let (mut marks, ()) = tokio::try_join!(marks.spared(bucket, run, &nodes, gone), named_resources::check(bucket, run, &nodes))?;
     disposition::decide_with_requests(&mut nodes, run, &marks.released, &marks.requested);

@@ -253,13 +253,19 @@ impl Lists {
     /// The lists under all prefixes that can be read. A leftover can need a resource, or be needed, under any prefix.
     #[doc(hidden)]
     pub async fn everywhere(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Arc<List>)>> {
+        Ok(self.with_unreadable(bucket).await?.into_iter().filter_map(|(key, list)| Some((key, list?))).collect())
+    }
+
+    /// The same, with `None` for each list that cannot be read.
+    #[doc(hidden)]
+    pub async fn with_unreadable(&self, bucket: &dyn Bucket) -> Result<Vec<(StackKey, Option<Arc<List>>)>> {
         let objects = objects_under(bucket, FOLDER).await?;
         let read = |key: &str, list: Result<Arc<List>, LeftoversError>| {
             let (place, region) = key.strip_prefix(FOLDER)?.strip_suffix(".json")?.rsplit_once('/')?;
             let (prefix, stack) = place.rsplit_once('/')?;
             match list {
-                Ok(list) => Some(Ok((StackKey::new(prefix, stack, region), list))),
-                Err(error) => error.can_pass().then(|| Err(error.into())),
+                Err(error) if error.can_pass() => Some(Err(error.into())),
+                list => Some(Ok((StackKey::new(prefix, stack, region), list.ok()))),
             }
         };
         let lists = at_once(Vec::from_iter(objects.iter().map(|(key, etag)| self.one(bucket, key, etag)))).await;

@@ -13,12 +13,18 @@ use ebb_core::record::mark::{Gone, Holder, HolderKind, Mark};
 use ebb_core::stays::marks::{self as rule, Marked, MarkedNeed, OwnHolders, key_marks, own_key_mark};
 use ebb_core::stays::rule::{data_holders, emptied_elsewhere, keys_of_deleted_databases};
 use ebb_core::teardown::plan::disposition::{Marks, released};
-use ebb_core::{Bucket, BucketErrorKind, Code, Fate, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status};
+use ebb_core::{
+    Bucket, BucketErrorKind, Code, Fate, Graph, Node, ResourceRecord, Result, Run, RunRecord, StackKey, Status, root_of,
+};
 
 use crate::stacks::PAGE;
 use crate::{marks, try_at_once};
 
 const FOLDER: &str = "ebb/retained/";
+
+/// Entries that count as if their marks had them, by the key of the mark.
+#[doc(hidden)]
+pub type Unwritten = BTreeMap<String, Vec<Holder>>;
 
 /// Marks what the run retains by request, and what it retains for the data of other resources. Repeating it changes nothing.
 pub async fn write(bucket: &dyn Bucket, record: &RunRecord, graph: &Graph) -> Result<()> {
@@ -93,7 +99,7 @@ pub(crate) async fn mark_dismissal(bucket: &dyn Bucket, key: &StackKey, entry: &
 /// The marks of the nodes that only `deleteRetained` would delete. Without that option, it reads nothing.
 pub async fn read(bucket: &dyn Bucket, run: &Run, nodes: &[Node]) -> Result<Marks> {
     let released = released(nodes, run);
-    Ok(read_among(bucket, run, nodes, released.iter().copied(), &Gone::default()).await?.released)
+    Ok(read_among(bucket, run, nodes, released.iter().copied(), &Gone::default(), &Unwritten::new()).await?.released)
 }
 
 /// What the marks say about the resources of a run.
@@ -123,12 +129,19 @@ pub struct Listed {
     paths: BTreeSet<String>,
     next: Option<String>,
     is_complete: bool,
+    unwritten: Unwritten,
 }
 
 impl Listed {
     pub async fn read(bucket: &dyn Bucket) -> Result<Listed> {
         let mut listed = Listed::default();
         listed.add_page(bucket).await.map(|()| listed)
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_unwritten(self, unwritten: Unwritten) -> Listed {
+        Listed { unwritten, ..self }
     }
 
     async fn add_page(&mut self, bucket: &dyn Bucket) -> Result<()> {
@@ -171,7 +184,7 @@ impl Listed {
         let mut emptied = emptied_elsewhere(nodes, &run.region);
         emptied.retain(|one| keys_of(run, &one.store).iter().any(|path| self.may_have(path)));
         let stores: Vec<Node> = emptied.iter().map(|one| one.store.clone()).collect();
-        let chosen = read_among(bucket, run, &stores, 0..stores.len(), &Gone::default()).await?.chosen;
+        let chosen = read_among(bucket, run, &stores, 0..stores.len(), &Gone::default(), &self.unwritten).await?.chosen;
         let mut spared = Marks::new();
         for one in emptied {
             let Some(why) = chosen.get(&one.store.id) else { continue };
@@ -189,8 +202,9 @@ impl Listed {
         {
             self.add_page(bucket).await?;
         }
-        let may_exist = (0..nodes.len()).filter(|&n| paths[n].iter().any(|path| self.may_have(path)));
-        read_among(bucket, run, nodes, Vec::from_iter(may_exist), gone).await
+        let may_exist =
+            (0..nodes.len()).filter(|&n| paths[n].iter().any(|path| self.may_have(path) || self.unwritten.contains_key(path)));
+        read_among(bucket, run, nodes, Vec::from_iter(may_exist), gone, &self.unwritten).await
     }
 }
 
@@ -200,6 +214,7 @@ async fn read_among(
     nodes: &[Node],
     among: impl IntoIterator<Item = usize>,
     gone: &Gone,
+    unwritten: &Unwritten,
 ) -> Result<Spared> {
     let paths: Vec<(usize, String)> =
         among.into_iter().flat_map(|n| keys_of(run, &nodes[n]).into_iter().map(move |path| (n, path))).collect();
@@ -213,6 +228,7 @@ async fn read_among(
     for ((n, path), mut holders) in paths.into_iter().zip(found) {
         let Node { id, stack, row, .. } = &nodes[n];
         spared.marked.extend((!holders.is_empty()).then(|| id.clone()));
+        holders.extend(unwritten.get(&path).into_iter().flatten().cloned());
         // A mark that cannot be read may be that of a request.
         let is_requested = |holder: &&Holder| match holder.kind {
             HolderKind::Request => !holder.is_of_stack(run) && holder.is(row, &run.region),
@@ -316,6 +332,12 @@ fn key_with(run: &Run, Node { id, row, .. }: &Node, spelling: impl Fn(&str) -> S
 /// The mark of the KMS key with this ID, as [`key_of`] names it.
 pub fn mark_of_key(region: &str, key_id: &str) -> String {
     retained_mark(region, &format!("AWS::KMS\n{key_id}"))
+}
+
+/// The mark of a whole stack with its nested stacks. It has the leftovers whose run could not read the stack's state or list.
+#[doc(hidden)]
+pub fn mark_of_unread(key: &StackKey) -> String {
+    retained_mark(&key.region, &format!("Ebb::Unread\n{}/{}", key.prefix, root_of(&key.stack)))
 }
 
 /// Removes from the marks the entries whose data a teardown with `onlyLeftovers` has deleted, or has found gone. Repeating it

@@ -18,6 +18,7 @@ mod remembering;
 mod rows;
 mod survivors;
 mod tidying;
+mod unread;
 
 use ebb_tests::sim::lives::{Part, Story};
 use serde_json::{Value, json};

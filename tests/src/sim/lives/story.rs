@@ -162,6 +162,17 @@ impl Story {
         self.account().note_write(key, self.now());
     }
 
+    /// Cuts an object off for as long as `meanwhile` takes.
+    pub fn while_damaged(&mut self, key: &str, meanwhile: impl FnOnce(&mut Story)) {
+        let body = self.sim.bucket.snapshot().remove(key).unwrap_or_default();
+        assert!(!body.is_empty(), "{key} does not exist\n{self}");
+        self.tell(format!("{key} is damaged"));
+        self.sim.bucket.raw_put(key, "{\"resources\": [");
+        meanwhile(self);
+        self.tell(format!("{key} is repaired"));
+        self.sim.bucket.raw_put(key, body);
+    }
+
     /// Overwrites all rows that Ebb has saved.
     pub fn damage_rows(&mut self) {
         self.tell("the saved rows are damaged".to_owned());

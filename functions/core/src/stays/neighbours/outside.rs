@@ -79,8 +79,24 @@ impl<'a> Outside<'a> {
     /// Whether the lists of other stacks have to be read. No index tells what they have.
     #[doc(hidden)]
     pub fn may_need_a_leftover(&self) -> bool {
+        !self.needing().is_empty()
+    }
+
+    /// The entries for the mark of a stack whose state or list Ebb cannot read.
+    #[doc(hidden)]
+    pub fn holders_of_unread(&self) -> Vec<Holder> {
+        let holder = |node: usize| {
+            let node = self.standing_for(&self.nodes[node]);
+            Holder::of(HolderKind::Dependent, &self.record.run, &node, &format!("{} may need a resource of this stack", node.id))
+        };
+        self.needing().into_iter().map(holder).collect()
+    }
+
+    /// The survivors that may need something which the run does not record.
+    fn needing(&self) -> BTreeSet<usize> {
         let links = Links::among(self.nodes, &self.record.run.region);
-        self.survivors.iter().any(|survivor| links.may_need_outside(survivor.node, |name| self.may_need_type(name)))
+        let nodes = self.survivors.iter().map(|survivor| survivor.node);
+        nodes.filter(|&node| links.may_need_outside(node, |name| self.may_need_type(name))).collect()
     }
 
     /// Keys have marks of their own.

@@ -1,0 +1,52 @@
+//! Finds the needs that have no mark, because the state or the list of the needed resource was unreadable at the time.
+//!
+//! For example, a preview retains its database while the state of `Secrets` is malformed. The preview's teardown cannot tell whether
+//! the password is in there, so it marks the whole stack `Secrets` as unread. After the repair, each run for `Secrets` sees that mark,
+//! and works out what the preview's leftovers need, as a sweep of leftovers would.
+
+use std::collections::BTreeSet;
+
+use ebb_core::record::mark::Holder;
+use ebb_core::request::OnlyLeftovers;
+use ebb_core::teardown::plan::with_all_survivors;
+use ebb_core::{Options, Result, Run, StackKey};
+use ebb_store::retained::{self, Unwritten};
+use ebb_store::{leftovers, marks};
+
+use crate::neighbours::Neighbourhood;
+use crate::only_leftovers::{first_record, survey_of_states};
+use crate::outside_needs;
+
+/// It writes nothing, so a teardown and its plan get the same answer. Without such a mark, it makes no request.
+pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::Listed) -> Result<Unwritten> {
+    let (path, mut unwritten) = (retained::mark_of_unread(&at.run.key()), Unwritten::new());
+    if !listed.may_have(&path) {
+        return Ok(unwritten);
+    }
+    let holders = marks::holders(at.bucket, &path).await?;
+    for key in holders.iter().filter_map(Holder::stack).collect::<BTreeSet<_>>() {
+        let list = leftovers::read(at.bucket, &key).await.map_err(leftovers::unusable)?;
+        let run = look_at_leftovers(key, at.run);
+        let at = Neighbourhood { run: &run, ..at };
+        let survey = survey_of_states(at, &list, &at.states().await?).await?;
+        let (record, graph) = first_record(&run, survey, at.clock.now());
+        for need in outside_needs::find(at, &with_all_survivors(record, &graph), &graph).await? {
+            unwritten.entry(need.path).or_default().push(need.holder);
+        }
+    }
+    Ok(unwritten)
+}
+
+/// Without options, a run for leftovers retains all that their teardown has retained.
+fn look_at_leftovers(StackKey { prefix, stack, region }: StackKey, run: &Run) -> Run {
+    Run {
+        prefix,
+        stack,
+        region,
+        dry_run: true,
+        options: Options { only_leftovers: Some(OnlyLeftovers::All), ..Options::default() },
+        retain_resources: Vec::new(),
+        confirm_resources: Vec::new(),
+        ..run.clone()
+    }
+}
