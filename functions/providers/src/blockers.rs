@@ -156,6 +156,11 @@ impl<'a> FoundBlocker<'a> {
         }
         Ok(())
     }
+
+    #[cfg(feature = "all-services")]
+    pub(crate) fn is_protected(&self) -> bool {
+        self.blocker.class == Class::Protected
+    }
 }
 
 /// Who asks what blocks the delete of a resource.

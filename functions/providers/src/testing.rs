@@ -112,6 +112,7 @@ pub(crate) struct Bench {
     pub(crate) deployed_at: Millis,
     /// The resource is a setting of something that stays.
     pub(crate) parent_stays: bool,
+    pub(crate) protection_stays: bool,
     /// How many of the things in the container are the run's own.
     pub(crate) own_contents: Option<usize>,
     /// The run also deletes what the resource is a part of.
@@ -162,6 +163,7 @@ impl Bench {
             started_at,
             deployed_at: 0,
             parent_stays: false,
+            protection_stays: false,
             own_contents: None,
             whole_goes: false,
             own_entries_only: false,
@@ -195,7 +197,7 @@ impl Bench {
             own_contents: self.own_contents,
             whole_goes: self.whole_goes,
             own_entries_only: self.own_entries_only,
-            protection_stays: false,
+            protection_stays: self.protection_stays,
             own_workloads: self.own_workloads.as_deref(),
             inventory: &self.inventory,
             snapshots: self.snapshots,
@@ -255,6 +257,13 @@ impl Bench {
     /// Asks `script` for its snapshots and backups.
     pub(crate) async fn has_copies(&self, script: &Script) -> Result<bool, DeleteError> {
         ebb_core::Provider::has_copies(&self.providers(script), &self.resource, &self.context()).await
+    }
+
+    /// Whether a plan says that the delete switches a protection off.
+    pub(crate) async fn plans_to_unprotect(&self, script: &Script) -> bool {
+        let clear = ebb_core::TaskResult::new("Stack/Logical", 1, ebb_core::TaskOutcome::Checked(Preflight::Clear));
+        let result = ebb_core::teardown::effects::complete(clear, &self.providers(script), &self.resource, &self.context()).await;
+        result.reason == Some(Code::Protected.into())
     }
 
     pub(crate) async fn has_lasting_copies(&self, script: &Script) -> Result<bool, DeleteError> {

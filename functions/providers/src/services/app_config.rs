@@ -13,7 +13,7 @@ fn recorded(r: &Resource) -> Option<&str> {
 }
 
 fn may_bypass(r: &Resource, cx: &Cx<'_>) -> bool {
-    cx.run.options.remove_protection || recorded(r) == Some("BYPASS")
+    cx.run.options.remove_protection && !cx.protection_stays || recorded(r) == Some("BYPASS")
 }
 
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
@@ -120,5 +120,17 @@ mod tests {
             json!({"RequestToken": "t", "OperationStatus": "FAILED", "ErrorCode": "InvalidRequest", "StatusMessage": message});
         let script = Script::new().json(&["DeleteResource"], 200, json!({"ProgressEvent": event}));
         assert_eq!(bench("Environment", "app1|id1", "ACCOUNT_DEFAULT").next(script).await.unwrap_err().reason, Code::Protected);
+    }
+
+    #[tokio::test]
+    async fn a_bound_run_bypasses_the_protection_only_if_its_plan_shows_that() {
+        let mut bench = bench("Environment", "app1|id1", "ACCOUNT_DEFAULT");
+        (bench.run.options.remove_protection, bench.run.dry_run) = (true, true);
+        for is_on in [true, false] {
+            assert_eq!(bench.plans_to_unprotect(&account(is_on)).await, is_on);
+        }
+        (bench.run.dry_run, bench.protection_stays) = (false, true);
+        assert_eq!(bench.delete(&account(true)).await.unwrap_err().reason, Code::NotInPlan);
+        assert_eq!(bench.next(account(false).cloud_control_deletes()).await, Ok(Progress::DELETED));
     }
 }

@@ -23,8 +23,12 @@ pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         return Ok(cx.requested(CALLBACK_DELAY, "the group is being deleted"));
     }
     // A forced delete of the group would leave a protected instance running.
-    if !cx.run.options.remove_protection {
-        blockers::refuse(protected_instances(&found, cx).await?, r, cx).await?;
+    if !cx.run.options.remove_protection || cx.protection_stays {
+        let protected = protected_instances(&found, cx).await?;
+        if cx.protection_stays && protected.iter().any(FoundBlocker::is_protected) {
+            return Err(ProviderError::refuse(Code::NotInPlan, "the plan does not show that an instance loses its protection"));
+        }
+        blockers::refuse(protected, r, cx).await?;
     } else if let Some(progress) = unprotect_instances(&found, cx).await? {
         return Ok(progress);
     }

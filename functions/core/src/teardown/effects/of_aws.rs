@@ -5,7 +5,8 @@ use serde_json::{Map, Value};
 use crate::base::json;
 use crate::teardown::call::can_be_protected;
 use crate::{
-    Code, Context, ErrorKind, Preflight, Progress, Provider, Resource, TaskOutcome, TaskResult, is_custom_resource, is_masked,
+    Code, Context, DeleteError, ErrorKind, Preflight, Progress, Provider, Resource, TaskOutcome, TaskResult, is_custom_resource,
+    is_masked,
 };
 
 /// Completes the result of a check. The fence must be closed.
@@ -48,8 +49,8 @@ async fn add_protection(result: TaskResult, provider: &dyn Provider, resource: &
     if !ctx.run.options.remove_protection || !can_be_protected(&resource.resource_type) {
         return result;
     }
-    let may_be_on = match provider.protection(resource, ctx).await {
-        Ok(protection) => protection.is_some(),
+    let may_be_on = match is_protected(provider, resource, ctx).await {
+        Ok(is_on) => is_on,
         Err(error) if error.kind == ErrorKind::AlreadyGone => false,
         // The delete would fail with the same error, or continue without switching anything off.
         Err(error) if error.is_final() => false,
@@ -59,4 +60,19 @@ async fn add_protection(result: TaskResult, provider: &dyn Provider, resource: &
         }
     };
     TaskResult { reason: may_be_on.then(|| Code::Protected.into()), ..result }
+}
+
+/// Asks as a run without `removeProtection` would. With that option, a provider does not mention what the delete itself overrides,
+/// such as the protection of an Auto Scaling group's instance.
+async fn is_protected(provider: &dyn Provider, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
+    let mut run = ctx.run.clone();
+    run.options.remove_protection = false;
+    let ctx = Context { run: &run, ..*ctx };
+    if provider.protection(resource, &ctx).await?.is_some() {
+        return Ok(true);
+    }
+    if !ebb_types::has_blockers(&resource.resource_type) {
+        return Ok(false);
+    }
+    Ok(matches!(provider.preflight(resource, &ctx).await?, Preflight::Refuses { reason: Code::Protected, .. }))
 }

@@ -255,3 +255,23 @@ async fn the_protections_of_a_group_and_its_instances_are_switched() {
         assert_eq!(group().preflight(&script).await != Preflight::Clear, refuses, "{level}");
     }
 }
+
+#[tokio::test]
+async fn a_bound_run_unprotects_an_instance_only_if_its_plan_shows_that() {
+    for is_on in [true, false] {
+        let attribute = format!("<disableApiTermination><value>{is_on}</value></disableApiTermination>");
+        let answer = format!("<DescribeInstanceAttributeResponse>{attribute}</DescribeInstanceAttributeResponse>");
+        let reads = || unprotected(&["i-1"]).on(&["Action=DescribeInstanceAttribute&"], 200, &answer);
+        let mut plan = unprotecting();
+        plan.run.dry_run = true;
+        assert_eq!(plan.plans_to_unprotect(&reads().otherwise(200, "<DescribeVolumesResponse/>")).await, is_on);
+
+        let mut bound = unprotecting();
+        bound.protection_stays = true;
+        if is_on {
+            assert_eq!(bound.delete(&reads()).await.unwrap_err().reason, Code::NotInPlan);
+        } else {
+            assert!(is_in_progress(&bound.delete(&reads().on(FORCED, 200, done("DeleteAutoScalingGroup"))).await));
+        }
+    }
+}
