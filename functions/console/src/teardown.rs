@@ -106,6 +106,7 @@ async fn read(name: &str, deps: &Deps) -> Result<Option<DryRun>> {
 struct Form<'a> {
     guarded: &'a str,
     left: &'a str,
+    failed: &'a str,
     wrong: &'a str,
 }
 
@@ -191,6 +192,19 @@ async fn plan(name: &str, dry_run: &DryRun, form: &Form<'_>, widget: &Widget<'_>
                     }
                 }
             }
+            @if !retainable.failed.is_empty() {
+                div.card.note {
+                    h3 { "An earlier teardown has failed" }
+                    label {
+                        span.hidden { "What to do with those that it could not delete" }
+                        select name="failed" {
+                            option value="" { "Try to delete again" }
+                            option value="retain" selected[form.failed == "retain"] { "Leave in AWS for good, and delete the stack" }
+                        }
+                    }
+                    p.small.soft { "If you choose to leave them, Ebb names " (text::first(&retainable.failed, MAX_NAMES, ", ")) " in --retain-resource." }
+                }
+            }
             @if !deps.guardrails.denies_option("confirmResources") && plan.guarded.iter().chain(&plan.left).any(|row| code(row).and_then(Code::way_out) == Some(WayOut::Confirm)) {
                 p.small.soft { "To delete a resource that is not as the stack recorded it, use ebb destroy with --confirm-resource. For a vault's recovery points, add --delete-data." }
             }
@@ -232,6 +246,8 @@ fn code(row: &LeftResource) -> Option<Code> {
 struct Retainable {
     guarded: Vec<String>,
     left: Vec<String>,
+    /// The plan would delete these, but an earlier teardown could not.
+    failed: Vec<String>,
 }
 
 impl Retainable {
@@ -242,8 +258,12 @@ impl Retainable {
         let is_left =
             |id: &String| plan.left.iter().any(|row| short_id(&request.stack, &row.id) == id) || plan.guarded.is_empty();
         let offered = offered.into_iter().flat_map(|next| next.retain_resources);
-        let (left, guarded) = offered.filter(|id| !request.retain_resources.contains(id)).partition(is_left);
-        Retainable { guarded, left }
+        let (left, guarded): (Vec<String>, Vec<String>) =
+            offered.filter(|id| !request.retain_resources.contains(id)).partition(is_left);
+        let of_choices = output.choices.iter().filter_map(|choice| choice.set.get("retainResources")?.as_array()).flatten();
+        let is_new = |id: &String| [&request.retain_resources, &left, &guarded].iter().all(|ids| !ids.contains(id));
+        let failed = of_choices.filter_map(Value::as_str).map(str::to_owned).filter(is_new).collect();
+        Retainable { guarded, left, failed }
     }
 }
 
@@ -271,10 +291,13 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
     request.expected_last_modified.into_iter().for_each(|at| teardown["expectedLastModified"] = at.into());
     request.options.given().for_each(|(option, value)| teardown[option] = value);
     let mut wrong = context.wrong_name(&request.stack);
-    let Retainable { guarded, left } = Retainable::of(request, output, made);
+    let Retainable { guarded, left, failed } = Retainable::of(request, output, made);
     let mut retained = if context.field("left") == "retain" { left } else { Vec::new() };
     // What these resources have blocked is then deleted.
     let mut deletes_more = !retained.is_empty();
+    if context.field("failed") == "retain" {
+        retained.extend(failed);
+    }
     let mut skips = false;
     match (context.field("guarded"), allowing(made, deps)) {
         _ if made.guarded.is_empty() => {}
@@ -287,7 +310,12 @@ pub(crate) async fn tear_down(name: &str, context: &Context, widget: &Widget<'_>
         _ => wrong = wrong.or(Some("choose what to do with the resources that are protected or have data".to_owned())),
     }
     if let Some(wrong) = wrong {
-        let form = Form { guarded: context.field("guarded"), left: context.field("left"), wrong: &wrong };
+        let form = Form {
+            guarded: context.field("guarded"),
+            left: context.field("left"),
+            failed: context.field("failed"),
+            wrong: &wrong,
+        };
         return plan(name, &found, &form, widget, deps).await;
     }
     retained.splice(0..0, request.retain_resources.iter().cloned());

@@ -274,6 +274,22 @@ async fn the_plan_offers_to_retain_what_keeps_the_stack() {
     }
 }
 
+#[tokio::test(start_paused = true)]
+async fn the_plan_offers_to_retain_what_an_earlier_teardown_could_not_delete() {
+    let fixture = Fixture::new();
+    fixture.stack("Shop", &json!([]));
+    let choices = json!([{"effect": "", "set": {"retainResources": ["Acl"]}}]);
+    *fixture.machines.plan.lock().unwrap() =
+        json!({"result": "DryRun", "plan": {"id": PLAN, "resources": 3}, "choices": choices});
+    let page = fixture.call(stack("askTeardown", "Shop"), json!({})).await;
+    assert!(page.contains("Ebb names Acl in --retain-resource"), "{page}");
+    for (failed, retained) in [("", json!(null)), ("retain", json!(["Acl"]))] {
+        fixture.call(actions(&page)[0].clone(), json!({"confirm": "Shop", "failed": failed})).await;
+        let started = fixture.machines.calls.lock().unwrap().pop().unwrap();
+        assert_eq!((&started["retainResources"], &started["plan"]), (&retained, &json!(PLAN)));
+    }
+}
+
 /// The plan lists only the resource without a snapshot, but the option of the request is for the whole stack.
 #[tokio::test(start_paused = true)]
 async fn a_person_learns_if_a_choice_means_that_databases_get_no_final_snapshot() {

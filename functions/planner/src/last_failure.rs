@@ -35,7 +35,9 @@ impl FailedRuns {
     /// Warns of the resources that the `plan` would delete, and whose delete has failed before.
     pub(crate) fn warn(&self, plan: &mut RunRecord) {
         let planned = plan.resources.iter().filter(|(_, row)| row.status == Status::Waiting);
-        let mut warnings: Vec<String> = planned.filter_map(|(id, row)| self.warning(id, row)).collect();
+        let (failed, mut warnings): (_, Vec<String>) =
+            planned.filter_map(|(id, row)| Some((id.clone(), self.warning(id, row)?))).unzip();
+        plan.remains.failed_before = failed;
         let more = warnings.len().saturating_sub(MOST_NAMED);
         warnings.truncate(MOST_NAMED);
         if more > 0 {

@@ -68,3 +68,13 @@ async fn a_failed_handler_counts_and_many_failures_are_summed_up() {
     assert!(warnings[0].contains("failed at A, and this one may fail there, too: HandlerFailed"), "{warnings:?}");
     assert_eq!(warnings[3..], ["an earlier teardown also failed at 2 more resources"]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_plan_offers_a_person_to_retain_what_has_failed() {
+    let app = failed_at_web_acl().await;
+    let plan = app.tear_down(json!({"dryRun": true})).await;
+    assert!(plan.next_inputs.iter().all(|next| next.input.get("retainResources").is_none()));
+    let [choice] = &plan.choices[..] else { panic!("{plan:?}") };
+    assert_eq!(json!(choice.set), json!({"retainResources": ["Acl"]}));
+    assert_eq!(app.tear_down(json!(choice.set)).await.result, RunResult::Deleted);
+}

@@ -25,6 +25,8 @@ pub struct Remains {
     pub adoptable: BTreeSet<String>,
     /// The stacks to tear down before a container of this one can be deleted, in their order.
     pub occupants: Vec<User>,
+    /// In a dry run: the resources (`stack/LogicalId`) that it would delete, and at which an earlier teardown has failed.
+    pub failed_before: BTreeSet<String>,
 }
 
 impl RunRecord {

@@ -9,7 +9,7 @@ use ebb_core::teardown::output::NextInput;
 use ebb_core::{Code, Options, Refusal, Remedy, ResourceRecord, Run, RunError, RunRecord, RunResult, Status, is_custom_resource};
 
 use super::next_input::NextRequest;
-use super::obstacles::{Obstacle, code_of, guarded_behind, needed_by_guarded, obstacles, with_held};
+use super::obstacles::{Obstacle, code_of, guarded_behind, is_never_checked, needed_by_guarded, obstacles, with_held};
 use crate::verdict::error_of;
 
 /// How many resources a step names.
@@ -56,6 +56,7 @@ impl Advice {
         };
         if !advice.inputs.is_empty() {
             advice.choices.extend(confirming(record, &obstacles).map(|choice| past_other_guards(choice, record, &obstacles)));
+            advice.choices.extend(retaining_failed(record, &same, &obstacles));
             advice.steps.extend(what_to_confirm(record, &obstacles));
             advice.steps.extend(what_to_repeat(record));
             advice.steps.extend(what_is_denied(record, &obstacles));
@@ -118,7 +119,9 @@ impl Advice {
         }
         let step =
             "decide what happens to the resources that are left: while their causes last, the same input would leave them again";
-        Advice::new(step, [retain, delete, same.input("To continue after you have removed the causes")])
+        let can_be_repaired = obstacles.iter().any(|obstacle| !is_never_checked(obstacle.row));
+        let again = same.input("To continue after you have removed the causes").filter(|_| can_be_repaired);
+        Advice::new(step, [retain, delete, again])
     }
 }
 
@@ -145,6 +148,17 @@ fn retaining<'a>(record: &'a RunRecord, same: &NextRequest<'a>, ids: impl Iterat
     ids.peek()?;
     same.retaining(with_held(record, ids.chain(guarded_behind(record))).into_iter())?
         .input("To leave them in AWS for good and delete the rest of the stack")
+}
+
+/// After a plan: the way past the deletes that have failed before. Only a person knows whether their causes last.
+fn retaining_failed<'a>(record: &'a RunRecord, same: &NextRequest<'a>, obstacles: &[Obstacle<'a>]) -> Option<Choice> {
+    let is_planned =
+        |id: &&String| record.resources.get(*id).is_some_and(|row| row.status == Status::Waiting && row.guard().is_none());
+    let mut failed = record.remains.failed_before.iter().filter(is_planned).map(String::as_str).peekable();
+    failed.peek()?;
+    let mut next = retaining(record, same, ids(obstacles).chain(failed))?;
+    let effect = "To leave in AWS for good what an earlier teardown could not delete";
+    Some(Choice::new(effect, "retainResources", next.input["retainResources"].take()))
 }
 
 /// The input with the options that delete guarded resources. It retains those for which neither an option nor a retry helps.
@@ -301,6 +315,7 @@ mod tests {
             let advice = Advice::of(&record, RunResult::Partial);
             assert_eq!(advice.choices.iter().any(|choice| choice.set["confirmResources"] == json!(["Site"])), is_offered);
             assert_eq!(advice.inputs[0].effect == "To continue", !is_offered);
+            assert_eq!(advice.inputs.iter().any(|next| next.effect.starts_with("To continue")), !is_offered);
         }
     }
 }

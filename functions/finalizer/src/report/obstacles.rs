@@ -59,9 +59,14 @@ pub(super) fn with_held<'a>(record: &'a RunRecord, ids: impl Iterator<Item = &'a
     all
 }
 
+/// Whether its check fails in every run, whatever someone repairs.
+pub(super) fn is_never_checked(row: &ResourceRecord) -> bool {
+    code_of(row) == Some(Code::NotChecked) && may_empty_foreign_bucket(&row.resource_type)
+}
+
 /// `None` if the resource is no obstacle.
 fn way_out(row: &ResourceRecord) -> Option<WayOut> {
-    if code_of(row) == Some(Code::NotChecked) && may_empty_foreign_bucket(&row.resource_type) {
+    if is_never_checked(row) {
         return Some(WayOut::Confirm);
     }
     if let Some((code, _)) = row.guard() {

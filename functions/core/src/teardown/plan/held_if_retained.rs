@@ -12,7 +12,8 @@ use crate::{Code, Status};
 const MOST: usize = 400;
 
 pub(super) fn note(state: &mut PlanState<'_>) {
-    let left = state.rows().filter(|(_, row)| row.guard().is_some() || is_left(row.status));
+    let may_fail = |node: usize| state.record.remains.failed_before.contains(state.id(node));
+    let left = state.rows().filter(|&(node, row)| row.guard().is_some() || is_left(row.status) || may_fail(node));
     let mut next: Vec<usize> = left.map(|(node, _)| node).collect();
     // The last one is taken first. The advice begins with the causes, in the order of their IDs.
     next.sort_by_key(|&node| std::cmp::Reverse((state.status(node) == Some(Status::Blocked), state.id(node))));
