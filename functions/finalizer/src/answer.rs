@@ -25,15 +25,23 @@ const MAX_WARNINGS: usize = 10;
 const MAX_REASON: usize = 300;
 
 pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Option<&Forecast>) -> FinishAnswer {
+    let mut output = RunOutput { report: Some(report), ..whole_output(record, forecast, MAX_REASON) };
+    effects::shorten(&mut output.effects, if output.plan.is_some() { MAX_PLANNED_EFFECTS } else { MAX_EFFECTS });
+    limit("left", &mut output.left, MAX_LEFT, &mut output.more);
+    limit("warnings", &mut output.warnings, MAX_WARNINGS, &mut output.more);
+    answer(&record.run, &output)
+}
+
+/// The output before its lists are cut. The report shows the same one, with warnings of up to `longest_warning` bytes.
+pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, longest_warning: usize) -> RunOutput {
     let (result, _, message) = end_of(record);
     let is_dry_run = result == RunResult::DryRun;
     let advice = Advice::of(record, result);
     let run_error = error_of(record, result);
-    let warnings = record.sorted_warnings(MAX_REASON);
-    let mut output = RunOutput {
+    let warnings = record.sorted_warnings(longest_warning);
+    RunOutput {
         owner: record.traces.owner.clone(),
         counts: Some(record.counts()),
-        report: Some(report),
         next_step: (!advice.steps.is_empty()).then(|| advice.steps.join("; ")),
         next_inputs: advice.inputs,
         choices: advice.choices,
@@ -51,11 +59,7 @@ pub(crate) fn of_record(record: &RunRecord, report: ReportFiles, forecast: Optio
         plan: is_dry_run.then(|| plan(record, forecast)),
         effects: effects::of(record),
         ..output(&record.run, result, message)
-    };
-    effects::shorten(&mut output.effects, if is_dry_run { MAX_PLANNED_EFFECTS } else { MAX_EFFECTS });
-    limit("left", &mut output.left, MAX_LEFT, &mut output.more);
-    limit("warnings", &mut output.warnings, MAX_WARNINGS, &mut output.more);
-    answer(&record.run, &output)
+    }
 }
 
 pub(crate) fn without_record(run: &Run, run_error: &RunError) -> FinishAnswer {
@@ -107,7 +111,7 @@ fn ends(reason: &str, max: usize) -> String {
     text::cut(&reason, max - end.len()) + end
 }
 
-pub(crate) fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
+fn plan(record: &RunRecord, forecast: Option<&Forecast>) -> Plan {
     let retained = record.resources.iter().filter(|(_, row)| row.status == Status::Retained && !record.has_found_gone(row));
     let is_kept = |row: &ResourceRecord| row.status.is_settled() || record.run.options.skip_guarded && row.guard().is_some();
     let goes = |row: &ResourceRecord| !is_kept(row) && ebb_types::goes_with_contents(&row.resource_type);

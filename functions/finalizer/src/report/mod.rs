@@ -17,17 +17,18 @@ use ebb_core::base::{links, text};
 use ebb_core::record::Counts;
 use ebb_core::request::command::{Defaults, Ebb, NextCommand};
 use ebb_core::teardown::commands::request_of;
-use ebb_core::teardown::effects::{self, EffectGroup};
+use ebb_core::teardown::effects::EffectGroup;
 use ebb_core::teardown::output::NextInput;
 use ebb_core::tell::view::ResultView;
-use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, Refusal, ReportFiles, RunOutput, RunRecord, RunResult, When};
+use ebb_core::{Bucket, BucketErrorKind, Millis, Options, Put, Refusal, ReportFiles, RunRecord, RunResult, When};
 pub use leftovers::Leftover;
 pub use resource::ResourceReport;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
+use crate::answer::whole_output;
 pub use crate::forecast::Forecast;
-use crate::verdict::{end_of, error_of};
+use crate::verdict::end_of;
 
 const REPORT_VERSION: u32 = 4;
 
@@ -118,18 +119,7 @@ impl Report {
         let (result, ended_at, message) = end_of(record);
         let run = &record.run;
         let advice = Advice::of(record, result);
-        let run_error = error_of(record, result);
-        let output = RunOutput {
-            next_inputs: advice.inputs.clone(),
-            choices: advice.choices,
-            refusal: run_error.and_then(|run_error| run_error.refusal),
-            used_by: advice.used_by,
-            locked: run_error.and_then(|run_error| run_error.locked.clone()),
-            counts: Some(record.counts()),
-            plan: (result == RunResult::DryRun).then(|| crate::answer::plan(record, forecast)),
-            warnings: record.sorted_warnings(text::MAX_TEXT).texts,
-            ..RunOutput::new(result, message)
-        };
+        let output = whole_output(record, forecast, text::MAX_TEXT);
         let view =
             ResultView::of_teardown(&output, &request_of(run), &run.execution, &Ebb::of_execution(&run.execution, defaults));
         Report {
@@ -164,7 +154,7 @@ impl Report {
             duration_ms: ended_at.saturating_sub(record.started_at),
             waves: record.wave,
             segments: record.segment,
-            effects: effects::of(record),
+            effects: output.effects,
             leftovers: leftovers::of(record, result),
             warnings: output.warnings,
             states: record.stacks.iter().map(|(s, l)| StateReport { stack: text::display(s), removed: l.removed }).collect(),

@@ -7,6 +7,7 @@ use crate::lock::CLOSED;
 use crate::record::leftovers::Kind;
 use crate::request::command::with_flags;
 use crate::stays::kept::Kept;
+use crate::tell::view::Outcome;
 use crate::{Millis, RunResult};
 
 /// One thing that is true of a stack.
@@ -182,10 +183,10 @@ impl LastTeardown {
 
     #[doc(hidden)]
     pub fn in_short(&self) -> &'static str {
-        match self.output.result.outcome() {
+        match Outcome::of_result(self.output.result, self.output.refusal, false) {
             _ if self.timed_out => "its last teardown timed out",
-            "refused" => "its last teardown was refused",
-            "interrupted" => "its last teardown was stopped",
+            Outcome::Refused | Outcome::StaysOnPurpose => "its last teardown was refused",
+            Outcome::Stopped => "its last teardown was stopped",
             _ => "its last teardown failed",
         }
     }
