@@ -1,5 +1,6 @@
 //! Prints the history: a line for each run, then the causes of the failures that need attention.
 
+use ebb_core::base::duration::{DAY, HOUR};
 use ebb_core::base::page::{self, count};
 use ebb_core::base::text;
 use ebb_core::request::command::{Ebb, InTerminal, NextCommand, flag, hiding_external_id, option_flags};
@@ -18,7 +19,6 @@ use crate::{advice, clock, schedule};
 
 /// Step Functions stores an execution so many days after its end.
 const STORED_DAYS: Millis = 90;
-const DAY: Millis = 86_400_000;
 
 pub(super) fn history(shown: &Shown, filter: &HistoryFilter, ebb: &Ebb, screen: &Screen) {
     let runs = &shown.runs[..];
@@ -87,10 +87,28 @@ fn result(run: &HistoryRun, screen: &Screen) -> Status {
         (Some(Attention::Open), _) => Status::new(screen.paint(Tone::Bad, summary)),
         _ if run.outcome() == Some(Outcome::StaysOnPurpose) => Status::new(summary),
         (Some(settled), _) => Status { short: summary, reason: settled.in_words().to_owned() },
-        (None, None) => Status::new(screen.paint(Tone::Note, format!("running, started {}", clock::ago(run.started_at)))),
+        (None, None) => Status::new(screen.paint(Tone::Note, running(run))),
         (None, Some(_)) if run.dry_run => Status::new(summary),
-        (None, Some(_)) => Status::new(screen.paint(Tone::Good, summary)),
+        (None, Some(_)) => {
+            let names: Vec<String> = spared(run).map(|left| text::display(&left.stack.stack)).collect();
+            let reason = (!names.is_empty())
+                .then(|| format!("{}: {}", Outcome::StaysOnPurpose.words(false), text::first(&names, 3, ", ")));
+            Status { short: screen.paint(Tone::Good, summary), reason: reason.unwrap_or_default() }
+        }
     }
+}
+
+fn running(run: &HistoryRun) -> String {
+    match run.started_at + run.notice_hours * HOUR {
+        until if run.notice_hours > 0 && !run.dry_run && until > clock::now() => {
+            format!("its notice ends {}", clock::when(until))
+        }
+        _ => format!("running, started {}", clock::ago(run.started_at)),
+    }
+}
+
+fn spared(sweep: &HistoryRun) -> impl Iterator<Item = &LeftStack> {
+    sweep.stacks.iter().filter(|left| left.attention == Attention::Spared)
 }
 
 /// The runs that need attention, and the one whose ID was asked for. The commands of a whole night would fill many screens, so only
@@ -104,6 +122,8 @@ fn failures(runs: &[HistoryRun], filter: &HistoryFilter, ebb: &Ebb, screen: &Scr
     let has_commands = filter.name.is_some() || filter.run_id.is_some() || screen.is_verbose;
     let mut all = Vec::from_iter(told.iter().flat_map(|run| problems_of(run, runs, places, has_commands, ebb)));
     all.iter_mut().filter(|_| !has_commands).for_each(|problem| problem.commands.clear());
+    let objection = |left| Problem { title: Outcome::StaysOnPurpose.words(false).to_owned(), ..about(left, places) };
+    all.extend(runs.iter().filter(|run| has_commands && run.attention.is_none()).flat_map(spared).map(objection));
     problems::print(&all, screen);
     let open = Vec::from_iter(told.into_iter().filter(|run| run.is_open()));
     match open.len() {
@@ -122,23 +142,30 @@ fn place(stack: &StackAt) -> [&str; 2] {
     [&stack.region, &stack.account].map(|name| name.as_deref().unwrap_or_default())
 }
 
+fn place_of(stack: &StackAt, places: Places) -> String {
+    let [region, account] = place(stack);
+    places.of(region, account)
+}
+
+fn about(left: &LeftStack, places: Places) -> Problem {
+    Problem {
+        name: left.stack.stack.clone(),
+        place: place_of(&left.stack, places),
+        owner: left.owner.clone(),
+        details: vec![said(left.message.as_deref().unwrap_or(&left.code))],
+        ..Problem::default()
+    }
+}
+
 /// What is the matter with a run. A sweep also has the stacks that it has left without a teardown of their own.
 fn problems_of(run: &HistoryRun, runs: &[HistoryRun], places: Places, has_commands: bool, ebb: &Ebb) -> Vec<Problem> {
     let found = advice::found_region(&run.request, run.stack.as_ref().and_then(|stack| stack.region.as_deref()));
     let ebb = &Ebb { in_terminal: Some(InTerminal { in_one_region: found.into_iter().collect() }), ..ebb.clone() };
-    let place_of = |stack: &StackAt| {
-        let [region, account] = place(stack);
-        places.of(region, account)
-    };
     let of_stack = |left: &LeftStack| Problem {
         title: format!("left by the {}", name(run)),
         tone: Some(page::Tone::Note),
-        name: left.stack.stack.clone(),
-        place: place_of(&left.stack),
-        owner: left.owner.clone(),
-        details: vec![said(left.message.as_deref().unwrap_or(&left.code))],
         commands: commands_for_stack(left, run, ebb),
-        more_alike: 0,
+        ..about(left, places)
     };
     let ways = ways_out(run, ebb);
     let mut details = causes(&name(run), &run.left, run.message.as_deref().unwrap_or_default());
@@ -159,7 +186,7 @@ fn problems_of(run: &HistoryRun, runs: &[HistoryRun], places: Places, has_comman
         },
         tone: run.is_open().then_some(page::Tone::Note),
         name: run.sweep.clone().unwrap_or_else(|| name(run)),
-        place: run.stack.as_ref().map_or_else(String::new, place_of),
+        place: run.stack.as_ref().map_or_else(String::new, |stack| place_of(stack, places)),
         owner: run.owner.clone(),
         details,
         commands: [ways, commands_for_run(run, ebb)].concat(),

@@ -41,3 +41,17 @@ fn a_night_has_its_causes_once_and_no_commands() {
 fn a_named_stack_has_its_commands() {
     assert!(shown(vec![denied(1)], Some(preview(1))).contains(&format!("To continue:\n  ebb destroy {}\n", preview(1))));
 }
+
+#[test]
+fn a_sweep_says_when_its_notice_ends_and_which_stack_stays_on_purpose() {
+    let sweep =
+        json!({"kind": "sweep", "sweep": "previews", "stack": null, "noticeHours": 24, "summary": "deleted 1 of 2 stacks"});
+    let mut ended = teardown(0, sweep);
+    let waiting = HistoryRun { ended_at: None, result: None, ..ended.clone() };
+    assert!(shown(vec![waiting], None).contains("its notice ends today at 21:31 UTC"));
+    let kept = json!([{"stack": "Demo", "code": "Refused", "message": "Demo is kept", "attention": {"is": "spared"}}]);
+    ended.stacks = serde_json::from_value(kept).unwrap();
+    assert!(shown(vec![ended.clone()], None).contains("stays on purpose: Demo"));
+    let named = shown(vec![ended], Some("Demo".into()));
+    assert!(named.contains("Stays on purpose\n  Demo\n    Demo is kept.\n") && !named.contains("ebb "), "{named}");
+}

@@ -1,10 +1,10 @@
 //! The executions of both state machines in the order of the history. It asks Step Functions only for the pages that it needs.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use ebb_core::request::NameInSweep;
 use ebb_core::tell::client::Position;
-use ebb_core::{Millis, Result};
+use ebb_core::{Millis, Result, run_id};
 
 use crate::Deps;
 use crate::machines::{Listed, Machine};
@@ -20,6 +20,8 @@ pub(super) struct Listing<'a> {
     waiting: BTreeMap<Position, Listed>,
     /// The stacks whose teardown in a sweep has failed, as the names have them.
     failed_stacks: HashSet<String>,
+    /// By their IDs, also those of earlier pages of the history.
+    sweeps: HashMap<String, Listed>,
 }
 
 struct Source {
@@ -32,7 +34,15 @@ struct Source {
 impl<'a> Listing<'a> {
     pub(super) fn new(since: Millis, after: Option<&'a Position>, deps: &'a Deps) -> Self {
         let sources = [Machine::Teardown, Machine::Sweep].map(|machine| Source { machine, token: None, horizon: Millis::MAX });
-        Listing { deps, since, after, sources: sources.into(), waiting: BTreeMap::new(), failed_stacks: HashSet::new() }
+        Listing {
+            deps,
+            since,
+            after,
+            sources: sources.into(),
+            waiting: BTreeMap::new(),
+            failed_stacks: HashSet::new(),
+            sweeps: HashMap::new(),
+        }
     }
 
     /// The next execution, which stays the next until it is taken.
@@ -57,6 +67,10 @@ impl<'a> Listing<'a> {
         self.failed_stacks.contains(name.stack)
     }
 
+    pub(super) fn sweep_of(&self, name: &NameInSweep<'_>) -> Option<&Listed> {
+        self.sweeps.get(name.sweep_id)
+    }
+
     async fn read(&mut self, Source { machine, token, horizon }: Source) -> Result<()> {
         let page = self.deps.machines.page(machine, token.as_deref()).await?;
         // Step Functions sorts a running execution by its start, and another by its end. So an execution on a later page has begun
@@ -66,6 +80,9 @@ impl<'a> Listing<'a> {
         let horizon = last.map_or(horizon, |last| last + longest(machine));
         self.sources.extend(page.next.map(|token| Source { machine, token: Some(token), horizon }));
         for listed in page.executions {
+            if machine == Machine::Sweep {
+                self.sweeps.insert(run_id(&listed.execution, listed.started_at), listed.clone());
+            }
             let position = Position::of(&listed.execution, listed.ended_at);
             if position.at < self.since || self.after.is_some_and(|after| position >= *after) {
                 continue;

@@ -2,6 +2,7 @@
 
 mod latest;
 mod listing;
+mod needless;
 mod schedules;
 mod since;
 
@@ -11,9 +12,8 @@ mod tests;
 use std::sync::Arc;
 
 use ebb_core::base::text;
-use ebb_core::request::{NameInSweep, is_dry_run_name};
-use ebb_core::tell::client::{DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, PLAN_OF_TEARDOWN, Position};
-use ebb_core::tell::notification::{Finished, notification};
+use ebb_core::tell::client::{Attention, DESCRIBES_AT_ONCE, History, HistoryFilter, HistoryRun, PLAN_OF_TEARDOWN, Position};
+use ebb_core::tell::notification::{Finished, Subject, notification};
 use ebb_core::tell::schedule::Stamp;
 use ebb_core::{Millis, Result, RunResult};
 use ebb_store::try_at_once;
@@ -50,19 +50,26 @@ pub(crate) struct Known {
     stamp: Option<Stamp>,
     /// For the plan of a confirmed teardown: the run as if it were that teardown.
     teardown: Option<HistoryRun>,
+    /// The owners of a sweep's stacks.
+    owners: Vec<String>,
 }
 
 /// The page of the history that begins `after` a position.
 pub(crate) async fn page(filter: &HistoryFilter, after: Option<&Position>, reach: Reach, deps: &Deps) -> Result<History> {
     let (began, mut listing) = (deps.services.clock.now(), Listing::new(filter.since, after, deps));
     let (mut page, mut found, mut shown, mut bytes) = (History::default(), Vec::new(), 0, 0);
+    let mut refused_plans = Vec::new();
     loop {
-        let batch = next_batch(&mut listing, filter).await?;
+        let batch = next_batch(&mut listing, filter, deps).await?;
         let Some(last) = batch.last() else { break };
         page.described += batch.iter().filter(|listed| deps.history.get(&listed.execution).is_none()).count();
         let reads: Vec<_> = batch.iter().map(|listed| read(listed, deps)).collect();
         let read = try_at_once(reads).await?;
-        for known in read.into_iter().flatten().filter(|known| filter.dry_runs || !known.run.dry_run) {
+        for known in read.into_iter().flatten() {
+            if known.run.dry_run && !filter.dry_runs {
+                refused_plans.extend(known.teardown.clone().filter(|run| run.attention.is_some() && is_about_its_stack(run)));
+                continue;
+            }
             shown += usize::from(known.run.ended_at.is_some() && filter.shows(&known.run));
             bytes += serde_json::to_vec(&known.run).map_or(0, |json| json.len());
             found.push(known);
@@ -72,44 +79,30 @@ pub(crate) async fn page(filter: &HistoryFilter, after: Option<&Position>, reach
             || bytes >= MAX_BYTES
             || deps.services.clock.now() >= began + MAX_TIME;
         if is_full {
-            skip_needless(&mut listing, filter).await?;
+            needless::skip(&mut listing, filter, deps).await?;
             page.next = listing.peek().await?.map(|_| Position::of(&last.execution, last.ended_at));
             break;
         }
     }
     let mut runs = with_schedules(&found, deps).await;
     since::close_failures(&mut runs, reach, deps).await;
+    since::close_failures(&mut refused_plans, reach, deps).await;
+    // A command for several stacks makes refused plans on its way to their order. Their stacks are gone afterwards.
+    runs.extend(refused_plans.into_iter().filter(|run| matches!(run.attention, Some(Attention::Open | Attention::Spared))));
     page.runs = runs.into_iter().map(HistoryRun::without_external_ids).collect();
     page.usual.prefix = Some(deps.guardrails.default_prefix.clone());
     page.usual.bucket = deps.guardrails.bucket(None, None).map(str::to_owned);
     Ok(page)
 }
 
-async fn next_batch(listing: &mut Listing<'_>, filter: &HistoryFilter) -> Result<Vec<Listed>> {
+async fn next_batch(listing: &mut Listing<'_>, filter: &HistoryFilter, deps: &Deps) -> Result<Vec<Listed>> {
     let mut batch = Vec::new();
     while batch.len() < BATCH {
-        skip_needless(listing, filter).await?;
+        needless::skip(listing, filter, deps).await?;
         let Some(listed) = listing.take().await? else { break };
         batch.push(listed);
     }
     Ok(batch)
-}
-
-/// Passes the executions whose names show that they do not matter. That takes no call of DescribeExecution.
-async fn skip_needless(listing: &mut Listing<'_>, filter: &HistoryFilter) -> Result<()> {
-    while let Some(listed) = listing.peek().await?.cloned() {
-        let has_succeeded = listed.ended_at.is_some() && !listed.failed;
-        let matters = |name: NameInSweep<'_>| {
-            filter.may_show_success(&listed.execution, listed.started_at, &name) || listing.has_failure_of(&name)
-        };
-        if (filter.dry_runs || !is_dry_run_name(&listed.name))
-            && NameInSweep::parse(&listed.name).filter(|_| has_succeeded).is_none_or(matters)
-        {
-            break;
-        }
-        listing.take().await?;
-    }
-    Ok(())
 }
 
 /// The run of an execution, if it has ended. Only a listing has the true time of its end.
@@ -142,7 +135,7 @@ async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Kn
     let is_confirmed = run.dry_run && run.request["Comment"] == PLAN_OF_TEARDOWN;
     let mut teardown = is_confirmed.then(|| HistoryRun { dry_run: false, ..run.clone() });
     let (digest, finished) = (text::digest(execution.input.as_bytes()), Finished::of(arn, execution));
-    let mut knowledge = Knowledge::Pending;
+    let (mut knowledge, mut owners) = (Knowledge::Pending, Vec::new());
     if let Some(finished) = finished
         && let Some(mut detail) = notification(&finished, &deps.guardrails.app).map(|notification| notification.detail)
     {
@@ -152,10 +145,13 @@ async fn describe(arn: &str, ended_at: Millis, deps: &Deps) -> Result<Option<(Kn
             }
             _ => Knowledge::Final,
         };
+        if let Subject::Sweep(sweep) = &detail.subject {
+            owners.clone_from(&sweep.owners);
+        }
         for run in teardown.iter_mut().chain([&mut run]) {
             run.timed_out = finished.status == "TIMED_OUT";
             run.end(&finished, &detail, ended_at, &deps.guardrails);
         }
     }
-    Ok(Some((Known { run, digest, stamp, teardown }, knowledge)))
+    Ok(Some((Known { run, digest, stamp, teardown, owners }, knowledge)))
 }

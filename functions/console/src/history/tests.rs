@@ -204,3 +204,45 @@ async fn a_stamp_names_a_schedule_that_is_gone_but_not_for_a_copy_on_the_next_da
     let by: Value = read(&fixture, &HistoryFilter::default()).await.runs.iter().map(|run| json!(run.started_by)).collect();
     assert_eq!(by, json!([null, {"is": "schedule", "name": "evening"}]));
 }
+
+fn succeeded(output: &Value) -> End {
+    End { status: "SUCCEEDED".into(), output: Some(output.to_string()), error: None, cause: None }
+}
+
+async fn search(fixture: &Fixture, word: &str) -> Shown {
+    read(fixture, &HistoryFilter { name: Some(word.into()), ..HistoryFilter::default() }).await
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_search_finds_a_swept_stack_by_its_owner_and_the_sweep_that_has_spared_one() {
+    let fixture = Fixture::new();
+    let kept = json!({"stack": "Demo", "region": "us-east-1", "result": "Refused", "refusal": "Kept"});
+    let counts = json!({"chosen": 2, "deleted": 1, "spared": 1});
+    let output = json!({"result": "Deleted", "counts": counts, "owners": ["ana@example.com"], "stacks": [kept]});
+    let input = json!({"name": "night", "confirm": "night", "select": {"names": ["*"]}});
+    let sweep = fixture.machines.add("sweep", "night", &input, Some(succeeded(&output)));
+    let name = format!("{}-0.0-Shop", ebb_core::run_id(&sweep, T));
+    fixture.machines.add(
+        "teardown",
+        &name,
+        &request("Shop"),
+        Some(succeeded(&json!({"result": "Deleted", "owner": "ana@example.com"}))),
+    );
+    for (word, expected) in [("ana", vec![name.as_str()]), ("sam", vec![]), ("Demo", vec!["night"])] {
+        assert_eq!(names(&search(&fixture, word).await), expected, "{word}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_history_of_a_stack_has_the_plan_at_which_a_confirmed_teardown_was_refused() {
+    let fixture = Fixture::new();
+    fixture.stack("Shop", &json!([]));
+    for (n, stack, comment) in [(0, "Shop", "ebb destroy --yes"), (1, "Shop", ""), (2, "Shop-gone", "ebb destroy --yes")] {
+        let input = json!({"stack": stack, "region": "us-east-1", "dryRun": true, "Comment": comment});
+        let name = format!("console-plan-{stack}-a00000000{n}");
+        fixture.machines.add("teardown", &name, &input, Some(succeeded(&json!({"result": "ActiveImports"}))));
+    }
+    let shown = search(&fixture, "Shop").await;
+    assert_eq!(names(&shown), ["console-plan-Shop-a000000000"]);
+    assert!(shown.runs[0].is_open() && shown.runs[0].headline() == "refused", "{shown:?}");
+}

@@ -70,7 +70,7 @@ impl<'a> NameInSweep<'a> {
     }
 
     /// Whether a search for `word` may find its stack. The name has no owner, and may be cut, so it rules out only a word that
-    /// looks like a part of a stack's name. Reading every execution for that would use up the quota of Step Functions.
+    /// looks like a part of a stack's name. Whether such a word finds an owner shows in the output of the sweep.
     pub(crate) fn may_match(&self, word: &str) -> bool {
         let is_like_name = word.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
         self.is_cut || !is_like_name || self.stack.to_ascii_lowercase().contains(&word.to_ascii_lowercase())

@@ -85,7 +85,8 @@ impl HistoryRun {
                     self.summary = format!("deleted {of}{} of {}", sweep.counts.deleted, count(sweep.counts.chosen, "stack"));
                 }
                 let cause = finished.cause.as_deref().filter(|_| detail.result == RunResult::Partial);
-                if let Some(output) = cause.and_then(|cause| compat::output::<SweepOutput>(cause, &finished.execution)) {
+                let said = cause.or(finished.output.as_deref().filter(|_| sweep.counts.spared > 0 && !self.dry_run));
+                if let Some(output) = said.and_then(|said| compat::output::<SweepOutput>(said, &finished.execution)) {
                     self.leave_stacks(&output, finished, &guardrails.default_prefix);
                 }
             }
