@@ -79,7 +79,8 @@ pub(crate) async fn leftovers(show: Tab, context: &Context, widget: &Widget<'_>,
     let location = deps.location().await?;
     let lists = deps.index.leftovers.all(&*location.bucket, &location.prefix).await?;
     let all = deps.still_left(&*location.bucket, &location.prefix).among(&lists, widget.now).await?;
-    let mut all: Vec<Leftover> = all.into_iter().map(|(stack, entry)| Leftover { stack, entry, next: None }).collect();
+    let mut all: Vec<Leftover> =
+        all.into_iter().map(|(stack, entry)| Leftover { stack, entry, next: None, refusal: None }).collect();
     let notes = forecast_leftovers(&mut all, location, deps).await?;
     let mut teardowns = teardowns(&all, show, &context.field("find").to_lowercase());
     let hidden = shorten(&mut teardowns);
@@ -269,5 +270,5 @@ fn kind(entry: &Entry) -> String {
 
 /// Its construct path, or else its logical ID.
 fn origin(entry: &Entry, stack: &StackRef) -> String {
-    label::Named { name_in_aws: None, ..entry.named() }.name(&stack.stack)
+    entry.named().name(&stack.stack)
 }

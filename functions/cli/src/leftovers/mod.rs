@@ -3,14 +3,16 @@
 mod table;
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
 use ebb_core::record::leftovers::Kind;
 use ebb_core::request::OnlyLeftovers;
 use ebb_core::sweep::stuck::{StuckLeftover, need_attention};
-use ebb_core::tell::client::{DismissRequest, Dismissed, FoundStack, Leftover, LeftoverFilter, Leftovers, Place, Question};
+use ebb_core::tell::client::{
+    DismissRequest, Dismissed, FoundStack, Leftover, LeftoverFilter, Leftovers, Place, Question, StackSearch,
+};
 use ebb_core::tell::payload::KeeperRequest;
 use ebb_core::{Millis, StackRef};
 use serde_json::json;
@@ -185,6 +187,12 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         screen.json(&json);
     }
     let code = show(&answers, stack.as_ref(), screen.is_verbose, screen);
+    let has_none = answers.found.iter().all(|of| of.answer.leftovers.is_empty() && of.answer.hidden == 0);
+    if let Some(word) = stack.as_ref().filter(|_| has_none && code == 0 && !screen.is_json)
+        && let Some(names) = similar_stacks(word, filter, app).await
+    {
+        screen.text("", format!("Did you mean {names}?"));
+    }
     if entries(&answers).any(|left| left.next.is_none()) {
         screen.warn(format!("the installed Ebb does not say when its schedules delete leftovers: update it with {INSTALLER}"));
     }
@@ -192,7 +200,7 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         screen.warn(advice::with_flags(note));
     }
     let deletable = answers.found.iter().find_map(|of| {
-        let left = of.answer.leftovers.iter().find(|left| left.entry.never().is_none())?;
+        let left = of.answer.leftovers.iter().find(|left| left.entry.never().is_none() && left.refusal.is_none())?;
         Some((&left.stack, of))
     });
     if let Some((stack, of)) = deletable.filter(|_| !screen.is_json) {
@@ -209,6 +217,14 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
         show_stuck(&answers, app, screen);
     }
     Ok(code)
+}
+
+/// The stacks with leftovers that `ebb list` would find by this word. The list itself is exact, because `dismiss` takes the same word.
+async fn similar_stacks(word: &str, filter: &Filter, app: &App) -> Option<String> {
+    let (search, all) = (StackSearch::parse(word).ok()?, find(None, &[], filter, app).await.ok()?);
+    let found = entries(&all).filter(|left| search.finds(&left.stack.stack, left.entry.owner.as_deref()));
+    let names: BTreeSet<String> = found.map(|left| text::display(&left.stack.stack)).collect();
+    (!names.is_empty()).then(|| text::first(&names.into_iter().collect::<Vec<_>>(), 3, " or "))
 }
 
 /// The due leftovers that stay although no one has chosen that, each with its commands. They come last, where a person sees them.

@@ -3,8 +3,9 @@
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Entry, Kind};
-use ebb_core::request::label::{self, Named};
+use ebb_core::request::label;
 use ebb_core::tell::client::Leftover;
+use ebb_core::tell::view::said;
 
 use crate::list::painted;
 use crate::screen::{Screen, Tone};
@@ -30,6 +31,11 @@ pub(super) fn show(rows: &[Row<'_>], with_details: bool, screen: &Screen) {
         .column(table::Kind::Extra, "LEFT", |row| has_several_lives.then(|| clock::ago(row.left.entry.left_at)))
         .column(table::Kind::Extra, "NAME IN AWS", |row| (!with_details).then(|| row.left.entry.physical_id.clone()))
         .print(&count(rows.len(), "leftover"), "WHAT HAPPENS NEXT", |row| status(row.left, screen), screen);
+    for of_stack in rows.chunk_by(|one, next| (&one.left.stack, one.account) == (&next.left.stack, next.account)) {
+        if let Some(why) = &of_stack[0].left.refusal {
+            screen.text("", screen.paint(Tone::Note, said(why)));
+        }
+    }
     if let unverified @ 1.. = rows.iter().filter(|row| row.left.entry.unverified && !with_details).count() {
         screen.text(
             "",
@@ -45,9 +51,8 @@ fn heading(Row { left, newest, account }: &Row<'_>, screen: &Screen) -> String {
     format!("{} {}", screen.paint(Tone::Strong, text::display(&left.stack.stack)), screen.paint(Tone::Soft, facts))
 }
 
-/// A name that CDK has made up for AWS would fill the line.
 fn name(left: &Leftover) -> String {
-    Named { name_in_aws: None, ..left.entry.named() }.name(&left.stack.stack)
+    left.entry.named().name(&left.stack.stack)
 }
 
 fn kind(entry: &Entry) -> &str {

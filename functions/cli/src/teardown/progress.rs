@@ -10,7 +10,7 @@ use ebb_core::tell::client::{Question, ResourceProgress, RunProgress};
 use ebb_core::{Millis, RunOutput, Status};
 use serde_json::Value;
 
-use super::show::{name_in, short_type};
+use super::show::{known_as, short_type};
 use crate::app::App;
 use crate::error::Result;
 use crate::screen::{Live, Screen, Tone};
@@ -149,7 +149,7 @@ impl<'a> Progress<'a> {
         if active.len() > MAX_ACTIVE {
             lines.push(screen.paint(Tone::Soft, format!("  and {} more at the same time", active.len() - MAX_ACTIVE)));
         }
-        let names: Vec<String> = active.iter().map(|resource| name_in(&self.stack, &resource.id) + &why(resource)).collect();
+        let names: Vec<String> = active.iter().map(|resource| known_as(resource, &self.stack) + &why(resource)).collect();
         let deleting =
             if names.is_empty() { String::new() } else { format!("; deleting {}", text::first(&names, MAX_ACTIVE, ", ")) };
         self.live.says(summary + &deleting);
@@ -170,7 +170,7 @@ impl<'a> Progress<'a> {
     fn what(&self, resource: &ResourceProgress) -> String {
         let time = resource.ms.map_or_else(String::new, |ms| format!(", {}", duration(ms)));
         let facts = self.screen.paint(Tone::Soft, format!("({}{time})", short_type(&resource.resource_type)));
-        format!("{} {facts}", name_in(&self.stack, &resource.id))
+        format!("{} {facts}", known_as(resource, &self.stack))
     }
 }
 

@@ -115,9 +115,11 @@ fn by_type(heading: &str, resources: &[&ResourceProgress], stack: &str, screen: 
     table::aligned(if screen.is_verbose { "  " } else { "" }, &types.iter().flat_map(rows).collect::<Vec<Vec<String>>>(), screen);
 }
 
-fn known_as(resource: &ResourceProgress, stack: &str) -> String {
-    let name_in_aws = resource.physical_id.as_deref().filter(|_| label::is_leftover(&resource.id));
-    label::Named { id: &resource.id, construct_path: resource.construct_path.as_deref(), name_in_aws }.name(stack)
+/// Two lives of a stack leave resources with the same path, so the plan of leftovers adds their names in AWS.
+pub(super) fn known_as(resource: &ResourceProgress, stack: &str) -> String {
+    let name_in_aws = resource.physical_id.as_deref().filter(|name| !name.is_empty() && label::is_leftover(&resource.id));
+    let name = label::Named { id: &resource.id, construct_path: resource.construct_path.as_deref(), name_in_aws }.name(stack);
+    name + &name_in_aws.map(|name| format!(" ({})", text::display(name))).unwrap_or_default()
 }
 
 fn with_contents(ids: &[String], more: usize, stack: &str, screen: &Screen) {

@@ -28,7 +28,7 @@ pub(super) async fn of(
     let lists = deps.index.leftovers.among(&*site.bucket, &site.prefix, &start, is_meant).await?;
     answer.errors.extend(lists.iter().filter_map(|of| of.list.as_ref().err()).map(|error| text::display(&error.to_string())));
     let left = deps.still_left(&*site.bucket, &site.prefix).among(&lists, deps.services.clock.now()).await?;
-    answer.leftovers.extend(left.into_iter().map(|(stack, entry)| Leftover { stack, entry, next: None }));
+    answer.leftovers.extend(left.into_iter().map(|(stack, entry)| Leftover { stack, entry, next: None, refusal: None }));
     filter.apply(&mut answer)?;
     answer.notes = forecast_leftovers(&mut answer.leftovers, site, deps).await?;
     // What needs attention is old, and must not be cut off.

@@ -1,6 +1,6 @@
 //! What happens next to each leftover. The dashboard and `ebb leftovers` only render it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::sweep::Sweep;
 use ebb_core::tell::client::Leftover;
@@ -13,7 +13,10 @@ use crate::prelude::*;
 use crate::schedule::{self, Subjects, Timeline};
 use crate::site::Site;
 
-/// Sets `next` of each leftover. Returns notes about the schedules.
+/// In bytes. Each entry of a stack repeats it.
+const MAX_REFUSAL: usize = 250;
+
+/// Sets `next` and `refusal` of each leftover. Returns notes about the schedules.
 pub(crate) async fn forecast_leftovers(leftovers: &mut [Leftover], site: &Site, deps: &Deps) -> Result<Vec<String>> {
     if leftovers.is_empty() {
         return Ok(Vec::new());
@@ -21,18 +24,18 @@ pub(crate) async fn forecast_leftovers(leftovers: &mut [Leftover], site: &Site, 
     let folder = format!("{}/", site.prefix);
     let (objects, schedules, running) = tokio::join!(objects_under(&*site.bucket, &folder), schedule::find(deps), sweeps(deps));
     let mut timeline = Timeline::new(&objects?, site, deps);
-    let stuck: BTreeSet<StackRef> =
-        leftovers.iter().filter(|left| left.entry.stuck().is_some()).map(|left| left.stack.clone()).collect();
-    let checks: Vec<_> = stuck.iter().map(|stack| timeline.rehearsal.is_held(stack)).collect();
-    let are_held = at_once(checks).await;
-    let held: BTreeSet<&StackRef> = stuck.iter().zip(are_held).filter_map(|(stack, is_held)| is_held.then_some(stack)).collect();
+    let stacks: BTreeSet<StackRef> = leftovers.iter().map(|left| left.stack.clone()).collect();
+    let checks: Vec<_> = stacks.iter().map(|stack| timeline.rehearsal.why_held(stack)).collect();
+    let refusals = at_once(checks).await;
+    let held: BTreeMap<&StackRef, String> = stacks.iter().zip(refusals).filter_map(|(stack, why)| Some((stack, why?))).collect();
     if let Err(error) = announce(running, &mut timeline, site, deps).await {
         timeline.fates.doubt(not_announced(&error));
     }
     let fates = Box::pin(timeline.follow(&schedules, Subjects::Leftovers)).await;
     for left in leftovers {
         let next = fates.of(&Subject { stack: left.stack.clone(), entry: Some(left.entry.key()) });
-        if held.contains(&left.stack) {
+        if let Some(why) = held.get(&left.stack) {
+            left.refusal = Some(text::brief(why, MAX_REFUSAL));
             left.entry.notes.stuck = None;
         }
         left.next = Some(next);

@@ -1,5 +1,5 @@
-//! What people read in place of the ID of a resource. They know it by its place in their CDK app, and a leftover by its name in
-//! AWS. A request takes every name that this module prints.
+//! What people read in place of the ID of a resource. They know it by its place in their CDK app.
+//! A request takes every name that this module prints.
 
 use super::short_id;
 use crate::base::text;
@@ -56,9 +56,8 @@ pub struct Named<'a> {
 impl Named<'_> {
     /// The one name for a list. It is safe to display.
     pub fn name(&self, stack: &str) -> String {
-        let in_aws = self.name_in_aws.filter(|name| !name.is_empty());
         let path = self.construct_path.map(|path| short_path(stack, path));
-        text::display(in_aws.or(path).unwrap_or_else(|| logical_id(stack, self.id)))
+        text::display(path.unwrap_or_else(|| logical_id(stack, self.id)))
     }
 
     /// Whether `typed` is one of the names under which Ebb shows it. Several resources can answer to the same one.
@@ -102,7 +101,7 @@ mod tests {
         for (id, construct_path, name_in_aws, expected) in [
             ("Shop/Uploads0F311359", Some("Shop/Uploads/Resource"), None, "Uploads"),
             ("Shop~Db/Table", None, None, "Shop~Db/Table"),
-            ("Shop/Handler0BB4C52B@left-0b95675727cf", None, Some("/aws/lambda/api"), "/aws/lambda/api"),
+            ("Shop/Handler0BB4C52B@left-0b95675727cf", None, Some("/aws/lambda/api"), "Handler0BB4C52B"),
             ("Shop/Handler0BB4C52B@left-0b95675727cf", None, Some(""), "Handler0BB4C52B"),
         ] {
             let named = Named { id, construct_path, name_in_aws };

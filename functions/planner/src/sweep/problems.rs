@@ -39,7 +39,12 @@ impl Problems<'_> {
 
     /// Whether a guardrail or a keep is known to protect the stack.
     pub(super) async fn is_held(&self, tree: &Tree) -> bool {
-        self.check_guardrails(tree).await.is_err_and(|run_error| run_error.run_result == RunResult::Refused)
+        self.why_held(tree).await.is_some()
+    }
+
+    pub(super) async fn why_held(&self, tree: &Tree) -> Option<String> {
+        let run_error = self.check_guardrails(tree).await.err()?;
+        (run_error.run_result == RunResult::Refused).then_some(run_error.message)
     }
 
     async fn check_guardrails(&self, tree: &Tree) -> Result<()> {

@@ -156,6 +156,9 @@ pub struct Leftover {
     /// What sweeps and schedules do with it. An installation before 0.4.0 does not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<super::Next>,
+    /// The message with which a keep or a guardrail refuses its delete today.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refusal: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -194,10 +194,10 @@ impl<'a> Rehearsal<'a> {
         Ok(keys)
     }
 
-    /// Whether a keep or a guardrail protects the leftovers of the stack today, so that no sweep calls for attention to them.
-    pub async fn is_held(&self, stack: &StackRef) -> bool {
+    /// The refusal of a keep or a guardrail that protects the leftovers of the stack today. No sweep calls for attention to these.
+    pub async fn why_held(&self, stack: &StackRef) -> Option<String> {
         let problems = Problems { sweep: &Sweep::default(), prefix: self.prefix, bucket: &self.bucket, deps: &self.deps(0) };
-        problems.is_held(&tree(stack, Ok(&[]))).await
+        problems.why_held(&tree(stack, Ok(&[]))).await
     }
 
     pub(super) fn key(&self, stack: &StackRef) -> StackKey {
