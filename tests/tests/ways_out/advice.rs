@@ -178,6 +178,17 @@ async fn the_terminal_names_the_region_of_a_neighbour_only_if_it_has_a_namesake(
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_members_of_a_cycle_need_a_region_only_if_they_have_a_namesake() {
+    let app = App::with(using("S", "Api"));
+    app.deploy("Api", using("Api", "S"));
+    for expected in [true, false] {
+        assert_eq!(app.tear_down(json!({})).await.used_by.unwrap().together[0].is_in_one_region, expected);
+        let namesake = json!({"version": 9, "stackName": "Api", "region": "eu-west-1", "resources": {}});
+        app.bucket.raw_put("cdkd/Api/eu-west-1/state.json", namesake.to_string());
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_neighbour_in_a_container_is_advised_before_a_retry() {
     const ZONE: &str = "Z0419873KQ7X2M5PLWBN";
     let app = App::with(json!({"Zone": row("AWS::Route53::HostedZone", json!({"physicalId": ZONE}))}));

@@ -25,6 +25,11 @@ const AT_ONCE: usize = 5;
 /// The refusal without advice that would be refused in its turn.
 pub(super) async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let mut refusal = cycle::advise(at, refusal).await;
+    if let Some(used_by) = &mut refusal.used_by {
+        for member in &mut used_by.together {
+            member.is_in_one_region = is_in_one_region(at, &at.run.prefix, &member.stack).await;
+        }
+    }
     let is_cycle = |used_by: &UsedBy| used_by.is_stuck || !used_by.together.is_empty();
     if let Some(used_by) = refusal.used_by.as_deref().filter(|used_by| !is_cycle(used_by)) {
         let asked = ask_users(at, used_by.stacks.clone()).await;
@@ -112,7 +117,10 @@ async fn ask(at: Neighbourhood<'_>, user: User, reach: Reach) -> Asked {
     let region = if user.region.is_empty() { region } else { user.region.clone() };
     let (stack, prefix) = (user.stack.clone(), user.prefix.clone().unwrap_or(prefix));
     let run = Run { account, bucket, bucket_region, prefix, target, stack, region, dry_run: true, ..Run::default() };
-    let (refusal, states) = tokio::join!(refusal_of(at, &run, reach), regions_of(at.bucket, &run.prefix, &run.stack));
-    let is_in_one_region = states.is_ok_and(|states| matches!(&states[..], [only] if !only.legacy));
+    let (refusal, is_in_one_region) = tokio::join!(refusal_of(at, &run, reach), is_in_one_region(at, &run.prefix, &run.stack));
     Asked { user: User { is_in_one_region, ..user }, refusal }
+}
+
+async fn is_in_one_region(at: Neighbourhood<'_>, prefix: &str, stack: &str) -> bool {
+    regions_of(at.bucket, prefix, stack).await.is_ok_and(|states| matches!(&states[..], [only] if !only.legacy))
 }
