@@ -154,7 +154,7 @@ impl Screen {
 
     pub(crate) fn heading(&self, tone: Tone, heading: impl AsRef<str>) {
         self.line("");
-        self.line(self.paint(tone, heading));
+        self.text("", self.paint(tone, heading));
     }
 
     /// A command to copy. It has a line of its own, and is never wrapped.
@@ -170,8 +170,9 @@ impl Screen {
 
     /// Prints a warning only once: a teardown repeats the warnings of its plan.
     pub(crate) fn warn(&self, warning: impl AsRef<str>) {
-        if self.warned.borrow_mut().insert(warning.as_ref().to_owned()) {
-            self.text(&self.paint(Tone::Note, "Warning: "), sentence(warning.as_ref()));
+        let warning = sentence(warning.as_ref());
+        if self.warned.borrow_mut().insert(warning.clone()) {
+            self.text(&self.paint(Tone::Note, "Warning: "), warning);
         }
     }
 

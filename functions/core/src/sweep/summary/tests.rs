@@ -134,9 +134,10 @@ fn a_dry_run_puts_a_stack_that_would_be_refused_first() {
         next_step.contains(r#""confirm": "old-previews" instead of "dryRun": true and add "skipGuarded": true"#),
         "{next_step}"
     );
-    sweep.denied_options = vec!["deleteData".into()];
+    assert!(next_step.ends_with("the message of their stack names it"), "{next_step}");
+    sweep.denied_options = vec!["deleteData".into(), "removeProtection".into()];
     let next_step = SweepOutput::of(&sweep, std::slice::from_ref(&location)).next_step.unwrap();
-    assert!(next_step.ends_with(r#"add "removeProtection": true instead"#), "{next_step}");
+    assert!(next_step.ends_with(r#"add "skipGuarded": true"#), "{next_step}");
     sweep.options.skip_guarded = true;
     let output = SweepOutput::of(&sweep, &[location]);
     assert_eq!(output.message, "3 stacks: 2 would be deleted, 1 would be deleted in part; nothing was changed");

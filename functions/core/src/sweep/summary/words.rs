@@ -138,11 +138,10 @@ fn step_for_chosen(sweep: &Sweep, result: RunResult, unreadable: usize, plans: P
         RunResult::DryRun if plans.refused > 0 => {
             let keep =
                 format!(r#"to skip protected resources and data and to delete the rest, {again} and add "skipGuarded": true"#);
-            let is_allowed = |option: &&str| sweep.denied_options.iter().all(|denied| denied != option);
-            let options = ["removeProtection", "deleteData"].into_iter().filter(is_allowed);
-            match Vec::from_iter(options.map(|option| format!(r#""{option}": true"#))).join(" and ") {
-                options if options.is_empty() => keep,
-                options => format!("{keep}. To delete them too, add {options} instead"),
+            let is_denied = |option: &&str| sweep.denied_options.iter().any(|denied| denied == option);
+            match ["removeProtection", "deleteData"].iter().all(is_denied) {
+                true => keep,
+                false => format!("{keep}. If an option would delete them too, the message of their stack names it"),
             }
         }
         RunResult::DryRun if plans.partly > 0 => {

@@ -29,12 +29,14 @@ impl ResultView {
         };
         let stacks: Vec<StackLine> = output.stacks.iter().map(line).collect();
         let is_done = output.result.succeeds() && !is_plan && output.counts.stuck == 0;
+        let headline = headline(outcome, output, request);
+        let news: Vec<&str> = output.message.split("; ").filter(|part| *part != headline).collect();
         ResultView {
             name: text::display_value(request.get("name")),
             outcome,
             is_plan,
-            headline: headline(outcome, output, request),
-            message: message(output.result, &output.message, output.crash.as_ref()),
+            headline,
+            message: message(output.result, &news.join("; "), output.crash.as_ref()),
             problems: Problems { output, places: places(output), commands }.all(&stacks, length),
             stacks,
             warnings: warnings(output),
