@@ -34,11 +34,12 @@ test("each schedule of the list is in Ebb's group and starts the machine of its 
   const nightly = { name: "nightly", expression: "cron(0 22 * * ? *)", noticeHours: 24, input: sweep };
   const demo = { name: "demo", expression: "rate(7 days)", enabled: false, input: { stack: "Demo", confirm: "Demo" } };
   const ebb = template({ schedules: [nightly, demo] });
+  const Comment = "<aws.scheduler.schedule-arn> <aws.scheduler.scheduled-time>";
   const has = (properties: object, machine: string, input: object) =>
     ebb.hasResourceProperties("AWS::Scheduler::Schedule", {
       ...properties,
       GroupName: { Ref: "ScheduleGroup" },
-      Target: Match.objectLike({ Arn: { Ref: machine }, Input: JSON.stringify(input) }),
+      Target: Match.objectLike({ Arn: { Ref: machine }, Input: JSON.stringify({ ...input, Comment }) }),
     });
   has({ Name: "nightly", State: "ENABLED" }, "SweepStateMachine", { noticeHours: 24, request: sweep });
   has({ Name: "demo", State: "DISABLED" }, "TeardownStateMachine", demo.input);

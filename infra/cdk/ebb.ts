@@ -139,6 +139,9 @@ export class Ebb extends Construct {
     if (input.dryRun !== true && input.confirm !== input[confirmed]) refuse(`needs an input whose \`confirm\` repeats its \`${confirmed}\``);
     if (noticeHours && isTeardown) refuse("cannot have noticeHours, because only a sweep announces what it will delete");
     const resource = (logicalId: string) => this.template.getResource(logicalId);
+    const outermost: Record<string, unknown> = noticeHours ? { noticeHours, request: input } : input;
+    // Scheduler fills these in, so that `ebb history` can name the schedule of a run.
+    const Comment = `${outermost.Comment ?? ""} <aws.scheduler.schedule-arn> <aws.scheduler.scheduled-time>`.trimStart();
     new CfnSchedule(this, id, {
       name,
       groupName: resource("ScheduleGroup").ref,
@@ -149,7 +152,7 @@ export class Ebb extends Construct {
       target: {
         arn: resource(isTeardown ? "TeardownStateMachine" : "SweepStateMachine").ref,
         roleArn: resource("ScheduleRole").getAtt("Arn").toString(),
-        input: Stack.of(this).toJsonString(noticeHours ? { noticeHours, request: input } : input),
+        input: Stack.of(this).toJsonString({ ...outermost, Comment }),
         deadLetterConfig: { arn: resource("UndeliveredQueue").getAtt("Arn").toString() },
         retryPolicy: { maximumEventAgeInSeconds: 3600, maximumRetryAttempts: 30 },
       },
