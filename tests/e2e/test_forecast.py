@@ -41,6 +41,11 @@ def test_a_leftover_has_its_date_and_a_name_that_flags_take(app, ebb):
     (left,) = ebb("leftovers", "--json").json["leftovers"]
     assert left["next"]["at"] // 1000 == (added.json["nextStart"] + 10 * DAY) // 1000
     assert "Api/Jobs  delete starts " in ebb("leftovers").out
+    assert "Did you mean Shop?" in ebb("leftovers", "sho").out
+    assert "ebb leftovers delete Shop" in ebb("leftovers").out
+    assert ebb("keep", "Shop", "--for", "2d", "--why", "audit").code == 0
+    kept = ebb("leftovers").out
+    assert "Shop is kept until" in kept and "audit" in kept and "ebb leftovers delete" not in kept
     assert ebb("leftovers", "dismiss", "Shop", "--name", "Api/Jobs", "--yes", "--json").json["dismissed"] == 1
 
 
