@@ -53,9 +53,13 @@ fn nothing(shown: &Shown, filter: &HistoryFilter) -> String {
     };
     let is_narrow =
         !filter.accounts.is_empty() || [&filter.region, &filter.bucket, &filter.prefix].iter().any(|one| one.is_some());
-    // An earlier failure can still be open.
-    let earlier = if filter.failed && filter.most.is_none() { " `ebb list` names every stack that needs attention." } else { "" };
-    format!("No teardown or sweep{of} has {what}{} {when}.{earlier}", if is_narrow { " there" } else { "" })
+    // An earlier failure can still be open, and a sweep names its stacks only at its end.
+    let hint = match filter.failed {
+        true if filter.most.is_none() => " `ebb list` names every stack that needs attention.",
+        false if filter.name.is_some() => " `ebb list` shows what is announced or scheduled.",
+        _ => "",
+    };
+    format!("No teardown or sweep{of} has {what}{} {when}.{hint}", if is_narrow { " there" } else { "" })
 }
 
 fn table(runs: &[HistoryRun], screen: &Screen) {

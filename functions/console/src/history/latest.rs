@@ -13,7 +13,7 @@ use crate::Deps;
 use crate::machines::{Listed, Machine};
 
 /// So many sweeps are read, and so many plans.
-const MAX_OTHERS: usize = 20;
+pub(super) const MAX_OTHERS: usize = 20;
 
 /// The executions that may have failed, from the first page of the listing, the latest first.
 pub(crate) struct Latest {

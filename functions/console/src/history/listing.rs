@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use ebb_core::request::NameInSweep;
+use ebb_core::request::{NameInSweep, PLAN_PREFIX};
 use ebb_core::tell::client::Position;
 use ebb_core::{Millis, Result, run_id};
 
+use super::latest::MAX_OTHERS;
 use crate::Deps;
 use crate::machines::{Listed, Machine};
 
@@ -22,6 +23,8 @@ pub(super) struct Listing<'a> {
     failed_stacks: HashSet<String>,
     /// By their IDs, also those of earlier pages of the history.
     sweeps: HashMap<String, Listed>,
+    /// The names of the latest plans.
+    plans: HashSet<String>,
 }
 
 struct Source {
@@ -42,6 +45,7 @@ impl<'a> Listing<'a> {
             waiting: BTreeMap::new(),
             failed_stacks: HashSet::new(),
             sweeps: HashMap::new(),
+            plans: HashSet::new(),
         }
     }
 
@@ -71,6 +75,10 @@ impl<'a> Listing<'a> {
         self.sweeps.get(name.sweep_id)
     }
 
+    pub(super) fn is_among_latest_plans(&self, listed: &Listed) -> bool {
+        self.plans.contains(&listed.name)
+    }
+
     async fn read(&mut self, Source { machine, token, horizon }: Source) -> Result<()> {
         let page = self.deps.machines.page(machine, token.as_deref()).await?;
         // Step Functions sorts a running execution by its start, and another by its end. So an execution on a later page has begun
@@ -82,6 +90,8 @@ impl<'a> Listing<'a> {
         for listed in page.executions {
             if machine == Machine::Sweep {
                 self.sweeps.insert(run_id(&listed.execution, listed.started_at), listed.clone());
+            } else if listed.name.starts_with(PLAN_PREFIX) && self.plans.len() < MAX_OTHERS {
+                self.plans.insert(listed.name.clone());
             }
             let position = Position::of(&listed.execution, listed.ended_at);
             if position.at < self.since || self.after.is_some_and(|after| position >= *after) {

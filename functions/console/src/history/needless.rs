@@ -1,7 +1,7 @@
 //! Tells by the name of an execution whether the history needs it. Step Functions allows few calls of DescribeExecution.
 
 use ebb_core::Result;
-use ebb_core::request::{NameInSweep, PLAN_PREFIX, is_dry_run_name};
+use ebb_core::request::{NameInSweep, PLAN_PREFIX, is_dry_run_name, is_name_of_command};
 use ebb_core::tell::client::{HistoryFilter, StackSearch};
 
 use super::listing::Listing;
@@ -25,7 +25,10 @@ async fn matters(listed: &Listed, listing: &Listing<'_>, filter: &HistoryFilter,
     if !filter.dry_runs && is_dry_run_name(&listed.name) {
         // A refusal can end `ebb destroy --yes` at its plan, which the command names after the stack.
         let subject = listed.name.strip_prefix(PLAN_PREFIX).and_then(|name| name.rsplit_once('-'));
-        return Ok(search.zip(subject).is_some_and(|(search, (subject, _))| search.finds(subject, None)));
+        return Ok(subject.is_some_and(|(subject, _)| match search {
+            Some(search) => search.finds(subject, None),
+            None => is_name_of_command(&listed.name, subject) && listing.is_among_latest_plans(listed),
+        }));
     }
     let has_succeeded = listed.ended_at.is_some() && !listed.failed;
     let Some(name) = NameInSweep::parse(&listed.name).filter(|_| has_succeeded) else { return Ok(true) };

@@ -244,5 +244,6 @@ async fn the_history_of_a_stack_has_the_plan_at_which_a_confirmed_teardown_was_r
     }
     let shown = search(&fixture, "Shop").await;
     assert_eq!(names(&shown), ["console-plan-Shop-a000000000"]);
+    assert_eq!(read(&fixture, &HistoryFilter { failed: true, ..HistoryFilter::default() }).await, shown);
     assert!(shown.runs[0].is_open() && shown.runs[0].headline() == "refused", "{shown:?}");
 }
