@@ -84,7 +84,7 @@ impl SelfProtection<'_> {
             }
             "AWS::SNS::Topic" => (
                 self.topics.iter().any(|arn| physical_id == Some(arn)),
-                "it gets this installation's mails until ResultTopicArn and AlarmTopicArn name another topic",
+                "it is the topic in the parameter ResultTopicArn or AlarmTopicArn",
             ),
             "AWS::S3::BucketPolicy" => (any("Bucket", &|n| n == self.bucket), "it is the policy of the state bucket of this run"),
             name if ebb_types::is_kms_key(name) => (any("KeyId", &|n| self.is_state_key(n)), "it encrypts the state of this run"),
