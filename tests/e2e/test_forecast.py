@@ -41,7 +41,7 @@ def test_a_leftover_has_its_date_and_a_name_that_flags_take(app, ebb):
     (left,) = ebb("leftovers", "--json").json["leftovers"]
     assert left["next"]["at"] // 1000 == (added.json["nextStart"] + 10 * DAY) // 1000
     assert "Api/Jobs  delete starts " in ebb("leftovers").out
-    assert "Did you mean Shop?" in ebb("leftovers", "sho").out
+    assert all("Did you mean Shop?" in ebb("leftovers", word).out for word in ("sh", "Shopp"))
     assert "ebb leftovers delete Shop" in ebb("leftovers").out
     assert ebb("keep", "Shop", "--for", "2d", "--why", "audit").code == 0
     kept = ebb("leftovers").out
@@ -68,3 +68,13 @@ def test_a_confirmed_teardown_whose_plan_is_refused_needs_attention(app, ebb):
     for words, needs_attention in ((["plan"], False), (["destroy", "--yes"], True)):
         assert ebb(*words, "Data").code == 2
         assert ebb("list", "Data", "--json").json["stacks"][0]["needsAttention"] == needs_attention
+
+
+def test_plan_progress_and_list_have_one_name_for_a_function_and_its_log_group(app, ebb):
+    app.emulator.client("logs").create_log_group(logGroupName="/aws/lambda/named-fn")
+    row = {"resourceType": "AWS::Lambda::Function", "physicalId": "named-fn", "properties": {}, "constructPath": "Named/Api/Fn/Resource"}
+    seed.put_state(app.emulator, STATE_BUCKET, "cdkd", "Named", REGION, {"ApiFn4F2A": row})
+    assert "deleted   Api/Fn (Lambda::Function" in ebb("destroy", "Named", "--yes").out
+    assert "Api/Fn" in ebb("leftovers", "Named").out
+    deleted = ebb("leftovers", "delete", "Named", "--yes").out
+    assert "Api/Fn (/aws/lambda/named-fn)" in deleted and "deleted   Api/Fn (Logs::LogGroup" in deleted

@@ -3,7 +3,7 @@
 
 use ebb_core::base::{page, text};
 use ebb_core::cdkd::state::events::failed_teardowns;
-use ebb_core::request::short_id;
+use ebb_core::request::label;
 use ebb_core::{Bucket, ResourceRecord, Run, RunRecord, Status};
 use ebb_store::at_once;
 
@@ -58,7 +58,7 @@ impl FailedRuns {
         Some(text::display(&format!(
             "the teardown of {} failed at {}, and this one may fail there, too: {}",
             page::in_utc(row.ended_at),
-            text::brief(short_id(&record.run.stack, id), 100),
+            text::brief(&label::resource(&record.run.stack, id, planned.construct_path.as_deref()), 100),
             text::shorten(&cause.join(": "), LONGEST_CAUSE),
         )))
     }

@@ -5,6 +5,7 @@ mod table;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use ebb_core::base::nearest::nearest;
 use ebb_core::base::page::{count, sentence};
 use ebb_core::base::text;
 use ebb_core::record::leftovers::Kind;
@@ -219,10 +220,13 @@ async fn list(Args { stack, filter, .. }: &Args, app: &App, screen: &Screen) -> 
     Ok(code)
 }
 
-/// The stacks with leftovers that `ebb list` would find by this word. The list itself is exact, because `dismiss` takes the same word.
+/// The stacks with leftovers that have a similar name, or that `ebb list` would find by this word. The list itself is exact,
+/// because `dismiss` takes the same word.
 async fn similar_stacks(word: &str, filter: &Filter, app: &App) -> Option<String> {
     let (search, all) = (StackSearch::parse(word).ok()?, find(None, &[], filter, app).await.ok()?);
-    let found = entries(&all).filter(|left| search.finds(&left.stack.stack, left.entry.owner.as_deref()));
+    let near = nearest(word, entries(&all).map(|left| left.stack.stack.as_str()).collect::<BTreeSet<_>>());
+    let found = entries(&all)
+        .filter(|left| near.contains(&&*left.stack.stack) || search.finds(&left.stack.stack, left.entry.owner.as_deref()));
     let names: BTreeSet<String> = found.map(|left| text::display(&left.stack.stack)).collect();
     (!names.is_empty()).then(|| text::first(&names.into_iter().collect::<Vec<_>>(), 3, " or "))
 }

@@ -129,6 +129,7 @@ impl Entry {
         Row {
             physical_id: Some(physical_id.to_owned()).filter(|id| !id.is_empty()),
             properties: self.properties(),
+            construct_path: self.facts.construct_path.clone(),
             attributes: attributes.map(|(name, value)| (name, Value::String(value))).collect(),
             deletion_policy: Some(json!(if may_owe_snapshot { "Snapshot" } else { "Delete" })),
             provisioned_by: if identifier.by_cloud_control { ProvisionedBy::CloudControl } else { ProvisionedBy::Sdk },

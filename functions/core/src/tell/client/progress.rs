@@ -28,7 +28,6 @@ pub struct ResourceProgress {
     pub resource_type: String,
     /// Only in a dry run, because a teardown is asked again and again.
     pub physical_id: Option<String>,
-    /// Only in a dry run, and for a leftover.
     pub construct_path: Option<String>,
     /// `Waiting` also during its preflight check.
     #[serde(deserialize_with = "crate::base::json::or_default")]
@@ -119,10 +118,7 @@ impl RunProgress {
             id: text::display(id),
             resource_type: text::display(&row.resource_type),
             physical_id: record.run.dry_run.then(|| text::brief(&row.physical_id, MAX_WHY)),
-            construct_path: row
-                .construct_path
-                .clone()
-                .filter(|_| record.run.dry_run || record.run.options.only_leftovers.is_some()),
+            construct_path: row.construct_path.clone(),
             status: if is_decided && row.status.is_settled() || row.is_being_deleted() { row.status } else { Status::Waiting },
             ms: spent(row),
             is_guarded: row.guard().is_some(),
