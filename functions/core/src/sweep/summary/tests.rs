@@ -359,7 +359,7 @@ fn the_page_of_a_partial_sweep() {
 #[test]
 fn the_page_of_a_dry_run() {
     let page = report(true).page();
-    for text in ["Dry run, 2 stacks to check", "would be deleted", "Typical time", "again without --dry-run"] {
+    for text in ["Dry run, 2 stacks need attention", "would be deleted", "Typical time", "again without --dry-run"] {
         assert!(page.contains(text), "{text}");
     }
 }

@@ -30,7 +30,8 @@ impl ResultView {
         let stacks: Vec<StackLine> = output.stacks.iter().map(line).collect();
         let is_done = output.result.succeeds() && !is_plan && output.counts.stuck == 0;
         let headline = headline(outcome, output, request);
-        let news: Vec<&str> = output.message.split("; ").filter(|part| *part != headline).collect();
+        let news: Vec<&str> =
+            output.message.split("; ").filter(|part| *part != headline.trim_start_matches("dry run, ")).collect();
         ResultView {
             name: text::display_value(request.get("name")),
             outcome,
@@ -52,7 +53,7 @@ fn headline(outcome: Outcome, output: &SweepOutput, request: &Value) -> String {
     match outcome {
         _ if output.result == RunResult::DryRun => match left + counts.problems {
             0 => "dry run".to_owned(),
-            stacks => format!("dry run, {} to check", count(stacks, "stack")),
+            stacks => format!("dry run, {}", need_attention(stacks)),
         },
         _ if output.result.succeeds() && counts.stuck > 0 => stuck::need_attention(counts.stuck),
         Outcome::Partial if left > 0 && is_of_leftovers(request) => format!("leftovers of {left} of {chosen} are left"),
