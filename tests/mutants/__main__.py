@@ -21,6 +21,7 @@ sys.path.insert(0, str(HERE))
 
 from bench import Bench, Broken  # noqa: E402
 from copy_of import copy_tree, link_dependencies  # noqa: E402
+from features import add_package  # noqa: E402
 
 ROOT = HERE.parents[1]
 # Each crate comes after those on which it depends.
@@ -92,6 +93,7 @@ def main() -> int:
     with open(place / "lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         copy_tree(ROOT, place / "tree", arguments.revision)
+        add_package(place / "tree")
         link_dependencies(target, place / "target")
         bench = Bench(place / "tree", place / "target")
         subprocess.run([sys.executable, "-B", ROOT / ".ci/aws_client.py"], env=bench.environment, check=True)
