@@ -137,3 +137,15 @@ async fn a_password_is_marked_although_ebb_cannot_read_its_state() {
         assert_eq!(deleted(&tear_down(&fixture, run_of("Secrets"), &[]).await), ["Api"], "{named}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_password_is_marked_by_its_arn_before_any_stack_records_it() {
+    let fixture = Fixture::new();
+    let password = format!("{{{{resolve:secretsmanager:{SECRET}:SecretString:password::}}}}");
+    let database = row("AWS::RDS::DBCluster", "orders", json!({"MasterUserPassword": password}), &[]);
+    deploy(&fixture, "Data", json!({"Db": retained(database)}));
+    tear_down(&fixture, run_of("Data"), &[]).await;
+    let secret = row("AWS::SecretsManager::Secret", SECRET, json!({}), &[]);
+    deploy(&fixture, "Importer", json!({"Secret": secret, "Api": function("api", json!({}))}));
+    assert_eq!(deleted(&tear_down(&fixture, run_of("Importer"), &[]).await), ["Api"]);
+}

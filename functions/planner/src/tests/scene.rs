@@ -39,6 +39,11 @@ pub(super) fn run_of(stack: &str) -> Run {
 
 /// Every delete succeeds, except that of a resource `Stuck`. AWS says that the holders with the IDs in `gone` do not exist.
 pub(super) async fn tear_down(fixture: &Fixture, run: Run, gone: &[&str]) -> RunRecord {
+    tear_down_while(fixture, run, gone, async || {}).await
+}
+
+/// The same, and `meanwhile` happens during each wave.
+pub(super) async fn tear_down_while(fixture: &Fixture, run: Run, gone: &[&str], meanwhile: impl AsyncFn()) -> RunRecord {
     fixture.wait(1).await;
     let run = Run { run_id: format!("{}-{}", run.run_id, fixture.deps.services.clock.now()), ..run };
     for key in lock::tree(&fixture.bucket.memory, &run).await.unwrap().into_iter().chain([run.key()]) {
@@ -52,6 +57,7 @@ pub(super) async fn tear_down(fixture: &Fixture, run: Run, gone: &[&str]) -> Run
         }
         segment.request.results.clear();
         fixture.wait(answer.seconds.unwrap_or_default() * 1000).await;
+        meanwhile().await;
         for task in answer.tasks {
             let mut found = Gone::default();
             for path in &task.marks {

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{KEY, NEW_KEY, NOTHING, key, leave_table};
 use crate::testing::Fixture;
-use crate::tests::scene::{TABLE, deleted, deploy, row, run_of, tear_down};
+use crate::tests::scene::{TABLE, deleted, deploy, row, run_of, tear_down, tear_down_while};
 
 const SECRET: &str = "arn:aws:secretsmanager:us-east-1:123456789012:secret:db-AbC123";
 const CLUSTER: &str = "AWS::RDS::DBCluster";
@@ -97,6 +97,21 @@ async fn an_old_key_waits_for_the_table_that_no_longer_names_it() {
         deploy(&fixture, "App", json!({"Api": row("AWS::Lambda::Function", "api", variables, &[])}));
         assert_eq!(deleted(&tear_down(&fixture, run_of("B"), &[]).await), expected, "{name} {is_used}");
         assert_eq!(fixture.object(&needed_key(KEY)).is_some(), expected.is_empty());
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_old_key_stays_with_a_table_that_a_neighbour_begins_to_use_during_the_check() {
+    for (used, expected) in [("Orders", &[][..]), ("Carts", &["Key", "Table"])] {
+        let fixture = Fixture::new();
+        leave_table(&fixture, "Orders", KEY).await;
+        deploy(&fixture, "B", json!({"Key": key(KEY), "Table": table("Orders", NEW_KEY)}));
+        let deploy_app = async || {
+            fixture.wait(10_000).await;
+            let variables = json!({"Environment": {"Variables": {"TABLE_NAME": used}}});
+            deploy(&fixture, "App", json!({"Api": row("AWS::Lambda::Function", "api", variables, &[])}));
+        };
+        assert_eq!(deleted(&tear_down_while(&fixture, run_of("B"), &[], deploy_app).await), expected, "{used}");
     }
 }
 
