@@ -146,6 +146,8 @@ class Case:
     # What `ebb list` and the dashboard say, if the stack needs attention.
     listed: str = ""
     has_report: bool = True
+    # What follows the headline in the history.
+    in_history: str = ""
 
 
 def ways(stack, *flags):
@@ -167,7 +169,8 @@ CASES = [
          subject="not deleted (LockHeld)", has_report=False),
     Case(reopened, "noLeftoverDeleted", "no leftover could be deleted", ["only with --delete-retained and --delete-data"]),
     Case(tidied, "leftoversDeleted", "leftovers deleted", ["1 resource deleted"]),
-    Case(objected, "deleted", "deleted 1 of 3 stacks", ["3 stacks: 1 deleted, 2 stay on purpose", *OBJECTIONS]),
+    Case(objected, "deleted", "deleted 1 of 3 stacks", ["3 stacks: 1 deleted, 2 stay on purpose", *OBJECTIONS],
+         in_history=" (stays on purpose: Objected-a, Objected-b)"),
     Case(mixed, "partial", "2 of 4 stacks are left",
          ["4 stacks: 2 refused, 2 stay on purpose", "Refused: 2 stacks", "bucket is not empty", *OBJECTIONS],
          ("ebb plan Mixed-c", "ebb plan Mixed-d")),
@@ -226,7 +229,7 @@ def test_every_screen_says_the_same(installed: App, tmp_path: Path, case: Case) 
 
     history, dashboard = ebb("history", name).out, Dashboard(app.emulator, app.outputs["DashboardName"])
     row = next(line for line in history.splitlines() if line.startswith(f"sweep {name} " if is_sweep else f"{name} "))
-    assert row.endswith(f"  {case.headline}") and (is_sweep or commands(history) == case.commands), history
+    assert row.endswith(f"  {case.headline}{case.in_history}") and (is_sweep or commands(history) == case.commands), history
     assert re.search(rf"\b{name} ({REGION} · \d+ )?{title}\.", words(dashboard.show("Ended").text))
     if case.listed:
         listed = ebb("list", name).out
