@@ -16,12 +16,13 @@ WITH_DATA = "--delete-retained --delete-data --yes"
 
 
 class Upgrade:
-    """Lets the installed older version make leftovers, a dismissal, marks, a schedule and an announced sweep."""
+    """Lets the installed older version make leftovers, a dismissal, marks, a schedule, an announced sweep and a running teardown."""
 
     def __init__(self, reader: Reader, older: Path) -> None:
         self.reader, self.emulator = reader, reader.emulator
         self._leave_data(older)
         self._announce(older)
+        self._begin_teardown(older)
 
     def _leave_data(self, older: Path) -> None:
         self.keys = seed.StackBuilder(self.emulator, "EarlierKeys")
@@ -47,11 +48,26 @@ class Upgrade:
         self.notice.wait()
         self.reader.runs(older, "./ebb keep Test-2 --for 3d --why demo")
 
+    def _begin_teardown(self, older: Path) -> None:
+        self.running = fleet.stack(self.emulator, "Running")
+        self.throttle = self.emulator.add_faults({"service": "sqs", "action": "DeleteQueue", "code": "RequestThrottled", "forever": True})
+        self.pause = self.emulator.hold_wait("Wait", match="Running")
+        self.reader.runs(older, "./ebb destroy Running --yes --no-wait")
+        self.pause.wait()
+        expect(self.running.survivors() == ["Jobs"], "the older teardown has not stopped halfway")
+
     def check(self, folder: Path) -> None:
         """Runs after the upgrade, with the folder of the new version."""
+        self._check_teardown(folder)
         self._check_sweeps(folder)
         self._check_leftovers(folder)
         wait_until_idle(self.emulator)
+
+    def _check_teardown(self, folder: Path) -> None:
+        self.emulator.remove_faults(self.throttle)
+        self.pause.release()
+        self.reader.runs(folder, "./ebb watch Running")
+        expect(self.running.survivors() == [], "the running teardown does not end")
 
     def _check_sweeps(self, folder: Path) -> None:
         expect("announced by the sweep" in self.reader.runs(folder, "./ebb list Test-1"), "the list does not know the announced sweep")
@@ -67,7 +83,7 @@ class Upgrade:
 
     def _check_leftovers(self, folder: Path) -> None:
         expect("Earlier" in self.reader.runs(folder, "./ebb history"), "the older teardown is not in the history")
-        listed = self.reader.runs(folder, "./ebb leftovers")
+        listed = self.reader.runs(folder, "./ebb leftovers --verbose")
         expect(self.data.physical("Orders") in listed and self.data.physical("Dismissed") not in listed, "other leftovers are listed")
 
         self.reader.runs(folder, "./ebb destroy EarlierKeys --yes")
