@@ -121,12 +121,12 @@ screenshots: binaries ## make the pictures for the README, docs/images/*.png; ne
 SEEDS ?= 20000
 .PHONY: soak
 soak: ## simulate many teardowns, and many lives of stacks, with random faults of AWS, S3 and Lambda: SEEDS=20000
-	@cargo run --package ebb-tests --bin soak -- --seeds $(SEEDS)
-	@cargo run --package ebb-tests --bin soak -- --lives --seeds $$(($(SEEDS) / 20 + 2))
+	@cargo run --bin soak -- --seeds $(SEEDS)
+	@cargo run --bin soak -- --lives --seeds $$(($(SEEDS) / 20 + 2))
 
 .PHONY: model
 model: ## model-check the lock: every order of what two runs, a keeper, cdkd and an operator do
-	@cargo run --quiet --package ebb-tests --bin model
+	@cargo run --quiet --bin model
 
 PROFILE ?= dev
 BUILT = $(CARGO_TARGET_DIR)/$(if $(filter dev,$(PROFILE)),debug,$(PROFILE))
