@@ -9,11 +9,14 @@ use ebb_tests::sim::{seed, shapes, soak};
 use serde_json::json;
 
 const SEEDS: u64 = 2_000;
+/// Rare cases that the first seeds lack: a retained distribution holds other resources, and a stack is deployed again after a request
+/// has retained a role with its inline policy.
+const RARE_SEEDS: [u64; 2] = [2_213, 2_223];
 
 /// All invariants hold, and after a repair each stack can be deleted.
 #[test]
 fn teardowns_survive_random_faults_without_lost_resources_or_stuck_locks() {
-    let seeds: Vec<u64> = (1..=SEEDS).collect();
+    let seeds: Vec<u64> = (1..=SEEDS).chain(RARE_SEEDS).collect();
     let summary = soak::run_all(&seeds, 2, |_| {});
     println!("{summary}");
     assert!(summary.failed.is_empty(), "{summary}");

@@ -220,7 +220,9 @@ impl Aws {
     /// Deletes every retained resource that could keep another one, as a person would.
     pub fn delete_holders(&self, now: Millis) {
         let mut resources = self.resources();
-        let can_keep = |name: &str| kinds::is_in_a_network(name) || kinds::is_in_a_container(name);
+        let can_keep = |name: &str| {
+            kinds::is_in_a_network(name) || kinds::is_in_a_container(name) || name == "AWS::CloudFront::Distribution"
+        };
         for resource in resources.values_mut().filter(|resource| resource.row.retained && can_keep(&resource.row.resource_type)) {
             resource.mark_deleted(now);
         }

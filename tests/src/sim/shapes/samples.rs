@@ -58,10 +58,16 @@ fn construct(graph: &Value) -> Shape {
     let mut resources = Map::new();
     for (id, row) in graph["resources"].as_object().into_iter().flatten() {
         let resource_type = row["t"].as_str().unwrap_or_default();
-        // The graphs have no properties; a custom resource without a handler would refuse the whole run.
-        let properties = match is_custom_resource(resource_type) {
-            true => json!({"ServiceToken": "arn:aws:lambda:us-east-1:123456789012:function:elsewhere"}),
-            false => json!({}),
+        // The graphs have no properties. A custom resource without a handler would refuse the whole run, and only its roles tell
+        // an inline policy from others of its name.
+        let properties = if is_custom_resource(resource_type) {
+            json!({"ServiceToken": "arn:aws:lambda:us-east-1:123456789012:function:elsewhere"})
+        } else if resource_type == "AWS::IAM::Policy" {
+            let dependencies = row["d"].as_array().into_iter().flatten().filter_map(Value::as_str);
+            let roles = dependencies.filter(|id| graph["resources"][id]["t"] == "AWS::IAM::Role");
+            json!({"Roles": roles.map(|id| format!("{stack}-{id}")).collect::<Vec<_>>()})
+        } else {
+            json!({})
         };
         let row = row_of(resource_type, &format!("{stack}-{id}"), properties, row["d"].clone());
         resources.insert(id.clone(), row);
