@@ -89,7 +89,8 @@ pub async fn finish_dry_run(
 }
 
 /// Fails if the run still holds a lock after its last finish, because the lock would block others until it expires. Also deletes
-/// late answers of custom resources' handlers, because they can contain secrets, and late results of the worker.
+/// late answers of custom resources' handlers and old versions of saved rows, because they can contain secrets, and late results of
+/// the worker.
 pub(crate) async fn nothing_left(run: &Run, deps: &Deps) -> Result<(), Failure> {
     if run.dry_run {
         return Ok(());
@@ -104,8 +105,12 @@ pub(crate) async fn nothing_left(run: &Run, deps: &Deps) -> Result<(), Failure> 
     }
     if let Some(Recorded { record, .. }) = record_file::read(bucket.as_ref(), run).await? {
         let patient = Patient::with(bucket.as_ref(), clock);
-        let (responses, results) = tokio::join!(remove_responses(&patient, &record), results::remove(&patient, run));
-        for warning in responses.into_iter().chain(results) {
+        let (responses, results, rows) = tokio::join!(
+            remove_responses(&patient, &record),
+            results::remove(&patient, run),
+            left::purge_rows(&patient, &record)
+        );
+        for warning in responses.into_iter().chain(results).chain(rows) {
             tracing::warn!(run = %run.run_id, warning, "after the last finish");
         }
     }
@@ -307,6 +312,10 @@ impl<'a> Finisher<'a> {
                 deleted.iter().for_each(|result| record.was_deleted(result));
                 record.stacks.values_mut().for_each(|digests| digests.before.clone_from(&digests.after));
                 set_digests(record, &files);
+                if !deleted.is_empty() {
+                    let warnings = Box::pin(left::end_marks(self.bucket, record)).await;
+                    add_warnings(record, warnings);
+                }
             }
             Err(run_error) => {
                 add_warnings(record, vec![format!("the state may list deleted resources: {}", run_error.message)]);

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ebb_core::base::text;
 use ebb_core::record::leftovers::{Keep, LogFate, LogGroup, Update, name_warning};
 use ebb_core::{Bucket, Clock, Code, RunRecord, Status, WarningKind};
-use ebb_store::{adoptable, leftovers, retained, saved_rows};
+use ebb_store::{adoptable, leftovers, retained, saved_rows, state_file};
 
 /// The pauses before the tries, in seconds. No state can wait for the list, and a lock must not.
 const PAUSES: [u64; 3] = [0, 1, 3];
@@ -28,10 +28,10 @@ pub(crate) async fn write_list(bucket: &dyn Bucket, clock: &dyn Clock, record: &
 
 /// Removes the saved rows that the list does not need, after the run has changed that. Returns warnings.
 pub(crate) async fn prune_rows(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
-    let (run, traces) = (&record.run, &record.traces);
-    if traces.saved_rows.is_empty() && !Update::of(record).may_end_entries() {
+    if !may_change_rows(record) {
         return Vec::new();
     }
+    let run = &record.run;
     // The IDs of runs sort by time, and a later run may have the lock by now.
     saved_rows::prune(bucket, &run.key(), |run_id| run_id <= run.run_id.as_str()).await.unwrap_or_else(|error| {
         vec![text::display(&format!(
@@ -40,6 +40,28 @@ pub(crate) async fn prune_rows(bucket: &dyn Bucket, record: &RunRecord) -> Vec<S
             error.message
         ))]
     })
+}
+
+/// For the last finish of a run: no later run lists saved rows that are deleted, so their old versions would stay. Returns warnings.
+pub(crate) async fn purge_rows(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
+    if may_change_rows(record) { saved_rows::purge_old_versions(bucket, &record.run.key()).await } else { Vec::new() }
+}
+
+fn may_change_rows(record: &RunRecord) -> bool {
+    !record.traces.saved_rows.is_empty() || Update::of(record).may_end_entries()
+}
+
+/// Ends the marks of what a stopped teardown has deleted after its last plan, while the states still have these rows. Otherwise a
+/// mark would protect the next resource of that name. Returns warnings.
+pub(crate) async fn end_marks(bucket: &dyn Bucket, record: &RunRecord) -> Vec<String> {
+    if record.run.options.only_leftovers.is_some() {
+        return Vec::new();
+    }
+    let ended = match state_file::graph(bucket, record).await {
+        Some(graph) => retained::end_requests(bucket, record, &graph).await.map_err(|error| error.message),
+        None => Err("the state could not be read".to_owned()),
+    };
+    ended.err().map(|why| format!("marks of deleted resources may stay: {why}")).into_iter().collect()
 }
 
 /// For a run with `onlyLeftovers`: settles `retained.json` if the run still `has_lock`, and removes deleted data from the marks.

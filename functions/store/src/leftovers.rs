@@ -15,6 +15,7 @@ use futures::future::join3;
 
 use crate::if_unchanged::{self, ChangeError};
 use crate::kept_file::check_kept;
+use crate::patient::Patient;
 use crate::state_file::tree;
 use crate::{at_once, keys_under, objects_under, retained, saved_rows, try_at_once};
 
@@ -147,8 +148,9 @@ pub async fn note(bucket: &dyn Bucket, clock: &dyn Clock, key: &StackKey, seen: 
         Err(error) if error.can_pass() => return Err(error.into()),
         Err(error) => return Ok(vec![text::display(&format!("the list does not show what the sweep has seen: {error}"))]),
     }
+    let patient = Patient::with(bucket, clock);
     // A run that is not over may have saved rows that it has not listed yet.
-    saved_rows::prune(bucket, key, |run_id| seen.entries.iter().any(|entry| entry.run_id == run_id && update.removes(entry)))
+    saved_rows::prune(&patient, key, |run_id| seen.entries.iter().any(|entry| entry.run_id == run_id && update.removes(entry)))
         .await
 }
 

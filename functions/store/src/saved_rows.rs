@@ -7,6 +7,7 @@ use ebb_core::base::text;
 use ebb_core::record::leftovers::{Entry, Life, Lives};
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Put, Result, RunError, RunResult, StackKey, When};
 
+use crate::versions::purge_listed;
 use crate::{keys_under, leftovers, purge, try_at_once};
 
 /// How often a write begins again because another call of the same run was faster.
@@ -94,6 +95,23 @@ async fn prune_life(bucket: &dyn Bucket, path: String, run_id: &str, entries: &[
         Err(error) if error.kind != BucketErrorKind::NotFound => Err(error.into()),
         _ => Ok(warning),
     }
+}
+
+/// Deletes the old versions that a [`prune`] has left because S3 did not answer. It changes no current object, so it needs no lock.
+/// Returns warnings.
+#[doc(hidden)]
+pub async fn purge_old_versions(bucket: &dyn Bucket, key: &StackKey) -> Vec<String> {
+    let folder = key.saved_rows_folder();
+    let versions = match bucket.versions_under(&folder).await {
+        Ok(versions) => versions,
+        Err(error) => return vec![text::display(&format!("old versions under {folder} may stay: {error}"))],
+    };
+    let paths: BTreeSet<&str> = versions.iter().filter(|version| !version.latest).map(|version| version.key.as_str()).collect();
+    let mut warnings = Vec::new();
+    for path in paths {
+        warnings.extend(purge_listed(bucket, path, Ok(versions.clone())).await);
+    }
+    warnings
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 mod killed;
 mod leftovers;
 mod passing_errors;
+mod stale_objects;
 
 use std::collections::BTreeMap;
 
