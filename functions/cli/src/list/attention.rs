@@ -79,12 +79,15 @@ pub(super) fn commands(stack: &ListedStack, place: &Place, ebb: &Ebb) -> Vec<Nex
     } else if stack.is_kept() && is_unfinished {
         commands.push(next("To release it, which a teardown needs first", "release"));
     }
+    let plan = next("To see what stops it, and the ways out", "plan");
     if is_unfinished {
         let mut offered = after(ebb, &request, &ways_on(stack));
         if offered.is_empty() {
-            offered.push(next("To see what stops it, and the ways out", "plan"));
+            offered.push(plan);
         }
         commands.extend(offered);
+    } else if stack.status.iter().any(|standing| matches!(standing, Standing::Unreadable { .. })) {
+        commands.push(plan);
     }
     commands
 }

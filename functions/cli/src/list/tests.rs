@@ -74,3 +74,10 @@ fn a_stack_with_a_namesake_is_named_with_its_region_also_in_its_commands() {
     assert!(text.contains(&format!("  ebb destroy {} --delete-data --stack-region {REGION}\n", preview(0))), "{text}");
     assert!(text.contains(&format!("  ebb destroy {} --delete-data\n", preview(1))), "{text}");
 }
+
+#[test]
+fn a_state_that_cannot_be_read_has_a_next_command() {
+    let error = ebb_core::RunResult::MalformedState.because("the state is not JSON");
+    let shown = shown(&[stack(0, json!({"stack": "Keys", "status": [{"is": "unreadable", "error": error}]}))]);
+    assert!(shown.contains("To see what stops it, and the ways out:\n  ebb plan Keys"), "{shown}");
+}
