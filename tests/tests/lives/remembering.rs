@@ -106,15 +106,17 @@ fn data_that_passes_to_a_renamed_stack_holds_its_old_key() {
 
 #[test]
 fn a_database_stays_when_the_stack_that_uses_its_secret_imports_that() {
-    let (mut story, secret, control) = (Story::default(), secret("Password").retained(), table("Control").retained());
-    let database = database("Db").password(&secret).retained();
-    leave(&mut story, "Preview1", &[&secret, &database, &attachment(&secret, &database).retained(), &control]);
-    story.start_using("Prod", &secret);
-    story.tidy_for_weeks(1);
-    story.import("Prod", &secret);
-    story.tidy_for_weeks(6);
-    story.stays(&[&secret, &database]);
-    story.is_gone(&[&control]);
+    for weeks_before_the_import in [0, 1] {
+        let (mut story, secret, control) = (Story::default(), secret("Password").retained(), table("Control").retained());
+        let database = database("Db").password(&secret).retained();
+        leave(&mut story, "Preview1", &[&secret, &database, &attachment(&secret, &database).retained(), &control]);
+        story.start_using("Prod", &secret);
+        story.tidy_for_weeks(weeks_before_the_import);
+        story.import("Prod", &secret);
+        story.tidy_for_weeks(6);
+        story.stays(&[&secret, &database]);
+        story.is_gone(&[&control]);
+    }
 }
 
 #[test]

@@ -463,3 +463,12 @@ async fn a_long_list_goes_in_parts_and_its_key_goes_last() {
     assert!(first.why(KEYS[0]).contains("MaxResources"), "{}", first.why(KEYS[0]));
     assert_eq!(tidy(&fixture, all()).await.deleted(), [KEYS[0]]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_leftover_without_any_guard_is_checked_too() {
+    for (claimed, expected) in [(&["/shop/flags"][..], &[][..]), (&[], &["/shop/flags"])] {
+        let fixture = fixture();
+        live_once(&fixture, json!({"Flags": retained(row("AWS::SSM::Parameter", "/shop/flags", json!({}), &[]))})).await;
+        assert_eq!(tidy_with(&fixture, "S", all(), Aws { claimed, ..Aws::default() }, |_| {}).await.deleted(), expected);
+    }
+}
