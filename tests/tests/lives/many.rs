@@ -5,11 +5,14 @@ use std::collections::BTreeMap;
 use ebb_tests::sim::lives::generator::{Told, run};
 
 const SEEDS: u64 = 60;
+/// Rare cases that the first seeds lack: S3 fails while saved rows are purged, a stop follows the delete of a marked bucket, and
+/// `cdkd destroy` leaves a snapshot or an orphan.
+const RARE_SEEDS: [u64; 4] = [294, 446, 592, 826];
 
 #[test]
 fn nothing_is_deleted_that_must_stay_and_all_else_goes() {
     let mut done: BTreeMap<&str, u64> = BTreeMap::new();
-    for seed in 1..=SEEDS {
+    for seed in (1..=SEEDS).chain(RARE_SEEDS) {
         let Told { alarms, story, done: more } = run(seed);
         assert!(alarms.is_empty(), "{story}\nseed {seed}: {alarms:#?}");
         more.iter().for_each(|(what, count)| *done.entry(what).or_default() += count);

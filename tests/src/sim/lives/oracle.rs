@@ -160,7 +160,8 @@ impl Oracle {
         for (snapshot, database) in snapshots {
             if !self.known.contains_key(snapshot) {
                 let of_database = &self.known[database];
-                let (needs, named) = (keys_among(&of_database.needs), keys_among(&of_database.named));
+                // A snapshot needs only the keys. But one that no list has also keeps the marks of its database from ending.
+                let (needs, named) = (keys_among(&of_database.needs), of_database.named.clone());
                 self.known.insert(snapshot.clone(), Known { needs, named, may_stay: true, ..Known::default() });
             }
         }
@@ -176,6 +177,10 @@ impl Oracle {
         }
         for orphan in &life.orphans {
             self.let_go(&orphan.id());
+            // The docs spare a leftover only while a state has it among its orphans. Afterwards its entry counts again.
+            if self.is_listed(&orphan.id()) {
+                self.known.entry(orphan.id()).or_default().is_orphan = false;
+            }
         }
         self.lives.remove(stack);
     }
