@@ -151,6 +151,21 @@ fn an_imported_database_holds_the_password_that_it_was_left_with() {
 }
 
 #[test]
+fn an_imported_function_holds_the_table_that_only_its_old_record_names() {
+    let (mut story, orders, control) = (Story::default(), table("Orders").retained(), table("Control").retained());
+    leave(&mut story, "Preview1", &[&orders, &function("Worker").using(&orders).retained(), &control]);
+    // An import changes nothing in AWS, so the function keeps a variable that the new template lacks.
+    story.import("Prod", &function("Worker"));
+    story.tidy_for_weeks(6);
+    story.stays(&[&orders]);
+    story.is_gone(&[&control]);
+
+    story.tear_down("Prod", json!({}));
+    story.tidy_for_weeks(4);
+    story.is_gone(&[&orders]);
+}
+
+#[test]
 fn the_time_to_undo_starts_when_a_sweep_finds_a_leftover_unused() {
     for end in ["teardown", "cdkd destroy", "deployment"] {
         let (mut story, table) = (Story::default(), table("Orders").retained());
