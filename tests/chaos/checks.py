@@ -48,6 +48,9 @@ def after_run(checks: Checks, rig: Rig, attempt: Attempt, ends: tuple[str, ...])
     ended = record.get("ended", {}).get("result")
     # After a crash or a stop, the keeper settles the run. It was interrupted, or it had already finished.
     expected = {end, "Interrupted", *FINISHED} if end in ("Error", "Interrupted") else {end}
+    # The planner can also be killed after the last plan of a run that leaves resources.
+    if end == "Error" and "Partial" in ends and record["answer"]["next"] == "finish":
+        expected.add("Partial")
     checks.that(f"{run}'s record has the result of its execution", ended in expected, f"{ended}, the execution: {end}")
     deleted = {id.partition("/")[2] for id, row in record["resources"].items() if row["status"] == "deleted"}
     existing = set(attempt.survivors)
