@@ -5,7 +5,7 @@
 mod changes;
 mod runs;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::Millis;
 
@@ -44,6 +44,7 @@ pub fn run(seed: u64) -> Told {
         rows: BTreeMap::new(),
         has_faults,
         names: 0,
+        unlisted_marks: BTreeSet::new(),
         alarms: Vec::new(),
     };
     for _ in 0..STEPS {
@@ -65,6 +66,8 @@ struct Generator {
     /// The last row of each resource.
     rows: BTreeMap<Id, Part>,
     has_faults: bool,
+    /// The marks of unread stacks that an unfinished teardown has written. They can stay (`docs/development/known-faults.md`).
+    unlisted_marks: BTreeSet<String>,
     names: usize,
     alarms: Vec<String>,
 }

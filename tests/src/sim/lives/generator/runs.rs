@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use ebb_core::cdkd::keys::{needed_key, retained_mark};
+use ebb_store::retained::mark_of_unread;
 use serde_json::{Value, json};
 
 use super::{Generator, LONGEST_STORY, STACKS};
@@ -41,7 +42,10 @@ impl Generator {
         let (began, delete_retained) = (self.story.now(), options["deleteRetained"] == true);
         self.oracle.lives.entry(stack.to_owned()).and_modify(|life| life.is_ending = true);
         let is_calm = self.judge(|story| story.tear_down(stack, options));
-        if !self.story.has_state(stack) {
+        if self.story.has_state(stack) {
+            let of_unread = STACKS.map(|other| mark_of_unread(&key_of(other)));
+            self.unlisted_marks.extend(self.story.stored().into_iter().filter(|path| of_unread.contains(path)));
+        } else {
             self.oracle.ended(stack, began, delete_retained, is_calm);
         }
     }
@@ -164,7 +168,8 @@ impl Generator {
 
     /// Nothing exists any more, so Ebb has nothing to remember once the last key's 30 days are over.
     fn empty_bucket(&mut self) {
-        let lasting: BTreeSet<String> = self.oracle.marked_for_good().flat_map(marks_of).collect();
+        let lasting: BTreeSet<String> =
+            self.oracle.marked_for_good().flat_map(marks_of).chain(self.unlisted_marks.clone()).collect();
         if self.tidy_until(4, |generator| generator.story.stored().is_subset(&lasting)) {
             self.story.sim.count(if self.story.stored().is_empty() { "buckets emptied" } else { "buckets with a mark for good" });
         } else if self.alarms.is_empty() && has_settled(&self.story.sim) {
