@@ -34,7 +34,7 @@ impl ResultView {
             stacks: Vec::new(),
             problems: Vec::new(),
             warnings: output.warnings.iter().map(|warning| said(warning)).chain(more).collect(),
-            next_step: next_step(output, &commands, ebb).filter(|_| !is_settled).map(said),
+            next_step: next_step(output, &commands).filter(|_| !is_settled).map(said),
             commands,
             name,
         };
@@ -97,14 +97,8 @@ fn headline(outcome: Outcome, is_plan: bool, output: &RunOutput, request: &Value
 }
 
 /// The next step, unless it only puts `commands` into words.
-fn next_step<'a>(output: &'a RunOutput, commands: &[NextCommand], ebb: &Ebb) -> Option<&'a str> {
-    let usual = (!output.result.succeeds()).then(|| output.result.next_step());
-    let step = output.next_step.as_deref().or(usual)?;
+fn next_step<'a>(output: &'a RunOutput, commands: &[NextCommand]) -> Option<&'a str> {
     let is_repeated = match (output.result, output.refusal) {
-        // A mail begins with the step, but in a terminal it would stand right above the commands. A step for a special case, such
-        // as a neighbour that is kept, says more than they do.
-        (RunResult::ActiveImports, _) => ebb.in_terminal.is_some() && step.starts_with(output.result.next_step()),
-        (_, Some(Refusal::Guarded)) => ebb.in_terminal.is_some() && step == Refusal::Guarded.next_step(),
         // With counts, the step can also warn of deletes that AWS has not finished.
         (RunResult::Interrupted, _) => output.counts.is_none(),
         (RunResult::LockHeld, refusal) => refusal != Some(Refusal::FirstDeployment),
@@ -112,7 +106,8 @@ fn next_step<'a>(output: &'a RunOutput, commands: &[NextCommand], ebb: &Ebb) -> 
             matches!(refusal, Some(Refusal::Kept | Refusal::BeyondPlan | Refusal::DeployedAgain | Refusal::PlanNotValid))
         }
     };
-    (commands.is_empty() || !is_repeated).then_some(step)
+    let usual = (!output.result.succeeds()).then(|| output.result.next_step());
+    output.next_step.as_deref().or(usual).filter(|_| commands.is_empty() || !is_repeated)
 }
 
 /// For a list of runs or stacks: a line for each resource that a run has `left`, or else its message.

@@ -57,20 +57,3 @@ fn the_headline_of_a_sweep_counts_no_objection_as_left_and_calls_nothing_deleted
         assert_eq!(view.headline, headline);
     }
 }
-
-#[test]
-fn a_terminal_shows_no_step_that_only_repeats_the_commands_of_a_refusal() {
-    let way_out = json!([{"effect": "To leave it", "input": {"stack": "S", "retainResources": ["Jobs"]}}]);
-    for (result, refusal, step, is_shown) in [
-        ("ActiveImports", None, "tear the stacks that use it down first. To leave it, set retainResources", false),
-        ("ActiveImports", None, "resolve the cycle as the message says", true),
-        ("Refused", Some("Guarded"), "decide what happens to the resources that stop the teardown", false),
-    ] {
-        let has_step = |inputs: &Value, in_terminal| {
-            let output = json!({"result": result, "refusal": refusal, "nextStep": step, "nextInputs": inputs});
-            teardown(&output, &json!({"stack": "S"}), BY_HAND, in_terminal).next_step.is_some()
-        };
-        assert_eq!(has_step(&way_out, Some(InTerminal::default())), is_shown, "{step}");
-        assert!(has_step(&way_out, None) && has_step(&json!([]), Some(InTerminal::default())), "{step}");
-    }
-}
