@@ -22,7 +22,6 @@ use ebb_worker::ProviderFactory;
 use serde_json::{Value, from_value, json};
 
 const LIST: &str = "ebb/leftovers/cdkd/OldUnfinished/us-east-1.json";
-const ROWS: &str = "ebb/rows/cdkd/OldUnfinished/us-east-1/20261228T132307275Z-f5bab62a.json";
 
 #[tokio::test(start_paused = true)]
 async fn the_segment_of_d5b45fc_goes_on_to_the_end() {
@@ -49,8 +48,18 @@ async fn the_keeper_settles_the_run_of_d5b45fc_after_a_stop() {
 
 #[tokio::test(start_paused = true)]
 async fn the_table_whose_row_dc5b215_has_saved_is_listed_with_that_row() {
-    let app = Upgraded::new("dc5b215").await;
-    let saved = app.object(ROWS).unwrap();
+    assert_lists_the_saved_row("dc5b215", "20261228T132307275Z-f5bab62a").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_table_whose_row_5835f0a_has_saved_is_listed_with_that_row() {
+    assert_lists_the_saved_row("5835f0a", "20261229T172052822Z-f5bab62a").await;
+}
+
+async fn assert_lists_the_saved_row(release: &str, run_id: &str) {
+    let app = Upgraded::new(release).await;
+    let rows = format!("ebb/rows/cdkd/OldUnfinished/us-east-1/{run_id}.json");
+    let saved = app.object(&rows).unwrap();
     assert_eq!(app.object(LIST), None);
 
     let output = app.finish().await;
@@ -62,14 +71,23 @@ async fn the_table_whose_row_dc5b215_has_saved_is_listed_with_that_row() {
 
     let list = List::parse(app.object(LIST).unwrap().to_string().as_bytes()).unwrap();
     let [entry] = &list.entries[..] else { panic!("{list:?}") };
-    assert_eq!((&*entry.physical_id, &*entry.run_id), ("OldUnfinished-Archive", "20261228T132307275Z-f5bab62a"));
+    assert_eq!((&*entry.physical_id, &*entry.run_id), ("OldUnfinished-Archive", run_id));
     assert_eq!(entry.saved_row, Some(SavedRow::Under("OldUnfinished/Archive".into())));
-    assert_eq!(app.object(ROWS).unwrap()["resources"], saved["resources"]);
+    assert_eq!(app.object(&rows).unwrap()["resources"], saved["resources"]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_keeper_settles_the_run_of_dc5b215_and_the_state_still_has_the_table() {
-    let app = Upgraded::new("dc5b215").await;
+    assert_settles_with_the_table("dc5b215").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_keeper_settles_the_run_of_5835f0a_and_the_state_still_has_the_table() {
+    assert_settles_with_the_table("5835f0a").await;
+}
+
+async fn assert_settles_with_the_table(release: &str) {
+    let app = Upgraded::new(release).await;
     let before = app.state().unwrap();
     app.settle().await;
 

@@ -206,7 +206,7 @@ fn a_stored_mark_of_version_3_opens_whole() {
 
 #[test]
 fn a_stored_mark_of_version_4_opens_whole() {
-    let body = include_str!("../../../../tests/released/next/marks/mark-4.json");
+    let body = include_str!("../../../../tests/released/5835f0a/marks/mark-4.json");
     let mark = Mark::parse("mark.json", body.as_bytes()).unwrap();
     assert_eq!(json!(mark), serde_json::from_str::<Value>(body).unwrap());
     assert!(!mark.holders[0].needs_key(KEY, "eu-west-1") && mark.holders[2].is_only_for_use());

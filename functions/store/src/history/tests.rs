@@ -139,3 +139,15 @@ async fn a_key_leaves_its_list_after_its_waiting_period_and_an_empty_list_is_del
         }
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_cleaning_by_5835f0a_counts_for_a_day() {
+    const CLEANED_AT: Millis = 1_798_564_759_170;
+    let stored = include_str!("../../../../tests/released/5835f0a/bucket/ebb/index/cdkd/cleaned.json");
+    for (later, is_due) in [(DAY / 2, false), (DAY, true)] {
+        let clock = VirtualClock::starting_at(CLEANED_AT + later);
+        let bucket = MemoryBucket::versioned("b", Arc::new(clock));
+        bucket.raw_put("ebb/index/cdkd/cleaned.json", stored);
+        assert_eq!(claim_day(&bucket, &clock, "cdkd").await.unwrap(), is_due);
+    }
+}

@@ -243,7 +243,16 @@ async fn the_index_of_an_earlier_release_is_no_obstacle() {
 /// Its entries do not say which keys and data stores a stack names, even if their ETags are still right.
 #[tokio::test(start_paused = true)]
 async fn the_index_of_an_earlier_release_is_rebuilt() {
-    let old = include_str!("../../../../tests/released/d5b45fc/bucket/ebb/index/cdkd/states.json");
+    assert_is_rebuilt(include_str!("../../../../tests/released/d5b45fc/bucket/ebb/index/cdkd/states.json")).await;
+}
+
+/// Other code has made its entries, so they may lack what today's rules look for.
+#[tokio::test(start_paused = true)]
+async fn the_index_of_5835f0a_is_rebuilt() {
+    assert_is_rebuilt(include_str!("../../../../tests/released/5835f0a/bucket/ebb/index/cdkd/states.json")).await;
+}
+
+async fn assert_is_rebuilt(old: &str) {
     let mut old: serde_json::Value = serde_json::from_str(old).unwrap();
     let entry = old["states"].as_object().unwrap().values().next().unwrap().clone();
     let bucket = bucket(&[]);

@@ -40,6 +40,8 @@ fn every_stored_object_of_every_release_opens_whole() {
             "plan.json" => json!(SweepPlan::parse(&file, Some(&body)).unwrap()),
             // Ebb reads no report. The next test opens the marks, and the store's tests open the index.
             name if name.contains("report.") || file.contains("/retained/") || file.contains("/index/") => continue,
+            // The providers' tests open the hint of mappings.
+            _ if file.contains("/_sweeps/hints/") => continue,
             "selection.json" => json!(selection(&body).unwrap()),
             name if name.starts_with("group-") => json!(group(&body).unwrap()),
             _ if file.contains("/ebb/runs/") => json!(RunRecord::parse(&body).unwrap()),

@@ -6,6 +6,7 @@ use ebb_core::ports::blockers::Checked;
 use ebb_core::{BucketError, BucketErrorKind};
 use ebb_testing::{Call, FaultRules, FaultyBucket, MemoryBucket};
 
+use super::super::hint::Hint;
 use super::{REFUSAL, THREE, http_api, listed, read, refuses, up_to_throttle};
 use crate::prelude::*;
 use crate::testing::{Bench, Script};
@@ -13,7 +14,7 @@ use crate::with_shared_reads;
 
 const KEY: &str = "ebb/results/cdkd/_sweeps/hints/20260815T093012123Z-1a2b3c4d/mappings-us-east-1.json";
 /// It has the first two domains, and another check has just claimed the third.
-const STORED: &str = include_str!("../../../../../../../tests/released/next/hints/mappings-1.json");
+const STORED: &str = include_str!("../../../../../../../tests/released/5835f0a/hints/mappings-1.json");
 
 fn in_sweep() -> (Bench, Arc<MemoryBucket>) {
     let mut bench = http_api();
@@ -128,4 +129,16 @@ async fn without_a_usable_hint_a_check_reads_everything() {
     }
     bench.bucket = Arc::new(FaultyBucket { memory: MemoryBucket::plain("state", bench.clock.clone()), rules: Denied });
     assert!(refuses(&check(&bench, read_all(Script::new(), "api1")).await.preflight));
+}
+
+#[test]
+fn the_hints_of_5835f0a_open_whole() {
+    let finished = include_str!(concat!(
+        "../../../../../../../tests/released/5835f0a/bucket/",
+        "ebb/results/cdkd/_sweeps/hints/20261229T172036947Z-838fce64/mappings-us-east-1.json"
+    ));
+    for stored in [STORED, finished] {
+        let hint: Hint = serde_json::from_str(stored).unwrap();
+        assert_eq!(json!(hint), serde_json::from_str::<Value>(stored).unwrap());
+    }
 }
