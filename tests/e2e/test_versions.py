@@ -36,6 +36,12 @@ def test_the_notices_of_0_3_0_have_the_words_that_it_has_uploaded() -> None:
     assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "921f4b3737fc384af03c80084ff077834f6d24bcbb5992d84f4e78fe5b938f56"
 
 
+def test_the_notices_of_0_4_0_have_the_words_that_it_has_uploaded() -> None:
+    """The hash is that of the list "Since 0.3.0" at 5835f0a."""
+    released = entries(NOTICES.read_text().partition("### Since 0.4.0")[0], "0.3.0")
+    assert hashlib.sha256("\n".join(released).encode()).hexdigest() == "bae9e1354641ec7ac65f8f84ee6fce315624458ff0db074d48f856b23ac8dc0e"
+
+
 def test_a_printed_notice_names_only_pages_that_exist() -> None:
     pages = re.findall(r"[\w/-]+\.md", " ".join(map(readable, entries(NOTICES.read_text(), "cfb42a1"))))
     assert pages and [page for page in pages if not (ROOT / page).exists()] == []
