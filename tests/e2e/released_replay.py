@@ -5,17 +5,22 @@ from __future__ import annotations
 import json
 import re
 
-from test_released import RELEASED, UNIQUE, differences, ending, load
+from test_released import RELEASED, UNIQUE, differences, ending, load, report_of
 from test_released_command import steady
+from test_roles import action
 
 # Parts of names that come from chance or from the clock.
 RANDOM = re.compile(r"(?<=emulator-)[0-9a-f]{12}|(?<=@left-)[0-9a-f]{12}|(?<=-final-)\d{8}-\d{6}|\d{4}-\d\d-\d\dT[\d:.]+Z")
-TIMES = {"createdBefore", "endedAt", "expectedLastModified"}
+TIMES = {"createdBefore", "endedAt", "expectedLastModified", "unusedSince"}
+
+
+def is_sentence(parent, key):
+    return parent == "warningKinds" or (parent in ("next", "stuck") and key == "why")
 
 
 def comparable(value, name=""):
     if isinstance(value, dict):
-        return {key: comparable(member, key) for key, member in value.items()}
+        return {key: bool(member) if is_sentence(name, key) else comparable(member, key) for key, member in value.items()}
     if isinstance(value, list):
         items = [comparable(item) for item in value]
         # The teardowns of a sweep end in any order.
@@ -29,18 +34,24 @@ def missed(then, now):
     return list(differences(comparable(steady(then)), comparable(steady(now))))
 
 
+def key_of_report(answer):
+    return report_of({"output": answer["json"]} if "json" in answer else answer)
+
+
 class Recordings:
     """What a release has answered. `answers` has all that is compared, under names such as "command history"."""
 
     def __init__(self, release):
-        folder = RELEASED / release
+        folder = self.folder = RELEASED / release
         self.outputs = load(release, "command/outputs.json")
         self.calls = load(release, "command/calls.json") if (folder / "command/calls.json").exists() else {}
+        self.actions = load(release, "command/action.json") if (folder / "command/action.json").exists() else {}
         self.executions, self.notifications = (
             {path.stem: json.loads(path.read_text()) for path in (folder / kind).iterdir()} for kind in ("executions", "notifications"))
         self.answers = (
             {f"command {name}": {"exitCode": one["exitCode"], "json": one["lines"]} for name, one in self.outputs.items()}
             | {f"call {name}": one["reply"] for name, one in self.calls.items()}
+            | {f"action {name}": {"exitCode": one["exitCode"], "outputs": one["outputs"]} for name, one in self.actions.items()}
             | {f"execution {name}": ending(one) for name, one in self.executions.items()}
             | {f"notification {name}": one for name, one in self.notifications.items()}
         )
@@ -65,10 +76,14 @@ class Replay:
             if name in self.recorded.notifications:
                 self.found[f"notification {name}"] = self.app.notification(now["executionArn"])
 
-    def commands(self, *names):
+    def commands(self, *names, **variables):
         for name in names:
-            ran = self.ebb(*self.recorded.outputs[name]["arguments"])
+            ran = self.ebb.having(**variables)(*self.recorded.outputs[name]["arguments"])
             self.found[f"command {name}"] = {"exitCode": ran.code, "json": [json.loads(line) for line in ran.out.splitlines()]}
+
+    def action(self, name):
+        code, outputs, _ = action(self.app, self.ebb.home, **self.recorded.actions[name]["with"])
+        self.found[f"action {name}"] = {"exitCode": code, "outputs": outputs | {"json": json.loads(outputs["json"])}}
 
     def call(self, name, **payload):
         then = self.recorded.calls[name]
@@ -79,3 +94,9 @@ class Replay:
         """What a program for the release would miss today. Every recording must have been repeated."""
         assert self.found.keys() == self.recorded.answers.keys()
         return [f"{name}: {one}" for name, then in self.recorded.answers.items() for one in missed(then, self.found[name])]
+
+    def missed_in_report(self, recorded_key, todays_key):
+        then, now = json.loads((self.recorded.folder / "bucket" / recorded_key).read_text()), json.loads(self.app.read(todays_key))
+        for run in (report["run"] for report in (then, now) if "run" in report):
+            run["lockOwner"] = run["lockOwner"].rpartition("-")[0]  # `ebb` ends the name of its execution with random digits.
+        return missed(then, now)

@@ -149,8 +149,12 @@ def test_progress_and_stop(app, replay):
 
 
 def add_schedule(app, name):
+    create_schedule(app, SCHEDULES[name])
+
+
+def create_schedule(app, recorded):
     """As the release wrote it."""
-    stored = {key: value for key, value in SCHEDULES[name].items() if key not in ("Arn", "CreationDate", "LastModificationDate")}
+    stored = {key: value for key, value in recorded.items() if key not in ("Arn", "CreationDate", "LastModificationDate")}
     app.emulator.client("scheduler").create_schedule(**stored)
 
 

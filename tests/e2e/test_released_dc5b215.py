@@ -5,17 +5,15 @@ Every field of a recording must be there with the same value. Only IDs, times an
 
 from __future__ import annotations
 
-import json
-
 import pytest
 
 from app import ARTIFACTS, REGION, App
 from emulator import Emulator, seed
 from emulator.command import Command
 from released_lives import Lives, owned
-from released_replay import Recordings, Replay, missed
+from released_replay import Recordings, Replay, key_of_report, missed
 from released_stacks import LONG_AGO
-from test_released import RELEASED, load, report_of
+from test_released import RELEASED
 from test_released_command import without_one_field
 
 RELEASE = "dc5b215"
@@ -116,17 +114,10 @@ def test_every_recording_is_answered_as_it_was(replay):
 
 
 def test_the_reports_have_what_they_had(replay):
-    def key_of_report(answer):
-        return report_of({"output": answer["json"]} if "json" in answer else answer)
-
     keys = {name: key for name, then in RECORDED.answers.items() if (key := key_of_report(then)) and (RELEASED / RELEASE / "bucket" / key).exists()}
     assert keys.keys() >= {"command leftovers-delete-dry-run", "execution sweep-unchanged", "execution sweep-plan"}
     for name, key in keys.items():
-        now = json.loads(replay.app.read(key_of_report(replay.found[name])))
-        then = load(RELEASE, f"bucket/{key}")
-        for run in (report["run"] for report in (then, now) if "run" in report):
-            run["lockOwner"] = run["lockOwner"].rpartition("-")[0]  # `ebb` ends the name of its execution with random digits.
-        assert missed(then, now) == [], name
+        assert replay.missed_in_report(key, key_of_report(replay.found[name])) == [], name
 
 
 def test_the_comparison_notices_the_loss_of_any_field():
