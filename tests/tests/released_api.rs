@@ -19,6 +19,11 @@ mod release_dc5b215 {
     include!("../released/dc5b215/api.rs.in");
 }
 
+#[allow(warnings, clippy::all, reason = "generated")]
+mod release_5835f0a {
+    include!("../released/5835f0a/api.rs.in");
+}
+
 #[test]
 fn the_api_of_every_release_is_included() -> std::io::Result<()> {
     let mut recorded = 0;
