@@ -176,8 +176,8 @@ binaries: # the functions and the command for the demo and the tests, in the pro
 	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) $(addprefix --bin ,$(FUNCTIONS) ebb selftest)
 
 .PHONY: clean
-clean: ## remove the build results and the Python environment
-	rm -rf "$(CARGO_TARGET_DIR)" "$(EBB_VENV)"
+clean: ## remove the build results and the Python environment, if Ebb or Cargo has made their folders
+	@.ci/folder remove CARGO_TARGET_DIR; target=$$?; .ci/folder remove EBB_VENV && exit $$target
 
 ##@ Build and deploy
 

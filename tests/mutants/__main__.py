@@ -89,7 +89,11 @@ def main() -> int:
 
     target = Path(os.environ.get("CARGO_TARGET_DIR") or ROOT / "target").resolve()
     place = target / "mutants"
-    place.mkdir(parents=True, exist_ok=True)
+    # copy_tree removes every other file of its folder.
+    environment = {**os.environ, "CARGO_TARGET_DIR": os.environ.get("CARGO_TARGET_DIR") or str(target)}
+    for verb in ("create", "check"):
+        if subprocess.run([ROOT / ".ci/folder", verb, "CARGO_TARGET_DIR", place.name], env=environment, check=False).returncode:
+            return 1
     with open(place / "lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         copy_tree(ROOT, place / "tree", arguments.revision)
