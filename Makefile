@@ -55,7 +55,7 @@ setup: ## check the toolchains and make the Python environment; the other comman
 	@.ci/setup $(REQUIREMENTS)
 
 .PHONY: demo
-demo: ## watch the command ebb tear a stack down on an emulated AWS; SCENARIO=stuck|held|expired|stop|shared|defaults
+demo: wrapper ## watch the command ebb tear a stack down on an emulated AWS; SCENARIO=stuck|held|expired|stop|shared|defaults
 	@# Without default features, the worker has only the services of the demo's stack. That halves the time of a first build.
 	@# The scenario defaults has a database, so it gets the whole worker. With ebb-providers, that is the very one that the tests use.
 	@# With ebb-testing, the tests use the other crates that this compiles.
@@ -79,7 +79,7 @@ test: compiled ## all tests that a change must pass: cargo test, the emulator's 
 CRATE ?= core
 TEST ?=
 .PHONY: unit
-unit: setup ## the unit tests of one crate, or some of them: CRATE=core TEST=plan::
+unit: wrapper setup ## the unit tests of one crate, or some of them: CRATE=core TEST=plan::
 	@$(PY) .ci/aws_client.py
 	cargo test $(NOT_OPTIMISED) --package ebb-$(CRATE) --lib -- $(TEST)
 
@@ -103,7 +103,7 @@ conformance: binaries tests/interop/node_modules ## try Ebb in a sandbox account
 	@exec $(PY) tests/conformance
 
 .PHONY: replay
-replay: setup ## name where Ebb's rules for errors and the emulator's refusals differ from an evidence.json: EVIDENCE=<file>
+replay: wrapper setup ## name where Ebb's rules for errors and the emulator's refusals differ from an evidence.json: EVIDENCE=<file>
 	@test -f "$(EVIDENCE)" || { echo "make replay EVIDENCE=<an evidence.json of make conformance>" >&2; exit 2; }
 	@$(PY) .ci/aws_client.py
 	@export EVIDENCE="$$(realpath "$(EVIDENCE)")"; \
@@ -120,18 +120,18 @@ screenshots: binaries ## make the pictures for the README, docs/images/*.png; ne
 
 SEEDS ?= 20000
 .PHONY: soak
-soak: ## simulate many teardowns, and many lives of stacks, with random faults of AWS, S3 and Lambda: SEEDS=20000
+soak: wrapper ## simulate many teardowns, and many lives of stacks, with random faults of AWS, S3 and Lambda: SEEDS=20000
 	@cargo run --bin soak -- --seeds $(SEEDS)
 	@cargo run --bin soak -- --lives --seeds $$(($(SEEDS) / 20 + 2))
 
 .PHONY: model
-model: ## model-check the lock: every order of what two runs, a keeper, cdkd and an operator do
+model: wrapper ## model-check the lock: every order of what two runs, a keeper, cdkd and an operator do
 	@cargo run --quiet --bin model
 
 PROFILE ?= dev
 BUILT = $(CARGO_TARGET_DIR)/$(if $(filter dev,$(PROFILE)),debug,$(PROFILE))
 .PHONY: bench
-bench: setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale, accounts, history, commands or night>
+bench: wrapper setup ## measure duration of teardowns, planner time, S3 requests, start of the functions, overhead; writes bench/*.json to the target directory; PROFILE=release; CDKD=<command> also times cdkd; ONLY=<makespan, planner, lock, scale, accounts, history, commands or night>
 	@cargo build --quiet --profile $(PROFILE) $(addprefix --bin ,$(FUNCTIONS) ebb bench bare)
 	@$(if $(filter-out commands night,$(or $(ONLY),all)),"$(BUILT)/bench" $(filter-out commands night,$(ONLY)))
 	@$(if $(ONLY),,$(PY) tests/start "$(BUILT)")
@@ -149,11 +149,11 @@ bench-release: setup ## measure size, start, memory and overhead of the function
 	@$(if $(CDKD),CDKD="$(CDKD)" $(PY) tests/overhead/beside_cdkd.py "$(RELEASED)")
 
 .PHONY: mutants
-mutants: setup ## break rules of a teardown on purpose, one by one, and check that a test fails; ONLY=<names from tests/mutants/mutants.toml>
+mutants: wrapper setup ## break rules of a teardown on purpose, one by one, and check that a test fails; ONLY=<names from tests/mutants/mutants.toml>
 	@$(PY) tests/mutants $(ONLY)
 
 .PHONY: lint
-lint: setup python ## check formatting, clippy, Python, state machines, templates, policies, events
+lint: wrapper setup python ## check formatting, clippy, Python, state machines, templates, policies, events
 	cargo fmt --all --check
 	@# cargo fmt does not find the files that a macro includes.
 	rustfmt --edition 2024 --check functions/types/src/services/*.rs
@@ -167,12 +167,16 @@ python: ## check the Python files with ruff and mypy, in seconds; FLAGS=--fix le
 	@.ci/setup $(REQUIREMENTS) $(CHECKERS)
 	$(PY) .ci/check_python.py $(FLAGS)
 
+.PHONY: wrapper
+wrapper: # each command that compiles AWS clients depends on this warning
+	@.ci/check-wrapper || true
+
 .PHONY: compiled
-compiled: # all programs and Rust tests
+compiled: wrapper # all programs and Rust tests
 	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) --workspace --all-targets
 
 .PHONY: binaries
-binaries: # the functions and the command for the demo and the tests, in the profile of the unit tests
+binaries: wrapper # the functions and the command for the demo and the tests, in the profile of the unit tests
 	@.ci/setup $(REQUIREMENTS) -- $(COMPILE) $(addprefix --bin ,$(FUNCTIONS) ebb selftest)
 
 .PHONY: clean
@@ -182,8 +186,8 @@ clean: ## remove the build results and the Python environment, if Ebb or Cargo h
 ##@ Build and deploy
 
 .PHONY: build
-build: ## build the functions for arm64 Lambda and the templates, ready to deploy
-	@infra/build
+build: wrapper ## build the functions for arm64 Lambda and the templates, ready to deploy
+	@EBB_WRAPPER_CHECKED=1 infra/build
 
 # make ignores a variable that no command reads, takes the last of two values, and takes a stray word for the next command. A
 # guardrail or a region that is given so would have no effect. `only` stops at these; its argument names the variables of a command.
@@ -199,9 +203,9 @@ only = $(if $(unused),$(call complain,make $@ does not use $(unused). It takes $
 ARGUMENTS = $(if $(findstring $$,$(PARAMS))$(findstring `,$(PARAMS)),$(PARAMS),--make-params '$(subst ','\'',$(PARAMS))')
 
 .PHONY: deploy
-deploy: ## build and install Ebb, or update it: [APP=ebb] [PARAMS="AllowStacks=Dev* …"] [BUCKET=<bucket for the code>]
+deploy: wrapper ## build and install Ebb, or update it: [APP=ebb] [PARAMS="AllowStacks=Dev* …"] [BUCKET=<bucket for the code>]
 	$(call only,APP PARAMS BUCKET,Parameters go into one pair of quotes: PARAMS="DenyStacks=Prod* MaxStacks=9")
-	@APP="$(APP)" BUCKET="$(BUCKET)" infra/deploy $(ARGUMENTS)
+	@EBB_WRAPPER_CHECKED=1 APP="$(APP)" BUCKET="$(BUCKET)" infra/deploy $(ARGUMENTS)
 
 .PHONY: undeploy
 undeploy: ## remove Ebb, unless one of its executions is running: [APP=ebb]
@@ -215,8 +219,8 @@ release: setup ## build the folder to publish from unchanged crates, and follow 
 	@$(PY) tests/trial "$(CARGO_TARGET_DIR)/dist/ebb-$$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml)$(if $(filter dev,$(EBB_PROFILE)),-dev)"
 
 .PHONY: cdk
-cdk: ## test the CDK construct of infra/cdk and synthesize its example (needs Node 20)
-	@EBB_PROFILE=dev infra/build
+cdk: wrapper ## test the CDK construct of infra/cdk and synthesize its example (needs Node 20)
+	@EBB_WRAPPER_CHECKED=1 EBB_PROFILE=dev infra/build
 	@cd infra/cdk && npm ci --silent && export RELEASE="$(CARGO_TARGET_DIR)/dist/build" && npm test && npm run synth
 	@$(UNTAGGABLE) | diff - functions/types/untaggable.txt || { echo "aws-cdk-lib has changed: make untaggable" >&2; exit 1; }
 
@@ -252,7 +256,7 @@ untaggable: ## update functions/types/untaggable.txt: the types that Tags.of of 
 	@$(UNTAGGABLE) > functions/types/untaggable.txt
 
 .PHONY: schemas
-schemas: ## update the JSON schemas of the inputs (events/*.schema.json) and the pages of flags, fields and results
+schemas: wrapper ## update the JSON schemas of the inputs (events/*.schema.json) and the pages of flags, fields and results
 	@EBB_WRITE_SCHEMAS=1 cargo test --quiet --package ebb-core --package ebb-cli --lib -- schemas forms page_of_flags
 
 .PHONY: fixtures
@@ -271,7 +275,7 @@ templates: setup ## update infra/template.yaml, infra/target-role.yaml and docs/
 	@$(PY) .ci/parameters_page.py
 
 .PHONY: selftest
-selftest: ## check that a bucket supports what the lock needs (writes and deletes objects under ebb/selftest/): BUCKET=… [REGION=…]
+selftest: wrapper ## check that a bucket supports what the lock needs (writes and deletes objects under ebb/selftest/): BUCKET=… [REGION=…]
 	@test -n "$(BUCKET)" || { echo "make selftest BUCKET=<state bucket>" >&2; exit 2; }
 	@# Version 2 of the AWS CLI exports the credentials of every way to sign in, also of SSO and of credential processes.
 	@aws sts get-caller-identity >/dev/null && eval "$$(aws configure export-credentials --format env 2>/dev/null)" && \

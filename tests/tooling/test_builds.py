@@ -1,0 +1,39 @@
+"""What the commands that compile run and say. Cargo and Python are stand-ins."""
+
+import os
+
+import pytest
+from scripts import run, script
+
+WARNING = "warning: RUSTC_WRAPPER=sccache switches the trimming of the AWS clients off."
+
+
+@pytest.fixture
+def user(tmp_path):
+    for tool in ("cargo", "rustc", "rustfmt", "rustup", "python"):
+        script(tmp_path / "bin" / tool, f'[ "$1" != --version ] || exec echo {tool} 9.0.0\necho "ran {tool} $*"\n[ "$1" != "$FAILS" ]')
+    own = {"PATH": f"{tmp_path}/bin:{os.environ['PATH']}", "EBB_VENV": str(tmp_path), "CARGO_TARGET_DIR": str(tmp_path / "target")}
+    own |= dict.fromkeys(("EBB_WRAPPER_CHECKED", "EBB_PROFILE", "EBB_PREBUILT"), "")
+    return lambda command, **variables: run("env", "-u", "RUSTC_WRAPPER", *command.split(), **own, **variables)
+
+
+@pytest.mark.parametrize("command", ["make demo", "make unit", "make lint test build", "infra/build", "EBB_PROFILE=dev infra/build",
+                                     "make release EBB_PROFILE=dev", ".ci/run lint build"])
+def test_a_foreign_wrapper_gets_one_warning(user, command):
+    done = user(f"RUSTC_WRAPPER=sccache {command}")
+    assert (done.returncode, done.stderr.count(WARNING)) == (0, 1), done.stderr
+    assert "unset RUSTC_WRAPPER" in done.stderr and "trims" not in done.stdout
+    done = user(command)
+    assert (done.returncode, done.stderr) == (0, "")
+
+
+@pytest.mark.parametrize("command", ["make", "make setup", "make release"])
+def test_a_command_that_never_trims_does_not_warn(user, command):
+    done = user(f"RUSTC_WRAPPER=sccache {command}")
+    assert (done.returncode, done.stderr) == (0, "")
+
+
+@pytest.mark.parametrize("command", ["make build", "infra/build", "RUSTC_WRAPPER=.ci/rustc infra/build"])
+def test_a_build_with_ebbs_wrapper_announces_trimmed_clients(user, command):
+    done = user(command)
+    assert "this build trims the AWS clients" in done.stdout and done.stderr == ""
