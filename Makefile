@@ -70,6 +70,11 @@ console: binaries ## use the dashboards in a browser, on an emulated AWS; FLAGS=
 nights: binaries ## two nights of 50 stacks on an emulated AWS, then ebb history and ebb list; FLAGS=--stay leaves it running
 	@$(PY) tests/nights $(FLAGS)
 
+.PHONY: check
+check: lint compiled ## the linters and the Rust tests, without the tests on the emulator
+	@# The options of .ci/test.py, so that this command and make test share their builds.
+	cargo test --workspace --no-fail-fast --quiet
+
 PART ?=
 .PHONY: test
 test: compiled ## all tests that a change must pass: cargo test, the emulator's tests, end-to-end tests; PART=2/3 runs the second third

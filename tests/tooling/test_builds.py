@@ -1,6 +1,7 @@
 """What the commands that compile run and say. Cargo and Python are stand-ins."""
 
 import os
+import sys
 
 import pytest
 from scripts import run, script
@@ -37,3 +38,19 @@ def test_a_command_that_never_trims_does_not_warn(user, command):
 def test_a_build_with_ebbs_wrapper_announces_trimmed_clients(user, command):
     done = user(command)
     assert "this build trims the AWS clients" in done.stdout and done.stderr == ""
+
+
+def test_check_runs_the_linters_and_the_build_and_rust_tests_of_make_test(user, tmp_path):
+    def ran(done):
+        assert done.returncode == 0, done.stderr
+        return [line for line in done.stdout.splitlines() if line.startswith("ran ") and "-m pip" not in line]
+
+    *lint_and_build, _ = ran(user("make lint test"))
+    rust_tests = ran(run(sys.executable, "-B", ".ci/test.py", "", "true", CARGO=str(tmp_path / "bin/cargo")))
+    assert rust_tests and ran(user("make check")) == lint_and_build + rust_tests
+
+
+@pytest.mark.parametrize("verb", ["clippy", "test"])
+def test_check_fails_with_a_linter_or_a_test(user, verb):
+    done = user("make check", FAILS=verb)
+    assert done.returncode != 0 and done.stdout.splitlines()[-1].startswith(f"ran cargo {verb}")
