@@ -7,6 +7,9 @@ from pathlib import Path
 from app import ROOT
 from transcripts import steps_in
 
+# The pages that say what is where in the repository.
+MAPS = ["functions/README.md", "infra/README.md", "tests/README.md"]
+
 
 def commands(page: str, heading: str) -> list[str]:
     """The shell commands in a section of a page."""

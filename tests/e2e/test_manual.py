@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from app import ROOT
+from pages import MAPS
 from render import render
 from transcripts import steps_in
 
@@ -16,7 +17,7 @@ import parameters_page
 
 MANUAL = [ROOT / "README.md", *sorted(ROOT.glob("docs/**/*.md"))]
 # These name what older releases had.
-TODAY = [page for page in MANUAL if page.name not in ("upgrading.md", "older-versions.md")]
+TODAY = [page for page in MANUAL if page.name not in ("upgrading.md", "older-versions.md")] + [ROOT / page for page in MAPS]
 
 
 def anchors(page: Path) -> set[str]:
@@ -76,7 +77,7 @@ def test_every_limit_names_its_cause():
 
 
 def test_the_pages_for_developers_name_only_code_that_exists():
-    text = "".join(page.read_text() for page in ROOT.glob("docs/development/*.md"))
+    text = "".join(page.read_text() for page in [*ROOT.glob("docs/development/*.md"), *(ROOT / page for page in MAPS)])
     paths = re.findall(r"`((?:functions|infra|tests)/[\w./-]+)`", text)
     assert len(paths) > 20 and [path for path in paths if not (ROOT / path).exists()] == []
 

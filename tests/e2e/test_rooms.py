@@ -1,4 +1,4 @@
-"""Core's folders are rooms, and imports between them point one way: the way that docs/development/architecture.md draws."""
+"""Core's folders are rooms, and imports between them point one way: the way that functions/README.md draws."""
 
 import re
 from collections.abc import Iterator
@@ -13,7 +13,7 @@ OLD_PATHS = re.compile(r"^pub use (crate::)?old_paths::\w+::\*;", re.MULTILINE)
 
 def drawn() -> list[str]:
     """The rooms of the table in the docs, from the top. Each may import from those after it."""
-    section = (ROOT / "docs/development/architecture.md").read_text().split("### The rooms of core")[1].split("\n#")[0]
+    section = (ROOT / "functions/README.md").read_text().split("### The rooms of core")[1].split("\n#")[0]
     return re.findall(r"^\| `(\w+)` \|", section, re.MULTILINE)
 
 
@@ -56,7 +56,7 @@ def forbidden(text: str, room: str, depth: int) -> set[str]:
 
 def test_every_file_of_core_is_in_a_room_that_the_docs_draw():
     assert sorted(path.name for path in CORE.iterdir()) == sorted([*drawn(), "lib.rs", "old_paths.rs"])
-    arrows = re.search(r"### The rooms of core.*?flowchart \w+\n(.*?)```", (ROOT / "docs/development/architecture.md").read_text(), re.DOTALL)
+    arrows = re.search(r"### The rooms of core.*?flowchart \w+\n(.*?)```", (ROOT / "functions/README.md").read_text(), re.DOTALL)
     assert re.findall(r"\w{2,}", arrows[1]) == drawn()
 
 

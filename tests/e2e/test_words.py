@@ -7,10 +7,11 @@ import re
 import pytest
 
 from app import ROOT
+from pages import MAPS
 
 # The pages about upgrades compare releases, and quote the words of older ones.
 UPGRADES = ("upgrading.md", "older-versions.md")
-PAGES = ["README.md", *(str(page.relative_to(ROOT)) for page in sorted(ROOT.glob("docs/**/*.md")) if page.name not in UPGRADES)]
+PAGES = ["README.md", *MAPS, *(str(page.relative_to(ROOT)) for page in sorted(ROOT.glob("docs/**/*.md")) if page.name not in UPGRADES)]
 THING = r"(?:resource|table|bucket|key|database|network|leftover|subnet)s?"
 # Each slip, with a sentence that has it and what to write instead.
 SLIPS = [

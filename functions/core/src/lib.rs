@@ -1,7 +1,7 @@
 //! The rules and the data of a teardown: states, locks, plans, requests and reports. No I/O, no clock, no AWS crate. Every
 //! other crate depends on this one; it depends on `ebb-types` only.
 //!
-//! Each folder is a room with one subject. `docs/development/architecture.md` draws which room may import from which.
+//! Each folder is a room with one subject. `functions/README.md` draws which room may import from which.
 
 pub mod base;
 pub mod cdkd;
