@@ -7,10 +7,18 @@ from collections.abc import Iterator
 
 import pytest
 
-from emulator import Emulator
+from emulator import Emulator, open_files
 
 # Each process has emulators of its own, which need memory. With more of them, a run would only wait for its longest file.
 MOST_PROCESSES = 16
+
+
+def pytest_configure() -> None:
+    """Too few open files are reported once, and not by each test."""
+    try:
+        open_files.raise_limit()
+    except SystemExit as refusal:
+        raise pytest.UsageError(str(refusal)) from None
 
 
 @pytest.hookimpl(optionalhook=True)
