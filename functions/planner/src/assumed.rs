@@ -13,9 +13,9 @@ use ebb_store::reconcile::trimmed;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::{earlier_plans, retained, try_at_once};
 
-use crate::Deps;
 use crate::overlay::Overlay;
 use crate::source::Source;
+use crate::{Deps, what_stays};
 
 /// The state bucket as the run sees it.
 pub(crate) async fn bucket(bucket: Arc<dyn Bucket>, run: &Run, deps: &Deps) -> Result<Arc<dyn Bucket>> {
@@ -45,7 +45,7 @@ async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &Deps) -> Res
     let Some(files) = earlier_plans::states(overlay, &record).await? else { return Ok(()) };
     record.run.dry_run = false;
     let (run, graph) = (record.run.clone(), Source::States.graph(&record, &files)?);
-    Source::States.write_what_stays(deps.neighbourhood(overlay, &run), &mut record, &graph, &files, true).await?;
+    what_stays::write(deps.neighbourhood(overlay, &run), &mut record, &graph, &files, true).await?;
     record.delete_as_planned();
     retained::end_requests(overlay, &record, &graph).await?;
     let states: Vec<&StateFile> = files.all().collect();

@@ -16,9 +16,8 @@ use crate::past::{Events, Past};
 use crate::plan::first_of_dry_run;
 use crate::retry::retry_transient;
 use crate::source::Source;
-use crate::survey::survey;
 use crate::sweep::read_once::ReadOnce;
-use crate::{Deps, assumed, extended_rights, foresee, if_exists, needed_by, only_leftovers};
+use crate::{Deps, advice, assumed, extended_rights, foresee, if_exists, needed_by, no_leftovers};
 
 /// The run, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, Failure> {
@@ -46,7 +45,7 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     let run = match retry_transient(&*deps.services.clock, || with_region(&deps.services, requested.clone())).await {
         Ok(run) => run,
         Err(none) if request.if_exists && none.run_result == RunResult::StackNotFound && is_of_leftovers(&requested) => {
-            return Ok(only_leftovers::nothing_to_do(&requested));
+            return Ok(no_leftovers::nothing_to_do(&requested));
         }
         Err(run_error) if request.if_exists && run_error.run_result == RunResult::StackNotFound => {
             let answer = if_exists::without_state(&requested, &request, deps).await;
@@ -95,7 +94,7 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
     // A dry run takes no lock, so a second reading would prove nothing.
     let read_once = ReadOnce::of(&*bucket);
     let reads: &dyn Bucket = if run.dry_run { &read_once } else { &*bucket };
-    let survey = || survey(deps.neighbourhood(reads, run), &deps.guardrails, request.region.is_some());
+    let survey = || advice::survey(deps.neighbourhood(reads, run), &deps.guardrails, request.region.is_some());
     // A teardown reads the events under its lock.
     let events = async { if run.dry_run { Some(read_ahead(&read_once, run).await) } else { None } };
     let (survey, plan, events) =
@@ -131,8 +130,8 @@ async fn read_ahead(bucket: &ReadOnce<'_>, run: &Run) -> Result<Events> {
 /// The answer for a stack that has no state, or no leftovers.
 async fn without_resources(run: &Run, request: &Request, bucket: &dyn Bucket, deps: &Deps) -> Result<CheckAnswer> {
     match Source::of(run) {
-        Source::Leftovers if request.if_exists => Ok(only_leftovers::nothing_to_do(run)),
-        Source::Leftovers => only_leftovers::without_open_entries(run, bucket).await,
+        Source::Leftovers if request.if_exists => Ok(no_leftovers::nothing_to_do(run)),
+        Source::Leftovers => no_leftovers::without_open_entries(run, bucket).await,
         Source::States if request.if_exists => if_exists::without_state(run, request, deps).await,
         Source::States => Err(not_found(bucket, run).await),
     }

@@ -19,11 +19,11 @@ use ebb_core::teardown::plan;
 use ebb_core::{Code, CriticalPath, Graph, Result, RunError, RunRecord, RunResult, Status};
 use ebb_store::reconcile::Files;
 
+use crate::advice::before_containers;
 use crate::bucket_key::BucketKey;
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
 use crate::past::{Events, Past};
 use crate::source::Source;
-use crate::survey::advice::before_containers;
 use crate::survey::{Broken, Survey};
 use crate::{Deps, extended_rights, foresee, leftovers, needed_keys, seen_needs, source, stale_marks};
 

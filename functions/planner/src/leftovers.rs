@@ -5,9 +5,10 @@ use ebb_core::stays::leftovers::note_facts;
 use ebb_core::{Graph, Guardrails, Result, RunError, RunRecord, RunResult, StackRef};
 use ebb_store::leftovers::{self, LeftoversError};
 use ebb_store::reconcile::Files;
-use ebb_store::{Content, IndexedState, retained};
+use ebb_store::{Content, retained};
 
 use crate::neighbours::Neighbourhood;
+use crate::neighbours::log_groups::named_logs;
 use crate::source;
 
 /// `others` are the log groups of the neighbours. Only a request with `deleteLogs` reads more from the bucket, and a dry
@@ -59,18 +60,4 @@ pub(crate) async fn note(
         note_facts(record, graph);
     }
     Ok(())
-}
-
-/// The log groups with default names that these states record or use.
-pub(crate) fn named_logs<'a>(states: impl IntoIterator<Item = &'a IndexedState>) -> NamedLogs {
-    let mut named = NamedLogs::default();
-    for state in states {
-        match &state.content {
-            Content::Summary(entry) => named.add(&entry.summary.log_groups),
-            Content::Unparsed(body) => named.add_text(&String::from_utf8_lossy(body)),
-            Content::Streamed(outline) => named.add_all(&outline.log_groups),
-            Content::Withheld(_) => {}
-        }
-    }
-    named
 }

@@ -2,6 +2,7 @@
 //! sweep, it chooses the stacks and their order, and reports the results. It reads and writes the bucket; the decisions are in
 //! `ebb_core`. Of AWS, it calls only S3, STS, DescribeExecution, ListExecutions and GetRole.
 
+mod advice;
 mod assumed;
 mod bucket_key;
 mod check;
@@ -20,6 +21,7 @@ mod needed_by;
 mod needed_keys;
 mod needs_in_cycle;
 mod neighbours;
+mod no_leftovers;
 mod observed_keys;
 mod only_leftovers;
 mod outside_needs;
@@ -39,6 +41,7 @@ mod testing;
 #[cfg(test)]
 mod tests;
 mod ties;
+mod what_stays;
 
 use std::sync::{Arc, Mutex};
 

@@ -10,8 +10,7 @@ use ebb_core::request::{label, short_id, split_id};
 use ebb_core::{Bucket, Node, Result, Run, RunError, RunRecord, RunResult};
 use ebb_store::resource_names::record_keys;
 use ebb_store::state_file;
-
-use crate::survey::is_invalid_state;
+use ebb_store::state_file::tree::is_invalid_state;
 
 /// How many IDs an error names if none is similar.
 const NAMED: usize = 8;

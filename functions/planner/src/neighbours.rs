@@ -20,12 +20,12 @@ use ebb_store::kept_file::check_kept;
 use ebb_store::prefixes::{AllStates, Prefixes};
 use ebb_store::{Content, IndexedState, StateIndex, at_once, state_file};
 
-use crate::leftovers::named_logs;
-use crate::only_leftovers;
+use self::log_groups::{keep_named_logs, named_logs};
 use crate::source::Source;
 
 mod bad_states;
 mod journals;
+pub(crate) mod log_groups;
 
 /// The states of the nested stacks that stay when the run ends, by stack.
 pub(crate) type Inside = BTreeMap<String, StateDoc>;
@@ -131,7 +131,7 @@ impl Neighbourhood<'_> {
             Source::Leftovers => {
                 let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
                 verdict.users = Some(neighbours::Users::among(&seen, &run.prefix, has_all_states));
-                only_leftovers::keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
+                keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
                 journals::keep_leftovers(&mut verdict, claims, &journals);
                 verdict
             }

@@ -7,15 +7,13 @@ use std::sync::Arc;
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::needed_key;
-use ebb_core::record::leftovers::{Entry, Kind, LOG_GROUP, List, Lives, NamedLogs};
+use ebb_core::record::leftovers::{Entry, Kind, List, Lives};
 use ebb_core::record::mark::Gone;
 use ebb_core::request::split_id;
 use ebb_core::stays::leftovers::{Choice, graph};
-use ebb_core::stays::neighbours::{Need, Verdict};
 use ebb_core::stays::self_protection::SelfProtection;
 use ebb_core::teardown::plan::{self, LeftoverFate};
-use ebb_core::tell::payload::CheckAnswer;
-use ebb_core::{Bucket, Graph, Guardrails, Millis, Node, Result, Run, RunOutput, RunRecord, RunResult, StackKey};
+use ebb_core::{Graph, Guardrails, Millis, Node, Result, Run, RunRecord, RunResult, StackKey};
 use ebb_store::prefixes::AllStates;
 use ebb_store::{adoptable, leftovers, marks, retained, saved_rows, try_at_once};
 
@@ -205,31 +203,4 @@ async fn add_marks(at: Neighbourhood<'_>, choice: &mut Choice, around: &Around, 
     let of_keys: Vec<String> = of_keys.collect();
     choice.listed.marks.extend(of_keys);
     Ok(())
-}
-
-/// Retains the log groups that a state retains or uses by name, as `deleteLogs` does.
-pub(crate) fn keep_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &NamedLogs, region: &str) {
-    let is_named = |node: &&Node| node.row.physical_id.as_deref().is_some_and(|name| named.contains(name, region));
-    for node in nodes.iter().filter(|node| node.row.resource_type == LOG_GROUP).filter(is_named) {
-        verdict.needed.entry(node.id.clone()).or_insert_with(|| Need::Retain("a state retains or uses it".to_owned()));
-    }
-}
-
-/// The answer of the check if no entry is open. A list proves that the stack's name has no typing error.
-pub(crate) async fn without_open_entries(run: &Run, bucket: &dyn Bucket) -> Result<CheckAnswer> {
-    let list = leftovers::read(bucket, &run.key()).await.map_err(leftovers::unusable)?;
-    if list.entries.is_empty() { Err(leftovers::no_list(run)) } else { Ok(nothing_to_do(run)) }
-}
-
-/// The answer of the check for a stack without leftovers, with `ifExists`.
-pub(crate) fn nothing_to_do(run: &Run) -> CheckAnswer {
-    CheckAnswer::succeed(&RunOutput {
-        stack: Some(run.stack.clone()),
-        region: Some(run.region.clone()).filter(|region| !region.is_empty()),
-        account: Some(run.account.clone()),
-        ..RunOutput::new(
-            RunResult::NothingToDo,
-            format!("nothing to delete: {} has no leftovers that Ebb could delete", text::display(&run.stack)),
-        )
-    })
 }

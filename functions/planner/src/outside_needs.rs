@@ -12,8 +12,14 @@ use ebb_core::{Graph, Layout, Node, Result, Run, RunRecord, StackKey, StateDoc};
 use ebb_store::{Content, IndexedState, marks, retained, saved_rows, try_at_once};
 
 use crate::neighbours::Neighbourhood;
-use crate::seen_needs::Seen;
 use crate::source::Source;
+
+/// An entry for the mark `path`. If it cannot be written, Ebb must not forget the run's resource `id`.
+pub(crate) struct MarkEntry {
+    pub(crate) id: String,
+    pub(crate) path: String,
+    pub(crate) holder: Holder,
+}
 
 /// Resources of the run (`stack/LogicalId`), each with the key of a mark that lists it.
 type Written = Vec<(String, String)>;
@@ -42,10 +48,10 @@ pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>)
 }
 
 /// That includes the run's own leftovers, which another stack can import.
-pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<Seen>> {
+pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) -> Result<Vec<MarkEntry>> {
     let mut needs = in_other_stacks(at, record, Outside::of(record, graph)).await?;
     for need in in_other_stacks(at, record, Outside::if_dismissed(record, graph)).await? {
-        needs.push(Seen { holder: need.holder.if_dismissed(), ..need });
+        needs.push(MarkEntry { holder: need.holder.if_dismissed(), ..need });
     }
     for (node, holder) in needs_inside(record, graph) {
         needs.extend(mark(at, record, &at.run.key(), node, vec![holder]));
@@ -53,7 +59,7 @@ pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Grap
     Ok(needs)
 }
 
-async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, outside: Option<Outside<'_>>) -> Result<Vec<Seen>> {
+async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, outside: Option<Outside<'_>>) -> Result<Vec<MarkEntry>> {
     let Some(outside) = outside else { return Ok(Vec::new()) };
     // The states come first: a resource that leaves one meanwhile is in a list by then.
     let states = at.states().await?.states;
@@ -78,7 +84,7 @@ async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, outside: Opt
     Ok(in_states.chain(in_lists.into_iter().flatten()).collect())
 }
 
-fn of_passwords(at: Neighbourhood<'_>, record: &RunRecord, outside: &Outside<'_>) -> Vec<Seen> {
+fn of_passwords(at: Neighbourhood<'_>, record: &RunRecord, outside: &Outside<'_>) -> Vec<MarkEntry> {
     let mut needs = Vec::new();
     for (region, secret) in outside.passwords_by_arn() {
         let key = StackKey { region, ..at.run.key() };
@@ -95,7 +101,7 @@ async fn in_state(
     outside: &Outside<'_>,
     prefix: &str,
     state: &IndexedState,
-) -> Result<Vec<Seen>> {
+) -> Result<Vec<MarkEntry>> {
     let (listed, mut needs) = (&state.listed, Vec::new());
     let key = StackKey::new(prefix, &listed.stack, listed.region.as_ref().unwrap_or(&at.run.region));
     if matches!(state.content, Content::Streamed(_) | Content::Withheld(_)) {
@@ -121,7 +127,7 @@ async fn in_list(
     outside: &Outside<'_>,
     key: &StackKey,
     list: Option<&List>,
-) -> Result<Vec<Seen>> {
+) -> Result<Vec<MarkEntry>> {
     let Some(list) = list else { return Ok(in_unread(record, outside, key)) };
     let (candidates, mut lives, mut needs) = (outside.candidates(list, &key.region), Lives::default(), Vec::new());
     if candidates.entries.is_empty() {
@@ -135,18 +141,21 @@ async fn in_list(
 }
 
 /// Ebb deletes nothing of a stack that it cannot read. After the repair, [`crate::late_needs`] follows this mark.
-fn in_unread(record: &RunRecord, outside: &Outside<'_>, key: &StackKey) -> Vec<Seen> {
+fn in_unread(record: &RunRecord, outside: &Outside<'_>, key: &StackKey) -> Vec<MarkEntry> {
     entries(record, &retained::mark_of_unread(key), outside.holders_of_unread())
 }
 
 /// `node` is a resource of the stack `key`.
-fn mark(at: Neighbourhood<'_>, record: &RunRecord, key: &StackKey, node: &Node, holders: Vec<Holder>) -> Vec<Seen> {
+fn mark(at: Neighbourhood<'_>, record: &RunRecord, key: &StackKey, node: &Node, holders: Vec<Holder>) -> Vec<MarkEntry> {
     let there = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..at.run.clone() };
     entries(record, &retained::key_of(&there, node), holders)
 }
 
-fn entries(record: &RunRecord, path: &str, holders: Vec<Holder>) -> Vec<Seen> {
-    let need =
-        |holder: Holder| Seen { id: holder.id.clone(), path: path.to_owned(), holder: holder.as_listed(&record.traces.listed) };
+fn entries(record: &RunRecord, path: &str, holders: Vec<Holder>) -> Vec<MarkEntry> {
+    let need = |holder: Holder| MarkEntry {
+        id: holder.id.clone(),
+        path: path.to_owned(),
+        holder: holder.as_listed(&record.traces.listed),
+    };
     holders.into_iter().map(need).collect()
 }

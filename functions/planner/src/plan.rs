@@ -29,7 +29,7 @@ use crate::neighbours::{Inside, Neighbourhood};
 use crate::past::Past;
 use crate::source::Source;
 use crate::survey::{Survey, survey_without};
-use crate::{Deps, assumed, needed_by, outside_needs, seen_needs, stale_marks};
+use crate::{Deps, assumed, needed_by, outside_needs, seen_needs, stale_marks, what_stays};
 
 /// What a warm container remembers of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -211,7 +211,7 @@ impl Planner<'_> {
             Box::pin(seen_needs::of_adoptions(self.at(), &mut next, &graph)).await?;
         }
         let has_changed = !had_begun || outside_needs::count(&next) > marked;
-        Box::pin(self.source().write_what_stays(self.at(), &mut next, &graph, files, has_changed)).await?;
+        Box::pin(what_stays::write(self.at(), &mut next, &graph, files, has_changed)).await?;
         retained::end_requests(self.bucket, &next, &graph).await?;
         set_digests(&mut next, files);
         self.carry_out(next, Some(&etag), planned_step, request, files).await
@@ -356,7 +356,7 @@ impl Planner<'_> {
         let critical_path = CriticalPath::of(&graph);
         record = plan::advance(record, &graph, &critical_path, &[], context);
         Box::pin(seen_needs::of_adoptions(at, &mut record, &graph)).await?;
-        Box::pin(self.source().write_what_stays(at, &mut record, &graph, files, true)).await?;
+        Box::pin(what_stays::write(at, &mut record, &graph, files, true)).await?;
         set_digests(&mut record, files);
         self.carry_out(record, again.map(|again| again.etag), again.map_or(0, |again| again.earlier.step), request, files).await
     }
@@ -414,7 +414,7 @@ impl Planner<'_> {
         if answer.next == PlanNext::Wave {
             let graph = self.source().graph(record, files)?;
             (answer.wave, answer.tasks) = (Some(record.wave), plan::tasks(record, &graph, &CriticalPath::of(&graph)));
-            self.source().add_marks(&mut answer.tasks, record, &graph);
+            stale_marks::add_marks(&mut answer.tasks, record, &graph);
             answer.in_one_call = plan::share_reads(&answer.tasks);
         }
         // The positions are right only if `files` match the record.

@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::base::text;
 use ebb_core::cdkd::keys::needed_key;
-use ebb_core::record::mark::Holder;
 use ebb_core::stays::marks::key_name;
 use ebb_core::stays::neighbours::DataKeys;
 use ebb_core::teardown::plan::{adopted_needs, with_all_survivors};
@@ -16,15 +15,8 @@ use ebb_core::{Bucket, Code, Graph, ResourceRecord, Result, RunRecord, RunResult
 use ebb_store::{marks, retained, try_at_once};
 
 use crate::neighbours::Neighbourhood;
-use crate::outside_needs;
+use crate::outside_needs::{self, MarkEntry};
 use crate::source::Source;
-
-/// An entry for the mark `path`. If it cannot be written, Ebb must not forget the run's resource `id`.
-pub(crate) struct Seen {
-    pub(crate) id: String,
-    pub(crate) path: String,
-    pub(crate) holder: Holder,
-}
 
 /// The resources whose marks could not be written, each with a warning.
 type Unmarked = BTreeMap<String, String>;
@@ -43,7 +35,7 @@ pub(crate) async fn of_list(
         return Ok(Vec::new());
     }
     let outside = outside_needs::find(at, &with_all_survivors(record.clone(), graph), graph).await?;
-    for Seen { id, path, .. } in &outside {
+    for MarkEntry { id, path, .. } in &outside {
         record.traces.marks.entry(id.clone()).or_default().insert(path.clone());
     }
     let mut seen = of_data(record, graph, data);
@@ -75,23 +67,23 @@ pub(crate) async fn of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, 
     Ok(())
 }
 
-fn of_data(record: &RunRecord, graph: &Graph, data: &DataKeys) -> Vec<Seen> {
+fn of_data(record: &RunRecord, graph: &Graph, data: &DataKeys) -> Vec<MarkEntry> {
     let needs = data.needs(record, graph).into_iter();
-    needs.map(|need| Seen { id: need.id.to_owned(), path: needed_key(need.name), holder: need.holder }).collect()
+    needs.map(|need| MarkEntry { id: need.id.to_owned(), path: needed_key(need.name), holder: need.holder }).collect()
 }
 
-fn of_adopted(record: &RunRecord, graph: &Graph) -> Vec<Seen> {
+fn of_adopted(record: &RunRecord, graph: &Graph) -> Vec<MarkEntry> {
     let needs = adopted_needs(record, graph).into_iter().map(|need| {
         let of_key = key_name(&need.marked.row).filter(|_| ebb_types::is_kms_key(&need.marked.row.resource_type));
         let path = of_key.map_or_else(|| retained::key_of(&record.run, need.marked), needed_key);
-        Seen { id: need.adopted.to_owned(), path, holder: need.holder }
+        MarkEntry { id: need.adopted.to_owned(), path, holder: need.holder }
     });
     needs.collect()
 }
 
 /// It is an error only if another try can help.
-async fn write(read: &dyn Bucket, bucket: &dyn Bucket, seen: Vec<Seen>) -> Result<Unmarked> {
-    let mut by_path: BTreeMap<String, Vec<Seen>> = BTreeMap::new();
+async fn write(read: &dyn Bucket, bucket: &dyn Bucket, seen: Vec<MarkEntry>) -> Result<Unmarked> {
+    let mut by_path: BTreeMap<String, Vec<MarkEntry>> = BTreeMap::new();
     for one in seen {
         by_path.entry(one.path.clone()).or_default().push(one);
     }
@@ -99,7 +91,7 @@ async fn write(read: &dyn Bucket, bucket: &dyn Bucket, seen: Vec<Seen>) -> Resul
     Ok(try_at_once(writes).await?.into_iter().flatten().collect())
 }
 
-async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[Seen]) -> Result<Unmarked> {
+async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[MarkEntry]) -> Result<Unmarked> {
     let written = async {
         let known = marks::holders(read, path).await?;
         if seen.iter().all(|new| known.iter().any(|holder| holder.covers(&new.holder))) {
@@ -111,7 +103,7 @@ async fn write_mark(read: &dyn Bucket, bucket: &dyn Bucket, path: &str, seen: &[
         Ok(()) => Ok(Unmarked::new()),
         Err(passing) if passing.run_result == RunResult::Error => Err(passing),
         Err(denied) => {
-            let warning = |need: &Seen| {
+            let warning = |need: &MarkEntry| {
                 let (holder, why) = (&need.holder.id, &denied.message);
                 text::display(&format!(
                     "Ebb could not write the mark {path} for {holder}, so it keeps what records that need: {why}"

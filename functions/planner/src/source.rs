@@ -3,16 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use ebb_core::stays::leftovers::{self, copy_holders, rows_to_save};
-use ebb_core::stays::marks::{graph_with_holders, orphaned_data};
-use ebb_core::stays::rule::{orphan_key_holders, other_copy_holders, unknown_key_holders};
+use ebb_core::stays::leftovers;
+use ebb_core::stays::marks::graph_with_holders;
 use ebb_core::teardown::plan::disposition;
-use ebb_core::{Graph, Node, Result, Run, RunRecord, StateDoc, Task};
+use ebb_core::{Graph, Node, Result, Run, RunRecord, StateDoc};
 use ebb_store::reconcile::Files;
-use ebb_store::{adoptable, retained, saved_rows};
-
-use crate::neighbours::Neighbourhood;
-use crate::{needed_keys, outside_needs, stale_marks};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Source {
@@ -40,67 +35,5 @@ impl Source {
                 graph_with_holders(Graph::build(nodes)?, record)
             }
         }
-    }
-
-    /// Tells the tasks that ask for retained resources which marks to read.
-    pub(crate) fn add_marks(self, tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
-        match self {
-            Source::Leftovers => stale_marks::add_marks_of_leftovers(tasks, record, graph),
-            Source::States => stale_marks::add_marks(tasks, record, graph),
-        }
-    }
-
-    /// Tells later runs what they must not delete, and saves the rows of what stays, before the plan `next` takes effect.
-    /// `has_changed` says whether this is the first such plan, or whether a neighbour has come since.
-    pub(crate) async fn write_what_stays(
-        self,
-        at: Neighbourhood<'_>,
-        next: &mut RunRecord,
-        graph: &Graph,
-        files: &Files,
-        has_changed: bool,
-    ) -> Result<()> {
-        if !next.takes_effect() {
-            return Ok(());
-        }
-        let (bucket, states) = (at.bucket, states(files));
-        let rows = rows_to_save(next, graph, &states);
-        if !has_changed && rows.is_empty() {
-            return Ok(());
-        }
-        let record = &*next;
-        let marks = async {
-            needed_keys::add(at, graph, graph.nodes(), other_copy_holders(record, graph)).await?;
-            match self {
-                Source::Leftovers => {
-                    needed_keys::add(at, graph, graph.nodes(), copy_holders(record, graph)).await?;
-                    needed_keys::follow_aliases(bucket, record, graph).await?;
-                    retained::write_requests(bucket, record, graph).await?;
-                    adoptable::take_out(bucket, at.clock, record).await
-                }
-                Source::States => {
-                    // The mark of a key that stays for an orphan copies these entries.
-                    let of_orphans = orphan_key_holders(at.run, states.iter().map(|(stack, doc)| (*stack, *doc)));
-                    let orphans = orphaned_data(&states);
-                    needed_keys::add(at, graph, &orphans, of_orphans).await?;
-                    needed_keys::add(at, graph, graph.nodes(), unknown_key_holders(record, graph)).await?;
-                    outside_needs::write_for_orphans(at, orphans).await?;
-                    tokio::try_join!(needed_keys::write(at, record, graph), retained::write(bucket, record, graph)).map(drop)
-                }
-            }
-        };
-        let key = at.run.key();
-        let save = saved_rows::save(bucket, &key, &at.run.run_id, &rows);
-        let (is_saved, outside, ()) = tokio::try_join!(save, outside_needs::write(at, record, graph), marks)?;
-        next.traces.saved_rows.extend(rows.names().map(|name| (name.to_owned(), is_saved)));
-        for (id, path) in outside {
-            next.traces.marks.entry(id).or_default().insert(path);
-        }
-        let warning =
-            format!("Ebb may not write {}, so it will never delete what this run leaves", key.saved_rows(&at.run.run_id));
-        if !is_saved && !next.warnings.contains(&warning) {
-            next.warnings.push(warning);
-        }
-        Ok(())
     }
 }

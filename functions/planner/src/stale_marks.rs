@@ -14,6 +14,8 @@ use ebb_core::stays::marks::{key_marks, some_to_ask};
 use ebb_core::{Bucket, Code, Fate, Graph, Node, ResourceRecord, Result, Retention, RunRecord, Status, Task, TaskMode};
 use ebb_store::{marks, retained, try_at_once};
 
+use crate::source::Source;
+
 /// For how many resources a run asks, and in how many marks of each. Their keys have to fit into the payload of a wave.
 const MOST_RESOURCES: usize = 10;
 const MOST_MARKS: usize = 6;
@@ -56,6 +58,13 @@ pub(crate) async fn ask(bucket: &dyn Bucket, record: &mut RunRecord, graph: &Gra
 
 /// Tells the tasks of that wave which marks to read.
 pub(crate) fn add_marks(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
+    match Source::of(&record.run) {
+        Source::States => add_marks_of_states(tasks, record, graph),
+        Source::Leftovers => add_marks_of_leftovers(tasks, record, graph),
+    }
+}
+
+fn add_marks_of_states(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     for task in tasks.iter_mut().filter(|task| task.mode == TaskMode::CheckRetained) {
         let may_be_marked = |node: &Node| is_asked_for(node) || node.fate.is_deleted();
         if let Some(node) = graph.nodes().iter().find(|node| node.id == task.id && may_be_marked(node)) {
@@ -64,9 +73,9 @@ pub(crate) fn add_marks(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     }
 }
 
-/// The same for a run with `onlyLeftovers`, whose first wave asks about all entries that stay. What a state needs stays whatever its
+/// The first wave of a run with `onlyLeftovers` asks about all entries that stay. What a state needs stays whatever its
 /// marks say.
-pub(crate) fn add_marks_of_leftovers(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
+fn add_marks_of_leftovers(tasks: &mut [Task], record: &RunRecord, graph: &Graph) {
     let is_kept = |id: &str| record.resources.get(id).is_some_and(|row| row.has_reason(Code::StillNeeded) && !row.needs_outside);
     let asking = tasks.iter_mut().filter(|task| record.step == 1 && task.mode == TaskMode::CheckRetained && is_kept(&task.id));
     let marked = asking.filter_map(|task| {

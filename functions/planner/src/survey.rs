@@ -15,15 +15,13 @@ use ebb_core::teardown::plan::disposition;
 use ebb_core::{Fate, Graph, Guardrails, Node, Refusal, Result, Row, Run, RunError, RunResult, StackKey, StateDoc, root_of};
 use ebb_store::kept_file::check_kept;
 use ebb_store::retained;
-pub(crate) use ebb_store::state_file::tree::is_invalid_state;
+use ebb_store::state_file::tree::is_invalid_state;
 use ebb_store::state_file::{self, StateFile, tree as whole_tree};
 use ebb_store::unfinished::Unfinished;
 
 use crate::journals::{Journals, left_on_purpose};
 use crate::neighbours::{Inside, NeighbourFindings, Neighbourhood};
 use crate::{named_resources, only_leftovers, strays};
-
-pub(crate) mod advice;
 
 /// How many levels deep stacks may be nested. More than two are rare.
 const MAX_DEPTH: usize = 5;
@@ -74,15 +72,7 @@ impl Survey {
 }
 
 /// Reads and checks a run's stacks. `None` if there is no state. `region_given` says whether the request contains the region: it
-/// must if the state contains none.
-pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
-    match survey_without(at, guardrails, region_given, &Gone::default()).await {
-        Err(refusal) => Err(Box::pin(advice::tried(at, refusal)).await),
-        surveyed => surveyed,
-    }
-}
-
-/// Like [`survey`], but as if the marks did not list what is `gone`.
+/// must if the state contains none. The marks count as if they did not list what is `gone`.
 pub(crate) async fn survey_without(
     at: Neighbourhood<'_>,
     guardrails: &Guardrails,
@@ -103,7 +93,7 @@ pub(crate) async fn survey_without(
     Ok(Some(survey))
 }
 
-/// Like [`survey`], but without the neighbours, which a sweep has already read.
+/// Like [`survey_without`], but without the neighbours, which a sweep has already read.
 pub(crate) async fn tree(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
     tree_without(at, guardrails, region_given, &Gone::default()).await
 }

@@ -10,20 +10,28 @@ use ebb_core::base::refusal::{Choice, UsedBy, User};
 use ebb_core::base::text;
 use ebb_core::record::mark::Gone;
 use ebb_core::stays::advice::{Asked, in_order, with_answers};
-use ebb_core::{Run, RunError, RunResult};
+use ebb_core::{Guardrails, Result, Run, RunError, RunResult};
 use ebb_store::{at_once, regions_of};
 
-use super::{survey_without, tree};
 use crate::cycle;
 use crate::neighbours::Neighbourhood;
+use crate::survey::{Survey, survey_without, tree};
 
 /// Of how many stacks Ebb reads the neighbours at most.
 const MOST_STACKS: usize = 25;
 /// Each survey has the states of a stack in memory.
 const AT_ONCE: usize = 5;
 
+/// The survey of a run's stacks. If it refuses the run, the refusal has only advice that helps.
+pub(crate) async fn survey(at: Neighbourhood<'_>, guardrails: &Guardrails, region_given: bool) -> Result<Option<Survey>> {
+    match survey_without(at, guardrails, region_given, &Gone::default()).await {
+        Err(refusal) => Err(Box::pin(tried(at, refusal)).await),
+        surveyed => surveyed,
+    }
+}
+
 /// The refusal without advice that would be refused in its turn.
-pub(super) async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
+async fn tried(at: Neighbourhood<'_>, refusal: RunError) -> RunError {
     let mut refusal = cycle::advise(at, refusal).await;
     if let Some(used_by) = &mut refusal.used_by {
         for member in &mut used_by.together {

@@ -1,0 +1,28 @@
+//! The log groups that the neighbours record, or that their resources write to.
+
+use ebb_core::Node;
+use ebb_core::record::leftovers::{LOG_GROUP, NamedLogs};
+use ebb_core::stays::neighbours::{Need, Verdict};
+use ebb_store::{Content, IndexedState};
+
+/// The log groups with default names that these states record or use.
+pub(crate) fn named_logs<'a>(states: impl IntoIterator<Item = &'a IndexedState>) -> NamedLogs {
+    let mut named = NamedLogs::default();
+    for state in states {
+        match &state.content {
+            Content::Summary(entry) => named.add(&entry.summary.log_groups),
+            Content::Unparsed(body) => named.add_text(&String::from_utf8_lossy(body)),
+            Content::Streamed(outline) => named.add_all(&outline.log_groups),
+            Content::Withheld(_) => {}
+        }
+    }
+    named
+}
+
+/// Retains the log groups that a state retains or uses by name, as `deleteLogs` does.
+pub(super) fn keep_named_logs(verdict: &mut Verdict, nodes: &[Node], named: &NamedLogs, region: &str) {
+    let is_named = |node: &&Node| node.row.physical_id.as_deref().is_some_and(|name| named.contains(name, region));
+    for node in nodes.iter().filter(|node| node.row.resource_type == LOG_GROUP).filter(is_named) {
+        verdict.needed.entry(node.id.clone()).or_insert_with(|| Need::Retain("a state retains or uses it".to_owned()));
+    }
+}
