@@ -1,47 +1,27 @@
-//! The planner. For a teardown, it checks whether the execution may start (`check`) and says what to do next (`plan`). For a
+//! The planner. For a teardown, it checks whether the execution may start (`check`) and says what to do next (`waves`). For a
 //! sweep, it chooses the stacks and their order, and reports the results. It reads and writes the bucket; the decisions are in
 //! `ebb_core`. Of AWS, it calls only S3, STS, DescribeExecution, ListExecutions and GetRole.
+//!
+//! Each folder is one step, and imports only from the steps that it builds on. `functions/README.md` has their order.
 
 mod advice;
-mod assumed;
-mod bucket_key;
+mod buckets;
 mod check;
-mod cycle;
-mod ended_uses;
 mod extended_rights;
 mod first_record;
-mod foresee;
-mod if_exists;
-mod journals;
-mod last_failure;
-mod late_needs;
-mod leftovers;
-mod named_resources;
-mod needed_by;
-mod needed_keys;
-mod needs_in_cycle;
+mod needs;
 mod neighbours;
-mod no_leftovers;
-mod observed_keys;
-mod only_leftovers;
-mod outside_needs;
-mod overlay;
-mod past;
-mod plan;
 mod protected;
 mod retry;
-mod seen_needs;
-mod source;
-mod stale_marks;
-mod strays;
+mod run_scope;
+mod stack_order;
 mod survey;
 mod sweep;
 #[cfg(test)]
 mod testing;
 #[cfg(test)]
 mod tests;
-mod ties;
-mod what_stays;
+mod waves;
 
 use std::sync::{Arc, Mutex};
 
@@ -64,7 +44,7 @@ pub use sweep::forecast::{Choice, Forecaster};
 pub struct Deps {
     services: Services,
     guardrails: Guardrails,
-    warm: Mutex<plan::Warm>,
+    warm: Mutex<waves::Warm>,
     index: Arc<StateIndex>,
 }
 
@@ -81,7 +61,7 @@ impl Deps {
 pub async fn handle(request: PlannerRequest, deps: &Deps) -> Result<Value, Failure> {
     match request {
         PlannerRequest::Check { execution } => write(&Box::pin(check::check(&execution, deps)).await?),
-        PlannerRequest::Plan(request) => write(&Box::pin(plan::plan(&request, deps)).await?),
+        PlannerRequest::Plan(request) => write(&Box::pin(waves::plan(&request, deps)).await?),
         PlannerRequest::Sweep { execution } => write(&sweep::check(&execution, deps).await?),
         PlannerRequest::Select(request) => write(&Box::pin(sweep::choose(&request, deps)).await?),
         PlannerRequest::MarkUnreadable(request) => write(&Selected::crashed(&request, &deps.guardrails.app)),

@@ -17,9 +17,9 @@ use ebb_store::{Content, IndexedState, objects_under};
 use super::claims::{Candidates, Compared};
 use super::patience::{FIRST_CALLS, within};
 use super::problems::Problems;
-use super::read_once::ReadOnce;
 use super::{earlier, location_of, open, read};
 use crate::Deps;
+use crate::buckets::read_once::ReadOnce;
 use crate::retry::retry_transient;
 
 /// Chooses the stacks and returns their number. If the location cannot be read, the answer says why. If the bucket does not

@@ -15,8 +15,8 @@ use super::run_of;
 use crate::Deps;
 use crate::extended_rights::usual_seconds;
 use crate::retry::retry_transient;
+use crate::stack_order::{ordering, see_states};
 use crate::survey::{Survey, tree};
-use crate::ties::{ordering, see_states};
 
 #[derive(Clone, Copy)]
 pub(super) struct Candidates<'a> {

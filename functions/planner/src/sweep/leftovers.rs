@@ -28,11 +28,11 @@ use tokio::sync::OnceCell;
 use self::look::Prospect;
 use super::choose::{Examined, Purpose};
 use super::problems::Problems;
-use super::read_once::ReadOnce;
 use super::{location_of, run_of};
 use crate::Deps;
-use crate::only_leftovers::Around;
+use crate::buckets::read_once::ReadOnce;
 use crate::retry::retry_transient;
+use crate::survey::only_leftovers::Around;
 
 /// The lists of one location.
 struct Lists<'a> {

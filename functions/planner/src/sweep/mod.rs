@@ -1,4 +1,9 @@
-//! The planner's part of a sweep. It reads and writes the sweep's objects; the decisions are in `ebb_core::sweep`.
+//! The planner's part of a sweep: it chooses stacks, puts them in order, and sums up their teardowns. It reads and writes the
+//! sweep's objects; the decisions are in `ebb_core::sweep`.
+//!
+//! For example, a sweep asks for `Pr*` older than seven days. `choose` finds `Pr1-Api` and `Pr1-Data`, and makes them one group,
+//! because the first uses the second. `authorize` checks the number of stacks against the limit. `wave` then hands out `Pr1-Api`,
+//! and `Pr1-Data` once that is deleted. `summarize` writes the report.
 
 pub(crate) mod announced;
 mod authorize;
@@ -11,7 +16,6 @@ mod lost_tags;
 mod new_neighbours;
 mod patience;
 mod problems;
-pub(crate) mod read_once;
 mod summarize;
 mod wave;
 

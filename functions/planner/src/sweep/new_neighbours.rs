@@ -9,8 +9,8 @@ use ebb_core::{Bucket, Result, RunResult, StackKey};
 use ebb_store::index::listed_state_accepting;
 
 use super::claims::{Candidates, Compared, all_states};
-use super::read_once::ReadOnce;
 use crate::Deps;
+use crate::buckets::read_once::ReadOnce;
 
 /// For each of the `rows`, why it waits.
 pub(super) async fn ask(

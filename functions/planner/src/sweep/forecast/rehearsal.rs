@@ -18,7 +18,7 @@ use serde_json::json;
 use super::Forecaster;
 use super::snapshot::Snapshot;
 use crate::Deps;
-use crate::overlay::Overlay;
+use crate::buckets::overlay::Overlay;
 use crate::sweep::authorize::check_sweep;
 use crate::sweep::choose::{Examined, Purpose, examine, find};
 use crate::sweep::problems::Problems;

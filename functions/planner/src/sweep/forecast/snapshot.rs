@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use ebb_core::{Bucket, BucketError, BucketErrorKind, Listing, Object, Put, Version, When};
 use ebb_store::StateIndex;
 
-use crate::sweep::read_once::ReadOnce;
+use crate::buckets::read_once::ReadOnce;
 
 pub(super) struct Snapshot<'a> {
     real: ReadOnce<'a>,

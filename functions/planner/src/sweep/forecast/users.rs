@@ -5,9 +5,9 @@ use ebb_core::stays::neighbours::Tie;
 use ebb_core::{Bucket, Graph, Node, Result, Run, StateDoc};
 
 use super::Forecaster;
+use crate::stack_order::ties_to;
 use crate::survey::Survey;
 use crate::sweep::claims::all_states;
-use crate::ties::ties_to;
 
 impl Forecaster<'_> {
     /// `docs` are the states of the run's stack, by name. It also answers for a stack that is kept or protected.

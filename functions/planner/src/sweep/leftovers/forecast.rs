@@ -17,8 +17,8 @@ use ebb_store::leftovers::check_stack;
 use super::look::Prospect;
 use super::{Listed, Lists};
 use crate::extended_rights::usual_seconds;
-use crate::only_leftovers::{Around, first_record, survey_of};
 use crate::retry::retry_transient;
+use crate::survey::only_leftovers::{Around, first_record, survey_of};
 
 #[derive(Default)]
 pub(super) struct Forecasts {

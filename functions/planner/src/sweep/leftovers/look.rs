@@ -15,9 +15,9 @@ use ebb_store::{at_once, leftovers, retained};
 
 use super::forecast::Going;
 use super::{Listed, Lists};
-use crate::only_leftovers::{first_record, survey_of_states};
+use crate::needs::remember;
 use crate::retry::retry_transient;
-use crate::seen_needs;
+use crate::survey::only_leftovers::{first_record, survey_of_states};
 
 /// What a teardown of a list can delete at most. Marks and other lists can let more stay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,7 +100,7 @@ impl Lists<'_> {
         let data = std::mem::take(&mut survey.found.data_keys);
         let (mut record, graph) = first_record(run, survey, at.clock.now());
         if let Some(bucket) = self.writable {
-            warnings.extend(Box::pin(seen_needs::of_list(at, bucket, &mut record, &graph, &data)).await?);
+            warnings.extend(Box::pin(remember::of_list(at, bucket, &mut record, &graph, &data)).await?);
         }
         // Such an entry is the only trace of its dismissal, until a run has written the mark.
         let listed = &mut record.traces.listed;

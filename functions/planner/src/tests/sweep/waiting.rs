@@ -427,7 +427,9 @@ async fn named_stack(fixture: &Fixture, stack: &str, all: [&str; 3]) -> NamedSta
     let mut run = run(stack, "us-east-1", json!({"dryRun": true}));
     run.goes_with = all.iter().filter(|other| **other != stack).map(|other| (*other).to_owned()).collect();
     let mut output = json!({"result": "DryRun"});
-    crate::needed_by::add(Some(&mut output), crate::needed_by::ties(&run, &fixture.deps)).await.unwrap();
+    crate::stack_order::needed_by::add(Some(&mut output), crate::stack_order::needed_by::ties(&run, &fixture.deps))
+        .await
+        .unwrap();
     let needed_by = serde_json::from_value(output["neededBy"].clone()).unwrap_or_default();
     NamedStack { stack: stack.into(), region: run.region, needed_by }
 }

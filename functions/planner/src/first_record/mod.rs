@@ -1,8 +1,13 @@
 //! Makes the first record of a run: every resource, with all that Ebb can decide about it before a worker asks AWS.
 //!
-//! Take a stack with a table, the key that encrypts it, and a queue that another stack records, too. If the table has
+//! For example, take a stack with a table, the key that encrypts it, and a queue that another stack records, too. If the table has
 //! `DeletionPolicy: Retain`, the first record says that the table and its key are retained, and that the queue is shared. A dry run
 //! shows this record, and a teardown plans its first wave from it.
+
+pub(crate) mod earlier_runs;
+pub(crate) mod foresee;
+mod last_failure;
+mod leftovers;
 
 use std::collections::BTreeMap;
 
@@ -19,13 +24,14 @@ use ebb_core::teardown::plan;
 use ebb_core::{Code, CriticalPath, Graph, Result, RunError, RunRecord, RunResult, Status};
 use ebb_store::reconcile::Files;
 
+use self::earlier_runs::{EarlierRuns, Events};
 use crate::advice::before_containers;
-use crate::bucket_key::BucketKey;
+use crate::needs::bucket_key::BucketKey;
+use crate::needs::{kms_keys, remember, stale_marks};
 use crate::neighbours::{NeighbourFindings, Neighbourhood};
-use crate::past::{Events, Past};
-use crate::source::Source;
+use crate::run_scope::Scope;
 use crate::survey::{Broken, Survey};
-use crate::{Deps, extended_rights, foresee, leftovers, needed_keys, seen_needs, source, stale_marks};
+use crate::{Deps, extended_rights, run_scope};
 
 /// A run that begins again, because its first wave has found that some of what its marks list does not exist any more.
 #[derive(Clone, Copy)]
@@ -54,7 +60,7 @@ pub(crate) async fn make(
     at: Neighbourhood<'_>,
     deps: &Deps,
     surveyed: Result<Option<Survey>>,
-    past: Past,
+    earlier_runs: EarlierRuns,
     again: Option<Again<'_>>,
     files: &mut Files,
 ) -> Result<(RunRecord, Graph)> {
@@ -75,7 +81,7 @@ pub(crate) async fn make(
     if let Some(neighbours) = findings.neighbours {
         neighbours.apply(&mut record, &graph, &CriticalPath::of(&graph));
         record.note_adoptable(graph.nodes(), |id| neighbours.verdict.shared.contains_key(id));
-        seen_needs::of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
+        remember::of_neighbours(at, &mut record, &graph, &neighbours.data_keys).await?;
         record.remains.occupants = Box::pin(before_containers(at, &neighbours.verdict.occupants)).await;
         logs_of_others = neighbours.log_groups;
     }
@@ -85,13 +91,13 @@ pub(crate) async fn make(
 
     // 5. A key or a password is retained if a mark says that data needs it. If the run deletes that data, it only waits for that.
     let gone = again.map(|again| again.gone.clone()).unwrap_or_default();
-    let events = if files.all().next().is_some() { past.events? } else { Events::default() };
+    let events = if files.all().next().is_some() { earlier_runs.events? } else { Events::default() };
     let streams = events.streams.iter().map(|stream| &*stream.body);
-    record.traces.dropped = dropped(streams, &source::states(files)).into_iter().map(Behind::from).collect();
-    let of_orphans = orphan_key_holders(at.run, source::states(files).into_iter());
-    let keys = needed_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans.clone(), findings.for_data);
+    record.traces.dropped = dropped(streams, &run_scope::states(files)).into_iter().map(Behind::from).collect();
+    let of_orphans = orphan_key_holders(at.run, run_scope::states(files).into_iter());
+    let keys = kms_keys::keep(at.bucket, &mut record, &graph, &gone, of_orphans.clone(), findings.for_data);
     let (bucket_key, marked_keys) = tokio::try_join!(BucketKey::read(at.bucket, &graph), keys)?;
-    let graph = if Source::of(at.run) == Source::States { graph_with_holders(graph, &record)? } else { graph };
+    let graph = if Scope::of(at.run) == Scope::States { graph_with_holders(graph, &record)? } else { graph };
 
     // 6. All that stays for a mark is known now, so the first wave can ask whether the data behind those marks still exists. A run
     //    that begins again has its answer, and continues to count where it was.
@@ -109,7 +115,7 @@ pub(crate) async fn make(
     leftovers::note(at, &deps.guardrails, &mut record, &graph, files, &logs_of_others).await?;
 
     // 9. A dry run shows what each delete does, also to those log groups. A bound run compares that with its plan.
-    foresee::note(at, &mut record, &graph, files, &gone, past.plan).await?;
+    foresee::note(at, &mut record, &graph, files, &gone, earlier_runs.plan).await?;
 
     // 10. Of the functions that are still to be deleted, the record names those that Ebb may not take out of their VPC.
     extended_rights::foresee(&mut record, &graph, deps).await?;
@@ -118,7 +124,7 @@ pub(crate) async fn make(
     events.failed_runs.warn(&mut record);
 
     // 12. Every run warns of what still needs a resource that it deletes only because `confirmResources` names it.
-    needed_keys::warn_of_confirmed(at.bucket, &mut record, &graph, &gone, &of_orphans).await?;
+    kms_keys::warn_of_confirmed(at.bucket, &mut record, &graph, &gone, &of_orphans).await?;
     Ok((record, graph))
 }
 

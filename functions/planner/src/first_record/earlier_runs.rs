@@ -5,21 +5,21 @@ use ebb_core::cdkd::state::events::runs_that_may_drop;
 use ebb_core::{Bucket, Object, Result, Run, RunError, RunRecord, RunResult};
 use ebb_store::try_at_once;
 
-use crate::foresee::read_plan;
-use crate::last_failure::FailedRuns;
-use crate::source::Source;
+use crate::first_record::foresee::read_plan;
+use crate::first_record::last_failure::FailedRuns;
+use crate::run_scope::Scope;
 
 /// An error counts only in the step that needs the part, so that it does not hide a refusal of the stack.
-pub(crate) struct Past {
+pub(crate) struct EarlierRuns {
     /// The dry run that the request names in `plan`.
     pub(crate) plan: Result<Option<RunRecord>>,
     pub(crate) events: Result<Events>,
 }
 
-impl Past {
-    pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> Past {
+impl EarlierRuns {
+    pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> EarlierRuns {
         let (plan, events) = tokio::join!(read_plan(bucket, run), Events::read(bucket, run));
-        Past { plan, events }
+        EarlierRuns { plan, events }
     }
 }
 
@@ -34,7 +34,7 @@ pub(crate) struct Events {
 impl Events {
     /// Events are not the record of a resource, so those that Ebb may not read name nothing.
     pub(crate) async fn read(bucket: &dyn Bucket, run: &Run) -> Result<Events> {
-        if Source::of(run) == Source::Leftovers {
+        if Scope::of(run) == Scope::Leftovers {
             return Ok(Events::default());
         }
         let key = run.key();

@@ -1,4 +1,10 @@
-//! How other stacks are tied to a stack, by the comparison that its teardown makes. Sweeps and `ebb destroy` order stacks by this.
+//! Finds the stacks that have to be deleted before a stack, by the comparison that its teardown makes. Sweeps and `ebb destroy`
+//! order stacks by this.
+//!
+//! For example, `Api` imports an export of `Data`, and an alarm of `Monitoring` watches a queue of `Data`. Only `Api` has to be
+//! deleted first. A dry run of `Data` with `goesWith` says so in its output ([`needed_by`]).
+
+pub(crate) mod needed_by;
 
 use ebb_core::stays::neighbours::{Claims, Seen, Tie, TieKind, ties};
 use ebb_core::{Result, Run, RunResult, root_of};

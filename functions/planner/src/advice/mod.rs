@@ -4,6 +4,8 @@
 //! For example, `Api` uses `Data`, and `Web` uses `Api`. The refusal of `Data` names `Api`. The survey of `Api` is refused because
 //! of `Web`, so the advice is to tear down `Web` and `Api`. If someone keeps `Web`, the refusal says that, and advises neither.
 
+mod cycle;
+
 use std::collections::BTreeSet;
 
 use ebb_core::base::refusal::{Choice, UsedBy, User};
@@ -13,7 +15,6 @@ use ebb_core::stays::advice::{Asked, in_order, with_answers};
 use ebb_core::{Guardrails, Result, Run, RunError, RunResult};
 use ebb_store::{at_once, regions_of};
 
-use crate::cycle;
 use crate::neighbours::Neighbourhood;
 use crate::survey::{Survey, survey_without, tree};
 

@@ -10,7 +10,7 @@ use ebb_core::{Graph, Node, Result, Run, RunRecord, StateDoc};
 use ebb_store::reconcile::Files;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Source {
+pub(crate) enum Scope {
     States,
     Leftovers,
 }
@@ -20,16 +20,16 @@ pub(crate) fn states(files: &Files) -> BTreeMap<&str, &StateDoc> {
     files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect()
 }
 
-impl Source {
-    pub(crate) fn of(run: &Run) -> Source {
-        if run.options.only_leftovers.is_some() { Source::Leftovers } else { Source::States }
+impl Scope {
+    pub(crate) fn of(run: &Run) -> Scope {
+        if run.options.only_leftovers.is_some() { Scope::Leftovers } else { Scope::States }
     }
 
     /// The graph of the resources that the run has not deleted yet. `files` must match the record.
     pub(crate) fn graph(self, record: &RunRecord, files: &Files) -> Result<Graph> {
         match self {
-            Source::Leftovers => leftovers::graph(&record.traces.listed, &files.lives, &record.run),
-            Source::States => {
+            Scope::Leftovers => leftovers::graph(&record.traces.listed, &files.lives, &record.run),
+            Scope::States => {
                 let mut nodes = Node::all(states(files));
                 disposition::restore(&mut nodes, record);
                 graph_with_holders(Graph::build(nodes)?, record)

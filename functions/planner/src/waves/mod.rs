@@ -6,6 +6,8 @@
 //! have without the queue, and then writes the state. If it crashes between the two, the next call finds the old digest and
 //! writes the state again.
 
+pub(crate) mod after_plans;
+
 use ebb_core::base::text;
 use ebb_core::lock::FenceView;
 use ebb_core::record::mark::Gone;
@@ -24,12 +26,14 @@ use ebb_store::reconcile::{Files, LastFiles, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
 use ebb_store::{at_once, lock, retained, saved_rows};
 
+use crate::Deps;
+use crate::first_record::earlier_runs::EarlierRuns;
 use crate::first_record::{self, Again};
+use crate::needs::{other_stacks, remember, stale_marks, what_stays};
 use crate::neighbours::{Inside, Neighbourhood};
-use crate::past::Past;
-use crate::source::Source;
+use crate::run_scope::Scope;
+use crate::stack_order::needed_by;
 use crate::survey::{Survey, survey_without};
-use crate::{Deps, assumed, needed_by, outside_needs, seen_needs, stale_marks, what_stays};
 
 /// What a warm container remembers of the last run. The digests in the run record show whether it is still valid.
 #[derive(Default)]
@@ -59,7 +63,7 @@ pub(crate) async fn plan(request: &PlanRequest, deps: &Deps) -> Result<PlanAnswe
         let bucket = deps.services.accounts.bucket(run).await?;
         // Only the first record of a dry run depends on other stacks.
         let may_begin = request.step == 0 || !Gone::among(&request.results, request.step).is_empty();
-        let assumed = if may_begin { Box::pin(assumed::bucket(bucket.clone(), run, deps)).await? } else { bucket.clone() };
+        let assumed = if may_begin { Box::pin(after_plans::bucket(bucket.clone(), run, deps)).await? } else { bucket.clone() };
         let planner = Planner { deps, bucket: &*bucket, assumed: &*assumed, run, began: deps.services.clock.now() };
         // At the same time, because this plan of a dry run is nearly always its last.
         let (answer, ties) = tokio::join!(Box::pin(planner.answer(request, &mut warm.files)), needed_by::ties(run, deps));
@@ -98,7 +102,7 @@ pub(crate) async fn plan(request: &PlanRequest, deps: &Deps) -> Result<PlanAnswe
 pub(crate) async fn first_of_dry_run(
     at: Neighbourhood<'_>,
     survey: Survey,
-    past: Past,
+    earlier_runs: EarlierRuns,
     bucket: &dyn Bucket,
     deps: &Deps,
 ) -> Result<PlanAnswer> {
@@ -106,7 +110,7 @@ pub(crate) async fn first_of_dry_run(
     let request = PlanRequest { run: run.clone(), segment: 1, step: 0, errors_since: None, results: Vec::new() };
     let mut warm = Warm { run_id: run.run_id.clone(), files: Files::default() };
     let planner = Planner { deps, bucket, assumed: at.bucket, run, began: deps.services.clock.now() };
-    let surveyed = Surveyed { survey: Ok(Some(survey)), past };
+    let surveyed = Surveyed { survey: Ok(Some(survey)), earlier_runs };
     let answer = Box::pin(planner.begin(at, surveyed, None, &request, &mut warm.files)).await?;
     *deps.warm.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = warm;
     Ok(answer)
@@ -134,7 +138,7 @@ fn stop(run_error: &RunError, step: u64, run: &Run) -> PlanAnswer {
 /// What the first plan is made from.
 struct Surveyed {
     survey: Result<Option<Survey>>,
-    past: Past,
+    earlier_runs: EarlierRuns,
 }
 
 struct Planner<'a> {
@@ -185,7 +189,7 @@ impl Planner<'_> {
         if record.step > request.step {
             return self.answer_of(&record, files);
         }
-        let graph = self.source().graph(&record, files)?;
+        let graph = self.scope().graph(&record, files)?;
         let gone = Gone::among(&request.results, record.step);
         if !gone.is_empty() && !record.has_begun() {
             stale_marks::remove(self.bucket, &record, &graph, &gone).await?;
@@ -193,7 +197,7 @@ impl Planner<'_> {
             return Box::pin(self.begin(self.at(), Box::pin(self.survey(&gone)).await?, Some(again), request, files)).await;
         }
         let critical_path = CriticalPath::of(&graph);
-        let (planned_step, had_begun, marked) = (record.step, record.has_begun(), outside_needs::count(&record));
+        let (planned_step, had_begun, marked) = (record.step, record.has_begun(), other_stacks::count(&record));
         let adopted = record.traces.listed.adopted.clone();
         let context = PlanContext { now: clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
         let completions =
@@ -208,9 +212,9 @@ impl Planner<'_> {
             next = plan::advance(record, &graph, &critical_path, &results, context);
         }
         if next.traces.listed.adopted != adopted {
-            Box::pin(seen_needs::of_adoptions(self.at(), &mut next, &graph)).await?;
+            Box::pin(remember::of_adoptions(self.at(), &mut next, &graph)).await?;
         }
-        let has_changed = !had_begun || outside_needs::count(&next) > marked;
+        let has_changed = !had_begun || other_stacks::count(&next) > marked;
         Box::pin(what_stays::write(self.at(), &mut next, &graph, files, has_changed)).await?;
         retained::end_requests(self.bucket, &next, &graph).await?;
         set_digests(&mut next, files);
@@ -266,8 +270,8 @@ impl Planner<'_> {
         }
     }
 
-    fn source(&self) -> Source {
-        Source::of(self.run)
+    fn scope(&self) -> Scope {
+        Scope::of(self.run)
     }
 
     fn at(&self) -> Neighbourhood<'_> {
@@ -317,7 +321,7 @@ impl Planner<'_> {
                 found.apply(record, graph, critical_path);
                 record.note_adoptable(graph.nodes(), |id| found.verdict.shared.contains_key(id));
                 record.traces.keep_logs_of_others(&found.log_groups, &self.run.region);
-                Box::pin(seen_needs::of_neighbours(neighbourhood, record, graph, &found.data_keys)).await?;
+                Box::pin(remember::of_neighbours(neighbourhood, record, graph, &found.data_keys)).await?;
                 note_facts(record, graph);
             }
             Err(run_error) if run_error.run_result == RunResult::ActiveImports => _ = record.run_error.get_or_insert(run_error),
@@ -337,14 +341,14 @@ impl Planner<'_> {
         // `check` has already refused a state without a region if the request contained none.
         let survey = survey_without(self.at(), &self.deps.guardrails, true, gone);
         // All at the same time: the run has had the locks since before this plan.
-        let (nested, survey, past) = tokio::join!(nested, survey, Past::read(self.bucket, self.run));
-        nested.map(|()| Surveyed { survey, past })
+        let (nested, survey, earlier_runs) = tokio::join!(nested, survey, EarlierRuns::read(self.bucket, self.run));
+        nested.map(|()| Surveyed { survey, earlier_runs })
     }
 
     async fn begin(
         &self,
         at: Neighbourhood<'_>,
-        Surveyed { survey, past }: Surveyed,
+        Surveyed { survey, earlier_runs }: Surveyed,
         again: Option<Again<'_>>,
         request: &PlanRequest,
         files: &mut Files,
@@ -352,10 +356,10 @@ impl Planner<'_> {
         // The states that an earlier try has read may be out of date.
         *files = Files::default();
         let context = PlanContext { now: at.clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
-        let (mut record, graph) = Box::pin(first_record::make(at, self.deps, survey, past, again, files)).await?;
+        let (mut record, graph) = Box::pin(first_record::make(at, self.deps, survey, earlier_runs, again, files)).await?;
         let critical_path = CriticalPath::of(&graph);
         record = plan::advance(record, &graph, &critical_path, &[], context);
-        Box::pin(seen_needs::of_adoptions(at, &mut record, &graph)).await?;
+        Box::pin(remember::of_adoptions(at, &mut record, &graph)).await?;
         Box::pin(what_stays::write(at, &mut record, &graph, files, true)).await?;
         set_digests(&mut record, files);
         self.carry_out(record, again.map(|again| again.etag), again.map_or(0, |again| again.earlier.step), request, files).await
@@ -412,7 +416,7 @@ impl Planner<'_> {
         let mut answer = blank(record.answer.next, record.step);
         answer.seconds = (answer.next == PlanNext::Wait).then_some(record.answer.seconds.max(1));
         if answer.next == PlanNext::Wave {
-            let graph = self.source().graph(record, files)?;
+            let graph = self.scope().graph(record, files)?;
             (answer.wave, answer.tasks) = (Some(record.wave), plan::tasks(record, &graph, &CriticalPath::of(&graph)));
             stale_marks::add_marks(&mut answer.tasks, record, &graph);
             answer.in_one_call = plan::share_reads(&answer.tasks);

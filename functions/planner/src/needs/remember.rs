@@ -14,9 +14,9 @@ use ebb_core::teardown::plan::{adopted_needs, with_all_survivors};
 use ebb_core::{Bucket, Code, Graph, ResourceRecord, Result, RunRecord, RunResult, Status, WarningKind};
 use ebb_store::{marks, retained, try_at_once};
 
+use crate::needs::other_stacks::{self, MarkEntry};
 use crate::neighbours::Neighbourhood;
-use crate::outside_needs::{self, MarkEntry};
-use crate::source::Source;
+use crate::run_scope::Scope;
 
 /// The resources whose marks could not be written, each with a warning.
 type Unmarked = BTreeMap<String, String>;
@@ -34,7 +34,7 @@ pub(crate) async fn of_list(
     if at.run.dry_run {
         return Ok(Vec::new());
     }
-    let outside = outside_needs::find(at, &with_all_survivors(record.clone(), graph), graph).await?;
+    let outside = other_stacks::find(at, &with_all_survivors(record.clone(), graph), graph).await?;
     for MarkEntry { id, path, .. } in &outside {
         record.traces.marks.entry(id.clone()).or_default().insert(path.clone());
     }
@@ -48,7 +48,7 @@ pub(crate) async fn of_list(
 /// For a run that has looked at its neighbours: marks the keys that their data names.
 pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord, graph: &Graph, data: &DataKeys) -> Result<()> {
     for (id, warning) in write(at.bucket, at.bucket, of_data(record, graph, data)).await? {
-        if Source::of(at.run) == Source::States {
+        if Scope::of(at.run) == Scope::States {
             keep_in_state(record, &id, &warning);
         }
         record.warn(WarningKind::LostData, &warning);

@@ -13,8 +13,8 @@ use ebb_core::stays::rule;
 use ebb_core::{Bucket, Graph, Node, Result, Row, RunRecord};
 use ebb_store::{marks, retained, try_at_once};
 
+use crate::needs::observed_keys;
 use crate::neighbours::Neighbourhood;
-use crate::observed_keys;
 
 /// By the ID or an alias of the key.
 type KeyHolders = BTreeMap<String, Vec<Holder>>;

@@ -13,8 +13,8 @@ use ebb_store::state_file::of_journal;
 use ebb_store::try_at_once;
 
 use crate::neighbours::Neighbourhood;
+use crate::stack_order::ties_to;
 use crate::survey::tree;
-use crate::ties::ties_to;
 
 /// How many stacks Ebb follows at most. Each costs a reading of its states.
 const MOST_STACKS: usize = 25;

@@ -11,8 +11,8 @@ use serde_json::{Value, json};
 
 use crate::Deps;
 use crate::retry::retry_transient;
+use crate::stack_order::{ordering, see_states};
 use crate::survey::tree;
-use crate::ties::{ordering, see_states};
 
 #[derive(Default)]
 pub(crate) struct Ties {

@@ -9,7 +9,7 @@ use ebb_store::{Content, retained};
 
 use crate::neighbours::Neighbourhood;
 use crate::neighbours::log_groups::named_logs;
-use crate::source;
+use crate::run_scope;
 
 /// `others` are the log groups of the neighbours. Only a request with `deleteLogs` reads more from the bucket, and a dry
 /// run, which says whether that option would help.
@@ -21,7 +21,7 @@ pub(crate) async fn note(
     files: &Files,
     others: &NamedLogs,
 ) -> Result<()> {
-    let states = source::states(files);
+    let states = run_scope::states(files);
     let mut traces = Traces::of(record, graph.nodes(), &states);
     traces.keep_logs_of_others(others, &at.run.region);
     if (at.run.options.delete_logs || at.run.dry_run) && !traces.log_groups.is_empty() {

@@ -12,7 +12,7 @@ use ebb_core::{Graph, Layout, Node, Result, Run, RunRecord, StackKey, StateDoc};
 use ebb_store::{Content, IndexedState, marks, retained, saved_rows, try_at_once};
 
 use crate::neighbours::Neighbourhood;
-use crate::source::Source;
+use crate::run_scope::Scope;
 
 /// An entry for the mark `path`. If it cannot be written, Ebb must not forget the run's resource `id`.
 pub(crate) struct MarkEntry {
@@ -72,7 +72,7 @@ async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, outside: Opt
         try_at_once(Vec::from_iter(others.map(|(prefix, state)| in_state(at, record, &outside, prefix, state)))).await?;
     let mut lists = if outside.may_need_a_leftover() { at.index.leftovers.with_unreadable(at.bucket).await? } else { Vec::new() };
     // Inside the run's own list, the table decides.
-    lists.retain(|(key, _)| Source::of(at.run) == Source::States || *key != at.run.key());
+    lists.retain(|(key, _)| Scope::of(at.run) == Scope::States || *key != at.run.key());
     let in_lists =
         try_at_once(Vec::from_iter(lists.iter().map(|(key, list)| in_list(at, record, &outside, key, list.as_deref())))).await?;
     // A need between two deployed stacks shows in their states.
@@ -140,7 +140,7 @@ async fn in_list(
     Ok(needs)
 }
 
-/// Ebb deletes nothing of a stack that it cannot read. After the repair, [`crate::late_needs`] follows this mark.
+/// Ebb deletes nothing of a stack that it cannot read. After the repair, `survey::after_repair` follows this mark.
 fn in_unread(record: &RunRecord, outside: &Outside<'_>, key: &StackKey) -> Vec<MarkEntry> {
     entries(record, &retained::mark_of_unread(key), outside.holders_of_unread())
 }

@@ -13,9 +13,10 @@ use ebb_store::reconcile::trimmed;
 use ebb_store::state_file::{self, StateFile};
 use ebb_store::{earlier_plans, retained, try_at_once};
 
-use crate::overlay::Overlay;
-use crate::source::Source;
-use crate::{Deps, what_stays};
+use crate::Deps;
+use crate::buckets::overlay::Overlay;
+use crate::needs::what_stays;
+use crate::run_scope::Scope;
 
 /// The state bucket as the run sees it.
 pub(crate) async fn bucket(bucket: Arc<dyn Bucket>, run: &Run, deps: &Deps) -> Result<Arc<dyn Bucket>> {
@@ -44,7 +45,7 @@ fn take_first(plans: &mut Vec<RunRecord>) -> Vec<RunRecord> {
 async fn carry_out(mut record: RunRecord, overlay: &Overlay, deps: &Deps) -> Result<()> {
     let Some(files) = earlier_plans::states(overlay, &record).await? else { return Ok(()) };
     record.run.dry_run = false;
-    let (run, graph) = (record.run.clone(), Source::States.graph(&record, &files)?);
+    let (run, graph) = (record.run.clone(), Scope::States.graph(&record, &files)?);
     what_stays::write(deps.neighbourhood(overlay, &run), &mut record, &graph, &files, true).await?;
     record.delete_as_planned();
     retained::end_requests(overlay, &record, &graph).await?;

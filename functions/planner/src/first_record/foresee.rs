@@ -14,10 +14,10 @@ use ebb_core::{
 use ebb_store::last_deletion::DeletionTraces;
 use ebb_store::reconcile::Files;
 
-use crate::bucket_key::BucketKey;
+use crate::needs::bucket_key::BucketKey;
+use crate::needs::{in_cycle, kms_keys};
 use crate::neighbours::Neighbourhood;
 use crate::survey::survey_without;
-use crate::{needed_keys, needs_in_cycle};
 
 const DELETE_RETAINED: &str = "deleteRetained";
 const SKIP_SNAPSHOT: &str = "skipFinalSnapshot";
@@ -60,7 +60,7 @@ pub(crate) async fn note(
     }
     let states: BTreeMap<_, _> = files.all().map(|file| (file.key.stack.as_str(), &file.doc)).collect();
     effects::note(record, graph, &states);
-    Box::pin(needs_in_cycle::note(at, record, graph)).await?;
+    Box::pin(in_cycle::note(at, record, graph)).await?;
     match plan.transpose() {
         Some(Err(passing)) if passing.run_result == RunResult::Error => return Err(passing),
         Some(plan) => binding::bind(record, plan),
@@ -123,7 +123,7 @@ async fn first_record(at: Neighbourhood<'_>, options: Options, dry_run: &RunReco
     record.traces.dropped.clone_from(&dry_run.traces.dropped);
     survey.found.apply(&mut record, graph, &CriticalPath::of(graph));
     let of_orphans = orphan_key_holders(&record.run, survey.files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
-    let keys = needed_keys::keep(at.bucket, &mut record, graph, gone, of_orphans, survey.marks.for_data);
+    let keys = kms_keys::keep(at.bucket, &mut record, graph, gone, of_orphans, survey.marks.for_data);
     let (bucket_key, _) = tokio::try_join!(BucketKey::read(at.bucket, graph), keys)?;
     bucket_key.keep(&mut record, graph);
     Ok(record)

@@ -1,5 +1,12 @@
-//! Checks whether an execution may tear down its stack. Changes nothing, but tells the sender of an event that its request was accepted.
-//! For a dry run, it also makes the first plan.
+//! The first step of a teardown: checks whether the execution may tear down its stack. It changes nothing, but tells the sender
+//! of an event that its request was accepted. For a dry run, it also makes the first plan.
+//!
+//! For example, the input is `{"stack": "Data"}`. The check finds the state bucket and the stack's region, and surveys the stack.
+//! If `Api` imports an export of `Data`, the answer is a refusal that names `Api`. Otherwise it is the run, which the state
+//! machine passes to every later step.
+
+mod if_exists;
+mod no_leftovers;
 
 use ebb_core::cdkd::owner::owner_of;
 use ebb_core::request::refuse_name_of_dry_run;
@@ -12,12 +19,14 @@ use ebb_runtime::{Failure, answers};
 use ebb_store::not_found;
 use ebb_store::resource_names::with_exact_ids;
 
-use crate::past::{Events, Past};
-use crate::plan::first_of_dry_run;
+use crate::buckets::read_once::ReadOnce;
+use crate::first_record::earlier_runs::{EarlierRuns, Events};
+use crate::first_record::foresee;
 use crate::retry::retry_transient;
-use crate::source::Source;
-use crate::sweep::read_once::ReadOnce;
-use crate::{Deps, advice, assumed, extended_rights, foresee, if_exists, needed_by, no_leftovers};
+use crate::run_scope::Scope;
+use crate::stack_order::needed_by;
+use crate::waves::{after_plans, first_of_dry_run};
+use crate::{Deps, advice, extended_rights};
 
 /// The run, or the error and cause with which the state machine fails.
 pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, Failure> {
@@ -90,7 +99,7 @@ fn is_of_leftovers(run: &Run) -> bool {
 async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
     let clock = &*deps.services.clock;
     let stored = deps.services.accounts.bucket(run).await?;
-    let bucket = retry_transient(clock, || Box::pin(assumed::bucket(stored.clone(), run, deps))).await?;
+    let bucket = retry_transient(clock, || Box::pin(after_plans::bucket(stored.clone(), run, deps))).await?;
     // A dry run takes no lock, so a second reading would prove nothing.
     let read_once = ReadOnce::of(&*bucket);
     let reads: &dyn Bucket = if run.dry_run { &read_once } else { &*bucket };
@@ -110,8 +119,8 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
     tracing::info!(stack = %run.stack, region = %run.region, run = %run.run_id, dry_run = run.dry_run, "check passed");
     let answer = CheckAnswer::go(run.clone(), plan::workers_to_warm_up(&survey.graph));
     let Some(events) = events else { return Ok(answer) };
-    let past = Past { plan: Ok(plan), events };
-    match Box::pin(first_of_dry_run(deps.neighbourhood(reads, &run), survey, past, &*stored, deps)).await {
+    let earlier_runs = EarlierRuns { plan: Ok(plan), events };
+    match Box::pin(first_of_dry_run(deps.neighbourhood(reads, &run), survey, earlier_runs, &*stored, deps)).await {
         Ok(first) => Ok(answer.planned(first)),
         Err(run_error) => {
             tracing::warn!(run = %run.run_id, cause = %run_error.message, "not planned by the check");
@@ -129,10 +138,10 @@ async fn read_ahead(bucket: &ReadOnce<'_>, run: &Run) -> Result<Events> {
 
 /// The answer for a stack that has no state, or no leftovers.
 async fn without_resources(run: &Run, request: &Request, bucket: &dyn Bucket, deps: &Deps) -> Result<CheckAnswer> {
-    match Source::of(run) {
-        Source::Leftovers if request.if_exists => Ok(no_leftovers::nothing_to_do(run)),
-        Source::Leftovers => no_leftovers::without_open_entries(run, bucket).await,
-        Source::States if request.if_exists => if_exists::without_state(run, request, deps).await,
-        Source::States => Err(not_found(bucket, run).await),
+    match Scope::of(run) {
+        Scope::Leftovers if request.if_exists => Ok(no_leftovers::nothing_to_do(run)),
+        Scope::Leftovers => no_leftovers::without_open_entries(run, bucket).await,
+        Scope::States if request.if_exists => if_exists::without_state(run, request, deps).await,
+        Scope::States => Err(not_found(bucket, run).await),
     }
 }

@@ -1,5 +1,15 @@
-//! Reads a stack and its nested stacks, and refuses a teardown that is not allowed. `check` does this before the run has the
-//! lock, and the first plan does it again with the lock.
+//! Reads what a run would delete, and refuses a teardown that is not allowed. The check does this before the run has the lock,
+//! and the first plan does it again with the lock. A run with `onlyLeftovers` reads its list instead of states ([`only_leftovers`]).
+//!
+//! For example, `Shop` has a nested stack `Db`. The survey reads the states and journals of `Shop` and `Shop~Db`, and refuses
+//! if one of them is protected. Otherwise it returns one graph of the resources of both, with what the neighbours and the marks
+//! say about each.
+
+mod after_repair;
+mod journals;
+mod named_resources;
+pub(crate) mod only_leftovers;
+mod unlisted_stacks;
 
 use std::collections::BTreeMap;
 
@@ -19,9 +29,8 @@ use ebb_store::state_file::tree::is_invalid_state;
 use ebb_store::state_file::{self, StateFile, tree as whole_tree};
 use ebb_store::unfinished::Unfinished;
 
-use crate::journals::{Journals, left_on_purpose};
+use self::journals::{Journals, left_on_purpose};
 use crate::neighbours::{Inside, NeighbourFindings, Neighbourhood};
-use crate::{named_resources, only_leftovers, strays};
 
 /// How many levels deep stacks may be nested. More than two are rare.
 const MAX_DEPTH: usize = 5;
@@ -143,7 +152,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let mut nodes = Node::all(files.iter().map(|(stack, file)| (stack.as_str(), &file.doc)));
     refuse_own(&nodes, run, guardrails, files.get(&run.stack).and_then(|file| file.kms_key.as_deref()))?;
     let marks = marks?;
-    let unwritten = Box::pin(crate::late_needs::find(at, &marks)).await?;
+    let unwritten = Box::pin(after_repair::find(at, &marks)).await?;
     let marks = marks.with_unwritten(unwritten);
     let chosen_elsewhere = Box::pin(marks.chosen_elsewhere(bucket, run, &nodes)).await?;
     let (mut marks, ()) = tokio::try_join!(marks.spared(bucket, run, &nodes, gone), named_resources::check(bucket, run, &nodes))?;
@@ -160,7 +169,7 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let is_broken = |node: &&Node| broken.iter().any(|(id, _)| *id == node.id);
     let is_unread = |stack: &str| !is_torn_down(stack) || nodes.iter().filter(is_broken).any(|row| row.encloses(stack));
     others.retain(|key| !is_unread(&key.stack));
-    let strays = strays::read(at, others).await?;
+    let strays = unlisted_stacks::read(at, others).await?;
     let warnings = strays.warnings().chain(journals.warnings(&files)).collect();
     let remains = Remains {
         journals: journals.with_creates(&files),

@@ -17,9 +17,9 @@ use ebb_core::{Graph, Guardrails, Millis, Node, Result, Run, RunRecord, RunResul
 use ebb_store::prefixes::AllStates;
 use ebb_store::{adoptable, leftovers, marks, retained, saved_rows, try_at_once};
 
+use crate::needs::ended_uses;
 use crate::neighbours::{Inside, Neighbourhood};
-use crate::survey::Survey;
-use crate::{ended_uses, late_needs};
+use crate::survey::{Survey, after_repair};
 
 /// What the bucket has besides the list. A sweep reads it once for all its lists.
 pub(crate) struct Around {
@@ -180,7 +180,7 @@ fn marks_of(run: &Run, choice: &ebb_core::record::leftovers::Listed, node: &Node
 
 async fn add_marks(at: Neighbourhood<'_>, choice: &mut Choice, around: &Around, gone: &Gone) -> Result<()> {
     let Neighbourhood { bucket, run, .. } = at;
-    let unwritten = Box::pin(late_needs::find(at, &around.marks)).await?;
+    let unwritten = Box::pin(after_repair::find(at, &around.marks)).await?;
     let nodes = choice.listed.nodes(&run.stack);
     let of_node =
         |node: &Node| Vec::from_iter(marks_of(run, &choice.listed, node).into_iter().map(|path| (node.id.clone(), path)));

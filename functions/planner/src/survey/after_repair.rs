@@ -13,9 +13,9 @@ use ebb_core::{Options, Result, Run, StackKey};
 use ebb_store::retained::{self, Unwritten};
 use ebb_store::{leftovers, marks};
 
+use crate::needs::other_stacks;
 use crate::neighbours::Neighbourhood;
-use crate::only_leftovers::{first_record, survey_of_states};
-use crate::outside_needs;
+use crate::survey::only_leftovers::{first_record, survey_of_states};
 
 /// It writes nothing, so a teardown and its plan get the same answer. Without such a mark, it makes no request.
 pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::Listed) -> Result<Unwritten> {
@@ -30,7 +30,7 @@ pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::Listed) -> Re
         let at = Neighbourhood { run: &run, ..at };
         let survey = survey_of_states(at, &list, &at.states().await?).await?;
         let (record, graph) = first_record(&run, survey, at.clock.now());
-        for need in outside_needs::find(at, &with_all_survivors(record, &graph), &graph).await? {
+        for need in other_stacks::find(at, &with_all_survivors(record, &graph), &graph).await? {
             unwritten.entry(need.path).or_default().push(need.holder);
         }
     }

@@ -1,5 +1,9 @@
-//! Reads the neighbours of a run under all prefixes of the bucket, and compares those that matter with the run's stacks.
-//! [`ebb_core::stays::neighbours`] says what follows.
+//! Reads the neighbours of a run, which are the other stacks under all prefixes of the bucket, and compares those that matter
+//! with the run's stacks. [`ebb_core::stays::neighbours`] says what follows.
+//!
+//! For example, `Data` is torn down among 200 other stacks. Their summaries in the index show that only `Api` may name one of its
+//! resources, so only that state is fetched. A function of `Api` has the name of a table in its environment. The findings then
+//! say that the table is retained for `Api`.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +25,7 @@ use ebb_store::prefixes::{AllStates, Prefixes};
 use ebb_store::{Content, IndexedState, StateIndex, at_once, state_file};
 
 use self::log_groups::{keep_named_logs, named_logs};
-use crate::source::Source;
+use crate::run_scope::Scope;
 
 mod bad_states;
 mod journals;
@@ -126,9 +130,9 @@ impl Neighbourhood<'_> {
         let journals = self.read_journals(&journals, exports, &mut warnings).await?;
         seen.extend(self.see_journals(claims, &journals).await?);
         let log_groups = named_logs(states.iter().map(|(_, state)| state));
-        let mut verdict = match Source::of(run) {
-            Source::States => neighbours::judge(run, nodes, exports, &seen)?,
-            Source::Leftovers => {
+        let mut verdict = match Scope::of(run) {
+            Scope::States => neighbours::judge(run, nodes, exports, &seen)?,
+            Scope::Leftovers => {
                 let mut verdict = neighbours::judge_leftovers(run, nodes, &seen);
                 verdict.users = Some(neighbours::Users::among(&seen, &run.prefix, has_all_states));
                 keep_named_logs(&mut verdict, nodes, &log_groups, &run.region);
