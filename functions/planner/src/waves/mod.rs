@@ -1,36 +1,38 @@
-//! Plans the next wave. The steps are: read the run record and the locks, update the state from the record, decide, write the
-//! decision into the record, update the state again, answer. So a repeated call can continue after a crash at any point. The call
-//! that finds nothing left to do also ends the run, because its container is warm and knows the record and the states.
+//! Plans the next wave. `Planner::answer` has these steps:
+//!
+//! 1. Read the run record and the locks.
+//! 2. Update the state from the record.
+//! 3. Decide.
+//! 4. Write the decision into the record, update the state again, and answer.
+//!
+//! So a repeated call can continue after a crash at any point. The call that finds nothing left to do also ends the run, because
+//! its container is warm and knows the record and the states.
 //!
 //! For example, a wave has deleted a queue. The planner first writes that into the record, with the digest that the state will
 //! have without the queue, and then writes the state. If it crashes between the two, the next call finds the old digest and
 //! writes the state again.
 
 pub(crate) mod after_plans;
+mod decide;
+mod fence;
 
-use ebb_core::base::text;
-use ebb_core::lock::FenceView;
 use ebb_core::record::mark::Gone;
-use ebb_core::stays::leftovers::note_facts;
 use ebb_core::teardown::plan;
 use ebb_core::teardown::plan::PlanContext;
 use ebb_core::tell::payload::{FinishAnswer, PlanAnswer, PlanNext, PlanRequest};
-use ebb_core::{
-    Bucket, CriticalPath, FailState, Graph, Millis, ResourceRecord, Result, Run, RunError, RunRecord, RunResult, StackKey, Status,
-};
+use ebb_core::{Bucket, CriticalPath, FailState, Graph, Millis, Result, Run, RunError, RunRecord, RunResult};
 use ebb_finalizer::{finish, finish_dry_run, finish_planned, mark_removed};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::ChangeError;
-use ebb_store::kept_file::check_kept;
 use ebb_store::reconcile::{Files, LastFiles, reconcile, set_digests};
 use ebb_store::record_file::{self, Recorded};
-use ebb_store::{at_once, lock, retained, saved_rows};
+use ebb_store::{lock, saved_rows};
 
 use crate::Deps;
 use crate::first_record::earlier_runs::EarlierRuns;
 use crate::first_record::{self, Again};
-use crate::needs::{other_stacks, remember, stale_marks, what_stays};
-use crate::neighbours::{Inside, Neighbourhood};
+use crate::needs::{remember, stale_marks, what_stays};
+use crate::neighbours::Neighbourhood;
 use crate::run_scope::Scope;
 use crate::stack_order::needed_by;
 use crate::survey::{Survey, survey_without};
@@ -41,9 +43,6 @@ pub(crate) struct Warm {
     run_id: String,
     files: Files,
 }
-
-/// How old the last check of the neighbours may be when a delete starts, in milliseconds.
-const NEIGHBOURS_AGE: Millis = 10_000;
 
 /// How old the reading of the locks may be when the run ends, in milliseconds. After that, they are read again.
 const LOCK_AGE: Millis = 5_000;
@@ -141,6 +140,16 @@ struct Surveyed {
     earlier_runs: EarlierRuns,
 }
 
+/// How far the run is, by its record.
+enum Progress {
+    NotBegun(Box<Surveyed>),
+    Running(Box<Recorded>),
+    /// An earlier try of this request has found that nothing is left to do.
+    Ending {
+        step: u64,
+    },
+}
+
 struct Planner<'a> {
     deps: &'a Deps,
     bucket: &'a dyn Bucket,
@@ -153,23 +162,48 @@ struct Planner<'a> {
 
 impl Planner<'_> {
     async fn answer(&self, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
-        let clock = &*self.deps.services.clock;
+        // 1. Read the run record and the locks.
+        let Recorded { record, etag } = match self.read_record_and_locks(request).await? {
+            Progress::NotBegun(surveyed) => return Box::pin(self.begin(self.at(), *surveyed, None, request, files)).await,
+            Progress::Ending { step } => return self.finish_again(step).await,
+            Progress::Running(recorded) => *recorded,
+        };
+
+        // 2. Update the state from the record.
+        if let Some(answer) = self.catch_up(&record, request, files).await? {
+            return Ok(answer);
+        }
+
+        // 3. Decide. If the first wave has found that data behind a mark is gone, every decision is made again.
+        let graph = self.scope().graph(&record, files)?;
+        let gone = Gone::among(&request.results, record.step);
+        if !gone.is_empty() && !record.has_begun() {
+            return self.begin_again(Again { earlier: &record, etag: &etag, gone: &gone }, &graph, request, files).await;
+        }
+        let planned_step = record.step;
+        let mut next = Box::pin(self.decide(record, &graph, request, files)).await?;
+
+        // 4. Write the decision into the record, update the state again, and answer.
+        set_digests(&mut next, files);
+        self.carry_out(next, Some(&etag), planned_step, request, files).await
+    }
+
+    /// Fails if the run may not continue.
+    async fn read_record_and_locks(&self, request: &PlanRequest) -> Result<Progress> {
         let first = request.step == 0 && request.segment == 1;
         let survey = async { if first { Some(Box::pin(self.survey(&Gone::default())).await) } else { None } };
         // All at the same time: a decision is written only if the record has not changed, and a worker reads the lock again
         // before it deletes.
         let (recorded, lock, surveyed) =
             tokio::join!(record_file::read(self.bucket, self.run), self.fence(vec![self.run.key()]), survey);
-        let Recorded { mut record, etag } = match (recorded?, surveyed) {
-            (Some(recorded), _) => recorded,
-            (None, Some(surveyed)) => {
-                lock?;
-                return Box::pin(self.begin(self.at(), surveyed?, None, request, files)).await;
-            }
-            (None, None) => return Err(lost("does not exist any more")),
+        let Some(recorded) = recorded? else {
+            let surveyed = surveyed.ok_or_else(|| lost("does not exist any more"))?;
+            lock?;
+            return Ok(Progress::NotBegun(Box::new(surveyed?)));
         };
-        if is_ending(&record, request) {
-            return self.finish_again(record.step).await;
+        let record = &recorded.record;
+        if is_ending(record, request) {
+            return Ok(Progress::Ending { step: record.step });
         }
         lock?;
         self.fence_nested(record.stacks.keys().map(|stack| self.run.key().sibling(stack)).collect()).await?;
@@ -179,46 +213,28 @@ impl Planner<'_> {
         if record.step < request.step {
             return Err(lost("is older than the segment's last step"));
         }
-        match self.reconcile(&record, files).await {
+        Ok(Progress::Running(Box::new(recorded)))
+    }
+
+    /// Writes the states that a crash has left behind the record. Returns the answer if another call has decided this step already.
+    async fn catch_up(&self, record: &RunRecord, request: &PlanRequest, files: &mut Files) -> Result<Option<PlanAnswer>> {
+        match self.reconcile(record, files).await {
             // Another call for this step may have continued in the meantime. Then the record has a later step.
             Err(run_error) if run_error.run_result == RunResult::StateConflict => {
-                return self.overtaken(record.step, request, files).await?.ok_or(run_error);
+                return self.overtaken(record.step, request, files).await?.ok_or(run_error).map(Some);
             }
             done => done?,
         }
         if record.step > request.step {
-            return self.answer_of(&record, files);
+            return self.answer_of(record, files).map(Some);
         }
-        let graph = self.scope().graph(&record, files)?;
-        let gone = Gone::among(&request.results, record.step);
-        if !gone.is_empty() && !record.has_begun() {
-            stale_marks::remove(self.bucket, &record, &graph, &gone).await?;
-            let again = Again { earlier: &record, etag: &etag, gone: &gone };
-            return Box::pin(self.begin(self.at(), Box::pin(self.survey(&gone)).await?, Some(again), request, files)).await;
-        }
-        let critical_path = CriticalPath::of(&graph);
-        let (planned_step, had_begun, marked) = (record.step, record.has_begun(), other_stacks::count(&record));
-        let adopted = record.traces.listed.adopted.clone();
-        let context = PlanContext { now: clock.now(), segment: request.segment, paused: self.deps.guardrails.paused };
-        let completions =
-            request.results.iter().map(|result| ebb_store::results::complete(self.bucket, self.run, result.clone()));
-        let results = ebb_store::try_at_once(completions.collect::<Vec<_>>()).await?;
-        let mut next = plan::advance(record.clone(), &graph, &critical_path, &results, context);
-        if self.needs_neighbours(&record, &next) {
-            if was_paused(&record, &next) {
-                self.judge_kept(&mut record).await?;
-            }
-            self.judge_neighbours(&mut record, &graph, &critical_path).await?;
-            next = plan::advance(record, &graph, &critical_path, &results, context);
-        }
-        if next.traces.listed.adopted != adopted {
-            Box::pin(remember::of_adoptions(self.at(), &mut next, &graph)).await?;
-        }
-        let has_changed = !had_begun || other_stacks::count(&next) > marked;
-        Box::pin(what_stays::write(self.at(), &mut next, &graph, files, has_changed)).await?;
-        retained::end_requests(self.bucket, &next, &graph).await?;
-        set_digests(&mut next, files);
-        self.carry_out(next, Some(&etag), planned_step, request, files).await
+        Ok(None)
+    }
+
+    async fn begin_again(&self, again: Again<'_>, graph: &Graph, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
+        stale_marks::remove(self.bucket, again.earlier, graph, again.gone).await?;
+        let surveyed = Box::pin(self.survey(again.gone)).await?;
+        Box::pin(self.begin(self.at(), surveyed, Some(again), request, files)).await
     }
 
     /// Writes the plan into the record, and then the states. If nothing is left to do, ends the run. `seen` is the step before.
@@ -283,58 +299,6 @@ impl Planner<'_> {
         ended_with(finish(self.run, &self.deps.services).await, step)
     }
 
-    /// Whether the neighbours must be checked before the step `next`: if it starts a delete and the last check is some seconds
-    /// old, or if this stack has given up a resource that a neighbour records.
-    fn needs_neighbours(&self, record: &RunRecord, next: &RunRecord) -> bool {
-        let is_decision = record.stacks.keys().any(|stack| record.given_up_in(stack).next().is_some());
-        let is_old = next.at.saturating_sub(record.neighbours_at) >= NEIGHBOURS_AGE;
-        let mut rows = record.resources.values().zip(next.resources.values());
-        let was_paused = was_paused(record, next);
-        let is_begun = |(now, next): (&ResourceRecord, &ResourceRecord)| {
-            // After a pause, a delete that AWS has not accepted begins again.
-            let begins_again = was_paused && now.status == Status::InProgress && now.callback_context.requested_at.is_none();
-            // A delete can also begin in the plan that gets the result of the preflight check.
-            let begins = now.status == Status::Waiting || now.preflight || begins_again;
-            begins && next.status == Status::InFlight && !next.preflight
-        };
-        !self.run.dry_run && (is_decision || is_old && (rows.any(is_begun) || plan::begins_log_delete(record, next)))
-    }
-
-    /// During a pause, a person may have decided to keep the stack.
-    async fn judge_kept(&self, record: &mut RunRecord) -> Result<()> {
-        match check_kept(self.bucket, &*self.deps.services.clock, &self.run.key()).await {
-            Ok(()) => {}
-            Err(kept) if kept.run_result == RunResult::Refused => {
-                let run_result = if record.has_begun() { RunResult::Interrupted } else { kept.run_result };
-                record.run_error = Some(RunError { run_result, ..kept });
-            }
-            Err(run_error) => return Err(run_error),
-        }
-        Ok(())
-    }
-
-    async fn judge_neighbours(&self, record: &mut RunRecord, graph: &Graph, critical_path: &CriticalPath) -> Result<()> {
-        let neighbourhood = self.deps.neighbourhood(self.bucket, self.run);
-        // The run has the locks of the nested stacks that stay, so the first plan has seen all that they need.
-        match neighbourhood.judge(neighbourhood.states().await?, graph.nodes(), &record.exports, &Inside::new()).await {
-            Ok(found) => {
-                found.apply(record, graph, critical_path);
-                record.note_adoptable(graph.nodes(), |id| found.verdict.shared.contains_key(id));
-                record.traces.keep_logs_of_others(&found.log_groups, &self.run.region);
-                Box::pin(remember::of_neighbours(neighbourhood, record, graph, &found.data_keys)).await?;
-                note_facts(record, graph);
-            }
-            Err(run_error) if run_error.run_result == RunResult::ActiveImports => _ = record.run_error.get_or_insert(run_error),
-            Err(twin) if twin.run_result == RunResult::Refused => {
-                let run_result = if record.has_begun() { RunResult::Interrupted } else { twin.run_result };
-                record.run_error.get_or_insert(RunError { run_result, ..twin });
-            }
-            Err(run_error) => return Err(run_error),
-        }
-        record.neighbours_at = self.deps.services.clock.now();
-        Ok(())
-    }
-
     /// Reads the run's stacks for the first plan. It repeats the refusals of `check`, now with the lock.
     async fn survey(&self, gone: &Gone) -> Result<Surveyed> {
         let nested = async { self.fence_nested(lock::tree(self.bucket, self.run).await?).await };
@@ -378,31 +342,6 @@ impl Planner<'_> {
         self.answer_of(&recorded.record, files).map(Some)
     }
 
-    /// Fails unless the run holds these locks, and they are open and last long enough. A dry run has no locks.
-    async fn fence(&self, keys: Vec<StackKey>) -> Result<()> {
-        if self.run.dry_run {
-            return Ok(());
-        }
-        let checks: Vec<_> = keys.into_iter().map(|key| self.check_lock(key)).collect();
-        at_once(checks).await.into_iter().collect()
-    }
-
-    async fn fence_nested(&self, mut stacks: Vec<StackKey>) -> Result<()> {
-        stacks.retain(|key| *key != self.run.key());
-        self.fence(stacks).await
-    }
-
-    async fn check_lock(&self, key: StackKey) -> Result<()> {
-        let clock = &*self.deps.services.clock;
-        let view = lock::read_fence(self.bucket, clock, &key, self.run).await?;
-        let why = match view {
-            _ if view.is_open(clock.now()) => return Ok(()),
-            FenceView::Shut(shut) => shut.to_string(),
-            FenceView::Open { .. } => "reading it took too long".to_owned(),
-        };
-        Err(RunResult::LockLost.because(format!("{}: {why}", text::ascii(&key.stack))))
-    }
-
     async fn reconcile(&self, record: &RunRecord, files: &mut Files) -> Result<()> {
         let warnings = reconcile(self.bucket, &*self.deps.services.clock, record, files).await?;
         for warning in warnings {
@@ -427,11 +366,6 @@ impl Planner<'_> {
         }
         Ok(answer)
     }
-}
-
-/// Whether the run was paused since the last check of the neighbours.
-fn was_paused(record: &RunRecord, next: &RunRecord) -> bool {
-    next.checks_from > 0 && next.checks_from >= record.neighbours_at
 }
 
 /// Whether an earlier try of this request has found that nothing is left to do.
