@@ -83,7 +83,7 @@ async fn read(args: &Args, app: &App, screen: &Screen) -> Result<(ReportOf, Page
     if let Some(wanted) = of.map(|of| Wanted { place, of }) {
         match wanted.ask(app).await {
             Ok(page) => return Ok((wanted.of, page)),
-            Err(error) if error.result.outcome() == "refused" => missing = Some(error),
+            Err(error) if error.result.is_refusal() => missing = Some(error),
             Err(error) => return Err(error),
         }
     }
@@ -131,7 +131,7 @@ fn of_execution(execution: &Execution, args: &Args, app: &App, screen: &Screen) 
     }
     let output: RunOutput = ended.read();
     // The keeper writes the report of a teardown that was stopped or has crashed.
-    if output.report.is_none() && output.result.outcome() == "refused" {
+    if output.report.is_none() && output.result.is_refusal() {
         return Err(none(", because it was refused at once"));
     }
     let of = ReportOf::Stack { stack: execution.subject(), region: output.region, run_id: Some(execution.run_id()) };

@@ -37,18 +37,21 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
     let (result, _, message) = end_of(record);
     let is_dry_run = result == RunResult::DryRun;
     let advice = Advice::of(record, result);
-    let run_error = error_of(record, result);
+    let mut output = output(&record.run);
+    if let Some(run_error) = error_of(record, result) {
+        output = output.with_error(run_error.clone());
+    }
     let warnings = record.sorted_warnings(longest_warning);
     RunOutput {
+        result,
+        exit_code: result.exit_code(),
+        message: message.to_owned(),
         owner: record.traces.owner.clone(),
         counts: Some(record.counts()),
         next_step: (!advice.steps.is_empty()).then(|| advice.steps.join("; ")),
         next_inputs: advice.inputs,
         choices: advice.choices,
-        refusal: run_error.and_then(|run_error| run_error.refusal),
         used_by: advice.used_by,
-        is_keep_misnamed: run_error.is_some_and(|run_error| run_error.is_keep_misnamed),
-        locked: run_error.and_then(|run_error| run_error.locked.clone()),
         warning_kinds: record.warning_kinds.iter().map(|(kind, warning)| (*kind, text::brief(warning, MAX_REASON))).collect(),
         left: causes(record, if is_dry_run { &[] } else { &[Status::Failed, Status::Skipped] })
             .into_iter()
@@ -58,31 +61,22 @@ pub(crate) fn whole_output(record: &RunRecord, forecast: Option<&Forecast>, long
         kinds_of_warnings: warnings.kinds.into_iter().take(MAX_WARNINGS).collect(),
         plan: is_dry_run.then(|| plan(record, forecast)),
         effects: effects::of(record),
-        ..output(&record.run, result, message)
+        ..output
     }
 }
 
 pub(crate) fn without_record(run: &Run, run_error: &RunError) -> FinishAnswer {
-    let output = RunOutput {
-        next_step: Some(run_error.advice()),
-        choices: run_error.choices.clone(),
-        refusal: run_error.refusal,
-        used_by: run_error.used_by.clone(),
-        locked: run_error.locked.clone(),
-        is_keep_misnamed: run_error.is_keep_misnamed,
-        ..output(run, run_error.run_result, &run_error.message)
-    };
-    answer(run, &output)
+    answer(run, &output(run).with_error(run_error.clone()))
 }
 
-fn output(run: &Run, result: RunResult, message: &str) -> RunOutput {
+fn output(run: &Run) -> RunOutput {
     RunOutput {
         run_id: Some(run.run_id.clone()),
         stack: Some(run.stack.clone()),
         region: Some(run.region.clone()),
         account: Some(run.account.clone()),
         owner: run.stack_owner.clone(),
-        ..RunOutput::new(result, message)
+        ..RunOutput::default()
     }
 }
 

@@ -34,7 +34,7 @@ impl ReportedError {
             None => RunResult::Error.because(format!("{}: {message}", self.error).trim_end_matches(": ")),
         };
         let said: RunOutput = report.and_then(|report| serde_json::from_value(report).ok()).unwrap_or_default();
-        RunError { refusal: said.refusal, used_by: said.used_by, choices: said.choices, ..run_error }
+        RunError { run_result: run_error.run_result, message: run_error.message, ..said.into_error() }
     }
 }
 

@@ -54,9 +54,7 @@ fn problems_of(Row { stack, account, place }: &Row<'_>, places: Places, ebb: &Eb
 fn causes(statement: &Statement, stack: &ListedStack) -> Vec<String> {
     match stack.last_teardown.as_ref().filter(|_| statement.is_of_last_teardown).map(|last| &last.output) {
         // Without the time of the teardown, stacks with the same cause have the same words.
-        Some(last) if !last.left.is_empty() || last.result.outcome() == "refused" => {
-            view::causes(&stack.stack, &last.left, &last.message)
-        }
+        Some(last) if !last.left.is_empty() || last.result.is_refusal() => view::causes(&stack.stack, &last.left, &last.message),
         _ => vec![sentence(&statement.why)],
     }
 }
@@ -97,7 +95,7 @@ fn ways_on(stack: &ListedStack) -> RunOutput {
     let last = stack.last_teardown.as_ref().map(|last| &last.output);
     // Only the next inputs have the options of that teardown, such as the resources that it was to retain.
     let mut next_inputs = last.map(|last| last.next_inputs.clone()).unwrap_or_default();
-    let is_refused_again = last.is_some_and(|last| last.result.outcome() == "refused" && last.result != RunResult::LockHeld);
+    let is_refused_again = last.is_some_and(|last| last.result.is_refusal() && last.result != RunResult::LockHeld);
     if next_inputs.is_empty() && !is_refused_again {
         let input = json!({"stack": last.and_then(|last| last.stack.as_ref()).unwrap_or(&stack.stack)});
         next_inputs.push(NextInput { effect: "To see the plan for what is left, and to continue".to_owned(), input });

@@ -96,7 +96,7 @@ impl<'a> Today<'a> {
         }
         failures.sort_by_key(|failure| Reverse(failure.ended_at));
         // A refusal has changed nothing, so it does not say what an earlier run has left.
-        let (latest, touched) = (failures.first(), failures.iter().find(|failure| failure.output.result.outcome() != "refused"));
+        let (latest, touched) = (failures.first(), failures.iter().find(|failure| !failure.output.result.is_refusal()));
         let in_order = if latest?.output.counts.is_some() { [latest, touched] } else { [touched, latest] };
         in_order.into_iter().flatten().find(|failure| self.judge(failure, tree) == Attention::Open).cloned()
     }

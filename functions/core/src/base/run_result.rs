@@ -85,7 +85,13 @@ impl RunResult {
 
     /// The same for a dry run, which succeeds, too, if it found out why a teardown would be refused.
     pub fn succeeds_in(self, dry_run: bool) -> bool {
-        self.succeeds() || (dry_run && self.outcome() == "refused")
+        self.succeeds() || (dry_run && self.is_refusal())
+    }
+
+    /// Whether Ebb has decided not to start, so that nothing was deleted.
+    #[doc(hidden)]
+    pub fn is_refusal(self) -> bool {
+        self.outcome() == "refused"
     }
 
     pub fn from_name(name: &str) -> Option<RunResult> {
@@ -194,20 +200,10 @@ impl RunError {
         }
         cause["message"] = self.message.as_str().into();
         cause["nextStep"] = self.advice().into();
-        if !self.choices.is_empty() {
-            cause["choices"] = json!(self.choices);
-        }
-        if let Some(refusal) = self.refusal {
-            cause["refusal"] = json!(refusal);
-        }
-        if let Some(used_by) = &self.used_by {
-            cause["usedBy"] = json!(used_by);
-        }
-        if let Some(locked) = &self.locked {
-            cause["locked"] = json!(locked);
-        }
-        if self.is_keep_misnamed {
-            cause["isKeepMisnamed"] = true.into();
+        // The details have the same names as in an output.
+        if let (Some(members), Value::Object(mut details)) = (cause.as_object_mut(), json!(self)) {
+            details.shift_remove("runResult");
+            members.extend(details);
         }
         cause.to_string()
     }

@@ -58,7 +58,7 @@ impl Commands {
                 let output = RunOutput { refusal: stack.refusal, locked: stack.locked.clone(), ..RunOutput::new(result, "") };
                 return after(&self.ebb, &request, &output);
             }
-            StackEnd::Teardown(result) if result != RunResult::DryRun && result.outcome() != "refused" => {
+            StackEnd::Teardown(result) if result != RunResult::DryRun && !result.is_refusal() => {
                 let run = stack.run_id.as_ref().filter(|_| stack.report.is_some());
                 let report = self.ebb.next("To save its report", "report", flag("--run", run), &request);
                 [with_options("To continue", "destroy"), run.and(report)]

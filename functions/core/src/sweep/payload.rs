@@ -210,7 +210,7 @@ struct FailedExecution {
 
 /// The result for a stack. At most 2 KiB.
 #[serde_with::skip_serializing_none]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct StackResult {
@@ -255,26 +255,7 @@ pub struct StackResult {
 impl StackResult {
     pub fn of(n: usize, step: u64, result: RunResult, message: &str) -> Self {
         let message = Some(text::display(message)).filter(|m| !m.is_empty());
-        let result = StackResult {
-            n,
-            step,
-            result,
-            run_id: None,
-            counts: None,
-            report: None,
-            message,
-            is_clean: None,
-            guarded: None,
-            refusal: None,
-            locked: None,
-            is_locked: false,
-            lost_data: None,
-            safeguards: Safeguards::default(),
-            warnings: Vec::new(),
-            kinds_of_warnings: Vec::new(),
-            more_warnings: 0,
-        };
-        result.fitted()
+        StackResult { n, step, result, message, ..StackResult::default() }.fitted()
     }
 
     /// Of a stack whose teardown does not start.

@@ -383,9 +383,7 @@ impl Plans {
         let is_idle = |stack: &&StackReport| stack.plan.outlook == Some(Outlook::Goes) && stack.plan.forecast.resources == 0;
         let idle = if sweep.is_of_leftovers() { planned().filter(is_idle).count() } else { 0 };
         let has_refused = |stack: &&StackReport| {
-            matches!(stack.result, StackEnd::Teardown(result) if result.outcome() == "refused")
-                && !stack.is_done()
-                && !stack.is_spared()
+            matches!(stack.result, StackEnd::Teardown(result) if result.is_refusal()) && !stack.is_done() && !stack.is_spared()
         };
         let refusals = stacks.iter().filter(has_refused).count();
         Plans { refused: count(Outlook::Refused), partly: count(Outlook::Partly), waiting: count(Outlook::Waits), idle, refusals }

@@ -9,7 +9,7 @@ use crate::base::warning::{WarningKind, WarningKinds};
 use crate::record::Counts;
 use crate::stays::neighbours::{Tie, TieKind};
 use crate::teardown::effects::EffectGroup;
-use crate::{Refusal, RunResult};
+use crate::{Refusal, RunError, RunResult};
 
 /// The output of a teardown's execution.
 #[serde_with::skip_serializing_none]
@@ -93,6 +93,23 @@ pub struct RunOutput {
 impl RunOutput {
     pub fn new(result: RunResult, message: impl Into<String>) -> Self {
         RunOutput { result, exit_code: result.exit_code(), message: message.into(), ..RunOutput::default() }
+    }
+
+    /// The output of a run that `error` has ended. This and [`RunOutput::into_error`] name every field of an error, so the
+    /// compiler asks for a new one in both.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_error(self, error: RunError) -> Self {
+        let next_step = Some(error.advice());
+        let RunError { run_result: result, message, refusal, used_by, locked, is_keep_misnamed, choices } = error;
+        let exit_code = result.exit_code();
+        RunOutput { result, exit_code, message, refusal, used_by, locked, is_keep_misnamed, choices, next_step, ..self }
+    }
+
+    #[doc(hidden)]
+    pub fn into_error(self) -> RunError {
+        let RunOutput { result: run_result, message, refusal, used_by, locked, is_keep_misnamed, choices, .. } = self;
+        RunError { run_result, message, refusal, used_by, locked, is_keep_misnamed, choices }
     }
 }
 
@@ -187,4 +204,27 @@ pub struct Plan {
     /// How many entries the lists lack. The report has them all.
     #[serde(skip_serializing_if = "More::is_empty")]
     pub more: More,
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn every_detail_of_a_refusal_survives_an_output_and_a_cause() {
+        let error = RunError {
+            run_result: RunResult::LockHeld,
+            message: "it is locked".into(),
+            refusal: Some(Refusal::LockedByOther),
+            used_by: Some(Box::new(UsedBy { is_stuck: true, ..UsedBy::default() })),
+            locked: Some(Box::new(Locked { stack: "Shop".into(), ..Locked::default() })),
+            is_keep_misnamed: true,
+            choices: vec![Choice::new("To wait", "lockWait", 60)],
+        };
+        let output = RunOutput::default().with_error(error.clone());
+        assert_eq!(serde_json::from_str::<RunOutput>(&error.cause(json!({}))).unwrap(), output);
+        assert_eq!(output.into_error(), error);
+    }
 }

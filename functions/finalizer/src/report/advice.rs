@@ -30,7 +30,7 @@ pub(crate) struct Advice {
 impl Advice {
     pub(crate) fn of(record: &RunRecord, result: RunResult) -> Self {
         let (same, obstacles) = (NextRequest::after(record, result), obstacles(record));
-        let is_guarded = !record.run.options.skip_guarded && record.resources.values().any(|row| row.guard().is_some());
+        let is_guarded = !record.would_begin();
         let run_error = error_of(record, result);
         let next_step = &run_error.map_or_else(|| result.next_step().to_owned(), RunError::advice);
         let mut advice = match result {
@@ -44,7 +44,7 @@ impl Advice {
             RunResult::Partial => Advice::of_partial(record, &same, &obstacles),
             RunResult::Deleted | RunResult::Empty | RunResult::NothingToDo => return Advice::of_strays(record),
             RunResult::LeftoversDeleted => return Advice::default(),
-            _ if result.outcome() == "refused" => Advice::new(next_step, []),
+            _ if result.is_refusal() => Advice::new(next_step, []),
             _ => Advice::new(next_step, [same.input("To continue")]),
         };
         advice.choices.extend(run_error.into_iter().flat_map(|run_error| run_error.choices.clone()));

@@ -76,7 +76,7 @@ struct Problem<'a> {
 
 /// A refusal leaves every resource. Only those with a code have caused it.
 fn is_problem(row: &ResourceReport, report: &Report) -> bool {
-    row.is_left() && (row.code.is_some() || report.result.outcome() != "refused")
+    row.is_left() && (row.code.is_some() || !report.result.is_refusal())
 }
 
 fn is_untouched(row: &ResourceReport, report: &Report) -> bool {

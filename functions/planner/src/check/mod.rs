@@ -53,7 +53,9 @@ pub(crate) async fn check(execution: &str, deps: &Deps) -> Result<CheckAnswer, F
     };
     let run = match retry_transient(&*deps.services.clock, || with_region(&deps.services, requested.clone())).await {
         Ok(run) => run,
-        Err(none) if request.if_exists && none.run_result == RunResult::StackNotFound && is_of_leftovers(&requested) => {
+        Err(none)
+            if request.if_exists && none.run_result == RunResult::StackNotFound && Scope::of(&requested) == Scope::Leftovers =>
+        {
             return Ok(no_leftovers::nothing_to_do(&requested));
         }
         Err(run_error) if request.if_exists && run_error.run_result == RunResult::StackNotFound => {
@@ -92,10 +94,6 @@ fn refuse(run_error: &RunError, run: Option<&Run>, dry_run: bool) -> CheckAnswer
     CheckAnswer::refuse(run_error, run, dry_run)
 }
 
-fn is_of_leftovers(run: &Run) -> bool {
-    run.options.only_leftovers.is_some()
-}
-
 async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer> {
     let clock = &*deps.services.clock;
     let stored = deps.services.accounts.bucket(run).await?;
@@ -112,7 +110,7 @@ async fn judge(run: &Run, request: &Request, deps: &Deps) -> Result<CheckAnswer>
     let plan = plan?;
     let mut run = run.clone();
     // A leftover for which a right is missing stays, and refuses nothing.
-    if !is_of_leftovers(&run) {
+    if Scope::of(&run) == Scope::States {
         extended_rights::check(survey.graph.nodes(), &run, deps).await?;
         run.stack_owner = owner_of(survey.files.values().map(|file| &file.doc));
     }

@@ -34,7 +34,7 @@ impl Attention {
     #[doc(hidden)]
     pub fn of_failure(execution: &str, output: &RunOutput) -> Attention {
         let is_of_sweep = ExecutionArn::parse(execution).is_some_and(|arn| NameInSweep::parse(arn.name).is_some());
-        match output.refusal.filter(|_| output.result.outcome() == "refused") {
+        match output.refusal.filter(|_| output.result.is_refusal()) {
             Some(refusal) if refusal.is_guardrail() || refusal == Refusal::Kept => Attention::Spared,
             Some(refusal) if is_of_sweep && is_meant_to_stay(refusal) => Attention::Spared,
             _ if is_of_sweep && output.result == RunResult::StackNotFound => Attention::Gone,
@@ -120,7 +120,7 @@ fn mended(later: &[&HistoryRun]) -> Option<Attention> {
 }
 
 fn is_refusal(run: &HistoryRun) -> bool {
-    run.result.is_some_and(|result| result.outcome() == "refused")
+    run.result.is_some_and(RunResult::is_refusal)
 }
 
 /// Sweeps that choose different stacks can have one name. A plan binds one start only.

@@ -130,7 +130,7 @@ impl HistoryRun {
         }
         let counts = teardown.counts.unwrap_or_default();
         match (output.result, output.refusal) {
-            (_, Some(refusal)) if output.result.outcome() == "refused" => self.summary = format!("not deleted ({refusal})"),
+            (_, Some(refusal)) if output.result.is_refusal() => self.summary = format!("not deleted ({refusal})"),
             (RunResult::Deleted, _) if counts.retained > 0 => {
                 self.summary = format!("deleted, {} retained", count(counts.retained, "resource"));
             }
