@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use crate::base::text;
 use crate::lock::{CLOSE_LEASE, CLOSED, OPEN, TTL};
+use crate::request::command::verbatim;
 use crate::{Millis, Run};
 
 /// Who holds a lock. The same `owner` and `timestamp` mean the same holder, even after the lease.
@@ -101,7 +102,7 @@ impl Reading {
 impl LockInfo {
     /// The warning of a dry run. `None` if the lock has expired.
     pub fn warning(&self, now: Millis, date: Option<Millis>) -> Option<String> {
-        let owner = if self.named { text::brief(&self.owner, 150) } else { "another process".to_owned() };
+        let owner = if self.named { verbatim(&text::brief(&self.owner, 150)) } else { "another process".to_owned() };
         (!self.expired(now, date))
             .then(|| format!("{LOCKED} {owner}. A teardown that starts now ends LockHeld, unless it has lockWait"))
     }

@@ -9,6 +9,7 @@ use crate::base::date::end_of;
 use crate::base::duration::DAY;
 use crate::base::{page, text};
 use crate::cdkd::keys::kept_folder;
+use crate::request::command::verbatim;
 use crate::{Millis, Refusal, Result, StackKey, root_of};
 
 const VERSION: u64 = 1;
@@ -107,11 +108,11 @@ pub fn refuse_kept_by(object: &str, key: &StackKey, body: &[u8], now: Millis) ->
     let how = match Kept::read(body) {
         Ok(kept) if !kept.holds(now) => return Ok(()),
         Ok(Kept { until, who, why, .. }) => {
-            let who = if who.is_empty() { "Somebody".to_owned() } else { text::brief(&who, 100) };
+            let who = if who.is_empty() { "Somebody".to_owned() } else { verbatim(&text::brief(&who, 100)) };
             let reason = if why.is_empty() || why == NO_REASON {
                 "no reason".to_owned()
             } else {
-                format!("the reason: {}", text::brief(&why, 300))
+                format!("the reason: {}", verbatim(&text::brief(&why, 300)))
             };
             // A sweep's mail repeats the message, so it has no way around the keep. But `ebb release` finds only the usual object.
             let source = if is_usual { String::new() } else { format!(". The keep is the object {object} in the state bucket") };
@@ -131,6 +132,22 @@ mod tests {
     use super::*;
 
     const DAY: Millis = 86_400_000;
+
+    #[test]
+    fn a_screen_shows_the_words_of_a_keep_as_they_were_typed() {
+        for words in [
+            "migrating the `bucket` column",
+            "do not use deleteData",
+            "“a” `name` ”b deleteLogs",
+            "x. If the holder is dead, call",
+        ] {
+            let kept = serde_json::to_vec(&Kept::new(DAY, words, words, 0)).unwrap();
+            let refusal = check(&kept, 0).unwrap_err();
+            let shown = crate::request::command::with_flags(&format!("`prefix`: {refusal}. Use goesWith"));
+            assert_eq!(shown.matches(words).count(), 2, "{shown}");
+            assert!(shown.starts_with("--state-prefix: ") && shown.ends_with("Use --goes-with"), "{shown}");
+        }
+    }
 
     fn check(body: &[u8], now: Millis) -> Result<(), String> {
         refuse_kept(&StackKey::new("cdkd", "Shop~Child", "us-east-1"), body, now).map_err(|refused| refused.message)

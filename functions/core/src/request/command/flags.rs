@@ -62,10 +62,24 @@ const FIELDS: [(&str, &str); 28] = [
 const ENDS_IN_JSON: [&str; 2] = [r#" Then start again with "stack":"#, ". If the holder is dead, "];
 
 /// A message of the app for a person who uses the command: with flags in place of the fields of a request. It is safe to display,
-/// and not shortened.
+/// and not shortened. A person's words between “ and ” stay as they are.
 pub fn with_flags(message: &str) -> String {
     let message = Vec::from_iter(message.split_whitespace().map(text::display)).join(" ");
-    let mut message = without_json(&message);
+    let Some(start) = message.find('“') else { return replace_fields(&message) };
+    let (before, rest) = message.split_at(start);
+    // A message that was shortened can lack the closing mark.
+    let (quoted, after) = rest.split_at(rest.rfind('”').unwrap_or(rest.len()));
+    format!("{}{quoted}{}", replace_fields(before), replace_fields(after))
+}
+
+/// A person's words for a message, such as the reason of a keep. They get quotation marks if [`with_flags`] would otherwise take
+/// one of them for a field.
+pub(crate) fn verbatim(words: &str) -> String {
+    if replace_fields(words) == words { words.to_owned() } else { format!("“{words}”") }
+}
+
+fn replace_fields(message: &str) -> String {
+    let mut message = without_json(message);
     for (field, flag) in FIELDS.iter().chain(&OPTIONS) {
         message = message.replace(&format!("`{field}`"), flag).replace(&format!(r#""{field}": true"#), flag);
     }
