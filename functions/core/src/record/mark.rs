@@ -159,9 +159,11 @@ impl Mark {
 
     /// A later run replaces the entry of an earlier one. So an answer of AWS about the earlier one does not remove it.
     pub fn add(&mut self, new: &Holder) {
-        let without_run = |holder: &Holder| Holder { run_id: String::new(), first_run_id: None, ..holder.clone() };
-        match self.holders.iter_mut().find(|known| without_run(known) == without_run(new)) {
+        match self.holders.iter_mut().find(|known| known.facts() == new.facts()) {
             Some(known) => {
+                if new.run_id > known.run_id {
+                    known.why.clone_from(&new.why);
+                }
                 known.run_id = known.run_id.clone().max(new.run_id.clone());
                 known.first_run_id = known.first_run_id.clone().min(new.first_run_id.clone());
             }
@@ -173,6 +175,13 @@ impl Mark {
 impl Holder {
     pub fn lasting(why: &str) -> Holder {
         Holder { why: why.to_owned(), ..Holder::default() }
+    }
+
+    /// The entry without its runs and its sentence, which a later version may word differently. An entry of version 1 can have
+    /// nothing but its sentence.
+    fn facts(&self) -> Holder {
+        let why = if self.prefix.is_none() { self.why.clone() } else { String::new() };
+        Holder { why, run_id: String::new(), first_run_id: None, ..self.clone() }
     }
 
     /// Stands for the entries of a mark that cannot be read.
@@ -392,5 +401,29 @@ impl Gone {
 
     pub fn is_full(&self) -> bool {
         self.gone_holders.len() >= Gone::MOST
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_entry_in_other_words_is_the_same_entry() {
+        let holder = |table: &str, run_id: &str, why: &str| {
+            let run = Run { run_id: run_id.into(), ..Run::default() };
+            Holder::of(HolderKind::Resource, &run, &Node::new("S", bare_row("Table", "AWS::DynamoDB::Table", table)), why)
+        };
+        let mut mark = Mark::default();
+        for new in [
+            holder("orders", "1", "old"),
+            holder("orders", "2", "new"),
+            holder("carts", "2", "new"),
+            Holder::lasting("a"),
+            Holder::lasting("b"),
+        ] {
+            mark.add(&new);
+        }
+        assert_eq!(Vec::from_iter(mark.holders.iter().map(|holder| &holder.why)), ["new", "new", "a", "b"]);
     }
 }
