@@ -7,7 +7,7 @@ use ebb_core::base::text;
 use ebb_core::cdkd::keys::kept_folder;
 use ebb_core::{BucketError, Caller, Guardrails, Result, RunResult, StackKey, StackRef, StateSummary, root_of};
 use ebb_store::kept_file::check_kept_among;
-use ebb_store::{Content, IndexedState, at_once, keys_under};
+use ebb_store::{IndexedState, at_once, keys_under};
 use serde::Serialize;
 
 use crate::Deps;
@@ -91,6 +91,5 @@ fn judge(root: &StackRef, states: &[&IndexedState], is_kept: bool, now: &Guardra
 }
 
 fn summary_of(state: &IndexedState) -> Option<(&str, &StateSummary)> {
-    let Content::Summary(entry) = &state.content else { return None };
-    Some((&state.listed.stack, &entry.summary))
+    Some((&state.listed.stack, state.summary()?))
 }

@@ -41,6 +41,25 @@ pub struct IndexedState {
     pub content: Content,
 }
 
+impl IndexedState {
+    /// `None` if the state is *unreadable*: it is malformed, too large, in another encoding, or the bucket does not give it out.
+    /// Its text may be only a part, so a name that is missing there proves nothing.
+    #[doc(hidden)]
+    pub fn summary(&self) -> Option<&StateSummary> {
+        match &self.content {
+            Content::Summary(entry) => Some(&entry.summary),
+            Content::Unparsed(_) | Content::Streamed(_) | Content::Withheld(_) => None,
+        }
+    }
+
+    /// What can still be recognised in a malformed state.
+    #[doc(hidden)]
+    pub fn recognised(&self) -> Option<StateDoc> {
+        let Content::Unparsed(body) = &self.content else { return None };
+        StateDoc::recognised_in(body)
+    }
+}
+
 #[derive(Clone, derive_more::Debug)]
 pub enum Content {
     Summary(#[debug(skip)] Arc<Entry>),

@@ -10,7 +10,7 @@ use ebb_core::cdkd::keys::{is_beside_state, parse_state_key};
 use ebb_core::cdkd::state::marked_prefix;
 use ebb_core::stays::neighbours::prefixes::{IgnoredPrefixes, can_have_states, prefix_of};
 use ebb_core::stays::neighbours::shown_prefix;
-use ebb_core::{Bucket, BucketError, BucketErrorKind, RunResult, StackKey, StackRef};
+use ebb_core::{Bucket, BucketError, BucketErrorKind, RunResult, StackKey, StackRef, StateSummary};
 use futures::future::{join, try_join};
 
 use crate::stacks::PAGE;
@@ -28,6 +28,26 @@ pub struct AllStates {
     pub journals: Vec<String>,
     /// What Ebb could not read under other prefixes.
     pub warnings: Vec<String>,
+    /// The states under other prefixes that Ebb may not read. They are not among `states`, because they refuse no teardown.
+    #[doc(hidden)]
+    pub denied: Vec<(String, IndexedState)>,
+    /// Whether Ebb has not listed every folder, so that it does not even know all names.
+    #[doc(hidden)]
+    pub has_unlisted: bool,
+}
+
+impl AllStates {
+    /// The states whose summaries pass the `test`, and all unreadable ones, because unknown is never no.
+    #[doc(hidden)]
+    pub fn that_may(&self, test: impl Fn(&StateSummary) -> bool) -> Vec<&(String, IndexedState)> {
+        self.states.iter().chain(&self.denied).filter(|(_, state)| state.summary().is_none_or(&test)).collect()
+    }
+
+    /// Whether `states` has every state of the bucket.
+    #[doc(hidden)]
+    pub fn is_whole(&self) -> bool {
+        self.denied.is_empty() && !self.has_unlisted
+    }
 }
 
 /// Reads the states around the stack `key`.
@@ -55,6 +75,8 @@ impl Prefixes<'_> {
         all.states.extend(others.states);
         all.journals.extend(others.journals);
         all.warnings.extend(others.warnings);
+        all.denied.extend(others.denied);
+        all.has_unlisted = others.has_unlisted;
         Ok(all)
     }
 
@@ -69,24 +91,26 @@ impl Prefixes<'_> {
     }
 
     async fn elsewhere(self) -> Result<AllStates, BucketError> {
-        let (mut objects, mut warnings) = (Objects::new(), Vec::new());
+        let mut objects = Objects::new();
+        let mut unlisted = Vec::new();
         let mut folders = unless_denied(self.bucket.top_folders().await)?.unwrap_or_else(|| {
-            warnings.push(unknown("Ebb may not list the top of the bucket", "under other prefixes"));
+            unlisted.push(unknown("Ebb may not list the top of the bucket", "under other prefixes"));
             Vec::new()
         });
         folders.retain(|folder| can_have_states(folder) && self.is_elsewhere(folder));
         let listings = at_once(folders.iter().map(|folder| self.list(folder, MOST_FOREIGN))).await;
         for (folder, listing) in folders.iter().zip(listings) {
-            self.add(folder, listing?, &mut objects, &mut warnings);
+            self.add(folder, listing?, &mut objects, &mut unlisted);
         }
         // The marker can name a prefix that these listings did not reach.
-        if !warnings.is_empty()
+        if !unlisted.is_empty()
             && let Some(folder) = self.marked_folder().await?
         {
-            self.add(&folder, self.list(&folder, usize::MAX).await?, &mut objects, &mut warnings);
+            self.add(&folder, self.list(&folder, usize::MAX).await?, &mut objects, &mut unlisted);
         }
         let mut all = self.read(objects).await;
-        all.warnings.extend(warnings);
+        all.has_unlisted = !unlisted.is_empty();
+        all.warnings.extend(unlisted);
         Ok(all)
     }
 
@@ -154,6 +178,7 @@ impl Prefixes<'_> {
                 let names = text::first(&Vec::from_iter(denied.iter().map(|state| text::display(&state.listed.stack))), 3, ", ");
                 all.warnings.push(unknown(&format!("Ebb may not read {names} under {}", shown_prefix(&prefix)), "there"));
             }
+            all.denied.extend(denied.into_iter().map(|state| (prefix.clone(), state)));
             all.states.extend(states.into_iter().map(|state| (prefix.clone(), state)));
         }
         all

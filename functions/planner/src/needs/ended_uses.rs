@@ -13,7 +13,7 @@ use ebb_core::record::same::{Known, Sameness};
 use ebb_core::stays::neighbours::Claims;
 use ebb_core::{Bucket, Node, Result, Run, StackKey};
 use ebb_store::prefixes::AllStates;
-use ebb_store::{Content, IndexedState, marks, retained};
+use ebb_store::{IndexedState, marks, retained};
 
 /// Whether the resource of `holder` is a leftover again that is old enough for `run`, and nothing may use it.
 pub(crate) async fn has_ended(
@@ -33,11 +33,11 @@ pub(crate) async fn has_ended(
     let Some((key, entry)) = listed.first().filter(|_| listed.iter().all(|(_, entry)| is_due(entry))) else { return Ok(false) };
     let nodes = [Node::new(&key.stack, entry.row())];
     let claims = Claims::of(&nodes, &key.region, &BTreeSet::new());
-    let may_use = |state: &IndexedState| match &state.content {
-        Content::Summary(entry) => state.listed.region.is_none() || claims.may_overlap(&entry.summary),
-        Content::Unparsed(_) | Content::Streamed(_) | Content::Withheld(_) => true,
-    };
-    if states.states.iter().any(|(_, state)| may_use(state)) {
+    // The hashes of a summary contain the region, which the oldest states do not have.
+    let may_use = |state: &IndexedState| state.listed.region.is_none() || state.summary().is_none_or(|of| claims.may_overlap(of));
+    // As for any leftover, a state under a denied prefix counts only if Ebb has seen a use. Otherwise this mark could never end.
+    let may_have_hidden_user = !states.is_whole() && !entry.notes.used_by.is_empty();
+    if may_have_hidden_user || states.states.iter().any(|(_, state)| may_use(state)) {
         return Ok(false);
     }
     // A leftover of a third stack can use it, too.

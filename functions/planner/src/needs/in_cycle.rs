@@ -8,7 +8,7 @@ use ebb_core::base::text;
 use ebb_core::stays::neighbours::Outside;
 use ebb_core::stays::rule::{key_holders, own_keys};
 use ebb_core::{Graph, Node, Result, RunRecord, WarningKind, root_of};
-use ebb_store::{Content, state_file};
+use ebb_store::state_file;
 use ebb_types::parts::is_store;
 
 use crate::neighbours::Neighbourhood;
@@ -28,12 +28,13 @@ async fn first_need(at: Neighbourhood<'_>, record: &RunRecord, graph: &Graph) ->
     if outside.is_none() && keys.is_empty() {
         return Ok(None);
     }
-    for (prefix, state) in at.states().await?.states {
+    let states = at.states().await?;
+    for (prefix, state) in states.that_may(|summary| !keys.is_empty() || outside.iter().any(|outside| outside.may_need(summary)))
+    {
         let (stack, region) = (&state.listed.stack, state.listed.region.as_ref().unwrap_or(&at.run.region));
-        let key = ebb_core::StackKey::new(&prefix, stack, region);
-        let may_be_needed = matches!(&state.content, Content::Summary(entry) 
-            if !keys.is_empty() || outside.as_ref().is_some_and(|outside| outside.may_need(&entry.summary)));
-        if !may_be_needed || !at.run.goes_with(&key) {
+        let key = ebb_core::StackKey::new(prefix, stack, region);
+        // The teardown of an unreadable stack is refused, so it deletes nothing.
+        if state.summary().is_none() || !at.run.goes_with(&key) {
             continue;
         }
         let Some(doc) = state_file::tree::read(at.bucket, &[key]).await?.remove(stack) else { continue };

@@ -1,11 +1,11 @@
 //! Tells the keys of Ebb's stacks from those that AWS manages, among the keys that only `observedProperties` name. The ARN of
-//! `aws/rds` looks like that of any other key, so only a state or a list that has a key shows that it needs a mark.
+//! `aws/rds` looks like that of any other key, so only a state or a list that has a key shows that it needs a mark. While Ebb
+//! cannot read one of them, every such key gets a mark, which ends with its data.
 
 use std::collections::BTreeSet;
 
 use ebb_core::stays::marks::{key_hash, key_name, only_observed_keys};
 use ebb_core::{Graph, Result, Row};
-use ebb_store::{Content, IndexedState};
 
 use crate::neighbours::Neighbourhood;
 
@@ -20,20 +20,14 @@ pub(crate) async fn foreign(
     keys.retain(|key| wanted(key) && !graph.nodes().iter().any(|node| key_name(&node.row) == Some(key)));
     if !keys.is_empty() {
         // The states come first: a key that leaves one meanwhile is in a list by then.
-        let states = at.states().await?.states;
-        keys.retain(|key| !states.iter().any(|(_, state)| may_have(state, key)));
+        let states = at.states().await?;
+        keys.retain(|key| states.is_whole() && states.that_may(|summary| summary.needable.contains(&key_hash(key))).is_empty());
     }
     if !keys.is_empty() {
-        let lists = at.index.leftovers.everywhere(at.bucket).await?;
-        keys.retain(|key| !lists.iter().flat_map(|(_, list)| &list.entries).any(|entry| entry.physical_id.ends_with(key)));
+        for (_, list) in at.index.leftovers.with_unreadable(at.bucket).await? {
+            let Some(list) = list else { return Ok(BTreeSet::new()) };
+            keys.retain(|key| !list.entries.iter().any(|entry| entry.physical_id.ends_with(key)));
+        }
     }
     Ok(keys)
-}
-
-fn may_have(state: &IndexedState, key: &str) -> bool {
-    match &state.content {
-        Content::Summary(entry) => entry.summary.needable.contains(&key_hash(key)),
-        Content::Unparsed(body) => String::from_utf8_lossy(body).contains(key),
-        Content::Streamed(_) | Content::Withheld(_) => true,
-    }
 }

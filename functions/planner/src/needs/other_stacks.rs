@@ -1,7 +1,7 @@
 //! Marks what the resources that a run retains need in other stacks, and among the leftovers of all stacks. [`Outside`] decides,
 //! and has an example.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ebb_core::record::leftovers::{List, Lives};
 use ebb_core::record::mark::Holder;
@@ -9,7 +9,7 @@ use ebb_core::stays::marks::needs_inside;
 use ebb_core::stays::neighbours::Outside;
 use ebb_core::teardown::plan;
 use ebb_core::{Graph, Layout, Node, Result, Run, RunRecord, StackKey, StateDoc};
-use ebb_store::{Content, IndexedState, marks, retained, saved_rows, try_at_once};
+use ebb_store::{IndexedState, marks, retained, saved_rows, try_at_once};
 
 use crate::neighbours::Neighbourhood;
 use crate::run_scope::Scope;
@@ -37,10 +37,35 @@ pub(crate) async fn write(at: Neighbourhood<'_>, record: &RunRecord, graph: &Gra
         by_path.entry(&need.path).or_default().push(need.holder.clone());
     }
     try_at_once(Vec::from_iter(by_path.iter().map(|(path, holders)| marks::add(at.bucket, path, holders)))).await?;
+    by_path.retain(|_, holders| holders.iter().any(Holder::is_for_unread_stack));
+    Box::pin(prune(at, by_path.into_keys().collect())).await?;
     Ok(seen.into_iter().map(|need| (need.id, need.path)).collect())
 }
 
-/// The same for the `orphans` of the run's states, which are not among its resources.
+/// Removes from these marks of unreadable stacks the entries whose own stacks have neither a state nor a list any more, for example
+/// because a later deployment has adopted and deleted the leftover. Other marks lose such entries in a run for the marked stack,
+/// but under a prefix that is always denied there is none.
+async fn prune(at: Neighbourhood<'_>, paths: Vec<&str>) -> Result<()> {
+    if paths.is_empty() {
+        return Ok(());
+    }
+    // A teardown writes its list before it deletes its state, so this order misses none that began before this run.
+    let states = at.index.stacks(at.bucket, &at.run.prefix).await?;
+    let lists = at.index.leftovers.all(at.bucket, &at.run.prefix).await?;
+    let mut stacks: BTreeSet<&str> = states.iter().map(|state| state.listed.stack.as_str()).collect();
+    stacks.extend(lists.iter().map(|list| list.stack.stack.as_str()));
+    let is_over = |holder: &Holder| {
+        let is_gone = holder.stack().is_some_and(|key| key.prefix == at.run.prefix && !stacks.contains(key.stack.as_str()));
+        is_gone && holder.is_older_than(at.run)
+    };
+    let mut changes = Vec::new();
+    for path in paths {
+        changes.push(marks::change(at.bucket, path, |mark| mark.holders.retain(|holder| !is_over(holder))));
+    }
+    try_at_once(changes).await.map(drop)
+}
+
+/// Like [`write`] for the `orphans` of the run's states, which are not among its resources.
 pub(crate) async fn write_for_orphans(at: Neighbourhood<'_>, orphans: Vec<Node>) -> Result<()> {
     let graph = Graph::build(orphans)?;
     let record = plan::begin(at.run.clone(), &graph, BTreeMap::new(), Vec::new(), at.clock.now());
@@ -62,12 +87,8 @@ pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Grap
 async fn in_other_stacks(at: Neighbourhood<'_>, record: &RunRecord, outside: Option<Outside<'_>>) -> Result<Vec<MarkEntry>> {
     let Some(outside) = outside else { return Ok(Vec::new()) };
     // The states come first: a resource that leaves one meanwhile is in a list by then.
-    let states = at.states().await?.states;
-    let may_be_needed = |state: &IndexedState| match &state.content {
-        Content::Summary(entry) => outside.may_need(&entry.summary),
-        Content::Unparsed(_) | Content::Streamed(_) | Content::Withheld(_) => true,
-    };
-    let others = states.iter().filter(|(_, state)| may_be_needed(state));
+    let states = at.states().await?;
+    let others = states.that_may(|summary| outside.may_need(summary)).into_iter();
     let in_states =
         try_at_once(Vec::from_iter(others.map(|(prefix, state)| in_state(at, record, &outside, prefix, state)))).await?;
     let mut lists = if outside.may_need_a_leftover() { at.index.leftovers.with_unreadable(at.bucket).await? } else { Vec::new() };
@@ -104,16 +125,16 @@ async fn in_state(
 ) -> Result<Vec<MarkEntry>> {
     let (listed, mut needs) = (&state.listed, Vec::new());
     let key = StackKey::new(prefix, &listed.stack, listed.region.as_ref().unwrap_or(&at.run.region));
-    if matches!(state.content, Content::Streamed(_) | Content::Withheld(_)) {
-        return Ok(in_unread(record, outside, &key));
+    let mut doc = None;
+    if state.summary().is_some() {
+        let Some(object) = at.index.object(at.bucket, state).await? else { return Ok(needs) };
+        let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
+        doc = StateDoc::parse_to_read(&object.body, layout).ok();
     }
-    let Some(object) = at.index.object(at.bucket, state).await? else { return Ok(needs) };
-    let layout = if listed.legacy { Layout::Legacy } else { Layout::Regional };
-    let doc = StateDoc::parse_to_read(&object.body, layout).ok();
     if doc.is_none() {
         needs = in_unread(record, outside, &key);
     }
-    let Some(doc) = doc.or_else(|| StateDoc::recognised_in(&object.body)) else { return Ok(needs) };
+    let Some(doc) = doc.or_else(|| state.recognised()) else { return Ok(needs) };
     let nodes = Node::all([(listed.stack.as_str(), &doc)]);
     for (node, holders) in outside.needed_in(&nodes, &key.region) {
         needs.extend(mark(at, record, &key, node, holders));

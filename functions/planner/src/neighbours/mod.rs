@@ -100,8 +100,9 @@ impl Neighbourhood<'_> {
         exports: &Exports,
         inside: &Inside,
     ) -> Result<NeighbourFindings> {
-        let (run, AllStates { mut states, journals, mut warnings }) = (self.run, all);
-        let has_all_states = warnings.is_empty();
+        let run = self.run;
+        let has_all_states = all.is_whole();
+        let AllStates { mut states, journals, mut warnings, .. } = all;
         let claims = &Claims::of(nodes, &run.region, &exports.ids).in_account(&run.account).with_outputs(exports);
         // A legacy state of the same stack without a region belongs to the run.
         states.retain(|(prefix, IndexedState { listed, content })| {
@@ -169,10 +170,7 @@ impl Neighbourhood<'_> {
         // Like cdkd, Ebb takes a state without a region for one of the run's region.
         let key = StackKey::new(prefix, &listed.stack, listed.region.as_deref().unwrap_or(&self.run.region));
         let (answer, goes_too) = tokio::try_join!(self.check_state(claims, &key, state), self.goes_too(&key))?;
-        let protection = match &state.content {
-            Content::Summary(entry) => self.guardrails.protection(&listed.stack, &entry.summary),
-            _ => self.guardrails.protection(&listed.stack, &StateSummary::default()),
-        };
+        let protection = self.guardrails.protection(&listed.stack, state.summary().unwrap_or(&StateSummary::default()));
         let Comparison { overlap, imports, is_parsed, recorded_name, warning, deployed_at, data } = answer;
         let is_kept = self.is_kept_with_access(&key, &overlap).await?;
         let (StackKey { prefix, stack, .. }, region) = (key, listed.region.clone());

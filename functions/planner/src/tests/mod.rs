@@ -23,4 +23,5 @@ mod scene;
 mod shown_needs;
 mod stays_whole;
 mod sweep;
+mod unreadable_owner;
 mod waves;

@@ -18,6 +18,8 @@ use crate::record::leftovers::{Entry, Kind, Lives};
 use crate::record::same::{Known, Sameness, main_type};
 use crate::{Current, Millis, Node, Row, Run, StackKey, root_of};
 
+const UNREAD_STACK: &str = "Ebb::Unread";
+
 /// What the run that wrote an entry saw, if its kind does not tell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -109,6 +111,22 @@ impl Holder {
     #[doc(hidden)]
     pub fn behind_alias(self) -> Holder {
         Holder { key: None, alias_regions: BTreeSet::new(), ..self }
+    }
+
+    /// The entry for the mark of a whole stack whose state or list Ebb cannot read.
+    pub(crate) fn for_unread_stack(self) -> Holder {
+        Holder { marked_type: Some(UNREAD_STACK.to_owned()), ..self }
+    }
+
+    #[doc(hidden)]
+    pub fn is_for_unread_stack(&self) -> bool {
+        self.marked_type.as_deref() == Some(UNREAD_STACK)
+    }
+
+    /// Whether the last run that has written it began before `run`. The ID of a run begins with its start.
+    #[doc(hidden)]
+    pub fn is_older_than(&self, run: &Run) -> bool {
+        self.run_id < run.run_id
     }
 
     pub(crate) fn left_with_it(self) -> Holder {

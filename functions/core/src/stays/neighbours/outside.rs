@@ -88,6 +88,7 @@ impl<'a> Outside<'a> {
         let holder = |node: usize| {
             let node = self.standing_for(&self.nodes[node]);
             Holder::of(HolderKind::Dependent, &self.record.run, &node, &format!("{} may need a resource of this stack", node.id))
+                .for_unread_stack()
         };
         self.needing().into_iter().map(holder).collect()
     }
