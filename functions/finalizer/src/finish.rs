@@ -259,19 +259,9 @@ impl<'a> Finisher<'a> {
                 false => Vec::new(),
             };
             let rows = left::prune_rows(&patient, &record).await;
-            let warnings = settled
-                .warnings
-                .into_iter()
-                .chain(of_leftovers)
-                .chain(listed)
-                .chain(rows)
-                .chain(responses)
-                .chain(results)
-                .collect();
-            add_warnings(&mut record, warnings);
-            for warning in unprotected::warnings(&record) {
-                record.warn(WarningKind::LostData, &warning);
-            }
+            record.warn_all(WarningKind::General, [settled.warnings, of_leftovers, listed, rows, responses].concat());
+            record.warn_all(WarningKind::General, results);
+            record.warn_all(WarningKind::LostData, unprotected::warnings(&record));
             if let Some(run_error) = settled.not_written {
                 record.warn(
                     WarningKind::StateNotWritten,
@@ -314,11 +304,11 @@ impl<'a> Finisher<'a> {
                 set_digests(record, &files);
                 if !deleted.is_empty() {
                     let warnings = Box::pin(left::end_marks(self.bucket, record)).await;
-                    add_warnings(record, warnings);
+                    record.warn_all(WarningKind::General, warnings);
                 }
             }
             Err(run_error) => {
-                add_warnings(record, vec![format!("the state may list deleted resources: {}", run_error.message)]);
+                record.warn(WarningKind::General, &format!("the state may list deleted resources: {}", run_error.message));
             }
         }
     }
@@ -389,7 +379,7 @@ impl<'a> Finisher<'a> {
     async fn release_and_report(&self, mut record: RunRecord, etag: &str, repeated: bool) -> (RunRecord, ReportFiles) {
         let ((mut released, warnings), mut files) =
             tokio::join!(self.release(), report::write(self.bucket, &record, None, self.settings));
-        if !repeated && add_warnings(&mut record, warnings) {
+        if !repeated && record.warn_all(WarningKind::General, warnings) {
             if self.write(&record, etag).await.is_err() {
                 tracing::warn!(run = %self.run.run_id, "could not add the warnings of the release to the run's record");
             }
@@ -451,17 +441,6 @@ fn mark_removed_unless(record: &mut RunRecord, reported: Option<&ReportedError>)
             digests.removed |= removed;
         }
     }
-}
-
-/// Adds new warnings. Returns whether there were any.
-fn add_warnings(record: &mut RunRecord, warnings: Vec<String>) -> bool {
-    let before = record.warnings.len();
-    for warning in warnings.into_iter().map(|warning| text::display(&warning)) {
-        if !record.warnings.contains(&warning) {
-            record.warnings.push(warning);
-        }
-    }
-    record.warnings.len() > before
 }
 
 #[cfg(test)]

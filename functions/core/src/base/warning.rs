@@ -23,6 +23,12 @@ pub enum WarningKind {
     Unmatched,
     /// Retained resources have names that the stack's next deployment may ask for.
     RetainedNames,
+    /// A state has a schema or a field that this version of Ebb does not know.
+    UnknownState,
+    /// A delete can fail, for example because it has failed in an earlier teardown.
+    MayFail,
+    /// Something stays in AWS although neither a policy nor another stack retains it, or Ebb cannot tell whether something does.
+    NotDeleted,
     /// Any other warning.
     General,
     /// A kind that only a newer release knows.
@@ -39,9 +45,12 @@ impl WarningKind {
         match self {
             WarningKind::OtherStack | WarningKind::LostData | WarningKind::RetainedNeedsOther => 0,
             WarningKind::Unmatched => 1,
-            WarningKind::Locked | WarningKind::StateNotWritten | WarningKind::StaysForOther => 2,
-            WarningKind::General | WarningKind::Unknown => 3,
-            WarningKind::RetainedNames => 4,
+            WarningKind::Locked | WarningKind::StateNotWritten | WarningKind::UnknownState => 2,
+            WarningKind::MayFail | WarningKind::NotDeleted => 3,
+            WarningKind::General | WarningKind::Unknown => 4,
+            // The plan shows these resources anyway.
+            WarningKind::StaysForOther => 5,
+            WarningKind::RetainedNames => 6,
         }
     }
 

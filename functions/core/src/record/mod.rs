@@ -29,7 +29,7 @@ use crate::{
 };
 
 /// The record's format. A newer one is refused, and an older one is converted when it is read.
-pub const RECORD_VERSION: u64 = 5;
+pub const RECORD_VERSION: u64 = 6;
 
 #[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Default)]
@@ -376,14 +376,26 @@ impl ResourceRecord {
 }
 
 impl RunRecord {
-    /// Adds a warning that has a kind.
+    /// Adds a warning, unless the record has it. Its kind decides whether an output has room for it.
     pub fn warn(&mut self, kind: WarningKind, message: &str) {
         let message = text::display(message);
         if !self.warnings.contains(&message) {
             self.warnings.push(message.clone());
         }
-        self.kinds_of_warnings.insert(message.clone(), kind);
+        if kind != WarningKind::General {
+            self.kinds_of_warnings.insert(message.clone(), kind);
+        }
         self.warning_kinds.entry(kind).or_insert(message);
+    }
+
+    /// Returns whether one of them is new.
+    #[doc(hidden)]
+    pub fn warn_all(&mut self, kind: WarningKind, messages: impl IntoIterator<Item = String>) -> bool {
+        let before = self.warnings.len();
+        for message in messages {
+            self.warn(kind, &message);
+        }
+        self.warnings.len() > before
     }
 
     /// All warnings, each cut to `max` bytes.

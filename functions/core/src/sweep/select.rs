@@ -23,7 +23,7 @@ use super::waiting::{self, Claim, Hold, Link};
 use super::{RECORD_VERSION, Select, Sweep, cycles, together};
 use crate::base::{glob, text};
 use crate::stays::neighbours::importers;
-use crate::{Millis, Result, RunError, RunResult, StackRef, is_region, is_stack_name, root_of};
+use crate::{Millis, Result, RunError, RunResult, StackRef, WarningKind, is_region, is_stack_name, root_of};
 
 /// The forecast for the teardown of a chosen stack.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,6 +50,10 @@ pub struct Selection {
     pub excluded: Vec<Excluded>,
     /// Warnings for the report, about cycles of reads and about states that could not be read.
     pub warnings: Vec<String>,
+    /// The kinds of the warnings that are not general, by their texts.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub kinds_of_warnings: BTreeMap<String, WarningKind>,
     /// The names, patterns, exclusions and tags of `select` that match no stack here.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unmatched: Vec<Term>,
@@ -308,12 +312,20 @@ pub(super) fn settle_links(
     });
     let (chosen, execution, unmatched) = (chosen.collect(), sweep.execution.clone(), select.unmatched(trees));
     let mut selection =
-        Selection { record_version: RECORD_VERSION, execution, chosen, excluded, warnings, unmatched, stuck: Vec::new() };
+        Selection { record_version: RECORD_VERSION, execution, chosen, excluded, warnings, unmatched, ..Selection::default() };
     selection.limit(select.limit.unwrap_or(usize::MAX), "the limit of the sweep is reached");
     selection
 }
 
 impl Selection {
+    #[doc(hidden)]
+    pub fn warn(&mut self, kind: WarningKind, message: String) {
+        if kind != WarningKind::General {
+            self.kinds_of_warnings.insert(message.clone(), kind);
+        }
+        self.warnings.push(message);
+    }
+
     /// Each of the `sharers` has the stacks that record one resource. One of them gets to follow the others, so that a plan knows
     /// which teardown deletes it. A sweep without a plan needs no such order.
     #[doc(hidden)]

@@ -4,7 +4,7 @@
 use ebb_core::base::{page, text};
 use ebb_core::cdkd::state::events::failed_teardowns;
 use ebb_core::request::label;
-use ebb_core::{Bucket, ResourceRecord, Run, RunRecord, Status};
+use ebb_core::{Bucket, ResourceRecord, Run, RunRecord, Status, WarningKind};
 use ebb_store::at_once;
 
 /// How many failed teardowns are read. The newest one may have been refused or stopped before it reached the resource.
@@ -43,8 +43,7 @@ impl FailedRuns {
         if more > 0 {
             warnings.push(format!("an earlier teardown also failed at {}", page::count(more, "more resource")));
         }
-        // The execution's output shows only the first warnings.
-        plan.warnings.splice(0..0, warnings);
+        plan.warn_all(WarningKind::MayFail, warnings);
     }
 
     fn warning(&self, id: &str, planned: &ResourceRecord) -> Option<String> {

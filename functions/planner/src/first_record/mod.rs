@@ -21,7 +21,7 @@ use ebb_core::stays::leftovers::Choice;
 use ebb_core::stays::marks::{MarkedNeed, graph_with_holders};
 use ebb_core::stays::rule::orphan_key_holders;
 use ebb_core::teardown::plan;
-use ebb_core::{Code, CriticalPath, Graph, Result, RunError, RunRecord, RunResult, Status};
+use ebb_core::{Code, CriticalPath, Graph, Result, RunError, RunRecord, RunResult, Status, WarningKind};
 use ebb_store::reconcile::Files;
 
 use self::earlier_runs::{EarlierRuns, Events};
@@ -151,8 +151,8 @@ fn of_survey(at: Neighbourhood<'_>, survey: Survey, files: &mut Files) -> Begun 
     files.lives = survey.lives;
 
     let mut record = plan::begin(at.run.clone(), &survey.graph, digests, survey.orphans, at.clock.now());
-    // These warnings are first, because the execution's output shows only the first ones.
-    record.warnings.splice(0..0, unknown_fields.into_iter().chain(survey.warnings));
+    record.warn_all(WarningKind::UnknownState, unknown_fields);
+    record.warn_all(WarningKind::NotDeleted, survey.warnings);
     record.remains = survey.remains;
     record.traces.marked = survey.marks.marked;
     record.exports = survey.exports;

@@ -20,6 +20,8 @@ use crate::run_scope::Scope;
 
 /// The resources whose marks could not be written, each with a warning.
 type Unmarked = BTreeMap<String, String>;
+/// The kind of these warnings.
+const UNMARKED: WarningKind = WarningKind::LostData;
 
 /// For a sweep: marks all that the first record of a list shows. It reads from `at.bucket`, which may remember what it has read, and
 /// writes to `bucket`. Afterwards the record has only those entries as `adopted` that may leave the list, and its `traces.marks`
@@ -30,7 +32,7 @@ pub(crate) async fn of_list(
     record: &mut RunRecord,
     graph: &Graph,
     data: &DataKeys,
-) -> Result<Vec<String>> {
+) -> Result<Vec<(WarningKind, String)>> {
     if at.run.dry_run {
         return Ok(Vec::new());
     }
@@ -42,7 +44,7 @@ pub(crate) async fn of_list(
     seen.extend(of_adopted(record, graph).into_iter().chain(outside));
     let unmarked = write(at.bucket, bucket, seen).await?;
     keep_listed(record, &unmarked);
-    Ok(Vec::from_iter(BTreeSet::from_iter(unmarked.into_values())))
+    Ok(BTreeSet::from_iter(unmarked.into_values()).into_iter().map(|warning| (UNMARKED, warning)).collect())
 }
 
 /// For a run that has looked at its neighbours: marks the keys that their data names.
@@ -51,7 +53,7 @@ pub(crate) async fn of_neighbours(at: Neighbourhood<'_>, record: &mut RunRecord,
         if Scope::of(at.run) == Scope::States {
             keep_in_state(record, &id, &warning);
         }
-        record.warn(WarningKind::LostData, &warning);
+        record.warn(UNMARKED, &warning);
     }
     Ok(())
 }
@@ -63,7 +65,7 @@ pub(crate) async fn of_adoptions(at: Neighbourhood<'_>, record: &mut RunRecord, 
     }
     let unmarked = write(at.bucket, at.bucket, of_adopted(record, graph)).await?;
     keep_listed(record, &unmarked);
-    unmarked.into_values().for_each(|warning| record.warn(WarningKind::LostData, &warning));
+    record.warn_all(UNMARKED, unmarked.into_values());
     Ok(())
 }
 

@@ -3,7 +3,7 @@
 use ebb_core::stays::leftovers::{copy_holders, rows_to_save};
 use ebb_core::stays::marks::orphaned_data;
 use ebb_core::stays::rule::{orphan_key_holders, other_copy_holders, unknown_key_holders};
-use ebb_core::{Graph, Result, RunRecord};
+use ebb_core::{Graph, Result, RunRecord, WarningKind};
 use ebb_store::reconcile::Files;
 use ebb_store::{adoptable, retained, saved_rows};
 
@@ -56,9 +56,9 @@ pub(crate) async fn write(
     for (id, path) in outside {
         next.traces.marks.entry(id).or_default().insert(path);
     }
-    let warning = format!("Ebb may not write {}, so it will never delete what this run leaves", key.saved_rows(&at.run.run_id));
-    if !is_saved && !next.warnings.contains(&warning) {
-        next.warnings.push(warning);
+    if !is_saved {
+        let path = key.saved_rows(&at.run.run_id);
+        next.warn(WarningKind::NotDeleted, &format!("Ebb may not write {path}, so it will never delete what this run leaves"));
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use ebb_core::sweep::payload::{SelectRequest, Selected};
 use ebb_core::sweep::select::{Judged, pick, settle_claims, stray};
 use ebb_core::sweep::{BucketLocation, Location, Selection, Sweep, Tree, trees};
 use ebb_core::teardown::plan::LeftoverFates;
-use ebb_core::{Bucket, Caller, Result, RunResult, StackRef, compat};
+use ebb_core::{Bucket, Caller, Result, RunResult, StackRef, WarningKind, compat};
 use ebb_runtime::Failure;
 use ebb_store::if_unchanged::{self, ChangeError};
 use ebb_store::index::listed_state_accepting;
@@ -119,7 +119,9 @@ pub(super) async fn examine(
     let bucket = &ReadOnce::of(bucket);
     let Compared { verdicts, claims, mut insides } = Candidates { bucket, ..candidates }.compare(&picked, &states).await;
     let mut selection = settle_claims(sweep, &location.select, &trees, Judged { verdicts, excluded }, claims, &earlier);
-    selection.warnings.extend(warnings);
+    for warning in warnings {
+        selection.warn(WarningKind::NotDeleted, warning);
+    }
     if sweep.dry_run || earlier.plan.is_some() {
         selection.order_sharers(&insides.values().flat_map(|inside| inside.sharers.iter().cloned()).collect());
     }

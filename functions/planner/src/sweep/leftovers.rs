@@ -82,7 +82,9 @@ pub(super) async fn select(
     let judged = Judged { verdicts: forecasts.verdicts, excluded };
     let mut selection = settle_claims(sweep, &location.select, &trees, judged, Vec::new(), earlier);
     selection.unmatched = lists.slips(selection.unmatched).await?;
-    selection.warnings.extend(warnings);
+    for (kind, warning) in warnings {
+        selection.warn(kind, warning);
+    }
     for chosen in &mut selection.chosen {
         let stack = StackRef { stack: chosen.stack.clone(), region: chosen.region.clone() };
         (chosen.lost_data, chosen.deployed_at) = (forecasts.lost_data.remove(&stack).unwrap_or_default(), None);

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use ebb_core::tell::payload::CheckNext;
-use ebb_core::{Run, RunRecord, RunResult, Status};
+use ebb_core::{Run, RunRecord, RunResult, Status, WarningKind};
 use serde_json::{Value, json};
 
 use super::scene::{REGION, TABLE, deleted, deploy, row, run_of, tear_down};
@@ -187,4 +187,25 @@ async fn a_leftover_of_a_newer_schema_is_deleted_only_while_that_is_accepted() {
     let record = tear_down(&fixture, tidy(), &[]).await;
     assert_eq!(record.counts().deleted, 1);
     assert!(record.warnings[0].contains("does not know cdkd's schema 19"), "{:?}", record.warnings);
+}
+
+#[tokio::test(start_paused = true)]
+async fn ten_retained_tables_do_not_displace_the_warning_of_an_unknown_schema() {
+    let fixture = Fixture::with(&[ACCEPT_19]);
+    let mut tables = json!({});
+    let mut variables = json!({});
+    for n in 0..10 {
+        tables[format!("Table{n}")] = row(TABLE, &format!("orders-{n}"), json!({}), &[]);
+        variables[format!("TABLE_{n}")] = format!("arn:aws:dynamodb:us-east-1:123456789012:table/orders-{n}").into();
+    }
+    fixture.put(&path("Data"), &json!({"version": 19, "resources": tables}).to_string());
+    deploy(
+        &fixture,
+        "Api",
+        json!({"Fn": row("AWS::Lambda::Function", "api", json!({"Environment": {"Variables": variables}}), &[])}),
+    );
+    let shown = tear_down(&fixture, Run { dry_run: true, ..run_of("Data") }, &[]).await.sorted_warnings(300);
+    assert_eq!(shown.kinds.iter().filter(|kind| **kind == WarningKind::StaysForOther).count(), 10);
+    assert_eq!(shown.kinds[0], WarningKind::UnknownState);
+    assert!(shown.texts[0].contains("19"), "{:?}", shown.texts);
 }

@@ -55,7 +55,10 @@ pub(super) fn each(sweep: &Sweep, locations: &[LocationOutcome]) -> Vec<WarningG
                 });
             }
         }
-        all.extend(selection.warnings.iter().map(|text| of_sweep(WarningKind::General, format!("{account}{text}"))));
+        for text in &selection.warnings {
+            let kind = selection.kinds_of_warnings.get(text).copied().unwrap_or(WarningKind::General);
+            all.push(of_sweep(kind, format!("{account}{text}")));
+        }
     }
     all.sort_by_key(|warning| warning.kind.rank());
     all

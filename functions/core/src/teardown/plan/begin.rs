@@ -11,7 +11,9 @@ use crate::cdkd::state::Origin;
 use crate::graph::final_snapshot;
 use crate::record::{RECORD_VERSION, StateDigests};
 use crate::stays::rule::{Links, retain_with_survivors};
-use crate::{Code, Fate, Graph, Millis, Node, Preflight, Resource, ResourceRecord, Run, RunRecord, Status, is_custom_resource};
+use crate::{
+    Code, Fate, Graph, Millis, Node, Preflight, Resource, ResourceRecord, Run, RunRecord, Status, WarningKind, is_custom_resource,
+};
 
 /// The handler of a custom resource would use a mask as data.
 const MASKED: &str = "a property is masked or dynamic, so Ebb does not call the handler: run `cdkd destroy`, which has NoEcho values, or name it in retainResources";
@@ -45,10 +47,9 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
         retain_with_survivors(&run, &links, &mut resources, now);
     }
     existence::mark(graph, &links, &mut resources);
-    let warnings = graph.warnings.iter().cloned().chain(graph.nodes().iter().filter_map(lost_option));
     let unmatched = run.options.resource_timeout.unmatched(graph.nodes().iter().map(|node| node.row.resource_type.as_str()));
-    let warnings = unmatched.into_iter().chain(warnings).chain(remnants::snapshot_warnings(&run, graph)).collect();
-    RunRecord {
+    let snapshots: Vec<String> = remnants::snapshot_warnings(&run, graph).collect();
+    let mut record = RunRecord {
         record_version: RECORD_VERSION,
         run,
         at: now,
@@ -56,9 +57,13 @@ pub fn begin(run: Run, graph: &Graph, digests: BTreeMap<String, String>, orphans
         stacks: digests.into_iter().map(|(stack, digest)| (stack, unchanged(digest))).collect(),
         resources,
         orphans,
-        warnings,
         ..RunRecord::default()
-    }
+    };
+    record.warn_all(WarningKind::General, unmatched);
+    record.warn_all(WarningKind::General, graph.warnings.clone());
+    record.warn_all(WarningKind::MayFail, graph.nodes().iter().filter_map(lost_option));
+    record.warn_all(WarningKind::General, snapshots);
+    record
 }
 
 /// The warning about a property with which CloudFormation would delete more.

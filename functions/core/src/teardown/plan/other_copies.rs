@@ -3,11 +3,10 @@
 
 use super::plan_state::PlanState;
 use super::shared::is_shared;
-use crate::base::text;
 use crate::record::mark::OtherCopies;
 use crate::stays::marks::key_name;
 use crate::stays::rule::keys_of_copies;
-use crate::{Code, Node, Status, TaskResult};
+use crate::{Code, Node, Status, TaskResult, WarningKind};
 
 /// Records the answers of the wave `asked`. Returns whether it has retained a key.
 pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
@@ -38,7 +37,7 @@ fn keep_keys(state: &mut PlanState<'_>, data: usize, found: OtherCopies) -> bool
         state.settle(key, Status::Retained, if is_leftover { Code::StillNeeded } else { Code::HoldsRetained }, &why);
         has_retained = true;
         if found == OtherCopies::Unknown {
-            state.record.warnings.insert(0, text::display(&format!("{id} is retained, because it {why}")));
+            state.record.warn(WarningKind::NotDeleted, &format!("{id} is retained, because it {why}"));
         }
     }
     has_retained

@@ -4,7 +4,7 @@
 use super::plan_state::PlanState;
 use crate::base::text;
 use crate::request::short_id;
-use crate::{Graph, Run, Status, TaskOutcome, TaskResult};
+use crate::{Graph, Run, Status, TaskOutcome, TaskResult, WarningKind};
 
 /// Retains such a remnant if its provider has skipped it. Returns whether it does.
 pub(super) fn leave(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> bool {
@@ -16,7 +16,7 @@ pub(super) fn leave(state: &mut PlanState<'_>, node: usize, result: &TaskResult)
     state.set(node, Status::Waiting);
     state.set(node, Status::Retained);
     let warning = format!("{} stays: {}", state.id(node), result.message.as_deref().unwrap_or_default());
-    state.record.warnings.push(text::display(&warning));
+    state.record.warn(WarningKind::NotDeleted, &warning);
     true
 }
 

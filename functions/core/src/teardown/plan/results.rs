@@ -8,7 +8,7 @@ use super::polling::{poll_delay, spread};
 use super::{DRAIN, bound, helpers, last_call, remnants};
 use crate::base::text;
 use crate::teardown::call::not_checked;
-use crate::{Code, Millis, Preflight, Reason, RunRecord, Status, TaskOutcome, TaskResult};
+use crate::{Code, Millis, Preflight, Reason, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
 
 /// How often the worker of a resource may crash. After one more crash, the resource has failed.
 const MAX_CRASHES: u32 = 3;
@@ -86,7 +86,7 @@ fn apply_one(state: &mut PlanState<'_>, node: usize, result: &TaskResult) -> Opt
         TaskOutcome::Deleted => {
             state.row_mut(node)?.already = result.already;
             let unlisted = state.row(node)?.blockers.warning_of_unlisted(state.id(node));
-            state.record.warnings.extend(unlisted);
+            state.record.warn_all(WarningKind::NotDeleted, unlisted);
             state.set(node, Status::Deleted);
         }
         TaskOutcome::Skipped => state.set(node, Status::Skipped),

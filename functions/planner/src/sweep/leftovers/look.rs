@@ -10,7 +10,7 @@ use ebb_core::record::leftovers::{List, Update};
 use ebb_core::sweep::Tree;
 use ebb_core::sweep::leftovers::pick_lists;
 use ebb_core::teardown::plan::LeftoverFates;
-use ebb_core::{Graph, Result, Run, RunRecord, RunResult};
+use ebb_core::{Graph, Result, Run, RunRecord, RunResult, WarningKind};
 use ebb_store::{at_once, leftovers, retained};
 
 use super::forecast::Going;
@@ -31,17 +31,18 @@ pub(super) enum Prospect {
     Deletes(usize),
 }
 
+type Warning = (WarningKind, String);
+
 struct Seen {
     prospect: Prospect,
     fates: LeftoverFates,
     /// The list with what the sweep has noted, if that is anything. A dry run decides by it, too.
     noted: Option<List>,
-    warnings: Vec<String>,
+    warnings: Vec<Warning>,
 }
 
 impl Lists<'_> {
-    /// Returns warnings.
-    pub(super) async fn look_at_all(&self, all: &mut [Listed]) -> Result<Vec<String>> {
+    pub(super) async fn look_at_all(&self, all: &mut [Listed]) -> Result<Vec<Warning>> {
         let trees: Vec<Tree> = all.iter().map(Listed::tree).collect();
         let (picked, _) = pick_lists(&trees, &self.location.select, self.sweep.timestamp);
         let looks: Vec<_> = picked.iter().map(|&at| self.look(&all[at])).collect();
@@ -55,9 +56,9 @@ impl Lists<'_> {
                         listed.list = Ok(Arc::new(noted));
                     }
                     let place = format!("{} in {}", listed.stack.stack, listed.stack.region);
-                    warnings.extend(
-                        seen.warnings.iter().map(|warning| ebb_core::base::text::display(&format!("{place}: {warning}"))),
-                    );
+                    for (kind, warning) in seen.warnings {
+                        warnings.push((kind, ebb_core::base::text::display(&format!("{place}: {warning}"))));
+                    }
                 }
                 Err(passing) if passing.run_result == RunResult::Error => return Err(passing),
                 // The forecast of a due list gets the same error, and reports it.
@@ -82,7 +83,9 @@ impl Lists<'_> {
         }
         if let Some(bucket) = self.writable {
             let key = run.key();
-            warnings.extend(retry_transient(clock, || leftovers::note(bucket, clock, &key, list, &update)).await?);
+            for warning in retry_transient(clock, || leftovers::note(bucket, clock, &key, list, &update)).await? {
+                warnings.push((WarningKind::General, warning));
+            }
         }
         let noted = update.is_needed().then(|| {
             let mut noted = List::clone(list);
@@ -93,7 +96,7 @@ impl Lists<'_> {
     }
 
     /// The first record of a run for the list. Its `adopted` has only the entries that may end, because their marks are written.
-    async fn first_record_with_marks(&self, run: &Run, list: &List, warnings: &mut Vec<String>) -> Result<(RunRecord, Graph)> {
+    async fn first_record_with_marks(&self, run: &Run, list: &List, warnings: &mut Vec<Warning>) -> Result<(RunRecord, Graph)> {
         let at = self.deps.neighbourhood(self.bucket, run);
         let states = self.states.get_or_try_init(|| retry_transient(at.clock, || at.states())).await?;
         let mut survey = retry_transient(at.clock, || Box::pin(survey_of_states(at, list, states))).await?;
