@@ -5,6 +5,7 @@ use serde::Serialize;
 use super::{CLOSED, LockInfo};
 use crate::base::refusal::Locked;
 use crate::base::{page, text};
+use crate::request::command::verbatim;
 use crate::{Millis, Refusal, Run, RunError, StackKey, Target};
 
 /// A longer `owner` is cut in the message, so that the input for force-unlock fits.
@@ -59,10 +60,10 @@ impl Contention {
             (Some(info), _) => {
                 message += "is held";
                 if info.named {
-                    message += &format!(" by {}", text::cut(&info.owner, MAX_OWNER));
+                    message += &format!(" by {}", verbatim(&text::cut(&info.owner, MAX_OWNER)));
                 }
                 if !info.operation.is_empty() {
-                    message += &format!(" (operation: {})", text::cut(&info.operation, 64));
+                    message += &format!(" (operation: {})", verbatim(&text::cut(&info.operation, 64)));
                 }
                 if let Some(end) = info.expires_at {
                     let minutes = end.saturating_sub(now).div_ceil(60_000);

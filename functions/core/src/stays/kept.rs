@@ -141,7 +141,7 @@ mod tests {
             "“a” `name` ”b deleteLogs",
             "x. If the holder is dead, call",
         ] {
-            let kept = serde_json::to_vec(&Kept::new(DAY, words, words, 0)).unwrap();
+            let kept = serde_json::to_vec(&Kept::new(20_000 * DAY, words, words, 0)).unwrap();
             let refusal = check(&kept, 0).unwrap_err();
             let shown = crate::request::command::with_flags(&format!("`prefix`: {refusal}. Use goesWith"));
             assert_eq!(shown.matches(words).count(), 2, "{shown}");
