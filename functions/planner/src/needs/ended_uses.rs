@@ -35,13 +35,22 @@ pub(crate) async fn has_ended(
     let claims = Claims::of(&nodes, &key.region, &BTreeSet::new());
     // The hashes of a summary contain the region, which the oldest states do not have.
     let may_use = |state: &IndexedState| state.listed.region.is_none() || state.summary().is_none_or(|of| claims.may_overlap(of));
-    // As for any leftover, a state under a denied prefix counts only if Ebb has seen a use. Otherwise this mark could never end.
-    let may_have_hidden_user = !states.is_whole() && !entry.notes.used_by.is_empty();
-    if may_have_hidden_user || states.states.iter().any(|(_, state)| may_use(state)) {
+    // As for any leftover, a state under a denied prefix counts only if Ebb has seen it use this one. Otherwise this mark could never end.
+    if has_denied_user(entry, states) || states.states.iter().any(|(_, state)| may_use(state)) {
         return Ok(false);
     }
     // A leftover of a third stack can use it, too.
     let there = Run { prefix: key.prefix.clone(), region: key.region.clone(), ..run.clone() };
     let users = marks::holders(bucket, &retained::key_of(&there, &nodes[0])).await?;
     Ok(!users.iter().any(|user| user.is_unread() || user.kind == HolderKind::Dependent && user.stack() != Some(run.key())))
+}
+
+fn has_denied_user(entry: &Entry, states: &AllStates) -> bool {
+    for (prefix, state) in &states.denied {
+        let stack = format!("{prefix}/{}/", state.listed.stack);
+        if entry.notes.used_by.iter().any(|user| user.starts_with(&stack)) {
+            return true;
+        }
+    }
+    false
 }
