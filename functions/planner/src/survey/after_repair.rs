@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use ebb_core::record::mark::Holder;
 use ebb_core::request::OnlyLeftovers;
 use ebb_core::teardown::plan::with_all_survivors;
-use ebb_core::{Options, Result, Run, StackKey};
+use ebb_core::{Options, Result, Run, RunError, RunResult, StackKey};
 use ebb_store::retained::{self, Unwritten};
 use ebb_store::{leftovers, marks};
 
@@ -25,7 +25,7 @@ pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::Listed) -> Re
     }
     let holders = marks::holders(at.bucket, &path).await?;
     for key in holders.iter().filter_map(Holder::stack).collect::<BTreeSet<_>>() {
-        let list = leftovers::read(at.bucket, &key).await.map_err(leftovers::unusable)?;
+        let list = leftovers::read(at.bucket, &key).await.map_err(|error| with_way_out(leftovers::unusable(error), &path))?;
         let run = look_at_leftovers(key, at.run);
         let at = Neighbourhood { run: &run, ..at };
         let survey = survey_of_states(at, &list, &at.states().await?).await?;
@@ -35,6 +35,15 @@ pub(crate) async fn find(at: Neighbourhood<'_>, listed: &retained::Listed) -> Re
         }
     }
     Ok(unwritten)
+}
+
+/// The list can be that of another team, which this role may never read.
+fn with_way_out(error: RunError, mark: &str) -> RunError {
+    if error.run_result != RunResult::AccessDenied {
+        return error;
+    }
+    let way_out = format!("Let Ebb read that list. If they need nothing of this stack, delete the object {mark} instead");
+    error.run_result.because(format!("{}. These leftovers may need a resource of this stack. {way_out}", error.message))
 }
 
 /// Without options, a run for leftovers retains all that their teardown has retained.

@@ -151,3 +151,25 @@ async fn such_a_mark_does_not_collect_the_data_that_later_deployments_have_delet
     let marks = marks(&fixture);
     assert_eq!(["Stays/", "Adopted/", "Next/"].map(|stack| marks.contains(stack)), [true, false, true], "{marks}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_marked_stack_that_may_not_read_the_list_is_refused_with_two_ways_out() {
+    let read_list = "GET ebb/leftovers/cdkd/Preview/us-east-1.json";
+    for deletes_mark in [true, false] {
+        let fixture = with_denied_prefix();
+        leave(&fixture, "Preview", &needs()[2].0).await;
+        fixture.fail("GET secret/Other/us-east-1/state.json".into(), 0, BucketErrorKind::Denied);
+        fixture.fail(read_list.into(), 999, BucketErrorKind::Denied);
+        let other = Run { prefix: "secret".into(), ..run_of("Other") };
+        let mark = ebb_store::retained::mark_of_unread(&other.key());
+        let refusal = tear_down(&fixture, other.clone(), &[]).await.run_error.unwrap();
+        assert!(refusal.run_result == RunResult::AccessDenied && refusal.message.contains(&mark), "{refusal}");
+
+        if deletes_mark {
+            fixture.bucket.memory.raw_delete(&mark);
+        } else {
+            fixture.fail(read_list.into(), 0, BucketErrorKind::Denied);
+        }
+        assert_eq!(tear_down(&fixture, other, &[]).await.ended.unwrap().result, RunResult::Empty);
+    }
+}
