@@ -1,6 +1,6 @@
 //! Tells the keys of Ebb's stacks from those that AWS manages, among the keys that only `observedProperties` name. The ARN of
 //! `aws/rds` looks like that of any other key, so only a state or a list that has a key shows that it needs a mark. While Ebb
-//! cannot read one of them, every such key gets a mark, which ends with its data.
+//! cannot read one of them, every such key gets a mark.
 
 use std::collections::BTreeSet;
 
