@@ -62,6 +62,11 @@ def write_zip(path, program):
 def main(folder, *patterns):
     folder = pathlib.Path(folder)
     folder.mkdir(parents=True, exist_ok=True)
+    own = {f"{function}-{architecture}.zip" for function in FUNCTIONS for architecture in ARCHITECTURES.values()}
+    foreign = sorted({path.name for path in folder.glob("*.zip")} - own)
+    if foreign:
+        # It cannot stay there either, because infra/deploy uploads every file of the folder.
+        sys.exit(f"Ebb has not made {folder / foreign[0]}. Move that file, or set CARGO_TARGET_DIR to a folder that does not exist yet.")
     for old in folder.glob("*.zip"):
         old.unlink()
     for pattern in patterns:

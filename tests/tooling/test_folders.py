@@ -11,6 +11,7 @@ from scripts import ROOT, run, script
 
 # Now, because the end-to-end tests put a cargo that refuses to build into the PATH of this process.
 CARGO = shutil.which("cargo") or "cargo"
+PATH = os.environ["PATH"]
 VERSION = tomllib.loads((ROOT / "Cargo.toml").read_text())["workspace"]["package"]["version"]
 DEFAULTS = {"CARGO_TARGET_DIR": ".cache/ebb/target", "EBB_VENV": ".cache/ebb/venv"}
 # It makes environments and releases, and does nothing else.
@@ -129,6 +130,16 @@ def test_an_interrupted_release_is_replaced_in_a_target_folder_of_the_user(user,
     assert user("infra/build", "templates", CARGO_TARGET_DIR=mine.parent).returncode == 0
     rest = notes_in(mine.parent / f"dist/ebb-{VERSION}-dev")
     assert user("infra/build", "release", CARGO_TARGET_DIR=mine.parent).returncode == 0 and mine.exists() and not rest.exists()
+
+
+def test_a_build_removes_only_the_zips_of_an_earlier_build(tmp_path):
+    mine, earlier = tmp_path / "photos.zip", tmp_path / "worker-arm64.zip"
+    mine.touch()
+    earlier.touch()
+    done = run(sys.executable, "-B", "infra/package.py", tmp_path)
+    assert done.returncode == 1 and f"Ebb has not made {mine}. Move" in done.stderr and mine.exists() and earlier.exists()
+    mine.unlink()
+    assert run(sys.executable, "-B", "infra/package.py", tmp_path, PATH=PATH).returncode == 0 and not earlier.exists()
 
 
 def test_the_mutants_empty_only_their_own_folder(user, tmp_path):
