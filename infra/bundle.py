@@ -16,7 +16,7 @@ from package import built_for
 HERE = Path(__file__).resolve().parent
 # What only a build needs.
 NOT_INSTALLER = ("__pycache__", "*.asl.json", "*.txt", "build", "bundle.py", "cdk", "check.py", "dependencies.py", "package.py", "policies",
-                 "README.md", "render.py", "templates.py")
+                 "protect_tag.py", "README.md", "render.py", "templates.py")
 # The messages of the installer and of the command name pages of the docs.
 DOCUMENTS = ("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE")
 # SHA256SUMS names what infra/deploy downloads and uploads, so the other files cannot be in it.
