@@ -183,7 +183,7 @@ impl Entry {
             Some(LeftBy::SparedLogs) => never(Code::Retained, "deleteLogs spares it"),
             Some(LeftBy::Orphan) if self.facts.confirmable => Some(Bar::new(
                 Code::Retained,
-                format!("{ONLY_IF_CONFIRMED}: someone may have taken it out of the stack to save it"),
+                format!("{ONLY_IF_CONFIRMED}: someone may have taken it out of the stack to save it, or reused its name"),
             )),
             Some(LeftBy::Orphan) if self.facts.was_candidate => never(Code::Retained, &self.why),
             Some(LeftBy::Orphan | LeftBy::LeftBehind) => never(Code::Retained, "it is an orphan, which may be someone else's"),
