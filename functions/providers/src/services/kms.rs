@@ -10,8 +10,8 @@ use crate::prelude::*;
 /// How long the grants of the stack's own roles may outlive them.
 const GRANTS_END: Duration = Duration::from_secs(300);
 
-/// The waiting period in days for a key without a usable recorded one.
-const DEFAULT_WAITING_PERIOD: i32 = 7;
+/// The waiting period in days for a key without a usable recorded one, as in CloudFormation. Waiting costs nothing.
+const DEFAULT_WAITING_PERIOD: i32 = 30;
 
 pub(crate) async fn key(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     same_region(&r.physical_id, cx)?;
@@ -120,15 +120,15 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_key_is_scheduled_with_its_recorded_waiting_period_or_seven_days() {
+    async fn a_key_is_scheduled_with_its_recorded_waiting_period_or_thirty_days() {
         let periods: &[(Value, i32)] = &[
-            (json!({}), 7),
-            (json!(30), 30),
+            (json!({}), 30),
+            (json!(7), 7),
             (json!("14"), 14),
-            (json!("***"), 7),
-            (json!(90), 7),
-            (json!(0), 7),
-            (Value::Null, 7),
+            (json!("***"), 30),
+            (json!(90), 30),
+            (json!(0), 30),
+            (Value::Null, 30),
         ];
         for (recorded, days) in periods {
             let script = without_grants().json(
