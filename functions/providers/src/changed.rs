@@ -142,15 +142,64 @@ async fn cloud_control_says_when_a_resource_was_created() {
     assert_eq!(refused.reason, Code::CreatedAgain);
 }
 
+/// Each with its service, its attribute in cdkd's providers, and its member in the answers of RDS.
+const DATABASES: [(&str, &str, &str, &str); 4] = [
+    ("RDS", "DBInstance", "DbiResourceId", "DbiResourceId"),
+    ("RDS", "DBCluster", "DBClusterResourceId", "DbClusterResourceId"),
+    ("DocDB", "DBCluster", "ClusterResourceId", "DbClusterResourceId"),
+    ("Neptune", "DBCluster", "ClusterResourceId", "DbClusterResourceId"),
+];
+
+#[tokio::test]
+async fn a_renamed_database_exists_and_is_never_deleted_or_forgotten() {
+    for (service, noun, attribute, tag) in DATABASES {
+        let found = format!("<{noun}s><{noun}><{noun}Identifier>saved</{noun}Identifier><{tag}>id-1</{tag}></{noun}></{noun}s>");
+        // Without the time of the deployment, as with a confirmation, nothing is compared before the delete.
+        for (recorded, deployed_at, stays) in [("id-1", 1, true), ("id-1", 0, true), ("id-2", 1, false)] {
+            let mut bench = Bench::new(&format!("AWS::{service}::{noun}"), "orders", json!({}));
+            bench.deployed_at = deployed_at;
+            bench.resource.attributes.insert(attribute.into(), json!(recorded));
+            let script = Script::answers_nothing().answering(&format!("Describe{noun}s"), &found);
+            let progress = bench.delete(&script).await.unwrap();
+            assert_eq!(matches!(progress, Progress::Skipped { .. }), stays, "{service} {noun} {progress:?}");
+            assert_eq!((bench.exists(&script).await, script.changes().len()), (Ok(stays), 0));
+        }
+    }
+}
+
+// The forms are those of cdkd's `recorded-identity-attributes.ts`. A later deployment has written the state, so no date tells.
+#[tokio::test]
+async fn a_recorded_time_of_creation_tells_a_namesake() {
+    const GROUP: &str = "arn:aws:logs:us-east-1:123456789012:log-group:orders";
+    const MACHINE: &str = "arn:aws:states:us-east-1:123456789012:stateMachine:orders";
+    let group = json!({"logGroupName": "orders", "logGroupArn": GROUP, "creationTime": 1_763_694_245_678_u64});
+    let script = Script::answers_nothing()
+        .answering("DescribeRepositories", json!({"repositories": [{"createdAt": 1_763_694_245.678}]}))
+        .answering("DescribeStateMachine", json!({"creationDate": 1_763_694_245.678}))
+        .answering("DescribeLogGroups", json!({"logGroups": [group]}));
+    for (name, id, attribute, own) in [
+        ("AWS::ECR::Repository", "orders", "CreatedAt", "2025-11-21T03:04:05Z".to_owned()),
+        ("AWS::StepFunctions::StateMachine", MACHINE, "CreationDate", "2025-11-21T03:04:05Z".to_owned()),
+        ("AWS::Logs::LogGroup", "orders", "LogGroupIdentity", format!("{GROUP}@1763694245678")),
+    ] {
+        let earlier = own.replace("-11-", "-10-").replace("@1763", "@1762");
+        for (recorded, is_namesake) in [(own, false), (earlier, true)] {
+            let mut bench = Bench::new(name, id, json!({}));
+            bench.deployed_at = 1_764_500_000_000;
+            bench.resource.attributes.insert(attribute.into(), json!(recorded));
+            let answer = bench.delete(&script).await;
+            assert_eq!(answer.is_err_and(|error| error.reason == Code::CreatedAgain), is_namesake, "{name} {recorded}");
+        }
+    }
+}
+
 /// The date alone would allow an instance that was created again within an hour of the deployment.
 #[tokio::test]
 async fn a_database_with_another_resource_id_is_not_the_recorded_one() {
-    for (noun, attribute, tag) in
-        [("DBInstance", "DbiResourceId", "DbiResourceId"), ("DBCluster", "DBClusterResourceId", "DbClusterResourceId")]
-    {
+    for (service, noun, attribute, tag) in DATABASES {
         let found = format!("<{noun}s><{noun}><{noun}Identifier>orders</{noun}Identifier><{tag}>id-2</{tag}></{noun}></{noun}s>");
         for (recorded, is_own) in [("id-1", false), ("id-2", true), ("", true)] {
-            let mut bench = Bench::new(&format!("AWS::RDS::{noun}"), "orders", json!({}));
+            let mut bench = Bench::new(&format!("AWS::{service}::{noun}"), "orders", json!({}));
             bench.deployed_at = 1_764_500_000_000;
             bench.resource.attributes.insert(attribute.into(), json!(recorded));
             let script = Script::answers_nothing().answering(&format!("Describe{noun}s"), &found);

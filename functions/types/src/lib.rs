@@ -25,6 +25,8 @@ pub mod parts;
 pub mod registry;
 pub mod rights;
 mod services;
+#[doc(hidden)]
+pub mod unique_ids;
 pub mod way_out;
 
 use std::collections::HashMap;

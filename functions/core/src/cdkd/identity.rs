@@ -91,24 +91,21 @@ pub(crate) fn identity_hashes(row: &Row, region: &str) -> BTreeSet<Hash> {
     identities(row, region).iter().map(Identity::hash).collect()
 }
 
-/// The attribute with an ID that AWS never uses again, and that providers compare with AWS's.
-pub(crate) fn unique_id_attribute(resource_type: &str) -> Option<&'static str> {
-    Some(match resource_type {
-        "AWS::DocDB::DBCluster" | "AWS::Neptune::DBCluster" | "AWS::RDS::DBCluster" => "DBClusterResourceId",
-        "AWS::DynamoDB::GlobalTable" | "AWS::DynamoDB::Table" => "TableId",
-        "AWS::IAM::Group" => "GroupId",
-        "AWS::IAM::InstanceProfile" => "InstanceProfileId",
-        "AWS::IAM::ManagedPolicy" => "PolicyId",
-        "AWS::IAM::Role" => "RoleId",
-        "AWS::IAM::User" => "UserId",
-        "AWS::RDS::DBInstance" => "DbiResourceId",
-        _ => return None,
-    })
+/// The ID that AWS never uses again, if the record has it.
+pub(crate) fn unique_id(row: &Row) -> Option<&str> {
+    unique_id_among(&row.resource_type, &row.attributes)
 }
 
-/// That ID, if the record has it.
-pub(crate) fn unique_id(row: &Row) -> Option<&str> {
-    row.attributes.get(unique_id_attribute(&row.resource_type)?)?.as_str().filter(|id| !id.is_empty() && !is_masked(id))
+fn unique_id_among<'a>(resource_type: &str, attributes: &'a serde_json::Map<String, Value>) -> Option<&'a str> {
+    attributes.get(ebb_types::unique_ids::attribute(resource_type)?)?.as_str().filter(|id| !id.is_empty() && !is_masked(id))
+}
+
+impl crate::Resource {
+    /// The ID that AWS never uses again, if the record has it.
+    #[doc(hidden)]
+    pub fn unique_id(&self) -> Option<&str> {
+        unique_id_among(&self.resource_type, &self.attributes)
+    }
 }
 
 /// The properties that make a recorded id unique: the other fields of the type's identifier.

@@ -5,7 +5,7 @@ mod same_value;
 
 use serde_json::Value;
 
-use crate::base::page;
+use crate::base::{page, text};
 use crate::cdkd::state::Proof;
 use crate::{Code, Context, DeleteError, Millis, ProvisionedBy, Resource, is_masked};
 
@@ -33,6 +33,20 @@ impl Current {
 
     pub fn unique(at: Option<Millis>, attribute: &'static str, id: &str) -> Self {
         Current { unique_id: Some((attribute, id.to_owned())), ..Current::created(at) }
+    }
+
+    /// `id` is the value of the type's attribute in [`ebb_types::unique_ids`].
+    #[doc(hidden)]
+    pub fn identified(resource: &Resource, at: Option<Millis>, id: Option<&str>) -> Self {
+        let attribute = ebb_types::unique_ids::attribute(&resource.resource_type);
+        Current { unique_id: attribute.zip(id.map(str::to_owned)), ..Current::created(at) }
+    }
+
+    /// For a type whose unique ID is its time of creation in whole seconds: `2026-11-21T03:04:05Z`.
+    #[doc(hidden)]
+    pub fn identified_by_time(resource: &Resource, at: Option<Millis>) -> Self {
+        let id = at.map(|at| text::iso(at - at % 1000).replace(".000Z", "Z"));
+        Current::identified(resource, at, id.as_deref())
     }
 
     pub fn setting(values: impl IntoIterator<Item = Value>) -> Self {

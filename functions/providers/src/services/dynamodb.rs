@@ -33,7 +33,7 @@ async fn describe(table: &str, aws: &Clients) -> Result<TableDescription, CallEr
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(name(r, cx)?, cx.aws).await?;
     let created_at = found.creation_date_time().and_then(millis);
-    let current = found.table_id().map_or(Current::created(created_at), |id| Current::unique(created_at, "TableId", id));
+    let current = Current::identified(r, created_at, found.table_id());
     Ok(Current { key: found.sse_description.and_then(|sse| sse.kms_master_key_arn), ..current })
 }
 

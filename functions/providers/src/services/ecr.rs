@@ -46,7 +46,10 @@ pub(crate) async fn repository(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = cx.aws.ecr().describe_repositories().repository_names(name(r, cx)?).send().await?;
-    Ok(Current::created(found.repositories().first().and_then(|repository| repository.created_at()).and_then(millis)))
+    Ok(Current::identified_by_time(
+        r,
+        found.repositories().first().and_then(|repository| repository.created_at()).and_then(millis),
+    ))
 }
 
 pub(crate) async fn contents<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {

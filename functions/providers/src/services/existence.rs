@@ -103,6 +103,8 @@ async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
         "AWS::Route53::RecordSetGroup" => super::route53::record_set_group::exists(r, cx).await,
         #[cfg(feature = "all-services")]
         "AWS::S3Tables::Namespace" | "AWS::S3Tables::Table" => super::s3_tables::read(r, cx).await.map(|()| true),
+        #[cfg(feature = "all-services")]
+        name if name.ends_with("::DBCluster") || name.ends_with("::DBInstance") => super::rds::database::exists(r, cx).await,
         name if READ_BY_AGE.contains(&name) => match super::current(r, cx) {
             Some(current) => found(current.await),
             None => poll(r, cx).await,

@@ -30,7 +30,11 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     if group_name(r, cx)?.starts_with("/aws/") && !super::leftovers::is_leftover(r) {
         return Ok(Current::default());
     }
-    Ok(Current::created(find(r, cx).await?.and_then(|group| group.creation_time()?.try_into().ok())))
+    let Some(group) = find(r, cx).await? else { return Ok(Current::default()) };
+    let created_at: Option<Millis> = group.creation_time().and_then(|at| at.try_into().ok());
+    let arn = group.log_group_arn().or(group.arn().map(|arn| arn.trim_end_matches(":*")));
+    let id = arn.zip(created_at).map(|(arn, at)| format!("{arn}@{at}"));
+    Ok(Current::identified(r, created_at, id.as_deref()))
 }
 
 /// A missing group has no protection.

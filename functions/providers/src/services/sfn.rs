@@ -31,7 +31,7 @@ pub(crate) async fn state_machine(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
 
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let found = describe(&r.physical_id, cx).send().await?;
-    Ok(Current::created(millis(found.creation_date())))
+    Ok(Current::identified_by_time(r, millis(found.creation_date())))
 }
 
 pub(crate) async fn current_activity(r: &Resource, cx: &Cx<'_>) -> Result<Current> {

@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::{Holder, HolderKind, Mark};
 use crate::base::execution::{is_run_id, run_id};
 use crate::cdkd::id_case::is_same_id;
-use crate::cdkd::identity::{identity_hashes, unique_id_attribute};
+use crate::cdkd::identity::identity_hashes;
 use crate::record::leftovers::{Entry, Kind, Lives};
 use crate::record::same::{Known, Sameness, main_type};
 use crate::{Current, Millis, Node, Row, Run, StackKey, root_of};
@@ -254,7 +254,8 @@ impl Holder {
     /// Its resource, if the ID alone addresses that.
     pub(super) fn addressed(&self) -> Option<Row> {
         let mut row = self.row();
-        let unique_id = unique_id_attribute(&self.resource_type).zip(self.unique_id.as_deref()).filter(|_| self.leaves_copies());
+        let unique_id =
+            ebb_types::unique_ids::attribute(&self.resource_type).zip(self.unique_id.as_deref()).filter(|_| self.leaves_copies());
         row.attributes.extend(unique_id.map(|(attribute, id)| (attribute.to_owned(), id.into())));
         (!self.identities.is_empty() && self.identities == identity_hashes(&row, &self.region)).then_some(row)
     }

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 
 use super::needs::{FoundAs, replica_regions};
 use super::{Holder, HolderKind};
-use crate::cdkd::identity::unique_id_attribute;
 use crate::{Node, Row, Run};
 
 /// What a check has found of the snapshots and backups that outlive a resource, unless AWS has said that there are none.
@@ -54,7 +53,7 @@ impl Holder {
     #[doc(hidden)]
     pub fn source(&self) -> Row {
         let mut row = self.row();
-        let unique_id = unique_id_attribute(&self.resource_type).zip(self.unique_id.as_deref());
+        let unique_id = ebb_types::unique_ids::attribute(&self.resource_type).zip(self.unique_id.as_deref());
         row.attributes.extend(unique_id.map(|(attribute, id)| (attribute.to_owned(), id.into())));
         row
     }

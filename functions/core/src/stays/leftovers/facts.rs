@@ -120,7 +120,7 @@ pub(crate) fn words(row: &Row, region: &str) -> BTreeSet<Hash> {
 fn unique_id(row: &Row) -> Option<UniqueId> {
     let (attribute, value) = match row.resource_type.as_str() {
         "AWS::KMS::Alias" => ("TargetKeyId", key_id(row.properties.get("TargetKeyId")?.as_str()?)?),
-        name => (identity::unique_id_attribute(name)?, identity::unique_id(row)?),
+        name => (ebb_types::unique_ids::attribute(name)?, identity::unique_id(row)?),
     };
     Some(UniqueId { attribute: attribute.to_owned(), value: text::display(value) })
 }

@@ -6,26 +6,26 @@ use crate::prelude::*;
 
 pub(crate) async fn role(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_role().role_name(recorded_name(r)?).send().await?;
-    let found = answer.role.map(|role| Current::unique(millis(role.create_date()), "RoleId", role.role_id()));
+    let found = answer.role.map(|role| Current::identified(r, millis(role.create_date()), Some(role.role_id())));
     Ok(found.unwrap_or_default())
 }
 
 pub(crate) async fn user(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_user().user_name(recorded_name(r)?).send().await?;
-    let found = answer.user.map(|user| Current::unique(millis(user.create_date()), "UserId", user.user_id()));
+    let found = answer.user.map(|user| Current::identified(r, millis(user.create_date()), Some(user.user_id())));
     Ok(found.unwrap_or_default())
 }
 
 pub(crate) async fn group(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_group().group_name(recorded_name(r)?).max_items(1).send().await?;
-    let found = answer.group.map(|group| Current::unique(millis(group.create_date()), "GroupId", group.group_id()));
+    let found = answer.group.map(|group| Current::identified(r, millis(group.create_date()), Some(group.group_id())));
     Ok(found.unwrap_or_default())
 }
 
 pub(crate) async fn instance_profile(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let answer = cx.aws.iam().get_instance_profile().instance_profile_name(recorded_name(r)?).send().await?;
     let of = |profile: aws_sdk_iam::types::InstanceProfile| {
-        Current::unique(millis(profile.create_date()), "InstanceProfileId", profile.instance_profile_id())
+        Current::identified(r, millis(profile.create_date()), Some(profile.instance_profile_id()))
     };
     Ok(answer.instance_profile.map(of).unwrap_or_default())
 }
@@ -35,7 +35,7 @@ pub(crate) async fn managed_policy(r: &Resource, cx: &Cx<'_>) -> Result<Current>
         return Ok(Current::default());
     };
     let created_at = policy.create_date().and_then(millis);
-    Ok(policy.policy_id().map_or(Current::created(created_at), |id| Current::unique(created_at, "PolicyId", id)))
+    Ok(Current::identified(r, created_at, policy.policy_id()))
 }
 
 /// The documents of an inline policy in its roles, groups and users.

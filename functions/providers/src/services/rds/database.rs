@@ -17,6 +17,11 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let kind = Kind::of(r);
     let id = kind.id(r, cx)?;
     let Some(database) = kind.find(id, cx).await? else {
+        if !cx.is_requested()
+            && let Some(why) = renamed(r, cx).await?
+        {
+            return Err(ProviderError::skip(Code::MissingAddress, why));
+        }
         return Ok(match callback_context::get(cx, REPLICA) {
             Some(_) => Progress::deleted_with(NO_SNAPSHOT),
             None => Progress::AlreadyGone,
@@ -80,10 +85,25 @@ async fn send_delete(kind: &Kind, r: &Resource, snapshot: Option<&str>, database
 
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let kind = Kind::of(r);
-    let found = kind.find(kind.id(r, cx)?, cx).await?;
-    Ok(found
-        .map(|found| Current { unique_id: found.unique_id, key: found.key, ..Current::created(found.created_at) })
-        .unwrap_or_default())
+    let id = kind.id(r, cx)?;
+    if let Some(found) = kind.find(id, cx).await? {
+        return Ok(Current { key: found.key, ..Current::identified(r, found.created_at, found.unique_id.as_deref()) });
+    }
+    match renamed(r, cx).await? {
+        Some(why) => Err(ProviderError::refuse(Code::Changed, why)),
+        None => Ok(Current::default()),
+    }
+}
+
+pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
+    let kind = Kind::of(r);
+    Ok(kind.find(kind.id(r, cx)?, cx).await?.is_some() || kind.name_by_unique_id(r, cx).await?.is_some())
+}
+
+/// For a database that AWS does not find by its name: why it stays, if someone has renamed it. People do that to save it.
+async fn renamed(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
+    let name = Kind::of(r).name_by_unique_id(r, cx).await?;
+    Ok(name.map(|name| format!("someone has renamed the database to {name}, and Ebb deletes none under another name")))
 }
 
 /// Nothing protects a database that is being deleted.

@@ -20,8 +20,8 @@ pub(super) const SNAPSHOT_EXISTS: [&str; 2] = ["DBClusterSnapshotAlreadyExistsFa
 
 pub(super) struct Database {
     pub(super) created_at: Option<Millis>,
-    /// The attribute that records an id which AWS never uses again, and its value now.
-    pub(super) unique_id: Option<(&'static str, String)>,
+    /// It stays the same when the database is renamed, and AWS never uses it again.
+    pub(super) unique_id: Option<String>,
     pub(super) deleting: bool,
     pub(super) stopped: bool,
     pub(super) key: Option<String>,
@@ -75,6 +75,21 @@ impl Kind {
         }
     }
 
+    /// The name that the recorded database has now, if its record has a unique ID and AWS finds that.
+    pub(super) async fn name_by_unique_id(&self, r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
+        let Some(id) = r.unique_id() else { return Ok(None) };
+        let filter = |name: &str| Filter::builder().name(name).values(id).build();
+        if self.cluster {
+            let call = cx.aws.rds().describe_db_clusters().filters(filter("db-cluster-resource-id"));
+            let found = call.into_paginator().items().send().try_collect().await?;
+            Ok(found.into_iter().find(|c| c.db_cluster_resource_id() == Some(id)).and_then(|c| c.db_cluster_identifier))
+        } else {
+            let call = cx.aws.rds().describe_db_instances().filters(filter("dbi-resource-id"));
+            let found = call.into_paginator().items().send().try_collect().await?;
+            Ok(found.into_iter().find(|i| i.dbi_resource_id() == Some(id)).and_then(|i| i.db_instance_identifier))
+        }
+    }
+
     /// Switches the deletion protection, which AWS does at once. With ApplyImmediately, AWS would also make the changes that wait
     /// for the maintenance window, and some of them restart the database.
     pub(super) async fn protect(&self, id: &str, on: bool, cx: &Cx<'_>) -> Result<(), CallError> {
@@ -107,7 +122,7 @@ fn cluster(c: &DbCluster) -> Database {
     let members = c.db_cluster_members().iter().filter_map(|m| m.db_instance_identifier());
     Database {
         created_at: c.cluster_create_time().and_then(millis),
-        unique_id: c.db_cluster_resource_id().map(|id| ("DBClusterResourceId", id.to_owned())),
+        unique_id: c.db_cluster_resource_id().map(str::to_owned),
         deleting: c.status() == Some("deleting"),
         stopped: c.status() == Some("stopped"),
         key: c.kms_key_id.clone(),
@@ -124,7 +139,7 @@ fn instance(i: &DbInstance) -> Database {
     let replicas = i.read_replica_db_instance_identifiers().iter().chain(i.read_replica_db_cluster_identifiers());
     Database {
         created_at: i.instance_create_time().and_then(millis),
-        unique_id: i.dbi_resource_id().map(|id| ("DbiResourceId", id.to_owned())),
+        unique_id: i.dbi_resource_id().map(str::to_owned),
         deleting: i.db_instance_status() == Some("deleting"),
         stopped: i.db_instance_status() == Some("stopped"),
         key: i.kms_key_id.clone(),
