@@ -138,7 +138,7 @@ impl Provider for Providers {
 
     async fn has_copies(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
         self.check_location(resource, ctx)?;
-        let cx = self.cx(resource, ctx);
+        let cx = Cx { asker: Asker::Check, ..self.cx(resource, ctx) };
         services::copies_of::exist(resource, services::copies_of::Counted::All, &cx)
             .await
             .map_err(|error| classified(error, cx.known))
@@ -146,7 +146,7 @@ impl Provider for Providers {
 
     async fn has_lasting_copies(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
         self.check_location(resource, ctx)?;
-        let cx = self.cx(resource, ctx);
+        let cx = Cx { asker: Asker::Check, ..self.cx(resource, ctx) };
         services::copies_of::exist(resource, services::copies_of::Counted::Lasting, &cx)
             .await
             .map_err(|error| classified(error, cx.known))

@@ -13,9 +13,14 @@ pub(crate) const READS: &[&str] = &[
     "apigateway:GET",
     "appsync:GetApi",
     "appsync:GetGraphqlApi",
+    "backup:ListBackupVaults",
     "backup:ListRecoveryPointsByResource",
     "cloudformation:DescribeStackResources",
+    "docdb-elastic:GetCluster",
+    "docdb-elastic:GetClusterSnapshot",
     "docdb-elastic:ListClusterSnapshots",
+    "docdb-elastic:ListClusters",
+    "dynamodb:DescribeBackup",
     "dynamodb:GetResourcePolicy",
     "dynamodb:ListBackups",
     "ec2:DescribeImages",
@@ -23,8 +28,11 @@ pub(crate) const READS: &[&str] = &[
     "fsx:DescribeBackups",
     "kms:GetKeyPolicy",
     "kms:ListAliases",
+    "memorydb:DescribeClusters",
     "memorydb:DescribeSnapshots",
     "neptune-graph:ListGraphSnapshots",
+    "neptune-graph:ListGraphs",
+    "redshift-serverless:ListNamespaces",
     "redshift-serverless:ListSnapshots",
     "secretsmanager:GetResourcePolicy",
     "ssm:ListTagsForResource",
@@ -59,6 +67,17 @@ pub fn share_key_with(name: &str) -> bool {
         "AWS::RedshiftServerless::Namespace",
     ];
     snapshot_of(name).is_some() || WITHOUT_FINAL_SNAPSHOT.contains(&name)
+}
+
+/// The service in whose lists the data of this type is, by its name in CloudFormation's types. `None` if the type has no data.
+#[doc(hidden)]
+pub fn service_of(name: &str) -> Option<&str> {
+    let has_data = crate::can_hold_data(name) || share_key_with(name) || name == "AWS::EKS::Nodegroup";
+    match name.split("::").nth(1).filter(|_| has_data)? {
+        "DocDB" | "Neptune" => Some("RDS"),
+        "AutoScaling" | "EKS" | "EMR" => Some("EC2"),
+        service => Some(service),
+    }
 }
 
 pub fn is_copy(name: &str) -> bool {

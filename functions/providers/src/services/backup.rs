@@ -3,6 +3,7 @@
 
 use aws_sdk_backup::types::{RecoveryPointByBackupVault, RecoveryPointStatus};
 
+use super::copies_of::FoundCopy;
 use crate::prelude::*;
 
 const NOT_ALLOWED: &str = "the vault has recovery points";
@@ -48,20 +49,21 @@ fn is_in(vault: &str, point: &RecoveryPointByBackupVault) -> bool {
     point.backup_vault_name() == Some(vault)
 }
 
-/// Whether a recovery point of a table or a database needs the key of that resource. One of a table whose ARN is of AWS Backup
+/// The recovery points of a table or a database that may need the key of that resource. One of a table whose ARN is of AWS Backup
 /// itself is an advanced backup, which has the key of its vault.
 /// <https://docs.aws.amazon.com/aws-backup/latest/devguide/encryption.html>
-pub(super) async fn has_points_of(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
+pub(super) async fn points_of(r: &Resource, cx: &Cx<'_>) -> Result<Vec<FoundCopy>> {
+    let mut found = Vec::new();
     let call = cx.aws.backup().list_recovery_points_by_resource().set_resource_arn(super::tags::arn_of(r, cx));
     let mut points = call.managed_by_aws_backup_only(true).into_paginator().items().send();
     while let Some(point) = points.try_next().await.ignore(&["ResourceNotFoundException"])?.flatten() {
         let is_of_backup = point.recovery_point_arn().and_then(Arn::parse).is_some_and(|arn| arn.service == "backup");
         let has_key_of_vault = is_of_backup && r.resource_type.starts_with("AWS::DynamoDB::");
         if !has_key_of_vault && point.status != Some(RecoveryPointStatus::Deleting) {
-            return Ok(true);
+            found.push(FoundCopy { created_at: point.creation_date().and_then(millis), key: point.encryption_key_arn });
         }
     }
-    Ok(false)
+    Ok(found)
 }
 
 /// Deletes the recovery points, a page in each call. `None` when none is left, or if the request does not allow it.

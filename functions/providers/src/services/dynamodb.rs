@@ -1,11 +1,11 @@
 //! DynamoDB: tables and global tables. An accepted delete of a plain table counts as deleted. ResourceInUseException has
 //! passing and lasting causes, so the table's status decides, not the code.
 
+pub(super) mod backups;
 pub(super) mod global_table;
 
-use aws_sdk_dynamodb::types::{BackupSummary, BackupType, BackupTypeFilter, IndexStatus, TableDescription, TableStatus};
+use aws_sdk_dynamodb::types::{IndexStatus, TableDescription, TableStatus};
 
-use super::copies_of::Counted;
 use crate::prelude::*;
 
 const INDEX_BUSY: &str = "cannot delete table while indexes are being";
@@ -35,20 +35,6 @@ pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let created_at = found.creation_date_time().and_then(millis);
     let current = Current::identified(r, created_at, found.table_id());
     Ok(Current { key: found.sse_description.and_then(|sse| sse.kms_master_key_arn), ..current })
-}
-
-/// Only `ALL` includes the backup that DynamoDB takes when a table with point-in-time recovery is deleted.
-/// https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ListBackups.html
-pub(crate) async fn has_backups(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool> {
-    let table = name(r, cx)?;
-    let found = cx.aws.dynamodb().list_backups().table_name(table).backup_type(BackupTypeFilter::All).send().await?;
-    // Each earlier life of a preview can have left one, and no one has asked for those.
-    let is_of_earlier_delete = |backup: &BackupSummary| {
-        let ids = backup.table_id().zip(r.attributes.get("TableId").and_then(Value::as_str));
-        backup.backup_type() == Some(&BackupType::System) && ids.is_some_and(|(of_backup, own)| of_backup != own)
-    };
-    let counts = |backup: &BackupSummary| counted == Counted::All || !is_of_earlier_delete(backup);
-    Ok(found.backup_summaries().iter().any(counts) || found.last_evaluated_backup_arn().is_some())
 }
 
 pub(crate) async fn protection(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {

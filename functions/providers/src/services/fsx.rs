@@ -1,8 +1,7 @@
 //! FSx. By default, AWS takes a final backup of a Windows or OpenZFS file system, but not of a Lustre one.
 
 use aws_sdk_fsx::types::{
-    BackupType, DeleteFileSystemOpenZfsConfiguration, DeleteFileSystemWindowsConfiguration, FileSystem, FileSystemLifecycle,
-    FileSystemType, Filter, FilterName,
+    DeleteFileSystemOpenZfsConfiguration, DeleteFileSystemWindowsConfiguration, FileSystem, FileSystemLifecycle, FileSystemType,
 };
 
 use crate::prelude::*;
@@ -20,14 +19,6 @@ pub(crate) async fn file_system(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         }
         _ => delete(&live, r, cx).await,
     }
-}
-
-/// AWS deletes the automatic backups with the file system.
-/// <https://docs.aws.amazon.com/fsx/latest/APIReference/API_DeleteFileSystem.html>
-pub(super) async fn has_backups(id: &str, cx: &Cx<'_>) -> Result<bool> {
-    let of_it = Filter::builder().name(FilterName::FileSystemId).values(id).build();
-    let found = cx.aws.fsx().describe_backups().filters(of_it).send().await?;
-    Ok(found.backups().iter().any(|backup| backup.r#type() != Some(&BackupType::Automatic)) || found.next_token().is_some())
 }
 
 /// With `skipFinalSnapshot`, AWS takes no final backup.

@@ -12,6 +12,7 @@ mod iam;
 mod kms;
 pub(crate) mod lambda;
 pub(crate) mod leftovers;
+mod listings;
 mod logs;
 pub(crate) mod remnants;
 mod s3;

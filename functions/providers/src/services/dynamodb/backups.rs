@@ -1,0 +1,90 @@
+//! Whether a table has backups that need its key. DynamoDB lists them by the table's name, and without their keys.
+//!
+//! For example, someone has backed up the table `orders` of a preview. The next life has a new table with that name and a new key.
+//! The backup is older than that table and has another key, so the new key can go.
+
+use aws_sdk_dynamodb::types::{BackupSummary, BackupType, BackupTypeFilter};
+
+use super::{describe, name};
+use crate::prelude::*;
+use crate::services::copies_of::{Counted, are_other_keys, recovery_points};
+use crate::services::listings::too_long;
+
+/// The table as it is now. Without an answer it is empty, and every backup counts.
+#[derive(Default)]
+struct Table {
+    created_at: Option<Millis>,
+    key: Option<String>,
+}
+
+impl Table {
+    async fn read(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<Table> {
+        if counted == Counted::Lasting
+            && let Ok(found) = describe(name(r, cx)?, cx.aws).await
+            // Otherwise it may have been restored from one of these backups.
+            && found.restore_summary().is_none()
+            && r.unique_id().is_none_or(|id| found.table_id() == Some(id))
+        {
+            let created_at = found.creation_date_time().and_then(millis);
+            return Ok(Table { created_at, key: found.sse_description.and_then(|sse| sse.kms_master_key_arn) });
+        }
+        Ok(Table::default())
+    }
+
+    /// A table can get a new key, so only what is older than the table is judged by its key.
+    fn is_newer_than(&self, backup: Option<Millis>) -> bool {
+        backup.is_some() && backup < self.created_at
+    }
+}
+
+pub(crate) async fn exist(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool> {
+    let backups = list(r, counted, cx).await?;
+    if !backups.is_empty() {
+        let table = Table::read(r, counted, cx).await?;
+        for backup in &backups {
+            let is_older = table.is_newer_than(backup.backup_creation_date_time().and_then(millis));
+            if !is_older || !cx.has_time() || !are_other_keys(key_of(backup, cx).await.as_deref(), table.key.as_deref()) {
+                return Ok(true);
+            }
+        }
+    }
+    let points = recovery_points(r, cx).await?;
+    if points.is_empty() {
+        return Ok(false);
+    }
+    let table = Table::read(r, counted, cx).await?;
+    Ok(!points
+        .iter()
+        .all(|point| table.is_newer_than(point.created_at) && are_other_keys(point.key.as_deref(), table.key.as_deref())))
+}
+
+/// Only `ALL` includes the backup that DynamoDB takes when a table with point-in-time recovery is deleted. A page can be empty
+/// and still have a token. <https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ListBackups.html>
+async fn list(r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<Vec<BackupSummary>> {
+    let call = cx.aws.dynamodb().list_backups().table_name(name(r, cx)?).backup_type(BackupTypeFilter::All);
+    let mut backups = Vec::new();
+    let mut after = None;
+    loop {
+        let page = call.clone().set_exclusive_start_backup_arn(after).send().await?;
+        for backup in page.backup_summaries.unwrap_or_default() {
+            // Each earlier life of a preview can have left one, and no one has asked for those.
+            let is_of_another = backup.table_id().zip(r.unique_id()).is_some_and(|(of_backup, own)| of_backup != own);
+            if counted == Counted::All || !is_of_another || backup.backup_type() != Some(&BackupType::System) {
+                backups.push(backup);
+            }
+        }
+        after = page.last_evaluated_backup_arn;
+        if after.is_none() {
+            return Ok(backups);
+        }
+        if !cx.has_time() {
+            return Err(too_long());
+        }
+    }
+}
+
+/// `None` if AWS does not tell, as for an older target role.
+async fn key_of(backup: &BackupSummary, cx: &Cx<'_>) -> Option<String> {
+    let answer = cx.aws.dynamodb().describe_backup().backup_arn(backup.backup_arn()?).send().await.ok()?;
+    answer.backup_description?.source_table_feature_details?.sse_description?.kms_master_key_arn
+}

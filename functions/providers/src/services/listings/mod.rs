@@ -1,0 +1,117 @@
+//! Lists the databases, volumes, snapshots and backups that the account has in one region, each with the key that it reports.
+//!
+//! Two questions read these lists: which copies a resource has (`copies_of`), and what a key encrypts (`encrypted_by`). For example,
+//! the checks of a database and of two keys need the snapshots of RDS. They are made in one call of the worker, which lists these once.
+
+mod ec2;
+cfg_if::cfg_if! {
+    if #[cfg(feature = "all-services")] {
+        mod caches;
+        mod others;
+        mod rds;
+    }
+}
+
+use std::sync::Arc;
+
+use ebb_core::ports::blockers::Identity;
+use futures::future::{BoxFuture, join_all};
+
+use crate::blockers::shared_reads::SharedReads;
+use crate::prelude::*;
+
+/// Ebb reads no more of one list, and for no longer. A page has from 50 items (ElastiCache) to 1,000 (EC2).
+const MOST_PAGES: usize = 50;
+const LONGEST: Duration = Duration::from_secs(20);
+
+/// One item of a list.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Stored {
+    pub(super) id: String,
+    /// An ARN, an ID or an alias. `None` if it reports none.
+    pub(super) key: Option<String>,
+    /// For a copy: the name that its source had then.
+    pub(super) source: Option<String>,
+    /// For a copy: the unique ID of its source.
+    pub(super) source_id: Option<String>,
+    /// Whether it is a copy that AWS deletes with its source.
+    pub(super) is_automatic: bool,
+    /// What AWS deletes it with: the instance of a root volume, or the vault of a recovery point.
+    pub(super) part_of: Option<Identity>,
+}
+
+impl Stored {
+    fn new(id: Option<&str>, key: Option<&str>) -> Stored {
+        Stored { id: id.unwrap_or_default().to_owned(), key: key.map(str::to_owned), ..Stored::default() }
+    }
+
+    fn copy_of(self, source: Option<&str>, is_automatic: bool) -> Stored {
+        Stored { source: source.map(str::to_owned), is_automatic, ..self }
+    }
+
+    fn with_source_id(self, id: Option<&str>) -> Stored {
+        Stored { source_id: id.map(str::to_owned), ..self }
+    }
+}
+
+pub(super) struct List {
+    /// As [`ebb_types::copies::service_of`] names it.
+    pub(super) service: &'static str,
+    /// What people call one item. No two lists have the same.
+    pub(super) noun: &'static str,
+    /// The types under which a state or a list of leftovers has an item.
+    pub(super) types: &'static [&'static str],
+    /// The types of which the items are copies.
+    pub(super) copies_of: &'static [&'static str],
+    fill: for<'a> fn(&'a mut Listing, &'a Clients) -> BoxFuture<'a, Result<()>>,
+}
+
+/// What Ebb has read of a list.
+#[derive(Default)]
+pub(super) struct Listing {
+    pub(super) items: Vec<Stored>,
+    /// Why there may be more.
+    pub(super) error: Option<ProviderError>,
+    pages: usize,
+}
+
+impl Listing {
+    fn count_page(&mut self) -> Result<()> {
+        self.pages += 1;
+        if self.pages > MOST_PAGES { Err(too_long()) } else { Ok(()) }
+    }
+}
+
+pub(super) fn too_long() -> ProviderError {
+    ProviderError::refuse(Code::NotChecked, "the list is longer than Ebb reads")
+}
+
+#[cfg(feature = "all-services")]
+const ALL: &[&[List]] = &[rds::LISTS, ec2::LISTS, caches::LISTS, others::LISTS];
+#[cfg(not(feature = "all-services"))]
+const ALL: &[&[List]] = &[ec2::LISTS];
+
+/// Reads the `wanted` lists at the same time.
+pub(super) async fn read(wanted: impl Fn(&List) -> bool, cx: &Cx<'_>) -> Result<Vec<(&'static List, Arc<Listing>)>> {
+    let mut reads = Vec::new();
+    for list in ALL.iter().copied().flatten() {
+        if wanted(list) {
+            reads.push(read_one(list, cx));
+        }
+    }
+    join_all(reads).await.into_iter().collect()
+}
+
+async fn read_one(list: &'static List, cx: &Cx<'_>) -> Result<(&'static List, Arc<Listing>)> {
+    let read = async {
+        let mut listing = Listing::default();
+        let ended = tokio::time::timeout(LONGEST, (list.fill)(&mut listing, cx.aws)).await;
+        if let Err(error) = ended.unwrap_or_else(|_| Err(too_long())) {
+            listing.error = Some(error);
+        }
+        Ok(listing)
+    };
+    // A mark can name data in another region.
+    let name = format!("every {} in {}", list.noun, cx.aws.region());
+    Ok((list, SharedReads::of(cx).once(name, read).await?))
+}
