@@ -99,6 +99,8 @@ pub struct CallError {
     pub in_use_by: Vec<String>,
     /// How long the service asks to wait (`Retry-After`).
     pub retry_after: Option<Duration>,
+    /// The name of the service's endpoint has no address.
+    pub has_no_endpoint: bool,
 }
 
 impl CallError {
@@ -131,8 +133,11 @@ impl<E: ProvideErrorMetadata + Error + 'static> From<SdkError<E, HttpResponse>> 
             Some(service) => (service.code().unwrap_or_default().to_owned(), service.message().unwrap_or_default().to_owned()),
             None => (String::new(), chain(&error).last().map(ToString::to_string).unwrap_or_default()),
         };
+        // The HTTP client has no type for this error, and each resolver has other words for a name that does not exist.
+        let is_of_resolver = status.is_none() && chain(&error).any(|e| e.to_string().starts_with("dns error"));
         CallError {
             code,
+            has_no_endpoint: is_of_resolver && !message.contains("Temporary failure"),
             message,
             status,
             fence_closed,

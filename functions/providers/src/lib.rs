@@ -47,6 +47,7 @@ pub use clients::Clients;
 pub use delete_method::delete_method;
 use ebb_core::cdkd::state::Proof;
 use ebb_core::ports::blockers::Checked;
+use ebb_core::ports::encrypted::EncryptedData;
 use ebb_core::ports::standing::{Standing, Tags};
 use ebb_core::{Bucket, Code, Context, Current, DeleteError, Preflight, Progress, Provider, Resource};
 use ebb_types::{Method, Type};
@@ -150,6 +151,12 @@ impl Provider for Providers {
         services::copies_of::exist(resource, services::copies_of::Counted::Lasting, &cx)
             .await
             .map_err(|error| classified(error, cx.known))
+    }
+
+    async fn encrypted_by(&self, key: &Resource, ctx: &Context<'_>) -> Result<EncryptedData, DeleteError> {
+        self.check_location(key, ctx)?;
+        let cx = Cx { asker: Asker::Check, ..self.cx(key, ctx) };
+        services::encrypted_by::read(key, &cx).await.map_err(|error| classified(error, cx.known))
     }
 
     async fn preflight(&self, resource: &Resource, ctx: &Context<'_>) -> Result<Preflight, DeleteError> {

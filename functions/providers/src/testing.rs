@@ -270,6 +270,15 @@ impl Bench {
         ebb_core::Provider::has_lasting_copies(&self.providers(script), &self.resource, &self.context()).await
     }
 
+    /// Asks `script` what this key encrypts, with a closed fence.
+    pub(crate) async fn encrypted(&self, script: &Script) -> ebb_core::ports::encrypted::EncryptedData {
+        self.fence(false);
+        let providers = self.providers(script);
+        with_fence(self.fence.clone(), ebb_core::Provider::encrypted_by(&providers, &self.resource, &self.context()))
+            .await
+            .unwrap()
+    }
+
     /// Asks `script` who else has it.
     pub(crate) async fn standing(&self, script: &Script) -> Result<ebb_core::ports::standing::Standing, DeleteError> {
         ebb_core::Provider::standing(&self.providers(script), &self.resource, &self.context()).await

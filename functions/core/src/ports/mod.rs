@@ -5,6 +5,8 @@ mod accounts;
 pub mod blockers;
 mod bucket;
 pub mod current;
+#[doc(hidden)]
+pub mod encrypted;
 mod executions;
 pub mod progress;
 pub mod provider;

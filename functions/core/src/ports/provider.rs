@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 
+use super::encrypted::EncryptedData;
 use super::standing::{Standing, Tags};
 use crate::base::text;
 pub use crate::old_paths::of_provider::*;
@@ -116,6 +117,12 @@ pub trait Provider: Send + Sync {
     #[doc(hidden)]
     async fn has_lasting_copies(&self, resource: &Resource, ctx: &Context<'_>) -> Result<bool, DeleteError> {
         self.has_copies(resource, ctx).await
+    }
+
+    /// Reads which data in the region of a KMS key reports that key. A provider without such services finds none.
+    #[doc(hidden)]
+    async fn encrypted_by(&self, _key: &Resource, _ctx: &Context<'_>) -> Result<EncryptedData, DeleteError> {
+        Ok(EncryptedData::default())
     }
 
     /// Reads who else has a leftover. A provider that cannot ask deletes none.

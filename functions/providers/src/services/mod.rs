@@ -6,6 +6,7 @@ pub(crate) mod copies_of;
 pub(crate) mod custom_resource;
 mod dynamodb;
 pub(crate) mod ec2;
+pub(crate) mod encrypted_by;
 mod events;
 pub(crate) mod existence;
 mod iam;

@@ -93,7 +93,7 @@ impl Script {
         Script { answers_nothing: true, ..Script::default() }
     }
 
-    /// Answers every unexpected call of `operation` with `body`.
+    /// Answers every unexpected call of `operation` with `body`. `ec2.DescribeSnapshots` means only that of one service.
     pub(crate) fn answering(mut self, operation: &str, body: impl ToString) -> Self {
         self.by_operation.push((operation.to_owned(), ScriptedReply::Body(body.to_string())));
         self
@@ -234,7 +234,11 @@ impl Script {
     }
 
     fn for_operation(&self, request: &HttpRequest, body: &str) -> Option<Call> {
-        match &self.by_operation.iter().rfind(|(name, _)| name == operation::of(request))?.1 {
+        let is_meant = |name: &str| match name.split_once('.') {
+            Some((host, name)) => name == operation::of(request) && request.uri().starts_with(&format!("https://{host}.")),
+            None => name == operation::of(request),
+        };
+        match &self.by_operation.iter().rfind(|(name, _)| is_meant(name))?.1 {
             ScriptedReply::Body(answer) => success(request, body, answer),
             ScriptedReply::Error { status, code, message } => Some(Call { status: *status, ..failure(request, code, message)? }),
         }

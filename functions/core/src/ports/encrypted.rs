@@ -1,0 +1,32 @@
+//! What AWS's lists say that a KMS key encrypts.
+
+use super::blockers::Identity;
+use crate::Reason;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct EncryptedData {
+    pub found: Vec<Encrypted>,
+    /// The lists that Ebb has not read to their end, each with its service.
+    pub gaps: Vec<(&'static str, Gap)>,
+}
+
+/// A database, a volume, a snapshot or a backup.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Encrypted {
+    /// As [`ebb_types::copies::service_of`] names it.
+    pub service: &'static str,
+    /// For people: `the DB snapshot before-upgrade`.
+    pub name: String,
+    /// It is gone after the delete of any of these: itself, or for example the Auto Scaling group of a root volume's instance.
+    pub deleted_with: Vec<Identity>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Gap {
+    /// AWS denies the list, or does not offer the service to this account in this region.
+    Withheld,
+    /// Another try can help, as after a throttle.
+    Passing(Reason),
+    /// The list is too long, or AWS answers with an error that Ebb does not know.
+    Unfinished,
+}

@@ -1,0 +1,132 @@
+//! Reads what a KMS key encrypts. KMS does not know that, so Ebb compares the key that each item of the [`listings`] reports. The name
+//! and the origin of the data do not matter: a copy of a copy of a snapshot reports its key like any other.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use aws_sdk_ec2::types::{Filter, Instance};
+use ebb_core::ports::blockers::Identity;
+use ebb_core::ports::encrypted::{Encrypted, EncryptedData, Gap};
+use ebb_types::Match;
+
+use super::listings::{self, List, Stored};
+use crate::blockers::shared_reads::Batch;
+use crate::classify::matches;
+use crate::prelude::*;
+
+const INSTANCE: &str = "AWS::EC2::Instance";
+/// Every region has these, so an error of the resolver says nothing about them.
+/// <https://aws.amazon.com/about-aws/global-infrastructure/regional-product-services/>
+const IN_EVERY_REGION: &[&str] = &["EC2", "ElastiCache", "RDS", "Redshift"];
+/// The account or the region lacks the service, or this part of it. Two are errors of all services for an account that has not
+/// signed up, and the others are in <https://github.com/hashicorp/terraform-provider-aws/blob/01ddd96e/internal/sweep/awsv2/skip.go>
+const NOT_OFFERED: &[Match] = &[
+    "InvalidAction",
+    "OptInRequired",
+    "SubscriptionRequiredException",
+    "UnknownOperationException",
+    "UnsupportedOperation",
+    "~API operation is currently unavailable",
+    "~Access Denied to API Version",
+];
+
+pub(crate) async fn read(key: &Resource, cx: &Cx<'_>) -> Result<EncryptedData> {
+    let mut names = BTreeSet::from([short(unmasked_id(key)?).to_owned()]);
+    let lists = listings::read(|_| true, cx).await?;
+    let has_alias = lists.iter().any(|(_, listing)| listing.items.iter().any(reports_an_alias));
+    if has_alias {
+        let aliases = cx.aws.kms().list_aliases().key_id(&key.physical_id).into_paginator().items().send().try_collect().await?;
+        names.extend(aliases.into_iter().filter_map(|alias| alias.alias_name));
+    }
+    let mut data = EncryptedData::default();
+    for (list, listing) in &lists {
+        // The source of an automatic copy is in a list itself, and stands for it.
+        for stored in listing.items.iter().filter(|stored| !stored.is_automatic) {
+            if stored.key.as_deref().is_some_and(|key| names.contains(short(key))) {
+                data.found.push(encrypted(list, stored));
+            }
+        }
+        data.gaps.extend(listing.error.as_ref().map(|error| (list.service, gap(list.service, error))));
+    }
+    if let Err(error) = add_makers(&mut data.found, cx).await {
+        data.gaps.push(("EC2", gap("EC2", &error)));
+    }
+    Ok(data)
+}
+
+/// The ID or the alias in an ARN.
+fn short(key: &str) -> &str {
+    key.rsplit(':').next().unwrap_or(key).trim_start_matches("key/")
+}
+
+/// Most services report the ARN of the key, but not all promise that.
+fn reports_an_alias(stored: &Stored) -> bool {
+    stored.key.as_deref().map(short).is_some_and(|key| key.starts_with("alias/") && !key.starts_with("alias/aws/"))
+}
+
+fn identity(resource_type: &str, physical_id: &str) -> Identity {
+    Identity { resource_type: resource_type.to_owned(), physical_id: physical_id.to_owned() }
+}
+
+fn encrypted(list: &List, stored: &Stored) -> Encrypted {
+    let itself = list.types.iter().map(|name| identity(name, &stored.id));
+    let deleted_with = itself.chain(stored.part_of.clone()).collect();
+    Encrypted { service: list.service, name: format!("the {} {}", list.noun, stored.id), deleted_with }
+}
+
+fn gap(service: &str, error: &ProviderError) -> Gap {
+    let ProviderError::Call(call) = error else { return Gap::Unfinished };
+    // The rules of the key's own type do not apply to another service.
+    let error = classify(call, ebb_types::find(""));
+    let is_absent = call.has_no_endpoint && !IN_EVERY_REGION.contains(&service);
+    if is_absent || error.kind == ErrorKind::Denied || NOT_OFFERED.iter().any(|rule| matches(call, rule)) {
+        Gap::Withheld
+    } else if error.is_final() {
+        Gap::Unfinished
+    } else {
+        Gap::Passing(error.reason)
+    }
+}
+
+/// A volume that ends with its instance also ends with what terminates that instance.
+async fn add_makers(found: &mut [Encrypted], cx: &Cx<'_>) -> Result<()> {
+    let instances: BTreeSet<String> = found.iter().filter_map(instance_of).map(str::to_owned).collect();
+    let mut makers = BTreeMap::new();
+    for ids in Vec::from_iter(instances).chunks(Batch::EC2) {
+        let call = cx
+            .aws
+            .ec2()
+            .describe_instances()
+            .filters(Filter::builder().name("instance-id").set_values(Some(ids.to_vec())).build());
+        for reservation in call.into_paginator().items().send().try_collect().await? {
+            for instance in reservation.instances() {
+                makers.insert(instance.instance_id().unwrap_or_default().to_owned(), makers_of(instance));
+            }
+        }
+    }
+    for volume in found {
+        let of_it = instance_of(volume).and_then(|id| makers.get(id)).cloned();
+        volume.deleted_with.extend(of_it.unwrap_or_default());
+    }
+    Ok(())
+}
+
+fn instance_of(data: &Encrypted) -> Option<&str> {
+    data.deleted_with.iter().find(|with| with.resource_type == INSTANCE).map(|instance| instance.physical_id.as_str())
+}
+
+/// Other tags name what an instance can outlive, such as its launch template, its fleet or its EKS cluster.
+fn makers_of(instance: &Instance) -> Vec<Identity> {
+    let tag = |key: &str| instance.tags().iter().find(|tag| tag.key() == Some(key)).and_then(|tag| tag.value());
+    let mut makers = Vec::new();
+    if let Some(group) = tag("aws:autoscaling:groupName") {
+        makers.push(identity("AWS::AutoScaling::AutoScalingGroup", group));
+        if let Some((cluster, nodes)) = tag("eks:cluster-name").zip(tag("eks:nodegroup-name")) {
+            makers.push(identity("AWS::EKS::Nodegroup", &format!("{cluster}/{nodes}")));
+        }
+    }
+    makers.extend(tag("aws:elasticmapreduce:job-flow-id").map(|id| identity("AWS::EMR::Cluster", id)));
+    makers
+}
+
+#[cfg(all(test, feature = "all-services"))]
+mod tests;

@@ -1,0 +1,180 @@
+//! The members of the answers are those of the services' API references.
+
+use super::*;
+use crate::testing::{Bench, Script};
+use crate::with_shared_reads;
+
+const ID: &str = "11111111-1111-4111-8111-111111111111";
+const KEY: &str = "arn:aws:kms:us-east-1:123456789012:key/11111111-1111-4111-8111-111111111111";
+
+fn key(id: &str) -> Bench {
+    Bench::new("AWS::KMS::Key", id, json!({}))
+}
+
+fn xml(list: &str, item: &str, id: &str, more: &str) -> String {
+    format!("<{list}><{item}><{id}>saved</{id}><KmsKeyId>{KEY}</KmsKeyId>{more}</{item}></{list}>")
+}
+
+fn of_ec2(list: &str, id: &str, more: &str) -> String {
+    xml(list, "item", id, more).replace("KmsKeyId", "kmsKeyId")
+}
+
+/// For each list: the operation with its host, an answer with one item, and the type with whose delete that item ends.
+fn lists() -> Vec<(&'static str, String, &'static str)> {
+    let rds = |noun: &str, id: &str| xml(&format!("{noun}s"), noun, id, "");
+    let json = |list: &str, id: &str, key: &str| json!({list: [{id: "saved", key: KEY}]}).to_string();
+    vec![
+        ("rds.DescribeDBInstances", rds("DBInstance", "DBInstanceIdentifier"), "AWS::RDS::DBInstance"),
+        ("rds.DescribeDBClusters", rds("DBCluster", "DBClusterIdentifier"), "AWS::Neptune::DBCluster"),
+        ("rds.DescribeDBSnapshots", rds("DBSnapshot", "DBSnapshotIdentifier"), "Ebb::RDS::DBSnapshot"),
+        (
+            "rds.DescribeDBClusterSnapshots",
+            rds("DBClusterSnapshot", "DBClusterSnapshotIdentifier"),
+            "Ebb::RDS::DBClusterSnapshot",
+        ),
+        (
+            "rds.DescribeDBInstanceAutomatedBackups",
+            rds("DBInstanceAutomatedBackup", "DbiResourceId"),
+            "Ebb::RDS::AutomatedBackup",
+        ),
+        (
+            "rds.DescribeDBClusterAutomatedBackups",
+            rds("DBClusterAutomatedBackup", "DbClusterResourceId"),
+            "Ebb::RDS::AutomatedBackup",
+        ),
+        ("ec2.DescribeVolumes", of_ec2("volumeSet", "volumeId", ""), "AWS::EC2::Volume"),
+        ("ec2.DescribeSnapshots", of_ec2("snapshotSet", "snapshotId", ""), "Ebb::EC2::Snapshot"),
+        (
+            "elasticache.DescribeReplicationGroups",
+            rds("ReplicationGroup", "ReplicationGroupId"),
+            "AWS::ElastiCache::ReplicationGroup",
+        ),
+        ("elasticache.DescribeSnapshots", rds("Snapshot", "SnapshotName"), "Ebb::ElastiCache::Snapshot"),
+        (
+            "elasticache.DescribeServerlessCaches",
+            xml("ServerlessCaches", "member", "ServerlessCacheName", ""),
+            "AWS::ElastiCache::ServerlessCache",
+        ),
+        (
+            "elasticache.DescribeServerlessCacheSnapshots",
+            rds("ServerlessCacheSnapshot", "ServerlessCacheSnapshotName"),
+            "Ebb::ElastiCache::ServerlessCacheSnapshot",
+        ),
+        ("memory-db.DescribeClusters", json("Clusters", "Name", "KmsKeyId"), "AWS::MemoryDB::Cluster"),
+        ("memory-db.DescribeSnapshots", json("Snapshots", "Name", "KmsKeyId"), ""),
+        ("redshift.DescribeClusters", rds("Cluster", "ClusterIdentifier"), "AWS::Redshift::Cluster"),
+        ("redshift.DescribeClusterSnapshots", rds("Snapshot", "SnapshotIdentifier"), "Ebb::Redshift::Snapshot"),
+        (
+            "redshift-serverless.ListNamespaces",
+            json("namespaces", "namespaceName", "kmsKeyId"),
+            "AWS::RedshiftServerless::Namespace",
+        ),
+        ("redshift-serverless.ListSnapshots", json("snapshots", "snapshotName", "kmsKeyId"), ""),
+        ("neptune-graph.ListGraphs", json("graphs", "id", "kmsKeyIdentifier"), "AWS::NeptuneGraph::Graph"),
+        ("neptune-graph.ListGraphSnapshots", json("graphSnapshots", "id", "kmsKeyIdentifier"), ""),
+        ("docdb-elastic.ListClusters", json!({"clusters": [{"clusterArn": "saved"}]}).to_string(), "AWS::DocDBElastic::Cluster"),
+        (
+            "docdb-elastic.ListClusterSnapshots",
+            json!({"snapshots": [{"snapshotArn": "a", "snapshotName": "saved"}]}).to_string(),
+            "",
+        ),
+        ("fsx.DescribeFileSystems", json("FileSystems", "FileSystemId", "KmsKeyId"), "AWS::FSx::FileSystem"),
+        ("fsx.DescribeBackups", json("Backups", "BackupId", "KmsKeyId"), ""),
+        (
+            "backup.ListRecoveryPointsByBackupVault",
+            json("RecoveryPoints", "RecoveryPointArn", "EncryptionKeyArn"),
+            "AWS::Backup::BackupVault",
+        ),
+    ]
+}
+
+#[tokio::test(start_paused = true)]
+async fn each_list_shows_data_by_its_key_alone_and_the_keys_of_a_run_share_it() {
+    for (operation, answer, resource_type) in lists() {
+        let script = Script::answers_nothing()
+            .answering("GetCluster", json!({"cluster": {"kmsKeyId": KEY}}))
+            .answering("GetClusterSnapshot", json!({"snapshot": {"kmsKeyId": KEY}}))
+            .answering(
+                "ListBackupVaults",
+                json!({"BackupVaultList": [{"BackupVaultName": "saved", "NumberOfRecoveryPoints": 1}]}),
+            )
+            .answering(operation, answer);
+        let checks = async {
+            let data = key(ID).encrypted(&script).await;
+            assert!(
+                data.gaps.is_empty() && data.found.first().is_some_and(|one| one.name.ends_with(" saved")),
+                "{operation} {data:?}"
+            );
+            if !resource_type.is_empty() {
+                assert!(data.found[0].deleted_with.contains(&identity(resource_type, "saved")), "{data:?}");
+                assert_eq!(ebb_types::copies::service_of(resource_type), Some(data.found[0].service));
+            }
+            let calls = script.seen().len();
+            assert_eq!(key("22222222-2222-4222-8222-222222222222").encrypted(&script).await, EncryptedData::default());
+            assert_eq!(script.seen().len(), calls);
+        };
+        with_shared_reads(Box::pin(checks)).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_ends_with_its_database_is_no_data_of_its_own_but_a_database_counts_until_it_is_gone() {
+    for (noun, more, counts) in [
+        ("DBSnapshot", "<SnapshotType>automated</SnapshotType>", false),
+        ("DBInstanceAutomatedBackup", "<Status>active</Status>", false),
+        ("DBInstanceAutomatedBackup", "<Status>replicating</Status>", true),
+        ("DBInstance", "<DBClusterIdentifier>orders</DBClusterIdentifier>", false),
+        ("DBInstance", "<DBInstanceStatus>deleting</DBInstanceStatus>", true),
+    ] {
+        let answer = xml(&format!("{noun}s"), noun, "DBInstanceIdentifier", more);
+        let script = Script::answers_nothing().answering(&format!("Describe{noun}s"), answer);
+        assert_eq!(key(ID).encrypted(&script).await.found.len(), usize::from(counts), "{more}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_volume_ends_with_its_instance_and_its_group_only_if_it_is_deleted_on_termination() {
+    let tag = "<tagSet><item><key>aws:autoscaling:groupName</key><value>web</value></item></tagSet>";
+    let instance = format!("<instancesSet><item><instanceId>i-1</instanceId>{tag}</item></instancesSet>");
+    for (is_deleted, expected) in [(true, &["saved", "i-1", "web"][..]), (false, &["saved"])] {
+        let attachment = format!("<instanceId>i-1</instanceId><deleteOnTermination>{is_deleted}</deleteOnTermination>");
+        let volume = of_ec2("volumeSet", "volumeId", &format!("<attachmentSet><item>{attachment}</item></attachmentSet>"));
+        let script = Script::answers_nothing().answering("DescribeVolumes", volume);
+        let script = script.answering("DescribeInstances", format!("<reservationSet><item>{instance}</item></reservationSet>"));
+        let found = key(ID).encrypted(&script).await.found;
+        assert_eq!(Vec::from_iter(found[0].deleted_with.iter().map(|with| with.physical_id.as_str())), expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_alias_in_a_list_stands_for_its_key() {
+    for (alias, found) in [("alias/data", 1), ("alias/other", 0)] {
+        let script = Script::answers_nothing().answering("ListNamespaces", json!({"namespaces": [{"kmsKeyId": "alias/data"}]}));
+        let script = script.answering("ListAliases", json!({"Aliases": [{"AliasName": alias}]}));
+        assert_eq!(key(ID).encrypted(&script).await.found.len(), found);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_error_is_a_gap_of_its_service_and_hides_no_other() {
+    for (code, gap) in [
+        ("AccessDeniedException", Gap::Withheld),
+        ("SubscriptionRequiredException", Gap::Withheld),
+        ("ThrottlingException", Gap::Passing(Reason::aws("ThrottlingException"))),
+        ("NotFoundException", Gap::Unfinished),
+    ] {
+        let script = Script::answers_nothing().refusing("ListNamespaces", 400, code, "no");
+        let data = key(ID).encrypted(&script.answering("DescribeVolumes", of_ec2("volumeSet", "volumeId", ""))).await;
+        assert_eq!((data.gaps, data.found.len()), (vec![("RedshiftServerless", gap)], 1));
+    }
+    let unresolved = ProviderError::Call(CallError { has_no_endpoint: true, ..CallError::default() });
+    assert_eq!((gap("MemoryDB", &unresolved), gap("RDS", &unresolved)), (Gap::Withheld, Gap::Passing(Code::NoAnswer.into())));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_list_with_too_many_pages_is_unfinished() {
+    let vaults = vec![json!({"BackupVaultName": "daily", "NumberOfRecoveryPoints": 1}); 200];
+    let script = Script::answers_nothing().answering("ListBackupVaults", json!({"BackupVaultList": vaults}));
+    assert_eq!(key(ID).encrypted(&script).await.gaps, [("Backup", Gap::Unfinished)]);
+    assert_eq!(script.operations().iter().filter(|name| *name == "ListRecoveryPointsByBackupVault").count(), 50);
+}
