@@ -20,7 +20,7 @@ use crate::inventory::StoredInventory;
 use crate::outcome::{after, of_preflight, redacted, unavailable};
 use crate::polling::{Polling, SOFT_BUDGET};
 use crate::retained::{self, Retained};
-use crate::{Deps, leftover, protect_tag, row};
+use crate::{Deps, key_use, leftover, protect_tag, row};
 
 /// `Err` has the result of a task that ends with this step.
 type Step<T> = Result<T, Box<TaskResult>>;
@@ -83,6 +83,9 @@ impl Job<'_> {
             self.check_guards_and_blockers(subject).await
         };
         if let Err(result) = checks.await {
+            if task.asks_for_key_use && result.outcome == TaskOutcome::Checked(Preflight::Clear) {
+                return Box::pin(key_use::add(*result, subject, &*bucket)).await.map_err(|error| self.unavailable(&error));
+            }
             let holders = Holders { bucket: &bucket, deps, ctx: &subject.ctx };
             return Ok(Box::pin(holders.add_other_copies(*result, task, &key.stack, &row)).await);
         }

@@ -8,6 +8,7 @@ mod delete;
 mod fence;
 mod holders;
 mod inventory;
+mod key_use;
 mod leftover;
 mod other_copies;
 mod outcome;

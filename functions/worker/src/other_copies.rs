@@ -24,6 +24,9 @@ impl Holders<'_> {
         let holder = Holder::other_copies(self.ctx.run, &Node::new(stack, row.clone()), OtherCopies::Unknown);
         match self.other_copies(&holder).await {
             Ok(other_copies) => TaskResult { other_copies, ..result },
+            Err(DeleteError { reason, .. }) if task.mode == TaskMode::Check => {
+                TaskResult { other_copies: Some(OtherCopies::Unknown), list_error: Some(reason), ..result }
+            }
             Err(DeleteError { reason, .. }) => {
                 let unknown = Preflight::Unknown { reason, message: "AWS did not list its snapshots and backups".to_owned() };
                 TaskResult { outcome: TaskOutcome::Checked(unknown), ..result }

@@ -7,6 +7,7 @@ mod adoption;
 mod dismissals;
 mod endings;
 mod journals;
+mod key_use;
 mod many;
 mod needs;
 mod older;

@@ -50,6 +50,14 @@ pub(crate) fn observed_keys(resource_type: &str, observed: Option<&RawValue>) ->
     key_texts("", &observed).into_iter().map(str::to_owned).collect()
 }
 
+/// AWS's services encrypt data only with symmetric keys.
+/// <https://docs.aws.amazon.com/kms/latest/developerguide/symm-asymm-choose-key-spec.html>
+pub(crate) fn can_encrypt(row: &crate::Row) -> bool {
+    let spec = row.properties.get("KeySpec").and_then(|spec| spec.as_str()).unwrap_or_default();
+    ebb_types::is_kms_key(&row.resource_type)
+        && !["ECC_", "HMAC_", "ML_DSA_", "RSA_", "SM2"].iter().any(|start| spec.starts_with(start))
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::json;

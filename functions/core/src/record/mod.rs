@@ -3,6 +3,8 @@
 
 pub mod foreseen;
 mod journal;
+#[doc(hidden)]
+pub mod key_use;
 pub mod leftovers;
 pub mod mark;
 mod remains;

@@ -71,6 +71,10 @@ pub struct Task {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub asks_for_copies: bool,
+    /// For the check of a key: the worker also asks what it encrypts.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub asks_for_key_use: bool,
     /// For a resource that no state records: what to ask AWS about. Such a task never deletes.
     #[doc(hidden)]
     pub probe: Option<super::leftovers::Probe>,
@@ -122,6 +126,12 @@ pub struct TaskResult {
     /// The answer to [`Task::asks_for_copies`].
     #[doc(hidden)]
     pub other_copies: Option<OtherCopies>,
+    /// The answer to [`Task::asks_for_key_use`].
+    #[doc(hidden)]
+    pub key_use: Option<Box<super::key_use::KeyUse>>,
+    /// An error that can pass, and for which one of these two answers is unknown. The planner decides whether to ask again.
+    #[doc(hidden)]
+    pub list_error: Option<Reason>,
     /// Why. For a delete in progress: the error after which Ebb has to try again.
     pub reason: Option<Reason>,
     /// For people; sanitized.

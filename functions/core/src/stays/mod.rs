@@ -7,6 +7,8 @@ pub mod advice;
 pub mod candidates;
 pub mod guardrails;
 pub mod kept;
+#[doc(hidden)]
+pub mod key_use;
 pub mod leftovers;
 #[doc(hidden)]
 pub mod marks;

@@ -65,6 +65,15 @@ pub(super) fn of(record: &RunRecord, run_result: RunResult) -> Vec<Leftover> {
         if is_unprotected(row) {
             add("unprotected", WHAT.into(), None);
         }
+        if let Some(found) = record.traces.key_uses.get(id).filter(|of| !of.withheld.is_empty() && row.status == Status::Deleted)
+        {
+            let services = text::display(&Vec::from_iter(found.withheld.iter().cloned()).join(", "));
+            add(
+                "note",
+                format!("Ebb could not ask what it encrypts in {services}: AWS denies that, or the region lacks it"),
+                None,
+            );
+        }
         // Such as the name of a final snapshot.
         if let Some(note) = row.message.as_deref().filter(|_| row.status == Status::Deleted) {
             add("note", text::display(note), None);

@@ -163,7 +163,7 @@ struct Planner<'a> {
 impl Planner<'_> {
     async fn answer(&self, request: &PlanRequest, files: &mut Files) -> Result<PlanAnswer> {
         // 1. Read the run record and the locks.
-        let Recorded { record, etag } = match self.read_record_and_locks(request).await? {
+        let Recorded { mut record, etag } = match self.read_record_and_locks(request).await? {
             Progress::NotBegun(surveyed) => return Box::pin(self.begin(self.at(), *surveyed, None, request, files)).await,
             Progress::Ending { step } => return self.finish_again(step).await,
             Progress::Running(recorded) => *recorded,
@@ -175,6 +175,7 @@ impl Planner<'_> {
         }
 
         // 3. Decide. If the first wave has found that data behind a mark is gone, every decision is made again.
+        plan::order_keys(&mut record, &request.results);
         let graph = self.scope().graph(&record, files)?;
         let gone = Gone::among(&request.results, record.step);
         if !gone.is_empty() && !record.has_begun() {

@@ -189,6 +189,7 @@ pub(crate) fn fixture() -> Fixture {
         snapshots: 0,
         asks_for_copies: false,
         marks: Vec::new(),
+        asks_for_key_use: false,
         probe: None,
         callback_context: CallbackContext::default(),
         max_wait_ms: 0,

@@ -84,6 +84,8 @@ pub struct Thing {
     /// Those of its last deployment.
     pub properties: Map<String, Value>,
     pub is_protected: bool,
+    /// The key that AWS reports for it.
+    pub key: Option<Id>,
     /// For a snapshot: its database.
     pub copy_of: Option<Id>,
     /// For a snapshot: the unique ID of its database, which tells that from a later one with the same name.
@@ -98,7 +100,7 @@ impl Thing {
     pub(super) fn of(part: &Part, now: Millis) -> Thing {
         let attribute = UNIQUE_IDS.iter().find(|(of, _)| part.id().is(of)).map(|(_, attribute)| *attribute);
         let unique_id = attribute.and_then(|name| Some((name, part.row["attributes"][name].as_str()?.to_owned())));
-        Thing { created_at: now, unique_id, properties: part.properties().clone(), ..Thing::default() }
+        Thing { created_at: now, unique_id, key: part.key().cloned(), properties: part.properties().clone(), ..Thing::default() }
     }
 
     /// Whether a property names `other`, by its ID or an ARN that ends with it.
@@ -185,6 +187,7 @@ impl Contents {
         let thing = self.things.entry(id.clone()).or_insert_with(|| new.clone());
         assert_eq!(thing.unique_id, new.unique_id, "the name of {id:?} is taken");
         thing.properties = new.properties;
+        thing.key = new.key.or(thing.key.take());
     }
 
     /// A function writes a line. Lambda makes the group if it is missing.
@@ -198,8 +201,11 @@ impl Contents {
         let of_table = database.is(TABLE).then_some("AWS::DynamoDB::Backup");
         let snapshot = Id::plain(of_table.or(ebb_types::copies::snapshot_of(&database.resource_type))?, name);
         let source_id = self.things[database].unique_id.clone().map(|(_, id)| id);
-        self.things
-            .insert(snapshot.clone(), Thing { created_at: now, copy_of: Some(database.clone()), source_id, ..Thing::default() });
+        let key = self.things[database].key.clone();
+        self.things.insert(
+            snapshot.clone(),
+            Thing { created_at: now, key, copy_of: Some(database.clone()), source_id, ..Thing::default() },
+        );
         Some(snapshot)
     }
 

@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use ebb_core::cdkd::state::Proof;
+use ebb_core::ports::blockers::Identity;
+use ebb_core::ports::encrypted::{Encrypted, EncryptedData, Gap};
 use ebb_core::ports::standing::Standing;
 use ebb_core::{
     CallbackContext, Code, Context, Current, DeleteError, ErrorKind, Preflight, Progress, Provider, Reason, Resource,
@@ -130,6 +132,25 @@ impl Provider for AccountProvider {
         let is_own = |source: &String| resource.attributes.is_empty() || resource.attributes.values().any(|own| own == source);
         let is_copy = |thing: &Thing| thing.copy_of.as_ref() == Some(&id) && thing.source_id.as_ref().is_none_or(is_own);
         Ok(self.account().contents().things.values().any(is_copy))
+    }
+
+    async fn encrypted_by(&self, key: &Resource, _: &Context<'_>) -> Result<EncryptedData, DeleteError> {
+        let mut data = EncryptedData::default();
+        for (operation, gap) in
+            [("DescribeDBSnapshots", Gap::Withheld), ("throttle of RDS", Gap::Passing(Reason::aws("Throttling")))]
+        {
+            if self.account().denies(operation, &key.physical_id) {
+                data.gaps.push(("RDS", gap));
+                return Ok(data);
+            }
+        }
+        for (id, thing) in &self.account().contents().things {
+            if id.resource_type.contains("::RDS::") && thing.key.as_ref().is_some_and(|own| own.physical_id == key.physical_id) {
+                let itself = Identity { resource_type: id.resource_type.clone(), physical_id: id.physical_id.clone() };
+                data.found.push(Encrypted { service: "RDS", name: format!("{id:?}"), deleted_with: vec![itself] });
+            }
+        }
+        Ok(data)
     }
 
     async fn standing(&self, resource: &Resource, _: &Context<'_>) -> Result<Standing, DeleteError> {

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::account::{FUNCTION, Id};
+use super::account::{FUNCTION, Id, Thing};
 use super::story::{Story, key_of};
 use super::{Part, parts};
 
@@ -91,6 +91,19 @@ impl Story {
         self.tell(format!("someone takes a snapshot of {:?}", database.id()));
         let name = format!("{}-by-hand-{}", database.physical_id(), self.now());
         self.account().contents().take_snapshot(&database.id(), &name, self.now()).expect("a type with snapshots")
+    }
+
+    /// Someone copies a snapshot from elsewhere, and encrypts the copy with `key`. Only that key leads to it.
+    pub fn copy_snapshot(&mut self, name: &str, key: &Part) -> Id {
+        let id = Id::plain(ebb_types::copies::DATABASE, name);
+        self.tell(format!("someone makes {id:?} with {:?}", key.id()));
+        self.account().contents().things.insert(id.clone(), Thing { key: Some(key.id()), ..Thing::default() });
+        id
+    }
+
+    /// AWS encrypts `data` with `key`, which no record shows, as with the default key of an account.
+    pub fn encrypt_unrecorded(&mut self, data: &Part, key: &Part) {
+        self.account().contents().things.entry(data.id()).and_modify(|thing| thing.key = Some(key.id()));
     }
 
     /// Like [`Story::delete_by_hand`], also for what no template has, such as a snapshot.

@@ -3,6 +3,8 @@
 //! For example, a list has a topic of which AWS does not say when it was created, and a bucket that someone has dismissed. Both
 //! stay. The topic needs attention, because no one has chosen to keep it.
 
+use std::collections::BTreeSet;
+
 use super::{Entry, KeptByAws, LeftBy, Notes, Stuck};
 use crate::base::reason::WayOut;
 use crate::base::text;
@@ -15,6 +17,7 @@ const CONFIRM: &str = "confirmResources";
 pub(super) struct Outcome {
     kept_by_aws: Option<KeptByAws>,
     stuck: Option<Stuck>,
+    data_in: BTreeSet<String>,
 }
 
 impl Outcome {
@@ -27,15 +30,18 @@ impl Outcome {
         if !is_due || !row.status.is_settled() || record.is_leftover_gone(id) {
             return None;
         }
+        let data_in = record.traces.key_uses.get(id).map(|of| &of.data_in - &entry.notes.data_in).unwrap_or_default();
         let outcome = match row.is_retained() {
-            true => Outcome { kept_by_aws: kept_by_aws(record, row, entry), stuck: stuck(record, id, row, entry) },
+            true => Outcome { kept_by_aws: kept_by_aws(record, row, entry), stuck: stuck(record, id, row, entry), data_in },
             false => Outcome::default(),
         };
-        ((&outcome.kept_by_aws, &outcome.stuck) != (&entry.notes.kept_by_aws, &entry.notes.stuck)).then_some(outcome)
+        let is_known = (&outcome.kept_by_aws, &outcome.stuck) == (&entry.notes.kept_by_aws, &entry.notes.stuck);
+        (!is_known || !outcome.data_in.is_empty()).then_some(outcome)
     }
 
     pub(super) fn apply(&self, notes: &mut Notes) {
         (notes.kept_by_aws, notes.stuck) = (self.kept_by_aws.clone(), self.stuck.clone());
+        notes.data_in.extend(self.data_in.iter().cloned());
     }
 }
 
@@ -62,6 +68,8 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
     let way_out = match (refusal(row), row.reason.as_ref()?.code()?) {
         // Someone uses it, has chosen that it stays, or has tagged it.
         (_, Code::RetainedByRequest | Code::Shared | Code::Guardrail | Code::Guarded | Code::OwnResource) => return None,
+        // A key stays for data that someone has chosen to keep.
+        (Some(Code::HoldsRetained), _) => return None,
         // What AWS has under its name is not the leftover, so Ebb does not offer to delete that.
         (Some(Code::CreatedAgain | Code::Changed), _) => None,
         (Some(Code::MissingAddress), _) => Some(CONFIRM),

@@ -12,6 +12,7 @@ use crate::base::text;
 use crate::cdkd::owner::{only_owner, owners_of};
 use crate::cdkd::state::events::Dropped;
 use crate::graph::final_snapshot;
+use crate::record::key_use::KeyUse;
 use crate::record::mark::OtherCopies;
 use crate::{Arn, Code, Node, ResourceRecord, Row, RunRecord, StateDoc, Status, is_custom_resource, is_masked};
 
@@ -31,6 +32,9 @@ pub struct Traces {
     /// Resources of which AWS has snapshots or backups that the run has not made.
     #[doc(hidden)]
     pub other_copies: BTreeMap<String, OtherCopies>,
+    /// What the keys of the run encrypt, as far as AWS has anything to say.
+    #[doc(hidden)]
+    pub key_uses: BTreeMap<String, KeyUse>,
     pub orphans: Vec<Address>,
     /// The log groups that AWS makes for the resources, by name.
     pub log_groups: BTreeMap<String, LogGroup>,

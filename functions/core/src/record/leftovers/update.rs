@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::left_logs::{self, LeftLog};
 use super::link::{resource_link, snapshot_link};
-use super::notes::UseChange;
+use super::notes::{Notes, UseChange};
 use super::outcome::Outcome;
 use super::traces::Address;
 use super::{Behind, Candidate, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, SavedRow, Stuck, Treatment, blockers, orphan_key};
@@ -191,7 +191,10 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         run_id: record.run.run_id.clone(),
         dismissed: false,
         has_dismissal_mark: false,
-        notes: Default::default(),
+        notes: Notes {
+            data_in: record.traces.key_uses.get(id).map(|of| of.data_in.clone()).unwrap_or_default(),
+            ..Notes::default()
+        },
         saved_row: matches!(kind, Kind::Retained | Kind::FinalSnapshot | Kind::Backups).then(|| saved_row(record, id)).flatten(),
     }
 }

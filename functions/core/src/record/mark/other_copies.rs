@@ -13,7 +13,7 @@ use crate::{Node, Row, Run};
 #[serde(rename_all = "camelCase")]
 pub enum OtherCopies {
     Exist,
-    /// AWS has refused the question.
+    /// AWS has refused the question, or Ebb has not read its list to the end.
     Unknown,
 }
 
@@ -23,7 +23,7 @@ impl OtherCopies {
         match self {
             OtherCopies::Exist => format!("encrypts snapshots or backups that AWS has of {id}"),
             OtherCopies::Unknown => format!(
-                "may encrypt snapshots or backups of {id}. Ebb could not ask AWS for them: deploy the current template of its role"
+                "may encrypt snapshots or backups of {id}. Ebb could not ask AWS for them: if that lasts, deploy the current template of its role"
             ),
         }
     }

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use ebb_types::is_kms_key;
 use serde_json::{Map, Value};
 
+use crate::cdkd::kms::can_encrypt;
 use crate::stays::rule::{aliases, key_id, keys_named_by};
 use crate::{Graph, Node, Row};
 
@@ -42,11 +42,4 @@ pub(super) fn is_unreadable_in(properties: &Map<String, Value>) -> bool {
 fn can_hold_encrypted_data(row: &Row) -> bool {
     let service = row.resource_type.split("::").nth(1).unwrap_or_default();
     row.has_data() && !WITHOUT_ENCRYPTED_DATA.contains(&service)
-}
-
-/// AWS's services encrypt data only with symmetric keys.
-/// <https://docs.aws.amazon.com/kms/latest/developerguide/symm-asymm-choose-key-spec.html>
-fn can_encrypt(row: &Row) -> bool {
-    let spec = row.properties.get("KeySpec").and_then(|spec| spec.as_str()).unwrap_or_default();
-    is_kms_key(&row.resource_type) && !["ECC_", "HMAC_", "ML_DSA_", "RSA_", "SM2"].iter().any(|start| spec.starts_with(start))
 }

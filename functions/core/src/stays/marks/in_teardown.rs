@@ -125,7 +125,7 @@ pub(crate) fn keep(record: &mut RunRecord, graph: &Graph, node: usize, why: &str
 }
 
 /// Whether the graph deletes `from` before `to`.
-fn reaches(graph: &Graph, from: usize, to: usize) -> bool {
+pub(crate) fn reaches(graph: &Graph, from: usize, to: usize) -> bool {
     let (mut seen, mut next) = (BTreeSet::new(), vec![from]);
     while let Some(node) = next.pop() {
         if seen.insert(node) {

@@ -9,8 +9,8 @@ mod in_teardown;
 mod inside;
 mod overridden;
 
-pub(crate) use in_teardown::keep;
 pub use in_teardown::{MarkedNeed, OwnHolders, graph_with_holders, keep_for_holders, keep_for_marks};
+pub(crate) use in_teardown::{keep, reaches};
 #[doc(hidden)]
 pub use inside::needs_inside;
 #[doc(hidden)]

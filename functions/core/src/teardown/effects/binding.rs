@@ -80,6 +80,10 @@ pub fn bind(record: &mut RunRecord, plan: Result<RunRecord>) {
     for (id, row) in &mut record.resources {
         let planned = plan.resources.get(id);
         row.foreseen.beyond = beyond(row, planned, &plan);
+        // A key that the plan has retained for an answer of AWS, or for lack of one, stays. Another answer must not refuse the stack.
+        if row.foreseen.beyond == Some(Beyond::Stays) {
+            record.traces.key_uses.extend(plan.traces.key_uses.get(id).map(|found| (id.clone(), found.clone())));
+        }
         // A check can find more, which has to be among these.
         row.foreseen.effects.extend(planned.into_iter().flat_map(|planned| planned.foreseen.effects.iter().cloned()));
     }

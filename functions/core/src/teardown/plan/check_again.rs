@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::polling::spread;
 use super::results::is_throttled;
-use crate::{Millis, Preflight, Reason, ResourceRecord};
+use crate::{Millis, Preflight, Reason, ResourceRecord, RunRecord, TaskOutcome, TaskResult};
 
 /// The time between two tries of a check that AWS did not answer, and how long Ebb tries.
 pub(super) const CHECK_AGAIN: Millis = 15_000;
@@ -15,6 +15,26 @@ const NO_ANSWER: Millis = 2 * 60_000;
 /// The shortest time between two tries of a throttled check, and how long Ebb tries.
 const AFTER_THROTTLE: Millis = 5_000;
 const THROTTLED: Millis = 15 * 60_000;
+/// How long Ebb asks again for a throttled list of snapshots or other data.
+const LIST_THROTTLED: Millis = 5 * 60_000;
+
+/// A check that only lacks such a list counts as one without a result for a while. Then it counts as it is, which retains the key.
+/// That happens before [`schedule`] would give up, so no list refuses a stack.
+pub(super) fn after_list_errors(record: &RunRecord, results: &[TaskResult]) -> Vec<TaskResult> {
+    let mut results = results.to_vec();
+    for result in &mut results {
+        let Some((reason, row)) = result.list_error.take().zip(record.resources.get(&result.id)) else { continue };
+        let waited = if row.is_unchecked() { record.at.saturating_sub(row.unknown_since) } else { 0 };
+        let limit = if is_throttled(&reason) { LIST_THROTTLED } else { NO_ANSWER };
+        if waited < limit {
+            let message = "AWS did not list its snapshots and backups".to_owned();
+            result.outcome = TaskOutcome::Checked(Preflight::Unknown { reason, message });
+            result.other_copies = None;
+            result.key_use = None;
+        }
+    }
+    results
+}
 
 /// Plans the next try of a check that had no result because of `reason`. Returns whether there is time for that try.
 /// `bookmark` is where the check was interrupted in a long list. If it has moved, the time limit starts again.

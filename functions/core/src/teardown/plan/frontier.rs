@@ -7,6 +7,7 @@ use super::plan_state::PlanState;
 use super::waiting::Waits;
 use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, last_call, shared, waiting};
 use crate::base::text;
+use crate::cdkd::kms::can_encrypt;
 use crate::record::{Answer, PlanNext};
 use crate::request::label;
 use crate::stays::rule::asks_for_copies;
@@ -179,10 +180,11 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
     };
     let is_needed = |n: usize, row| {
         // Ebb deletes a shared resource only if the other stack gives it up, and that delete makes its own check. But the marks for
-        // its copies have to be written before.
+        // its copies have to be written before, and only this check asks what a key encrypts.
         let is_own = !shared::is_shared(state, n);
         is_own && (has_preflight(record, row) || helpers::empties_what_stays(state, n))
             || asks_for_copies(record, &state.links, n)
+            || can_encrypt(state.links.row(n))
     };
     state.with_status(Status::Waiting).filter(|&(n, row)| is_due(row) && is_needed(n, row)).map(|(n, _)| n).collect()
 }

@@ -46,7 +46,9 @@ pub fn leftover_fates(mut record: RunRecord, graph: &Graph) -> LeftoverFates {
                 room -= 1;
                 LeftoverFate::Deleted { leaves_copy: !entry.is_copy() && why_copy_stays(run, &graph.nodes()[node]).is_some() }
             }
-            _ if is_meant && (row.has_reason(Code::StillNeeded) || row.has_reason(Code::Blocked)) => LeftoverFate::Needed { why },
+            _ if is_meant && [Code::Blocked, Code::HoldsRetained, Code::StillNeeded].iter().any(|code| row.has_reason(*code)) => {
+                LeftoverFate::Needed { why }
+            }
             _ => LeftoverFate::Stays { why },
         };
         fates.insert(entry.key(), fate);

@@ -24,6 +24,7 @@ mod foresight;
 mod frontier;
 mod held_if_retained;
 mod helpers;
+mod key_uses;
 mod last_call;
 mod leftover_fates;
 mod leftovers;
@@ -53,6 +54,8 @@ pub use begin::begin;
 pub use contents::count_within;
 pub use critical_path::CriticalPath;
 pub use frontier::MAX_TASKS;
+#[doc(hidden)]
+pub use key_uses::order_keys;
 #[doc(hidden)]
 pub use leftover_fates::{LeftoverFate, LeftoverFates, leftover_fates};
 #[doc(hidden)]
@@ -108,6 +111,7 @@ pub fn advance(
         record.segment = context.segment;
         record.events = 0;
     }
+    let results = &check_again::after_list_errors(&record, results);
     let has_answers = candidates::apply(&mut record, graph, asked, results);
     let mut resources = std::mem::take(&mut record.resources);
     let mut state = PlanState::of(&mut record, &mut resources, graph, critical_path);
@@ -115,7 +119,8 @@ pub fn advance(
     blocked::deadlines(&mut state, in_progress);
     existence::apply(&mut state, asked, results);
     leftovers::adopt(&mut state, asked, results);
-    let has_retained_a_key = other_copies::apply(&mut state, asked, results);
+    let mut has_retained_a_key = other_copies::apply(&mut state, asked, results);
+    has_retained_a_key |= key_uses::apply(&mut state, asked, results);
     let questions = existence::ask(&mut state, context).or_else(|| candidates::ask(state.record, context));
     let answer = questions.unwrap_or_else(|| {
         leftovers::settle(&mut state);

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{CriticalPath, bound, contents, databases, frontier, log_deletes, parents, surroundings};
+use crate::cdkd::kms::can_encrypt;
 use crate::stays::rule::{Links, asks_for_copies};
 use crate::{CallbackContext, Graph, ResourceRecord, RunRecord, Task, TaskMode};
 
@@ -33,7 +34,9 @@ pub fn tasks(record: &RunRecord, graph: &Graph, critical_path: &CriticalPath) ->
 /// Whether the tasks are checks of which several read the same list, as those of an API and of its stage do.
 #[doc(hidden)]
 pub fn share_reads(tasks: &[Task]) -> bool {
-    let sharing = tasks.iter().filter(|task| ebb_types::find(&task.resource_type).shares_reads);
+    let sharing = tasks
+        .iter()
+        .filter(|task| task.asks_for_key_use || task.asks_for_copies || ebb_types::find(&task.resource_type).shares_reads);
     tasks.iter().all(Task::is_preflight) && sharing.count() > 1
 }
 
@@ -74,6 +77,7 @@ pub(super) fn in_flight(
             },
             probe,
             asks_for_copies: is_of_copies || (row.preflight || row.status.is_settled()) && asks_for_copies(record, &links, n),
+            asks_for_key_use: row.preflight && can_encrypt(&graph.nodes()[n].row),
             max_wait_ms: row.max_wait_ms,
             ..task(record, &graph.nodes()[n].id, row)
         })

@@ -1,0 +1,28 @@
+//! What the check of a KMS key has found that it encrypts. [`crate::stays::key_use`] has the rule.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::json::is_default;
+
+#[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", default)]
+pub struct KeyUse {
+    /// Why the key stays, for people: `encrypts the DB snapshot saved`. `None` if it can go.
+    pub why: Option<String>,
+    /// The services that have the data for which it stays. Empty if it stays only for lack of an answer.
+    pub data_in: BTreeSet<String>,
+    /// The resources whose deletes end its data, by their positions in the run record. Their names would not fit into a result.
+    pub after: BTreeSet<usize>,
+    /// The services that have withheld their lists, and hold nothing.
+    pub withheld: BTreeSet<String>,
+}
+
+impl KeyUse {
+    pub(crate) fn is_unanswered(&self) -> bool {
+        self.why.is_some() && self.data_in.is_empty()
+    }
+}

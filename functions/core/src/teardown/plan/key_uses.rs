@@ -1,0 +1,91 @@
+//! Applies what the checks of [keys](crate::stays::key_use) have found. All checks come before the first delete, so a plan shows it.
+
+use std::collections::BTreeSet;
+
+use super::plan_state::PlanState;
+use super::shared::is_shared;
+use crate::record::key_use::KeyUse;
+use crate::stays::marks::reaches;
+use crate::stays::rule::why_copy_stays;
+use crate::{Code, Preflight, RunRecord, Status, TaskResult, WarningKind};
+
+/// Lets each key wait for the deletes that end its data, as it does for those that its mark names. No template has to show that
+/// order, so call it before the graph is built.
+pub fn order_keys(record: &mut RunRecord, results: &[TaskResult]) {
+    for result in results.iter().filter(|result| result.step == record.step) {
+        for position in result.key_use.iter().flat_map(|found| &found.after) {
+            if let Some(data) = record.resources.keys().nth(*position) {
+                record.traces.listed.holds.entry(data.clone()).or_default().insert(result.id.clone());
+            }
+        }
+    }
+}
+
+/// Records the answers of the wave `asked`. Returns whether it has retained a key.
+pub(super) fn apply(state: &mut PlanState<'_>, asked: u64, results: &[TaskResult]) -> bool {
+    for result in results.iter().filter(|result| result.step == asked) {
+        if let Some((found, key)) = result.key_use.as_deref().zip(position(state, &result.id)) {
+            let outliving = if found.after.is_empty() { None } else { outliving_data(state, key) };
+            let found = outliving.unwrap_or_else(|| KeyUse { after: BTreeSet::new(), ..found.clone() });
+            state.record.traces.key_uses.insert(result.id.clone(), found);
+        }
+    }
+    let mut has_retained = false;
+    for (id, found) in state.record.traces.key_uses.clone() {
+        // The answer for a shared key counts once the other stack has given it up.
+        if let Some(key) =
+            position(state, &id).filter(|&key| state.status(key) == Some(Status::Waiting) && !is_shared(state, key))
+        {
+            has_retained |= keep(state, key, &found);
+        }
+    }
+    has_retained
+}
+
+fn position(state: &PlanState<'_>, id: &str) -> Option<usize> {
+    state.graph.nodes().iter().position(|node| node.id == id)
+}
+
+/// Why the key stays although all its data ends with resources of the run: one of them leaves a copy, or is not sure to go first.
+fn outliving_data(state: &PlanState<'_>, key: usize) -> Option<KeyUse> {
+    let holds = &state.record.traces.listed.holds;
+    for (n, data) in state.graph.nodes().iter().enumerate() {
+        // The rule for leftovers decides about one that stays or is gone.
+        let is_decided = state.record.run.options.only_leftovers.is_some() && state.status(n) != Some(Status::Waiting);
+        if is_decided || !holds.get(&data.id).is_some_and(|held| held.contains(state.id(key))) {
+            continue;
+        }
+        let goes_first = state.status(n) != Some(Status::Retained) && !is_shared(state, n) && reaches(state.graph, n, key);
+        let why =
+            if goes_first { why_copy_stays(&state.record.run, data) } else { Some(format!("encrypts data of {}", data.id)) };
+        if why.is_some() {
+            let service = ebb_types::copies::service_of(&data.row.resource_type).unwrap_or(&data.row.resource_type);
+            return Some(KeyUse { why, data_in: BTreeSet::from([service.to_owned()]), ..KeyUse::default() });
+        }
+    }
+    None
+}
+
+fn keep(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
+    let Some(why) = &found.why else { return false };
+    let id = state.id(key);
+    if state.record.overrides_needs_of(&state.graph.nodes()[key]) {
+        state.record.warn(WarningKind::LostData, &format!("confirmResources deletes {id}, although it {why}"));
+        return false;
+    }
+    let message = format!("{why}{}", state.record.run.offer("confirmResources", ". With confirmResources, Ebb deletes the key"));
+    let is_leftover = state.record.run.options.only_leftovers.is_some();
+    let mut code = Code::HoldsRetained;
+    if found.is_unanswered() {
+        state.record.warn(WarningKind::NotDeleted, &format!("{id} is retained, because it {message}"));
+        if is_leftover {
+            state.record.traces.listed.unasked.insert(id.to_owned());
+            code = Code::StillNeeded;
+        }
+    } else if let Some(row) = state.row_mut(key).filter(|_| is_leftover) {
+        // Its list remembers this like any other answer of AWS, so that a sweep does not start a run for it every night.
+        row.preflight_result = Some(Preflight::Refuses { reason: code, message: message.clone() });
+    }
+    state.settle(key, Status::Retained, code, message);
+    true
+}
