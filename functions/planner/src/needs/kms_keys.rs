@@ -13,7 +13,7 @@ use ebb_core::stays::rule;
 use ebb_core::{Bucket, Graph, Node, Result, Row, RunRecord};
 use ebb_store::{marks, retained, try_at_once};
 
-use crate::needs::observed_keys;
+use crate::needs::{foreign_aliases, observed_keys};
 use crate::neighbours::Neighbourhood;
 
 /// By the ID or an alias of the key.
@@ -35,8 +35,30 @@ pub(crate) async fn add(at: Neighbourhood<'_>, graph: &Graph, data: &[Node], mut
     let rows: Vec<&Row> = data.iter().map(|node| &node.row).collect();
     let foreign = observed_keys::foreign(at, graph, &rows, |key| needed.contains_key(key)).await?;
     needed.retain(|key, _| !foreign.contains(key));
+    Box::pin(resolve_aliases(at, graph, &mut needed)).await?;
     let writes = needed.into_iter().map(|(id, holders)| async move { marks::add(at.bucket, &needed_key(&id), &holders).await });
     try_at_once(writes).await.map(drop)
+}
+
+/// Notes which keys the aliases of other stacks mean today.
+async fn resolve_aliases(at: Neighbourhood<'_>, graph: &Graph, needed: &mut KeyHolders) -> Result<()> {
+    let own = rule::aliases(graph);
+    let aliases = needed.keys().filter(|name| name.starts_with("alias/") && !own.contains_key(name.as_str())).cloned().collect();
+    for (alias, keys) in foreign_aliases::keys_of(at, &aliases).await? {
+        for holder in needed.remove(&alias).unwrap_or_default() {
+            let meant: Vec<&String> = keys.iter().filter(|key| holder.needs_key(key, &at.run.region)).collect();
+            for &key in &meant {
+                let mut bound = holder.clone();
+                bound.key = Some(key.clone());
+                needed.entry(alias.clone()).or_default().push(bound);
+                needed.entry(key.clone()).or_default().push(holder.clone().behind_alias());
+            }
+            if meant.is_empty() || holder.follows_alias() {
+                needed.entry(alias.clone()).or_default().push(holder);
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Copies the mark of an alias into that of its key, if that is not the run's. The teardown of that key does not know the alias.

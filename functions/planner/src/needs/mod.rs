@@ -8,6 +8,7 @@
 
 pub(crate) mod bucket_key;
 pub(crate) mod ended_uses;
+mod foreign_aliases;
 pub(crate) mod in_cycle;
 pub(crate) mod kms_keys;
 mod observed_keys;

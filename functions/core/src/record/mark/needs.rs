@@ -113,6 +113,13 @@ impl Holder {
         Holder { key: None, alias_regions: BTreeSet::new(), ..self }
     }
 
+    /// Whether its new data gets the key that its alias means then. S3 resolves an alias with each write:
+    /// <https://docs.aws.amazon.com/AmazonS3/latest/API/API_ServerSideEncryptionByDefault.html>
+    #[doc(hidden)]
+    pub fn follows_alias(&self) -> bool {
+        self.resource_type == "AWS::S3::Bucket"
+    }
+
     /// The entry for the mark of a whole stack whose state or list Ebb cannot read.
     pub(crate) fn for_unread_stack(self) -> Holder {
         Holder { marked_type: Some(UNREAD_STACK.to_owned()), ..self }

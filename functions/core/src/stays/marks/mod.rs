@@ -132,6 +132,11 @@ pub fn key_hash(key_id: &str) -> Hash {
     hash_of(key_id)
 }
 
+/// What the index has of a state that records this alias.
+pub fn alias_hashes(alias: &str, region: &str) -> BTreeSet<Hash> {
+    crate::cdkd::identity::identity_hashes(&crate::cdkd::state::bare_row("", ALIAS, alias), region)
+}
+
 /// Cuts `all` to the `most` that one run can ask AWS about. Each run takes others, so that none waits for ever.
 pub fn some_to_ask<T>(mut all: Vec<T>, most: usize, run: &Run, id: impl Fn(&T) -> &str) -> Vec<T> {
     if all.len() > most {
