@@ -13,7 +13,7 @@ pub(super) const TYPES: &[Type] = &[
         ])
         .retry(&[("KMSInvalidStateException~creating", 5, 2 * MINUTE)])
         .needed_while_used()
-        .note("scheduled for deletion after its recorded waiting period, or after 7 days"),
+        .note("scheduled for deletion after its recorded waiting period, or after 30 days"),
     Type::new("AWS::KMS::ReplicaKey")
         .calls(&["kms:ScheduleKeyDeletion"])
         .gone(&["NotFoundException", "KMSInvalidStateException~pending deletion", "KMSInvalidStateException~PendingDeletion"])
