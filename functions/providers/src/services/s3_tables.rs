@@ -15,8 +15,13 @@ pub(super) fn parts<'r, const N: usize>(r: &'r Resource, expected: &str, cx: &Cx
     Ok(parts)
 }
 
+/// Ebb looks for tables before the delete, so that their removal does not depend on the words of a refusal.
 pub(crate) async fn namespace(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let [bucket, namespace] = parts(r, "tableBucketARN|namespace", cx)?;
+    if let Some(progress) = crate::blockers::clear(r, cx).await? {
+        return Ok(progress);
+    }
+    cx.fence.check().await?;
     let answer = cx.aws.s3tables().delete_namespace().table_bucket_arn(bucket).namespace(namespace).send().await;
     let Some(refusal) = answer.in_use(cx)? else { return Ok(Progress::DELETED) };
     crate::blockers::after_refusal(refusal, r, cx).await

@@ -1,4 +1,6 @@
 const GONE: &[Match] = &["NotFoundException"];
+const BUSY: Retry = ("ConflictException", 3, 2 * MINUTE);
+const NOT_EMPTY: Retry = ("BadRequestException~is not empty", 3, 2 * MINUTE);
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::S3Tables::Namespace")
@@ -6,7 +8,8 @@ pub(super) const TYPES: &[Type] = &[
         .has_blockers()
         .duration(1, 3)
         .gone(GONE)
-        .in_use(&[("ConflictException", 3, 2 * MINUTE)])
+        .retry(&[BUSY])
+        .in_use(&[NOT_EMPTY])
         .contains(&["AWS::S3Tables::Table"])
         .before(&[("AWS::S3Tables::TableBucket", &[By::Property("TableBucketARN")])]),
     Type::new("AWS::S3Tables::Table")
@@ -27,7 +30,7 @@ pub(super) const TYPES: &[Type] = &[
         .compared()
         .duration(3, 20)
         .gone(GONE)
-        .retry(&[("ConflictException", 3, 2 * MINUTE)])
+        .retry(&[BUSY, NOT_EMPTY])
         .guard(Guard::Data)
         .contains(&["AWS::S3Tables::Namespace", "AWS::S3Tables::Table"])
         .note("with `deleteData`, other tables in it are deleted first"),

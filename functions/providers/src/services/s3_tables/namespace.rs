@@ -10,8 +10,10 @@ const TABLE: &str = "AWS::S3Tables::Table";
 pub(crate) async fn tables<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let [bucket, namespace] = super::parts(r, "tableBucketARN|namespace", cx)?;
     let list = cx.aws.s3tables().list_tables().table_bucket_arn(bucket).namespace(namespace);
+    // Only the delete itself says whether the namespace is gone.
+    let listed = list.into_paginator().items().send().try_collect().await.ignore(cx.known.gone)?;
     let mut found = Vec::new();
-    for table in list.into_paginator().items().send().try_collect().await? {
+    for table in listed.unwrap_or_default() {
         if table.namespace().first().map(String::as_str) != Some(namespace) {
             continue;
         }
@@ -56,8 +58,20 @@ mod tests {
             assert!(matches!(checked.preflight, Preflight::Refuses { reason: Code::DataGuard, .. }));
             assert_eq!(Vec::from_iter(checked.blockers.listed.iter().map(|found| found.name.as_str())), ["the table added"]);
             bench.run.options.delete_data = true;
-            let script = listed(Script::new().json_error(&["DELETE", "/namespaces/"], "ConflictException", "it is not empty"));
-            in_progress(bench.next(script.on(&["DELETE", "/sales/added"], 204, "")).await);
+            in_progress(bench.next(listed(Script::new()).on(&["DELETE", "/sales/added"], 204, "")).await);
         }
+    }
+
+    #[tokio::test]
+    async fn without_delete_data_the_delete_changes_nothing() {
+        let mut bench = Bench::new("AWS::S3Tables::Namespace", &format!("{BUCKET}|sales"), json!({}));
+        assert_eq!(bench.next(listed(Script::new())).await.unwrap_err().reason, Code::DataGuard);
+    }
+
+    #[tokio::test]
+    async fn a_role_that_may_not_list_tables_deletes_an_empty_namespace() {
+        let mut bench = Bench::new("AWS::S3Tables::Namespace", &format!("{BUCKET}|sales"), json!({}));
+        let denied = Script::new().json_error(&["GET", "/tables/"], "AccessDeniedException", "");
+        assert_eq!(bench.next(denied.on(&["DELETE", "/namespaces/"], 204, "")).await, Ok(Progress::DELETED));
     }
 }

@@ -79,7 +79,11 @@ async fn a_missing_resource_counts_as_deleted() {
     let missing = Script::new().json_error(NAMESPACES, "NotFoundException", "no");
     assert_eq!(bucket().delete(&missing).await, Ok(Progress::AlreadyGone));
     let wants = &["DELETE", "/namespaces/", "/analytics"];
-    let script = Script::new().json(wants, 204, json!({})).json_error(wants, "NotFoundException", "no");
+    let script = Script::new()
+        .json(TABLES, 200, tables("analytics", &[], None))
+        .json(wants, 204, json!({}))
+        .json_error(TABLES, "NotFoundException", "no")
+        .json_error(wants, "NotFoundException", "no");
     for id in [format!("{BUCKET}|analytics"), format!("{BUCKET}|analytics|more")] {
         let expected = if id.ends_with("more") { Progress::AlreadyGone } else { Progress::DELETED };
         assert_eq!(namespace(&id).delete(&script).await, Ok(expected));
@@ -116,9 +120,10 @@ async fn without_time_left_or_behind_a_closed_fence_no_table_is_deleted() {
     let mut closed = bucket();
     closed.fence(false);
     assert_eq!(closed.delete(&listed()).await.unwrap_err().kind, ErrorKind::FenceClosed);
-    for mut bench in [namespace(&format!("{BUCKET}|a")), table(&format!("{BUCKET}|a|t"))] {
+    let empty = Script::new().json(TABLES, 200, tables("a", &[], None));
+    for (mut bench, script) in [(namespace(&format!("{BUCKET}|a")), empty), (table(&format!("{BUCKET}|a|t")), Script::new())] {
         bench.fence(false);
-        assert_eq!(bench.delete(&Script::new()).await.unwrap_err().kind, ErrorKind::FenceClosed);
+        assert_eq!(bench.delete(&script).await.unwrap_err().kind, ErrorKind::FenceClosed);
     }
 }
 
