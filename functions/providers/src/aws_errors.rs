@@ -2,6 +2,7 @@
 //! The tests of `every_type.rs` cannot notice a misspelt code, because they take their codes from the entries.
 
 mod evidence;
+mod sources;
 
 use ebb_core::{Code, DeleteError, ErrorKind, Progress, ProvisionedBy};
 use ebb_types::Method;

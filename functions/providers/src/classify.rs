@@ -1,7 +1,7 @@
 //! What an error of an AWS call means for a delete: the type's own rules come first, then the rules for all services. Text
 //! rules only match the service's own message, never a text that Ebb composed around a name.
 
-mod remedy;
+pub(crate) mod remedy;
 
 use std::time::Duration;
 
@@ -69,7 +69,7 @@ const FINAL: &[&str] = &[
 /// Messages of errors that pass, with the wait and the time limit in seconds. Messages about a role, a principal or a policy
 /// that is not visible yet belong to creates: for a delete they are real denials. "Does not exist" is no reason to wait, and
 /// does not prove that the resource is deleted.
-const PASSING_TEXTS: &[Retry] = &[
+pub(crate) const PASSING_TEXTS: &[Retry] = &[
     ("currently in the following state: Pending", 2, 120),
     ("has dependencies and cannot be deleted", 5, 600),
     ("can't be deleted since it has", 5, 300),
@@ -91,6 +91,10 @@ const PASSING_TEXTS: &[Retry] = &[
     ("composite alarm", 3, 120),
     ("already being deleted", 10, 3600),
 ];
+
+/// The words, in lower case, with which services refuse to delete a protected resource.
+pub(crate) const PROTECTION_TEXTS: &[&str] =
+    &["delete protection", "deletion protection", "disableapitermination", "may not be terminated"];
 
 pub(crate) fn classify(call: &CallError, known: &Type) -> DeleteError {
     if call.fence_closed {
@@ -162,8 +166,7 @@ fn is_not_found(code: &str) -> bool {
 /// `text` must be in lower case.
 fn is_protection(code: &str, text: &str) -> bool {
     let prevents = text.split_once("prevent-").is_some_and(|(_, rest)| rest.contains("deletion"));
-    let texts = ["deletion protection", "disableapitermination", "may not be terminated"];
-    code.starts_with("OperationNotPermitted") || prevents || texts.iter().any(|t| text.contains(t))
+    code.starts_with("OperationNotPermitted") || prevents || PROTECTION_TEXTS.iter().any(|t| text.contains(t))
 }
 
 pub(crate) fn matches(call: &CallError, rule: Match) -> bool {

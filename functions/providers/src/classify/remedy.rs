@@ -10,7 +10,7 @@ use crate::call::CallError;
 const USUAL_WAIT: u32 = 5 * MINUTE;
 
 /// The way out of these errors is the same for all types.
-const OF_ALL_TYPES: &[(&str, WayOut)] = &[
+pub(crate) const OF_ALL_TYPES: &[(&str, WayOut)] = &[
     ("DependencyViolation", WayOut::EndUse),
     ("ManagedRuleException", WayOut::Retain),
     // Cloud Control's handlers give this code to whatever their service refuses for the sake of another resource.

@@ -116,6 +116,7 @@ fn a_protection_is_recognized_under_any_code() {
         ("OperationNotPermitted", "no"),
         ("OperationNotPermittedException", "no"),
         ("ValidationError", "Cannot delete while deletion protection is enabled"),
+        ("InvalidParameterException", "LogGroup has delete protection enabled."),
         ("GeneralServiceException", "prevent-table-deletion is on"),
         ("ValidationError", "The instance may not be terminated"),
         ("ValidationError", "Modify its 'disableApiTermination' attribute"),

@@ -114,9 +114,13 @@ mod tests {
 
     #[tokio::test]
     async fn a_secret_that_another_service_manages_is_a_final_error() {
-        let script = Script::new().json_error(&["DeleteSecret"], "InvalidRequestException", "the secret is managed by rds");
+        let script = Script::new().json_error(
+            &["DeleteSecret"],
+            "InvalidRequestException",
+            "Operation is not allowed on secret owned by redshift",
+        );
         let answer = Bench::new(TYPE, ARN, json!({})).delete(&script).await;
-        assert_eq!(answer.map_err(|e| e.message), Err("the secret is managed by rds".into()));
+        assert_eq!(answer.map_err(|e| e.message), Err("Operation is not allowed on secret owned by redshift".into()));
     }
 
     #[tokio::test]

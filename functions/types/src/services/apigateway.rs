@@ -47,7 +47,6 @@ pub(super) const TYPES: &[Type] = &[
         .shares_reads()
         .duration(1, 6)
         .gone(GONE)
-        .retry(&[("ConflictException", 2, 2 * MINUTE), ("BadRequestException~usage plan", 5, 5 * MINUTE)])
-        .in_use(MAPPED)
-        .ways_out(&[("~usage plan", crate::WayOut::EndUse)]),
+        .retry(BUSY)
+        .in_use(MAPPED),
 ];

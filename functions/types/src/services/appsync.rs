@@ -1,5 +1,7 @@
 const GONE: &[Match] = &["NotFoundException"];
 const BUSY: &[Retry] = &[("ConcurrentModificationException", 2, 2 * MINUTE)];
+const USED_BY_FUNCTION: Match = "BadRequestException~in use";
+const USED_BY_RESOLVER: Match = "BadRequestException~associated with data source";
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::AppSync::ApiKey").provider(&["appsync:DeleteApiKey"]).gone(GONE).retry(BUSY),
@@ -7,8 +9,12 @@ pub(super) const TYPES: &[Type] = &[
         .provider(&["appsync:DeleteDataSource"])
         .duration(1, 4)
         .gone(GONE)
-        .retry(&[("ConcurrentModificationException", 2, 2 * MINUTE), ("BadRequestException~in use", 3, 2 * MINUTE)])
-        .ways_out(&[("BadRequestException~in use", crate::WayOut::EndUse)]),
+        .retry(&[
+            ("ConcurrentModificationException", 2, 2 * MINUTE),
+            (USED_BY_FUNCTION, 3, 2 * MINUTE),
+            (USED_BY_RESOLVER, 3, 2 * MINUTE),
+        ])
+        .ways_out(&[(USED_BY_FUNCTION, crate::WayOut::EndUse), (USED_BY_RESOLVER, crate::WayOut::EndUse)]),
     Type::new("AWS::AppSync::DomainName").duration(10, 60),
     Type::new("AWS::AppSync::DomainNameApiAssociation").duration(10, 60),
     Type::new("AWS::AppSync::GraphQLApi")

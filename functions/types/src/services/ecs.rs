@@ -25,6 +25,7 @@ pub(super) const TYPES: &[Type] = &[
             ("ClusterContainsTasksException", 10, 15 * MINUTE),
             ("ClusterContainsContainerInstancesException", 15, 30 * MINUTE),
             ("ClusterContainsCapacityProviderException", 10, 10 * MINUTE),
+            ("ClientException~Capacity Providers are attached", 10, 10 * MINUTE),
         ]),
     Type::new("AWS::ECS::ClusterCapacityProviderAssociations").duration(10, 40),
     Type::new("AWS::ECS::Service")

@@ -1,6 +1,5 @@
 const GONE: &[Match] = &["ResourceNotFoundException"];
 const BUSY: &[Retry] = &[("OperationAbortedException", 2, MINUTE)];
-const PROTECTED: &[Match] = &["ValidationException~deletion protection", "InvalidParameterException~deletion protection"];
 
 pub(super) const TYPES: &[Type] = &[
     Type::new("AWS::Logs::LogGroup")
@@ -10,19 +9,9 @@ pub(super) const TYPES: &[Type] = &[
         .guard(Guard::DeletionProtection)
         .gone(GONE)
         .retry(BUSY)
-        .protected(PROTECTED)
+        .protected(&["InvalidParameterException~delete protection"])
         .contains(&["AWS::Logs::LogStream"]),
     Type::new("AWS::Logs::LogStream").duration(3, 6).before(&[("AWS::Logs::LogGroup", &[By::Property("LogGroupName")])]),
-    Type::new("AWS::Logs::MetricFilter")
-        .provider(&["logs:DeleteMetricFilter"])
-        .duration(3, 6)
-        .gone(GONE)
-        .retry(BUSY)
-        .protected(PROTECTED),
-    Type::new("AWS::Logs::SubscriptionFilter")
-        .provider(&["logs:DeleteSubscriptionFilter"])
-        .duration(3, 6)
-        .gone(GONE)
-        .retry(BUSY)
-        .protected(PROTECTED),
+    Type::new("AWS::Logs::MetricFilter").provider(&["logs:DeleteMetricFilter"]).duration(3, 6).gone(GONE).retry(BUSY),
+    Type::new("AWS::Logs::SubscriptionFilter").provider(&["logs:DeleteSubscriptionFilter"]).duration(3, 6).gone(GONE).retry(BUSY),
 ];

@@ -11,10 +11,10 @@ pub(super) const TYPES: &[Type] = &[
         .gone(&["ResourceNotFoundException"])
         .retry(&[
             ("InvalidParameterException~replica regions", 10, 5 * MINUTE),
-            ("InvalidRequestException~scheduled for deletion", 5, MINUTE),
+            ("InvalidRequestException~for deletion", 5, MINUTE),
         ])
-        .fatal(&["InvalidRequestException~managed by"])
-        .ways_out(&[("InvalidRequestException~managed by", crate::WayOut::Retain)])
+        .fatal(&["InvalidRequestException~owned by"])
+        .ways_out(&[("InvalidRequestException~owned by", crate::WayOut::Retain)])
         .note("deleted without a recovery window"),
     Type::new("AWS::SecretsManager::SecretTargetAttachment")
         .method(Method::RecordOnly)

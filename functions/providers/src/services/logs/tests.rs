@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use crate::testing::{Bench, Script, assert_protection};
 
 const GROUP: &str = "/aws/lambda/orders";
-const PROTECTED: &str = "The log group cannot be deleted: deletion protection is enabled";
+const PROTECTED: &str = "LogGroup has delete protection enabled.";
 const DENIED: &str = "AccessDeniedException";
 
 const DESCRIBE: &[&str] = &["DescribeLogGroups", "\"logGroupNamePrefix\":\"/aws/lambda/orders\""];
