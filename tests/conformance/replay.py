@@ -17,6 +17,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 
 from app import ACCOUNT, REGION
 from emulator import Emulator, rules
+from emulator.aws_errors import REFUSALS
 
 # No state of a resource causes these. The emulator has them as injected faults, or from its policies.
 _OF_ANY_CALL = re.compile(r"Throttl|TooManyRequests|RequestLimitExceeded|SlowDown|AccessDenied|Unauthorized|AuthorizationError|Internal|Unavailable")
@@ -35,7 +36,7 @@ def differences(evidence: dict[str, Any], emulator: Emulator) -> list[str]:
     found = []
     for (service, operation), recorded in sorted(codes.items()):
         answers = _answers(emulator, service, operation, types.get((service, operation), ""))
-        for code in sorted(recorded - answers - _texts_of_rules(service, operation)):
+        for code in sorted(recorded - answers - _codes_of_rules(service, operation)):
             found.append(f"{service} {operation}: the evidence has {code}, the emulator only {', '.join(sorted(answers))}")
     return found
 
@@ -111,8 +112,8 @@ def _table(dynamodb: Any, operation: str) -> Iterator[dict[str, Any]]:
 _IN_USE: dict[str, Callable[[Any, str], Iterator[dict[str, Any]]]] = {"dynamodb": _table, "s3": _bucket, "iam": _role}
 
 
-def _texts_of_rules(service: str, operation: str) -> set[str]:
-    """The texts in the rules of an operation and in the functions that they call. Among them are the codes with which they refuse."""
+def _codes_of_rules(service: str, operation: str) -> set[str]:
+    """The codes of the refusals that the rules of an operation name, also in the functions that they call."""
     texts: set[str] = set()
     seen: set[CodeType] = set()
 
@@ -131,4 +132,4 @@ def _texts_of_rules(service: str, operation: str) -> set[str]:
     for table in (rules.RULES, rules.ANSWERERS):
         if rule := table.get((service, operation)):
             read(rule.__code__, rule.__globals__)
-    return texts
+    return {REFUSALS[text].code for text in texts if text in REFUSALS}

@@ -1,6 +1,6 @@
 """Calls that AWS refuses, but MiniStack allows: one module for each group of services.
 
-`@refuses(service, action)` registers a rule. It checks the existing resources and raises `Refused` with AWS's code and message. If the
+`@refuses(service, action)` registers a rule. It checks the existing resources and raises a `refusal` of `aws-errors.json`. If the
 check itself fails, MiniStack answers the call.
 `@watches` registers a watcher. It gets successful calls and saves data that MiniStack does not keep.
 `@answers` registers an answerer. It answers an action that MiniStack does not have, or does what MiniStack leaves out.
@@ -11,6 +11,7 @@ from __future__ import annotations
 from typing import Any
 from collections.abc import Callable
 
+from ..aws_errors import REFUSALS
 from ..clients import Clients
 from ..protocol import Call, Reply
 
@@ -21,6 +22,12 @@ class Refused(Exception):
     def __init__(self, code: str, message: str, status: int = 400) -> None:
         super().__init__(f"{code}: {message}")
         self.code, self.message, self.status = code, message, status
+
+
+def refusal(name: str, *values: object) -> Refused:
+    """The error of the row with this `refusal`. The values replace each `{}` in its words."""
+    error = REFUSALS[name]
+    return Refused(error.code, error.words.format(*values), error.status)
 
 
 class Aws:

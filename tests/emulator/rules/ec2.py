@@ -10,14 +10,10 @@ from typing import Any
 from collections.abc import Iterable
 
 from ..protocol import Reply
-from . import Aws, Refused, answers, lambda_interfaces, refuses, watches
+from . import Aws, answers, lambda_interfaces, refusal, refuses, watches
 
 _LIVE_NAT = ("pending", "available", "deleting")
 _PROTECTIONS = ("Termination", "Stop")
-
-
-def _has_dependencies(kind: str, ident: str) -> Refused:
-    return Refused("DependencyViolation", f"The {kind} '{ident}' has dependencies and cannot be deleted.")
 
 
 def _in_vpc(items: Iterable[dict[str, Any]], vpc: str) -> list[dict[str, Any]]:
@@ -46,10 +42,10 @@ def _vpc(aws: Aws, p: dict[str, Any]) -> None:
     ec2, vpc = aws("ec2"), p["VpcId"]
     tables = _in_vpc(ec2.describe_route_tables()["RouteTables"], vpc)
     if any(not any(a.get("Main") for a in t["Associations"]) for t in tables):
-        raise _has_dependencies("vpc", vpc)
+        raise refusal("vpc-in-use", vpc)
     interfaces = ec2.describe_network_interfaces()["NetworkInterfaces"]
     if _in_vpc(_endpoints(aws), vpc) or _in_vpc(interfaces, vpc) or _in_vpc(_nat_gateways(aws), vpc):
-        raise _has_dependencies("vpc", vpc)
+        raise refusal("vpc-in-use", vpc)
 
 
 @refuses("ec2", "DeleteSubnet")
@@ -65,7 +61,7 @@ def _subnet(aws: Aws, p: dict[str, Any]) -> None:
     balancers = aws("elbv2").describe_load_balancers()["LoadBalancers"]
     inside += [z.get("SubnetId") for b in balancers for z in b.get("AvailabilityZones", [])]
     if subnet in inside:
-        raise _has_dependencies("subnet", subnet)
+        raise refusal("subnet-in-use", subnet)
 
 
 @refuses("ec2", "DeleteInternetGateway")
@@ -73,7 +69,7 @@ def _internet_gateway(aws: Aws, p: dict[str, Any]) -> None:
     ident = p["InternetGatewayId"]
     found = aws("ec2").describe_internet_gateways(InternetGatewayIds=[ident])["InternetGateways"]
     if found and found[0].get("Attachments"):
-        raise _has_dependencies("internetGateway", ident)
+        raise refusal("internet-gateway-in-use", ident)
 
 
 @refuses("ec2", "DetachInternetGateway")
@@ -81,10 +77,7 @@ def _detach_gateway(aws: Aws, p: dict[str, Any]) -> None:
     vpc = p["VpcId"]
     public = [n for n in _in_vpc(_nat_gateways(aws), vpc) if n.get("ConnectivityType", "public") == "public"]
     if public:
-        raise Refused(
-            "DependencyViolation",
-            f"Network {vpc} has some mapped public address(es). Please unmap those public address(es) before detaching the gateway.",
-        )
+        raise refusal("vpc-has-public-addresses", vpc)
 
 
 @watches("ec2", "CreateNatGateway")
@@ -98,20 +91,20 @@ def _nat_created(aws: Aws, p: dict[str, Any], body: bytes) -> None:
 def _missing_address(aws: Aws, p: dict[str, Any]) -> None:
     wanted = p.get("AllocationId.1")
     if wanted and wanted not in [address["AllocationId"] for address in aws("ec2").describe_addresses()["Addresses"]]:
-        raise Refused("InvalidAllocationID.NotFound", f"The allocation ID '{wanted}' does not exist")
+        raise refusal("address-missing", wanted)
 
 
 @refuses("ec2", "ReleaseAddress")
 def _address(aws: Aws, p: dict[str, Any]) -> None:
     ident = p["AllocationId"]
+    found = aws("ec2").describe_addresses(AllocationIds=[ident])["Addresses"]
     gateway = aws.memory.get("nat_of_address", {}).get(ident)  # MiniStack does not keep the address of a gateway
     for nat in _nat_gateways(aws):
         held = [a.get("AllocationId") for a in nat.get("NatGatewayAddresses", [])]
         if nat["NatGatewayId"] == gateway or ident in held:
-            raise Refused("InvalidIPAddress.InUse", f"Address with allocation id {ident} is in use by {nat['NatGatewayId']}.")
-    found = aws("ec2").describe_addresses(AllocationIds=[ident])["Addresses"]
+            raise refusal("address-in-use", found[0]["PublicIp"])
     if found and found[0].get("AssociationId"):
-        raise Refused("InvalidIPAddress.InUse", f"Address with allocation id {ident} is in use.")
+        raise refusal("address-in-use", found[0]["PublicIp"])
 
 
 @refuses("ec2", "DeleteRouteTable")
@@ -119,7 +112,7 @@ def _route_table(aws: Aws, p: dict[str, Any]) -> None:
     ident = p["RouteTableId"]
     for table in aws("ec2").describe_route_tables(RouteTableIds=[ident])["RouteTables"]:
         if table["RouteTableId"] == ident and table.get("Associations"):
-            raise _has_dependencies("routeTable", ident)
+            raise refusal("route-table-in-use", ident)
 
 
 @refuses("ec2", "DeleteSecurityGroup")
@@ -137,18 +130,18 @@ def _security_group(aws: Aws, p: dict[str, Any]) -> None:
     users += [g for interface in lambda_interfaces.left(aws) for g in interface.groups]
     users += [g for b in aws("elbv2").describe_load_balancers()["LoadBalancers"] for g in b.get("SecurityGroups", [])]
     if group in users:
-        raise Refused("DependencyViolation", f"resource {group} has a dependent object")
+        raise refusal("security-group-in-use", group)
 
 
 @refuses("ec2", "DeleteNetworkInterface")
 def _network_interface(aws: Aws, p: dict[str, Any]) -> None:
     ident = p["NetworkInterfaceId"]
     if any(interface.ident == ident and interface.is_attached for interface in lambda_interfaces.left(aws)):
-        raise Refused("InvalidParameterValue", f"Network interface '{ident}' is currently in use.")
+        raise refusal("interface-in-use", ident)
     for interface in aws("ec2").describe_network_interfaces()["NetworkInterfaces"]:
         attached = interface.get("Status") == "in-use" or (interface.get("Attachment") or {}).get("AttachmentId")
         if interface["NetworkInterfaceId"] == ident and attached:
-            raise Refused("InvalidParameterValue", f"Network interface '{ident}' is currently in use.")
+            raise refusal("interface-in-use", ident)
 
 
 @refuses("ec2", "DeleteNetworkAcl")
@@ -157,9 +150,9 @@ def _network_acl(aws: Aws, p: dict[str, Any]) -> None:
         if acl["NetworkAclId"] != p["NetworkAclId"]:
             continue
         if acl.get("IsDefault"):
-            raise Refused("InvalidParameterValue", "cannot delete default network ACL")
+            raise refusal("network-acl-is-default")
         if acl.get("Associations"):
-            raise _has_dependencies("networkAcl", acl["NetworkAclId"])
+            raise refusal("network-acl-in-use", acl["NetworkAclId"])
 
 
 @refuses("ec2", "DeleteSnapshot")
@@ -167,7 +160,7 @@ def _snapshot(aws: Aws, p: dict[str, Any]) -> None:
     ident = p["SnapshotId"]
     for image in aws("ec2").describe_images(Owners=["self"])["Images"]:
         if any((m.get("Ebs") or {}).get("SnapshotId") == ident for m in image.get("BlockDeviceMappings", [])):
-            raise Refused("InvalidSnapshot.InUse", f"The snapshot {ident} is currently in use by {image['ImageId']}")
+            raise refusal("snapshot-in-use", ident, image["ImageId"])
 
 
 def _protected(aws: Aws, against: str) -> set[str]:
@@ -208,9 +201,7 @@ def _instance_attribute(aws: Aws, p: dict[str, Any]) -> Reply | None:
 @refuses("ec2", "TerminateInstances")
 def _terminate(aws: Aws, p: dict[str, Any]) -> None:
     for name, ident in p.items():
-        for against in _PROTECTIONS:
-            if name.startswith("InstanceId") and ident in _protected(aws, against):
-                raise Refused(
-                    "OperationNotPermitted",
-                    f"The instance '{ident}' may not be terminated. Modify its 'disableApi{against}' instance attribute and try again.",
-                )
+        if name.startswith("InstanceId") and ident in _protected(aws, "Termination"):
+            raise refusal("instance-protected", ident)
+        if name.startswith("InstanceId") and ident in _protected(aws, "Stop"):
+            raise refusal("instance-stop-protected", ident)

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from . import Aws, Refused, refuses
+from . import Aws, refusal, refuses
 
 
 @refuses("stepfunctions", "ListExecutions")
 def _page(_: Aws, p: dict[str, Any]) -> None:
     if p.get("maxResults", 0) > 1000:
-        raise Refused("ValidationException", f"Value '{p['maxResults']}' at 'maxResults' must be less than or equal to 1000")
+        raise refusal("page-too-large", p["maxResults"])

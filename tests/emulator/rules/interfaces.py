@@ -13,7 +13,7 @@ from xml.sax.saxutils import escape
 from zlib import crc32
 
 from ..protocol import Reply
-from . import Aws, Refused, answers, lambda_interfaces, refuses
+from . import Aws, answers, lambda_interfaces, refusal, refuses
 
 KIND = "emulator:interface-type"
 
@@ -79,7 +79,7 @@ def _of_services(aws: Aws) -> Iterator[Interface]:
 def _missing(aws: Aws, p: dict[str, Any]) -> None:
     wanted = p.get("NetworkInterfaceId.1")
     if wanted and wanted not in [one.ident for one in (*_real(aws), *_of_services(aws), *lambda_interfaces.left(aws))]:
-        raise Refused("InvalidNetworkInterfaceID.NotFound", f"The networkInterface ID '{wanted}' does not exist")
+        raise refusal("interface-missing", wanted)
 
 
 @answers("ec2", "DescribeNetworkInterfaces")

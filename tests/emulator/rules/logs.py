@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..protocol import Reply, json_reply
-from . import Aws, Refused, answers, refuses
+from . import Aws, answers, refusal, refuses
 
 
 def _protected(aws: Aws) -> set[str]:
@@ -32,4 +32,4 @@ def _describe(aws: Aws, p: dict[str, Any]) -> Reply | None:
 @refuses("logs", "DeleteLogGroup")
 def _delete(aws: Aws, p: dict[str, Any]) -> None:
     if p["logGroupName"] in _protected(aws):
-        raise Refused("ValidationException", "The log group has deletion protection enabled and cannot be deleted.")
+        raise refusal("log-group-protected")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..protocol import Reply, json_reply
-from . import Aws, Refused, answers, refuses
+from . import Aws, answers, refusal, refuses
 
 
 def _has_executions(aws: Aws, machine: str) -> bool:
@@ -49,35 +49,34 @@ def _domains(aws: Aws, api: str, stage: str | None) -> str:
 
 @refuses("apigateway", "DeleteRestApi")
 def _rest_api(aws: Aws, p: dict[str, Any]) -> None:
-    """https://github.com/glomex/gcdt/issues/373"""
     api = p["restapi_id"]
     if domains := _domains(aws, api, None):
-        raise Refused("BadRequestException",
-                      f"Deleting RestApi {api} failed. Please remove all base path mappings related to the RestApi in your domains: {domains}")
+        raise refusal("rest-api-mapped", api, domains)
 
 
 @refuses("apigatewayv2", "DeleteApi")
 def _http_api(aws: Aws, p: dict[str, Any]) -> None:
-    """https://github.com/gruntwork-io/cloud-nuke/issues/370"""
     if _domains(aws, p["apiId"], None):
-        raise Refused("BadRequestException",
-                      f"Deleting API {p['apiId']} failed. Please remove all API mappings for the API from your custom domain names.")
+        raise refusal("http-api-mapped", p["apiId"])
 
 
 @refuses("apigateway", "DeleteDeployment")
 def _deployment(aws: Aws, p: dict[str, Any]) -> None:
     stages = aws("apigateway").get_stages(restApiId=p["restapi_id"])["item"]
     if p["deployment_id"] in [stage.get("deploymentId") for stage in stages]:
-        raise Refused("BadRequestException", "Active stages pointing to this deployment must be moved or deleted")
+        raise refusal("deployment-has-stages")
 
 
 @refuses("apigateway", "DeleteStage")
+def _rest_stage(aws: Aws, p: dict[str, Any]) -> None:
+    if domains := _domains(aws, p["restapi_id"], p["stage_name"]):
+        raise refusal("rest-stage-mapped", p["stage_name"], domains)
+
+
 @refuses("apigatewayv2", "DeleteStage")
-def _stage(aws: Aws, p: dict[str, Any]) -> None:
-    stage = p.get("stage_name") or p["stageName"]
-    if domains := _domains(aws, p.get("restapi_id") or p["apiId"], stage):
-        raise Refused("BadRequestException",
-                      f"Deleting stage {stage} failed. Please remove all base path mappings related to the stage in your domains: {domains}")
+def _http_stage(aws: Aws, p: dict[str, Any]) -> None:
+    if domains := _domains(aws, p["apiId"], p["stageName"]):
+        raise refusal("http-stage-mapped", p["stageName"], domains)
 
 
 @answers("appconfig", "GetAccountSettings")
@@ -88,20 +87,18 @@ def _app_config_settings(_aws: Aws, _: dict[str, Any]) -> Reply:
 
 @refuses("appconfig", "DeleteConfigurationProfile")
 def _profile(aws: Aws, p: dict[str, Any]) -> None:
-    """https://github.com/pulumi/pulumi/issues/20098"""
     profile = p["ConfigurationProfileId"]
     if aws("appconfig").list_hosted_configuration_versions(ApplicationId=p["ApplicationId"], ConfigurationProfileId=profile)["Items"]:
-        raise Refused("BadRequestException",
-                      f"Cannot delete configuration profile {profile} because there are still hosted configuration versions existing under it.")
+        raise refusal("profile-has-versions", profile)
 
 
 @refuses("servicediscovery", "DeleteService")
 def _discovery_service(aws: Aws, p: dict[str, Any]) -> None:
     if aws("servicediscovery").list_instances(ServiceId=p["Id"])["Instances"]:
-        raise Refused("ResourceInUse", "Service contains registered instances; delete the instances before deleting the service")
+        raise refusal("service-has-instances")
 
 
 @refuses("s3tables", "DeleteNamespace")
 def _table_namespace(aws: Aws, p: dict[str, Any]) -> None:
     if aws("s3tables").list_tables(tableBucketARN=p["tableBucketARN"], namespace=p["namespace"])["tables"]:
-        raise Refused("ConflictException", "The namespace that you tried to delete is not empty.", 409)
+        raise refusal("namespace-has-tables")

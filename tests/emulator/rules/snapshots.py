@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..protocol import Reply
-from . import Aws, Refused, answers
+from . import Aws, answers, refusal
 
 QUOTA = 100
 
@@ -20,7 +20,7 @@ def _used(aws: Aws) -> dict[str, int]:
 def check_room(aws: Aws, quota: str, p: dict[str, Any]) -> None:
     """Refuse a delete with a final snapshot if the quota is used up."""
     if p.get("FinalDBSnapshotIdentifier") and _used(aws)[quota] >= QUOTA:
-        raise Refused("SnapshotQuotaExceeded", f"Cannot create more than {QUOTA} manual snapshots")
+        raise refusal("snapshot-quota", QUOTA)
 
 
 @answers("rds", "DescribeAccountAttributes")

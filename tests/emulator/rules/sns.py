@@ -5,23 +5,23 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from . import Aws, Refused, refuses
+from . import Aws, refusal, refuses
 
 
 @refuses("sns", "GetTopicAttributes", "SetTopicAttributes", "Subscribe", "ListSubscriptionsByTopic", "DeleteTopic")
 def _other_region(aws: Aws, p: dict[str, Any]) -> None:
     if "TopicArn" in p and p["TopicArn"].split(":")[3] != aws.region:
-        raise Refused("InvalidParameter", "Invalid parameter: TopicArn")
+        raise refusal("topic-of-another-region")
 
 
 @refuses("sns", "Publish")
 def _message(aws: Aws, p: dict[str, Any]) -> None:
     _other_region(aws, p)
     if p.get("TopicArn", "").endswith(".fifo") and not p.get("MessageGroupId"):
-        raise Refused("InvalidParameter", "Invalid parameter: The MessageGroupId parameter is required for FIFO topics")
+        raise refusal("message-without-group")
     if p.get("Subject") == "":
-        raise Refused("InvalidParameter", "Invalid parameter: Subject")
+        raise refusal("subject-empty")
     for field, name in p.items():
         attribute = re.fullmatch(r"(MessageAttributes\.entry\.\d+)\.Name", field)
         if attribute and not any(p.get(f"{attribute[1]}.Value.{kind}") for kind in ("StringValue", "BinaryValue")):
-            raise Refused("ParameterValueInvalid", f"The message attribute '{name}' must contain non-empty message attribute value.")
+            raise refusal("attribute-empty", name)

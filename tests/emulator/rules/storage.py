@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..protocol import Reply, json_reply
-from . import Aws, Refused, answers, refuses
+from . import Aws, answers, refusal, refuses
 from .snapshots import check_room
 
 
@@ -13,10 +13,7 @@ from .snapshots import check_room
 def _subnet_group(aws: Aws, p: dict[str, Any]) -> None:
     for instance in aws("rds").describe_db_instances()["DBInstances"]:
         if (instance.get("DBSubnetGroup") or {}).get("DBSubnetGroupName") == p["DBSubnetGroupName"]:
-            raise Refused(
-                "InvalidDBSubnetGroupStateFault",
-                "Cannot delete the subnet group because at least one database instance is still using it.",
-            )
+            raise refusal("db-subnet-group-in-use", p["DBSubnetGroupName"], instance["DBInstanceIdentifier"])
 
 
 @refuses("rds", "DeleteDBInstance")
@@ -24,7 +21,7 @@ def _instance(aws: Aws, p: dict[str, Any]) -> None:
     found = aws("rds").describe_db_instances(DBInstanceIdentifier=p["DBInstanceIdentifier"])["DBInstances"]
     without = str(p.get("SkipFinalSnapshot")).lower() != "true" and not p.get("FinalDBSnapshotIdentifier")
     if found and not found[0].get("DBClusterIdentifier") and without:
-        raise Refused("InvalidParameterCombination", "FinalDBSnapshotIdentifier is required unless SkipFinalSnapshot is specified.")
+        raise refusal("final-snapshot-undecided")
     check_room(aws, "ManualSnapshots", p)
 
 
@@ -33,9 +30,9 @@ def _stopped_cluster(aws: Aws, p: dict[str, Any]) -> None:
     name = p["DBClusterIdentifier"]
     found = aws("rds").describe_db_clusters(DBClusterIdentifier=name)["DBClusters"][0]
     if found["Status"] == "stopped":
-        raise Refused("InvalidDBClusterStateFault", f"Db cluster {name} is in stopped state")
+        raise refusal("db-cluster-stopped", name)
     if p["Action"] == "DeleteDBCluster" and found["DBClusterMembers"] and not found.get("DeletionProtection"):
-        raise Refused("InvalidDBClusterStateFault", "Cluster cannot be deleted, it still contains DB instances in non-deleting state.")
+        raise refusal("db-cluster-has-instances")
     check_room(aws, "ManualClusterSnapshots", p)
 
 
@@ -69,7 +66,7 @@ def _session(aws: Aws, _: dict[str, Any]) -> Reply:
 @refuses("backup", "DeleteBackupPlan")
 def _backup_plan(aws: Aws, p: dict[str, Any]) -> None:
     if aws("backup").list_backup_selections(BackupPlanId=p["backupPlanId"])["BackupSelectionsList"]:
-        raise Refused("InvalidRequestException", "Related backup plan selections must be deleted prior to backup plan deletion")
+        raise refusal("backup-plan-has-selections")
 
 
 def _recovery_points(aws: Aws, vault: str) -> list[dict[str, Any]]:
@@ -103,10 +100,10 @@ def _delete_recovery_point(aws: Aws, p: dict[str, Any]) -> Reply:
 @refuses("backup", "DeleteBackupVault")
 def _backup_vault(aws: Aws, p: dict[str, Any]) -> None:
     if _recovery_points(aws, p["backupVaultName"]):
-        raise Refused("InvalidRequestException", "Backup vault cannot be deleted because it contains recovery points.")
+        raise refusal("vault-not-empty")
 
 
 @refuses("s3tables", "DeleteTableBucket")
 def _table_bucket(aws: Aws, p: dict[str, Any]) -> None:
     if aws("s3tables").list_namespaces(tableBucketARN=p["tableBucketARN"])["namespaces"]:
-        raise Refused("ConflictException", "The bucket that you tried to delete is not empty.", 409)
+        raise refusal("table-bucket-not-empty")

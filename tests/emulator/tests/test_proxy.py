@@ -58,7 +58,7 @@ def test_a_protected_log_group_cannot_be_deleted(emulator: Emulator) -> None:
     logs.put_log_group_deletion_protection(logGroupIdentifier="/kept", deletionProtectionEnabled=True)
     found = logs.describe_log_groups(logGroupNamePrefix="/kept")["logGroups"]
     assert {g["logGroupName"]: g["deletionProtectionEnabled"] for g in found} == {"/kept": True, "/kept/not": False}
-    assert refused(logs.delete_log_group, logGroupName="/kept") == "ValidationException"
+    assert refused(logs.delete_log_group, logGroupName="/kept") == "InvalidParameterException"
     logs.put_log_group_deletion_protection(logGroupIdentifier="/kept", deletionProtectionEnabled=False)
     logs.delete_log_group(logGroupName="/kept")
 
