@@ -129,8 +129,10 @@ fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
     listed.chain(of_others).collect()
 }
 
-/// Only for an id that is safe to paste into a shell.
+/// Only for an id that is safe to paste into a shell. A key is disabled after the first command, so its data would stay unreadable:
+/// <https://docs.aws.amazon.com/kms/latest/APIReference/API_CancelKeyDeletion.html>
 fn keep_key(id: &str, region: &str) -> Option<String> {
     let safe = |text: &str| !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || ":/-".contains(c));
-    (safe(id) && safe(region)).then(|| format!("aws kms cancel-key-deletion --key-id {id} --region {region}"))
+    let key = format!("--key-id {id} --region {region}");
+    (safe(id) && safe(region)).then(|| format!("aws kms cancel-key-deletion {key} && aws kms enable-key {key}"))
 }
