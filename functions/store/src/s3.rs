@@ -109,8 +109,8 @@ impl S3Bucket {
         let delete = delete.build().map_err(|error| self.invalid(OPERATION, first, &error.to_string()))?;
         let call = self.client.delete_objects().bucket(&self.name).expected_bucket_owner(&self.owner).delete(delete);
         let answer = call.send().await.map_err(|error| error_of(OPERATION, first, &error))?;
-        // The call answers 200 even when every key was refused.
-        let refused = answer.errors();
+        // The call answers 200 even when every key was refused. A version that is already gone is among its errors, too.
+        let refused: Vec<_> = answer.errors().iter().filter(|error| error.code() != Some("NoSuchVersion")).collect();
         // The caller would take a version that is left for a missing right.
         if let Some(passing) = refused.iter().find(|error| errors::may_pass(error.code().unwrap_or_default())) {
             let code = passing.code().unwrap_or_default();

@@ -239,6 +239,15 @@ async fn versions_are_deleted_in_batches_and_refused_ones_are_returned() {
     assert!(bucket.delete_versions(&[]).await.unwrap().is_empty());
 }
 
+// aws/aws-emulator-evaluation-suite has the code, in behavioral/s3/check_delete_objects_partial_failure.py.
+#[tokio::test(start_paused = true)]
+async fn a_version_that_is_gone_counts_as_deleted() {
+    const GONE: &str = "<DeleteResult><Error><Key>cdkd/OrdersApi/us-west-2/state.json</Key><VersionId>v1</VersionId>\
+        <Code>NoSuchVersion</Code></Error></DeleteResult>";
+    let (bucket, _) = bucket([answer(200, GONE)]);
+    assert!(bucket.delete_versions(&versions(2)).await.unwrap().is_empty());
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_denied_batch_and_an_error_for_an_unknown_key_are_errors() {
     let (denied, _) = bucket([error(403, "AccessDenied")]);
