@@ -298,6 +298,12 @@ impl StackResult {
             return Self::of_output(n, step, output);
         }
         let Ok(failed) = serde_json::from_str::<FailedExecution>(cause) else {
+            // Step Functions cuts a Cause at 32,768 bytes. A start that fails has the name of the API's error.
+            if ended.error.as_deref() == Some("States.TaskFailed") {
+                return error(
+                    "its teardown did not succeed, and the sweep cannot read why; see the teardown's execution and report",
+                );
+            }
             return error(&format!("its teardown could not be started: {}", ended.error.as_deref().unwrap_or("no answer")));
         };
         if matches!(failed.status.as_str(), "ABORTED" | "TIMED_OUT") {
@@ -435,6 +441,15 @@ mod tests {
         let unstarted = ended(None, Some("StepFunctions.ExecutionLimitExceededException"), Some(json!("too many")));
         assert_eq!(unstarted.result, RunResult::Error);
         assert!(unstarted.message.unwrap().ends_with("could not be started: StepFunctions.ExecutionLimitExceededException"));
+    }
+
+    #[test]
+    fn a_cause_that_is_cut_points_to_the_execution() {
+        let mut cause = json!({"Status": "FAILED", "Error": "Partial", "Input": "x".repeat(40_000)}).to_string();
+        cause.truncate(32_768);
+        let result = ended(None, Some("States.TaskFailed"), Some(json!(cause)));
+        assert_eq!((result.result, result.is_gone()), (RunResult::Error, false));
+        assert!(result.message.unwrap().ends_with("see the teardown's execution and report"));
     }
 
     #[test]
