@@ -1,37 +1,24 @@
-//! Removes secrets from AWS's texts, because a service may repeat a resource's properties in its errors. A property is secret if
-//! its name suggests it.
+//! Removes secrets from AWS's texts, because a service may repeat a resource's values in its errors.
 
 use ebb_core::Resource;
 use ebb_core::base::text;
-use serde_json::Value;
 
 const MASK: &str = "***";
-/// Shorter values would mask parts of words.
-const SHORTEST: usize = 4;
-const SECRET_NAMES: &[&str] = &["password", "passphrase", "secret", "token", "credential", "apikey", "privatekey", "authkey"];
-/// Names with such a part whose values are not secret, but ARNs or IDs.
-const ADDRESSES: &[&str] = &["servicetoken", "secretid", "secretarn"];
 
-/// `message` without the secrets in the resource's properties, and safe to display.
+/// `message` without the resource's secrets, and safe to display.
 pub(crate) fn redact(message: &str, resource: &Resource) -> String {
-    let mut secrets = Vec::new();
-    for (name, value) in &resource.properties {
-        collect(name, value, false, &mut secrets);
-    }
+    let mut secrets = resource.secrets();
     // Longer ones first, because a secret may contain another one.
     secrets.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
-    let masked = secrets.iter().fold(message.to_owned(), |text, secret| text.replace(*secret, MASK));
-    text::display(&masked)
-}
-
-fn collect<'v>(name: &str, value: &'v Value, inside: bool, secrets: &mut Vec<&'v str>) {
-    let name: String = name.chars().filter(char::is_ascii_alphanumeric).collect::<String>().to_ascii_lowercase();
-    let is_secret_name = SECRET_NAMES.iter().any(|part| name.contains(part)) && !ADDRESSES.contains(&name.as_str());
-    let secret = inside || is_secret_name;
-    match value {
-        Value::String(text) if secret && text.len() >= SHORTEST && text != MASK => secrets.push(text),
-        Value::Array(values) => values.iter().for_each(|value| collect("", value, secret, secrets)),
-        Value::Object(values) => values.iter().for_each(|(name, value)| collect(name, value, secret, secrets)),
-        _ => {}
+    let id = resource.physical_id.as_str();
+    let mut masked = message.to_owned();
+    for secret in secrets {
+        masked = if id.contains(secret) {
+            // Every report shows the ID, so a mask in it would only tell which part of it is the secret.
+            masked.split(id).map(|part| part.replace(secret, MASK)).collect::<Vec<_>>().join(id)
+        } else {
+            masked.replace(secret, MASK)
+        };
     }
+    text::display(&masked)
 }

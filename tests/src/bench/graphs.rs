@@ -40,6 +40,7 @@ impl Template {
                 .map(|(logical_id, resource)| {
                     let row = Row {
                         typed_leaves: None,
+                        observed_secrets: Vec::new(),
                         locations: Vec::new(),
                         observed_keys: Vec::new(),
                         remnant: None,

@@ -12,6 +12,7 @@ pub mod keys;
 pub(crate) mod kms;
 pub mod owner;
 pub mod resource;
+mod secrets;
 pub mod service_token;
 pub mod state;
 pub mod tag_values;

@@ -39,6 +39,9 @@ pub struct Resource {
     pub typed_leaves: Option<TypedLeaves>,
     /// See [`crate::Row::locations`].
     pub locations: Vec<Location>,
+    /// See [`crate::Row::observed_secrets`].
+    #[doc(hidden)]
+    pub observed_secrets: Vec<String>,
 }
 
 impl Resource {

@@ -142,6 +142,7 @@ mod tests {
             provisioned_by: Default::default(),
             snapshot: false,
             typed_leaves: None,
+            observed_secrets: Vec::new(),
             locations: Vec::new(),
             remnant: None,
         }

@@ -7,7 +7,7 @@ use ebb_core::ports::progress::PassingError;
 use ebb_core::{CallbackContext, Clock, Code, DeleteError, ErrorKind, Progress, Reason, TaskOutcome, TaskResult};
 use serde_json::json;
 
-use super::bench::{T, fixture};
+use super::bench::{T, fixture, row};
 
 const SECRET: &str = "hunter2-the-database";
 
@@ -284,4 +284,27 @@ async fn results_contain_no_secrets_from_the_properties() {
     fixture.properties(json!({ "QueueName": "orders", "ServiceToken": "orders" }));
     fixture.will_return(Err(DeleteError { message: "orders is busy".into(), ..error(ErrorKind::Fatal, "Busy") }));
     assert_eq!(fixture.delete().await.message.as_deref(), Some("orders is busy"), "names are not secret");
+}
+
+#[tokio::test(start_paused = true)]
+async fn one_rule_masks_properties_attributes_and_observed_properties_but_no_id_or_arn() {
+    const ARN: &str = "arn:aws:secretsmanager:us-west-2:123456789012:secret:db-a1b2c3";
+    for field in ["properties", "attributes", "observedProperties"] {
+        for (values, said, shown) in [
+            (json!({ "Token": SECRET }), SECRET, "***"),
+            (json!({ "Variables": { "API_KEY": SECRET } }), SECRET, "***"),
+            (json!({ "Variables": { "VAULT_SECRET_ID": SECRET } }), SECRET, "***"),
+            (json!({ "Password": "https://q/orders-42" }), "https://q/orders-42", "***"),
+            (json!({ "Password": "orders" }), "https://q/orders has orders", "https://q/orders has ***"),
+            (json!({ "MasterUserSecret.SecretArn": ARN }), ARN, ARN),
+            (json!({ "MasterUserSecret": { "KmsKeyId": "1234abcd" } }), "1234abcd", "1234abcd"),
+        ] {
+            let fixture = fixture();
+            let mut queue = row("AWS::SQS::Queue", "https://q/orders", json!({}));
+            queue[field] = values;
+            fixture.state("Orders", json!({ "Queue": queue }));
+            fixture.will_return(Err(DeleteError { message: said.into(), ..error(ErrorKind::Fatal, "Invalid") }));
+            assert_eq!(fixture.delete().await.message.as_deref(), Some(shown), "{field}");
+        }
+    }
 }

@@ -7,8 +7,8 @@ use serde_json::{Map, Value};
 use super::{Location, TypedLeaves, location};
 use crate::base::members::{Members, Pairs};
 use crate::base::text;
-use crate::cdkd::kms;
 use crate::cdkd::resource::names_cluster;
+use crate::cdkd::{kms, secrets};
 use crate::{Code, ProvisionedBy, Resource, StackKey, is_custom_resource, is_masked};
 
 /// The longest construct path, in bytes.
@@ -41,6 +41,9 @@ pub struct Row {
     pub locations: Vec<Location>,
     /// For a data store: the KMS keys in its `observedProperties`, as they are written there.
     pub observed_keys: Vec<String>,
+    /// The secrets in its `observedProperties`, which Ebb masks in the texts of AWS.
+    #[doc(hidden)]
+    pub observed_secrets: Vec<String>,
     /// For a resource that is not among the `resources` of its state.
     pub remnant: Option<super::Remnant>,
 }
@@ -108,6 +111,7 @@ fn of_fields<'a>(logical_id: &str, get: impl Fn(&str) -> Option<&'a RawValue>) -
         locations: location::beside_id(&resource_type, physical_id.as_deref().unwrap_or_default(), with_addresses),
         typed_leaves: get("typedPayloadLeaves").and_then(|raw| TypedLeaves::parse(raw.get())),
         observed_keys: kms::observed_keys(&resource_type, get("observedProperties")),
+        observed_secrets: secrets::observed(get("observedProperties")),
         logical_id: logical_id.to_owned(),
         construct_path: string("constructPath").map(|path| text::brief(&path, MAX_PATH)).filter(|path| !path.is_empty()),
         resource_type,
@@ -202,6 +206,7 @@ impl Row {
             provisioned_by: self.provisioned_by,
             typed_leaves: self.typed_leaves.clone(),
             locations: self.locations.clone(),
+            observed_secrets: self.observed_secrets.clone(),
             remnant: self.remnant.clone(),
             snapshot: !skip_final_snapshot && self.policy() == Policy::Snapshot,
         })
@@ -253,6 +258,7 @@ pub(crate) fn bare_row(logical_id: &str, resource_type: &str, physical_id: &str)
         retained_by_request: false,
         construct_path: None,
         typed_leaves: None,
+        observed_secrets: Vec::new(),
         locations: Vec::new(),
         observed_keys: Vec::new(),
         remnant: None,

@@ -113,6 +113,7 @@ impl Bench {
             provisioned_by: ProvisionedBy::Sdk,
             snapshot: false,
             typed_leaves: None,
+            observed_secrets: Vec::new(),
             locations: Vec::new(),
             remnant: None,
         };

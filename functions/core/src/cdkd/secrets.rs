@@ -1,0 +1,63 @@
+//! Which recorded values of a resource are secret: those whose names suggest it, apart from IDs and ARNs.
+
+use serde_json::value::RawValue;
+use serde_json::{Map, Value};
+
+use crate::Resource;
+
+/// Shorter values would mask parts of words.
+const SHORTEST: usize = 4;
+const SECRET_WORDS: &[&str] = &["password", "passphrase", "secret", "token", "credential", "apikey", "privatekey", "authkey"];
+/// Names with such a word whose values are addresses.
+const ADDRESSES: &[&str] = &["servicetoken", "secretid", "secretarn"];
+
+impl Resource {
+    /// The secrets in its properties, attributes and observed properties.
+    #[doc(hidden)]
+    pub fn secrets(&self) -> Vec<&str> {
+        let mut secrets = among(&self.properties);
+        secrets.extend(among(&self.attributes));
+        secrets.extend(self.observed_secrets.iter().map(String::as_str));
+        secrets
+    }
+}
+
+/// The secrets in a resource's `observedProperties`. Most have none, and are not parsed.
+pub(crate) fn observed(properties: Option<&RawValue>) -> Vec<String> {
+    let Some(raw) = properties.filter(|raw| has_secret_word(&folded(raw.get()))) else { return Vec::new() };
+    let members: Map<String, Value> = serde_json::from_str(raw.get()).unwrap_or_default();
+    among(&members).into_iter().map(str::to_owned).collect()
+}
+
+fn among(members: &Map<String, Value>) -> Vec<&str> {
+    let mut secrets = Vec::new();
+    for (name, value) in members {
+        collect(name, value, false, &mut secrets);
+    }
+    secrets
+}
+
+fn collect<'v>(name: &str, value: &'v Value, is_in_secret: bool, secrets: &mut Vec<&'v str>) {
+    let plain_name = folded(name);
+    let is_secret = is_in_secret || has_secret_word(&plain_name) && !ADDRESSES.contains(&plain_name.as_str());
+    match value {
+        Value::String(text) if is_secret && text.len() >= SHORTEST && !is_id_or_arn(name, text) => secrets.push(text),
+        Value::Array(items) => items.iter().for_each(|item| collect(name, item, is_secret, secrets)),
+        Value::Object(members) => members.iter().for_each(|(name, value)| collect(name, value, is_secret, secrets)),
+        _ => {}
+    }
+}
+
+/// Only AWS's spelling counts, because a variable such as `VAULT_SECRET_ID` can be a password.
+fn is_id_or_arn(name: &str, text: &str) -> bool {
+    name.ends_with("Id") || name.ends_with("Ids") || text.starts_with("arn:aws")
+}
+
+fn has_secret_word(text: &str) -> bool {
+    SECRET_WORDS.iter().any(|word| text.contains(word))
+}
+
+/// `API_KEY` and `ApiKey` are the same name.
+fn folded(text: &str) -> String {
+    text.chars().filter(char::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase()).collect()
+}
