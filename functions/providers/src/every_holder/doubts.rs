@@ -117,6 +117,23 @@ async fn a_rule_without_a_row_or_in_a_peered_vpc_only_warns() {
     assert_eq!(said(&bench, &case.aws()).await, Said::Warns);
 }
 
+#[tokio::test]
+async fn only_a_rule_in_the_same_vpc_refuses() {
+    for (recorded, in_pair, expected) in [
+        ("vpc-db", "", Said::Refuses),
+        ("vpc-1", "", Said::Warns),
+        ("***", "<vpcId>vpc-1</vpcId>", Said::Warns),
+        ("***", "", Said::Refuses),
+    ] {
+        let case = case(GROUP);
+        let mut bench = bench(&case);
+        bench.resource.properties.insert("VpcId".into(), json!(recorded));
+        let (operation, group) = cases::group_with_rules("ipPermissions", &[5432], in_pair);
+        let group = group.replace("<ipPermissions>", "<vpcId>vpc-db</vpcId><ipPermissions>");
+        assert_eq!(said(&bench, &with(&case, (operation, group))).await, expected, "{recorded} {in_pair}");
+    }
+}
+
 /// The run deletes `sg-db` only after the group that names it, so its delete cannot remove a rule that someone has added.
 #[tokio::test]
 async fn a_group_that_the_run_deletes_later_removes_no_rule() {

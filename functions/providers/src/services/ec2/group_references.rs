@@ -73,9 +73,8 @@ impl Direction {
         for rule in rules.iter().filter(|_| with_its_group != Fit::Yes) {
             let is_rule = |recorded: &Recorded| recorded.resource_type == self.rule_type;
             let alone = deletes_one(is_rule, |properties| self.fit(properties, id, other, rule), cx).await?;
-            // A rule in a peered VPC only becomes stale: https://docs.aws.amazon.com/vpc/latest/peering/vpc-peering-security-groups.html
-            let is_peered = pair(rule, id).is_some_and(|pair| pair.vpc_peering_connection_id().is_some());
-            all = all.min(alone.max(with_its_group).max(if is_peered { Fit::Unknown } else { Fit::No }));
+            let is_elsewhere = pair(rule, id).is_some_and(|pair| crosses_vpcs(pair, other, r));
+            all = all.min(alone.max(with_its_group).max(if is_elsewhere { Fit::Unknown } else { Fit::No }));
         }
         Ok(all.class())
     }
@@ -112,6 +111,17 @@ async fn is_deleted_in_time(other: &SecurityGroup, id: &str, r: &Resource, cx: &
         return Ok(Fit::Yes);
     }
     deletes_one(is_other, |properties| Fit::naming(properties, id), cx).await
+}
+
+/// Whether `other` is in another VPC than the group that its `pair` names, as behind a peering or a transit gateway. Such a rule only
+/// becomes stale: <https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteSecurityGroup.html>
+fn crosses_vpcs(pair: &UserIdGroupPair, other: &SecurityGroup, r: &Resource) -> bool {
+    let recorded = r.properties.get("VpcId").or(r.attributes.get("VpcId")).and_then(Value::as_str);
+    let own_vpc = recorded.filter(|vpc| vpc.starts_with("vpc-")).or(pair.vpc_id());
+    match (own_vpc, other.vpc_id()) {
+        (Some(own_vpc), Some(other_vpc)) => own_vpc != other_vpc,
+        _ => pair.vpc_peering_connection_id().is_some(),
+    }
 }
 
 /// Some states record a group by its name.
