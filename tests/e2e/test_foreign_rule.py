@@ -1,8 +1,10 @@
 """A preview's security group, which a rule in the group of a shared database names. EC2's and DynamoDB's APIs judge."""
 
+from collections.abc import Callable
+
 import pytest
 
-from app import ARTIFACTS, App, error, outcome
+from app import ARTIFACTS, REGION, App, error, outcome
 from emulator import Emulator, seed
 from emulator.command import Command
 from test_network_blockers import leftovers
@@ -75,6 +77,17 @@ def test_skip_guarded_deletes_the_rest_and_the_stack_is_deleted_once_the_rule_is
     assert "Orders" not in stack.survivors() and "Group" in stack.survivors() and 22 in open_ports(platform)
     stack.client("ec2").revoke_security_group_ingress(**rule(platform, stack, 22))
     assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == []
+
+
+def test_a_rule_that_only_the_first_answer_has_is_no_obstacle(app: App, platform: seed.StackBuilder, name: Callable[[str], str]) -> None:
+    stack = preview(platform, name("Preview"))
+    stack.client("ec2").authorize_security_group_ingress(**rule(platform, stack, 22))
+    with app.emulator.hold(service="ec2", action="DescribeSecurityGroups", match="=ip-permission.group-id", skip=1) as second_check:
+        run = app.start({"stack": stack.name, "confirm": stack.name, "region": REGION})
+        second_check.wait()
+        assert stack.survivors() == list(stack.rows)
+        stack.client("ec2").revoke_security_group_ingress(**rule(platform, stack, 22))
+    assert outcome(app.emulator.wait(run)) == DELETED and stack.survivors() == []
 
 
 def test_the_stacks_own_rule_in_a_shared_group_is_no_obstacle(app, platform, name):

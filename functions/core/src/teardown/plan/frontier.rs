@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::blocking::BlockingState;
 use super::plan_state::PlanState;
 use super::waiting::Waits;
-use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, last_call, shared, waiting};
+use super::{EVENT_BUDGET, PlanContext, bound, foresight, helpers, last_call, shared, stale_uses, waiting};
 use crate::base::text;
 use crate::cdkd::kms::can_encrypt;
 use crate::record::{Answer, PlanNext};
@@ -46,6 +46,9 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
         if !has_begun && unchecked(state).next().is_some() {
             return idle(state, None);
         }
+        if !has_begun && let Some(answer) = confirm_uses(state, context) {
+            return answer;
+        }
         if !has_begun {
             bound::judge_checks(state);
             foresight::settle_compared_for_holders(state);
@@ -81,6 +84,16 @@ pub(super) fn choose(state: &mut PlanState<'_>, context: PlanContext) -> Answer 
         return idle(state, next_start);
     }
     start(state, context, tasks, is_preflight, &waits)
+}
+
+/// One wait, and then the checks of [`stale_uses`]. The record still has the answer of the plan before.
+fn confirm_uses(state: &mut PlanState<'_>, context: PlanContext) -> Option<Answer> {
+    let nodes = stale_uses::to_confirm(state);
+    let due_at = nodes.iter().filter_map(|&node| Some(state.row(node)?.next_poll_at)).max()?;
+    if state.record.at < due_at && state.record.answer.next != PlanNext::Wait {
+        return Some(wait_until(state.record, due_at));
+    }
+    Some(start(state, context, nodes, true, &Waits::new()))
 }
 
 /// Ends a run that has an error. Before that, workers switch the deletion protections on again that this run has switched off,
@@ -184,7 +197,7 @@ fn without_preflight(state: &PlanState<'_>) -> Vec<usize> {
         let is_own = !shared::is_shared(state, n);
         is_own && (has_preflight(record, row) || helpers::empties_what_stays(state, n))
             || asks_for_copies(record, &state.links, n)
-            || can_encrypt(state.links.row(n))
+            || can_encrypt(&state.graph.nodes()[n].row)
     };
     state.with_status(Status::Waiting).filter(|&(n, row)| is_due(row) && is_needed(n, row)).map(|(n, _)| n).collect()
 }

@@ -38,6 +38,7 @@ mod rate_limit;
 mod remnants;
 mod results;
 mod shared;
+mod stale_uses;
 mod surroundings;
 mod tasks;
 mod waiting;

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use super::check_again::{self, CHECK_AGAIN};
 use super::plan_state::PlanState;
 use super::polling::{poll_delay, spread};
-use super::{DRAIN, bound, helpers, last_call, remnants};
+use super::{DRAIN, bound, helpers, last_call, remnants, stale_uses};
 use crate::base::text;
 use crate::teardown::call::not_checked;
 use crate::{Code, Millis, Preflight, Reason, RunRecord, Status, TaskOutcome, TaskResult, WarningKind};
@@ -193,6 +193,7 @@ fn checked(state: &mut PlanState<'_>, node: usize, result: &TaskResult) {
         // The delete reads a list from its beginning, not from the bookmark of the check.
         resource.callback_context.provider = None;
     }
+    stale_uses::note(resource, &preflight, at);
     (resource.crashes, resource.checked_at) = (0, at);
     resource.preflight_result = Some(preflight);
 }

@@ -24,6 +24,7 @@ mod polling;
 mod preflights;
 mod props;
 mod protection;
+mod stale_uses;
 mod survivors;
 mod timeouts;
 mod waiting;

@@ -49,7 +49,10 @@ fn a_role_refuses_the_run_for_its_holder_but_not_because_it_was_created_again() 
     for (code, is_refused) in [(Code::NotEmpty, true), (Code::CreatedAgain, false)] {
         let mut bench = Bench::new(json!([["Role", "AWS::IAM::Role"], ["Jobs", QUEUE]]));
         bench.plan(&[]);
-        bench.plan(&[bench.refuses("Role", code, "as the test wants it")]);
+        if bench.plan(&[bench.refuses("Role", code, "as the test wants it")]) == PlanNext::Wait {
+            bench.plan(&[]);
+            bench.plan(&[bench.refuses("Role", code, "as the test wants it")]);
+        }
         assert_eq!(bench.record.run_error.is_some(), is_refused);
         let expected = if is_refused { [Status::Waiting; 2] } else { [Status::Failed, Status::InFlight] };
         assert_eq!([bench.status("Role"), bench.status("Jobs")], expected);
