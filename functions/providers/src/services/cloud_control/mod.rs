@@ -29,6 +29,10 @@ pub(crate) const ERRORS: Type = Type::new("")
         ("NetworkFailureException", 5, 25),
         ("HandlerInternalFailureException", 5, 15),
         ("HandlerFailureException", 5, 5),
+        // Cloud Control cannot assume a new delete role at once. aws/aws-emulator-evaluation-suite waits as long for these two, in
+        // behavioral/cloudcontrol/check_create_resource_missing_permission_denied_rejected.py.
+        ("InvalidCredentialsException", 5, 2 * MINUTE),
+        ("AccessDeniedException~Unable to assume role", 5, 2 * MINUTE),
     ])
     .ways_out(&[("ResourceConflictException", ebb_types::WayOut::EndUse)])
     .fatal(&["ServiceLimitExceededException", "TypeNotFoundException", "UnsupportedActionException"]);

@@ -204,13 +204,25 @@ async fn each_exception_is_retried_or_final() {
         "UnsupportedActionException",
         "TypeNotFoundException",
         "PrivateTypeException",
-        "InvalidCredentialsException",
     ] {
         let error = bench().delete(&Script::new().json_error(DELETE, code, "x does not exist")).await.unwrap_err();
         assert_eq!((error.kind, error.reason.to_string().as_str()), (ErrorKind::Fatal, code));
     }
     let denied = bench().delete(&Script::new().json_error(DELETE, "AccessDeniedException", "x")).await.unwrap_err();
     assert_eq!(denied.kind, ErrorKind::Denied);
+}
+
+#[tokio::test]
+async fn a_new_delete_role_gets_two_minutes() {
+    for code in ["InvalidCredentialsException", "AccessDeniedException"] {
+        let mut bench = bench();
+        let script = || Script::new().json_error(DELETE, code, "Unable to assume role");
+        for seconds in [119, 1] {
+            assert!(matches!(bench.delete(&script()).await, Ok(Progress::InProgress { .. })), "{code}");
+            bench.pass(seconds);
+        }
+        assert_eq!(bench.delete(&script()).await.unwrap_err().kind, ErrorKind::Fatal, "{code}");
+    }
 }
 
 /// Its message decides, because AWS also reports dependencies under this code.
