@@ -110,3 +110,21 @@ def test_a_resource_in_use_shows_its_holder_and_its_end_and_is_deleted_once_that
     assert "Role cannot be deleted yet (a profile has it). Ebb waits at most until " in said, said
     assert "UTC. If you remove what uses it before then, the teardown can finish." in said, said
     assert ended.code == 0 and stack.survivors() == []
+
+
+def test_a_sweep_that_was_stopped_in_its_notice_deletes_nothing_after_a_redrive(fast_app: App, ebb: Command, name: Callable[[str], str]) -> None:
+    emulator = fast_app.emulator
+    stack = fleet.stack(emulator, name("Spared"))
+    request = {"name": "spared", "confirm": "spared", "select": {"stacks": [stack.name]}}
+    with emulator.hold_wait("Wait for the end of the notice", stack.name) as notice:
+        sweep = emulator.start(fast_app.outputs["SweepStateMachineArn"], {"noticeHours": 24, "request": request})
+        notice.wait()
+        emulator.stop(sweep)
+        assert emulator.wait(sweep)["status"] == "ABORTED"
+        emulator.client("stepfunctions").redrive_execution(executionArn=sweep)
+        notice.wait(2)
+    ended = emulator.wait(sweep)
+    assert (stack.survivors(), ended.get("error")) == (list(stack.rows), "InvalidRequest")
+    watched = ebb("watch", sweep)
+    assert watched.code == 1 and "start a new sweep" in (watched.out + watched.err).lower()
+    assert fleet.results(fast_app.sweep(request)) == {stack.name: "Deleted"}

@@ -11,7 +11,7 @@ These changes are made at run time; the installed package stays as it is:
   * an execution that was started without a name gets a UUID
   * an execution that is stopped in a Map has the status ABORTED
   * a path that selects nothing is `States.Runtime`, which nothing catches (see `strict_paths`)
-  * `$$.Execution` and `DescribeExecution` count the redrives, of which there are none
+  * an execution that was stopped in a Wait state can be redriven (see `strict_redrives`)
   * WAIT_SCALE is a factor for the duration of Wait states, and for the time that a worker waits for a delete (`task.maxWaitMs`)
   * the time of a Wait state passes in the proxy, where a test can hold it or end it (see `waits`)
   * the end of an execution is an event, for which EventBridge rules can start state machines (see `strict_events`)
@@ -34,7 +34,7 @@ from enum import Enum
 from types import SimpleNamespace
 from typing import Any
 
-from . import strict_events, strict_paths
+from . import strict_events, strict_paths, strict_redrives
 from .wait_scale import scaled
 
 ACCOUNT = "000000000000"
@@ -61,7 +61,7 @@ def main() -> None:
     _name_executions()
     _abort_what_is_stopped()
     strict_paths.apply(tasks_url)
-    _count_redrives()
+    strict_redrives.apply()
     _pass_errors_of_states_on()
     _wait_in_the_proxy(tasks_url, wait_scale)
     _parse_definitions_once()
@@ -214,21 +214,6 @@ def _pass_errors_of_states_on() -> None:
     from moto.stepfunctions.parser.asl.component.common.error_name.error_name import ErrorName
 
     CustomErrorName.__init__ = ErrorName.__init__
-
-
-def _count_redrives() -> None:
-    from moto.stepfunctions.parser.backend import execution_worker
-    from moto.stepfunctions.responses import StepFunctionResponse
-
-    execution_worker.ExecutionData = functools.partial(execution_worker.ExecutionData, RedriveCount=0)
-    describe = StepFunctionResponse.describe_execution
-
-    def describe_execution(self: Any) -> Any:
-        answer = describe(self)
-        answer.result["redriveCount"] = 0
-        return answer
-
-    StepFunctionResponse.describe_execution = describe_execution
 
 
 def _wait_in_the_proxy(proxy_url: str, scale: float) -> None:

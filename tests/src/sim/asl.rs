@@ -118,6 +118,7 @@ pub struct Rule {
     pub variable: Option<String>,
     pub string_equals: Option<String>,
     pub boolean_equals: Option<bool>,
+    pub numeric_greater_than: Option<u64>,
     pub is_present: Option<bool>,
     pub and: Option<Vec<Rule>>,
     pub next: Option<String>,
