@@ -280,6 +280,18 @@ def test_a_reader_from_auto_scaling_goes_without_an_option(app: App, stack: seed
     assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == []
 
 
+def test_the_writer_of_an_express_cluster_is_deleted_without_an_option(app: App, stack: seed.StackBuilder) -> None:
+    rds, cluster = stack.client("rds"), stack.named("express").lower()
+    what = {"DBClusterIdentifier": cluster, "Engine": "aurora-postgresql", "WithExpressConfiguration": True}
+    rds.create_db_cluster(**what)
+    (writer,) = rds.describe_db_instances(DBInstanceIdentifier=f"{cluster}-instance-1")["DBInstances"]
+    logical = made(stack, "AWS::RDS::DBCluster", cluster, what, deletionPolicy="Snapshot")
+    stack.rows[logical]["attributes"] = {"cdkd:ExpressWriterResourceId": writer["DbiResourceId"]}
+    stack.write()
+    assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == []
+    assert cluster not in str(rds.describe_db_instances()["DBInstances"])
+
+
 def test_a_reader_that_a_person_added_needs_delete_data(app: App, stack: seed.StackBuilder) -> None:
     cluster = aurora(stack)
     member(stack, cluster, f"{cluster}-reports")

@@ -10,6 +10,7 @@ import pytest
 from app import REGION, App, error, message, outcome
 from emulator import Emulator, seed
 from emulator.rules.interfaces import KIND
+from emulator.rules.managed import MANAGED
 from type_cases import network
 
 DELETED = ("SUCCEEDED", "Deleted")
@@ -107,6 +108,19 @@ def test_a_load_balancer_from_outside_is_named_before_the_first_delete(app, stac
     stack.client("elbv2").delete_load_balancer(LoadBalancerArn=foreign)
     assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == []
     assert leftovers(app, stack) == []
+
+
+def test_a_managed_instance_that_ec2_hides_refuses_the_stack(app: App, stack: seed.StackBuilder) -> None:
+    ec2, subnet = stack.client("ec2"), stack.physical("Subnet")
+    instance = ec2.run_instances(ImageId="ami-12345678", MinCount=1, MaxCount=1, SubnetId=subnet)["Instances"][0]["InstanceId"]
+    ec2.create_tags(Resources=[instance], Tags=[{"Key": MANAGED, "Value": "true"}])
+    for is_included in (False, True):
+        listed = ec2.describe_network_interfaces(Filters=[{"Name": "subnet-id", "Values": [subnet]}], IncludeManagedResources=is_included)
+        assert bool(listed["NetworkInterfaces"]) == is_included
+    stack.write()
+    assert plan(app, stack) == {"Subnet": [{"refuse": "NotEmpty"}]}
+    ec2.terminate_instances(InstanceIds=[instance])
+    assert outcome(app.tear_down(stack.name)) == DELETED and stack.survivors() == []
 
 
 def test_a_load_balancer_that_stays_with_the_network_is_a_leftover(app, stack):

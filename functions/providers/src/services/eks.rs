@@ -89,7 +89,9 @@ async fn node_groups<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
 /// The volumes of persistent volume claims. They block nothing and have data, so they stay.
 async fn volumes<'a>(cluster: &str, cx: &Cx<'_>) -> Blockers<'a> {
     let filter = Filter::builder().name(format!("tag:{}", owner_tag(cluster))).values("owned").build();
-    let volumes = cx.aws.ec2().describe_volumes().filters(filter).into_paginator().items().send().try_collect().await?;
+    // EC2 can hide the volumes of a cluster in Auto Mode.
+    let call = cx.aws.ec2().describe_volumes().include_managed_resources(true).filters(filter);
+    let volumes = call.into_paginator().items().send().try_collect().await?;
     let claimed = volumes.iter().filter_map(|volume| {
         let tags = ec2_tags(volume.tags());
         let is_claimed =

@@ -1,6 +1,6 @@
 //! Network interfaces, which block the delete of a subnet, a security group or a VPC.
 
-use aws_sdk_ec2::types::{NetworkInterface, NetworkInterfaceStatus};
+use aws_sdk_ec2::types::{NetworkInterface, NetworkInterfaceStatus, OperatorResponse};
 
 use super::filter;
 use crate::prelude::*;
@@ -17,7 +17,9 @@ pub(crate) enum InterfaceFilter<'a> {
 
 /// The interfaces that match a filter. Ebb checks each of them again, because an endpoint may ignore the filter.
 pub(crate) async fn find(cx: &Cx<'_>, wanted: InterfaceFilter<'_>) -> Result<Vec<NetworkInterface>> {
-    let call = cx.aws.ec2().describe_network_interfaces().filters(match wanted {
+    // A list can hide the interfaces of workloads that a service manages, although they block deletes like any other:
+    // https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/amazon-ec2-managed-instances.html#managed-resource-visibility-settings
+    let call = cx.aws.ec2().describe_network_interfaces().include_managed_resources(true).filters(match wanted {
         InterfaceFilter::Subnet(id) => filter("subnet-id", [id]),
         InterfaceFilter::Group(id) => filter("group-id", [id]),
         InterfaceFilter::Vpc(id) => filter("vpc-id", [id]),
@@ -34,6 +36,11 @@ pub(crate) async fn find(cx: &Cx<'_>, wanted: InterfaceFilter<'_>) -> Result<Vec
 pub(super) async fn with_id(id: &str, cx: &Cx<'_>) -> Result<Option<NetworkInterface>> {
     let answer = cx.aws.ec2().describe_network_interfaces().network_interface_ids(id).send().await?;
     Ok(answer.network_interfaces.into_iter().flatten().find(|interface| interface.network_interface_id() == Some(id)))
+}
+
+/// Whether a service, such as EKS in Auto Mode, creates and deletes the interface or instance that has this operator.
+pub(super) fn is_managed(operator: Option<&OperatorResponse>) -> bool {
+    operator.is_some_and(|operator| operator.managed() == Some(true))
 }
 
 /// The interface with its purpose, its requester and its status, for people.

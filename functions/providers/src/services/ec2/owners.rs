@@ -5,7 +5,7 @@ use aws_sdk_ec2::types::{
     Instance, InstanceStateName, NatGatewayState, NetworkInterface, NetworkInterfaceStatus, Tag, VpcEndpoint,
 };
 use ebb_core::ports::blockers::{Course, Identity};
-use ebb_types::network::{LAMBDA_RELEASE_LONGEST, may_launch};
+use ebb_types::network::{LAMBDA_RELEASE_LONGEST, may_launch, may_own};
 use ebb_types::{is_cdk_helper, is_custom_resource};
 
 use super::dependents::endpoints_in;
@@ -113,7 +113,7 @@ impl<'a, 'p> Owners<'a, 'p> {
     pub(super) async fn of(&self, interfaces: &[NetworkInterface]) -> Blockers<'a> {
         let (mut found, mut seen) = (Vec::new(), Vec::new());
         for interface in interfaces {
-            let owner = Owner::of(interface);
+            let owner = self.owner_of(interface).await?;
             let is_shared = !matches!(owner, Owner::AgentCore | Owner::Function(_) | Owner::MountTargetOf(_) | Owner::Unnamed);
             if is_shared && seen.contains(&owner) {
                 continue;
@@ -126,6 +126,17 @@ impl<'a, 'p> Owners<'a, 'p> {
             });
         }
         Ok(found)
+    }
+
+    /// A task's interface is attached to the instance on which it runs, and ends with the task. So the stack's own task does not
+    /// make that instance a blocker.
+    async fn owner_of<'i>(&self, interface: &'i NetworkInterface) -> Result<Owner<'i>> {
+        let owner = Owner::of(interface);
+        let is_of_task = may_own("AWS::ECS::Service", interface.description().unwrap_or_default());
+        if is_of_task && matches!(owner, Owner::Instance(_)) && unnamed::may_be_own(interface, self.cx).await? {
+            return Ok(Owner::Unnamed);
+        }
+        Ok(owner)
     }
 
     /// Whether the check has to be repeated after this error. A delete asks with its next call anyway.
@@ -211,7 +222,7 @@ impl<'a, 'p> Owners<'a, 'p> {
     async fn unnamed(&self, interface: &NetworkInterface) -> Result<FoundBlocker<'a>> {
         let (name, id) = (interfaces::name(interface), interface.network_interface_id().unwrap_or_default());
         let class = if unnamed::may_be_own(interface, self.cx).await? { Class::Own } else { Class::Uncertain };
-        if interface.requester_managed() == Some(true) {
+        if interface.requester_managed() == Some(true) || interfaces::is_managed(interface.operator()) {
             return Ok(FoundBlocker::new(class, name));
         }
         // A delete tries until its time limit, so that a person can still remove the interface.
@@ -306,8 +317,16 @@ impl<'a, 'p> Owners<'a, 'p> {
         Ok(match find_instance(id, self.cx).await? {
             None => FoundBlocker::new(Class::Uncertain, name),
             Some(instance) if is_ending(&instance) => FoundBlocker::new(ENDING, name),
+            Some(instance) if self.may_be_ended_by_its_service(&instance) => FoundBlocker::new(Class::Uncertain, name),
             Some(instance) => self.unrecorded(Class::Foreign, name, pairs(instance.tags())).resource(INSTANCE, id),
         })
+    }
+
+    /// Nobody but its service can terminate a managed instance, so one that may be the stack's gets more time than [`GRACE`].
+    fn may_be_ended_by_its_service(&self, instance: &Instance) -> bool {
+        interfaces::is_managed(instance.operator())
+            && !has_recorded_maker(&pairs(instance.tags()), self.recorded)
+            && self.recorded.iter().any(|recorded| may_launch(&recorded.resource_type))
     }
 
     async fn nat_gateway(&self, id: &str) -> Result<FoundBlocker<'a>> {

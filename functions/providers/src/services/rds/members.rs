@@ -1,5 +1,5 @@
-//! The instances of a cluster that no state records: readers from auto scaling, and those that a person has added. AWS does not
-//! delete a cluster that has one. The data is the cluster's, so no instance has a final snapshot.
+//! The instances of a cluster that no state records: readers from auto scaling, the writer of an express cluster, and those that
+//! a person has added. AWS does not delete a cluster that has one. The data is the cluster's, so no instance has a final snapshot.
 
 use aws_sdk_rds::types::{DbInstance, Filter};
 
@@ -10,6 +10,8 @@ use crate::unrecorded;
 
 /// Its value is `cluster:` and the cluster's name (Aurora User Guide, "DB instance IDs and tagging" under Aurora Auto Scaling).
 const SCALED_BY: &str = "application-autoscaling:resourceId";
+/// The attribute in which cdkd records the unique ID of an express cluster's writer (`providers/rds/express-writer.ts`).
+const EXPRESS_WRITER: &str = "cdkd:ExpressWriterResourceId";
 
 pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a> {
     let mut found = quota::blockers(r, cx).await?;
@@ -30,7 +32,7 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
             Class::Own
         } else if instance.db_instance_status() == Some("deleting") {
             Class::Released(Duration::from_secs(ebb_types::find(&resource_type).times.p90.into()))
-        } else if is_scaled {
+        } else if is_scaled || is_express_writer(instance, cluster, r) {
             Class::MadeForIt(Needs::Nothing)
         } else {
             unrecorded::added(cx).await?
@@ -39,6 +41,16 @@ pub(crate) async fn blockers<'a>(r: &'a Resource, cx: &'a Cx<'a>) -> Blockers<'a
         found.push(blocker.removed_by(remove(id.to_owned(), instance.engine() == Some("docdb"), cx)));
     }
     Ok(found)
+}
+
+/// Whether RDS has created the instance with the cluster. Without a recorded ID, its name decides, as for CloudFormation and cdkd.
+fn is_express_writer(instance: &DbInstance, cluster: &str, r: &Resource) -> bool {
+    match r.attributes.get(EXPRESS_WRITER).and_then(Value::as_str) {
+        Some(recorded) => instance.dbi_resource_id() == Some(recorded),
+        None => {
+            r.flag("WithExpressConfiguration") && is_same(instance.db_instance_identifier(), &format!("{cluster}-instance-1"))
+        }
+    }
 }
 
 /// AWS deletes the instances of a Multi-AZ cluster with it (API reference, DeleteDBCluster). Their engine is not Aurora.

@@ -122,6 +122,41 @@ fn an_instance_is_the_stacks_only_by_a_tag_of_aws() {
     assert_eq!(checked(&beanstalk, instance("running", "aws:cloudformation:stack-name", "awseb-e-1-stack")), WARN);
 }
 
+/// The API reference has the shape, as `OperatorResponse`.
+const MANAGED: &str = "<operator><managed>true</managed></operator>";
+const ATTACHED: &str = "<attachment><instanceId>i-1</instanceId></attachment>";
+
+fn managed_instance(script: Script) -> Script {
+    let state = "<instanceState><name>running</name></instanceState>";
+    let item = format!("<instancesSet><item><instanceId>i-1</instanceId>{state}{MANAGED}</item></instancesSet>");
+    script.on(&["DescribeInstances", "i-1"], 200, list("DescribeInstances", "reservationSet", &[item]))
+}
+
+#[test]
+fn a_managed_instance_refuses_only_a_stack_that_cannot_have_launched_it() {
+    assert_eq!(checked(&subnet(&[]), managed_instance(has("", ATTACHED))), REFUSE);
+    for maker in ["AWS::ECS::CapacityProvider", "AWS::EKS::Cluster", "AWS::Lambda::CapacityProvider"] {
+        assert_eq!(checked(&subnet(&[(maker, "own", Course::Goes)]), managed_instance(has("", ATTACHED))), WARN, "{maker}");
+        let mut bench = subnet(&[(maker, "own", Course::Deleted)]);
+        bench.pass(600);
+        assert_eq!(in_progress(next(&mut bench, managed_instance(refused("", ATTACHED)))).1, "in use by instance i-1");
+    }
+}
+
+#[test]
+fn the_stacks_task_on_the_instance_of_another_stack_is_its_own() {
+    let task = || has("arn:aws:ecs:us-east-1:123456789012:attachment/737f", ATTACHED);
+    assert_eq!(checked(&subnet(&[("AWS::ECS::Service", "web", Course::Goes)]), task()), None);
+    assert_eq!(checked(&subnet(&[]), managed_instance(task())), REFUSE);
+}
+
+#[test]
+fn a_detached_interface_that_a_service_manages_is_listed_and_only_warns() {
+    let found = Interface { id: "eni-1", description: "", status: "available", more: MANAGED, ..LAMBDAS };
+    let script = Script::new().on(&["DescribeNetworkInterfaces", "IncludeManagedResources=true"], 200, interfaces(&[found]));
+    assert_eq!(checked(&subnet(&[]), script), WARN);
+}
+
 #[test]
 fn a_subnet_fails_at_once_if_a_delete_has_left_a_file_system_in_it() {
     const MOUNT_TARGET: &str = "EFS mount target for fs-1 (fsmt-1)";

@@ -55,6 +55,28 @@ async fn the_class_of_an_instance_follows_from_its_cluster_its_engine_and_its_ta
 }
 
 #[tokio::test]
+async fn the_writer_of_an_express_cluster_is_known_by_its_recorded_id_or_else_by_its_name() {
+    for (is_express, recorded, name, is_writer) in [
+        (true, Some("db-WRITER"), "renamed", true),
+        (true, Some("db-EARLIER"), "orders-instance-1", false),
+        (true, None, "orders-instance-1", true),
+        (true, None, "orders-instance-2", false),
+        (false, None, "orders-instance-1", false),
+    ] {
+        let mut bench = unprotected(CLUSTERS[0]());
+        bench.resource.properties.insert("WithExpressConfiguration".into(), is_express.into());
+        if let Some(id) = recorded {
+            bench.resource.attributes.insert("cdkd:ExpressWriterResourceId".into(), id.into());
+        }
+        let member = instance(name, ID, "aurora-postgresql", "available", "");
+        let member = member.replace("<Engine>", "<DbiResourceId>db-WRITER</DbiResourceId><Engine>");
+        let checked = bench.check(&members(Script::new(), &member)).await;
+        let expected = if is_writer { Action::Remove { data: false } } else { Action::Refuse(Code::DataGuard) };
+        assert_eq!(checked.blockers.listed[0].action, expected, "{is_express} {recorded:?} {name}");
+    }
+}
+
+#[tokio::test]
 async fn a_reader_from_auto_scaling_is_deleted_after_aws_has_refused_the_cluster() {
     let mut bench = CLUSTERS[0]();
     let reader = "<DBClusterMembers><DBClusterMember><DBInstanceIdentifier>reader</DBInstanceIdentifier></DBClusterMember></DBClusterMembers>";
