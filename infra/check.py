@@ -48,7 +48,7 @@ RETRIED = {
     ("notify", "Publish with the owner"): {"States.ALL"},
 }
 SYNC = "states:startExecution.sync:2"
-CONTEXT = {"$$.Execution", "$$.Execution.Id", "$$.Execution.Name", "$$.State.RetryCount", "$$.Map.Item.Value"}
+CONTEXT = {"$$.Execution", "$$.Execution.Id", "$$.Execution.Name", "$$.Execution.RedriveCount", "$$.State.RetryCount", "$$.Map.Item.Value"}
 # The members that a state's data can have: those that the machine keeps, and the errors and answers that states add.
 MEMBERS = {
     "teardown": {"workers", "run", "segment", "plan", "next", "error", "cause", "output", "lock", "lastSegment", "crash", "report", "closing",
