@@ -119,7 +119,9 @@ def _route_table(aws: Aws, p: dict[str, Any]) -> None:
 def _security_group(aws: Aws, p: dict[str, Any]) -> None:
     ec2, group = aws("ec2"), p.get("GroupId")
     users: list[str] = []
-    for other in ec2.describe_security_groups()["SecurityGroups"]:
+    groups = ec2.describe_security_groups()["SecurityGroups"]
+    # Only a rule in the same VPC counts: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteSecurityGroup.html
+    for other in _in_vpc(groups, next(one["VpcId"] for one in groups if one["GroupId"] == group)):
         if other["GroupId"] != group:
             rules = other.get("IpPermissions", []) + other.get("IpPermissionsEgress", [])
             users += [pair.get("GroupId") for rule in rules for pair in rule.get("UserIdGroupPairs", [])]
