@@ -8,7 +8,7 @@ use aws_sdk_dynamodb::types::{IndexStatus, TableDescription, TableStatus};
 
 use crate::prelude::*;
 
-const INDEX_BUSY: &str = "cannot delete table while indexes are being";
+const INDEX_BUSY: &str = "~cannot delete table while indexes are being";
 
 fn name<'r>(r: &'r Resource, cx: &Cx<'_>) -> Result<&'r str> {
     name_of(r, "table/", cx)
@@ -18,7 +18,7 @@ pub(crate) async fn table(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let table = name(r, cx)?;
     match cx.aws.dynamodb().delete_table().table_name(table).send().await.map_err(CallError::from) {
         Ok(_) => Ok(Progress::DELETED),
-        Err(call) if call.is(&["ResourceInUseException"]) && !call.message.to_lowercase().contains(INDEX_BUSY) => {
+        Err(call) if call.is(&["ResourceInUseException"]) && !crate::classify::matches(&call, INDEX_BUSY) => {
             still_in_use(table, call, cx).await
         }
         Err(call) => Err(call.into()),
