@@ -426,4 +426,6 @@ pub fn is_always_checked(name: &str) -> bool {
 }
 
 #[cfg(test)]
+mod released;
+#[cfg(test)]
 mod tests;
