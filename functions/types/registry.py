@@ -3,6 +3,8 @@
 
 `make registry` runs this script. A test fails when the file differs from what the package says.
 
+A type keeps its last line if AWS withdraws its schema or its delete handler, because states still record its resources.
+
 The file is one JSON object with one line per type. A line holds:
 
     identifier    the fields of the identifier that Cloud Control takes, in order
@@ -20,15 +22,11 @@ from __future__ import annotations
 
 import json
 import re
-import sys
 from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
 REGISTRY = Path(__file__).resolve().parent / "registry.json"
-# See tests/requirements.txt.
-HAS_THE_SOURCE = sys.version_info < (3, 15)
-OTHER_SOURCE = "Python 3.15 and newer have another cfn-lint than the one that registry.json is made from"
 
 # Wrong names and wildcards in the schemas, and what is meant. An empty list: AWS uses the name internally, or another name of the same
 # list does it already.
@@ -226,13 +224,21 @@ def switch(schema: dict[str, Any], shape: dict[str, Any]) -> dict[str, Any] | No
     return {"on": on[0], "off": off[0]} if on and off else None
 
 
+def renewed(before: dict[str, Any], published: dict[str, Any]) -> dict[str, Any]:
+    """The published lines, and the earlier line of each type whose schema or delete handler AWS has withdrawn."""
+    entries = dict(before)
+    for name, line in published.items():
+        if "actions" in line or "actions" not in before.get(name, {}):
+            entries[name] = line
+    return entries
+
+
 def rendered() -> str:
     """The text of registry.json."""
-    lines = (f"{json.dumps(schema['typeName'])}: {json.dumps(entry(schema))}" for schema in schemas())
+    entries = renewed(json.loads(REGISTRY.read_text()), {schema["typeName"]: entry(schema) for schema in schemas()})
+    lines = (f"{json.dumps(name)}: {json.dumps(entries[name])}" for name in sorted(entries))
     return "{\n" + ",\n".join(lines) + "\n}\n"
 
 
 if __name__ == "__main__":
-    if not HAS_THE_SOURCE:
-        sys.exit(f"{OTHER_SOURCE}. Use an older one: make registry PYTHON=python3.13 EBB_VENV=<a new folder>")
     REGISTRY.write_text(rendered())

@@ -39,6 +39,8 @@ pub const ALL: &[(&str, &str, Effect)] = &[
     ("AWS::KMS::ReplicaKey", "PendingWindowInDays", PassedOn),
     ("AWS::Location::APIKey", "ForceDelete", DeletesMore),
     ("AWS::MemoryDB::Cluster", "FinalSnapshotName", NamesSnapshot),
+    // By its schema, the default deletes the NAT gateways that AWS made for the firewall.
+    ("AWS::NetworkFirewall::Firewall", "DeleteAssociatedNatGateways", Keeps(&["true"])),
     ("AWS::ODB::OdbNetwork", "DeleteAssociatedResources", DeletesMore),
     ("AWS::RDS::DBCluster", "DeleteAutomatedBackups", PassedOn),
     ("AWS::RDS::DBInstance", "DeleteAutomatedBackups", PassedOn),
@@ -109,6 +111,10 @@ mod tests {
             (json!(null), false),
         ] {
             assert_eq!(keeps("AWS::EKS::Addon", json!({"PreserveOnDelete": value})), expected, "{value}");
+        }
+        for (value, expected) in [(json!(false), true), (json!("***"), true), (json!(true), false), (json!(null), false)] {
+            let properties = json!({"DeleteAssociatedNatGateways": value});
+            assert_eq!(keeps("AWS::NetworkFirewall::Firewall", properties), expected, "{value}");
         }
         for (value, expected) in [("RETAIN", true), ("SAFE_DELETE", false), ("FORCE_DELETE", false)] {
             assert_eq!(keeps("AWS::GameLift::GameServerGroup", json!({"DeleteOption": value})), expected, "{value}");

@@ -8,6 +8,7 @@ use crate::{Method, find};
 const GOVERNING: &[&str] = &[
     "access-analyzer",
     "account",
+    "assurance",
     "auditmanager",
     "cloudtrail",
     "config",
@@ -33,6 +34,8 @@ const WIDE: &[&str] = &[
     "cloudformation:EnableOrganizationsAccess",
     "cloudformation:SetTypeConfiguration",
     "cloudformation:StopStackSetOperation",
+    // It ends the subscription of the whole account, with all users and dashboards.
+    "quicksight:DeleteAccountSubscription",
     // These let other roles act: a stack's service role, a function's role, an automation's role.
     "cloudformation:RollbackStack",
     "cloudformation:UpdateStack",
@@ -41,6 +44,7 @@ const WIDE: &[&str] = &[
     "ssm:StartAssociationsOnce",
     "ssm:StartAutomationExecution",
     // These grant rights, or read and write data.
+    "lakeformation:PutDataLakeSettings",
     "lambda:PutResourcePolicy",
     "s3:GetObject",
     "s3:GetObjectVersion",
@@ -106,6 +110,9 @@ mod tests {
             ("AWS::AccessAnalyzer::Analyzer", "access-analyzer:DeleteAnalyzer"),
             ("AWS::InspectorV2::Filter", "inspector2:DeleteFilter"),
             ("AWS::CloudFormation::TypeActivation", "cloudformation:DeactivateType"),
+            ("AWS::Assurance::Environment", "assurance:DeleteEnvironment"),
+            ("AWS::LakeFormation::DataLakeSettings", "lakeformation:PutDataLakeSettings"),
+            ("AWS::QuickSight::Account", "quicksight:DeleteAccountSubscription"),
             ("AWS::Deadline::Monitor", "sso:DeleteApplication"),
         ] {
             assert_eq!(needed_by(name), Some(action), "{name}");

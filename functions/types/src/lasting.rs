@@ -4,7 +4,12 @@ use crate::registry;
 
 /// Settings of an account or a region whose identifier does not show it.
 const SETTINGS: &[&str] = &[
+    "AWS::APIPortal::DiscoveryConfiguration",
+    "AWS::APIPortal::DiscoveryEnablement",
+    "AWS::APIPortal::OrganizationDiscoveryConfiguration",
     "AWS::ApiGateway::Account",
+    "AWS::Athena::SystemTables",
+    "AWS::CloudWatch::DomainForOrganization",
     "AWS::Config::ConfigurationRecorder",
     "AWS::Config::DeliveryChannel",
     "AWS::ControlTower::LandingZone",
@@ -15,12 +20,14 @@ const SETTINGS: &[&str] = &[
     "AWS::LakeFormation::DataLakeSettings",
     "AWS::Logs::AccountPolicy",
     "AWS::Logs::ResourcePolicy",
+    "AWS::MGN::ReplicationConfigurationTemplate",
     "AWS::Organizations::Organization",
     "AWS::Organizations::ResourcePolicy",
     "AWS::ResourceExplorer2::DefaultViewAssociation",
     "AWS::ResourceExplorer2::Index",
     "AWS::S3::AccessGrantsInstance",
     "AWS::SES::VdmAttributes",
+    "AWS::SSM::DefaultHostManagementConfiguration",
     "AWS::SSM::ServiceSetting",
     "AWS::SecurityHub::AggregatorV2",
     "AWS::SecurityHub::DelegatedAdmin",

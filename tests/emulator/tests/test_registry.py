@@ -5,8 +5,6 @@ from __future__ import annotations
 import importlib.util
 from pathlib import Path
 
-import pytest
-
 SCRIPT = Path(__file__).resolve().parents[3] / "functions" / "types" / "registry.py"
 
 
@@ -15,6 +13,4 @@ def test_the_registry_is_up_to_date() -> None:
     assert spec and spec.loader
     registry = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(registry)
-    if not registry.HAS_THE_SOURCE:
-        pytest.skip(registry.OTHER_SOURCE)
     assert registry.REGISTRY.read_text() == registry.rendered(), "run `make registry`"

@@ -43,7 +43,7 @@ async fn a_third_party_type_needs_an_extra_delete_policy() {
 /// No policy helps if AWS itself cannot delete the type.
 #[test]
 fn an_extra_policy_does_not_make_a_type_deletable() {
-    for name in ["AWS::DMS::ReplicationInstance", "AWS::WAF::WebACL", "AWS::CloudFormation::Macro", "AWS::New::Thing"] {
+    for name in ["AWS::AppMesh::Mesh", "AWS::WAF::WebACL", "AWS::CloudFormation::Macro", "AWS::New::Thing"] {
         assert_eq!(method(name, BY_CLOUD_CONTROL, true), Err("NoProvider".into()), "{name}");
     }
 }
