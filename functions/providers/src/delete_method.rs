@@ -3,12 +3,14 @@
 
 use ebb_core::graph::final_snapshot;
 use ebb_core::{Code, DeleteError, Options, ProvisionedBy, Resource};
-use ebb_types::{Method, cannot_delete, is_third_party, registry};
+use ebb_types::{Method, cannot_delete, is_third_party, is_unknown, registry};
 
 use crate::call::ProviderError;
 
+const ALLOW_IT: &str = "set the stack parameter ExtraDeletePolicyArn to a managed policy with the permissions for it";
+
 /// What deletes a resource, or why nothing can delete it. With `extra_policy`, the worker has more permissions than the
-/// installation gives it, so it may delete types of third parties. No option of the request changes the method.
+/// installation gives it, so it may delete unknown types and those of third parties. No option of the request changes the method.
 pub fn delete_method(resource: &Resource, _options: &Options, extra_policy: bool) -> Result<Method, DeleteError> {
     let name = resource.resource_type.as_str();
     if let Some(why) = final_snapshot::unsupported(resource) {
@@ -20,11 +22,19 @@ pub fn delete_method(resource: &Resource, _options: &Options, extra_policy: bool
         Method::CloudControl => {}
         method => return Ok(method),
     }
+    // An ID that cdkd's own provider has recorded may have another form. Cloud Control would answer "not found" for it, and Ebb
+    // would drop the record.
+    if is_unknown(name) && resource.provisioned_by == ProvisionedBy::CloudControl {
+        if extra_policy {
+            return Ok(Method::CloudControl);
+        }
+        return no_provider(&format!("this version of Ebb does not know the type. Update Ebb, or {ALLOW_IT}"));
+    }
     if let Some(why) = cannot_delete(name) {
         return no_provider(why);
     }
     if is_third_party(name) && !extra_policy {
-        return no_provider("set the stack parameter ExtraDeletePolicyArn to a managed policy with the permissions for it");
+        return no_provider(ALLOW_IT);
     }
     Ok(Method::CloudControl)
 }

@@ -381,6 +381,13 @@ pub fn is_third_party(name: &str) -> bool {
     !name.starts_with("AWS::") && find(name).method == Method::CloudControl
 }
 
+/// Whether a type of AWS is newer than Ebb's registry. If Cloud Control has created a resource of it, additional rights allow its
+/// delete, as for a third party's type, despite [`cannot_delete`].
+#[doc(hidden)]
+pub fn is_unknown(name: &str) -> bool {
+    name.starts_with("AWS::") && find(name).method == Method::CloudControl && registry::has_delete_handler(name).is_none()
+}
+
 /// Why Ebb cannot delete a type. `None` when it can, or when the type is a third party's.
 pub fn cannot_delete(name: &str) -> Option<&'static str> {
     if find(name).method != Method::CloudControl || is_third_party(name) {
@@ -419,10 +426,10 @@ pub fn has_preflight(name: &str) -> bool {
     find(name).guard.is_some() || registry::can_be_protected(name) || is_always_checked(name)
 }
 
-/// Whether its check can refuse a request that has both `removeProtection` and `deleteData`. For the type of another vendor, Ebb
-/// may have no rights.
+/// Whether its check can refuse a request that has both `removeProtection` and `deleteData`. For an unknown type or that of
+/// another vendor, Ebb may have no rights.
 pub fn is_always_checked(name: &str) -> bool {
-    find(name).guard == Some(Guard::Contents) || is_third_party(name) || delete_options::can_keep(name)
+    find(name).guard == Some(Guard::Contents) || is_third_party(name) || is_unknown(name) || delete_options::can_keep(name)
 }
 
 #[cfg(test)]

@@ -55,7 +55,9 @@ deletes its cluster.
 Types in *italics* can have deletion protection, which Ebb checks first.
 
 {}
-Cloud Control also deletes types of third parties, with the rights in `ExtraDeletePolicyArn`.
+Cloud Control also deletes types of third parties, with the rights in `ExtraDeletePolicyArn`. The same holds for a type of AWS
+that is too new for this page, if cdkd has created the resource through Cloud Control. Ebb checks neither kind for data or deletion
+protection. Without that parameter, it refuses the stack.
 
 ## Types that need extended rights
 

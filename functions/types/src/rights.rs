@@ -55,7 +55,7 @@ struct Placement<'a> {
 }
 
 /// The number, from 1, of the delete role that Cloud Control needs to delete a type. `None` for a type that it does not
-/// delete, and for a third party's type, for which it uses the worker's own rights.
+/// delete, and for an unknown or a third party's type, for which it uses the worker's own rights.
 pub fn delete_role(name: &str) -> Option<u8> {
     handler_actions(name)?;
     let part = PARTS.iter().filter(|first| name >= **first).count();

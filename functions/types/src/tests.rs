@@ -67,6 +67,15 @@ fn a_type_that_cannot_be_deleted_has_a_reason() {
 }
 
 #[test]
+fn a_type_is_unknown_only_if_neither_an_entry_nor_the_registry_has_it() {
+    assert!(is_unknown("AWS::New::Thing") && is_always_checked("AWS::New::Thing"));
+    assert_eq!(rights::delete_role("AWS::New::Thing"), None);
+    for name in registry::names().chain(all().map(|entry| entry.name)).chain(["Acme::Web::Site"]) {
+        assert!(!is_unknown(name), "{name}");
+    }
+}
+
+#[test]
 fn a_rule_with_a_text_is_tried_before_one_without() {
     let order: Vec<_> = find("AWS::RDS::DBInstance").retries().map(|((error, ..), in_use)| (error, in_use)).collect();
     let specific = ("InvalidDBInstanceState~already being deleted", false);

@@ -115,7 +115,7 @@ codes! {
     /// The custom resource has no properties.
     NoProperties => "Delete by hand what its handler created, then name it in retainResources",
     /// Ebb cannot delete resources of this type.
-    NoProvider => "Delete it by hand, then name it in retainResources. For a type of another vendor, you can set the parameter ExtraDeletePolicyArn",
+    NoProvider => "Delete it by hand, then name it in retainResources. For a new type or that of another vendor, you can set the parameter ExtraDeletePolicyArn",
     /// The custom resource has no `ServiceToken`.
     NoServiceToken => "Delete by hand what its handler created, then name it in retainResources",
     /// Ebb could not check whether the resource is protected or contains data.

@@ -26,24 +26,33 @@ fn a_provider_serves_its_type_whoever_created_the_resource() {
 
 /// Its delete handler works with the worker's permissions, which only Ebb's administrator can extend.
 #[tokio::test]
-async fn a_third_party_type_needs_an_extra_delete_policy() {
-    let mut bench = Bench::new("Acme::Web::Site", "id", json!({}));
-    let script = Script::new();
-    let error = bench.delete(&script).await.unwrap_err();
-    assert!(error.reason == Code::NoProvider && error.message.contains("ExtraDeletePolicyArn"), "{error}");
-    assert_eq!(bench.preflight(&script).await, Preflight::Refuses { reason: Code::NoProvider, message: error.message });
-    assert!(script.seen().is_empty());
-    bench.extra_delete_policy = true;
-    let done = json!({ "ProgressEvent": { "RequestToken": "t", "OperationStatus": "SUCCESS" } });
-    let script = script.json(&["DeleteResource ", "Acme::Web::Site"], 200, done);
-    assert_eq!(bench.delete(&script).await, Ok(ebb_core::Progress::DELETED));
-    assert!(!script.seen()[0].contains("RoleArn"));
+async fn an_unknown_or_a_third_party_type_needs_an_extra_delete_policy() {
+    for (name, created_by) in [("Acme::Web::Site", ProvisionedBy::Sdk), ("AWS::New::Thing", BY_CLOUD_CONTROL)] {
+        let mut bench = Bench::new(name, "id", json!({}));
+        bench.resource.provisioned_by = created_by;
+        let script = Script::new();
+        let error = bench.delete(&script).await.unwrap_err();
+        assert!(error.reason == Code::NoProvider && error.message.contains("ExtraDeletePolicyArn"), "{error}");
+        assert_eq!(bench.preflight(&script).await, Preflight::Refuses { reason: Code::NoProvider, message: error.message });
+        assert!(script.seen().is_empty());
+        bench.extra_delete_policy = true;
+        assert_eq!(bench.preflight(&script).await, Preflight::Clear);
+        let done = json!({ "ProgressEvent": { "RequestToken": "t", "OperationStatus": "SUCCESS" } });
+        let script = script.json(&["DeleteResource ", name], 200, done);
+        assert_eq!(bench.delete(&script).await, Ok(ebb_core::Progress::DELETED));
+        assert!(!script.seen()[0].contains("RoleArn"));
+    }
+}
+
+#[test]
+fn no_policy_allows_an_unknown_type_that_cloud_control_did_not_create() {
+    assert_eq!(method("AWS::New::Thing", ProvisionedBy::Sdk, true), Err("NoProvider".into()));
 }
 
 /// No policy helps if AWS itself cannot delete the type.
 #[test]
 fn an_extra_policy_does_not_make_a_type_deletable() {
-    for name in ["AWS::AppMesh::Mesh", "AWS::WAF::WebACL", "AWS::CloudFormation::Macro", "AWS::New::Thing"] {
+    for name in ["AWS::AppMesh::Mesh", "AWS::WAF::WebACL", "AWS::CloudFormation::Macro"] {
         assert_eq!(method(name, BY_CLOUD_CONTROL, true), Err("NoProvider".into()), "{name}");
     }
 }

@@ -12,7 +12,8 @@ use crate::graph::final_snapshot;
 use crate::record::{RECORD_VERSION, StateDigests};
 use crate::stays::rule::{Links, retain_with_survivors};
 use crate::{
-    Code, Fate, Graph, Millis, Node, Preflight, Resource, ResourceRecord, Run, RunRecord, Status, WarningKind, is_custom_resource,
+    Code, Fate, Graph, Millis, Node, Preflight, ProvisionedBy, Resource, ResourceRecord, Row, Run, RunRecord, Status,
+    WarningKind, is_custom_resource,
 };
 
 /// The handler of a custom resource would use a mask as data.
@@ -22,7 +23,12 @@ fn refuses(reason: Code, message: &str) -> Preflight {
     Preflight::Refuses { reason, message: text::display(message) }
 }
 
-fn no_provider(resource_type: &str) -> Option<Preflight> {
+fn no_provider(row: &Row) -> Option<Preflight> {
+    let resource_type = &row.resource_type;
+    // Only the worker knows whether Ebb has additional rights, so its check decides.
+    if ebb_types::is_unknown(resource_type) && row.provisioned_by == ProvisionedBy::CloudControl {
+        return None;
+    }
     let why = ebb_types::cannot_delete(resource_type)?;
     Some(refuses(Code::NoProvider, &format!("cannot delete {resource_type}: {why}")))
 }
@@ -109,10 +115,10 @@ fn check(run: &Run, Node { stack, row, fate, .. }: &Node) -> Result<Option<Prefl
         // Ebb finds a nested stack by name and logical id. cdkd makes up its physical id.
         _ if row.is_nested_stack() => Ok(None),
         // Most resources need no copy of their properties, which can be long.
-        Fate::Delete if !is_custom => row.address().map(|_| no_provider(&row.resource_type)).map_err(no_address),
+        Fate::Delete if !is_custom => row.address().map(|_| no_provider(row)).map_err(no_address),
         _ => match row.to_resource(&run.key().sibling(stack), run.skips_snapshot(stack, row)).map_err(no_address)? {
             _ if is_custom && holds_mask(&row.properties) => Err((Status::Skipped, Code::MaskedAddress, MASKED.into())),
-            resource => Ok(known_problem(&resource).or_else(|| no_provider(&row.resource_type))),
+            resource => Ok(known_problem(&resource).or_else(|| no_provider(row))),
         },
     }
 }

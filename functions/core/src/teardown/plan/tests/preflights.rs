@@ -3,7 +3,7 @@ use serde_json::json;
 use super::{Bench, CLEAR, QUEUE, TABLE, TOKEN, crashed, run};
 use crate::graph::testing;
 use crate::tell::payload::PlanNext;
-use crate::{Code, Graph, RunResult, Status, TaskOutcome, TaskResult};
+use crate::{Code, Graph, Layout, Node, RunResult, StateDoc, Status, TaskOutcome, TaskResult};
 
 fn guarded(bench: &Bench, id: &str) -> TaskResult {
     bench.refuses(id, Code::DataGuard, "it holds 3 objects")
@@ -271,6 +271,21 @@ fn a_type_that_aws_cannot_delete_refuses_the_run_without_a_check() {
         let run_error = bench.record.run_error.clone().unwrap();
         assert!(["Thing: ", reason, " (NoProvider)"].iter().all(|text| run_error.message.contains(text)), "{run_error}");
         assert!(bench.record.resources.values().all(|row| row.status == Status::Waiting));
+    }
+}
+
+#[test]
+fn the_check_decides_about_an_unknown_type_that_cloud_control_created() {
+    let row = json!({"resourceType": "AWS::New::Thing", "physicalId": "thing", "properties": {}, "provisionedBy": "cc-api"});
+    let state = StateDoc::parse(json!({"resources": {"Thing": row}}).to_string().as_bytes(), Layout::Regional).unwrap();
+    for is_allowed in [false, true] {
+        let graph = Graph::build(Node::all([("S", &state)])).unwrap();
+        let mut bench = Bench::of(graph, run(json!({"deleteData": true, "removeProtection": true})));
+        assert_eq!(bench.plan(&[]), PlanNext::Wave);
+        assert!(bench.tasks()[0].is_preflight());
+        let results = if is_allowed { bench.all(CLEAR) } else { no_provider(&bench) };
+        let next = bench.plan(&results);
+        assert_eq!((next == PlanNext::Wave, bench.record.run_error.is_none()), (is_allowed, is_allowed));
     }
 }
 
