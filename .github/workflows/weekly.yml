@@ -1,4 +1,4 @@
-# Finds what breaks without a commit: a new Rust, Python or macOS, and new advisories.
+# Finds what breaks without a commit: a new Rust, Python or macOS, new advisories, and new resource types.
 name: Newest tools and advisories
 on:
   schedule:
@@ -48,3 +48,16 @@ jobs:
       # The newest one, because an older one may not read the newest advisories.
       - run: cargo install --locked cargo-deny
       - run: cargo deny --locked check advisories licenses sources
+
+  types:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+        with:
+          persist-credentials: false
+      - run: python3 -m venv "$RUNNER_TEMP/newest"
+      # The report only reads the schemas in the package, and runs none of its code.
+      - run: |
+          "$RUNNER_TEMP/newest/bin/pip" install --no-deps --only-binary :all: cfn-lint
+          "$RUNNER_TEMP/newest/bin/python" -B .ci/new_types.py >> "$GITHUB_STEP_SUMMARY"

@@ -15,3 +15,12 @@ def test_a_type_keeps_its_line_only_if_aws_withdraws_it_or_its_handler() -> None
     before = {"Withdrawn": DELETABLE, "LostHandler": DELETABLE, "Changed": DELETABLE, "GotHandler": NO_HANDLER}
     published = {"LostHandler": NO_HANDLER, "Changed": DELETABLE | {"actions": []}, "GotHandler": DELETABLE, "New": NO_HANDLER}
     assert renewed(before, published) == published | {"Withdrawn": DELETABLE, "LostHandler": DELETABLE}
+
+
+def test_the_weekly_report_names_what_aws_can_delete_and_ebb_cannot() -> None:
+    script = runpy.run_path(str(ROOT / ".ci/new_types.py"))
+    names = ["AWS::New::Thing", "AWS::AppMesh::Mesh", "AWS::Pipes::Pipe", "AWS::Route53::RecordSetGroup"]
+    schemas = [{"typeName": name, "handlers": {"delete": {"permissions": []}}} for name in names]
+    report = script["report"](script["lacking"]([*schemas, {"typeName": "AWS::New::WithoutHandler"}]))
+    assert report.startswith("Ebb lacks 2 ")
+    assert report.splitlines()[2:] == ["- `AWS::AppMesh::Mesh`", "- `AWS::New::Thing`"]
