@@ -419,17 +419,20 @@ x-machine-role: &machine-role
             aws:SourceArn: !Sub "arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${AWS::StackName}-*"
 
 x-machine-statements:
-  # Step Functions writes to a log group through log delivery, whose actions do not support single resources.
+  # Step Functions writes to a log group through log delivery, whose actions do not support single resources. It checks these rights
+  # when it creates a machine, so they are those of its guide: https://docs.aws.amazon.com/step-functions/latest/dg/cw-logs.html
   - &DeliverLogs
     Sid: DeliverLogs
     Effect: Allow
     Action:
       - logs:CreateLogDelivery
+      - logs:CreateLogStream
       - logs:DeleteLogDelivery
       - logs:DescribeLogGroups
       - logs:DescribeResourcePolicies
       - logs:GetLogDelivery
       - logs:ListLogDeliveries
+      - logs:PutLogEvents
       - logs:PutResourcePolicy
       - logs:UpdateLogDelivery
     Resource: "*"
