@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from . import api, containers, databases, edge, functions, iam, messaging, network, operations, s3
+from . import api, containers, databases, edge, functions, iam, messaging, monitoring, network, operations, s3, serverless
 from .case import Case
 
-MODULES = (api, containers, databases, edge, functions, iam, messaging, network, operations, s3)
+MODULES = (api, containers, databases, edge, functions, iam, messaging, monitoring, network, operations, s3, serverless)
 CASES: dict[str, Case] = {case.type: case for module in MODULES for case in module.CASES}

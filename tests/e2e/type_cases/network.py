@@ -128,6 +128,7 @@ CASES = [
     _of_a_network("AWS::EC2::Route", "PrivateDefault"),
     Case("AWS::EC2::RouteTable", _route_table),
     Case("AWS::EC2::SecurityGroup", security_group),
+    _of_a_network("AWS::EC2::SecurityGroupEgress"),
     _of_a_network("AWS::EC2::SecurityGroupIngress"),
     Case("AWS::EC2::Subnet", subnet),
     _of_a_network("AWS::EC2::SubnetRouteTableAssociation"),
