@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import runpy
+from importlib.resources import files
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -24,3 +26,12 @@ def test_the_weekly_report_names_what_aws_can_delete_and_ebb_cannot() -> None:
     report = script["report"](script["lacking"]([*schemas, {"typeName": "AWS::New::WithoutHandler"}]))
     assert report.startswith("Ebb lacks 2 ")
     assert report.splitlines()[2:] == ["- `AWS::AppMesh::Mesh`", "- `AWS::New::Thing`"]
+
+
+def test_iam_knows_the_tags_for_each_action_that_the_protect_tag_denies() -> None:
+    services = json.loads((files("cfnlint") / "data/AdditionalSpecs/Policies.json").read_text())
+    for action in runpy.run_path(str(ROOT / "infra/protect_tag.py"))["ACTIONS"]:
+        prefix, name = action.lower().split(":")
+        service = services[prefix]
+        resources = [service["Resources"][kind.lower()] for kind in service["Actions"][name]["Resources"]]
+        assert any("aws:ResourceTag/${TagKey}" in resource.get("ConditionKeys", []) for resource in resources), action
