@@ -146,7 +146,7 @@ fn the_simulation_notices_a_sabotaged_worker() {
 #[test]
 fn teardowns_are_nearly_as_fast_as_their_critical_path() {
     let measured = corpus::measure(&graphs::constructs().unwrap(), 2).unwrap();
-    assert_eq!(measured.teardowns, 494);
+    assert_eq!(measured.teardowns, 506);
     assert!(measured.ebb_over_critical <= 1.04, "{measured:#?}");
     assert!(measured.won_share_over_30s >= 0.70, "{measured:#?}");
     assert!(measured.won_within_5_percent_over_30s >= 0.92, "{measured:#?}");
