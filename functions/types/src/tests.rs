@@ -105,6 +105,8 @@ fn a_type_can_hold_data_even_if_nothing_is_checked_before_its_delete() {
         "AWS::EC2::Volume",
         "AWS::Redshift::Cluster",
         "AWS::OpenSearchService::Domain",
+        "AWS::Elasticsearch::Domain",
+        "AWS::ODB::AutonomousDatabase",
         "AWS::MSK::Cluster",
         "AWS::WorkSpaces::Workspace",
         "AWS::Kinesis::Stream",
