@@ -37,6 +37,10 @@ LIMITS = (
     Limit("apigateway", 5, 5, ("DeleteResource",)),
     Limit("apigateway", 1 / 30, 1, ("DeleteRestApi",)),
     Limit("apigateway", 1 / 30, 1, ("DeleteDomainName",)),
+    # https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ListBackups.html
+    Limit("dynamodb", 5, 5, ("ListBackups",)),
+    # https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-throttling.html, with the lower limit, for calls without a filter.
+    Limit("ec2", 10, 50, ("DescribeSnapshots", "DescribeVolumes")),
     # https://docs.aws.amazon.com/Route53/latest/DeveloperGuide/throttling-api-requests.html. Its limit of changed records is left out.
     Limit("route53", 10, 50),
     Limit("route53", 5, 40, ("DeleteHostedZone",)),
@@ -54,6 +58,8 @@ LIMITS = (
 # The code, the message and the HTTP status of a throttle.
 _ERRORS = {
     "apigateway": ("TooManyRequestsException", "Too Many Requests", 429),
+    "dynamodb": ("ThrottlingException", "Rate exceeded", 400),
+    "ec2": ("RequestLimitExceeded", "Request limit exceeded.", 503),
     "lambda": ("TooManyRequestsException", "Rate exceeded", 429),
     "route53": ("Throttling", "Rate exceeded", 400),
     "stepfunctions": ("ThrottlingException", "Rate exceeded", 400),

@@ -115,4 +115,4 @@ def watch(clients: Clients, call: Call, reply: Reply, memory: dict[str, Any]) ->
         watcher(Aws(clients, call, memory), call.parameters, reply.body)
 
 
-from . import compute, ec2, executions, iam, interfaces, lambda_interfaces, logs, managed, messaging, parameters, parents, sns, storage  # noqa: E402,F401  (they register themselves)
+from . import compute, ec2, empty_lists, executions, iam, interfaces, lambda_interfaces, logs, managed, messaging, parameters, parents, sns, storage  # noqa: E402,F401  (they register themselves)
