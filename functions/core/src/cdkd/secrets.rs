@@ -38,14 +38,25 @@ fn among(members: &Map<String, Value>) -> Vec<&str> {
 }
 
 fn collect<'v>(name: &str, value: &'v Value, is_in_secret: bool, secrets: &mut Vec<&'v str>) {
-    let plain_name = folded(name);
-    let is_secret = is_in_secret || has_secret_word(&plain_name) && !ADDRESSES.contains(&plain_name.as_str());
+    let is_secret = is_in_secret || is_secret_name(name);
     match value {
         Value::String(text) if is_secret && text.len() >= SHORTEST && !is_id_or_arn(name, text) => secrets.push(text),
         Value::Array(items) => items.iter().for_each(|item| collect(name, item, is_secret, secrets)),
-        Value::Object(members) => members.iter().for_each(|(name, value)| collect(name, value, is_secret, secrets)),
+        Value::Object(members) => {
+            // The environment of a container has pairs such as `{"Name": "DB_PASSWORD", "Value": "…"}`.
+            let given_name = members.get("Name").or(members.get("Key")).and_then(Value::as_str);
+            for (name, value) in members {
+                let name = if name == "Value" { given_name.unwrap_or(name) } else { name };
+                collect(name, value, is_secret, secrets);
+            }
+        }
         _ => {}
     }
+}
+
+fn is_secret_name(name: &str) -> bool {
+    let name = folded(name);
+    has_secret_word(&name) && !ADDRESSES.contains(&name.as_str())
 }
 
 /// Only AWS's spelling counts, because a variable such as `VAULT_SECRET_ID` can be a password.

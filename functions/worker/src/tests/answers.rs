@@ -295,6 +295,8 @@ async fn one_rule_masks_properties_attributes_and_observed_properties_but_no_id_
             (json!({ "Variables": { "API_KEY": SECRET } }), SECRET, "***"),
             (json!({ "Variables": { "VAULT_SECRET_ID": SECRET } }), SECRET, "***"),
             (json!({ "Password": "https://q/orders-42" }), "https://q/orders-42", "***"),
+            (json!({ "Environment": [{ "Name": "DB_PASSWORD", "Value": SECRET }] }), SECRET, "***"),
+            (json!({ "Environment": [{ "Name": "STAGE", "Value": "preview" }] }), "preview", "preview"),
             (json!({ "Password": "orders" }), "https://q/orders has orders", "https://q/orders has ***"),
             (json!({ "MasterUserSecret.SecretArn": ARN }), ARN, ARN),
             (json!({ "MasterUserSecret": { "KmsKeyId": "1234abcd" } }), "1234abcd", "1234abcd"),
