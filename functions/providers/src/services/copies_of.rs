@@ -76,7 +76,8 @@ fn has_name(r: &Resource, name: &str) -> bool {
 
 /// Each life of a preview can have a database with the same name and a new key. Only Redshift can change the key of one.
 async fn may_need_its_key(copies: &[FoundCopy], r: &Resource, counted: Counted, cx: &Cx<'_>) -> Result<bool> {
-    let can_tell = counted == Counted::Lasting && !r.resource_type.starts_with("AWS::Redshift");
+    // Only the check before a delete knows that the resource with this name is the recorded one. A mark can be about an earlier one.
+    let can_tell = cx.deployed_at > 0 && counted == Counted::Lasting && !r.resource_type.starts_with("AWS::Redshift");
     if !can_tell || copies.iter().all(|copy| copy.key.is_none()) {
         return Ok(!copies.is_empty());
     }

@@ -28,7 +28,9 @@ async fn a_table_has_no_copies_only_if_no_page_has_a_backup() {
 
 #[tokio::test]
 async fn a_backup_of_a_table_does_not_count_only_if_it_is_older_and_has_another_key() {
-    let table = json!({"Table": {"CreationDateTime": 2000, "SSEDescription": {"KMSMasterKeyArn": KEY}}});
+    let mut identified = bench("DynamoDB::Table");
+    identified.resource.attributes.insert("TableId".into(), json!("id-1"));
+    let table = json!({"Table": {"TableId": "id-1", "CreationDateTime": 2000, "SSEDescription": {"KMSMasterKeyArn": KEY}}});
     for (at, key, expected) in
         [(1000, Some(OLD_KEY), false), (1000, Some(KEY), true), (3000, Some(OLD_KEY), true), (1000, None, true)]
     {
@@ -39,7 +41,8 @@ async fn a_backup_of_a_table_does_not_count_only_if_it_is_older_and_has_another_
         let points = json!({"RecoveryPoints": [{"CreationDate": at, "EncryptionKeyArn": key}]});
         for script in [by_hand, Script::answers_nothing().answering("ListRecoveryPointsByResource", points)] {
             let script = script.answering("DescribeTable", &table);
-            assert_eq!(bench("DynamoDB::Table").has_lasting_copies(&script).await, Ok(expected), "{at} {key:?}");
+            assert_eq!(identified.has_lasting_copies(&script).await, Ok(expected), "{at} {key:?}");
+            assert_eq!(bench("DynamoDB::Table").has_lasting_copies(&script).await, Ok(true), "it may be a later table");
         }
     }
 }
@@ -47,11 +50,18 @@ async fn a_backup_of_a_table_does_not_count_only_if_it_is_older_and_has_another_
 #[tokio::test]
 async fn a_snapshot_of_an_earlier_database_without_a_unique_id_counts_only_with_the_same_key() {
     let members = |key: &str| format!("<DBInstanceIdentifier>orders</DBInstanceIdentifier><KmsKeyId>{key}</KmsKeyId>");
+    let mut deployed = bench("RDS::DBInstance");
+    deployed.deployed_at = 1;
     for (key, expected) in [(OLD_KEY, false), (KEY, true)] {
         let gone = Script::answers_nothing().answering("DescribeDBSnapshots", one("DBSnapshot", &members(key)));
-        assert_eq!(bench("RDS::DBInstance").has_lasting_copies(&gone).await, Ok(true));
+        assert_eq!(deployed.has_lasting_copies(&gone).await, Ok(true));
         let script = gone.answering("DescribeDBInstances", one("DBInstance", &members(KEY)));
-        assert_eq!(bench("RDS::DBInstance").has_lasting_copies(&script).await, Ok(expected));
+        assert_eq!(deployed.has_lasting_copies(&script).await, Ok(expected));
+        assert_eq!(
+            bench("RDS::DBInstance").has_lasting_copies(&script).await,
+            Ok(true),
+            "for a mark, it may be a later database"
+        );
     }
 }
 

@@ -23,7 +23,8 @@ impl Table {
             && let Ok(found) = describe(name(r, cx)?, cx.aws).await
             // Otherwise it may have been restored from one of these backups.
             && found.restore_summary().is_none()
-            && r.unique_id().is_none_or(|id| found.table_id() == Some(id))
+            // A mark can be about an earlier table with this name.
+            && r.unique_id().is_some_and(|id| found.table_id() == Some(id))
         {
             let created_at = found.creation_date_time().and_then(millis);
             return Ok(Table { created_at, key: found.sse_description.and_then(|sse| sse.kms_master_key_arn) });
