@@ -160,8 +160,12 @@ async fn a_renamed_database_exists_and_is_never_deleted_or_forgotten() {
             bench.deployed_at = deployed_at;
             bench.resource.attributes.insert(attribute.into(), json!(recorded));
             let script = Script::answers_nothing().answering(&format!("Describe{noun}s"), &found);
-            let progress = bench.delete(&script).await.unwrap();
-            assert_eq!(matches!(progress, Progress::Skipped { .. }), stays, "{service} {noun} {progress:?}");
+            match bench.delete(&script).await {
+                Err(error) => {
+                    assert!(stays && error.message.contains("renamed the database to saved"), "{service} {noun} {error}")
+                }
+                Ok(progress) => assert_eq!((progress, stays), (Progress::AlreadyGone, false), "{service} {noun}"),
+            }
             assert_eq!((bench.exists(&script).await, script.changes().len()), (Ok(stays), 0));
         }
     }

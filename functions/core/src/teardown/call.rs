@@ -72,7 +72,12 @@ impl Call<'_> {
         };
         match answer {
             Ok(progress) => Ok(remember(progress, next)),
-            Err(changed) if changed.reason == Code::Changed => Ok(Progress::skipped(Code::Changed, changed.message)),
+            // A renamed database fails instead, because only that blocks the deletes of what it needs.
+            Err(changed)
+                if changed.reason == Code::Changed && !ebb_types::copies::share_key_with(&self.resource.resource_type) =>
+            {
+                Ok(Progress::skipped(Code::Changed, changed.message))
+            }
             Err(error) => retry(after_removal(error, next, ctx.clock.now()), next, self.resource, ctx),
         }
     }

@@ -172,7 +172,8 @@ impl Settling<'_, '_> {
         let blocks = |by: &usize| match self.blocking_states[*by] {
             BlockingState::BlocksAll => true,
             BlockingState::Blocks => !self.state.graph.is_only_depends_on(*by, node) || is_marked_for(*by),
-            BlockingState::Open | BlockingState::Free => false,
+            BlockingState::Free => self.state.status(*by) == Some(Status::Skipped) && is_marked_for(*by),
+            BlockingState::Open => false,
         };
         let direct = self.state.graph.needed_by(node).iter().copied().find(blocks);
         direct.or_else(|| self.stays(node).next().map(|stay| stay.survivor.node))

@@ -14,6 +14,7 @@ mod helpers;
 mod holds;
 mod kept;
 mod kept_with;
+mod key_uses;
 mod last_call;
 mod left_behind;
 mod limits;

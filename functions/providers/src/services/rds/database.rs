@@ -20,7 +20,8 @@ pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
         if !cx.is_requested()
             && let Some(why) = renamed(r, cx).await?
         {
-            return Err(ProviderError::skip(Code::MissingAddress, why));
+            // A skipped delete would not block that of its password.
+            return Err(ProviderError::refuse(Code::MissingAddress, why));
         }
         return Ok(match callback_context::get(cx, REPLICA) {
             Some(_) => Progress::deleted_with(NO_SNAPSHOT),
@@ -103,7 +104,7 @@ pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
 /// For a database that AWS does not find by its name: why it stays, if someone has renamed it. People do that to save it.
 async fn renamed(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
     let name = Kind::of(r).name_by_unique_id(r, cx).await?;
-    Ok(name.map(|name| format!("someone has renamed the database to {name}, and Ebb deletes none under another name")))
+    Ok(name.map(|name| format!("someone has renamed the database to {name}, and Ebb deletes it only under its recorded name")))
 }
 
 /// Nothing protects a database that is being deleted.
