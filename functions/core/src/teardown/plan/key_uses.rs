@@ -7,7 +7,7 @@ use super::shared::is_shared;
 use crate::record::key_use::KeyUse;
 use crate::stays::marks::reaches;
 use crate::stays::rule::why_copy_stays;
-use crate::{Code, Preflight, RunRecord, Status, TaskResult, WarningKind};
+use crate::{Code, Node, Preflight, RunRecord, Status, TaskResult, WarningKind};
 
 /// Lets each key wait for the deletes that end its data, as it does for those that its mark names. No template has to show that
 /// order, so call it before the graph is built.
@@ -56,14 +56,28 @@ fn outliving_data(state: &PlanState<'_>, key: usize) -> Option<KeyUse> {
             continue;
         }
         let goes_first = state.status(n) != Some(Status::Retained) && !is_shared(state, n) && reaches(state.graph, n, key);
-        let why =
-            if goes_first { why_copy_stays(&state.record.run, data) } else { Some(format!("encrypts data of {}", data.id)) };
+        let why = if goes_first {
+            why_copy_stays(&state.record.run, data).or_else(|| why_backup_of_volume_stays(state, data))
+        } else {
+            Some(format!("encrypts data of {}", data.id))
+        };
         if why.is_some() {
             let service = ebb_types::copies::service_of(&data.row.resource_type).unwrap_or(&data.row.resource_type);
             return Some(KeyUse { why, data_in: BTreeSet::from([service.to_owned()]), ..KeyUse::default() });
         }
     }
     None
+}
+
+/// FSx can take a final backup of an ONTAP volume, with the key of its file system. A later run sees whether there is one.
+/// <https://docs.aws.amazon.com/fsx/latest/APIReference/API_DeleteVolumeOntapConfiguration.html>
+fn why_backup_of_volume_stays(state: &PlanState<'_>, data: &Node) -> Option<String> {
+    if data.row.resource_type != "AWS::FSx::FileSystem" {
+        return None;
+    }
+    let mut volumes = state.graph.nodes().iter().filter(|node| node.row.resource_type == "AWS::FSx::Volume");
+    let volume = volumes.find(|volume| volume.row.properties.contains_key("OntapConfiguration"))?;
+    Some(format!("may encrypt a final backup of {}", volume.id))
 }
 
 fn keep(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {

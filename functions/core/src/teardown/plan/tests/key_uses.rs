@@ -43,3 +43,11 @@ fn for_each_store_the_key_goes_in_the_same_run_but_only_after_its_data_is_delete
         }
     }
 }
+
+#[test]
+fn the_key_of_a_file_system_stays_for_the_final_backup_of_an_ontap_volume() {
+    for (property, expected) in [("OntapConfiguration", Status::Retained), ("OpenZFSConfiguration", Status::Waiting)] {
+        let volume = json!(["Volume", "AWS::FSx::Volume", "fsvol-1", {property: {}}, ["Data"]]);
+        assert_eq!(checked("AWS::FSx::FileSystem", &[volume]).status("Key"), expected);
+    }
+}
