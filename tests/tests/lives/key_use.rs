@@ -1,7 +1,7 @@
 //! A key is judged by what AWS says that it encrypts, whatever the name and the origin of that data.
 
 use ebb_tests::sim::lives::Story;
-use ebb_tests::sim::lives::parts::{alias, bucket, database, key, table, topic};
+use ebb_tests::sim::lives::parts::{alias, bucket, database, key, secret, table, topic};
 use serde_json::json;
 
 use crate::{all, and, data, leave};
@@ -110,19 +110,22 @@ fn only_a_dry_run_assumes_that_another_stack_deletes_its_database() {
 }
 
 #[test]
-fn the_old_key_stays_after_the_alias_of_another_stack_has_moved_and_the_new_one_only_for_a_bucket() {
+fn the_old_key_stays_after_the_alias_of_another_stack_has_moved_and_the_new_one_if_new_data_can_get_it() {
     let by_default = json!({"ServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": "alias/shared"}});
     let uploads = bucket("Uploads").with("BucketEncryption", json!({"ServerSideEncryptionConfiguration": [by_default]}));
     let orders = table("Orders").with("SSESpecification", json!({"KMSMasterKeyId": "alias/shared"}));
-    for (store, needs_new) in
-        [(uploads.retained(), true), (orders.retained(), false), (database("Db").with("KmsKeyId", "alias/shared"), false)]
-    {
+    for (store, needs_new) in [
+        (uploads.retained(), true),
+        (secret("Token").with("KmsKeyId", "alias/shared").retained(), true),
+        (orders.retained(), false),
+        (database("Db").with("KmsKeyId", "alias/shared"), false),
+    ] {
         let (mut story, old, new) = (Story::default(), key("Old"), key("New"));
         story.deploy("Preview2", &[&old, &alias("Shared", &old)]);
         leave(&mut story, "Preview1", &[&store]);
         leave(&mut story, "Preview2", &[&old, &new, &alias("Shared", &new)]);
         story.stays(&[&old]);
-        story.check(story.exists(&new) == needs_new, "only a bucket can have data under the new key");
+        story.check(story.exists(&new) == needs_new, "a table or a database has no data under the new key");
         story.tidy_for_weeks(12);
         story.is_gone(&[&store, &old, &new]);
         story.stores_nothing();

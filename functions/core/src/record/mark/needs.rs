@@ -113,11 +113,11 @@ impl Holder {
         Holder { key: None, alias_regions: BTreeSet::new(), ..self }
     }
 
-    /// Whether its new data gets the key that its alias means then. S3 resolves an alias with each write:
-    /// <https://docs.aws.amazon.com/AmazonS3/latest/API/API_ServerSideEncryptionByDefault.html>
+    /// Whether its new data may get the key that its alias means then. Databases and volumes resolve an alias once, but S3, for
+    /// example, does so with each write: <https://docs.aws.amazon.com/AmazonS3/latest/API/API_ServerSideEncryptionByDefault.html>
     #[doc(hidden)]
     pub fn follows_alias(&self) -> bool {
-        self.resource_type == "AWS::S3::Bucket"
+        !ebb_types::copies::share_key_with(&self.resource_type) && !ebb_types::copies::is_copy(&self.resource_type)
     }
 
     /// The entry for the mark of a whole stack whose state or list Ebb cannot read.
