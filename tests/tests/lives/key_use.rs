@@ -73,6 +73,13 @@ fn a_denied_list_holds_a_key_only_if_the_stack_has_data_of_that_service() {
         story.check(output["result"] == "Deleted" && story.exists(&key) == stays, "the stack ends");
         story.check(output["warnings"].to_string().contains("RDS") == stays, "only a retained key is worth a warning");
         story.check(stays || story.report(&output).to_string().contains("what it encrypts in RDS"), "the report says so");
+        if stays {
+            story.delete_leftovers("Preview1", data());
+            story.stays(&[&key]);
+            story.deny(None);
+            story.delete_leftovers("Preview1", data());
+            story.is_gone(&[&key]);
+        }
     }
 }
 

@@ -17,11 +17,18 @@ pub struct KeyUse {
     pub data_in: BTreeSet<String>,
     /// The resources whose deletes end its data, by their positions in the run record. Their names would not fit into a result.
     pub after: BTreeSet<usize>,
+    /// The services that have not answered, although the stack names data of theirs.
+    pub unanswered: BTreeSet<String>,
     /// The services that have withheld their lists, and hold nothing.
     pub withheld: BTreeSet<String>,
 }
 
 impl KeyUse {
+    /// The services whose answers a later run needs, when nothing else names their data any more.
+    pub(crate) fn services(&self) -> BTreeSet<String> {
+        &self.data_in | &self.unanswered
+    }
+
     pub(crate) fn is_unanswered(&self) -> bool {
         self.why.is_some() && self.data_in.is_empty()
     }

@@ -39,9 +39,11 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
             }
         }
     }
+    let silent = data.gaps.iter().map(|(service, _)| *service);
+    let unanswered = silent.filter(|service| known.names_data_of(service)).map(str::to_owned).collect();
     if !lasting.is_empty() {
         let why = format!("encrypts {}", text::first(&Vec::from_iter(lasting), 2, ", "));
-        return KeyUse { why: Some(why), data_in: verdict.data_in, ..KeyUse::default() };
+        return KeyUse { why: Some(why), data_in: verdict.data_in, unanswered, ..KeyUse::default() };
     }
     for (service, gap) in &data.gaps {
         let cause = match gap {
@@ -55,7 +57,7 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
             }
             Gap::Unfinished => "Ebb could not list all of that, so a later run asks again".to_owned(),
         };
-        return KeyUse { why: Some(format!("may encrypt data of {service}. {cause}")), ..KeyUse::default() };
+        return KeyUse { why: Some(format!("may encrypt data of {service}. {cause}")), unanswered, ..KeyUse::default() };
     }
     verdict
 }

@@ -27,7 +27,7 @@ pub struct Notes {
     pub kept_by_aws: Option<KeptByAws>,
     /// Set if it stayed when it was last due, although no one has chosen that.
     pub stuck: Option<Stuck>,
-    /// For a key: the services in which a run has found data that it encrypts. A later run needs their answers.
+    /// For a key: the services that have, or may have, data that it encrypts. A later run needs their answers.
     #[doc(hidden)]
     pub data_in: BTreeSet<String>,
 }

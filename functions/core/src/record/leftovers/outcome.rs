@@ -30,7 +30,7 @@ impl Outcome {
         if !is_due || !row.status.is_settled() || record.is_leftover_gone(id) {
             return None;
         }
-        let data_in = record.traces.key_uses.get(id).map(|of| &of.data_in - &entry.notes.data_in).unwrap_or_default();
+        let data_in = record.traces.key_uses.get(id).map(|of| &of.services() - &entry.notes.data_in).unwrap_or_default();
         let outcome = match row.is_retained() {
             true => Outcome { kept_by_aws: kept_by_aws(record, row, entry), stuck: stuck(record, id, row, entry), data_in },
             false => Outcome::default(),

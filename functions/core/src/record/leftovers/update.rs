@@ -11,6 +11,7 @@ use super::{Behind, Candidate, Entry, Facts, Keep, Kind, LOG_GROUP, LeftBy, Save
 use crate::base::text;
 use crate::ports::progress::FinalSnapshot;
 use crate::record::Existence;
+use crate::record::key_use::KeyUse;
 use crate::{Code, ResourceRecord, RunRecord, Status};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -191,10 +192,7 @@ fn entry(record: &RunRecord, kind: Kind, id: &str, resource_type: &str, physical
         run_id: record.run.run_id.clone(),
         dismissed: false,
         has_dismissal_mark: false,
-        notes: Notes {
-            data_in: record.traces.key_uses.get(id).map(|of| of.data_in.clone()).unwrap_or_default(),
-            ..Notes::default()
-        },
+        notes: Notes { data_in: record.traces.key_uses.get(id).map(KeyUse::services).unwrap_or_default(), ..Notes::default() },
         saved_row: matches!(kind, Kind::Retained | Kind::FinalSnapshot | Kind::Backups).then(|| saved_row(record, id)).flatten(),
     }
 }
