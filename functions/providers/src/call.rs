@@ -133,11 +133,12 @@ impl<E: ProvideErrorMetadata + Error + 'static> From<SdkError<E, HttpResponse>> 
             Some(service) => (service.code().unwrap_or_default().to_owned(), service.message().unwrap_or_default().to_owned()),
             None => (String::new(), chain(&error).last().map(ToString::to_string).unwrap_or_default()),
         };
-        // The HTTP client has no type for this error, and each resolver has other words for a name that does not exist.
+        // The HTTP client has no type for this error, so these are glibc's words for a name that does not exist.
         let is_of_resolver = status.is_none() && chain(&error).any(|e| e.to_string().starts_with("dns error"));
         CallError {
             code,
-            has_no_endpoint: is_of_resolver && !message.contains("Temporary failure"),
+            has_no_endpoint: is_of_resolver
+                && (message.contains("Name or service not known") || message.contains("No address associated")),
             message,
             status,
             fence_closed,

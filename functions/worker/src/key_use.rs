@@ -7,7 +7,7 @@ use ebb_core::ports::encrypted::{EncryptedData, Gap};
 use ebb_core::record::key_use::KeyUse;
 use ebb_core::record::leftovers::List;
 use ebb_core::stays::key_use::{Knowledge, if_going, judge};
-use ebb_core::{Bucket, Context, Result, RunResult, TaskResult};
+use ebb_core::{Bucket, Code, Context, Result, RunResult, TaskResult};
 use ebb_providers::with_fence;
 use ebb_store::{earlier_plans, leftovers, record_file};
 
@@ -23,7 +23,9 @@ pub(crate) async fn add(
     let data = match with_fence(Arc::new(ReadOnly), provider.encrypted_by(resource, &ctx)).await {
         Ok(data) => data,
         // Ebb cannot address the key, so its delete will fail and say why.
-        Err(error) if error.is_final() && error.reason.code().is_some() => return Ok(result),
+        Err(error) if matches!(error.reason.code(), Some(Code::MaskedAddress | Code::WrongAccount | Code::WrongRegion)) => {
+            return Ok(result);
+        }
         Err(error) => {
             let gap = if error.is_final() { Gap::Unfinished } else { Gap::Passing(error.reason) };
             EncryptedData { gaps: vec![("a service that names it by an alias", gap)], ..EncryptedData::default() }
