@@ -172,9 +172,12 @@ async fn an_error_is_a_gap_of_its_service_and_hides_no_other() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_list_with_too_many_pages_is_unfinished() {
-    let vaults = vec![json!({"BackupVaultName": "daily", "NumberOfRecoveryPoints": 1}); 200];
-    let script = Script::answers_nothing().answering("ListBackupVaults", json!({"BackupVaultList": vaults}));
-    assert_eq!(key(ID).encrypted(&script).await.gaps, [("Backup", Gap::Unfinished)]);
-    assert_eq!(script.operations().iter().filter(|name| *name == "ListRecoveryPointsByBackupVault").count(), 50);
+async fn a_list_with_too_many_pages_is_unfinished_but_many_small_vaults_are_not() {
+    let vaults = vec![json!({"BackupVaultName": "daily", "NumberOfRecoveryPoints": 1}); 100];
+    for (token, gaps, calls) in [(None, vec![], 100), (Some("more"), vec![("Backup", Gap::Unfinished)], 50)] {
+        let script = Script::answers_nothing().answering("ListBackupVaults", json!({"BackupVaultList": vaults}));
+        let script = script.answering("ListRecoveryPointsByBackupVault", json!({"NextToken": token}));
+        assert_eq!(key(ID).encrypted(&script).await.gaps, gaps);
+        assert_eq!(script.operations().iter().filter(|name| *name == "ListRecoveryPointsByBackupVault").count(), calls);
+    }
 }

@@ -106,8 +106,14 @@ async fn read_one(list: &'static List, cx: &Cx<'_>) -> Result<(&'static List, Ar
     let read = async {
         let mut listing = Listing::default();
         let ended = tokio::time::timeout(LONGEST, (list.fill)(&mut listing, cx.aws)).await;
-        if let Err(error) = ended.unwrap_or_else(|_| Err(too_long())) {
-            listing.error = Some(error);
+        match ended {
+            Ok(Ok(())) => {}
+            Ok(Err(error)) => listing.error = Some(error),
+            // One call that hangs is worth another try.
+            Err(_) if listing.pages == 0 => {
+                listing.error = Some(CallError { message: "no answer".into(), ..CallError::default() }.into())
+            }
+            Err(_) => listing.error = Some(too_long()),
         }
         Ok(listing)
     };

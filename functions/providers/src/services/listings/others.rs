@@ -223,7 +223,10 @@ async fn points_in(vault: &str, listing: &mut Listing, aws: &Clients) -> Result<
             }
             Err(error) => return Err(error),
         };
-        listing.count_page()?;
+        // An account can have more small vaults than a list may have pages.
+        if page.next_token().is_some() {
+            listing.count_page()?;
+        }
         for one in page.recovery_points().iter().filter(|one| one.status() != Some(&RecoveryPointStatus::Deleting)) {
             let part_of = Some(Identity { resource_type: "AWS::Backup::BackupVault".into(), physical_id: vault.into() });
             listing.items.push(Stored { part_of, ..Stored::new(one.recovery_point_arn(), one.encryption_key_arn()) });
