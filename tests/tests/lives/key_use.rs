@@ -105,6 +105,19 @@ fn a_throttled_list_retains_the_key_until_a_later_run_and_refuses_nothing() {
 }
 
 #[test]
+fn an_answer_about_backups_that_only_the_plan_has_lacked_refuses_nothing() {
+    let (mut story, key) = (Story::default(), key("Key"));
+    story.deploy("Preview1", &[&key, &table("Orders").encrypted(&key)]);
+    story.deny(Some(|operation, _| operation == "ListRecoveryPointsByResource"));
+    let plan = story.tear_down("Preview1", json!({"dryRun": true}))["plan"]["id"].clone();
+    story.deny(None);
+    let output = story.tear_down("Preview1", json!({"plan": plan}));
+    story.check(output["result"] == "Deleted" && story.lists("Preview1", &key), "the stack ends, and lists its key");
+    story.delete_leftovers("Preview1", data());
+    story.is_gone(&[&key]);
+}
+
+#[test]
 fn only_a_dry_run_assumes_that_another_stack_deletes_its_database() {
     let (mut story, key, database) = (Story::default(), key("Key"), database("Db").policy("Delete"));
     story.deploy("Preview1", &[&key]);

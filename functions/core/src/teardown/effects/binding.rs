@@ -6,6 +6,7 @@
 
 use crate::base::text;
 use crate::record::foreseen::{Beyond, Binding, Effect};
+use crate::record::mark::OtherCopies;
 use crate::request::split_id;
 use crate::stays::guardrails::DENIABLE;
 use crate::{Refusal, ResourceRecord, Result, Run, RunError, RunRecord, RunResult};
@@ -83,6 +84,9 @@ pub fn bind(record: &mut RunRecord, plan: Result<RunRecord>) {
         // A key that the plan has retained for an answer of AWS, or for lack of one, stays. Another answer must not refuse the stack.
         if row.foreseen.beyond == Some(Beyond::Stays) {
             record.traces.key_uses.extend(plan.traces.key_uses.get(id).map(|found| (id.clone(), found.clone())));
+        }
+        if plan.traces.other_copies.get(id) == Some(&OtherCopies::Unknown) {
+            record.traces.other_copies.insert(id.clone(), OtherCopies::Unknown);
         }
         // A check can find more, which has to be among these.
         row.foreseen.effects.extend(planned.into_iter().flat_map(|planned| planned.foreseen.effects.iter().cloned()));
