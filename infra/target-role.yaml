@@ -713,7 +713,7 @@ Resources:
       - PolicyName: keep-protected
         PolicyDocument:
           Fn::Sub:
-          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","secretsmanager:DeleteSecret","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","secretsmanager:DeleteSecret","ssm:DeleteParameter"],"Resource":"*","Condition":${OwnTag}}]}'
+          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","assurance:DeleteEnvironment","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","ec2:DeleteSnapshot","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","assurance:DeleteEnvironment","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","ec2:DeleteSnapshot","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","ssm:DeleteParameter"],"Resource":"*","Condition":${OwnTag}}]}'
           - OwnTag:
               Fn::If:
               - ProtectTagHasValue
@@ -833,8 +833,10 @@ Resources:
           - acm:RemoveTagsFromCertificate
           - aco-automation:DeleteAutomationRule
           - aco-automation:GetAutomationRule
+          - agent-registry:DeletePublisher
           - agent-registry:DeleteRegistry
           - agent-registry:DeleteRegistryRecord
+          - agent-registry:GetPublisher
           - agent-registry:GetRegistry
           - agent-registry:GetRegistryRecord
           - agent-registry:ListTagsForResource
@@ -864,6 +866,16 @@ Resources:
           - amplify:GetBranch
           - amplify:GetDomainAssociation
           - amplify:GetWebhook
+          - amplifygen3:DeleteApp
+          - amplifygen3:DeleteDomainAssociation
+          - amplifygen3:DeleteEnvironment
+          - amplifygen3:DeleteIntegrationConfiguration
+          - amplifygen3:DeleteIntegrationConnection
+          - amplifygen3:DeleteNetworkConnector
+          - amplifygen3:GetApp
+          - amplifygen3:GetDomainAssociation
+          - amplifygen3:GetEnvironment
+          - amplifygen3:GetIntegrationConfiguration
           - amplifyuibuilder:DeleteComponent
           - amplifyuibuilder:DeleteForm
           - amplifyuibuilder:DeleteTheme
@@ -970,6 +982,7 @@ Resources:
           - appstream:StartImageBuilder
           - appstream:StopFleet
           - appstream:StopImageBuilder
+          - dsql:GetStream
           Resource: '*'
   DeleteRole1Policy2:
     Type: AWS::IAM::ManagedPolicy
@@ -982,6 +995,36 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - amplifygen3:GetIntegrationConnection
+          - amplifygen3:GetNetworkConnector
+          - amplifygen3:ListEnvironmentVariables
+          - amplifygen3:ListTagsForResource
+          - apiportal:DeleteDiscoveryConfiguration
+          - apiportal:DeleteManagedApi
+          - apiportal:DeleteOrganizationDiscoveryConfiguration
+          - apiportal:DeletePortal
+          - apiportal:DeleteProduct
+          - apiportal:DeleteProductApiPage
+          - apiportal:DeleteProductPage
+          - apiportal:DeleteProductSharingPolicy
+          - apiportal:DisassociateManagedApis
+          - apiportal:GetDiscoveryConfiguration
+          - apiportal:GetManagedApi
+          - apiportal:GetOrganizationDiscoveryConfiguration
+          - apiportal:GetPortal
+          - apiportal:GetProduct
+          - apiportal:GetProductApiPage
+          - apiportal:GetProductPage
+          - apiportal:GetProductSharingPolicy
+          - apiportal:ListDiscoveryStatuses
+          - apiportal:ListManagedApis
+          - apiportal:StopDiscovery
+          - apiportal:UpdatePortalPublishStatus
+          - apiportal:UpdateProduct
+          - appfabric:DeleteAppBundle
+          - appfabric:DeleteIngestion
+          - appfabric:GetAppBundle
+          - appfabric:GetIngestion
           - appsync:DeleteApi
           - appsync:DeleteApiCache
           - appsync:DeleteApiKey
@@ -1026,15 +1069,23 @@ Resources:
           - arc-zonal-shift:GetManagedResource
           - arc-zonal-shift:UpdateAutoshiftObserverNotificationStatus
           - arc-zonal-shift:UpdateZonalAutoshiftConfiguration
+          - Fn::If:
+            - HasExtendedRights
+            - assurance:DeleteEnvironment
+            - Ref: AWS::NoValue
+          - assurance:GetEnvironment
+          - assurance:ListTagsForResource
           - athena:CancelCapacityReservation
           - athena:DeleteCapacityReservation
           - athena:DeleteDataCatalog
           - athena:DeleteNamedQuery
           - athena:DeletePreparedStatement
+          - athena:DeleteSystemTableConfiguration
           - athena:DeleteWorkGroup
           - athena:GetCapacityReservation
           - athena:GetDataCatalog
           - athena:GetPreparedStatement
+          - athena:GetSystemTableConfiguration
           - athena:GetWorkGroup
           - athena:ListTagsForResource
           - athena:UntagResource
@@ -1077,10 +1128,20 @@ Resources:
           - b2bi:DeletePartnership
           - b2bi:DeleteProfile
           - b2bi:DeleteTransformer
+          - backup-external:DeleteAppliance
+          - backup-external:DeleteNode
+          - backup-external:DeleteResourceProvider
+          - backup-external:DeleteResourceTarget
+          - backup-external:GetAppliance
+          - backup-external:GetNode
+          - backup-external:GetResourceProvider
+          - backup-external:GetResourceTarget
+          - backup-external:ListTags
           - backup-gateway:DeleteHypervisor
           - backup-gateway:GetHypervisor
           - backup-gateway:ListHypervisors
           - backup:CancelLegalHold
+          - backup:DeleteBackupAccessPoint
           - backup:DeleteBackupPlan
           - backup:DeleteBackupSelection
           - backup:DeleteBackupVault
@@ -1089,6 +1150,7 @@ Resources:
           - backup:DeleteRestoreTestingPlan
           - backup:DeleteRestoreTestingSelection
           - backup:DeleteTieringConfiguration
+          - backup:DescribeBackupAccessPoint
           - backup:DescribeFramework
           - backup:DescribeReportPlan
           - backup:GetBackupPlan
@@ -1127,6 +1189,14 @@ Resources:
           - bcm-pricing-calculator:GetBillScenario
           - bcm-pricing-calculator:GetWorkloadEstimate
           - bcm-pricing-calculator:ListTagsForResource
+          - cloudextensions:DeleteProfile
+          - cloudextensions:DeleteProfileEntry
+          - cloudwatch:DeleteAlert
+          - cloudwatch:DeleteAnomalyDetector
+          - cloudwatch:DeleteDomain
+          - cloudwatch:DeleteDomainAccessGrantForOrganization
+          - cloudwatch:DeleteDomainForOrganization
+          - cloudwatch:GetAlert
           Resource: '*'
   DeleteRole1Policy3:
     Type: AWS::IAM::ManagedPolicy
@@ -1253,6 +1323,7 @@ Resources:
           - billingconductor:UntagResource
           - billingconductor:UpdateBillingGroup
           - braket:DeleteSpendingLimit
+          - braket:ListTagsForResource
           - braket:SearchSpendingLimits
           - budgets:DeleteBudgetAction
           - budgets:ModifyBudget
@@ -1299,6 +1370,20 @@ Resources:
           - cleanrooms-ml:DeleteConfiguredModelAlgorithm
           - cleanrooms-ml:DeleteConfiguredModelAlgorithmAssociation
           - cleanrooms-ml:DeleteTrainingDataset
+          - cloudwatch:DeleteExperiment
+          - cloudwatch:DeleteMetricDataQueryDefinition
+          - cloudwatch:DeleteOmniDashboard
+          - cloudwatch:DeleteSpace
+          - cloudwatch:DescribeAnomalyDetectors
+          - cloudwatch:GetAccessGrant
+          - cloudwatch:GetAccessProfile
+          - cloudwatch:GetDomain
+          - cloudwatch:GetDomainAccessGrantForOrganization
+          - cloudwatch:GetDomainForOrganization
+          - cloudwatch:GetExperiment
+          - cloudwatch:GetMetricDataQueryDefinition
+          - cloudwatch:GetOmniDashboard
+          - cloudwatch:GetSpace
           Resource: '*'
   DeleteRole1Policy4:
     Type: AWS::IAM::ManagedPolicy
@@ -1366,6 +1451,7 @@ Resources:
             - HasExtendedRights
             - cloudformation:DeleteStackSet
             - Ref: AWS::NoValue
+          - cloudformation:DeleteTypePolicy
           - cloudformation:DeregisterType
           - cloudformation:DescribeChangeSet
           - cloudformation:DescribeGeneratedTemplate
@@ -1378,6 +1464,7 @@ Resources:
             - HasExtendedRights
             - cloudformation:EnableOrganizationsAccess
             - Ref: AWS::NoValue
+          - cloudformation:GetTypePolicy
           - cloudformation:ListStackSetOperationResults
           - Fn::If:
             - HasExtendedRights
@@ -1470,6 +1557,8 @@ Resources:
             - HasExtendedRights
             - cloudtrail:UpdateEventDataStore
             - Ref: AWS::NoValue
+          - cloudwatch:DeleteAccessGrant
+          - cloudwatch:DeleteAccessProfile
           - cloudwatch:DeleteAlarmMuteRule
           - cloudwatch:DeleteAlarms
           - cloudwatch:DeleteDashboards
@@ -1533,6 +1622,9 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - codebuild:BatchGetProjects
+          - codebuild:DeleteProject
+          - codebuild:DeleteWebhook
           - codepipeline:DeleteCustomActionType
           - codepipeline:DeletePipeline
           - codepipeline:DeleteWebhook
@@ -1559,6 +1651,7 @@ Resources:
           - cognito-idp:AdminDeleteUser
           - cognito-idp:AdminListGroupsForUser
           - cognito-idp:AdminRemoveUserFromGroup
+          - cognito-idp:DeleteCIMDPolicy
           - cognito-idp:DeleteGroup
           - cognito-idp:DeleteIdentityProvider
           - cognito-idp:DeleteManagedLoginBranding
@@ -1575,12 +1668,15 @@ Resources:
           - cognito-idp:GetGroup
           - cognito-idp:GetLogDeliveryConfiguration
           - cognito-idp:GetUICustomization
+          - cognito-idp:GetUserPoolClientSessionConfiguration
           - cognito-idp:GetUserPoolMfaConfig
+          - cognito-idp:GetUserPoolSessionConfiguration
           - cognito-idp:ListTagsForResource
           - cognito-idp:ListUserPoolReplicas
           - cognito-idp:SetLogDeliveryConfiguration
           - cognito-idp:SetRiskConfiguration
           - cognito-idp:SetUICustomization
+          - cognito-idp:SetUserPoolClientSessionConfiguration
           - cognito-idp:UntagResource
           - cognito-idp:UpdateUserPool
           - cognito-idp:UpdateUserPoolReplica
@@ -1747,6 +1843,7 @@ Resources:
           - datasync:DeleteAgent
           - datasync:DeleteLocation
           - datasync:DeleteTask
+          - dax:DescribeClusters
           Resource: '*'
   DeleteRole1Policy6:
     Type: AWS::IAM::ManagedPolicy
@@ -1792,6 +1889,7 @@ Resources:
           - datazone:RemovePolicyGrant
           - datazone:UpdateGroupProfile
           - datazone:UpdateUserProfile
+          - dax:DeleteCluster
           - dax:DeleteParameterGroup
           - dax:DeleteSubnetGroup
           - deadline:DeleteBudget
@@ -1973,6 +2071,7 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - dsql:DeleteStream
           - ec2:DeleteNetworkInsightsPath
           - ec2:DeleteNetworkInterface
           - ec2:DeleteNetworkInterfacePermission
@@ -2156,6 +2255,13 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - cognito-idp:SetUserPoolSessionConfiguration
+          - connect-campaigns:DeleteConnectInstanceConfig
+          - connect-campaigns:DeleteConnectInstanceIntegration
+          - connect-campaigns:DeleteInstanceOnboardingJob
+          - connect-campaigns:GetConnectInstanceConfig
+          - connect-campaigns:GetInstanceOnboardingJobStatus
+          - ec2:DeleteSnapshot
           - ec2:GetTransitGatewayRouteTableAssociations
           - ec2:GetTransitGatewayRouteTablePropagations
           - ec2:GetVerifiedAccessEndpointPolicy
@@ -2408,6 +2514,56 @@ Resources:
           - vpce:AllowMultiRegion
           - wafv2:GetWebACL
           Resource: '*'
+  DeleteRole1Policy9:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - connect-campaigns:ListCampaigns
+          - connect-campaigns:ListConnectInstanceIntegrations
+          - credentialbroker:DeleteCredentialProvider
+          - credentialbroker:DeleteCredentialProviderPool
+          - credentialbroker:GetCredentialProvider
+          - credentialbroker:GetCredentialProviderPool
+          - directconnect:DeleteResiliencyGroup
+          - directconnect:DisassociateConnectionsFromResiliencyGroup
+          - directconnect:GetResiliencyGroup
+          - directconnect:ListResiliencyGroupAssociations
+          - dms:DeleteReplicationInstance
+          - dms:DescribeReplicationInstances
+          - dsql:UpdateClusterRecoveryConfiguration
+          - ec2:DeleteClientVpnEndpoint
+          - ec2:DeleteNetworkingFlexCostAllocationPolicies
+          - ec2:DeleteTransitGatewayNetworkFunctionAttachment
+          - ec2:DescribeClientVpnEndpoints
+          - ec2:DescribeClientVpnTargetNetworks
+          - ec2:DescribeSnapshots
+          - ec2:DescribeTransitGatewayNetworkFunctionAttachments
+          - ec2:DisassociateClientVpnTargetNetwork
+          - ec2:DisassociateNetworkingFlexCostAllocationPolicy
+          - ec2:GetTransitGatewayAttachmentNatConfiguration
+          - ec2:ModifyTransitGatewayAttachmentNatConfiguration
+          - profile:DeleteIntentDefinition
+          - profile:GetIntentDefinition
+          - rds:CreateDBClusterSnapshot
+          - rds:DeleteDBCluster
+          - rds:DeleteDBClusterSnapshot
+          - rds:DeleteDBInstance
+          - rds:DescribeDBClusterSnapshots
+          - rds:DescribeDBInstances
+          - rds:ModifyDBCluster
+          - s3:DeleteAccessPoint
+          - s3:GetAccessPoint
+          - secretsmanager:DescribeSecret
+          - secretsmanager:RemoveRegionsFromReplication
+          - wisdom:UntagResource
+          Resource: '*'
   DeleteRole2:
     Type: AWS::IAM::Role
     Properties:
@@ -2544,7 +2700,7 @@ Resources:
       - PolicyName: keep-protected
         PolicyDocument:
           Fn::Sub:
-          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":${OwnTag}}]}'
+          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":${OwnTag}}]}'
           - OwnTag:
               Fn::If:
               - ProtectTagHasValue
@@ -2631,6 +2787,7 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - acm-pca:DeleteCertificateAuthorityAssociation
           - acm:DescribeCertificate
           - airflow-serverless:DeleteWorkflow
           - airflow-serverless:GetWorkflow
@@ -2676,6 +2833,7 @@ Resources:
           - ec2:AuthorizeSecurityGroupEgress
           - ec2:AuthorizeSecurityGroupIngress
           - ec2:DeleteLaunchTemplate
+          - ec2:DeleteNatGateway
           - ec2:DeleteNetworkInterface
           - ec2:DeleteNetworkInterfacePermission
           - ec2:DeleteOdbNetworkPeering
@@ -2684,9 +2842,11 @@ Resources:
           - ec2:DeleteSecurityGroup
           - ec2:DeleteSubnet
           - ec2:DeleteVpcEndPoints
+          - ec2:DescribeAddresses
           - ec2:DescribeAvailabilityZones
           - ec2:DescribeHosts
           - ec2:DescribeLaunchTemplateVersions
+          - ec2:DescribeNatGateways
           - ec2:DescribeNetworkInterfaces
           - ec2:DescribeRegions
           - ec2:DescribeRouteTables
@@ -2706,6 +2866,7 @@ Resources:
           - ec2:RevokeSecurityGroupEgress
           - ec2:RevokeSecurityGroupIngress
           - ec2:TerminateInstances
+          - ecr-public:DeletePremiumRepository
           - ecr-public:DeleteRepository
           - ecr:DeletePullThroughCacheRule
           - ecr:DeleteRegistryPolicy
@@ -2808,6 +2969,13 @@ Resources:
           - elasticfilesystem:DescribeFileSystems
           - elasticfilesystem:DescribeMountTargets
           - elasticfilesystem:DescribeReplicationConfigurations
+          - elasticloadbalancing:DeleteProxy
+          - elasticloadbalancing:DisassociateCertificate
+          - elasticloadbalancing:GetProxy
+          - elasticloadbalancing:GetProxyAttributes
+          - elasticloadbalancing:ListCertificateAssociations
+          - elasticloadbalancing:ListTagsForResource
+          - iot:GetOTAUpdate
           Resource: '*'
   DeleteRole2Policy2:
     Type: AWS::IAM::ManagedPolicy
@@ -2875,6 +3043,7 @@ Resources:
           - es:DeleteApplication
           - es:DeleteDataSource
           - es:DeleteDomain
+          - es:DeleteElasticsearchDomain
           - es:DescribeDomain
           - es:GetApplication
           - es:GetDataSource
@@ -3040,6 +3209,17 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - elasticmapreduce:TerminateJobFlows
+          - es:DescribeDomainReplication
+          - es:DescribeElasticsearchDomain
+          - es:RemoveReplicationPeer
+          - fsx:DeleteClusterPeer
+          - fsx:DeleteSnapmirrorPolicy
+          - fsx:DeleteSnapmirrorRelationship
+          - fsx:DeleteSnapshotPolicy
+          - fsx:DeleteStorageVirtualMachinePeer
+          - fsx:DescribeClusterPeers
+          - fsx:DescribeSnapmirrorPolicies
           - globalaccelerator:DeleteAccelerator
           - globalaccelerator:DeleteCrossAccountAttachment
           - globalaccelerator:DeleteEndpointGroup
@@ -3304,6 +3484,7 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - fsx:DescribeSnapmirrorRelationships
           - iot:CancelJob
           - iot:CloseTunnel
           - iot:DeleteAccountAuditConfiguration
@@ -3321,6 +3502,7 @@ Resources:
           - iot:DeleteJob
           - iot:DeleteJobTemplate
           - iot:DeleteMitigationAction
+          - iot:DeleteOTAUpdate
           - iot:DeletePackage
           - iot:DeletePackageVersion
           - iot:DeletePolicy
@@ -3509,6 +3691,10 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - fsx:DescribeSnapshotPolicies
+          - fsx:DescribeStorageVirtualMachinePeers
+          - iam:DeleteWorkloadIdentityProvider
+          - iam:DeleteWorkloadIdentityTemplate
           - ivschat:DeleteLoggingConfiguration
           - ivschat:DeleteRoom
           - ivschat:GetLoggingConfiguration
@@ -3717,6 +3903,9 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - iam:DeleteWorkloadIdentityProviderOutboundSigner
+          - iam:DisableWorkloadIdentityProviderOutboundSigner
+          - iam:GetWorkloadIdentityProvider
           - logs:DeleteAccountPolicy
           - logs:DeleteDataProtectionPolicy
           - logs:DeleteDelivery
@@ -3932,6 +4121,9 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - iam:DisassociateWorkloadIdentityTemplate
+          - iam:GetWorkloadIdentityTemplate
+          - iam:ListWorkloadIdentityProviderOutboundSigners
           - network-firewall:DeleteContainerAssociation
           - network-firewall:DeleteFirewall
           - network-firewall:DeleteFirewallPolicy
@@ -4124,6 +4316,67 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - interconnect:ListTagsForResource
+          - iotmanagedintegrations:DeleteOtaTask
+          - iotmanagedintegrations:GetOtaTask
+          - kinesis:DeleteQueue
+          - kinesis:DescribeQueue
+          - kinesisanalytics:DeleteSnapshot
+          - kinesisanalytics:DescribeSnapshot
+          - kinesisanalytics:ListTagsForResource
+          - lakeformation:GetDataLakeSettings
+          - Fn::If:
+            - HasExtendedRights
+            - lakeformation:PutDataLakeSettings
+            - Ref: AWS::NoValue
+          - lambda:DeleteLayer
+          - lambda:DeleteRuntime
+          - lambda:DeleteRuntimeAlias
+          - lambda:DeleteRuntimeVersion
+          - lambda:GetLayer
+          - lambda:GetRuntime
+          - lambda:GetRuntimeAlias
+          - lambda:GetRuntimeVersion
+          - logs:DeleteRetentionPolicy
+          - mediaconnect:DeregisterDestinationEndpoint
+          - mediaconnect:DeregisterSourceEndpoint
+          - mediaconnect:DisassociateDestination
+          - mediaconnect:DisassociateSource
+          - mediaconnect:GetDestinationEndpoint
+          - mediaconnect:GetSourceEndpoint
+          - mediaconnect:ListDestinationEndpoints
+          - mediaconnect:ListSourceEndpoints
+          - medialive:ListTagsForResource
+          - mgn:DeleteApplication
+          - mgn:DeleteReplicationConfigurationTemplate
+          - mgn:DeleteWave
+          - mgn:ListApplications
+          - mgn:ListWaves
+          - networkflowmonitor:DeletePerformanceMonitor
+          - networkflowmonitor:GetPerformanceMonitor
+          - networkmanager:DeleteContextStore
+          - networkmanager:DeleteSseConnect
+          - networkmanager:DeleteSseConnectTransitGatewayAttachment
+          - networkmanager:DisassociateContextStore
+          - networkmanager:GetContextStore
+          - networkmanager:GetContextStoreAssociation
+          - networkmanager:GetSseConnect
+          - networkmanager:GetSseConnectTransitGatewayAttachment
+          - networkmanager:ListTagsForResource
+          - networkmonitor:DeleteProbe
+          - networkmonitor:GetProbe
+          - observabilityadmin:DeleteConnector
+          - observabilityadmin:GetConnector
+          - observabilityadmin:ListConnectors
+          - odb:DeleteAutonomousDatabase
+          - odb:DeleteAutonomousDatabaseBackup
+          - odb:GetAutonomousDatabase
+          - odb:GetAutonomousDatabaseBackup
+          - organizations:DescribeResourcePolicy
+          - osis:DeletePipelineEndpoint
+          - osis:ListPipelineEndpoints
+          - osm:DeleteSpace
+          - osm:GetSpace
           - rds:AddTagsToResource
           - rds:CreateDBClusterSnapshot
           - rds:CreateDBSnapshot
@@ -4483,6 +4736,8 @@ Resources:
           - acm:RemoveCertificateRelation
           - amplify:DisassociateWebACL
           - amplify:GetWebACLForResource
+          - amplifygen3:DisassociateWebACL
+          - amplifygen3:GetWebACLForResource
           - apigateway:DELETE
           - apigateway:GET
           - apigateway:PATCH
@@ -4516,12 +4771,15 @@ Resources:
             - HasExtendedRights
             - cloudformation:DeleteStackSet
             - Ref: AWS::NoValue
+          - cloudformation:DescribeOrganizationsAccess
+          - cloudformation:DescribeStackEvents
           - cloudformation:DescribeStackInstance
           - cloudformation:DescribeStacks
           - cloudformation:DescribeStackSet
           - cloudformation:DescribeStackSetOperation
           - cloudformation:GetTemplate
           - cloudformation:ListStackInstances
+          - cloudformation:ListStacks
           - cloudformation:ListStackSetOperationResults
           - cloudformation:ListStackSetOperations
           - cloudformation:ListStackSets
@@ -4637,6 +4895,7 @@ Resources:
           - iam:DeleteRole
           - iam:DeleteRolePolicy
           - iam:DeleteServiceLinkedRole
+          - iam:DetachRolePolicy
           - iam:GetGroup
           - iam:GetInstanceProfile
           - iam:GetRole
@@ -4700,6 +4959,9 @@ Resources:
           - logs:UpdateLogDelivery
           - mobiletargeting:DeleteInAppTemplate
           - mobiletargeting:GetInAppTemplate
+          - sso:ListApplicationAssignments
+          - states:ListStateMachineVersions
+          - wafv2:GetPermissionPolicy
           Resource: '*'
   DeleteRole3Policy2:
     Type: AWS::IAM::ManagedPolicy
@@ -4716,21 +4978,18 @@ Resources:
             - HasExtendedRights
             - organizations:DeregisterDelegatedAdministrator
             - Ref: AWS::NoValue
+          - organizations:DescribeAccount
           - organizations:DescribeOrganization
           - organizations:DescribeOrganizationalUnit
           - Fn::If:
             - HasExtendedRights
             - organizations:EnableAWSServiceAccess
             - Ref: AWS::NoValue
-          - organizations:ListAccountsForParent
           - organizations:ListAWSServiceAccessForOrganization
           - organizations:ListDelegatedAdministrators
           - organizations:ListDelegatedServicesForAccount
+          - organizations:ListParents
           - organizations:ListRoots
-          - Fn::If:
-            - HasExtendedRights
-            - organizations:RegisterDelegatedAdministrator
-            - Ref: AWS::NoValue
           - panorama:DeletePackage
           - panorama:DeregisterPackageVersion
           - panorama:DescribeApplicationInstance
@@ -4772,6 +5031,7 @@ Resources:
           - personalize:DeleteEventTracker
           - personalize:DeleteFilter
           - personalize:DeleteMetricAttribution
+          - personalize:DeleteRecommender
           - personalize:DeleteSchema
           - personalize:DeleteSolution
           - personalize:DescribeCampaign
@@ -4780,6 +5040,7 @@ Resources:
           - personalize:DescribeEventTracker
           - personalize:DescribeFilter
           - personalize:DescribeMetricAttribution
+          - personalize:DescribeRecommender
           - personalize:DescribeSchema
           - personalize:DescribeSolution
           - pi:DeletePerformanceAnalysisReport
@@ -4821,6 +5082,10 @@ Resources:
           - qldb:CancelJournalKinesisStream
           - qldb:DescribeJournalKinesisStream
           - quicksight:DeleteAccountCustomization
+          - Fn::If:
+            - HasExtendedRights
+            - quicksight:DeleteAccountSubscription
+            - Ref: AWS::NoValue
           - quicksight:DeleteActionConnector
           - quicksight:DeleteAgent
           - quicksight:DeleteAnalysis
@@ -4845,6 +5110,8 @@ Resources:
           - quicksight:DeleteTheme
           - quicksight:DeleteTopic
           - quicksight:DeleteVPCConnection
+          - quicksight:DescribeAccountSettings
+          - quicksight:DescribeAccountSubscription
           - quicksight:DescribeActionConnector
           - quicksight:DescribeActionConnectorPermissions
           - quicksight:DescribeAgent
@@ -4882,6 +5149,7 @@ Resources:
           - quicksight:ListSpaceResources
           - quicksight:ListTagsForResource
           - quicksight:UntagResource
+          - quicksight:UpdateAccountSettings
           - ram:DeletePermission
           - ram:DeletePermissionVersion
           - ram:DeleteResourceShare
@@ -4954,11 +5222,13 @@ Resources:
           - redshift-serverless:DeleteNamespace
           - redshift-serverless:DeleteSnapshot
           - redshift-serverless:DeleteWorkgroup
+          - redshift-serverless:GetExpressConfiguration
           - redshift-serverless:GetNamespace
           - redshift-serverless:GetSnapshot
           - redshift-serverless:GetWorkgroup
           - redshift-serverless:ListTagsForResource
           - redshift-serverless:UntagResource
+          - redshift-serverless:UpdateExpressConfiguration
           - redshift:DeleteCluster
           - redshift:DeleteClusterParameterGroup
           - redshift:DeleteClusterSnapshot
@@ -5011,6 +5281,7 @@ Resources:
           - resiliencehub:DeleteService
           - resiliencehub:DeleteServiceFunction
           - resiliencehub:DeleteSystem
+          - resiliencehub:DeleteTestTemplate
           - resiliencehub:DeleteUserJourney
           - resiliencehub:GetPolicy
           - resiliencehub:GetService
@@ -5061,19 +5332,23 @@ Resources:
           - route53:DeactivateKeySigningKey
           - route53:DeleteCidrCollection
           - route53:DeleteHealthCheck
+          - route53:DeleteHealthCheckSource
           - route53:DeleteKeySigningKey
           - route53:DeleteQueryLoggingConfig
+          - route53:DeleteResourceRecordSetProtections
           - route53:DeleteReusableDelegationSet
           - route53:DeleteTrafficPolicy
           - route53:DeleteTrafficPolicyInstance
           - route53:DisableHostedZoneDNSSEC
           - route53:GetChange
           - route53:GetDNSSEC
+          - route53:GetHealthCheckSource
           - route53:GetHostedZone
           - route53:GetReusableDelegationSet
           - route53:GetTrafficPolicyInstance
           - route53:ListCidrBlocks
           - route53:ListHostedZones
+          - route53:ListResourceRecordSetProtections
           - route53:ListResourceRecordSets
           - route53:ListTrafficPolicyVersions
           Resource: '*'
@@ -5090,6 +5365,7 @@ Resources:
           Action:
           - route53globalresolver:DeleteAccessSource
           - route53globalresolver:DeleteAccessToken
+          - route53globalresolver:DeleteCoreNetworkEndpoint
           - route53globalresolver:DeleteDNSView
           - route53globalresolver:DeleteFirewallDomainList
           - route53globalresolver:DeleteFirewallRule
@@ -5097,6 +5373,7 @@ Resources:
           - route53globalresolver:DisassociateHostedZone
           - route53globalresolver:GetAccessSource
           - route53globalresolver:GetAccessToken
+          - route53globalresolver:GetCoreNetworkEndpoint
           - route53globalresolver:GetDNSView
           - route53globalresolver:GetFirewallDomainList
           - route53globalresolver:GetFirewallRule
@@ -5120,6 +5397,7 @@ Resources:
           - route53resolver:DisassociateFirewallRuleGroup
           - route53resolver:DisassociateResolverQueryLogConfig
           - route53resolver:DisassociateResolverRule
+          - route53resolver:GetFirewallConfig
           - route53resolver:GetFirewallDomainList
           - route53resolver:GetFirewallRuleGroup
           - route53resolver:GetFirewallRuleGroupAssociation
@@ -5138,6 +5416,7 @@ Resources:
           - route53resolver:ListResolverQueryLogConfigs
           - route53resolver:ListTagsForResource
           - route53resolver:UntagResource
+          - route53resolver:UpdateFirewallConfig
           - route53resolver:UpdateFirewallRuleGroupAssociation
           - route53resolver:UpdateResolverConfig
           - route53resolver:UpdateResolverDnssecConfig
@@ -5232,11 +5511,13 @@ Resources:
           - s3files:GetFileSystemPolicy
           - s3files:GetMountTarget
           - s3tables:DeleteNamespace
+          - s3tables:DeleteStorageLensConfiguration
           - s3tables:DeleteTable
           - s3tables:DeleteTableBucket
           - s3tables:DeleteTableBucketPolicy
           - s3tables:DeleteTablePolicy
           - s3tables:GetTable
+          - s3tables:GetTableBucket
           - s3tables:GetTableBucketPolicy
           - s3tables:GetTablePolicy
           - s3vectors:DeleteIndex
@@ -5265,6 +5546,7 @@ Resources:
           - sagemaker:DeleteAppImageConfig
           - sagemaker:DeleteArtifact
           - sagemaker:DeleteCluster
+          - sagemaker:DeleteClusterExtension
           - sagemaker:DeleteClusterSchedulerConfig
           - sagemaker:DeleteCodeRepository
           - sagemaker:DeleteComputeQuota
@@ -5274,6 +5556,7 @@ Resources:
           - sagemaker:DeleteDomain
           - sagemaker:DeleteEndpoint
           - sagemaker:DeleteEndpointConfig
+          - sagemaker:DeleteEndpointPolicy
           - sagemaker:DeleteExperiment
           - sagemaker:DeleteFeatureGroup
           - sagemaker:DeleteHub
@@ -5282,6 +5565,7 @@ Resources:
           - sagemaker:DeleteImageVersion
           - sagemaker:DeleteInferenceComponent
           - sagemaker:DeleteInferenceExperiment
+          - sagemaker:DeleteInferenceRouter
           - sagemaker:DeleteMlflowApp
           - sagemaker:DeleteMlflowTrackingServer
           - sagemaker:DeleteModel
@@ -5314,6 +5598,7 @@ Resources:
           - sagemaker:DescribeAppImageConfig
           - sagemaker:DescribeArtifact
           - sagemaker:DescribeCluster
+          - sagemaker:DescribeClusterExtension
           - sagemaker:DescribeClusterSchedulerConfig
           - sagemaker:DescribeComputeQuota
           - sagemaker:DescribeContext
@@ -5327,6 +5612,7 @@ Resources:
           - sagemaker:DescribeImageVersion
           - sagemaker:DescribeInferenceComponent
           - sagemaker:DescribeInferenceExperiment
+          - sagemaker:DescribeInferenceRouter
           - sagemaker:DescribeMlflowApp
           - sagemaker:DescribeMlflowTrackingServer
           - sagemaker:DescribeModelCard
@@ -5342,6 +5628,7 @@ Resources:
           - sagemaker:DescribeTrialComponent
           - sagemaker:DescribeUserProfile
           - sagemaker:DescribeWorkforce
+          - sagemaker:GetEndpointPolicy
           - sagemaker:GetModelPackageGroupPolicy
           - sagemaker:ListTags
           - sagemaker:StopInferenceExperiment
@@ -5378,8 +5665,10 @@ Resources:
           - securityagent:DeleteApplication
           - securityagent:DeleteArtifact
           - securityagent:DeleteIntegration
+          - securityagent:DeletePrivateConnection
           - securityagent:DeleteSecurityRequirementPack
           - securityagent:DeleteTargetDomain
+          - securityagent:DescribePrivateConnection
           - securityagent:GetApplication
           - securityagent:GetArtifact
           - securityagent:GetIntegration
@@ -5495,7 +5784,6 @@ Resources:
           - securitylake:ListLogSources
           - securitylake:ListSubscribers
           - serverlessrepo:DeleteApplication
-          - serverlessrepo:ListApplications
           Resource: '*'
   DeleteRole3Policy6:
     Type: AWS::IAM::ManagedPolicy
@@ -5688,6 +5976,7 @@ Resources:
           - ssm:DeletePatchBaseline
           - ssm:DeleteResourceDataSync
           - ssm:DeleteResourcePolicy
+          - ssm:DeregisterDefaultHostManagementConfiguration
           - ssm:DeregisterPatchBaselineForPatchGroup
           - ssm:DeregisterTargetFromMaintenanceWindow
           - ssm:DeregisterTaskFromMaintenanceWindow
@@ -5695,6 +5984,7 @@ Resources:
           - ssm:DescribeAssociationExecutions
           - ssm:DescribeAssociationExecutionTargets
           - ssm:DescribeAutomationExecutions
+          - ssm:DescribeDocument
           - ssm:DescribeMaintenanceWindowTargets
           - ssm:GetAutomationExecution
           - ssm:GetCloudConnector
@@ -5702,6 +5992,7 @@ Resources:
           - ssm:GetMaintenanceWindow
           - ssm:GetMaintenanceWindowTask
           - ssm:GetOpsItem
+          - ssm:GetOpsSummary
           - ssm:GetPatchBaseline
           - ssm:GetResourcePolicies
           - ssm:GetServiceSetting
@@ -5748,10 +6039,15 @@ Resources:
             - HasExtendedRights
             - sso:DeletePermissionSet
             - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteTrustedTokenIssuer
+            - Ref: AWS::NoValue
           - sso:DescribeAccountAssignmentDeletionStatus
           - sso:DescribeApplication
           - sso:DescribeInstance
           - sso:DescribeInstanceAccessControlAttributeConfiguration
+          - sso:DescribeTrustedTokenIssuer
           - sso:ListAccountAssignments
           - sso:ListInstances
           - Fn::If:
@@ -5908,6 +6204,7 @@ Resources:
           - wellarchitected:DeleteAgentContext
           - wellarchitected:DeleteAgentGoal
           - wellarchitected:DeleteAgentProfile
+          - wellarchitected:DeleteAgentProfilePolicy
           - wellarchitected:DeleteLens
           - wellarchitected:DeleteProfile
           - wellarchitected:DeleteReviewTemplate
@@ -5915,11 +6212,13 @@ Resources:
           - wellarchitected:GetAgentContext
           - wellarchitected:GetAgentGoal
           - wellarchitected:GetAgentProfile
+          - wellarchitected:GetAgentProfilePolicy
           - wellarchitected:GetLens
           - wellarchitected:GetProfile
           - wellarchitected:GetReviewTemplate
           - wellarchitected:GetWorkload
           - wellarchitected:ListTagsForResource
+          - wellarchitected:UpdateAgentOrganizationalProfile
           - wellarchitected:UpdateAgentProfile
           - wickr:DeleteNetwork
           - wickr:GetNetwork
@@ -6034,6 +6333,7 @@ Resources:
           - autoscaling:UpdateAutoScalingGroup
           - backup:DeleteRecoveryPoint
           - backup:DescribeBackupVault
+          - backup:ListBackupVaults
           - backup:ListRecoveryPointsByBackupVault
           - backup:ListRecoveryPointsByResource
           - backup:ListTags
@@ -6069,9 +6369,13 @@ Resources:
           - cognito-idp:DescribeUserPool
           - cognito-idp:DescribeUserPoolDomain
           - cognito-idp:UpdateUserPool
+          - docdb-elastic:GetCluster
+          - docdb-elastic:GetClusterSnapshot
+          - docdb-elastic:ListClusters
           - docdb-elastic:ListClusterSnapshots
           - dynamodb:DeleteTable
           - dynamodb:DeleteTableReplica
+          - dynamodb:DescribeBackup
           - dynamodb:DescribeTable
           - dynamodb:GetResourcePolicy
           - dynamodb:ListBackups
@@ -6198,8 +6502,11 @@ Resources:
           - glue:ListSchemas
           - glue:StopCrawler
           - glue:StopTrigger
+          - memorydb:DescribeClusters
           - memorydb:DescribeSnapshots
+          - neptune-graph:ListGraphs
           - neptune-graph:ListGraphSnapshots
+          - redshift-serverless:ListNamespaces
           - redshift-serverless:ListSnapshots
           Resource: '*'
       ManagedPolicyName:
@@ -6433,7 +6740,7 @@ Resources:
       - Ref: TargetRole
       PolicyDocument:
         Fn::Sub:
-        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":${OwnTag}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":${OwnTag}}]}'
+        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","assurance:DeleteEnvironment","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","assurance:DeleteEnvironment","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":${OwnTag}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":${OwnTag}}]}'
         - Bucket:
             Fn::If:
             - HasStateBucket

@@ -2345,11 +2345,13 @@ Resources:
             Effect: Allow
             Action:
             - logs:CreateLogDelivery
+            - logs:CreateLogStream
             - logs:DeleteLogDelivery
             - logs:DescribeLogGroups
             - logs:DescribeResourcePolicies
             - logs:GetLogDelivery
             - logs:ListLogDeliveries
+            - logs:PutLogEvents
             - logs:PutResourcePolicy
             - logs:UpdateLogDelivery
             Resource: '*'
@@ -2463,11 +2465,13 @@ Resources:
             Effect: Allow
             Action:
             - logs:CreateLogDelivery
+            - logs:CreateLogStream
             - logs:DeleteLogDelivery
             - logs:DescribeLogGroups
             - logs:DescribeResourcePolicies
             - logs:GetLogDelivery
             - logs:ListLogDeliveries
+            - logs:PutLogEvents
             - logs:PutResourcePolicy
             - logs:UpdateLogDelivery
             Resource: '*'
@@ -2555,11 +2559,13 @@ Resources:
             Effect: Allow
             Action:
             - logs:CreateLogDelivery
+            - logs:CreateLogStream
             - logs:DeleteLogDelivery
             - logs:DescribeLogGroups
             - logs:DescribeResourcePolicies
             - logs:GetLogDelivery
             - logs:ListLogDeliveries
+            - logs:PutLogEvents
             - logs:PutResourcePolicy
             - logs:UpdateLogDelivery
             Resource: '*'
@@ -2651,11 +2657,13 @@ Resources:
             Effect: Allow
             Action:
             - logs:CreateLogDelivery
+            - logs:CreateLogStream
             - logs:DeleteLogDelivery
             - logs:DescribeLogGroups
             - logs:DescribeResourcePolicies
             - logs:GetLogDelivery
             - logs:ListLogDeliveries
+            - logs:PutLogEvents
             - logs:PutResourcePolicy
             - logs:UpdateLogDelivery
             Resource: '*'
@@ -2764,11 +2772,13 @@ Resources:
             Effect: Allow
             Action:
             - logs:CreateLogDelivery
+            - logs:CreateLogStream
             - logs:DeleteLogDelivery
             - logs:DescribeLogGroups
             - logs:DescribeResourcePolicies
             - logs:GetLogDelivery
             - logs:ListLogDeliveries
+            - logs:PutLogEvents
             - logs:PutResourcePolicy
             - logs:UpdateLogDelivery
             Resource: '*'
@@ -3399,6 +3409,7 @@ Resources:
           - autoscaling:UpdateAutoScalingGroup
           - backup:DeleteRecoveryPoint
           - backup:DescribeBackupVault
+          - backup:ListBackupVaults
           - backup:ListRecoveryPointsByBackupVault
           - backup:ListRecoveryPointsByResource
           - backup:ListTags
@@ -3434,9 +3445,13 @@ Resources:
           - cognito-idp:DescribeUserPool
           - cognito-idp:DescribeUserPoolDomain
           - cognito-idp:UpdateUserPool
+          - docdb-elastic:GetCluster
+          - docdb-elastic:GetClusterSnapshot
+          - docdb-elastic:ListClusters
           - docdb-elastic:ListClusterSnapshots
           - dynamodb:DeleteTable
           - dynamodb:DeleteTableReplica
+          - dynamodb:DescribeBackup
           - dynamodb:DescribeTable
           - dynamodb:GetResourcePolicy
           - dynamodb:ListBackups
@@ -3563,8 +3578,11 @@ Resources:
           - glue:ListSchemas
           - glue:StopCrawler
           - glue:StopTrigger
+          - memorydb:DescribeClusters
           - memorydb:DescribeSnapshots
+          - neptune-graph:ListGraphs
           - neptune-graph:ListGraphSnapshots
+          - redshift-serverless:ListNamespaces
           - redshift-serverless:ListSnapshots
           Resource: '*'
     Condition: HasNewFormsOnly
@@ -3778,7 +3796,7 @@ Resources:
       - Ref: WorkerRole
       PolicyDocument:
         Fn::Sub:
-        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":${OwnTag}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":${OwnTag}}]}'
+        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","assurance:DeleteEnvironment","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","assurance:DeleteEnvironment","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":${OwnTag}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":${OwnTag}}]}'
         - Bucket:
             Fn::If:
             - HasStateBucket
@@ -4155,7 +4173,7 @@ Resources:
       - PolicyName: keep-protected
         PolicyDocument:
           Fn::Sub:
-          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","secretsmanager:DeleteSecret","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","secretsmanager:DeleteSecret","ssm:DeleteParameter"],"Resource":"*","Condition":${OwnTag}}]}'
+          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","assurance:DeleteEnvironment","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","ec2:DeleteSnapshot","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","ssm:DeleteParameter"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","assurance:DeleteEnvironment","backup:DeleteBackupVault","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","ec2:DeleteSnapshot","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","ssm:DeleteParameter"],"Resource":"*","Condition":${OwnTag}}]}'
           - OwnTag:
               Fn::If:
               - ProtectTagHasValue
@@ -4275,8 +4293,10 @@ Resources:
           - acm:RemoveTagsFromCertificate
           - aco-automation:DeleteAutomationRule
           - aco-automation:GetAutomationRule
+          - agent-registry:DeletePublisher
           - agent-registry:DeleteRegistry
           - agent-registry:DeleteRegistryRecord
+          - agent-registry:GetPublisher
           - agent-registry:GetRegistry
           - agent-registry:GetRegistryRecord
           - agent-registry:ListTagsForResource
@@ -4306,6 +4326,16 @@ Resources:
           - amplify:GetBranch
           - amplify:GetDomainAssociation
           - amplify:GetWebhook
+          - amplifygen3:DeleteApp
+          - amplifygen3:DeleteDomainAssociation
+          - amplifygen3:DeleteEnvironment
+          - amplifygen3:DeleteIntegrationConfiguration
+          - amplifygen3:DeleteIntegrationConnection
+          - amplifygen3:DeleteNetworkConnector
+          - amplifygen3:GetApp
+          - amplifygen3:GetDomainAssociation
+          - amplifygen3:GetEnvironment
+          - amplifygen3:GetIntegrationConfiguration
           - amplifyuibuilder:DeleteComponent
           - amplifyuibuilder:DeleteForm
           - amplifyuibuilder:DeleteTheme
@@ -4412,6 +4442,7 @@ Resources:
           - appstream:StartImageBuilder
           - appstream:StopFleet
           - appstream:StopImageBuilder
+          - dsql:GetStream
           Resource: '*'
   DeleteRole1Policy2:
     Type: AWS::IAM::ManagedPolicy
@@ -4424,6 +4455,36 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - amplifygen3:GetIntegrationConnection
+          - amplifygen3:GetNetworkConnector
+          - amplifygen3:ListEnvironmentVariables
+          - amplifygen3:ListTagsForResource
+          - apiportal:DeleteDiscoveryConfiguration
+          - apiportal:DeleteManagedApi
+          - apiportal:DeleteOrganizationDiscoveryConfiguration
+          - apiportal:DeletePortal
+          - apiportal:DeleteProduct
+          - apiportal:DeleteProductApiPage
+          - apiportal:DeleteProductPage
+          - apiportal:DeleteProductSharingPolicy
+          - apiportal:DisassociateManagedApis
+          - apiportal:GetDiscoveryConfiguration
+          - apiportal:GetManagedApi
+          - apiportal:GetOrganizationDiscoveryConfiguration
+          - apiportal:GetPortal
+          - apiportal:GetProduct
+          - apiportal:GetProductApiPage
+          - apiportal:GetProductPage
+          - apiportal:GetProductSharingPolicy
+          - apiportal:ListDiscoveryStatuses
+          - apiportal:ListManagedApis
+          - apiportal:StopDiscovery
+          - apiportal:UpdatePortalPublishStatus
+          - apiportal:UpdateProduct
+          - appfabric:DeleteAppBundle
+          - appfabric:DeleteIngestion
+          - appfabric:GetAppBundle
+          - appfabric:GetIngestion
           - appsync:DeleteApi
           - appsync:DeleteApiCache
           - appsync:DeleteApiKey
@@ -4468,15 +4529,23 @@ Resources:
           - arc-zonal-shift:GetManagedResource
           - arc-zonal-shift:UpdateAutoshiftObserverNotificationStatus
           - arc-zonal-shift:UpdateZonalAutoshiftConfiguration
+          - Fn::If:
+            - HasExtendedRights
+            - assurance:DeleteEnvironment
+            - Ref: AWS::NoValue
+          - assurance:GetEnvironment
+          - assurance:ListTagsForResource
           - athena:CancelCapacityReservation
           - athena:DeleteCapacityReservation
           - athena:DeleteDataCatalog
           - athena:DeleteNamedQuery
           - athena:DeletePreparedStatement
+          - athena:DeleteSystemTableConfiguration
           - athena:DeleteWorkGroup
           - athena:GetCapacityReservation
           - athena:GetDataCatalog
           - athena:GetPreparedStatement
+          - athena:GetSystemTableConfiguration
           - athena:GetWorkGroup
           - athena:ListTagsForResource
           - athena:UntagResource
@@ -4519,10 +4588,20 @@ Resources:
           - b2bi:DeletePartnership
           - b2bi:DeleteProfile
           - b2bi:DeleteTransformer
+          - backup-external:DeleteAppliance
+          - backup-external:DeleteNode
+          - backup-external:DeleteResourceProvider
+          - backup-external:DeleteResourceTarget
+          - backup-external:GetAppliance
+          - backup-external:GetNode
+          - backup-external:GetResourceProvider
+          - backup-external:GetResourceTarget
+          - backup-external:ListTags
           - backup-gateway:DeleteHypervisor
           - backup-gateway:GetHypervisor
           - backup-gateway:ListHypervisors
           - backup:CancelLegalHold
+          - backup:DeleteBackupAccessPoint
           - backup:DeleteBackupPlan
           - backup:DeleteBackupSelection
           - backup:DeleteBackupVault
@@ -4531,6 +4610,7 @@ Resources:
           - backup:DeleteRestoreTestingPlan
           - backup:DeleteRestoreTestingSelection
           - backup:DeleteTieringConfiguration
+          - backup:DescribeBackupAccessPoint
           - backup:DescribeFramework
           - backup:DescribeReportPlan
           - backup:GetBackupPlan
@@ -4569,6 +4649,14 @@ Resources:
           - bcm-pricing-calculator:GetBillScenario
           - bcm-pricing-calculator:GetWorkloadEstimate
           - bcm-pricing-calculator:ListTagsForResource
+          - cloudextensions:DeleteProfile
+          - cloudextensions:DeleteProfileEntry
+          - cloudwatch:DeleteAlert
+          - cloudwatch:DeleteAnomalyDetector
+          - cloudwatch:DeleteDomain
+          - cloudwatch:DeleteDomainAccessGrantForOrganization
+          - cloudwatch:DeleteDomainForOrganization
+          - cloudwatch:GetAlert
           Resource: '*'
   DeleteRole1Policy3:
     Type: AWS::IAM::ManagedPolicy
@@ -4695,6 +4783,7 @@ Resources:
           - billingconductor:UntagResource
           - billingconductor:UpdateBillingGroup
           - braket:DeleteSpendingLimit
+          - braket:ListTagsForResource
           - braket:SearchSpendingLimits
           - budgets:DeleteBudgetAction
           - budgets:ModifyBudget
@@ -4741,6 +4830,20 @@ Resources:
           - cleanrooms-ml:DeleteConfiguredModelAlgorithm
           - cleanrooms-ml:DeleteConfiguredModelAlgorithmAssociation
           - cleanrooms-ml:DeleteTrainingDataset
+          - cloudwatch:DeleteExperiment
+          - cloudwatch:DeleteMetricDataQueryDefinition
+          - cloudwatch:DeleteOmniDashboard
+          - cloudwatch:DeleteSpace
+          - cloudwatch:DescribeAnomalyDetectors
+          - cloudwatch:GetAccessGrant
+          - cloudwatch:GetAccessProfile
+          - cloudwatch:GetDomain
+          - cloudwatch:GetDomainAccessGrantForOrganization
+          - cloudwatch:GetDomainForOrganization
+          - cloudwatch:GetExperiment
+          - cloudwatch:GetMetricDataQueryDefinition
+          - cloudwatch:GetOmniDashboard
+          - cloudwatch:GetSpace
           Resource: '*'
   DeleteRole1Policy4:
     Type: AWS::IAM::ManagedPolicy
@@ -4808,6 +4911,7 @@ Resources:
             - HasExtendedRights
             - cloudformation:DeleteStackSet
             - Ref: AWS::NoValue
+          - cloudformation:DeleteTypePolicy
           - cloudformation:DeregisterType
           - cloudformation:DescribeChangeSet
           - cloudformation:DescribeGeneratedTemplate
@@ -4820,6 +4924,7 @@ Resources:
             - HasExtendedRights
             - cloudformation:EnableOrganizationsAccess
             - Ref: AWS::NoValue
+          - cloudformation:GetTypePolicy
           - cloudformation:ListStackSetOperationResults
           - Fn::If:
             - HasExtendedRights
@@ -4912,6 +5017,8 @@ Resources:
             - HasExtendedRights
             - cloudtrail:UpdateEventDataStore
             - Ref: AWS::NoValue
+          - cloudwatch:DeleteAccessGrant
+          - cloudwatch:DeleteAccessProfile
           - cloudwatch:DeleteAlarmMuteRule
           - cloudwatch:DeleteAlarms
           - cloudwatch:DeleteDashboards
@@ -4975,6 +5082,9 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - codebuild:BatchGetProjects
+          - codebuild:DeleteProject
+          - codebuild:DeleteWebhook
           - codepipeline:DeleteCustomActionType
           - codepipeline:DeletePipeline
           - codepipeline:DeleteWebhook
@@ -5001,6 +5111,7 @@ Resources:
           - cognito-idp:AdminDeleteUser
           - cognito-idp:AdminListGroupsForUser
           - cognito-idp:AdminRemoveUserFromGroup
+          - cognito-idp:DeleteCIMDPolicy
           - cognito-idp:DeleteGroup
           - cognito-idp:DeleteIdentityProvider
           - cognito-idp:DeleteManagedLoginBranding
@@ -5017,12 +5128,15 @@ Resources:
           - cognito-idp:GetGroup
           - cognito-idp:GetLogDeliveryConfiguration
           - cognito-idp:GetUICustomization
+          - cognito-idp:GetUserPoolClientSessionConfiguration
           - cognito-idp:GetUserPoolMfaConfig
+          - cognito-idp:GetUserPoolSessionConfiguration
           - cognito-idp:ListTagsForResource
           - cognito-idp:ListUserPoolReplicas
           - cognito-idp:SetLogDeliveryConfiguration
           - cognito-idp:SetRiskConfiguration
           - cognito-idp:SetUICustomization
+          - cognito-idp:SetUserPoolClientSessionConfiguration
           - cognito-idp:UntagResource
           - cognito-idp:UpdateUserPool
           - cognito-idp:UpdateUserPoolReplica
@@ -5189,6 +5303,7 @@ Resources:
           - datasync:DeleteAgent
           - datasync:DeleteLocation
           - datasync:DeleteTask
+          - dax:DescribeClusters
           Resource: '*'
   DeleteRole1Policy6:
     Type: AWS::IAM::ManagedPolicy
@@ -5234,6 +5349,7 @@ Resources:
           - datazone:RemovePolicyGrant
           - datazone:UpdateGroupProfile
           - datazone:UpdateUserProfile
+          - dax:DeleteCluster
           - dax:DeleteParameterGroup
           - dax:DeleteSubnetGroup
           - deadline:DeleteBudget
@@ -5415,6 +5531,7 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - dsql:DeleteStream
           - ec2:DeleteNetworkInsightsPath
           - ec2:DeleteNetworkInterface
           - ec2:DeleteNetworkInterfacePermission
@@ -5598,6 +5715,13 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - cognito-idp:SetUserPoolSessionConfiguration
+          - connect-campaigns:DeleteConnectInstanceConfig
+          - connect-campaigns:DeleteConnectInstanceIntegration
+          - connect-campaigns:DeleteInstanceOnboardingJob
+          - connect-campaigns:GetConnectInstanceConfig
+          - connect-campaigns:GetInstanceOnboardingJobStatus
+          - ec2:DeleteSnapshot
           - ec2:GetTransitGatewayRouteTableAssociations
           - ec2:GetTransitGatewayRouteTablePropagations
           - ec2:GetVerifiedAccessEndpointPolicy
@@ -5850,6 +5974,56 @@ Resources:
           - vpce:AllowMultiRegion
           - wafv2:GetWebACL
           Resource: '*'
+  DeleteRole1Policy9:
+    Type: AWS::IAM::ManagedPolicy
+    Properties:
+      Roles:
+      - Ref: DeleteRole1
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+        - Sid: Delete
+          Effect: Allow
+          Action:
+          - connect-campaigns:ListCampaigns
+          - connect-campaigns:ListConnectInstanceIntegrations
+          - credentialbroker:DeleteCredentialProvider
+          - credentialbroker:DeleteCredentialProviderPool
+          - credentialbroker:GetCredentialProvider
+          - credentialbroker:GetCredentialProviderPool
+          - directconnect:DeleteResiliencyGroup
+          - directconnect:DisassociateConnectionsFromResiliencyGroup
+          - directconnect:GetResiliencyGroup
+          - directconnect:ListResiliencyGroupAssociations
+          - dms:DeleteReplicationInstance
+          - dms:DescribeReplicationInstances
+          - dsql:UpdateClusterRecoveryConfiguration
+          - ec2:DeleteClientVpnEndpoint
+          - ec2:DeleteNetworkingFlexCostAllocationPolicies
+          - ec2:DeleteTransitGatewayNetworkFunctionAttachment
+          - ec2:DescribeClientVpnEndpoints
+          - ec2:DescribeClientVpnTargetNetworks
+          - ec2:DescribeSnapshots
+          - ec2:DescribeTransitGatewayNetworkFunctionAttachments
+          - ec2:DisassociateClientVpnTargetNetwork
+          - ec2:DisassociateNetworkingFlexCostAllocationPolicy
+          - ec2:GetTransitGatewayAttachmentNatConfiguration
+          - ec2:ModifyTransitGatewayAttachmentNatConfiguration
+          - profile:DeleteIntentDefinition
+          - profile:GetIntentDefinition
+          - rds:CreateDBClusterSnapshot
+          - rds:DeleteDBCluster
+          - rds:DeleteDBClusterSnapshot
+          - rds:DeleteDBInstance
+          - rds:DescribeDBClusterSnapshots
+          - rds:DescribeDBInstances
+          - rds:ModifyDBCluster
+          - s3:DeleteAccessPoint
+          - s3:GetAccessPoint
+          - secretsmanager:DescribeSecret
+          - secretsmanager:RemoveRegionsFromReplication
+          - wisdom:UntagResource
+          Resource: '*'
   DeleteRole2:
     Type: AWS::IAM::Role
     Properties:
@@ -6050,7 +6224,7 @@ Resources:
       - PolicyName: keep-protected
         PolicyDocument:
           Fn::Sub:
-          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":${OwnTag}}]}'
+          - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["aoss:DeleteCollection","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBInstance","redshift-serverless:DeleteNamespace","s3:DeleteBucket","secretsmanager:DeleteSecret","sqs:DeleteQueue","ssm:DeleteParameter","s3:DeleteObject"],"Resource":"*","Condition":${OwnTag}}]}'
           - OwnTag:
               Fn::If:
               - ProtectTagHasValue
@@ -6137,6 +6311,7 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - acm-pca:DeleteCertificateAuthorityAssociation
           - acm:DescribeCertificate
           - airflow-serverless:DeleteWorkflow
           - airflow-serverless:GetWorkflow
@@ -6182,6 +6357,7 @@ Resources:
           - ec2:AuthorizeSecurityGroupEgress
           - ec2:AuthorizeSecurityGroupIngress
           - ec2:DeleteLaunchTemplate
+          - ec2:DeleteNatGateway
           - ec2:DeleteNetworkInterface
           - ec2:DeleteNetworkInterfacePermission
           - ec2:DeleteOdbNetworkPeering
@@ -6190,9 +6366,11 @@ Resources:
           - ec2:DeleteSecurityGroup
           - ec2:DeleteSubnet
           - ec2:DeleteVpcEndPoints
+          - ec2:DescribeAddresses
           - ec2:DescribeAvailabilityZones
           - ec2:DescribeHosts
           - ec2:DescribeLaunchTemplateVersions
+          - ec2:DescribeNatGateways
           - ec2:DescribeNetworkInterfaces
           - ec2:DescribeRegions
           - ec2:DescribeRouteTables
@@ -6212,6 +6390,7 @@ Resources:
           - ec2:RevokeSecurityGroupEgress
           - ec2:RevokeSecurityGroupIngress
           - ec2:TerminateInstances
+          - ecr-public:DeletePremiumRepository
           - ecr-public:DeleteRepository
           - ecr:DeletePullThroughCacheRule
           - ecr:DeleteRegistryPolicy
@@ -6314,6 +6493,13 @@ Resources:
           - elasticfilesystem:DescribeFileSystems
           - elasticfilesystem:DescribeMountTargets
           - elasticfilesystem:DescribeReplicationConfigurations
+          - elasticloadbalancing:DeleteProxy
+          - elasticloadbalancing:DisassociateCertificate
+          - elasticloadbalancing:GetProxy
+          - elasticloadbalancing:GetProxyAttributes
+          - elasticloadbalancing:ListCertificateAssociations
+          - elasticloadbalancing:ListTagsForResource
+          - iot:GetOTAUpdate
           Resource: '*'
   DeleteRole2Policy2:
     Type: AWS::IAM::ManagedPolicy
@@ -6381,6 +6567,7 @@ Resources:
           - es:DeleteApplication
           - es:DeleteDataSource
           - es:DeleteDomain
+          - es:DeleteElasticsearchDomain
           - es:DescribeDomain
           - es:GetApplication
           - es:GetDataSource
@@ -6546,6 +6733,17 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - elasticmapreduce:TerminateJobFlows
+          - es:DescribeDomainReplication
+          - es:DescribeElasticsearchDomain
+          - es:RemoveReplicationPeer
+          - fsx:DeleteClusterPeer
+          - fsx:DeleteSnapmirrorPolicy
+          - fsx:DeleteSnapmirrorRelationship
+          - fsx:DeleteSnapshotPolicy
+          - fsx:DeleteStorageVirtualMachinePeer
+          - fsx:DescribeClusterPeers
+          - fsx:DescribeSnapmirrorPolicies
           - globalaccelerator:DeleteAccelerator
           - globalaccelerator:DeleteCrossAccountAttachment
           - globalaccelerator:DeleteEndpointGroup
@@ -6810,6 +7008,7 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - fsx:DescribeSnapmirrorRelationships
           - iot:CancelJob
           - iot:CloseTunnel
           - iot:DeleteAccountAuditConfiguration
@@ -6827,6 +7026,7 @@ Resources:
           - iot:DeleteJob
           - iot:DeleteJobTemplate
           - iot:DeleteMitigationAction
+          - iot:DeleteOTAUpdate
           - iot:DeletePackage
           - iot:DeletePackageVersion
           - iot:DeletePolicy
@@ -7015,6 +7215,10 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - fsx:DescribeSnapshotPolicies
+          - fsx:DescribeStorageVirtualMachinePeers
+          - iam:DeleteWorkloadIdentityProvider
+          - iam:DeleteWorkloadIdentityTemplate
           - ivschat:DeleteLoggingConfiguration
           - ivschat:DeleteRoom
           - ivschat:GetLoggingConfiguration
@@ -7223,6 +7427,9 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - iam:DeleteWorkloadIdentityProviderOutboundSigner
+          - iam:DisableWorkloadIdentityProviderOutboundSigner
+          - iam:GetWorkloadIdentityProvider
           - logs:DeleteAccountPolicy
           - logs:DeleteDataProtectionPolicy
           - logs:DeleteDelivery
@@ -7438,6 +7645,9 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - iam:DisassociateWorkloadIdentityTemplate
+          - iam:GetWorkloadIdentityTemplate
+          - iam:ListWorkloadIdentityProviderOutboundSigners
           - network-firewall:DeleteContainerAssociation
           - network-firewall:DeleteFirewall
           - network-firewall:DeleteFirewallPolicy
@@ -7630,6 +7840,67 @@ Resources:
         - Sid: Delete
           Effect: Allow
           Action:
+          - interconnect:ListTagsForResource
+          - iotmanagedintegrations:DeleteOtaTask
+          - iotmanagedintegrations:GetOtaTask
+          - kinesis:DeleteQueue
+          - kinesis:DescribeQueue
+          - kinesisanalytics:DeleteSnapshot
+          - kinesisanalytics:DescribeSnapshot
+          - kinesisanalytics:ListTagsForResource
+          - lakeformation:GetDataLakeSettings
+          - Fn::If:
+            - HasExtendedRights
+            - lakeformation:PutDataLakeSettings
+            - Ref: AWS::NoValue
+          - lambda:DeleteLayer
+          - lambda:DeleteRuntime
+          - lambda:DeleteRuntimeAlias
+          - lambda:DeleteRuntimeVersion
+          - lambda:GetLayer
+          - lambda:GetRuntime
+          - lambda:GetRuntimeAlias
+          - lambda:GetRuntimeVersion
+          - logs:DeleteRetentionPolicy
+          - mediaconnect:DeregisterDestinationEndpoint
+          - mediaconnect:DeregisterSourceEndpoint
+          - mediaconnect:DisassociateDestination
+          - mediaconnect:DisassociateSource
+          - mediaconnect:GetDestinationEndpoint
+          - mediaconnect:GetSourceEndpoint
+          - mediaconnect:ListDestinationEndpoints
+          - mediaconnect:ListSourceEndpoints
+          - medialive:ListTagsForResource
+          - mgn:DeleteApplication
+          - mgn:DeleteReplicationConfigurationTemplate
+          - mgn:DeleteWave
+          - mgn:ListApplications
+          - mgn:ListWaves
+          - networkflowmonitor:DeletePerformanceMonitor
+          - networkflowmonitor:GetPerformanceMonitor
+          - networkmanager:DeleteContextStore
+          - networkmanager:DeleteSseConnect
+          - networkmanager:DeleteSseConnectTransitGatewayAttachment
+          - networkmanager:DisassociateContextStore
+          - networkmanager:GetContextStore
+          - networkmanager:GetContextStoreAssociation
+          - networkmanager:GetSseConnect
+          - networkmanager:GetSseConnectTransitGatewayAttachment
+          - networkmanager:ListTagsForResource
+          - networkmonitor:DeleteProbe
+          - networkmonitor:GetProbe
+          - observabilityadmin:DeleteConnector
+          - observabilityadmin:GetConnector
+          - observabilityadmin:ListConnectors
+          - odb:DeleteAutonomousDatabase
+          - odb:DeleteAutonomousDatabaseBackup
+          - odb:GetAutonomousDatabase
+          - odb:GetAutonomousDatabaseBackup
+          - organizations:DescribeResourcePolicy
+          - osis:DeletePipelineEndpoint
+          - osis:ListPipelineEndpoints
+          - osm:DeleteSpace
+          - osm:GetSpace
           - rds:AddTagsToResource
           - rds:CreateDBClusterSnapshot
           - rds:CreateDBSnapshot
@@ -8053,6 +8324,8 @@ Resources:
           - acm:RemoveCertificateRelation
           - amplify:DisassociateWebACL
           - amplify:GetWebACLForResource
+          - amplifygen3:DisassociateWebACL
+          - amplifygen3:GetWebACLForResource
           - apigateway:DELETE
           - apigateway:GET
           - apigateway:PATCH
@@ -8086,12 +8359,15 @@ Resources:
             - HasExtendedRights
             - cloudformation:DeleteStackSet
             - Ref: AWS::NoValue
+          - cloudformation:DescribeOrganizationsAccess
+          - cloudformation:DescribeStackEvents
           - cloudformation:DescribeStackInstance
           - cloudformation:DescribeStacks
           - cloudformation:DescribeStackSet
           - cloudformation:DescribeStackSetOperation
           - cloudformation:GetTemplate
           - cloudformation:ListStackInstances
+          - cloudformation:ListStacks
           - cloudformation:ListStackSetOperationResults
           - cloudformation:ListStackSetOperations
           - cloudformation:ListStackSets
@@ -8207,6 +8483,7 @@ Resources:
           - iam:DeleteRole
           - iam:DeleteRolePolicy
           - iam:DeleteServiceLinkedRole
+          - iam:DetachRolePolicy
           - iam:GetGroup
           - iam:GetInstanceProfile
           - iam:GetRole
@@ -8270,6 +8547,9 @@ Resources:
           - logs:UpdateLogDelivery
           - mobiletargeting:DeleteInAppTemplate
           - mobiletargeting:GetInAppTemplate
+          - sso:ListApplicationAssignments
+          - states:ListStateMachineVersions
+          - wafv2:GetPermissionPolicy
           Resource: '*'
   DeleteRole3Policy2:
     Type: AWS::IAM::ManagedPolicy
@@ -8286,21 +8566,18 @@ Resources:
             - HasExtendedRights
             - organizations:DeregisterDelegatedAdministrator
             - Ref: AWS::NoValue
+          - organizations:DescribeAccount
           - organizations:DescribeOrganization
           - organizations:DescribeOrganizationalUnit
           - Fn::If:
             - HasExtendedRights
             - organizations:EnableAWSServiceAccess
             - Ref: AWS::NoValue
-          - organizations:ListAccountsForParent
           - organizations:ListAWSServiceAccessForOrganization
           - organizations:ListDelegatedAdministrators
           - organizations:ListDelegatedServicesForAccount
+          - organizations:ListParents
           - organizations:ListRoots
-          - Fn::If:
-            - HasExtendedRights
-            - organizations:RegisterDelegatedAdministrator
-            - Ref: AWS::NoValue
           - panorama:DeletePackage
           - panorama:DeregisterPackageVersion
           - panorama:DescribeApplicationInstance
@@ -8342,6 +8619,7 @@ Resources:
           - personalize:DeleteEventTracker
           - personalize:DeleteFilter
           - personalize:DeleteMetricAttribution
+          - personalize:DeleteRecommender
           - personalize:DeleteSchema
           - personalize:DeleteSolution
           - personalize:DescribeCampaign
@@ -8350,6 +8628,7 @@ Resources:
           - personalize:DescribeEventTracker
           - personalize:DescribeFilter
           - personalize:DescribeMetricAttribution
+          - personalize:DescribeRecommender
           - personalize:DescribeSchema
           - personalize:DescribeSolution
           - pi:DeletePerformanceAnalysisReport
@@ -8391,6 +8670,10 @@ Resources:
           - qldb:CancelJournalKinesisStream
           - qldb:DescribeJournalKinesisStream
           - quicksight:DeleteAccountCustomization
+          - Fn::If:
+            - HasExtendedRights
+            - quicksight:DeleteAccountSubscription
+            - Ref: AWS::NoValue
           - quicksight:DeleteActionConnector
           - quicksight:DeleteAgent
           - quicksight:DeleteAnalysis
@@ -8415,6 +8698,8 @@ Resources:
           - quicksight:DeleteTheme
           - quicksight:DeleteTopic
           - quicksight:DeleteVPCConnection
+          - quicksight:DescribeAccountSettings
+          - quicksight:DescribeAccountSubscription
           - quicksight:DescribeActionConnector
           - quicksight:DescribeActionConnectorPermissions
           - quicksight:DescribeAgent
@@ -8452,6 +8737,7 @@ Resources:
           - quicksight:ListSpaceResources
           - quicksight:ListTagsForResource
           - quicksight:UntagResource
+          - quicksight:UpdateAccountSettings
           - ram:DeletePermission
           - ram:DeletePermissionVersion
           - ram:DeleteResourceShare
@@ -8524,11 +8810,13 @@ Resources:
           - redshift-serverless:DeleteNamespace
           - redshift-serverless:DeleteSnapshot
           - redshift-serverless:DeleteWorkgroup
+          - redshift-serverless:GetExpressConfiguration
           - redshift-serverless:GetNamespace
           - redshift-serverless:GetSnapshot
           - redshift-serverless:GetWorkgroup
           - redshift-serverless:ListTagsForResource
           - redshift-serverless:UntagResource
+          - redshift-serverless:UpdateExpressConfiguration
           - redshift:DeleteCluster
           - redshift:DeleteClusterParameterGroup
           - redshift:DeleteClusterSnapshot
@@ -8581,6 +8869,7 @@ Resources:
           - resiliencehub:DeleteService
           - resiliencehub:DeleteServiceFunction
           - resiliencehub:DeleteSystem
+          - resiliencehub:DeleteTestTemplate
           - resiliencehub:DeleteUserJourney
           - resiliencehub:GetPolicy
           - resiliencehub:GetService
@@ -8631,19 +8920,23 @@ Resources:
           - route53:DeactivateKeySigningKey
           - route53:DeleteCidrCollection
           - route53:DeleteHealthCheck
+          - route53:DeleteHealthCheckSource
           - route53:DeleteKeySigningKey
           - route53:DeleteQueryLoggingConfig
+          - route53:DeleteResourceRecordSetProtections
           - route53:DeleteReusableDelegationSet
           - route53:DeleteTrafficPolicy
           - route53:DeleteTrafficPolicyInstance
           - route53:DisableHostedZoneDNSSEC
           - route53:GetChange
           - route53:GetDNSSEC
+          - route53:GetHealthCheckSource
           - route53:GetHostedZone
           - route53:GetReusableDelegationSet
           - route53:GetTrafficPolicyInstance
           - route53:ListCidrBlocks
           - route53:ListHostedZones
+          - route53:ListResourceRecordSetProtections
           - route53:ListResourceRecordSets
           - route53:ListTrafficPolicyVersions
           Resource: '*'
@@ -8660,6 +8953,7 @@ Resources:
           Action:
           - route53globalresolver:DeleteAccessSource
           - route53globalresolver:DeleteAccessToken
+          - route53globalresolver:DeleteCoreNetworkEndpoint
           - route53globalresolver:DeleteDNSView
           - route53globalresolver:DeleteFirewallDomainList
           - route53globalresolver:DeleteFirewallRule
@@ -8667,6 +8961,7 @@ Resources:
           - route53globalresolver:DisassociateHostedZone
           - route53globalresolver:GetAccessSource
           - route53globalresolver:GetAccessToken
+          - route53globalresolver:GetCoreNetworkEndpoint
           - route53globalresolver:GetDNSView
           - route53globalresolver:GetFirewallDomainList
           - route53globalresolver:GetFirewallRule
@@ -8690,6 +8985,7 @@ Resources:
           - route53resolver:DisassociateFirewallRuleGroup
           - route53resolver:DisassociateResolverQueryLogConfig
           - route53resolver:DisassociateResolverRule
+          - route53resolver:GetFirewallConfig
           - route53resolver:GetFirewallDomainList
           - route53resolver:GetFirewallRuleGroup
           - route53resolver:GetFirewallRuleGroupAssociation
@@ -8708,6 +9004,7 @@ Resources:
           - route53resolver:ListResolverQueryLogConfigs
           - route53resolver:ListTagsForResource
           - route53resolver:UntagResource
+          - route53resolver:UpdateFirewallConfig
           - route53resolver:UpdateFirewallRuleGroupAssociation
           - route53resolver:UpdateResolverConfig
           - route53resolver:UpdateResolverDnssecConfig
@@ -8802,11 +9099,13 @@ Resources:
           - s3files:GetFileSystemPolicy
           - s3files:GetMountTarget
           - s3tables:DeleteNamespace
+          - s3tables:DeleteStorageLensConfiguration
           - s3tables:DeleteTable
           - s3tables:DeleteTableBucket
           - s3tables:DeleteTableBucketPolicy
           - s3tables:DeleteTablePolicy
           - s3tables:GetTable
+          - s3tables:GetTableBucket
           - s3tables:GetTableBucketPolicy
           - s3tables:GetTablePolicy
           - s3vectors:DeleteIndex
@@ -8835,6 +9134,7 @@ Resources:
           - sagemaker:DeleteAppImageConfig
           - sagemaker:DeleteArtifact
           - sagemaker:DeleteCluster
+          - sagemaker:DeleteClusterExtension
           - sagemaker:DeleteClusterSchedulerConfig
           - sagemaker:DeleteCodeRepository
           - sagemaker:DeleteComputeQuota
@@ -8844,6 +9144,7 @@ Resources:
           - sagemaker:DeleteDomain
           - sagemaker:DeleteEndpoint
           - sagemaker:DeleteEndpointConfig
+          - sagemaker:DeleteEndpointPolicy
           - sagemaker:DeleteExperiment
           - sagemaker:DeleteFeatureGroup
           - sagemaker:DeleteHub
@@ -8852,6 +9153,7 @@ Resources:
           - sagemaker:DeleteImageVersion
           - sagemaker:DeleteInferenceComponent
           - sagemaker:DeleteInferenceExperiment
+          - sagemaker:DeleteInferenceRouter
           - sagemaker:DeleteMlflowApp
           - sagemaker:DeleteMlflowTrackingServer
           - sagemaker:DeleteModel
@@ -8884,6 +9186,7 @@ Resources:
           - sagemaker:DescribeAppImageConfig
           - sagemaker:DescribeArtifact
           - sagemaker:DescribeCluster
+          - sagemaker:DescribeClusterExtension
           - sagemaker:DescribeClusterSchedulerConfig
           - sagemaker:DescribeComputeQuota
           - sagemaker:DescribeContext
@@ -8897,6 +9200,7 @@ Resources:
           - sagemaker:DescribeImageVersion
           - sagemaker:DescribeInferenceComponent
           - sagemaker:DescribeInferenceExperiment
+          - sagemaker:DescribeInferenceRouter
           - sagemaker:DescribeMlflowApp
           - sagemaker:DescribeMlflowTrackingServer
           - sagemaker:DescribeModelCard
@@ -8912,6 +9216,7 @@ Resources:
           - sagemaker:DescribeTrialComponent
           - sagemaker:DescribeUserProfile
           - sagemaker:DescribeWorkforce
+          - sagemaker:GetEndpointPolicy
           - sagemaker:GetModelPackageGroupPolicy
           - sagemaker:ListTags
           - sagemaker:StopInferenceExperiment
@@ -8948,8 +9253,10 @@ Resources:
           - securityagent:DeleteApplication
           - securityagent:DeleteArtifact
           - securityagent:DeleteIntegration
+          - securityagent:DeletePrivateConnection
           - securityagent:DeleteSecurityRequirementPack
           - securityagent:DeleteTargetDomain
+          - securityagent:DescribePrivateConnection
           - securityagent:GetApplication
           - securityagent:GetArtifact
           - securityagent:GetIntegration
@@ -9065,7 +9372,6 @@ Resources:
           - securitylake:ListLogSources
           - securitylake:ListSubscribers
           - serverlessrepo:DeleteApplication
-          - serverlessrepo:ListApplications
           Resource: '*'
   DeleteRole3Policy6:
     Type: AWS::IAM::ManagedPolicy
@@ -9258,6 +9564,7 @@ Resources:
           - ssm:DeletePatchBaseline
           - ssm:DeleteResourceDataSync
           - ssm:DeleteResourcePolicy
+          - ssm:DeregisterDefaultHostManagementConfiguration
           - ssm:DeregisterPatchBaselineForPatchGroup
           - ssm:DeregisterTargetFromMaintenanceWindow
           - ssm:DeregisterTaskFromMaintenanceWindow
@@ -9265,6 +9572,7 @@ Resources:
           - ssm:DescribeAssociationExecutions
           - ssm:DescribeAssociationExecutionTargets
           - ssm:DescribeAutomationExecutions
+          - ssm:DescribeDocument
           - ssm:DescribeMaintenanceWindowTargets
           - ssm:GetAutomationExecution
           - ssm:GetCloudConnector
@@ -9272,6 +9580,7 @@ Resources:
           - ssm:GetMaintenanceWindow
           - ssm:GetMaintenanceWindowTask
           - ssm:GetOpsItem
+          - ssm:GetOpsSummary
           - ssm:GetPatchBaseline
           - ssm:GetResourcePolicies
           - ssm:GetServiceSetting
@@ -9318,10 +9627,15 @@ Resources:
             - HasExtendedRights
             - sso:DeletePermissionSet
             - Ref: AWS::NoValue
+          - Fn::If:
+            - HasExtendedRights
+            - sso:DeleteTrustedTokenIssuer
+            - Ref: AWS::NoValue
           - sso:DescribeAccountAssignmentDeletionStatus
           - sso:DescribeApplication
           - sso:DescribeInstance
           - sso:DescribeInstanceAccessControlAttributeConfiguration
+          - sso:DescribeTrustedTokenIssuer
           - sso:ListAccountAssignments
           - sso:ListInstances
           - Fn::If:
@@ -9478,6 +9792,7 @@ Resources:
           - wellarchitected:DeleteAgentContext
           - wellarchitected:DeleteAgentGoal
           - wellarchitected:DeleteAgentProfile
+          - wellarchitected:DeleteAgentProfilePolicy
           - wellarchitected:DeleteLens
           - wellarchitected:DeleteProfile
           - wellarchitected:DeleteReviewTemplate
@@ -9485,11 +9800,13 @@ Resources:
           - wellarchitected:GetAgentContext
           - wellarchitected:GetAgentGoal
           - wellarchitected:GetAgentProfile
+          - wellarchitected:GetAgentProfilePolicy
           - wellarchitected:GetLens
           - wellarchitected:GetProfile
           - wellarchitected:GetReviewTemplate
           - wellarchitected:GetWorkload
           - wellarchitected:ListTagsForResource
+          - wellarchitected:UpdateAgentOrganizationalProfile
           - wellarchitected:UpdateAgentProfile
           - wickr:DeleteNetwork
           - wickr:GetNetwork
@@ -9599,11 +9916,13 @@ Resources:
             Effect: Allow
             Action:
             - logs:CreateLogDelivery
+            - logs:CreateLogStream
             - logs:DeleteLogDelivery
             - logs:DescribeLogGroups
             - logs:DescribeResourcePolicies
             - logs:GetLogDelivery
             - logs:ListLogDeliveries
+            - logs:PutLogEvents
             - logs:PutResourcePolicy
             - logs:UpdateLogDelivery
             Resource: '*'
@@ -9651,11 +9970,13 @@ Resources:
             Effect: Allow
             Action:
             - logs:CreateLogDelivery
+            - logs:CreateLogStream
             - logs:DeleteLogDelivery
             - logs:DescribeLogGroups
             - logs:DescribeResourcePolicies
             - logs:GetLogDelivery
             - logs:ListLogDeliveries
+            - logs:PutLogEvents
             - logs:PutResourcePolicy
             - logs:UpdateLogDelivery
             Resource: '*'
@@ -9731,6 +10052,7 @@ Resources:
           - autoscaling:UpdateAutoScalingGroup
           - backup:DeleteRecoveryPoint
           - backup:DescribeBackupVault
+          - backup:ListBackupVaults
           - backup:ListRecoveryPointsByBackupVault
           - backup:ListRecoveryPointsByResource
           - backup:ListTags
@@ -9766,9 +10088,13 @@ Resources:
           - cognito-idp:DescribeUserPool
           - cognito-idp:DescribeUserPoolDomain
           - cognito-idp:UpdateUserPool
+          - docdb-elastic:GetCluster
+          - docdb-elastic:GetClusterSnapshot
+          - docdb-elastic:ListClusters
           - docdb-elastic:ListClusterSnapshots
           - dynamodb:DeleteTable
           - dynamodb:DeleteTableReplica
+          - dynamodb:DescribeBackup
           - dynamodb:DescribeTable
           - dynamodb:GetResourcePolicy
           - dynamodb:ListBackups
@@ -9895,8 +10221,11 @@ Resources:
           - glue:ListSchemas
           - glue:StopCrawler
           - glue:StopTrigger
+          - memorydb:DescribeClusters
           - memorydb:DescribeSnapshots
+          - neptune-graph:ListGraphs
           - neptune-graph:ListGraphSnapshots
+          - redshift-serverless:ListNamespaces
           - redshift-serverless:ListSnapshots
           Resource: '*'
       ManagedPolicyName:
@@ -10114,7 +10443,7 @@ Resources:
       - Ref: WorkerRole
       PolicyDocument:
         Fn::Sub:
-        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteStream","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":${OwnTag}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":${OwnTag}}]}'
+        - '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","assurance:DeleteEnvironment","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":{"Null":{"aws:ResourceTag/ebb:protect":"false"},"StringNotEqualsIgnoreCase":{"aws:ResourceTag/ebb:protect":"false"}}},{"Effect":"Deny","Action":["acm-pca:DeleteCertificateAuthority","aoss:DeleteCollection","assurance:DeleteEnvironment","backup:DeleteBackupVault","backup:DeleteRecoveryPoint","cassandra:Drop","codeartifact:DeleteRepository","codecommit:DeleteRepository","cognito-idp:DeleteUserPool","docdb-elastic:DeleteCluster","dsql:DeleteCluster","dynamodb:DeleteTable","dynamodb:DeleteTableReplica","ec2:DeleteSnapshot","ec2:DeleteVolume","ecr-public:DeletePremiumRepository","ecr:DeleteRepository","elasticache:DeleteCacheCluster","elasticache:DeleteReplicationGroup","elasticache:DeleteServerlessCache","elasticfilesystem:DeleteFileSystem","es:DeleteDomain","es:DeleteElasticsearchDomain","fsx:DeleteFileSystem","fsx:DeleteVolume","kafka:DeleteCluster","kinesis:DeleteQueue","kinesis:DeleteStream","kinesisanalytics:DeleteSnapshot","kms:DisableKey","kms:ScheduleKeyDeletion","logs:DeleteLogGroup","memorydb:DeleteCluster","neptune-graph:DeleteGraph","odb:DeleteAutonomousDatabase","odb:DeleteAutonomousDatabaseBackup","osm:DeleteSpace","rds:DeleteDBCluster","rds:DeleteDBClusterSnapshot","rds:DeleteDBInstance","rds:DeleteDBSnapshot","redshift-serverless:DeleteNamespace","redshift:DeleteCluster","s3:DeleteBucket","s3express:CreateSession","s3express:DeleteBucket","s3tables:DeleteTable","s3tables:DeleteTableBucket","s3vectors:DeleteIndex","s3vectors:DeleteVectorBucket","secretsmanager:DeleteSecret","secretsmanager:RemoveRegionsFromReplication","sqs:DeleteQueue","ssm:DeleteParameter","timestream-influxdb:DeleteDbInstance","timestream:DeleteDatabase","timestream:DeleteTable"],"Resource":"*","Condition":${OwnTag}},{"Effect":"Deny","Action":["s3:DeleteObject","s3:DeleteObjectVersion"],"NotResource":"arn:${AWS::Partition}:s3:::${Bucket}/*","Condition":${OwnTag}}]}'
         - Bucket:
             Fn::If:
             - HasStateBucket
