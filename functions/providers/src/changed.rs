@@ -153,20 +153,25 @@ const DATABASES: [(&str, &str, &str, &str); 4] = [
 #[tokio::test]
 async fn a_renamed_database_exists_and_is_never_deleted_or_forgotten() {
     for (service, noun, attribute, tag) in DATABASES {
-        let found = format!("<{noun}s><{noun}><{noun}Identifier>saved</{noun}Identifier><{tag}>id-1</{tag}></{noun}></{noun}s>");
-        // Without the time of the deployment, as with a confirmation, nothing is compared before the delete.
-        for (recorded, deployed_at, stays) in [("id-1", 1, true), ("id-1", 0, true), ("id-2", 1, false)] {
-            let mut bench = Bench::new(&format!("AWS::{service}::{noun}"), "orders", json!({}));
-            bench.deployed_at = deployed_at;
-            bench.resource.attributes.insert(attribute.into(), json!(recorded));
-            let script = Script::answers_nothing().answering(&format!("Describe{noun}s"), &found);
-            match bench.delete(&script).await {
-                Err(error) => {
-                    assert!(stays && error.message.contains("renamed the database to saved"), "{service} {noun} {error}")
-                }
-                Ok(progress) => assert_eq!((progress, stays), (Progress::AlreadyGone, false), "{service} {noun}"),
+        let one =
+            |name: &str, id: &str| format!("<{noun}><{noun}Identifier>{name}</{noun}Identifier><{tag}>{id}</{tag}></{noun}>");
+        let renamed = one("saved", "id-1");
+        let with_namesake = one("orders", "id-3") + &renamed;
+        for (recorded, found, expected) in [
+            ("id-1", &renamed, Err(Code::Renamed.into())),
+            ("id-1", &with_namesake, Err(Code::Renamed.into())),
+            ("id-2", &renamed, Ok(Progress::AlreadyGone)),
+        ] {
+            // Without the time of the deployment, as with a confirmation, nothing is compared before the delete.
+            for deployed_at in [1, 0] {
+                let mut bench = Bench::new(&format!("AWS::{service}::{noun}"), "orders", json!({}));
+                bench.deployed_at = deployed_at;
+                bench.resource.attributes.insert(attribute.into(), json!(recorded));
+                let script =
+                    Script::answers_nothing().answering(&format!("Describe{noun}s"), format!("<{noun}s>{found}</{noun}s>"));
+                assert_eq!(bench.delete(&script).await.map_err(|error| error.reason), expected, "{service} {found}");
+                assert_eq!((bench.exists(&script).await, script.changes().len()), (Ok(expected.is_err()), 0));
             }
-            assert_eq!((bench.exists(&script).await, script.changes().len()), (Ok(stays), 0));
         }
     }
 }

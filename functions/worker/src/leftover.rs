@@ -148,7 +148,9 @@ impl Check<'_> {
         let error = if has_proof { return None } else { self.prove(part).await.err()? };
         Some(match error.reason.code() {
             _ if error.kind == ErrorKind::AlreadyGone => gone(),
-            Some(code @ (Code::Changed | Code::CreatedAgain | Code::Unproven)) => stays(Bar::new(code, error.message)),
+            Some(code @ (Code::Changed | Code::CreatedAgain | Code::Renamed | Code::Unproven)) => {
+                stays(Bar::new(code, error.message))
+            }
             _ => unasked(error),
         })
     }

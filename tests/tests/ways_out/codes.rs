@@ -102,6 +102,7 @@ fn case(code: Code) -> Case {
         }),
         Code::Protected => Guarded("removeProtection", || troubled(TABLE, Trouble::Protected)),
         Code::RecordGone => NeverLeft("the resource counts as deleted"),
+        Code::Renamed => Lasting(|| troubled("AWS::RDS::DBInstance", Trouble::Refuses(Code::Renamed, |_, _| false))),
         Code::RequestTooLarge => Lasting(fails!(RequestTooLarge)),
         Code::ResourceTimeout => Passing(|| troubled(QUEUE, Trouble::Hangs)),
         Code::Retained | Code::RetainedByRequest | Code::StillNeeded => NeverLeft("a retained resource does not keep its stack"),

@@ -132,6 +132,8 @@ codes! {
     Protected => "Switch its deletion protection off, or set removeProtection" if ["removeProtection"] else "Switch its deletion protection off. To leave it in AWS, name it in retainResources",
     /// The state does not record the resource any more.
     RecordGone,
+    /// Someone has given the database another name. Ebb deletes it only under the recorded one.
+    Renamed => "Give it its recorded name again, or delete it by hand. To leave it in AWS, name it in retainResources",
     /// The request to the custom resource's handler is too large to be sent.
     RequestTooLarge => "Delete by hand what its handler created, then name it in retainResources",
     /// The delete of the resource took longer than its timeout.
@@ -221,6 +223,7 @@ impl Code {
             | Code::NoProvider
             | Code::NoServiceToken
             | Code::NotEmpty
+            | Code::Renamed
             | Code::RequestTooLarge
             | Code::UnknownDeletionPolicy
             | Code::WrongAccount

@@ -72,12 +72,7 @@ impl Call<'_> {
         };
         match answer {
             Ok(progress) => Ok(remember(progress, next)),
-            // A renamed database fails instead, because only that blocks the deletes of what it needs.
-            Err(changed)
-                if changed.reason == Code::Changed && !ebb_types::copies::share_key_with(&self.resource.resource_type) =>
-            {
-                Ok(Progress::skipped(Code::Changed, changed.message))
-            }
+            Err(changed) if changed.reason == Code::Changed => Ok(Progress::skipped(Code::Changed, changed.message)),
             Err(error) => retry(after_removal(error, next, ctx.clock.now()), next, self.resource, ctx),
         }
     }
@@ -273,7 +268,7 @@ pub async fn check(provider: &dyn Provider, resource: &Resource, ctx: &Context<'
 fn after_error(error: DeleteError) -> Preflight {
     match error.reason.code() {
         _ if error.kind == ErrorKind::AlreadyGone => Preflight::Clear,
-        Some(reason @ (Code::Changed | Code::CreatedAgain | Code::Unproven)) => {
+        Some(reason @ (Code::Changed | Code::CreatedAgain | Code::Renamed | Code::Unproven)) => {
             Preflight::Refuses { reason, message: error.message }
         }
         // The delete fails with the same error and reports it.

@@ -119,7 +119,7 @@ fn in_folder(folder: &Path) -> Vec<String> {
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         let name = path.file_name().unwrap().to_str().unwrap();
-        if ["aws_errors", "changed.rs", "every_", "same_answer", "test"].iter().any(|part| name.contains(part)) {
+        if ["aws_errors", "every_", "same_answer", "test"].iter().any(|part| name.contains(part)) {
             continue;
         }
         if path.is_dir() {

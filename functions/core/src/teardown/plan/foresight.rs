@@ -49,7 +49,7 @@ fn settle_compared_of(state: &mut PlanState<'_>, is_meant: impl Fn(&ebb_types::T
             Code::MaskedAddress if row.foreseen.has_mask => Status::Skipped,
             _ if ebb_types::has_preflight(&row.resource_type) => continue,
             Code::Changed => Status::Skipped,
-            Code::CreatedAgain | Code::NotChecked | Code::Unproven => Status::Failed,
+            Code::CreatedAgain | Code::NotChecked | Code::Renamed | Code::Unproven => Status::Failed,
             _ => continue,
         };
         let message = message.to_owned();

@@ -146,6 +146,7 @@ fn causes_of(code: Code) -> &'static [Cause] {
         | Code::NotEmpty
         | Code::OwnResource
         | Code::Protected
+        | Code::Renamed
         | Code::SnapshotQuota => &[Cause::Guard],
         // As in a teardown, `deleteRetained` leaves what these would stop working without.
         Code::RetainedByRequest => &[Cause::Request, Cause::Spared],

@@ -16,13 +16,11 @@ const NO_SNAPSHOT: &str =
 pub(crate) async fn delete(r: &Resource, cx: &Cx<'_>) -> DeleteResult {
     let kind = Kind::of(r);
     let id = kind.id(r, cx)?;
-    let Some(database) = kind.find(id, cx).await? else {
-        if !cx.is_requested()
-            && let Some(why) = renamed(r, cx).await?
-        {
-            // A skipped delete would not block that of its password.
-            return Err(ProviderError::refuse(Code::MissingAddress, why));
-        }
+    let found = kind.find(id, cx).await?;
+    if !cx.is_requested() {
+        refuse_renamed(found.as_ref(), r, cx).await?;
+    }
+    let Some(database) = found else {
         return Ok(match callback_context::get(cx, REPLICA) {
             Some(_) => Progress::deleted_with(NO_SNAPSHOT),
             None => Progress::AlreadyGone,
@@ -86,14 +84,10 @@ async fn send_delete(kind: &Kind, r: &Resource, snapshot: Option<&str>, database
 
 pub(crate) async fn current(r: &Resource, cx: &Cx<'_>) -> Result<Current> {
     let kind = Kind::of(r);
-    let id = kind.id(r, cx)?;
-    if let Some(found) = kind.find(id, cx).await? {
-        return Ok(Current { key: found.key, ..Current::identified(r, found.created_at, found.unique_id.as_deref()) });
-    }
-    match renamed(r, cx).await? {
-        Some(why) => Err(ProviderError::refuse(Code::Changed, why)),
-        None => Ok(Current::default()),
-    }
+    let found = kind.find(kind.id(r, cx)?, cx).await?;
+    refuse_renamed(found.as_ref(), r, cx).await?;
+    let Some(found) = found else { return Ok(Current::default()) };
+    Ok(Current { key: found.key, ..Current::identified(r, found.created_at, found.unique_id.as_deref()) })
 }
 
 pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
@@ -101,10 +95,15 @@ pub(crate) async fn exists(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     Ok(kind.find(kind.id(r, cx)?, cx).await?.is_some() || kind.name_by_unique_id(r, cx).await?.is_some())
 }
 
-/// For a database that AWS does not find by its name: why it stays, if someone has renamed it. People do that to save it.
-async fn renamed(r: &Resource, cx: &Cx<'_>) -> Result<Option<String>> {
-    let name = Kind::of(r).name_by_unique_id(r, cx).await?;
-    Ok(name.map(|name| format!("someone has renamed the database to {name}, and Ebb deletes it only under its recorded name")))
+/// People rename a database to save it, or to restore another one under its name. `by_name` is the one that has that name now.
+async fn refuse_renamed(by_name: Option<&Database>, r: &Resource, cx: &Cx<'_>) -> Result<()> {
+    if by_name.is_some_and(|found| found.unique_id.is_none() || found.unique_id.as_deref() == r.unique_id()) {
+        return Ok(());
+    }
+    match Kind::of(r).name_by_unique_id(r, cx).await? {
+        Some(name) => Err(ProviderError::refuse(Code::Renamed, format!("someone has renamed the database to {name}"))),
+        None => Ok(()),
+    }
 }
 
 /// Nothing protects a database that is being deleted.
