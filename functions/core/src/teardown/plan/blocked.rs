@@ -8,6 +8,7 @@ use super::plan_state::PlanState;
 use super::{bound, helpers, last_call};
 use crate::base::{page, text};
 use crate::record::Existence;
+use crate::stays::marks::reaches;
 use crate::stays::rule::{Cause, Effect, Link, Stay, Survivor, walk};
 use crate::{Code, DeleteError, Millis, Reason, ResourceRecord, RunRecord, Status};
 
@@ -163,20 +164,33 @@ impl Settling<'_, '_> {
 
     /// The first resource that needs `node` and blocks its delete.
     fn blocker(&self, node: usize) -> Option<usize> {
-        let RunRecord { run, traces, .. } = &*self.state.record;
-        // No property shows that data needs the key that it had before.
-        let is_marked_for = |by: usize| {
-            let needed = traces.listed.holds.get(self.state.id(by)).filter(|_| run.options.only_leftovers.is_none());
-            needed.is_some_and(|needed| needed.contains(self.state.id(node)))
-        };
         let blocks = |by: &usize| match self.blocking_states[*by] {
             BlockingState::BlocksAll => true,
-            BlockingState::Blocks => !self.state.graph.is_only_depends_on(*by, node) || is_marked_for(*by),
-            BlockingState::Free => self.state.status(*by) == Some(Status::Skipped) && is_marked_for(*by),
-            BlockingState::Open => false,
+            BlockingState::Blocks => !self.state.graph.is_only_depends_on(*by, node),
+            BlockingState::Open | BlockingState::Free => false,
         };
         let direct = self.state.graph.needed_by(node).iter().copied().find(blocks);
-        direct.or_else(|| self.stays(node).next().map(|stay| stay.survivor.node))
+        direct.or_else(|| self.surviving_holder(node)).or_else(|| self.stays(node).next().map(|stay| stay.survivor.node))
+    }
+
+    /// Data that was to be deleted first, and that needs `node` by a mark or by an answer of AWS. No property has to show that, and
+    /// the data can be in another nested stack.
+    fn surviving_holder(&self, node: usize) -> Option<usize> {
+        let RunRecord { run, traces, .. } = &*self.state.record;
+        if run.options.only_leftovers.is_some() {
+            return None;
+        }
+        for (holder, needed) in &traces.listed.holds {
+            if needed.contains(self.state.id(node))
+                && let Some(by) = self.state.graph.nodes().iter().position(|other| other.id == *holder)
+                && matches!(self.state.status(by), Some(Status::Blocked | Status::Failed | Status::Skipped))
+                && by != node
+                && reaches(self.state.graph, by, node)
+            {
+                return Some(by);
+            }
+        }
+        None
     }
 
     fn stays(&self, node: usize) -> impl Iterator<Item = &Stay> {

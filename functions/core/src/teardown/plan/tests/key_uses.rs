@@ -2,19 +2,23 @@
 
 use serde_json::{Value, json};
 
-use super::{Bench, CLEAR};
+use super::{Bench, CLEAR, QUEUE, run};
+use crate::graph::testing::rows_in;
 use crate::ports::blockers::Identity;
 use crate::ports::encrypted::{Encrypted, EncryptedData};
 use crate::record::leftovers::List;
 use crate::stays::key_use::{Knowledge, judge};
 use crate::teardown::plan::order_keys;
-use crate::{Code, Status, TaskOutcome};
+use crate::{Code, Graph, Status, TaskOutcome};
 
 /// A run after its checks. AWS has listed the resource `Data` with the key.
 fn checked(resource_type: &'static str, others: &[Value]) -> Bench {
     let mut rows = vec![json!(["Data", resource_type, "data", {"Name": "x"}, ["Key"]]), json!(["Key", "AWS::KMS::Key", "key-1"])];
     rows.extend_from_slice(others);
-    let mut bench = Bench::with(rows.into(), json!({"skipFinalSnapshot": true}));
+    with_answer(Bench::with(rows.into(), json!({"skipFinalSnapshot": true})), resource_type)
+}
+
+fn with_answer(mut bench: Bench, resource_type: &'static str) -> Bench {
     bench.plan(&[]);
     let itself = Identity { resource_type: resource_type.into(), physical_id: "data".into() };
     let service = ebb_types::copies::service_of(resource_type).unwrap();
@@ -22,7 +26,7 @@ fn checked(resource_type: &'static str, others: &[Value]) -> Bench {
         EncryptedData { found: vec![Encrypted { service, name: "data".into(), deleted_with: vec![itself] }], gaps: Vec::new() };
     let found = judge(&data, &Knowledge { record: &bench.record, assumed: &[], list: &List::default() });
     let mut results = bench.all(CLEAR);
-    results.iter_mut().find(|result| result.id == "S/Key").unwrap().key_use = Some(Box::new(found));
+    results.iter_mut().find(|result| result.id.ends_with("/Key")).unwrap().key_use = Some(Box::new(found));
     order_keys(&mut bench.record, &results);
     bench.plan(&results);
     bench
@@ -49,5 +53,18 @@ fn the_key_of_a_file_system_stays_for_the_final_backup_of_an_ontap_volume() {
     for (property, expected) in [("OntapConfiguration", Status::Retained), ("OpenZFSConfiguration", Status::Waiting)] {
         let volume = json!(["Volume", "AWS::FSx::Volume", "fsvol-1", {property: {}}, ["Data"]]);
         assert_eq!(checked("AWS::FSx::FileSystem", &[volume]).status("Key"), expected);
+    }
+}
+
+#[test]
+fn data_whose_delete_fails_blocks_its_key_in_a_nested_stack_however_it_depends_on_that() {
+    for (outcome, expected) in [(TaskOutcome::Deleted, Status::Deleted), (TaskOutcome::Failed, Status::Blocked)] {
+        let mut nodes = rows_in("S~Child", json!([["Key", "AWS::KMS::Key", "key-1"]]));
+        let data = json!(["Data", "AWS::EC2::Volume", "data", {"Size": 1}, ["Jobs"]]);
+        nodes.extend(rows_in("S", json!([data, ["Jobs", QUEUE, null, {}, ["Child"]], ["Child", "AWS::CloudFormation::Stack"]])));
+        let mut bench = with_answer(Bench::of(Graph::build(nodes).unwrap(), run(json!({}))), "AWS::EC2::Volume");
+        bench.plan(&[bench.result("Data", outcome).because(Code::Denied, "why")]);
+        bench.delete_all();
+        assert_eq!(bench.status("S~Child/Key"), expected);
     }
 }
