@@ -6,6 +6,8 @@ use crate::Reason;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct EncryptedData {
     pub found: Vec<Encrypted>,
+    /// Whether some of that data reports an alias of the key.
+    pub has_alias: bool,
     /// The lists that Ebb has not read to their end, each with its service.
     pub gaps: Vec<(&'static str, Gap)>,
 }

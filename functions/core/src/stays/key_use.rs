@@ -43,7 +43,13 @@ pub fn judge(data: &EncryptedData, known: &Knowledge<'_>) -> KeyUse {
     let unanswered = silent.filter(|service| known.names_data_of(service)).map(str::to_owned).collect();
     if !lasting.is_empty() {
         let why = format!("encrypts {}", text::first(&Vec::from_iter(lasting), 2, ", "));
-        return KeyUse { why: Some(why), data_in: verdict.data_in, unanswered, ..KeyUse::default() };
+        return KeyUse {
+            why: Some(why),
+            data_in: verdict.data_in,
+            needs_aliases: data.has_alias,
+            unanswered,
+            ..KeyUse::default()
+        };
     }
     for (service, gap) in &data.gaps {
         let cause = match gap {

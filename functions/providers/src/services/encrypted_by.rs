@@ -43,6 +43,7 @@ pub(crate) async fn read(key: &Resource, cx: &Cx<'_>) -> Result<EncryptedData> {
         for stored in listing.items.iter().filter(|stored| !stored.is_automatic) {
             if stored.key.as_deref().is_some_and(|key| names.contains(short(key))) {
                 data.found.push(encrypted(list, stored));
+                data.has_alias |= reports_an_alias(stored);
             }
         }
         data.gaps.extend(listing.error.as_ref().map(|error| (list.service, gap(list.service, error))));

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use super::plan_state::PlanState;
 use super::shared::is_shared;
+use crate::cdkd::kms::alias_and_key;
 use crate::record::key_use::KeyUse;
-use crate::stays::marks::reaches;
+use crate::stays::marks::{key_name, reaches};
 use crate::stays::rule::why_copy_stays;
 use crate::{Code, Node, Preflight, RunRecord, Status, TaskResult, WarningKind};
 
@@ -101,5 +102,18 @@ fn keep(state: &mut PlanState<'_>, key: usize, found: &KeyUse) -> bool {
         row.preflight_result = Some(Preflight::Refuses { reason: code, message: message.clone() });
     }
     state.settle(key, Status::Retained, code, message);
+    if found.needs_aliases {
+        keep_aliases(state, key, if is_leftover { Code::StillNeeded } else { code });
+    }
     true
+}
+
+fn keep_aliases(state: &mut PlanState<'_>, key: usize, code: Code) {
+    let nodes = state.graph.nodes();
+    for (n, alias) in nodes.iter().enumerate() {
+        let is_its_alias = alias_and_key(&alias.row).is_some_and(|(_, id)| Some(id) == key_name(&nodes[key].row));
+        if is_its_alias && state.status(n) == Some(Status::Waiting) {
+            state.settle(n, Status::Retained, code, format!("stays with {}, whose data names it by an alias", nodes[key].id));
+        }
+    }
 }

@@ -151,7 +151,8 @@ async fn an_alias_in_a_list_stands_for_its_key() {
     for (alias, found) in [("alias/data", 1), ("alias/other", 0)] {
         let script = Script::answers_nothing().answering("ListNamespaces", json!({"namespaces": [{"kmsKeyId": "alias/data"}]}));
         let script = script.answering("ListAliases", json!({"Aliases": [{"AliasName": alias}]}));
-        assert_eq!(key(ID).encrypted(&script).await.found.len(), found);
+        let data = key(ID).encrypted(&script).await;
+        assert_eq!((data.found.len(), data.has_alias), (found, found > 0));
     }
 }
 

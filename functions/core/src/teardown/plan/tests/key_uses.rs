@@ -6,6 +6,7 @@ use super::{Bench, CLEAR, QUEUE, run};
 use crate::graph::testing::rows_in;
 use crate::ports::blockers::Identity;
 use crate::ports::encrypted::{Encrypted, EncryptedData};
+use crate::record::key_use::KeyUse;
 use crate::record::leftovers::List;
 use crate::stays::key_use::{Knowledge, judge};
 use crate::teardown::plan::order_keys;
@@ -22,8 +23,10 @@ fn with_answer(mut bench: Bench, resource_type: &'static str) -> Bench {
     bench.plan(&[]);
     let itself = Identity { resource_type: resource_type.into(), physical_id: "data".into() };
     let service = ebb_types::copies::service_of(resource_type).unwrap();
-    let data =
-        EncryptedData { found: vec![Encrypted { service, name: "data".into(), deleted_with: vec![itself] }], gaps: Vec::new() };
+    let data = EncryptedData {
+        found: vec![Encrypted { service, name: "data".into(), deleted_with: vec![itself] }],
+        ..EncryptedData::default()
+    };
     let found = judge(&data, &Knowledge { record: &bench.record, assumed: &[], list: &List::default() });
     let mut results = bench.all(CLEAR);
     results.iter_mut().find(|result| result.id.ends_with("/Key")).unwrap().key_use = Some(Box::new(found));
@@ -66,5 +69,19 @@ fn data_whose_delete_fails_blocks_its_key_in_a_nested_stack_however_it_depends_o
         bench.plan(&[bench.result("Data", outcome).because(Code::Denied, "why")]);
         bench.delete_all();
         assert_eq!(bench.status("S~Child/Key"), expected);
+    }
+}
+
+#[test]
+fn an_alias_stays_with_its_key_only_if_data_reports_it() {
+    const ID: &str = "11111111-1111-4111-8111-111111111111";
+    for needs_aliases in [true, false] {
+        let alias = json!(["Alias", "AWS::KMS::Alias", "alias/data", {"TargetKeyId": ID}, ["Key"]]);
+        let mut bench = Bench::new(json!([alias, ["Key", "AWS::KMS::Key", ID]]));
+        bench.plan(&[]);
+        let mut result = bench.result("Key", CLEAR);
+        result.key_use = Some(Box::new(KeyUse { why: Some("encrypts data".into()), needs_aliases, ..KeyUse::default() }));
+        bench.plan(&[result]);
+        assert_eq!((bench.status("Key"), bench.row("Alias").is_retained()), (Status::Retained, needs_aliases));
     }
 }
