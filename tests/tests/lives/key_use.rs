@@ -64,6 +64,22 @@ fn a_key_that_no_record_names_goes_only_after_its_data_and_only_if_that_leaves_n
 }
 
 #[test]
+fn the_teardown_after_a_partial_one_asks_again() {
+    for is_copy_deleted in [false, true] {
+        let (mut story, key, orders) = (Story::default(), key("Key"), table("Orders"));
+        story.deploy("Preview1", &[&key, &orders, &topic("News")]);
+        let copy = story.copy_snapshot("saved", &key);
+        story.protect(&orders);
+        story.tear_down("Preview1", json!({"skipGuarded": true}));
+        if is_copy_deleted {
+            story.delete_id_by_hand(&copy);
+        }
+        story.tear_down("Preview1", json!({"removeProtection": true}));
+        story.check(story.exists(&key) != is_copy_deleted, "the key stays only for the snapshot");
+    }
+}
+
+#[test]
 fn a_denied_list_holds_a_key_only_if_the_stack_has_data_of_that_service() {
     for (other, stays) in [(topic("News"), false), (database("Db").policy("Delete"), true)] {
         let (mut story, key) = (Story::default(), key("Key"));

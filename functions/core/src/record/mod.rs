@@ -470,7 +470,8 @@ impl RunRecord {
     /// the reason any more.
     pub fn kept_keys_in<'a>(&'a self, stack: &'a str) -> impl Iterator<Item = &'a str> {
         let is_kept = |row: &ResourceRecord| row.status == Status::Retained && row.has_reason(Code::HoldsRetained);
-        self.in_stack(stack).filter(move |(_, row)| is_kept(row)).map(|(id, _)| id)
+        let kept = self.in_stack(stack).filter(move |(_, row)| is_kept(row)).map(|(id, _)| id);
+        kept.filter(move |id| !self.traces.is_key_judged_again(&format!("{stack}/{id}")))
     }
 
     /// Logical ids of a stack's resources that a request retains.

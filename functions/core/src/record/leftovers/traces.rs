@@ -121,6 +121,12 @@ impl Traces {
         }
     }
 
+    /// Whether the key stays only for what its own check has found, which the check of the next teardown finds again.
+    pub(crate) fn is_key_judged_again(&self, id: &str) -> bool {
+        self.other_copies.is_empty()
+            && self.key_uses.get(id).is_some_and(|found| found.why.is_some() && found.unanswered.is_empty())
+    }
+
     /// Retains the groups that `is_kept` chooses by name, unless something retains them already.
     pub fn keep_logs(&mut self, why: &Keep, is_kept: impl Fn(&str) -> bool) {
         for (_, group) in self.log_groups.iter_mut().filter(|(name, _)| is_kept(name)) {
