@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use ebb_core::ports::blockers::{Course, Recorded};
 use ebb_core::ports::encrypted::{EncryptedData, Gap};
+use ebb_core::record::foreseen::Effect;
 use ebb_core::record::key_use::KeyUse;
 use ebb_core::record::leftovers::List;
 use ebb_core::stays::key_use::{Knowledge, if_going, judge};
@@ -67,7 +68,8 @@ async fn judged(data: &EncryptedData, ctx: &Context<'_>, bucket: &dyn Bucket) ->
     Ok(judge(data, &Knowledge { record: &record, assumed: &assumed, list: &list }))
 }
 
-/// By the stacks of `goesWith` and the plans in `afterPlans`. The inventory lacks the leftovers of such a plan.
+/// By the stacks of `goesWith` and the plans in `afterPlans`, unless its plan leaves a copy.
+/// The inventory lacks the leftovers of such a plan.
 async fn deleted_by_others(ctx: &Context<'_>, bucket: &dyn Bucket) -> Result<Vec<Recorded>> {
     let mut deleted = Vec::new();
     if !ctx.run.goes_with.is_empty() {
@@ -75,7 +77,13 @@ async fn deleted_by_others(ctx: &Context<'_>, bucket: &dyn Bucket) -> Result<Vec
         deleted.extend(recorded.iter().filter(|one| one.course == Course::GoesWithOther).cloned());
     }
     for plan in earlier_plans::read(bucket, ctx.run).await?.iter().filter(|plan| plan.run.region == ctx.run.region) {
-        deleted.extend(plan.resources.values().filter(|row| row.would_be_deleted()).filter_map(if_going));
+        for row in plan.resources.values().filter(|row| row.would_be_deleted()) {
+            if row.foreseen.effects.iter().any(Effect::saves) {
+                deleted.retain(|one| (&one.resource_type, &one.physical_id) != (&row.resource_type, &row.physical_id));
+            } else {
+                deleted.extend(if_going(row));
+            }
+        }
     }
     Ok(deleted)
 }

@@ -146,6 +146,22 @@ fn only_a_dry_run_assumes_that_another_stack_deletes_its_database() {
 }
 
 #[test]
+fn a_plan_shows_that_the_final_snapshot_of_an_earlier_plan_retains_the_key() {
+    for (policy, retained) in [("Delete", 0), ("Snapshot", 1)] {
+        let (mut story, key, database) = (Story::default(), key("Key"), database("Db").policy(policy));
+        story.deploy("Preview1", &[&key]);
+        story.deploy("Preview2", &[&database]);
+        story.encrypt_unrecorded(&database, &key);
+        let earlier = story.tear_down("Preview2", json!({"dryRun": true}))["plan"]["id"].clone();
+        let plan = story.tear_down(
+            "Preview1",
+            json!({"dryRun": true, "afterPlans": [format!("us-east-1/Preview2/{}", earlier.as_str().unwrap())]}),
+        );
+        story.check(plan["result"] == "DryRun" && plan["counts"]["retained"].as_u64().unwrap_or(0) == retained, policy);
+    }
+}
+
+#[test]
 fn the_old_key_stays_after_the_alias_of_another_stack_has_moved_and_the_new_one_if_new_data_can_get_it() {
     let by_default = json!({"ServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": "alias/shared"}});
     let uploads = bucket("Uploads").with("BucketEncryption", json!({"ServerSideEncryptionConfiguration": [by_default]}));
