@@ -109,11 +109,8 @@ async fn read_one(list: &'static List, cx: &Cx<'_>) -> Result<(&'static List, Ar
         match ended {
             Ok(Ok(())) => {}
             Ok(Err(error)) => listing.error = Some(error),
-            // One call that hangs is worth another try.
-            Err(_) if listing.pages == 0 => {
-                listing.error = Some(CallError { message: "no answer".into(), ..CallError::default() }.into())
-            }
-            Err(_) => listing.error = Some(too_long()),
+            // A slow answer is worth another try.
+            Err(_) => listing.error = Some(CallError { message: "no answer".into(), ..CallError::default() }.into()),
         }
         Ok(listing)
     };
