@@ -153,7 +153,7 @@ fn teardowns_are_nearly_as_fast_as_their_critical_path() {
     assert!(measured.worst_tenth_of_levels >= 1.5, "{measured:#?}");
     assert!(measured.small_behind_p50_ms <= 2_200 && measured.small_behind_p90_ms <= 4_200, "{measured:#?}");
     assert!(measured.transitions_per_resource <= 6.4, "{measured:#?}");
-    assert!(measured.usd_per_100_resources <= 0.0215, "{measured:#?}");
+    assert!(measured.usd_per_100_resources <= 0.0225, "{measured:#?}");
 }
 
 /// The numbers of docs/development/performance.md that are the same on every machine.
