@@ -70,7 +70,7 @@ def api_with_logs(stack: seed.StackBuilder) -> str:
 
 def test_what_a_teardown_leaves_is_listed_until_an_operator_dismisses_it() -> None:
     """With the app's own rights."""
-    with Emulator(iam=True, strict=False) as emulator:
+    with Emulator(iam=True) as emulator:
         app, stack = App.with_its_own_rights(emulator), seed.StackBuilder(emulator, "Shop")
         seed.table(stack, "Orders", deletionPolicy="Retain")
         stack.rows["Orders"]["properties"] |= {"Tags": [{"Key": "owner", "Value": "ana"}], "Note": "hunter2"}

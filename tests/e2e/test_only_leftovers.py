@@ -74,7 +74,7 @@ def test_the_command_lists_dismisses_and_deletes(app, ebb):
 
 def test_what_someone_else_has_in_aws_stays_until_they_let_it_go():
     """With the app's own rights, and through the dashboard."""
-    with Emulator(iam=True, strict=False) as emulator:
+    with Emulator(iam=True) as emulator:
         app, client = App.with_its_own_rights(emulator, AllowDeleteRetained="Shop-*"), emulator.client
         before, life = in_aws(app), ended(app, "Shop-1")
         snapshot, group = snapshot_of(life), life.id("WorkerLogGroup")
