@@ -78,6 +78,9 @@ def differences(then, now, path="", name="") -> Iterator[str]:
 def means_the_same(name, then, now):
     if type(then) is not type(now):
         return False
+    if name == "command" and str(then).startswith("aws kms cancel-key-deletion ") and "&&" not in then:
+        # Alone, that command leaves the key disabled.
+        then = f"{then} && {then.replace('cancel-key-deletion', 'enable-key')}"
     if name == "waves":
         return now >= then  # A release may add a wave of checks.
     if name in SENTENCES | MEASURED | AT_LEAST_ONE:
