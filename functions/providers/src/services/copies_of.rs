@@ -90,7 +90,7 @@ async fn may_need_its_key(copies: &[FoundCopy], r: &Resource, counted: Counted, 
 /// DynamoDB and RDS do not promise to list what AWS Backup has made. The other services show it among their own.
 /// <https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_ListBackups.html>
 /// <https://docs.aws.amazon.com/AmazonRDS/latest/APIReference/API_DescribeDBSnapshots.html>
-#[cfg_attr(not(feature = "all-services"), expect(unused_variables, clippy::unused_async, reason = "that build lacks AWS Backup"))]
+#[cfg_attr(not(feature = "all-services"), expect(unused_variables, reason = "that build lacks AWS Backup"))]
 pub(super) async fn recovery_points(r: &Resource, cx: &Cx<'_>) -> Result<Vec<FoundCopy>> {
     match r.resource_type.split("::").nth(1) {
         #[cfg(feature = "all-services")]
