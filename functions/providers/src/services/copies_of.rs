@@ -1,5 +1,5 @@
-//! Reads whether AWS has a snapshot or a backup of a resource, whoever has made it. Such a copy needs the resource's key, which can be
-//! in another stack or region.
+//! Reads whether AWS has a snapshot or a backup of a resource, also one that Ebb has not made. Such a copy needs the resource's
+//! key, which can be in another stack or region.
 
 use aws_sdk_ec2::types::Filter;
 

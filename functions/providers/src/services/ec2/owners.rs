@@ -322,7 +322,7 @@ impl<'a, 'p> Owners<'a, 'p> {
         })
     }
 
-    /// Nobody but its service can terminate a managed instance, so one that may be the stack's gets more time than [`GRACE`].
+    /// Only its service can terminate a managed instance. If the stack may have launched it, Ebb waits longer than [`GRACE`].
     fn may_be_ended_by_its_service(&self, instance: &Instance) -> bool {
         interfaces::is_managed(instance.operator())
             && !has_recorded_maker(&pairs(instance.tags()), self.recorded)
