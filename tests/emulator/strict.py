@@ -59,6 +59,7 @@ def main() -> None:
     _restore_casing()
     _name_lambda_errors()
     _name_executions()
+    _begin_as_running()
     _abort_what_is_stopped()
     strict_paths.apply(tasks_url)
     strict_redrives.apply()
@@ -192,6 +193,20 @@ def _name_executions() -> None:
         return start(self, state_machine_arn, name or str(uuid.uuid4()), *rest, **more)
 
     StepFunctionsParserBackend.start_execution = start_execution
+
+
+def _begin_as_running() -> None:
+    """Give a new execution its status at once. Moto lists it before it starts it, and would fail to answer in between."""
+    from moto.stepfunctions.parser.api import ExecutionStatus
+    from moto.stepfunctions.parser.backend.execution import Execution
+
+    create = Execution.__init__
+
+    def running(self: Any, *arguments: Any, **more: Any) -> None:
+        create(self, *arguments, **more)
+        self.exec_status = ExecutionStatus.RUNNING
+
+    Execution.__init__ = running
 
 
 def _abort_what_is_stopped() -> None:
