@@ -48,6 +48,18 @@ def test_only_the_log_role_that_api_gateway_uses_stays(app):
     assert stacks[2].client("apigateway").get_account()["cloudwatchRoleArn"] == stacks[2].arn("LogRole")
     assert (sweep["counts"]["deleted"], sweep["counts"]["unchanged"]) == (2, 1)
 
+    def lists():
+        return app.emulator.direct_client("s3").list_objects_v2(Bucket=STATE_BUCKET, Prefix="ebb/leftovers/cdkd/Api-").get("Contents", [])
+
+    (left,) = lists()
+    entries = json.load(app.emulator.direct_client("s3").get_object(Bucket=STATE_BUCKET, Key=left["Key"])["Body"])["entries"]
+    assert [entry.get("stuck") for entry in entries] == [None, None]
+    iam, role = stacks[2].client("iam"), stacks[2].physical("LogRole")
+    for policy in iam.list_attached_role_policies(RoleName=role)["AttachedPolicies"]:
+        iam.detach_role_policy(RoleName=role, PolicyArn=policy["PolicyArn"])
+    iam.delete_role(RoleName=role)
+    assert outcome(app.tear_down("Api-3", **ALL)) == DONE and lists() == []
+
 
 def test_a_plan_shows_that_a_setting_in_force_is_removed(app):
     earlier, later = with_log_role(app, "Logs-1", "Delete"), with_log_role(app, "Logs-2", "Delete")

@@ -123,7 +123,7 @@ fn made_by_aws(record: &RunRecord) -> Vec<Leftover> {
         id: text::display(&group.of),
         resource_type: LOG_GROUP.into(),
         physical_id: text::display(name),
-        what: "another stack records or uses this log group, so it stays".into(),
+        what: "another stack records this log group, so it stays".into(),
         command: None,
     });
     listed.chain(of_others).collect()

@@ -37,7 +37,7 @@ pub(crate) async fn note(
         unread.retain(|state| !(state.listed.legacy && states.contains_key(state.listed.stack.as_str())));
         traces.keep_logs_of_others(&named_logs(&unread), &at.run.region);
         match list {
-            Ok(list) => traces.keep_logs(&Keep::Earlier, |name| list.retained_logs.contains(name)),
+            Ok(list) => traces.keep_earlier_logs(&list),
             Err(LeftoversError::Bucket(error)) if RunError::from(error.clone()).run_result == RunResult::Error => {
                 return Err(error.into());
             }

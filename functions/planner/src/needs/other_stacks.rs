@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ebb_core::record::leftovers::{List, Lives};
+use ebb_core::record::leftovers::{Entry, List, Lives};
 use ebb_core::record::mark::Holder;
 use ebb_core::stays::marks::needs_inside;
 use ebb_core::stays::neighbours::Outside;
@@ -81,6 +81,8 @@ pub(crate) async fn find(at: Neighbourhood<'_>, record: &RunRecord, graph: &Grap
     for (node, holder) in needs_inside(record, graph) {
         needs.extend(mark(at, record, &at.run.key(), node, vec![holder]));
     }
+    // The delete of a zone takes validation records with it.
+    needs.retain(|need| !record.traces.listed.entries.get(&need.id).is_some_and(Entry::is_validation_record));
     Ok(needs)
 }
 

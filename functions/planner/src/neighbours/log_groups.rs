@@ -5,12 +5,15 @@ use ebb_core::record::leftovers::{LOG_GROUP, NamedLogs};
 use ebb_core::stays::neighbours::{Need, Verdict};
 use ebb_store::{Content, IndexedState};
 
-/// The log groups with default names that these states record or use.
+/// The log groups that these states record, use or write to.
 pub(crate) fn named_logs<'a>(states: impl IntoIterator<Item = &'a IndexedState>) -> NamedLogs {
     let mut named = NamedLogs::default();
     for state in states {
         match &state.content {
-            Content::Summary(entry) => named.add(&entry.summary.log_groups),
+            Content::Summary(entry) => {
+                named.add(&entry.summary.log_groups);
+                named.add_ties(&entry.summary.log_ties);
+            }
             Content::Unparsed(body) => named.add_text(&String::from_utf8_lossy(body)),
             Content::Streamed(outline) => named.add_all(&outline.log_groups),
             Content::Withheld(_) => {}

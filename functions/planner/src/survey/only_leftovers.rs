@@ -2,6 +2,8 @@
 //! and their saved rows.
 //! [`Choice`] decides. All later steps are those of any teardown.
 
+mod endings;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -142,9 +144,10 @@ async fn choice_with_rows(at: Neighbourhood<'_>, list: &List, state_key: Option<
     Ok((choice, lives))
 }
 
-async fn judged(at: Neighbourhood<'_>, choice: Choice, lives: Lives, states: &AllStates) -> Result<Survey> {
+async fn judged(at: Neighbourhood<'_>, mut choice: Choice, lives: Lives, states: &AllStates) -> Result<Survey> {
     let graph = graph(&choice.listed, &lives, at.run)?;
-    let found = at.judge(states.clone(), graph.nodes(), &Default::default(), &Inside::new()).await?;
+    let mut found = at.judge(states.clone(), graph.nodes(), &Default::default(), &Inside::new()).await?;
+    endings::note(at.run, &mut choice, &mut found, states);
     Ok(Survey { found, choice: Some(choice), lives, ..Survey::of(graph) })
 }
 

@@ -295,13 +295,22 @@ async fn a_neighbour_that_goes_during_the_run_leaves_the_resource_in_the_state()
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_log_group_that_the_plan_left_to_another_stack_refuses() {
+async fn a_log_group_that_the_plan_left_to_another_stack_is_listed_and_the_stack_goes() {
     let (fixture, options) = (Fixture::new(), json!({"deleteLogs": true}));
     deploy(&fixture, "S", json!({"Api": plain("AWS::Lambda::Function", "api")}));
-    deploy(&fixture, "Other", json!({"Logs": plain("AWS::Logs::LogGroup", "/aws/lambda/api")}));
+    deploy(
+        &fixture,
+        "Other",
+        json!({"Board": row("AWS::CloudWatch::Dashboard", "board", json!({"DashboardBody": "SOURCE '/aws/lambda/api'"}), &[])}),
+    );
     let plan = dry_run(&fixture, options.clone(), World::default()).await;
     fixture.bucket.memory.raw_delete(&format!("cdkd/Other/{REGION}/state.json"));
-    assert_refused(&bound(&fixture, &plan, options.clone(), World::default()).await, Refusal::BeyondPlan, "/aws/lambda/api");
+    let record = bound(&fixture, &plan, options.clone(), World::default()).await;
+    assert_eq!(deleted(&record), ["Api"]);
+    assert!(record.traces.log_deletes.is_empty());
+    assert!(fixture.object(&record.run.key().leftovers()).unwrap().contains("the plan does not delete it"));
+
+    deploy(&fixture, "S", json!({"Api": plain("AWS::Lambda::Function", "api")}));
     let plan = dry_run(&fixture, options.clone(), World::default()).await;
     let record = bound(&fixture, &plan, options, World::default()).await;
     assert_eq!(Vec::from_iter(record.traces.log_deletes.values().map(|row| row.status)), [Status::Deleted]);

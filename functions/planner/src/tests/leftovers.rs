@@ -194,11 +194,11 @@ async fn a_log_retention_keeps_its_group_after_an_earlier_run_has_deleted_it() {
     assert_eq!(tear_down(&fixture, "1", json!({}), &[("Fn", TaskOutcome::Failed)]).await.output["result"], "Partial");
     assert!(listed(&fixture).is_empty());
     assert_eq!(tear_down(&fixture, "2", json!({"deleteLogs": true}), &[]).await.waves, [["S/Fn"]]);
-    assert_eq!(listed(&fixture), [format!("{GROUP}: a resource that an earlier teardown removed from the state retains it")]);
+    assert_eq!(listed(&fixture), [format!("{GROUP}: an earlier deployment has retained it")]);
 
-    // The next life of the stack has no such resource.
+    // The next life of the stack has no such resource, but the group still has the logs of the first.
     put_state(&fixture, "S", "us-east-1", json!({"Fn": function()}));
-    assert_eq!(tear_down(&fixture, "3", json!({"deleteLogs": true}), &[]).await.waves, [["S/Fn"], [DELETE]]);
+    assert_eq!(tear_down(&fixture, "3", json!({"deleteLogs": true}), &[]).await.waves, [["S/Fn"]]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -8,6 +8,9 @@ use serde_json::{Value, json};
 use super::scene::{REGION, TABLE, deploy, row, tear_down};
 use crate::testing::{Fixture, Segment, run};
 
+mod endings;
+mod log_groups;
+
 const LIST: &str = "ebb/leftovers/cdkd/S/us-east-1.json";
 const RETAINED: &str = "cdkd/S/us-east-1/retained.json";
 const KEYS: [&str; 2] = ["11111111-1111-1111-1111-111111111111", "22222222-2222-2222-2222-222222222222"];
@@ -375,7 +378,7 @@ async fn a_log_retention_stays_in_the_state_if_the_list_cannot_be_written() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_group_that_a_log_retention_has_kept_is_never_deleted_also_after_a_later_life_without_it() {
+async fn a_group_that_a_log_retention_has_kept_needs_delete_retained_also_after_a_later_life_without_it() {
     let fixture = fixture();
     let token = "arn:aws:lambda:us-east-1:123456789012:function:h";
     let retention = row(
@@ -387,8 +390,15 @@ async fn a_group_that_a_log_retention_has_kept_is_never_deleted_also_after_a_lat
     let function = row("AWS::Lambda::Function", "api", json!({}), &[]);
     live_once(&fixture, json!({"Fn": function, "Retention": retention})).await;
     live_once(&fixture, json!({"Fn": function})).await;
-    assert!(tidy(&fixture, all()).await.waves.is_empty());
+    assert!(tidy(&fixture, json!({"onlyLeftovers": true, "deleteData": true})).await.waves.is_empty());
     assert_eq!(listed(&fixture), ["/aws/lambda/api sparedLogs"]);
+    assert_eq!(tidy(&fixture, all()).await.deleted(), ["/aws/lambda/api"]);
+
+    // The entry of an earlier release still needs a confirmation.
+    live_once(&fixture, json!({"Fn": function, "Retention": retention})).await;
+    edit_list(&fixture, "/aws/lambda/api", json!({"isOnlyRetained": false}));
+    live_once(&fixture, json!({"Fn": function, "Retention": retention})).await;
+    assert!(tidy(&fixture, all()).await.waves.is_empty());
 }
 
 #[tokio::test(start_paused = true)]

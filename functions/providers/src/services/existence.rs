@@ -52,6 +52,9 @@ async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
     let id = unmasked_id(r)?;
     same_region(id, cx)?;
     match r.resource_type.as_str() {
+        "AWS::ApiGateway::Account" if super::leftovers::is_leftover(r) => {
+            Ok(poll(r, cx).await? && may_have_log_role(r, cx).await)
+        }
         "AWS::EC2::EIP" => super::ec2::address::exists(r, cx).await,
         "AWS::EC2::InternetGateway" => found(cx.aws.ec2().describe_internet_gateways().internet_gateway_ids(id).send().await),
         "AWS::EC2::NetworkAcl" => found(cx.aws.ec2().describe_network_acls().network_acl_ids(id).send().await),
@@ -111,6 +114,15 @@ async fn by_service(r: &Resource, cx: &Cx<'_>) -> Result<bool> {
         },
         _ => poll(r, cx).await,
     }
+}
+
+/// Without its role, nothing is left of API Gateway's setting but an ARN.
+async fn may_have_log_role(r: &Resource, cx: &Cx<'_>) -> bool {
+    let arn = r.properties.get("CloudWatchRoleArn").and_then(Value::as_str).and_then(Arn::parse);
+    let own = arn.filter(|arn| arn.account == cx.run.account);
+    let Some((_, name)) = own.and_then(|arn| arn.resource.rsplit_once('/')) else { return true };
+    let role = cx.aws.iam().get_role().role_name(name).send().await.ignore(&["NoSuchEntity"]);
+    !matches!(role, Ok(None))
 }
 
 fn found<T>(answer: Result<T, impl Into<ProviderError>>) -> Result<bool> {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Facts, LeftBy, Notes, SavedRow};
+use super::{Facts, LOG_GROUP, LeftBy, Notes, SavedRow};
 use crate::Millis;
 use crate::base::text;
 use crate::cdkd::id_case::is_same_id;
@@ -140,13 +140,21 @@ impl Entry {
         let is_stricter = match self.cause {
             Some(LeftBy::RetainResources) => true,
             Some(LeftBy::SparedLogs) => new.cause == Some(LeftBy::MadeByAws),
-            Some(LeftBy::DeletionPolicy) => new.kind == Kind::LogGroup,
-            _ => false,
+            _ => self.retains_log_group() && new.kind == Kind::LogGroup,
         };
+        if self.cause == Some(LeftBy::SparedLogs) {
+            new.facts.is_only_retained = self.facts.is_only_retained && (is_stricter || new.facts.is_only_retained);
+        }
         if self.cause == Some(LeftBy::RetainResources) {
             new.note_request();
         }
         if is_stricter { Entry { cause: self.cause, why: self.why.clone(), ..new } } else { new }
+    }
+
+    /// Whether it is a log group that a deployment has retained, or may have. A later writer does not change that.
+    pub(crate) fn retains_log_group(&self) -> bool {
+        self.resource_type == LOG_GROUP
+            && matches!(self.cause, None | Some(LeftBy::DeletionPolicy | LeftBy::SparedLogs | LeftBy::Orphan | LeftBy::Unknown))
     }
 
     /// Whether it is an orphan with data and without a row. Nothing tells which key encrypts it, so it needs all keys of its life.

@@ -65,6 +65,10 @@ pub struct Facts {
     /// For an orphan, or a log group that `deleteLogs` spares: whether `confirmResources` deletes it. Earlier releases promised
     /// that nothing deletes these, and their entries do not have this.
     pub confirmable: bool,
+    /// For a log group that `deleteLogs` spares: whether it is a writer's own, and only a template has retained it. Then
+    /// `deleteRetained` deletes it, too. The entries of earlier releases do not have this.
+    #[doc(hidden)]
+    pub is_only_retained: bool,
     /// Whether no state recorded it at its teardown, which has found it in the stack's history.
     #[doc(hidden)]
     pub was_candidate: bool,

@@ -8,6 +8,7 @@ pub(super) struct LeftLog<'a> {
     /// `stack/LogicalId`.
     pub(super) writer: &'a str,
     pub(super) cause: LeftBy,
+    pub(super) is_only_retained: bool,
     /// For people.
     pub(super) why: String,
 }
@@ -16,13 +17,14 @@ pub(super) fn of(record: &RunRecord) -> impl Iterator<Item = LeftLog<'_>> {
     let groups = record.traces.log_groups.iter().filter_map(|(name, group)| {
         let why = why_left(record, name, group)?;
         let cause = if group.is_spared(record) { LeftBy::SparedLogs } else { LeftBy::MadeByAws };
-        Some(LeftLog { name, writer: &group.of, cause, why })
+        Some(LeftLog { name, writer: &group.of, cause, is_only_retained: group.is_only_retained(record), why })
     });
     let of_earlier_release = record.traces.own_log_groups.iter().filter(|(_, writer)| is_let_go(record, writer));
     groups.chain(of_earlier_release.map(|(name, writer)| LeftLog {
         name,
         writer,
         cause: LeftBy::SparedLogs,
+        is_only_retained: false,
         why: "AWS made it for the logs of its resource, and does not delete it with the resource".to_owned(),
     }))
 }
@@ -38,9 +40,10 @@ fn why_left(record: &RunRecord, name: &str, group: &LogGroup) -> Option<String> 
     }
     match (record.traces.log_deletes.get(&LogGroup::task_id(&record.run, name)), group.fate(record)) {
         (_, LogFate::None) if is_let_go(record, &group.of) => match group.kept {
-            Some(Keep::Recorded(_)) => None,
+            Some(Keep::Recorded(_) | Keep::OtherStack) => None,
             // Its writer is a leftover, and no later run would know what has retained the group.
-            Some(Keep::LogRetention(_) | Keep::Earlier) => Some("a Custom::LogRetention has retained it".to_owned()),
+            Some(Keep::LogRetention(_) | Keep::RetainedElsewhere) => Some("a Custom::LogRetention has retained it".to_owned()),
+            Some(Keep::Earlier) => Some("an earlier deployment has retained it".to_owned()),
             _ => group.contents.why_spared().filter(|_| group.expected).map(str::to_owned),
         },
         (_, LogFate::None | LogFate::OtherStack) => None,

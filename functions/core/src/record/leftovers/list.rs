@@ -75,6 +75,7 @@ impl List {
             let mut new = Entry { owner: new.owner.clone().or_else(|| last_owner.clone()), ..new.clone() };
             // A run without `deleteLogs` does not read the list before its end.
             if new.kind == Kind::LogGroup && self.retained_logs.contains(&new.physical_id) {
+                new.facts.is_only_retained |= new.cause == Some(LeftBy::MadeByAws);
                 new.cause = Some(LeftBy::SparedLogs);
             }
             match self.entries.iter_mut().find(|old| old.is_same(&new)) {

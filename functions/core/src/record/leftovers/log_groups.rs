@@ -41,14 +41,21 @@ pub enum Keep {
     Recorded(String),
     /// This `Custom::LogRetention` retains it.
     LogRetention(String),
-    /// A resource retains it that an earlier run has removed from the state.
+    /// A resource has retained it that the state does not have any more.
     Earlier,
+    /// Another state records it.
     OtherStack,
     DenyTypes,
     /// Someone has dismissed it, or has named it in `retainResources`.
     Marked,
     /// Ebb could not read whether something retains it.
     Unknown,
+    /// A `Custom::LogRetention` of another stack retains it.
+    RetainedElsewhere,
+    /// Another state has its name, for example in the query of a dashboard.
+    UsedElsewhere,
+    /// The plan of a bound run does not delete it.
+    NotPlanned,
 }
 
 /// What a run does with a log group.
@@ -56,7 +63,7 @@ pub enum Keep {
 pub enum LogFate {
     /// Nothing: its resource is not deleted, or the group is itself a resource of the run.
     None,
-    /// Another stack records or uses it.
+    /// Another state records it, so no list needs it.
     OtherStack,
     Stays(String),
     Delete,
@@ -127,10 +134,13 @@ impl LogGroup {
         }
         match (&self.kept, self.used_by.iter().find(|id| !goes(id))) {
             (Some(Keep::Recorded(_)), _) => LogFate::None,
-            _ if self.contents != LogContents::Own => stays(self.contents.why_spared().unwrap_or_default()),
             (Some(Keep::OtherStack), _) => LogFate::OtherStack,
+            _ if self.contents != LogContents::Own => stays(self.contents.why_spared().unwrap_or_default()),
+            (Some(Keep::RetainedElsewhere), _) => stays("a Custom::LogRetention of another stack retains it"),
+            (Some(Keep::UsedElsewhere), _) => stays("another stack uses it"),
+            (Some(Keep::NotPlanned), _) => stays("the plan does not delete it"),
             (Some(Keep::LogRetention(by)), _) => stays(&format!("{by} retains it")),
-            (Some(Keep::Earlier), _) => stays("a resource that an earlier teardown removed from the state retains it"),
+            (Some(Keep::Earlier), _) => stays("an earlier deployment has retained it"),
             (Some(Keep::DenyTypes), _) => stays("the parameter DenyTypes does not let Ebb delete log groups"),
             (Some(Keep::Marked), _) => stays("someone has dismissed it, or has named it in retainResources"),
             (Some(Keep::Unknown), _) => stays("Ebb could not read whether another resource retains it"),
@@ -149,11 +159,17 @@ impl LogGroup {
     pub(super) fn is_spared(&self, record: &RunRecord) -> bool {
         let stays = |id: &String| record.resources.get(id).is_none_or(|row| row.status != Status::Deleted);
         let is_retained = match &self.kept {
-            None | Some(Keep::DenyTypes | Keep::Marked) => false,
+            None | Some(Keep::DenyTypes | Keep::Marked | Keep::UsedElsewhere | Keep::NotPlanned) => false,
             Some(Keep::Recorded(by)) => stays(by),
-            Some(Keep::LogRetention(_) | Keep::Earlier | Keep::OtherStack | Keep::Unknown) => true,
+            Some(Keep::LogRetention(_) | Keep::Earlier | Keep::RetainedElsewhere | Keep::OtherStack | Keep::Unknown) => true,
         };
         self.contents != LogContents::Own || is_retained || self.used_by.iter().any(stays)
+    }
+
+    /// Whether it is a writer's own group, and is spared only because a template has retained it.
+    pub(super) fn is_only_retained(&self, record: &RunRecord) -> bool {
+        let is_retained = matches!(self.kept, Some(Keep::LogRetention(_) | Keep::Earlier | Keep::RetainedElsewhere));
+        is_retained && self.contents == LogContents::Own && self.used_by.iter().all(|id| goes(record, id))
     }
 
     /// Whether the run has deleted this group, which is named `name`: as one of its resources, or for `deleteLogs`.

@@ -4,6 +4,7 @@
 
 mod blockers;
 mod candidate;
+mod endings;
 mod entry;
 mod facts;
 mod fixed_names;
@@ -40,6 +41,7 @@ pub(crate) use lives::orphan_key;
 #[doc(hidden)]
 pub use lives::{Life, Lives, SavedRow};
 pub use log_groups::{Keep, LogFate, LogGroup};
+pub(crate) use named_logs::log_ties;
 pub use named_logs::{NamedLogs, log_hashes};
 #[doc(hidden)]
 pub use notes::{KeptByAws, Notes, Stuck};

@@ -117,7 +117,7 @@ impl Entry {
     #[doc(hidden)]
     pub fn stuck(&self) -> Option<&Stuck> {
         let is_chosen = self.dismissed || self.cause == Some(LeftBy::RetainResources);
-        self.notes.stuck.as_ref().filter(|_| !is_chosen && self.notes.used_by.is_empty())
+        self.notes.stuck.as_ref().filter(|_| !is_chosen && self.notes.used_by.is_empty() && !self.is_routine())
     }
 }
 

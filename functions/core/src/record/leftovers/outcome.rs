@@ -62,7 +62,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
     let listed = &record.traces.listed;
     // A part stays with its whole, which needs attention in its place.
     let has_whole = listed.wholes.get(id).is_some_and(|whole| !record.is_leftover_gone(&whole.id));
-    if row.needs_outside || has_whole || entry.dismissed {
+    if row.needs_outside || has_whole || entry.dismissed || entry.is_routine() {
         return None;
     }
     let way_out = match (refusal(row), row.reason.as_ref()?.code()?) {
@@ -78,7 +78,7 @@ fn stuck(record: &RunRecord, id: &str, row: &ResourceRecord, entry: &Entry) -> O
         (None, Code::StillNeeded) if listed.unasked.contains(id) => Some(CONFIRM),
         (None, Code::NotChecked) => None,
         // No sweep deletes such a log group, so it would stay for ever. Many that Ebb lists have never existed.
-        (None, _) if entry.cause == Some(LeftBy::SparedLogs) => {
+        (None, _) if entry.cause == Some(LeftBy::SparedLogs) && !entry.facts.is_only_retained => {
             Some((entry.facts.confirmable && row.existence == Some(Existence::Exists)).then_some(CONFIRM)?)
         }
         // No command would delete it before the data that needs it is gone.

@@ -177,6 +177,7 @@ impl Entry {
             _ if self.dismissed && self.is_begun_create() => never(Code::RetainedByRequest, "someone has dismissed it"),
             _ if self.dismissed => requested("someone has dismissed it"),
             Some(LeftBy::RetainResources) => requested("retainResources has named it"),
+            Some(LeftBy::SparedLogs) if self.facts.is_only_retained => None,
             Some(LeftBy::SparedLogs) if self.facts.confirmable => {
                 Some(Bar::new(Code::Retained, format!("{ONLY_IF_CONFIRMED}: deleteLogs spares it")))
             }
@@ -241,6 +242,7 @@ impl Entry {
         match self.usual_cause()? {
             LeftBy::NeededByData | LeftBy::NeededByStack => Some("deleteData"),
             LeftBy::DeletionPolicy | LeftBy::FinalSnapshot | LeftBy::Backups => Some("deleteRetained"),
+            LeftBy::SparedLogs if self.facts.is_only_retained => Some("deleteRetained"),
             _ => None,
         }
     }

@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::fixed_names::blocks_deployment;
-use super::{Candidate, Facts, Keep, Listed, LogGroup, NamedLogs};
+use super::named_logs::LogTie;
+use super::{Candidate, Facts, Keep, LOG_GROUP, List, Listed, LogGroup, NamedLogs};
 use crate::base::json::is_default;
 use crate::base::text;
 use crate::cdkd::owner::{only_owner, owners_of};
@@ -135,7 +136,24 @@ impl Traces {
     }
 
     pub fn keep_logs_of_others(&mut self, others: &NamedLogs, region: &str) {
-        self.keep_logs(&Keep::OtherStack, |name| others.contains(name, region));
+        self.keep_logs(&Keep::OtherStack, |name| others.has_tie(LogTie::Records, name, region));
+        self.keep_logs(&Keep::RetainedElsewhere, |name| others.has_tie(LogTie::Retains, name, region));
+        self.keep_logs(&Keep::UsedElsewhere, |name| others.contains(name, region));
+    }
+
+    /// Retains the groups that an earlier deployment has retained, as the stack's list or its history says.
+    #[doc(hidden)]
+    pub fn keep_earlier_logs(&mut self, list: &List) {
+        let mut retained = list.retained_logs.clone();
+        for entry in list.entries.iter().filter(|entry| entry.retains_log_group()) {
+            retained.insert(entry.physical_id.clone());
+        }
+        for candidate in &self.candidates {
+            if candidate.resource_type == LOG_GROUP && candidate.has_entry() {
+                retained.insert(candidate.physical_id.clone());
+            }
+        }
+        self.keep_logs(&Keep::Earlier, |name| retained.contains(name));
     }
 }
 

@@ -289,9 +289,9 @@ fn copy(record: &RunRecord, id: &str, row: &ResourceRecord) -> Option<Entry> {
 }
 
 fn log_groups(record: &RunRecord) -> impl Iterator<Item = Entry> {
-    left_logs::of(record).map(|LeftLog { name, writer, cause, why }| Entry {
-        unverified: true,
-        cause: Some(cause),
-        ..entry(record, Kind::LogGroup, writer, LOG_GROUP, name, &why)
+    left_logs::of(record).map(|LeftLog { name, writer, cause, is_only_retained, why }| {
+        let mut left = entry(record, Kind::LogGroup, writer, LOG_GROUP, name, &why);
+        left.facts.is_only_retained = is_only_retained;
+        Entry { unverified: true, cause: Some(cause), ..left }
     })
 }

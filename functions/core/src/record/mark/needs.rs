@@ -234,6 +234,14 @@ impl Holder {
         let itself = || self.compare(&Known::of_entry(entry, &list.region));
         match self.kind {
             _ if entry.kind == Kind::PendingDeletion || self.is_for_other_copies() => Sameness::Different,
+            // A nested stack has no identity in AWS. Its place in its parent tells which one it is.
+            kind if !kind.is_choice()
+                && is_of_list
+                && self.resource_type == entry.resource_type
+                && entry.nested_stack().is_some() =>
+            {
+                Sameness::Same
+            }
             HolderKind::Resource | HolderKind::Dependent => itself(),
             HolderKind::Lasting if is_of_list && entry.is_copy() => self.compare_copy(entry),
             // Only a row tells what the delete of the resource itself leaves.
@@ -314,6 +322,8 @@ impl Holder {
         let rows = match self.kind {
             HolderKind::Request | HolderKind::Dismissal => None,
             HolderKind::Dependent if listed.is_empty() => itself(),
+            // Earlier releases have marked the zone of a validation record.
+            HolderKind::Dependent if listed.iter().all(|entry| entry.is_validation_record()) => Some(Vec::new()),
             HolderKind::Dependent => of_entries(),
             HolderKind::Resource if !self.leaves_copies() => itself().or_else(|| of_entries().filter(|rows| !rows.is_empty())),
             HolderKind::Lasting if !self.replicas.is_empty() => {

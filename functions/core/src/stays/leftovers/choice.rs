@@ -12,7 +12,7 @@ use crate::base::page;
 use crate::cdkd::keys::needed_key;
 use crate::cdkd::state::RetainedFile;
 use crate::record::Existence;
-use crate::record::leftovers::{Bar, Entry, Kind, List, Listed, Lives, ONLY_IF_CONFIRMED};
+use crate::record::leftovers::{Bar, Entry, Kind, LeftBy, List, Listed, Lives, ONLY_IF_CONFIRMED};
 use crate::record::mark::{Gone, Holder};
 use crate::record::same::{Known, Sameness};
 use crate::stays::marks::Marked;
@@ -185,6 +185,14 @@ impl Choice {
                     bars.push((id.clone(), Bar::new(Code::RetainedByRequest, why)));
                 } else if entry.left_state_at() < other.left_state_at() && !(is_from_events && entry.row_name().is_some()) {
                     bars.push((id.clone(), Bar::new(Code::StillNeeded, format!("{place} has left it again later"))));
+                } else if entry.cause == Some(LeftBy::MadeByAws)
+                    && other.retains_log_group()
+                    && !lifts_retention(run, entry, other)
+                {
+                    bars.push((
+                        id.clone(),
+                        Bar::new(Code::Retained, format!("{place} has retained it. With confirmResources, Ebb deletes it")),
+                    ));
                 }
             }
         }
@@ -212,6 +220,10 @@ impl Choice {
             _ = row.change(Status::Retained, record.at);
             (row.reason, row.message) = (Some(bar.code.into()), Some(bar.why));
             row.existence = (entry.can_be_asked() || entry.probe().is_some()).then_some(Existence::NotAsked);
+            if bar.code == Code::RecordGone {
+                row.existence = Some(Existence::Gone);
+                row.already = true;
+            }
             if row.physical_id.is_empty() {
                 row.physical_id.clone_from(&entry.physical_id);
             }
@@ -225,6 +237,11 @@ impl Choice {
         record.traces.facts.extend(with_copies.map(|(id, entry)| (id.clone(), entry.facts.clone())));
         record.traces.listed = self.listed;
     }
+}
+
+/// Whether the request may delete the log group `entry`, which another stack has `retained` before.
+fn lifts_retention(run: &Run, entry: &Entry, retained: &Entry) -> bool {
+    entry.is_confirmed_by(run) || retained.never().is_none() && retained.missing_option(run).is_none()
 }
 
 /// What other entries call it in `needs`.

@@ -33,6 +33,7 @@ pub fn warn_of_overridden(record: &mut RunRecord, graph: &Graph, node: &Node, ho
     let reasons = text::first(&reasons.into_iter().collect::<Vec<_>>(), NAMED, "; ");
     let path = record.resources.get(&node.id).and_then(|row| row.construct_path.as_deref());
     let name = label::resource(&run.stack, &node.id, path);
-    let warning = format!("confirmResources lets Ebb delete {name}, although its mark says that it is still needed: {reasons}");
+    // Another rule can still retain it, so this does not promise its delete.
+    let warning = format!("confirmResources overrides the mark of {name}, which says that it is still needed: {reasons}");
     record.warn(if is_of_data { WarningKind::LostData } else { WarningKind::OtherStack }, &warning);
 }

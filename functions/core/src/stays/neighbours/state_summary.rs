@@ -17,7 +17,7 @@ use crate::cdkd::owner::{only_owner, owners_of};
 use crate::cdkd::state::{Import, NewerSchema};
 use crate::cdkd::tag_values::TagValues;
 use crate::cdkd::unfinished;
-use crate::record::leftovers::log_hashes;
+use crate::record::leftovers::{log_hashes, log_ties};
 use crate::stays::guardrails::ProtectTags;
 use crate::stays::rule::references::{IdentifierIndex, words_in};
 use crate::{Millis, Row, StateDoc};
@@ -73,6 +73,9 @@ pub struct StateSummary {
     pub uses: Vec<Hash>,
     /// The log groups with AWS's default names that it records or uses.
     pub log_groups: BTreeSet<Hash>,
+    /// Digests of the log groups that it records, retains or writes to.
+    #[doc(hidden)]
+    pub log_ties: BTreeSet<u64>,
 }
 
 #[serde_with::apply(_ => #[serde(skip_serializing_if = "is_default")])]
@@ -96,6 +99,7 @@ impl StateSummary {
         let (mut recorded, mut identifiers, mut entries) = (HashSet::new(), IdentifierIndex::default(), Vec::new());
         let (mut owners, mut log_groups) = (BTreeSet::new(), Vec::new());
         let (mut types, mut stores) = (BTreeSet::new(), Vec::new());
+        let mut ties_to_logs = BTreeSet::new();
         let tags = StateSummary::read_tags(doc, |row| {
             recorded.extend(identities(row, region).iter().map(|identity| identity.hash()));
             let target = identifiers.add(row, region);
@@ -104,6 +108,7 @@ impl StateSummary {
             owners.extend(owners_of(row));
             types.insert(row.shown_type());
             log_groups.extend(log_hashes(row, region));
+            ties_to_logs.extend(log_ties(row, region));
         });
         let mut summary = StateSummary {
             region: doc.region.text().map(str::to_owned),
@@ -119,6 +124,7 @@ impl StateSummary {
             ..tags
         };
         summary.log_groups.extend(log_groups);
+        summary.log_ties = ties_to_logs;
         let unknown_parts = doc.unknown_parts();
         summary.log_groups.extend(doc.orphan_rows().iter().chain(&unknown_parts).flat_map(|row| log_hashes(row, region)));
         summary.owner = only_owner(owners);

@@ -205,7 +205,7 @@ fn log_group(record: &RunRecord, name: &str, group: &LogGroup) -> Option<Entry> 
         LogFate::Delete => return Some((EffectKind::LogGroupDeleted, named)),
         LogFate::None => return None,
         _ if !group.expected => return None,
-        LogFate::OtherStack => because(named, "another stack records or uses it"),
+        LogFate::OtherStack => because(named, "another stack records it"),
         LogFate::Stays(_) if group.is_only_left(record) => {
             let option = Some("deleteLogs".to_owned()).filter(|option| record.run.may_offer(option));
             Affected { option, ..because(named, "AWS does not delete it with its resource") }

@@ -9,7 +9,6 @@ use super::plan_state::PlanState;
 use super::{blocked, foresight, frontier};
 use crate::base::text;
 use crate::record::foreseen::{Beyond, Effect};
-use crate::record::leftovers::{LogFate, LogGroup};
 use crate::request::short_id;
 use crate::teardown::call::can_be_protected;
 use crate::teardown::effects::binding::refuse_for;
@@ -69,16 +68,8 @@ pub(super) fn refuse_more(state: &mut PlanState<'_>) {
     let (run, left) = (&state.record.run, foresight::left_at_the_end(state));
     let goes = |node: usize, row: &ResourceRecord| row.would_be_deleted() && !left.contains_key(state.id(node));
     let beyond = state.rows().filter(|&(node, row)| goes(node, row));
-    let mut more: Vec<String> =
+    let more: Vec<String> =
         beyond.filter_map(|(node, row)| Some(words(run, state.id(node), row, row.foreseen.beyond.as_ref()?))).collect();
-    if run.options.delete_logs {
-        let status = |node, row| if goes(node, row) { Status::Deleted } else { Status::Blocked };
-        let end = |(node, row)| (state.id(node).to_owned(), ResourceRecord { status: status(node, row), ..Default::default() });
-        let end = RunRecord { run: run.clone(), resources: state.rows().map(end).collect(), ..RunRecord::default() };
-        let deleted = state.record.traces.log_groups.iter().filter(|(_, group)| group.fate(&end) == LogFate::Delete);
-        let unplanned = deleted.filter(|(name, _)| !allows_log_delete(state.record, &LogGroup::task_id(run, name)));
-        more.extend(unplanned.map(|(name, _)| format!("the log group {} is not in the plan", text::brief(name, 100))));
-    }
     refuse_for(state.record, &more);
 }
 

@@ -107,13 +107,17 @@ fn entry<'a>(state: &'a PlanState<'_>, node: usize) -> Option<&'a Entry> {
     state.record.traces.listed.entries.get(state.id(node))
 }
 
-/// Why a leftover survives the run, apart from what other leftovers need. Empty if nothing is left of it.
+/// Why a leftover survives the run, apart from what other leftovers need. Empty if nothing is left of it, or if it
+/// holds nothing.
 fn causes(state: &PlanState<'_>, node: usize) -> Vec<Cause> {
     let listed = &state.record.traces.listed;
     let Some(row) = state.row(node).filter(|_| !listed.deferred.contains(state.id(node))) else { return Vec::new() };
     let stays = row.is_retained() || matches!(row.status, Status::Failed | Status::Skipped | Status::Blocked);
     if entry(state, node).is_some_and(Entry::is_copy) {
         return Vec::from_iter(stays.then_some(Cause::Copy));
+    }
+    if entry(state, node).is_some_and(Entry::is_validation_record) {
+        return Vec::new();
     }
     if !stays {
         let leaves_copy =

@@ -1,10 +1,10 @@
 //! With `deleteLogs`: deletes the log groups that AWS made for deleted resources, after all resources are settled. The groups
 //! have a graph of their own, because no state records them. The rules of a wave are the same.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{CriticalPath, PlanContext, PlanState, blocked, bound, frontier, results, tasks};
-use crate::record::leftovers::{LOG_GROUP, LogFate, LogGroup};
+use crate::record::leftovers::{Keep, LOG_GROUP, LogFate, LogGroup};
 use crate::record::{Answer, PlanNext};
 use crate::{Graph, Node, ResourceRecord, RunRecord, Status, Task, TaskResult};
 
@@ -12,6 +12,7 @@ use crate::{Graph, Node, ResourceRecord, RunRecord, Status, Task, TaskResult};
 pub(super) fn advance(record: &mut RunRecord, asked: u64, results: &[TaskResult], context: PlanContext) -> Answer {
     let finish = Answer { next: PlanNext::Finish, seconds: 0 };
     if record.run_error.is_none() {
+        keep_unplanned(record);
         choose_groups(record);
     }
     let Some(graph) = graph(record).filter(|_| !record.run.dry_run) else { return finish };
@@ -30,6 +31,17 @@ pub(super) fn advance(record: &mut RunRecord, asked: u64, results: &[TaskResult]
     answer
 }
 
+/// A group that has become free since the plan stays, and is listed. No state records it, so the stack can still go.
+fn keep_unplanned(record: &mut RunRecord) {
+    let mut unplanned: BTreeSet<String> = BTreeSet::new();
+    for (name, group) in &record.traces.log_groups {
+        if group.fate(record) == LogFate::Delete && !bound::allows_log_delete(record, &LogGroup::task_id(&record.run, name)) {
+            unplanned.insert(name.clone());
+        }
+    }
+    record.traces.keep_logs(&Keep::NotPlanned, |name| unplanned.contains(name));
+}
+
 /// Adds the groups that are to be deleted, and withdraws those that another stack has begun to use while they waited.
 fn choose_groups(record: &mut RunRecord) {
     let groups = record.traces.log_groups.iter().filter(|(_, group)| group.fate(record) == LogFate::Delete);
@@ -42,7 +54,7 @@ fn choose_groups(record: &mut RunRecord) {
         }
     }
     // The worker would take a resource of the state with such an ID for the group.
-    chosen.retain(|id, _| !record.resources.contains_key(id) && bound::allows_log_delete(record, id));
+    chosen.retain(|id, _| !record.resources.contains_key(id));
     record.traces.log_deletes = chosen;
 }
 

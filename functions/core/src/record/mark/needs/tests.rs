@@ -133,3 +133,17 @@ fn data_that_someone_has_deleted_by_hand_is_asked_for_its_backups() {
         assert_eq!(asked(&retained, &run_on(9), &[]), Some((vec![format!("{REGION} orders")], has_backups)), "{name}");
     }
 }
+
+#[test]
+fn the_mark_that_an_earlier_release_wrote_for_a_validation_record_ends_without_a_question() {
+    for (name, ends) in [("_a79865eb", true), ("www", false)] {
+        let left = json!({
+            "kind": "orphan", "cause": "leftBehind", "id": "Shop/Cert", "type": "AWS::Route53::RecordSet",
+            "physicalId": format!("Z0SHARED|{name}.example.com.|CNAME"), "why": "", "leftAt": 1, "runId": "1",
+        });
+        let left: Entry = serde_json::from_value(left).unwrap();
+        let record = Node { id: left.id.clone(), ..Node::new("Shop", left.row()) };
+        let question = asked(&holder(HolderKind::Dependent, 1, &record), &run_on(9), &[left]);
+        assert_eq!(question == Some((Vec::new(), false)), ends, "{name}");
+    }
+}

@@ -1,0 +1,54 @@
+//! Finds the entries that leave their list without an answer of AWS.
+
+use ebb_core::record::leftovers::{Bar, Entry};
+use ebb_core::stays::leftovers::Choice;
+use ebb_core::stays::neighbours::Need;
+use ebb_core::{Code, Run, StateSummary};
+use ebb_store::IndexedState;
+use ebb_store::prefixes::AllStates;
+
+use crate::neighbours::NeighbourFindings;
+
+const VALIDATION_RECORD: &str =
+    "its certificate is gone. Ebb leaves a validation record in its zone, and does not list it any more";
+
+pub(super) fn note(run: &Run, choice: &mut Choice, found: &mut NeighbourFindings, states: &AllStates) {
+    for (id, entry) in &choice.listed.entries {
+        if let Some(why) = entry.why_handed_over(run, &found.log_groups)
+            && is_life_over(run, entry, states)
+        {
+            found.verdict.needed.entry(id.clone()).or_insert_with(|| Need::Retain(why.to_owned()));
+            choice.listed.adopted.insert(id.clone());
+        }
+        if entry.nested_stack().is_some_and(|stack| !is_deployed(run, &stack, states)) {
+            choice.bars.insert(id.clone(), Bar::new(Code::RecordGone, "its state does not exist any more"));
+        }
+        if entry.is_validation_record() && entry.too_young(run).is_none() {
+            let is_chosen = choice.bars.get(id).is_some_and(|bar| bar.code != Code::Retained);
+            if !is_chosen && !found.verdict.shared.contains_key(id) {
+                choice.bars.insert(id.clone(), Bar::new(Code::RecordGone, VALIDATION_RECORD));
+            }
+        }
+    }
+}
+
+/// Whether the state that has left the entry is deleted or deployed again. A teardown writes its list first, so until then the
+/// deleted writer would count as a deployed one, and two such stacks would hand a group over to each other.
+fn is_life_over(run: &Run, entry: &Entry, states: &AllStates) -> bool {
+    let mut of_stack = beside(run, states).filter(|state| state.listed.stack == entry.origin().0);
+    of_stack.all(|state| state.summary().and_then(StateSummary::deployed_at).is_some_and(|at| at > entry.left_at))
+}
+
+/// Whether the stack, or one inside it, has a state or a rollback journal. One that Ebb cannot read counts, too.
+fn is_deployed(run: &Run, stack: &str, states: &AllStates) -> bool {
+    let inside = format!("{stack}~");
+    let folders = [format!("{}/{stack}/{}/", run.prefix, run.region), format!("{}/{inside}", run.prefix)];
+    let has_journal = states.journals.iter().any(|key| folders.iter().any(|folder| key.starts_with(folder.as_str())));
+    has_journal || beside(run, states).any(|state| state.listed.stack == stack || state.listed.stack.starts_with(&inside))
+}
+
+/// The states under the prefix of the run that may be of its region.
+fn beside<'a>(run: &'a Run, states: &'a AllStates) -> impl Iterator<Item = &'a IndexedState> {
+    let of_prefix = states.states.iter().filter(move |(prefix, _)| *prefix == run.prefix).map(|(_, state)| state);
+    of_prefix.filter(move |state| state.listed.region.as_ref().is_none_or(|region| *region == run.region))
+}

@@ -1,0 +1,105 @@
+//! The one rule for a log group that the stack does not record.
+
+use super::*;
+
+const OWN: &str = "/aws/lambda/api";
+const SHARED: &str = "/team/all";
+
+fn function(name: &str, group: &str) -> Value {
+    row("AWS::Lambda::Function", name, json!({"LoggingConfig": {"LogGroup": group}}), &[])
+}
+
+fn group(name: &str) -> Value {
+    row("AWS::Logs::LogGroup", name, json!({"LogGroupName": name}), &[])
+}
+
+fn no_options() -> Value {
+    json!({"onlyLeftovers": true})
+}
+
+/// Deploys `S` with one function, and returns whether its teardown with `deleteLogs` deletes a group.
+async fn deletes_logs(fixture: &Fixture) -> bool {
+    deploy(fixture, "S", json!({"Fn": function("api", OWN)}));
+    let record = tear_down(fixture, run("S", REGION, json!({"deleteLogs": true})), &[]).await;
+    assert_eq!(record.ended.as_ref().unwrap().result, RunResult::Deleted);
+    !record.traces.log_deletes.is_empty()
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_group_that_another_stack_uses_or_retains_is_listed_and_goes_after_that_stack() {
+    let board = row("AWS::CloudWatch::Dashboard", "board", json!({"DashboardBody": format!("SOURCE '{OWN}' | limit 1")}), &[]);
+    let retention = row("Custom::LogRetention", "days", json!({"LogGroupName": OWN}), &[]);
+    for (user, is_retained) in [(board, false), (retention, true)] {
+        let fixture = fixture();
+        deploy(&fixture, "Ops", json!({"User": user}));
+        assert!(!deletes_logs(&fixture).await);
+        assert!(tidy(&fixture, all()).await.waves.is_empty());
+        fixture.bucket.memory.raw_delete(&format!("cdkd/Ops/{REGION}/state.json"));
+        if is_retained {
+            assert!(tidy(&fixture, no_options()).await.waves.is_empty());
+        }
+        assert_eq!(tidy(&fixture, if is_retained { all() } else { no_options() }).await.deleted(), [OWN]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_shared_group_is_listed_unless_a_state_records_it() {
+    for (recorded, entries) in [(SHARED, 0), ("/team/other", 1)] {
+        let fixture = fixture();
+        deploy(&fixture, "Platform", json!({"Logs": group(recorded)}));
+        live_once(&fixture, json!({"Fn": function("api", SHARED)})).await;
+        assert_eq!(listed(&fixture).len(), entries, "{recorded}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deployed_writer_ends_an_entry_unless_that_would_forget_something() {
+    for (written, change, entries) in [
+        (SHARED, json!({}), 0),
+        ("/team/other", json!({}), 1),
+        (SHARED, json!({"dismissed": true}), 1),
+        (SHARED, json!({"cause": "deletionPolicy"}), 1),
+        (SHARED, json!({"confirmable": false}), 1),
+    ] {
+        let fixture = fixture();
+        deploy(&fixture, "Prod", json!({"Fn": function("prod", written)}));
+        live_once(&fixture, json!({"Fn": function("api", SHARED)})).await;
+        edit_list(&fixture, SHARED, change.clone());
+        assert!(tidy(&fixture, no_options()).await.waves.is_empty());
+        assert_eq!(listed(&fixture).len(), entries, "{written} {change}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_state_that_has_left_a_group_does_not_end_its_entry_but_a_later_one_does() {
+    let fixture = fixture();
+    let resources = json!({"Fn": function("api", OWN)});
+    live_once(&fixture, resources.clone()).await;
+    fixture.wait(5_000).await;
+    for (deployed_at, entries) in [(1, 1), (fixture.deps.services.clock.now(), 0)] {
+        let state = json!({"version": 11, "resources": resources, "lastModified": deployed_at});
+        fixture.put(&format!("cdkd/S/{REGION}/state.json"), &state.to_string());
+        assert!(tidy(&fixture, no_options()).await.waves.is_empty());
+        assert_eq!(listed(&fixture).len(), entries);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn delete_logs_leaves_a_group_that_an_earlier_life_has_retained() {
+    let fixture = fixture();
+    live_once(&fixture, json!({"Fn": function("api", OWN), "Logs": retained(group(OWN))})).await;
+    assert!(!deletes_logs(&fixture).await);
+    assert_eq!(listed(&fixture), [format!("{OWN} deletionPolicy")]);
+    assert_eq!(tidy(&fixture, all()).await.deleted(), [OWN]);
+    assert!(deletes_logs(&fixture).await);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_group_that_another_stack_has_retained_still_needs_delete_retained() {
+    let fixture = fixture();
+    deploy(&fixture, "Old", json!({"Logs": retained(group(OWN))}));
+    tear_down(&fixture, run("Old", REGION, json!({})), &[]).await;
+    live_once(&fixture, json!({"Fn": function("api", OWN)})).await;
+    assert!(tidy(&fixture, no_options()).await.waves.is_empty());
+    assert_eq!(tidy(&fixture, all()).await.deleted(), [OWN]);
+}
