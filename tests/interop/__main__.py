@@ -29,16 +29,19 @@ from interop.histories import choice  # noqa: E402
 from interop.histories.play import Play  # noqa: E402
 from interop.histories.preview import Preview  # noqa: E402
 from interop.lives import Lives  # noqa: E402
+from interop.tidy import TIDY, Tidy  # noqa: E402
+
+ALL_APPS = [*APPS, TIDY]
 
 
 def main(chosen: list[str], folder: Path) -> int:
     """Returns how many checks have failed."""
     if not (seed := os.environ.get("SEED") or "1").isdecimal():
         raise FailedError(f"SEED must be a number, not {seed}")
-    if unknown := {word for word in chosen if word not in APPS and not choice.histories(word, int(seed))}:
-        raise FailedError(f"there is no app or history {', '.join(sorted(unknown))}. The apps are {', '.join(APPS)}. "
+    if unknown := {word for word in chosen if word not in ALL_APPS and not choice.histories(word, int(seed))}:
+        raise FailedError(f"there is no app or history {', '.join(sorted(unknown))}. The apps are {', '.join(ALL_APPS)}. "
                           f"These words choose histories: {', '.join(choice.WORDS)}")
-    apps = [word for word in chosen if word in APPS]
+    apps = [word for word in chosen if word in ALL_APPS]
     histories = {history.name: history for word in chosen for history in choice.histories(word, int(seed))}
     cdkd = Cdkd.find(os.environ.get("CDKD", ""), folder)
     print(f"cdkd {cdkd.version}", flush=True)
@@ -60,6 +63,8 @@ def main(chosen: list[str], folder: Path) -> int:
             try:
                 if name in histories:
                     done = Play(ebb, command, Preview(emulator, account, cdkd, histories[name])).run()
+                elif name == TIDY:
+                    done = Tidy(ebb, account, cdkd, folder / "out" / name).run()
                 else:
                     done = Lives(ebb, Deployment(account, cdkd, folder / "out" / name, APPS[name])).run()
                 print(f"ok      {name}: {done}", flush=True)
@@ -72,6 +77,6 @@ def main(chosen: list[str], folder: Path) -> int:
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory(prefix="ebb-interop-") as temporary:
         try:
-            sys.exit(1 if main(sys.argv[1:] or [*APPS, choice.ALL], Path(temporary)) else 0)
+            sys.exit(1 if main(sys.argv[1:] or [*ALL_APPS, choice.ALL], Path(temporary)) else 0)
         except FailedError as failure:
             sys.exit(f"interop: {failure}")

@@ -105,6 +105,19 @@ const APPS = {
     python(stack, 'Worker', IDLE, { vpc });
   },
 
+  // Only `make interop` deploys it, because it changes a setting of the whole account.
+  tidy(app) {
+    const platform = stackOf(app, 'Platform');
+    const zone = new cdk.aws_route53.PublicHostedZone(platform, 'Zone', { zoneName: 'previews.example.com' });
+    const logGroup = new logs.LogGroup(platform, 'Logs', { logGroupName: '/team/previews', removalPolicy: cdk.RemovalPolicy.DESTROY });
+    const stack = stackOf(app, 'Hooks');
+    const { Certificate, CertificateValidation } = cdk.aws_certificatemanager;
+    new Certificate(stack, 'Cert', { domainName: 'hooks.previews.example.com', validation: CertificateValidation.fromDns(zone) });
+    new cdk.aws_apigateway.RestApi(stack, 'Api', { cloudWatchRole: true }).root.addMethod('GET');
+    python(stack, 'Retaining', IDLE, { logRetention: logs.RetentionDays.ONE_WEEK });
+    python(stack, 'Sharing', IDLE, { logGroup });
+  },
+
   // Only `make conformance` deploys the next two.
   scheduled(app) {
     new sqs.Queue(stackOf(app, 'Scheduled'), 'Jobs');
