@@ -5,17 +5,21 @@ from __future__ import annotations
 import http.client
 import json
 import threading
+import time
+from collections.abc import Callable
 from dataclasses import replace
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import urlsplit
 
 import pytest
 
-from app import ARTIFACTS, REGION
+from app import ARTIFACTS, REGION, App
 from emulator import seed
 from emulator.command import Command
 from test_roles import action
-from test_stacks_wait import asked, encrypted_table, is_whole, link, write
+from test_stacks_wait import asked, encrypted_table, is_whole, keys_and_store, link, write
+
+Stacks = Callable[..., list[seed.StackBuilder]]
 
 
 @pytest.fixture
@@ -243,3 +247,21 @@ def test_a_planned_sweep_makes_the_same_assumption(fast_app, stacks, tie):
     assert fast_app.sweep(asked(data, api) | {"plan": plan["sweepId"]})["status"] == "SUCCEEDED"
     assert {*data.survivors(), *api.survivors()} == staying and data.survivors() == retained
     assert fast_app.state(data.name) is None and fast_app.state(api.name) is None
+
+
+def test_the_second_teardown_in_a_cycle_spares_a_new_deployment(fast_app: App, ebb: Command, stacks: Stacks) -> None:
+    """`test_the_key_of_a_cycle_goes_only_after_its_data` is the same without the deployment."""
+    keys, store = keys_and_store(stacks, is_cycle=True)
+    with fast_app.emulator.hold(service="dynamodb", action="DeleteTable", match=store.name) as delete, \
+            ebb.on_terminal("destroy", keys.name, store.name, "--yes") as terminal:
+        terminal.shows(f"Started the teardown of {keys.name}")
+        deadline = time.monotonic() + 60
+        while keys.survivors() != ["Key"] or fast_app.lock(keys.name):
+            assert time.monotonic() < deadline
+            time.sleep(0.1)
+        del keys.rows["Setting"], keys.rows["Alerts"]
+        write(keys, hours_old=0)
+        delete.release()
+        ran = terminal.end()
+    assert ran.code == 1 and is_whole(fast_app, keys) and store.survivors() == []
+    assert ebb.shell(ran.command("To tear it down as it is now") + " --yes").code == 0 and keys.survivors() == []

@@ -90,7 +90,7 @@ pub struct Request {
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_IDS)))]
     pub after_plans: Vec<String>,
     /// Refuse a stack that was deployed, or torn down in part, after you looked at it. The value is the `lastModified` of the
-    /// state that you saw, in milliseconds since 1970.
+    /// state that you saw, in milliseconds since 1970. With both `plan` and `goesWith`, only a deployment refuses the stack.
     #[cfg_attr(test, schemars(range(max = MAX_LAST_MODIFIED)))]
     pub expected_last_modified: Option<Millis>,
     /// The `plan.id` of a dry run of this stack. The teardown then deletes no more than that dry run has shown, or refuses before its

@@ -127,7 +127,12 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     );
     let Some(root) = root? else { return Ok(None) };
     kept?;
-    run.refuse_fresh(root.doc.last_modified())?;
+    let last_modified = root.doc.last_modified();
+    // A member of a cycle can need a second teardown with the same request, and its first one has written the state.
+    let may_be_second = run.plan.is_some() && !run.goes_with.is_empty() && root.before_teardown.is_some();
+    if !may_be_second {
+        run.refuse_fresh(last_modified)?;
+    }
     if root.doc.check_region(&run.region)? == RegionNote::Regionless {
         check_location(&root.doc, run, region_given)?;
     }
@@ -150,6 +155,9 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
     let spared = Box::pin(left_on_purpose(at, &root)).await;
     let mut files = BTreeMap::from([(run.stack.clone(), root)]);
     let broken = nested(at, &mut files, &mut journals).await;
+    if may_be_second && files.values().any(|file| is_deployed_after(file, run.expected_last_modified)) {
+        run.refuse_fresh(last_modified)?;
+    }
     // A protected stack says so first: the advice for any other problem could lead a person to delete it.
     let mut others: Vec<StackKey> = listed?.into_iter().filter(|key| !files.contains_key(&key.stack)).collect();
     let mut inside = if broken.is_ok() { whole_tree::read(bucket, &others).await? } else { Inside::new() };
@@ -216,6 +224,12 @@ async fn tree_without(at: Neighbourhood<'_>, guardrails: &Guardrails, region_giv
         choice: None,
         lives: Lives::default(),
     }))
+}
+
+/// A trimmed state remembers its deployment, and every write of cdkd removes that.
+fn is_deployed_after(file: &StateFile, expected: Option<ebb_core::Millis>) -> bool {
+    let remembered = file.before_teardown.as_ref().map(|deployment| deployment.at);
+    remembered.or(file.doc.last_modified()) > expected
 }
 
 /// The `refusal` advises the teardown of the parent. That deletes a nested stack only if the parent still lists it.

@@ -87,6 +87,8 @@ impl<'a> Cycle<'a> {
         for &n in turn {
             let prepared = match self.bound(n, self.request(n)) {
                 Some(request) => Prepared::Ready(Ready { request, is_silent: false }),
+                // A second teardown without a plan could not tell a new deployment from what the first one has left.
+                None if self.last.contains_key(&n) => Prepared::Ended(self.last[&n].clone()),
                 None => self.several.steps.prepare(&self.request(n), None).await?,
             };
             match prepared {
@@ -144,16 +146,10 @@ impl<'a> Cycle<'a> {
         Ok(false)
     }
 
-    /// The `request`, bound to the plan to which the person has agreed. A first teardown has written the state, so only the ID of
-    /// the plan binds a second one.
+    /// The `request`, bound to the plan to which the person has agreed, and to the deployment that this plan has seen.
     fn bound(&self, n: usize, mut request: Value) -> Option<Value> {
         let agreed = self.several.stacks[n].agreed.borrow();
-        let fields: &[&str] = match self.last.contains_key(&n) {
-            false => &["region", "plan", "expectedLastModified"],
-            true if self.several.plans_ahead => &["region", "plan"],
-            true => return None,
-        };
-        for field in fields {
+        for field in ["region", "plan", "expectedLastModified"] {
             set(&mut request, field, &agreed.as_ref()?.ready.request[field]);
         }
         Some(request)

@@ -546,3 +546,32 @@ async fn a_plan_is_not_clean_if_only_a_mark_would_protect_the_key_of_another_mem
         assert!(result.message.is_none_or(|why| why.starts_with("what Auth retains needs Keys/Key")));
     }
 }
+
+fn parent(policy: &str) -> Value {
+    state(json!({"Child": with(row("AWS::CloudFormation::Stack", "child", json!({})), "deletionPolicy", policy.into())}))
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_second_teardown_of_a_member_accepts_only_the_deployment_of_its_plan() {
+    for (case, trimmed_from, child_at, has_plan, is_accepted) in [
+        ("only trimmed", Some(OLD), OLD, true, true),
+        ("deployed again", None, OLD, true, false),
+        ("deployed again, and trimmed", Some(OLD + 1), OLD, true, false),
+        ("only the nested stack is deployed again", Some(OLD), OLD + 1, true, false),
+        ("without a plan", Some(OLD), OLD, false, false),
+    ] {
+        let fixture = bucket(&[], &[("A~Child", with(naming("Child", "x"), "lastModified", child_at.into()))]);
+        let metadata = trimmed_from.map(|at| Deployment { at, ..Deployment::default() }.metadata()).unwrap_or_default();
+        let root = Put { metadata, ..Put::json(with(parent("Delete"), "lastModified", T.into()).to_string()) };
+        fixture.bucket.put(&key("A"), root, When::Always).await.unwrap();
+        let mut run = run("A", "us-east-1", json!({}));
+        run.goes_with = vec!["B".into()];
+        run.expected_last_modified = Some(OLD);
+        run.plan = has_plan.then(|| run.run_id.clone());
+        let at = fixture.deps.neighbourhood(&*fixture.bucket, &run);
+        match crate::survey::tree(at, &fixture.deps.guardrails, true).await {
+            Ok(survey) => assert!(is_accepted && survey.is_some(), "{case}"),
+            Err(refusal) => assert!(!is_accepted && refusal.is(ebb_core::Refusal::DeployedAgain), "{case}: {refusal:?}"),
+        }
+    }
+}
