@@ -100,6 +100,9 @@ impl<'a> StoredInventory<'a> {
                     continue;
                 }
                 for key in lock::tree(&*self.bucket, &other).await? {
+                    if !state_file::tree::goes_with_root(&*self.bucket, self.run, &key).await? {
+                        continue;
+                    }
                     let Some(doc) = state_file::read_only(&*self.bucket, &key).await? else { continue };
                     rows.extend(doc.rows().filter(|row| !Fate::recorded(row).is_retained()));
                 }

@@ -201,7 +201,8 @@ impl Neighbourhood<'_> {
     /// Whether the request names the stack in `goesWith`, and a request could tear it down.
     async fn goes_too(self, key: &StackKey) -> Result<bool> {
         let is_allowed = || self.guardrails.check_stack(&key.stack).and(self.guardrails.check_region(&key.region)).is_ok();
-        Ok(self.run.goes_with(key) && is_allowed() && !self.is_kept(key).await?)
+        let is_named = self.run.goes_with(key) && is_allowed() && !self.is_kept(key).await?;
+        Ok(is_named && Box::pin(state_file::tree::goes_with_root(self.bucket, self.run, key)).await?)
     }
 
     /// A keep matters only for a stack whose IAM policies name a resource of the run.

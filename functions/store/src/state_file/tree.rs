@@ -1,8 +1,8 @@
-//! Reads the states that count for the protection of a stack: all of its tree, unless one cannot be used.
+//! Reads the states of a stack's tree: for its protection, and to tell which nested stacks its teardown deletes.
 
 use std::collections::BTreeMap;
 
-use ebb_core::{Bucket, Result, Run, RunResult, StackKey, StateDoc, root_of};
+use ebb_core::{Bucket, Fate, Result, Run, RunResult, StackKey, StateDoc, root_of};
 
 use crate::{at_once, lock};
 
@@ -23,6 +23,37 @@ pub async fn read(bucket: &dyn Bucket, keys: &[StackKey]) -> Result<BTreeMap<Str
         }
     }
     Ok(states)
+}
+
+/// Whether the run can count on the teardown of another outermost stack to delete the stack `key`. Each stack around it has to
+/// list the next one, and must not retain it.
+pub async fn goes_with_root(bucket: &dyn Bucket, run: &Run, key: &StackKey) -> Result<bool> {
+    // The flags of one command apply to all its stacks.
+    let of_root = Run { stack: root_of(&key.stack).to_owned(), ..run.clone() };
+    let mut stack = key.stack.as_str();
+    while let Some((parent, logical_id)) = stack.rsplit_once('~') {
+        let row = match super::read_only(bucket, &key.sibling(parent)).await {
+            Ok(state) => state.and_then(|state| state.row(logical_id)),
+            Err(run_error) => return unknown(run_error),
+        };
+        let Some(row) = row else {
+            // That teardown may have deleted it since the caller has seen it.
+            return match super::read_only(bucket, key).await {
+                Ok(state) => Ok(state.is_none_or(|state| state.resource_count() == 0)),
+                Err(run_error) => unknown(run_error),
+            };
+        };
+        if !row.is_nested_stack() || !Fate::recorded(&row).is_deleted() || of_root.retains(parent, logical_id) {
+            return Ok(false);
+        }
+        stack = parent;
+    }
+    Ok(true)
+}
+
+/// No one can count on a state that cannot be read. A passing error is left to the caller, which tries again.
+fn unknown(run_error: ebb_core::RunError) -> Result<bool> {
+    if run_error.run_result == RunResult::Error { Err(run_error) } else { Ok(false) }
 }
 
 /// Whether the state was read, but its content cannot be used.

@@ -575,3 +575,26 @@ async fn the_second_teardown_of_a_member_accepts_only_the_deployment_of_its_plan
         }
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn no_run_counts_on_a_nested_stack_that_outlasts_its_parent() {
+    for (case, ping, child, is_counted_on) in [
+        ("deleted", parent("Delete"), parent("Delete"), true),
+        ("retained", parent("Delete"), parent("Retain"), false),
+        ("inside a retained one", parent("Retain"), parent("Delete"), false),
+        ("not listed", parent("Delete"), naming("Child", "x"), false),
+    ] {
+        let states = [("Pong", data()), ("Ping", ping), ("Ping~Child", child), ("Ping~Child~Child", naming("User", TABLE))];
+        let fixture = bucket(&[], &states);
+        let mut run = run("Pong", "us-east-1", json!({"dryRun": true}));
+        run.goes_with = vec!["Ping".into()];
+        let output = Segment::of(&fixture, run).plan_after_checks().await.output.unwrap();
+        assert_eq!(output["plan"]["retained"], if is_counted_on { json!([]) } else { json!(["Pong/Table"]) }, "{case}");
+
+        fixture.put(&key("Ping~Child~Child"), &naming("User", TOPIC).to_string());
+        let asked = json!({"stack": "Pong", "confirm": "Pong", "goesWith": ["Ping"]});
+        let refusal = fixture.check(asked.clone()).await.fail.error;
+        assert_eq!(refusal.as_deref(), (!is_counted_on).then_some("ActiveImports"), "{case}");
+        assert_eq!(fixture.check(with(asked, "retainResources", json!(["Topic"]))).await.fail.error, None, "{case}");
+    }
+}
